@@ -7,7 +7,7 @@ import t from "tap";
 const testbed = "checker interfaces nemesis workloads reports";
 const run = `${testbed} node traces custom-code system-files`;
 const simulator = `${testbed} registry run built-in raft node-runtime custom-code`;
-const cli = `${testbed} node registry run campaign diagnose drivers system-files custom-code`;
+const cli = `${testbed} node registry run campaign diagnose init drivers system-files custom-code`;
 const layers = [
   // porcupine-ts is a package of its own. Its core has no files, clocks or threads.
   [/^checker\/(node|fuzz|bench|mutation)\//, "node"],
@@ -34,6 +34,7 @@ const layers = [
   [/^cluster\/custom-code\//, "node checker interfaces workloads system-files"],
   [/^cluster\/run\//, run],
   [/^cluster\/diagnose\//, `${run} run`],
+  [/^cluster\/init\//, `${run} run registry`],
   [/^cluster\/campaign\//, `${run} run diagnose`],
   // A simulation touches no file, clock or process.
   [/^cluster\/simulator\/(world\/|[^/]+$)/, simulator],

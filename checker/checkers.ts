@@ -1,4 +1,5 @@
 import { checker as answers } from "./checkers/answers.ts";
+import { checker as eventually } from "./checkers/application/eventually.ts";
 import { checker as counter } from "./checkers/collections/counter.ts";
 import { checker as partitionedLog } from "./checkers/collections/partitioned-log.ts";
 import { checker as queue } from "./checkers/collections/queue.ts";
@@ -9,7 +10,6 @@ import { checker as setFull } from "./checkers/collections/set-full.ts";
 import { checker as uniqueIds } from "./checkers/collections/unique-ids.ts";
 import { checker as bank } from "./checkers/constraints/bank.ts";
 import { checker as predicate } from "./checkers/constraints/predicate.ts";
-import { checker as eventually } from "./checkers/eventually.ts";
 import { checker as logs } from "./checkers/logs.ts";
 import { checker as causal } from "./checkers/order/causal.ts";
 import { checker as conditionalWrites } from "./checkers/order/conditional-writes.ts";

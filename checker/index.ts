@@ -79,9 +79,9 @@ export {
   leavesOf,
   namedFields,
   placedLeaves,
-} from "./checkers/evidence/application/call-values.ts";
+} from "./checkers/application/evidence/call-values.ts";
 /** @internal */
-export { failedCalls } from "./checkers/evidence/application/decide.ts";
+export { failedCalls } from "./checkers/application/evidence/decide.ts";
 /** @internal */
 export {
   exists as objectExists,
@@ -90,9 +90,9 @@ export {
   type LookupsLine,
   precedes,
   type RecordedCall,
-} from "./checkers/evidence/application/lookups.ts";
+} from "./checkers/application/evidence/lookups.ts";
 /** @internal */
-export { standingOf } from "./checkers/evidence/application/weigh.ts";
+export { standingOf } from "./checkers/application/evidence/weigh.ts";
 /** @internal */
 export { quorumLossesIn, stallsIn } from "./checkers/evidence/excuses.ts";
 /** @internal */

@@ -1,6 +1,6 @@
-import { mapValues } from "../cluster/interfaces/callbacks.ts";
 import type { ClockSetting, Link } from "../cluster/interfaces/control.ts";
 import type { NodeName } from "../cluster/interfaces/node-env.ts";
+import { mapValues } from "../cluster/interfaces/utilities/callbacks.ts";
 
 /**
  * The effect of one fault instance on the cluster. Each key is a mark that lists the affected nodes or links. Quorums, the

@@ -2,9 +2,9 @@ import type { Electorate } from "porcupine-ts";
 import type { ObservedEdge } from "../cluster/interfaces/calls.ts";
 import type { Capability, Control, Done } from "../cluster/interfaces/control.ts";
 import type { Clock, Json, NodeName } from "../cluster/interfaces/node-env.ts";
-import type { Rng } from "../cluster/interfaces/rng.ts";
 import type { AdminCommand, Membership, StatusProbe } from "../cluster/interfaces/subject.ts";
 import type { Topology } from "../cluster/interfaces/topology.ts";
+import type { Rng } from "../cluster/interfaces/utilities/rng.ts";
 import type { Effect } from "./effect.ts";
 
 /** The current members and leader of a shard, or of another electorate. */

@@ -1,6 +1,6 @@
 import { basename, resolve } from "node:path";
 import { checkers } from "porcupine-ts";
-import { splitWords } from "../cluster/interfaces/split-words.ts";
+import { splitWords } from "../cluster/interfaces/utilities/split-words.ts";
 import type { CheckSpec } from "./workload.ts";
 
 /** A check that executes the user's code. Its paths are absolute once the workload is loaded. */

@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { mapValues } from "../cluster/interfaces/callbacks.ts";
+import { mapValues } from "../cluster/interfaces/utilities/callbacks.ts";
 import { customCheckOf, isCustomCheck, isPath, mapPath } from "./custom-check.ts";
 import type { Workload } from "./workload.ts";
 import type { Path } from "./yaml/diagnostic.ts";

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { checkers, models as specifications } from "porcupine-ts";
 import t from "tap";
-import { projectRoot } from "../cluster/interfaces/project.ts";
+import { projectRoot } from "../cluster/interfaces/utilities/project.ts";
 import { hasOwnChecker, type ModelEntry, models } from "./models.ts";
 import { writtenOption } from "./reader/check-entries.ts";
 import type { CheckSpec } from "./workload.ts";

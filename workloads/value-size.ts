@@ -1,4 +1,4 @@
-import { readBytes } from "../cluster/interfaces/sizes.ts";
+import { readBytes } from "../cluster/interfaces/utilities/sizes.ts";
 import type { OperationSpec } from "./operation-spec.ts";
 
 /** The operations that write unique strings, by model. Records are left out, because their offsets depend on their lengths. */

@@ -22,7 +22,7 @@ const sharedProcesses = [
   /^cluster\/cli\//,
   /^checker\/(?!node|mutation)/,
   /^cluster\/(simulator|built-in|bench)\//,
-  /^cluster\/(system-files|custom-code)\//,
+  /^cluster\/(system-files|custom-code|init)\//,
   /^cluster\/(run|campaign|diagnose)\//,
   /^(nemesis|workloads)\//,
   /^cluster\//,

@@ -1,5 +1,5 @@
 import { isObject } from "../base/json.ts";
-import type { LookupsLine } from "../checkers/evidence/application/lookups.ts";
+import type { LookupsLine } from "../checkers/application/evidence/lookups.ts";
 import type { Op } from "./history.ts";
 import { perHistory } from "./per-history.ts";
 

@@ -1,4 +1,4 @@
-import type { Lookup } from "../checkers/evidence/application/lookups.ts";
+import type { Lookup } from "../checkers/application/evidence/lookups.ts";
 import type { Op } from "../history/history.ts";
 import { inTurn, type Turn } from "./in-turn.ts";
 

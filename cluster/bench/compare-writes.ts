@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { models } from "porcupine-ts";
 import { median } from "../../reports/median.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
-import { projectRoot } from "../interfaces/project.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 import { Connections } from "../system-files/clients/connections.ts";
 import { fillRequest, parseBody } from "../system-files/clients/http-messages.ts";
 import { queryLeader } from "../system-files/clients/query-leader.ts";

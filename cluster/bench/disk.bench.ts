@@ -2,7 +2,7 @@ import { promisify } from "node:util";
 import { median } from "../../reports/median.ts";
 import type { Done } from "../interfaces/control.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
-import { untilHealthy } from "../run/lifecycle/await-health.ts";
+import { untilHealthy } from "../run/lifecycle/stages/await-health.ts";
 import { systemSubject } from "../system-files/system-subject.ts";
 import { bootHealthy } from "../testing/raft-kv-cluster.ts";
 import { compareWrites, readProjectSystem } from "./compare-writes.ts";

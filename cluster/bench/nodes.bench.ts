@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { models } from "porcupine-ts";
 import { median } from "../../reports/median.ts";
 import { dockerDriver } from "../drivers/docker/docker-driver.ts";
-import { projectRoot } from "../interfaces/project.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 import { readSystem } from "../system-files/read-system.ts";
 import { bootSystem } from "../testing/boot-system.ts";
 

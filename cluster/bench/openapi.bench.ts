@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { median } from "../../reports/median.ts";
-import { projectRoot } from "../interfaces/project.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 
 // Times the whole command `init system --openapi` for 1,000 operations, whose schemas refer to each other in cycles.
 

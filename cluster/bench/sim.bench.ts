@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { messageOf } from "porcupine-ts";
 import { loadWorkload } from "../../workloads/reader/load-workload.ts";
 import type { Workload } from "../../workloads/workload.ts";
-import { projectRoot } from "../interfaces/project.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 import { loadRegistries } from "../registry/registry.ts";
 import type { SimSummary } from "../run/execute/sim-summary.ts";
 import { createPlan } from "../simulator/sim-plan.ts";

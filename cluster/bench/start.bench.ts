@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { median } from "../../reports/median.ts";
-import { projectRoot } from "../interfaces/project.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 import { firstSteps, timeFirstSteps } from "./first-steps.ts";
 
 // Compares the startup time of informational commands with an idle Node process, or a new user's first steps with those in

@@ -7,12 +7,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { HistoryHeader } from "porcupine-ts";
 import { median } from "../../reports/median.ts";
+import { newTally, SuiteRequests } from "../../workloads/clients/application/suite-requests.ts";
 import { createRecorder } from "../../workloads/clients/recorder.ts";
-import { newTally, SuiteRequests } from "../../workloads/clients/suite-requests.ts";
-import { createHostClock } from "../interfaces/host-clock.ts";
-import { openJournalFile } from "../run/lifecycle/journal-file.ts";
+import { createHostClock } from "../interfaces/utilities/host-clock.ts";
+import { openJournalFile } from "../run/lifecycle/saved/journal-file.ts";
+import { RecordingProxy } from "../system-files/application/suite/recording-proxy.ts";
 import { Connections } from "../system-files/clients/connections.ts";
-import { RecordingProxy } from "../system-files/suite/recording-proxy.ts";
 import { check } from "./soak/requirements.ts";
 
 // Sends the same request to a server directly, and through the proxy that writes it to a history file.

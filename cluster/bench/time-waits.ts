@@ -4,8 +4,8 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { models } from "porcupine-ts";
-import { projectRoot } from "../interfaces/project.ts";
 import { drainDefaultMs } from "../interfaces/timeouts.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 import { readSystem } from "../system-files/read-system.ts";
 import { check } from "./soak/requirements.ts";
 

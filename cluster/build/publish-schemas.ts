@@ -5,7 +5,7 @@ import { campaignSchema } from "../../workloads/reader/campaign-schema.ts";
 import { workloadSchema } from "../../workloads/reader/workload-schema.ts";
 import { formatSchema } from "../../workloads/yaml/aliases.ts";
 import { generatePages } from "../cli/reference/pages.ts";
-import { projectRoot } from "../interfaces/project.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 import { loadRegistries, programSchema } from "../registry/registry.ts";
 import { systemSchema } from "../system-files/system-schema.ts";
 

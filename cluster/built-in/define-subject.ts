@@ -1,8 +1,8 @@
 import type { Program } from "../interfaces/deployment.ts";
 import type { Bug, BugFamily, ClientBug } from "../interfaces/program.ts";
-import { siblingModule } from "../interfaces/project.ts";
 import type { BugInfo, ProgramSubject, Subject } from "../interfaces/subject.ts";
 import { oneGroup } from "../interfaces/topology.ts";
+import { siblingModule } from "../interfaces/utilities/project.ts";
 import { type ClientRules, clientRules } from "./clients/client-rules.ts";
 import { openKvClient } from "./clients/kv-client.ts";
 import { probeStatus } from "./clients/probe-status.ts";

@@ -1,6 +1,6 @@
 import t from "tap";
 import type { Json } from "../interfaces/node-env.ts";
-import { createRng, type Rng } from "../interfaces/rng.ts";
+import { createRng, type Rng } from "../interfaces/utilities/rng.ts";
 import { Decisions } from "./two-phase-commit/decisions.ts";
 import { coordinatorRules, siteRules } from "./two-phase-commit/rules.ts";
 import { SiteMachine } from "./two-phase-commit/site-machine.ts";

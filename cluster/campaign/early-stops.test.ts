@@ -7,7 +7,7 @@ import type { Symptom } from "../../reports/campaign/findings/name-finding.ts";
 import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
 import { readCampaign } from "../cli/read-campaign.ts";
 import { processDriver } from "../drivers/process/process-driver.ts";
-import { projectRoot } from "../interfaces/project.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 import { loadRegistries } from "../registry/registry.ts";
 import { cellNameOf } from "./campaign-records.ts";
 import { earlyStops } from "./early-stops.ts";

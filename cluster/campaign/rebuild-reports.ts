@@ -3,9 +3,9 @@ import { join } from "node:path";
 import type { CampaignRun } from "../../reports/campaign/campaign.ts";
 import { ReportError } from "../../reports/errors.ts";
 import { readResult, writeReport } from "../../reports/store/run-folder.ts";
-import { notedSecrets } from "../interfaces/history-secrets.ts";
-import { addSecret, secretForms } from "../interfaces/secrets.ts";
-import { writeMaskedHistory } from "../run/lifecycle/masked-history.ts";
+import { notedSecrets } from "../interfaces/secrets/history-secrets.ts";
+import { addSecret, secretForms } from "../interfaces/secrets/secrets.ts";
+import { writeMaskedHistory } from "../run/lifecycle/saved/masked-history.ts";
 
 const reports = ["report.html", "report.md", "junit.xml", "ctrf.json"];
 

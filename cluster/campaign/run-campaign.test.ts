@@ -18,7 +18,7 @@ import type { Driver } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 import { loadRegistries } from "../registry/registry.ts";
 import type { SimSummary } from "../run/execute/sim-summary.ts";
-import { openJournalFile } from "../run/lifecycle/journal-file.ts";
+import { openJournalFile } from "../run/lifecycle/saved/journal-file.ts";
 import type { Simulator } from "../run/run-request.ts";
 import { openFolder } from "./open-folder.ts";
 import { runCampaign } from "./run-campaign.ts";

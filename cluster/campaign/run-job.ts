@@ -14,7 +14,7 @@ import { readDigest } from "../../reports/campaign/files/read-digest.ts";
 import type { StatusFileWriter } from "../../reports/campaign/files/status-file.ts";
 import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
 import { InputError } from "../interfaces/errors.ts";
-import { scaled } from "../interfaces/timeout-scale.ts";
+import { scaled } from "../interfaces/utilities/timeout-scale.ts";
 import { codeOf, isDiskFull } from "../run/execute/error-kind.ts";
 import { executeInMemory, executeRun, withFolder } from "../run/execute/executor.ts";
 import { keepResult } from "../run/execute/salvage-finding.ts";

@@ -10,7 +10,7 @@ import { attemptsOf } from "../../reports/campaign/findings/shrinks.ts";
 import { formatDuration } from "../../reports/wording/campaign-format.ts";
 import { plural } from "../../reports/wording/describe.ts";
 import { budgetsMs } from "../diagnose/shrink/policy.ts";
-import { hideSecrets } from "../interfaces/secrets.ts";
+import { hideSecrets } from "../interfaces/secrets/secrets.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 import type { CampaignRecord } from "./open-record.ts";
 import type { JobRequest } from "./run-job.ts";

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Command } from "commander";
 import t from "tap";
-import { projectRoot } from "../interfaces/project.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 import { blocksOf, fence, runExamples, writeExamples } from "../testing/manual.ts";
 import { commands } from "./command-table.ts";
 import { callCliIn } from "./testing/call-cli.ts";

@@ -4,7 +4,7 @@ import { Ajv } from "ajv";
 import t from "tap";
 import { parse } from "yaml";
 import { load, problemsOf } from "../../workloads/testing/small-workload.ts";
-import { projectRoot } from "../interfaces/project.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 import { run } from "./library.ts";
 import { callCli } from "./testing/call-cli.ts";
 

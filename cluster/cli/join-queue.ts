@@ -10,7 +10,7 @@ import type { QueuedRun } from "../campaign/queue/queued-run.ts";
 import { openRemoteExecutor, type RemoteExecutor } from "../campaign/queue/remote-executor.ts";
 import { whyNoWorker } from "../campaign/queue/watch-queue.ts";
 import type { Driver, DriverName } from "../interfaces/control.ts";
-import { projectVersion } from "../interfaces/project.ts";
+import { projectVersion } from "../interfaces/utilities/project.ts";
 import { typedCommand } from "../run/planning/repeat-command.ts";
 import type { WithSystems } from "../run/prepare/with-system.ts";
 import { checkDriverName, remoteDriver, workerDriverDefault } from "./choose-driver.ts";

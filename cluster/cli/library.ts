@@ -1,7 +1,7 @@
 import { isMapping } from "../../workloads/yaml/yaml-source.ts";
-import { withEnvironment } from "../interfaces/environment.ts";
 import { InputError } from "../interfaces/errors.ts";
-import { learnSecret } from "../interfaces/secrets.ts";
+import { learnSecret } from "../interfaces/secrets/secrets.ts";
+import { withEnvironment } from "../interfaces/utilities/environment.ts";
 import { isSecretName } from "../system-files/system-secrets.ts";
 import { reviewRun } from "./review-run.ts";
 import type { RunOutcome } from "./run-outcome.ts";

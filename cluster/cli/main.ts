@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { Command, CommanderError } from "commander";
-import { projectRoot, projectVersion } from "../interfaces/project.ts";
-import { checkTimeoutScale } from "../interfaces/timeout-scale.ts";
+import { projectRoot, projectVersion } from "../interfaces/utilities/project.ts";
+import { checkTimeoutScale } from "../interfaces/utilities/timeout-scale.ts";
 import { commandGroups } from "./command-table.ts";
 import { exitCodes, worstExitCode } from "./terminal/exit-code.ts";
 import { acceptFormerFlags, withTypedFlags } from "./terminal/former-flags.ts";

@@ -8,7 +8,7 @@ import { requireEngine } from "../drivers/docker/engine/engine.ts";
 import { ensureNodeImage } from "../drivers/docker/engine/node-image.ts";
 import { requireDocker } from "../drivers/docker/testing/require-docker.ts";
 import { useWasiGo } from "../guests/wasi/testing/use-wasi-go.ts";
-import { projectRoot } from "../interfaces/project.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 import { requireGo } from "../labs/testing/require-go.ts";
 import { useOwnCache } from "../labs/testing/use-own-cache.ts";
 import { writeLab } from "../labs/testing/write-lab.ts";

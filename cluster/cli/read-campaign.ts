@@ -3,7 +3,7 @@ import { stringify } from "yaml";
 import { type Campaign, loadCampaign } from "../../workloads/reader/load-campaign.ts";
 import { readWorkloads } from "../../workloads/reader/read-workloads.ts";
 import { mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
-import { projectRoot } from "../interfaces/project.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 import type { FullRegistries } from "../registry/registry.ts";
 import { findByName } from "../run/planning/find-by-name.ts";
 import type { NamedFile } from "../run/prepare/named-file.ts";

@@ -16,7 +16,7 @@ import { pathOf, storedTrial } from "../diagnose/run-candidate.ts";
 import { withFaults } from "../diagnose/shrink/failing-run.ts";
 import type { Candidate, TrialResult } from "../diagnose/trial.ts";
 import { InputError } from "../interfaces/errors.ts";
-import { projectVersion } from "../interfaces/project.ts";
+import { projectVersion } from "../interfaces/utilities/project.ts";
 import { folderCommand } from "../run/planning/repeat-command.ts";
 import { trustRun } from "../system-files/archive/trusted-runs.ts";
 import { openTestbed } from "./choose-driver.ts";

@@ -8,9 +8,9 @@ import t from "tap";
 import type { CampaignRun } from "../../reports/campaign/campaign.ts";
 import { rebuildReports } from "../campaign/rebuild-reports.ts";
 import { openFailure } from "../diagnose/failure.ts";
-import { isHistoryMasked } from "../interfaces/history-secrets.ts";
-import { maskResult } from "../interfaces/mask-data.ts";
-import { addSecret } from "../interfaces/secrets.ts";
+import { isHistoryMasked } from "../interfaces/secrets/history-secrets.ts";
+import { maskResult } from "../interfaces/secrets/mask-data.ts";
+import { addSecret } from "../interfaces/secrets/secrets.ts";
 import { runCli } from "../testing/cli.ts";
 
 /** No escaping changes the marker, and messages abridge a value of this length. */

@@ -5,7 +5,7 @@ import { runOutcome } from "../../reports/outcome.ts";
 import { newLine } from "../../workloads/clients/recorder.ts";
 import type { Driver } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
-import { openJournalFile } from "../run/lifecycle/journal-file.ts";
+import { openJournalFile } from "../run/lifecycle/saved/journal-file.ts";
 import { executeSingleRun, prepareSingleRun } from "./single-run.ts";
 
 /** A run whose disk fills up after one read with this outcome. */

@@ -9,7 +9,7 @@ import { readRunLog } from "../../reports/campaign/files/run-log.ts";
 import { serveStore } from "../../reports/server/server.ts";
 import { readRate, readShrunk } from "../../reports/store/diagnosis.ts";
 import { readRun } from "../../reports/store/run-folder.ts";
-import { projectRoot } from "../interfaces/project.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 import { callCli } from "./testing/call-cli.ts";
 
 // `testdata/README.md` says what each release wrote.

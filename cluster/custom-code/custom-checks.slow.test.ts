@@ -2,7 +2,7 @@ import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import t, { type Test } from "tap";
-import { splitWords } from "../interfaces/split-words.ts";
+import { splitWords } from "../interfaces/utilities/split-words.ts";
 import { startCli } from "../testing/cli.ts";
 import { runExamples, writeExamples } from "../testing/manual.ts";
 

@@ -5,10 +5,10 @@ import { type CustomCheck, customCheckOf } from "../../workloads/custom-check.ts
 import { faultFilesIn } from "../../workloads/fault-files.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { InputError } from "../interfaces/errors.ts";
-import { outputSummary } from "../interfaces/output-summary.ts";
-import { projectRoot } from "../interfaces/project.ts";
-import { splitWords } from "../interfaces/split-words.ts";
-import { scaled } from "../interfaces/timeout-scale.ts";
+import { outputSummary } from "../interfaces/utilities/output-summary.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
+import { splitWords } from "../interfaces/utilities/split-words.ts";
+import { scaled } from "../interfaces/utilities/timeout-scale.ts";
 import { notStoredAdvice } from "../system-files/archive/not-stored.ts";
 import type { ModuleJob } from "./module-process.ts";
 import { malformed, readResult } from "./read-result.ts";

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import type { Readable } from "node:stream";
-import { environment } from "../interfaces/environment.ts";
+import { environment } from "../interfaces/utilities/environment.ts";
 
 export type ProcessJob = {
   readonly words: readonly string[];

@@ -1,7 +1,7 @@
 import t from "tap";
 import type { RunResult } from "../../reports/result.ts";
 import { ClusterError } from "../interfaces/errors.ts";
-import { createRng } from "../interfaces/rng.ts";
+import { createRng } from "../interfaces/utilities/rng.ts";
 import { bisect } from "./bisect.ts";
 import { kindsOf } from "./failure.ts";
 import { cleanRunsNeeded, describeRate, missChance, noRuns } from "./rate.ts";

@@ -14,7 +14,7 @@ import { durationIn } from "../../workloads/yaml/units.ts";
 import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
 import { type Mapping, mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
-import { imageFact, theNodes } from "../interfaces/planned-images.ts";
+import { imageFact, theNodes } from "../interfaces/utilities/planned-images.ts";
 
 type Checked = Pick<RunResult, "subject" | "bug" | "checks">;
 

@@ -1,7 +1,7 @@
 import type { Link, LinkState } from "../interfaces/control.ts";
 import type { LinkShape } from "../interfaces/link-shape.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
-import { scaled } from "../interfaces/timeout-scale.ts";
+import { scaled } from "../interfaces/utilities/timeout-scale.ts";
 import type { AskAgent } from "./agent/agent-protocol.ts";
 import { memberOf } from "./real-control.ts";
 

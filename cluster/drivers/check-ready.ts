@@ -1,7 +1,6 @@
 import { messageOf } from "porcupine-ts";
 import type { BootOptions } from "../interfaces/control.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
-import { plainText } from "../interfaces/plain-text.ts";
 import {
   type CommandProbe,
   probeOf,
@@ -10,6 +9,7 @@ import {
   type ReadyProbes,
 } from "../interfaces/ready.ts";
 import { durationText } from "../interfaces/timeouts.ts";
+import { plainText } from "../interfaces/utilities/plain-text.ts";
 import { type CommandEnd, describeFailure } from "./command-end.ts";
 import type { NodeOutput } from "./node-output.ts";
 import type { RealNode } from "./real-node.ts";

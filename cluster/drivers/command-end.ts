@@ -1,6 +1,6 @@
 import type { NodeName } from "../interfaces/node-env.ts";
-import { outputSummary } from "../interfaces/output-summary.ts";
-import { scaled } from "../interfaces/timeout-scale.ts";
+import { outputSummary } from "../interfaces/utilities/output-summary.ts";
+import { scaled } from "../interfaces/utilities/timeout-scale.ts";
 
 /** How long a command of a system file may take before it is stopped. */
 export const commandWithinMs: number = scaled(30_000);

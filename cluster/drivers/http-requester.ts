@@ -1,6 +1,10 @@
 import { Agent, request as httpRequest } from "node:http";
-import { exchangeHttp, type HttpEnd, type HttpFailure } from "../interfaces/http-exchange.ts";
 import type { Address, NodeName, Outcome, Requester } from "../interfaces/node-env.ts";
+import {
+  exchangeHttp,
+  type HttpEnd,
+  type HttpFailure,
+} from "../interfaces/utilities/http-exchange.ts";
 
 /**
  * Sends clients' requests to nodes over HTTP/1.1, on connections that are kept alive; one request at a

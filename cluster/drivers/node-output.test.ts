@@ -1,6 +1,6 @@
 import t from "tap";
 import { processExit } from "../interfaces/exits.ts";
-import { addSecret } from "../interfaces/secrets.ts";
+import { addSecret } from "../interfaces/secrets/secrets.ts";
 import { createReadyCheck } from "./check-ready.ts";
 import { commandError } from "./command-end.ts";
 import { createNodeOutput } from "./node-output.ts";

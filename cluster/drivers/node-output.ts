@@ -6,7 +6,7 @@ import type { BootOptions } from "../interfaces/control.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { probeOf } from "../interfaces/ready.ts";
 import type { NodeListener } from "../interfaces/run-events.ts";
-import { hideSecrets } from "../interfaces/secrets.ts";
+import { hideSecrets } from "../interfaces/secrets/secrets.ts";
 
 /** Receives what one process prints, from its start to its end. */
 export type OutputSink = {

@@ -2,7 +2,7 @@ import type { Control } from "../interfaces/control.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
 import type { NodeName, Requester } from "../interfaces/node-env.ts";
 import { crashLine, crashPath } from "../interfaces/node-launch.ts";
-import { scaled } from "../interfaces/timeout-scale.ts";
+import { scaled } from "../interfaces/utilities/timeout-scale.ts";
 
 const answerWithinMs = scaled(2000);
 

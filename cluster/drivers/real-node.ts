@@ -1,7 +1,7 @@
 import type { ClockSetting } from "../interfaces/control.ts";
 import type { ProbeProcess } from "../interfaces/node-env.ts";
 import type { NodeFile } from "../interfaces/node-launch.ts";
-import { scaled } from "../interfaces/timeout-scale.ts";
+import { scaled } from "../interfaces/utilities/timeout-scale.ts";
 
 /** How long a node has to exit after SIGTERM, as with `docker stop`. */
 export const terminateWithinMs: number = scaled(10_000);

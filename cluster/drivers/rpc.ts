@@ -1,6 +1,6 @@
 import { EventEmitter, once } from "node:events";
 import { createInterface, type Interface } from "node:readline";
-import { scaled } from "../interfaces/timeout-scale.ts";
+import { scaled } from "../interfaces/utilities/timeout-scale.ts";
 
 /** A request from one process to another. Responses may arrive out of order. */
 export type RpcRequest<Command> = { readonly id: number; readonly command: Command };

@@ -1,6 +1,6 @@
 import { messageOf } from "porcupine-ts";
 import type { CommandCheck, CommandOutcome } from "../interfaces/command-checks.ts";
-import { outputSummary } from "../interfaces/output-summary.ts";
+import { outputSummary } from "../interfaces/utilities/output-summary.ts";
 import { commandWithinMs, describeFailure } from "./command-end.ts";
 import type { Shell } from "./shell.ts";
 

@@ -4,9 +4,9 @@ import type { SetupStep } from "../interfaces/container.ts";
 import type { BootOptions } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
-import { outputSummary } from "../interfaces/output-summary.ts";
-import { scaled } from "../interfaces/timeout-scale.ts";
 import { durationText, raiseTimeout } from "../interfaces/timeouts.ts";
+import { outputSummary } from "../interfaces/utilities/output-summary.ts";
+import { scaled } from "../interfaces/utilities/timeout-scale.ts";
 import { noShell, type ScriptEnd, type Shell } from "./shell.ts";
 
 const pauseMs = 250;

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { addSecret } from "../interfaces/secrets.ts";
+import { addSecret } from "../interfaces/secrets/secrets.ts";
 import { readTail } from "./read-tail.ts";
 import { type FileSource, saveFiles } from "./save-files.ts";
 

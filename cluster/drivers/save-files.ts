@@ -1,8 +1,8 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { clipLog, logBytesMax } from "../interfaces/clip-log.ts";
 import type { NodeFile } from "../interfaces/node-launch.ts";
-import { hideSecretBytes } from "../interfaces/secrets.ts";
+import { hideSecretBytes } from "../interfaces/secrets/secrets.ts";
+import { clipLog, logBytesMax } from "../interfaces/utilities/clip-log.ts";
 import type { RealNode } from "./real-node.ts";
 
 /** A node, or a container next to the nodes. */

@@ -1,4 +1,4 @@
-import { createRng } from "../interfaces/rng.ts";
+import { createRng } from "../interfaces/utilities/rng.ts";
 import type { Guest, StartGuest } from "./guest.ts";
 
 /** With the random part of under a millisecond, this keeps two starts in different milliseconds. */

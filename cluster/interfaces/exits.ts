@@ -1,6 +1,6 @@
 import { constants } from "node:os";
 import type { NodeName } from "./node-env.ts";
-import { plainText } from "./plain-text.ts";
+import { plainText } from "./utilities/plain-text.ts";
 
 /** An exit of a node's program that no fault caused. */
 export type Exit = {

@@ -1,5 +1,5 @@
 import type { NodeName } from "./node-env.ts";
-import type { Rng } from "./rng.ts";
+import type { Rng } from "./utilities/rng.ts";
 
 /** An event that a fault, a script step or a phase waits for. */
 export type Trigger =

@@ -12,7 +12,7 @@ import {
 import { join } from "node:path";
 import { execa } from "execa";
 import { InputError } from "../interfaces/errors.ts";
-import { projectRoot } from "../interfaces/project.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 import type { Course } from "./find-labs.ts";
 import type { Lab } from "./labs.ts";
 import { explainMissingNames, findReplacedFiles } from "./replaced-files.ts";

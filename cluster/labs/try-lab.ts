@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { InputError } from "../interfaces/errors.ts";
 import { type ProcessExit, processExit } from "../interfaces/exits.ts";
-import { scaled } from "../interfaces/timeout-scale.ts";
+import { scaled } from "../interfaces/utilities/timeout-scale.ts";
 import { floodIn } from "./find-flood.ts";
 import type { Lab } from "./labs.ts";
 

@@ -1,6 +1,5 @@
 import { isMapping } from "../../workloads/yaml/yaml-source.ts";
 import type { Json, Outcome } from "../interfaces/node-env.ts";
-import { createRng } from "../interfaces/rng.ts";
 import type {
   Client,
   ClientContext,
@@ -8,6 +7,7 @@ import type {
   Invocation,
   Subject,
 } from "../interfaces/subject.ts";
+import { createRng } from "../interfaces/utilities/rng.ts";
 import { type Body, definiteErrors, errorNames, excerpt, isOptionalId } from "./protocol.ts";
 import type { WorkloadName } from "./workloads.ts";
 

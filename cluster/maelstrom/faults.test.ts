@@ -2,7 +2,7 @@ import t from "tap";
 import { FaultIds } from "../../nemesis/plan/fault-ids.ts";
 import { planFaults } from "../../nemesis/plan/plan-faults.ts";
 import { parseNemesis } from "../../workloads/reader/convert-nemesis.ts";
-import { createRng } from "../interfaces/rng.ts";
+import { createRng } from "../interfaces/utilities/rng.ts";
 import { scheduleOf } from "./faults.ts";
 
 const spec = parseNemesis(scheduleOf(["partition"], 5, 10_000));

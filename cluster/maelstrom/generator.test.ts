@@ -1,7 +1,7 @@
 import t from "tap";
 import type { Caller } from "../../workloads/clients/generators/model-generator.ts";
 import type { Workload } from "../../workloads/workload.ts";
-import { createRng } from "../interfaces/rng.ts";
+import { createRng } from "../interfaces/utilities/rng.ts";
 import { createGenerator } from "./generator.ts";
 import type { WorkloadName } from "./workloads.ts";
 

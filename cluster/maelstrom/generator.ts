@@ -1,13 +1,13 @@
 import type { MicroOperation } from "porcupine-ts";
+import { objectsOf } from "../../workloads/clients/application/objects.ts";
 import type { Generator } from "../../workloads/clients/generator.ts";
 import type { Caller, Target } from "../../workloads/clients/generators/model-generator.ts";
 import { createTransactions } from "../../workloads/clients/generators/transactions.ts";
 import { createKeyChooser, createWeightedChooser } from "../../workloads/clients/key-chooser.ts";
-import { objectsOf } from "../../workloads/clients/objects.ts";
 import type { KeysSpec, OperationSpec } from "../../workloads/operation-spec.ts";
 import type { Workload } from "../../workloads/workload.ts";
-import type { Rng } from "../interfaces/rng.ts";
 import type { Invocation } from "../interfaces/subject.ts";
+import type { Rng } from "../interfaces/utilities/rng.ts";
 import type { WorkloadName } from "./workloads.ts";
 
 /** Maelstrom's final polls end after 10 s. */

@@ -1,6 +1,6 @@
 import type { TrafficLog } from "../../reports/traffic/traffic-log.ts";
 import type { Json, NodeEnv, NodeName } from "../interfaces/node-env.ts";
-import type { Rng } from "../interfaces/rng.ts";
+import type { Rng } from "../interfaces/utilities/rng.ts";
 import type { HostedRequest } from "../simulator/hosted.ts";
 import type { BackgroundFaults } from "../simulator/world/background-faults.ts";
 import { drawDelayNs } from "../simulator/world/network.ts";

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Json } from "../interfaces/node-env.ts";
-import type { Rng } from "../interfaces/rng.ts";
+import type { Rng } from "../interfaces/utilities/rng.ts";
 import { type Body, formatExactly } from "./protocol.ts";
 
 /** Returns the response to a node's request. Calls `onStale` if the key's latest value would have given another one. */

@@ -1,4 +1,4 @@
-import { siblingModule } from "../interfaces/project.ts";
+import { siblingModule } from "../interfaces/utilities/project.ts";
 
 /**
  * The module whose `runNode` runs a subject's program on a real clock, network and disk. Drivers bundle it with the program,

@@ -1,6 +1,6 @@
 import t from "tap";
 import type { NodeOptions } from "../interfaces/program.ts";
-import { createRng } from "../interfaces/rng.ts";
+import { createRng } from "../interfaces/utilities/rng.ts";
 import { drawBackgroundFaults } from "./draw-background-faults.ts";
 
 /** Returns the largest drift between any two clocks across many worlds, in thousandths. */

@@ -1,5 +1,5 @@
 import type { NodeOptions } from "../interfaces/program.ts";
-import type { Rng } from "../interfaces/rng.ts";
+import type { Rng } from "../interfaces/utilities/rng.ts";
 import type { BackgroundFaults } from "./world/background-faults.ts";
 
 /**

@@ -2,8 +2,8 @@ import t from "tap";
 import { faultRecords } from "../../nemesis/verdict/fault-records.ts";
 import { type Control, type Done, type Link, linkKey } from "../interfaces/control.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
-import { createRng } from "../interfaces/rng.ts";
 import { oneGroup } from "../interfaces/topology.ts";
+import { createRng } from "../interfaces/utilities/rng.ts";
 import {
   type Absence,
   type CorePlan,

@@ -1,9 +1,9 @@
 import type { FaultRecord } from "../../nemesis/verdict/fault-records.ts";
-import { forEach } from "../interfaces/callbacks.ts";
 import type { Control, Done, Link } from "../interfaces/control.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
-import type { Rng } from "../interfaces/rng.ts";
 import { membersOf, quorumSize, type Topology } from "../interfaces/topology.ts";
+import { forEach } from "../interfaces/utilities/callbacks.ts";
+import type { Rng } from "../interfaces/utilities/rng.ts";
 
 /**
  * How the other nodes are excluded while the core must serve. They are either stopped, or running but cut off in one or both

@@ -2,12 +2,12 @@ import type { RoleTurn } from "../../reports/campaign/coverage.ts";
 import type { Lives } from "../../reports/nodes/fault-holds.ts";
 import { messageLine, recordMessages } from "../built-in/node-runtime/network/record-messages.ts";
 import { createInvariants, type Invariants } from "../built-in/raft/invariants.ts";
-import { clipLog, logBytesMax } from "../interfaces/clip-log.ts";
 import type { Counter } from "../interfaces/counters.ts";
 import type { NodeName, TraceRecord } from "../interfaces/node-env.ts";
 import type { NodeProgram } from "../interfaces/program.ts";
 import type { ProtocolWatch } from "../interfaces/protocol.ts";
 import type { Subject } from "../interfaces/subject.ts";
+import { clipLog, logBytesMax } from "../interfaces/utilities/clip-log.ts";
 import type { World } from "./world/world.ts";
 
 /** Receives the lines that the nodes write. Messages are recorded only if it has a method for them. */

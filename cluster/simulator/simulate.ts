@@ -10,20 +10,20 @@ import { withShadowDisk } from "../built-in/raft/invariants/shadow-disk.ts";
 import type { Invariants } from "../built-in/raft/invariants.ts";
 import { ClusterError, InputError } from "../interfaces/errors.ts";
 import type { Exit } from "../interfaces/exits.ts";
-import { formatCount } from "../interfaces/format-count.ts";
 import type { NodeProgram } from "../interfaces/program.ts";
 import type { ProtocolWatch } from "../interfaces/protocol.ts";
-import { createRng } from "../interfaces/rng.ts";
 import type { Subject } from "../interfaces/subject.ts";
 import { nodeNames } from "../interfaces/topology.ts";
-import { awaitHealth } from "../run/lifecycle/await-health.ts";
+import { formatCount } from "../interfaces/utilities/format-count.ts";
+import { createRng } from "../interfaces/utilities/rng.ts";
+import { awaitHealth } from "../run/lifecycle/stages/await-health.ts";
 import {
   type ClientsAndNemesis,
   createClientsAndNemesis,
   type RunContext,
-} from "../run/lifecycle/clients-and-nemesis.ts";
-import { demandLiveness, livenessTerms } from "../run/lifecycle/demand-liveness.ts";
-import { runStages } from "../run/lifecycle/run-stages.ts";
+} from "../run/lifecycle/stages/clients-and-nemesis.ts";
+import { demandLiveness, livenessTerms } from "../run/lifecycle/stages/demand-liveness.ts";
+import { runStages } from "../run/lifecycle/stages/run-stages.ts";
 import { healsMajority } from "../run/planning/resolve-terms.ts";
 import type { Load } from "../run/run-request.ts";
 import { followEvents } from "./follow-events.ts";

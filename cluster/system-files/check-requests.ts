@@ -1,6 +1,6 @@
 import type { Diagnostic, Path } from "../../workloads/yaml/diagnostic.ts";
+import { checkLookupKind } from "./application/program-lookups.ts";
 import { customKeys, parseCustomOperations, writtenOperations } from "./custom-operations.ts";
-import { checkLookupKind } from "./program-lookups.ts";
 import { runningPlaces } from "./running-nodes.ts";
 import type { SystemConfig } from "./system-config.ts";
 

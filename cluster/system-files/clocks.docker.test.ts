@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import t from "tap";
 import { requireDocker } from "../drivers/docker/testing/require-docker.ts";
-import { projectRoot } from "../interfaces/project.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 import { startCli } from "../testing/cli.ts";
 
 // etcd is written in Go, so a preloaded library cannot change its clock.

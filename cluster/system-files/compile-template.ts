@@ -2,7 +2,7 @@ import { compileFunction, createContext } from "node:vm";
 import { type AnyNode, type Expression, type Node, parseExpressionAt } from "acorn";
 import { messageOf } from "porcupine-ts";
 import type { Path } from "../../workloads/yaml/diagnostic.ts";
-import { addSecret, containsSecret } from "../interfaces/secrets.ts";
+import { addSecret, containsSecret } from "../interfaces/secrets/secrets.ts";
 import { findField } from "./html-forms.ts";
 
 /**

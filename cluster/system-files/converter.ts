@@ -3,7 +3,6 @@ import { resolve } from "node:path";
 import { messageOf } from "porcupine-ts";
 import { type ImageConfig, imageSource } from "../../workloads/reader/image.ts";
 import type { Diagnostic, Path } from "../../workloads/yaml/diagnostic.ts";
-import { mapValues } from "../interfaces/callbacks.ts";
 import type {
   CommandConfig,
   ContainerPlan,
@@ -14,9 +13,10 @@ import type {
 } from "../interfaces/container.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
-import { readBytes } from "../interfaces/sizes.ts";
-import { splitWords } from "../interfaces/split-words.ts";
 import { labelOf, type Topology } from "../interfaces/topology.ts";
+import { mapValues } from "../interfaces/utilities/callbacks.ts";
+import { readBytes } from "../interfaces/utilities/sizes.ts";
+import { splitWords } from "../interfaces/utilities/split-words.ts";
 import { filesOutside } from "./clients/files-outside.ts";
 import { findExpiry, type Tls } from "./clients/tls.ts";
 import {

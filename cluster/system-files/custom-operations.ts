@@ -12,8 +12,8 @@ import {
   when,
 } from "../../workloads/yaml/schema.ts";
 import { isMapping } from "../../workloads/yaml/yaml-source.ts";
-import { mapValues } from "../interfaces/callbacks.ts";
 import type { CustomArgument, CustomOperations } from "../interfaces/custom-operations.ts";
+import { mapValues } from "../interfaces/utilities/callbacks.ts";
 import type { OperationConfig, SystemConfig } from "./system-config.ts";
 
 const from: Schema = {

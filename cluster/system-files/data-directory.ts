@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { type Diagnostic, type Path, unexpected } from "../../workloads/yaml/diagnostic.ts";
 import { key, mapping, type Schema, when } from "../../workloads/yaml/schema.ts";
-import { readBytes, sizePattern } from "../interfaces/sizes.ts";
+import { readBytes, sizePattern } from "../interfaces/utilities/sizes.ts";
 
 export type DataConfig = string | { readonly path?: string; readonly size?: string };
 

@@ -4,7 +4,7 @@ import { sizeSchema } from "../../workloads/reader/operation-schema.ts";
 import { withAlias } from "../../workloads/yaml/aliases.ts";
 import { boolean, type KeySchemas, key, oneOf } from "../../workloads/yaml/schema.ts";
 import { aliases } from "../interfaces/aliases.ts";
-import { readBytes } from "../interfaces/sizes.ts";
+import { readBytes } from "../interfaces/utilities/sizes.ts";
 import { builtInModels } from "./custom-operations.ts";
 import { defaultFaults, optionalFaults } from "./default-workload.ts";
 import { runningPlaces } from "./running-nodes.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { gunzipSync, inflateRawSync } from "node:zlib";
 import t from "tap";
 import { requireDocker } from "../drivers/docker/testing/require-docker.ts";
-import { projectRoot } from "../interfaces/project.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 import { startCli } from "../testing/cli.ts";
 
 /** It looks different in JSON, in URLs and in base64. */

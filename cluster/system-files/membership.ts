@@ -3,8 +3,8 @@ import { type Diagnostic, unexpected } from "../../workloads/yaml/diagnostic.ts"
 import { integer, type KeySchemas, key, sentence } from "../../workloads/yaml/schema.ts";
 import type { MemberPlan, NodePlace } from "../interfaces/container.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
-import { splitWords } from "../interfaces/split-words.ts";
 import { nodeNames } from "../interfaces/topology.ts";
+import { splitWords } from "../interfaces/utilities/split-words.ts";
 import { countOf, roleFiles } from "./roles/role-files.ts";
 import type { SystemConfig } from "./system-config.ts";
 

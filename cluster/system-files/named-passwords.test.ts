@@ -3,10 +3,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { models, type Op } from "porcupine-ts";
 import t from "tap";
-import { notedSecrets, noteSecrets } from "../interfaces/history-secrets.ts";
-import { maskOp } from "../interfaces/mask-data.ts";
-import { hideSecrets } from "../interfaces/secrets.ts";
-import { readStarts, saveStarts } from "../run/lifecycle/saved-starts.ts";
+import { notedSecrets, noteSecrets } from "../interfaces/secrets/history-secrets.ts";
+import { maskOp } from "../interfaces/secrets/mask-data.ts";
+import { hideSecrets } from "../interfaces/secrets/secrets.ts";
+import { readStarts, saveStarts } from "../run/lifecycle/saved/saved-starts.ts";
 import { keepSystem, readArchivedSystem } from "./archive/archived-system.ts";
 import { readSystem } from "./read-system.ts";
 

@@ -1,7 +1,7 @@
-import { mapValues } from "../interfaces/callbacks.ts";
 import { type LocalPlace, type NodePlace, planOf } from "../interfaces/container.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
 import type { Topology } from "../interfaces/topology.ts";
+import { mapValues } from "../interfaces/utilities/callbacks.ts";
 import type { Template } from "./compile-template.ts";
 import type { System } from "./system.ts";
 import type { SystemConfig } from "./system-config.ts";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import t from "tap";
 import { requireDocker } from "../drivers/docker/testing/require-docker.ts";
-import { projectRoot } from "../interfaces/project.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 import { startCli } from "../testing/cli.ts";
 
 // One of the pairs that `npm run track-record -- --durability` measures.

@@ -18,10 +18,13 @@ import {
   parseYamlSource,
   type YamlSource,
 } from "../../workloads/yaml/yaml-source.ts";
-import { mapValues } from "../interfaces/callbacks.ts";
 import { InputError } from "../interfaces/errors.ts";
-import { learnUrlPasswords } from "../interfaces/secrets.ts";
+import { learnUrlPasswords } from "../interfaces/secrets/secrets.ts";
+import { mapValues } from "../interfaces/utilities/callbacks.ts";
 import { allVariants, type Variant } from "../interfaces/variants.ts";
+import { checkJourneys, withSteps } from "./application/journeys.ts";
+import { checkLoad, withoutOtherLoad } from "./application/suite/suite-key.ts";
+import { checkUsers } from "./application/users.ts";
 import { checkClient, checkGuarantees } from "./check-model.ts";
 import { checkRequests, warnAnswers } from "./check-requests.ts";
 import { checkCompose } from "./compose/check-compose.ts";
@@ -32,7 +35,6 @@ import type { Context } from "./converter.ts";
 import { checkCustomOperations, checkOperationNames } from "./custom-operations.ts";
 import { checkData, type DataConfig, dataOf } from "./data-directory.ts";
 import { isIsolationLevel } from "./guarantees.ts";
-import { checkJourneys, withSteps } from "./journeys.ts";
 import { checkKubernetesKeys, withoutContainers } from "./kubernetes/kubernetes-keys.ts";
 import { type Kubernetes, readKubernetes } from "./kubernetes/read-kubernetes.ts";
 import { readText } from "./read-text.ts";
@@ -41,14 +43,12 @@ import { entryPorts, isApplication, withServiceRoles } from "./roles/application
 import { checkTopology } from "./roles/check-topology.ts";
 import { roleFiles, withAllNodes } from "./roles/role-files.ts";
 import { checkRunningNodes, ownNodeKeys, runningPlaces } from "./running-nodes.ts";
-import { checkLoad, withoutOtherLoad } from "./suite/suite-key.ts";
 import type { System, SystemPart } from "./system.ts";
 import { checkSystemChecks, readSystemChecks } from "./system-checks.ts";
 import type { RoleConfig, SystemConfig } from "./system-config.ts";
 import { systemSchema } from "./system-schema.ts";
 import { textToKeep } from "./system-secrets.ts";
 import { checkTimeouts } from "./timeouts.ts";
-import { checkUsers } from "./users.ts";
 import { chooseVariant } from "./variants.ts";
 import { checkVersions } from "./versions.ts";
 import { warnCertificates } from "./warn-certificates.ts";

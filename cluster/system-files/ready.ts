@@ -3,8 +3,8 @@ import { type Diagnostic, type Path, unexpected } from "../../workloads/yaml/dia
 import { parseDurationMs } from "../../workloads/yaml/units.ts";
 import type { CommandConfig, NodePlace } from "../interfaces/container.ts";
 import type { Readiness, ReadyProbe } from "../interfaces/ready.ts";
-import { scaled } from "../interfaces/timeout-scale.ts";
 import { durationText } from "../interfaces/timeouts.ts";
+import { scaled } from "../interfaces/utilities/timeout-scale.ts";
 import { Connections } from "./clients/connections.ts";
 import type { TextOutcome } from "./clients/exchange-text.ts";
 import { fillRequest, isSuccess, responseValues } from "./clients/http-messages.ts";

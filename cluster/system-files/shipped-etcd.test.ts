@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { models } from "porcupine-ts";
 import t from "tap";
-import { projectRoot } from "../interfaces/project.ts";
 import type { Completion } from "../interfaces/subject.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 import { openHttpClient } from "./clients/open-http-client.ts";
 import { VersionNumbers } from "./clients/version-numbers.ts";
 import { readSystem } from "./read-system.ts";

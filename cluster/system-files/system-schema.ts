@@ -17,6 +17,8 @@ import {
   when,
 } from "../../workloads/yaml/schema.ts";
 import { aliases } from "../interfaces/aliases.ts";
+import { standInsSchema } from "./application/stand-ins/stand-in-schema.ts";
+import { loadSchema } from "./application/suite/suite-key.ts";
 import { drainedSchema, invariantSchema } from "./command-checks.ts";
 import { dataSchema } from "./data-directory.ts";
 import { guaranteeKeys } from "./guarantees.ts";
@@ -33,8 +35,6 @@ import {
   users,
 } from "./request-schemas.ts";
 import { topologyKeys } from "./roles/topology-schema.ts";
-import { standInsSchema } from "./stand-ins/stand-in-schema.ts";
-import { loadSchema } from "./suite/suite-key.ts";
 import { timeoutsSchema } from "./timeouts.ts";
 import { variantsSchema } from "./variants.ts";
 import { versionsSchema } from "./versions.ts";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { models } from "porcupine-ts";
 import t from "tap";
-import { addSecret, hideSecretBytes, hideSecrets } from "../interfaces/secrets.ts";
+import { addSecret, hideSecretBytes, hideSecrets } from "../interfaces/secrets/secrets.ts";
 import { readSystem } from "./read-system.ts";
 import { etagOperations } from "./testing/etag-store.ts";
 

@@ -2,11 +2,11 @@ import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { stringify } from "yaml";
 import { isMapping, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
-import { mapValues } from "../interfaces/callbacks.ts";
-import { environment } from "../interfaces/environment.ts";
-import { addToken } from "../interfaces/mask-data.ts";
-import { isSecretValue } from "../interfaces/secret-objects.ts";
-import { addName, addSecret, hideInField, secretLengthMin } from "../interfaces/secrets.ts";
+import { addToken } from "../interfaces/secrets/mask-data.ts";
+import { isSecretValue } from "../interfaces/secrets/secret-objects.ts";
+import { addName, addSecret, hideInField, secretLengthMin } from "../interfaces/secrets/secrets.ts";
+import { mapValues } from "../interfaces/utilities/callbacks.ts";
+import { environment } from "../interfaces/utilities/environment.ts";
 import { readEnvFile } from "./compose/read-env-file.ts";
 
 /** Names of variables and headers whose values are secrets, wherever they come from. */

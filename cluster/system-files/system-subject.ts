@@ -1,9 +1,10 @@
 import { type ModelName, models } from "../../workloads/models.ts";
 import { InputError } from "../interfaces/errors.ts";
 import type { ClientEnv, NodeName } from "../interfaces/node-env.ts";
-import { plainText } from "../interfaces/plain-text.ts";
 import { adminCommandsAmong } from "../interfaces/running.ts";
 import type { ClientContext, StatusProbe, Subject } from "../interfaces/subject.ts";
+import { plainText } from "../interfaces/utilities/plain-text.ts";
+import { openSuite } from "./application/suite/open-suite.ts";
 import { keepSystem } from "./archive/archived-system.ts";
 import { trustRun } from "./archive/trusted-runs.ts";
 import type { ProgramUser } from "./clients/client-programs.ts";
@@ -19,7 +20,6 @@ import {
 } from "./default-workload.ts";
 import type { Answered, FirstCheck, Numbering } from "./preflight/first-check.ts";
 import { operationLimitMs, runPreflight } from "./preflight/run-preflight.ts";
-import { openSuite } from "./suite/open-suite.ts";
 import { operationsOf, type System } from "./system.ts";
 import { environmentOf } from "./used-environment.ts";
 

@@ -1,5 +1,5 @@
 import t from "tap";
-import { checkTimeoutScale } from "../interfaces/timeout-scale.ts";
+import { checkTimeoutScale } from "../interfaces/utilities/timeout-scale.ts";
 import { parseTimeouts } from "./timeouts.ts";
 
 t.test("the scale applies to default waits, but not to what a file sets or promises", async (t) => {

@@ -1,7 +1,6 @@
 import { type Diagnostic, type Path, unexpected } from "../../workloads/yaml/diagnostic.ts";
 import { duration, key, mapping, type Schema, withDefaults } from "../../workloads/yaml/schema.ts";
 import { parseDurationMs } from "../../workloads/yaml/units.ts";
-import { scaled } from "../interfaces/timeout-scale.ts";
 import {
   callDefaultMs,
   defaultStartMs,
@@ -9,6 +8,7 @@ import {
   durationText,
   type Timeouts,
 } from "../interfaces/timeouts.ts";
+import { scaled } from "../interfaces/utilities/timeout-scale.ts";
 
 type WithDefault = Record<"setup" | "restart" | "failover", string>;
 

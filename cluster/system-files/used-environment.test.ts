@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { hideSecrets } from "../interfaces/secrets.ts";
+import { hideSecrets } from "../interfaces/secrets/secrets.ts";
 import { loadRegistries } from "../registry/registry.ts";
 import { assignments } from "../run/planning/repeat-command.ts";
 import { environmentOfRun, keepSystem, readArchivedSystem } from "./archive/archived-system.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
-import { environment } from "../interfaces/environment.ts";
-import { hideSecrets } from "../interfaces/secrets.ts";
+import { hideSecrets } from "../interfaces/secrets/secrets.ts";
 import type { UsedEnvironment } from "../interfaces/subject.ts";
+import { environment } from "../interfaces/utilities/environment.ts";
 import { isSecret, redactFile } from "./archive/redact.ts";
 import type { System } from "./system.ts";
 import { isSecretName, secretsUsedIn } from "./system-secrets.ts";

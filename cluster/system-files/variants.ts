@@ -3,8 +3,8 @@ import { type Schema, when } from "../../workloads/yaml/schema.ts";
 import { findSchemaProblems } from "../../workloads/yaml/schema-problems.ts";
 import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
 import { type Mapping, mappingIn, type YamlSource } from "../../workloads/yaml/yaml-source.ts";
-import { mapValues } from "../interfaces/callbacks.ts";
 import { InputError } from "../interfaces/errors.ts";
+import { mapValues } from "../interfaces/utilities/callbacks.ts";
 import type { Dimensions, Variant } from "../interfaces/variants.ts";
 
 /** A list of values for templates, or partial system files by name. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { models } from "porcupine-ts";
 import t, { type Test } from "tap";
 import type { ContainerPlan } from "../interfaces/container.ts";
-import { plannedImages, withImagesOfRun } from "../interfaces/planned-images.ts";
+import { plannedImages, withImagesOfRun } from "../interfaces/utilities/planned-images.ts";
 import { keepSystem, readArchivedSystem } from "./archive/archived-system.ts";
 import { readSystem } from "./read-system.ts";
 import type { System } from "./system.ts";

@@ -1,9 +1,9 @@
 import type { Cluster, Driver } from "../interfaces/control.ts";
-import { createHostClock } from "../interfaces/host-clock.ts";
 import type { ClientEnv } from "../interfaces/node-env.ts";
 import type { Subject } from "../interfaces/subject.ts";
 import { nodeNames } from "../interfaces/topology.ts";
-import { untilHealthy } from "../run/lifecycle/await-health.ts";
+import { createHostClock } from "../interfaces/utilities/host-clock.ts";
+import { untilHealthy } from "../run/lifecycle/stages/await-health.ts";
 import type { System } from "../system-files/system.ts";
 import { systemSubject } from "../system-files/system-subject.ts";
 

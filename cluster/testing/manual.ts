@@ -1,7 +1,7 @@
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { callCliIn } from "../cli/testing/call-cli.ts";
-import { projectRoot } from "../interfaces/project.ts";
+import { projectRoot } from "../interfaces/utilities/project.ts";
 
 /** A code block. One with a title is a complete file. */
 type Block = { readonly language: string; readonly title?: string; readonly text: string };

@@ -1,10 +1,10 @@
 import { subject } from "../built-in/raft-kv/subject.ts";
 import { dockerDriver } from "../drivers/docker/docker-driver.ts";
 import type { Capability, Cluster, Link } from "../interfaces/control.ts";
-import { createHostClock } from "../interfaces/host-clock.ts";
 import type { ClientEnv, NodeName } from "../interfaces/node-env.ts";
 import type { Client, Subject } from "../interfaces/subject.ts";
-import { probeStatus, untilHealthy } from "../run/lifecycle/await-health.ts";
+import { createHostClock } from "../interfaces/utilities/host-clock.ts";
+import { probeStatus, untilHealthy } from "../run/lifecycle/stages/await-health.ts";
 
 export type RaftKvCluster = {
   readonly cluster: Cluster;

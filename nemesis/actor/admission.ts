@@ -1,6 +1,6 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
 import { quorumSize, spareCount } from "../../cluster/interfaces/topology.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import { type Effect, marked } from "../effect.ts";
 import type { ClusterView, Fault, Instance } from "../fault.ts";
 import { hasLimits } from "../plan/fault-limits.ts";

@@ -1,5 +1,5 @@
-import { collectByName } from "../../cluster/interfaces/callbacks.ts";
 import type { Timer } from "../../cluster/interfaces/node-env.ts";
+import { collectByName } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Instance, Judgement, Observation } from "../fault.ts";
 import { triggered } from "../plan/triggers.ts";
 import { EffectProof } from "../probes/effect-proof.ts";

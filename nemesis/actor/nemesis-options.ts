@@ -1,9 +1,9 @@
 import type { Outages } from "porcupine-ts";
 import type { Control } from "../../cluster/interfaces/control.ts";
 import type { Clock, NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { RunEvents } from "../../cluster/interfaces/run-events.ts";
 import type { Topology } from "../../cluster/interfaces/topology.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { Roster } from "../admin/roster.ts";
 import type { ElectorateView, Fault } from "../fault.ts";
 import type { EpisodeLoad, NemesisSpec } from "../plan/nemesis-spec.ts";

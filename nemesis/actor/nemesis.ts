@@ -1,6 +1,6 @@
 import { currentName } from "../../cluster/interfaces/aliases.ts";
 import type { Timer } from "../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import { faultKinds } from "../plan/fault-kinds.ts";
 import { formatSchedule } from "../plan/format-schedule.ts";
 import type { NemesisSpec } from "../plan/nemesis-spec.ts";

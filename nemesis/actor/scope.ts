@@ -1,6 +1,6 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { RunEvents } from "../../cluster/interfaces/run-events.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { ClusterView } from "../fault.ts";
 import { faultKinds, injectsIn } from "../plan/fault-kinds.ts";
 import type { FaultCall } from "../plan/nemesis-spec.ts";

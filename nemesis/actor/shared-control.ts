@@ -1,4 +1,3 @@
-import { forEach } from "../../cluster/interfaces/callbacks.ts";
 import {
   type Control,
   type Done,
@@ -8,6 +7,7 @@ import {
 } from "../../cluster/interfaces/control.ts";
 import type { LinkShape } from "../../cluster/interfaces/link-shape.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import { forEach } from "../../cluster/interfaces/utilities/callbacks.ts";
 
 /**
  * Lets several fault instances share one driver. Healing one instance keeps whatever another still holds. Holders are stored

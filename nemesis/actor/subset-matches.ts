@@ -1,4 +1,4 @@
-import { createRng } from "../../cluster/interfaces/rng.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { ClusterView } from "../fault.ts";
 import type { FaultCall } from "../plan/nemesis-spec.ts";
 import { subsetsIn } from "../targets/roles.ts";

@@ -1,6 +1,6 @@
-import { forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { Done } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import { forEach } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { FaultCall } from "../plan/nemesis-spec.ts";
 import { subsetsIn } from "../targets/roles.ts";
 import type { Subset } from "../targets/subsets.ts";

@@ -1,8 +1,8 @@
 import t from "tap";
 import type { MemberPlan } from "../../cluster/interfaces/container.ts";
 import type { MemberControl } from "../../cluster/interfaces/members.ts";
-import { createRng } from "../../cluster/interfaces/rng.ts";
 import { oneGroup, type Topology } from "../../cluster/interfaces/topology.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import { Nemesis } from "../actor/nemesis.ts";
 import { scriptOf } from "../plan/format-schedule.ts";
 import type { NemesisSpec } from "../plan/nemesis-spec.ts";

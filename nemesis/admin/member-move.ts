@@ -1,9 +1,9 @@
-import { collect } from "../../cluster/interfaces/callbacks.ts";
 import type { Done } from "../../cluster/interfaces/control.ts";
 import type { MemberControl, Move } from "../../cluster/interfaces/members.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { StatusProbe } from "../../cluster/interfaces/subject.ts";
 import { majoritySize } from "../../cluster/interfaces/topology.ts";
+import { collect } from "../../cluster/interfaces/utilities/callbacks.ts";
 import { type Routine, resultOf } from "../actor/interpreter.ts";
 import type { Effect } from "../effect.ts";
 import type { FaultContext } from "../fault.ts";

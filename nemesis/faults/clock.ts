@@ -1,6 +1,6 @@
-import { byName, collectByName, forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { ClockSetting, Done } from "../../cluster/interfaces/control.ts";
 import type { Json, NodeName } from "../../cluster/interfaces/node-env.ts";
+import { byName, collectByName, forEach } from "../../cluster/interfaces/utilities/callbacks.ts";
 import { marked } from "../effect.ts";
 import type { Fault, FaultContext, Instance } from "../fault.ts";
 import { queryStatus } from "../probes/status-probe.ts";

@@ -1,6 +1,6 @@
 import { Ajv } from "ajv";
 import t from "tap";
-import { createRng } from "../../cluster/interfaces/rng.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { ClusterView, Fault, Instance, Observation } from "../fault.ts";
 import { fiveServices } from "../testing/fake-calls.ts";
 import { createFakeCluster, type FakeCluster, fiveNodes } from "../testing/fake-cluster.ts";

@@ -1,5 +1,5 @@
-import { inTurn } from "../../cluster/interfaces/callbacks.ts";
 import { crashPoints } from "../../cluster/interfaces/control.ts";
+import { inTurn } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault } from "../fault.ts";
 import { stopFault } from "./shared/stop-fault.ts";
 

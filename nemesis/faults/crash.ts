@@ -1,4 +1,4 @@
-import { forEach } from "../../cluster/interfaces/callbacks.ts";
+import { forEach } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault } from "../fault.ts";
 import { drawEntry, orListOf } from "../targets/draw-words.ts";
 import { drawNodes, nodesSchema } from "../targets/select-nodes.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { byName, collect, forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import { byName, collect, forEach } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault, FaultContext } from "../fault.ts";
 import { drawNodes, nodesSchema } from "../targets/select-nodes.ts";
 import { allSeen, coursesOf, describeCourses } from "./shared/engine-states.ts";

@@ -1,5 +1,5 @@
 import t from "tap";
-import { createRng } from "../../cluster/interfaces/rng.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import { healthyView } from "../testing/healthy-view.ts";
 import { fault as limitMemory } from "./limit-memory.ts";
 import { fault as throttleCpu } from "./throttle-cpu.ts";

@@ -1,5 +1,5 @@
-import { inTurn } from "../../cluster/interfaces/callbacks.ts";
 import type { Done } from "../../cluster/interfaces/control.ts";
+import { inTurn } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault, FaultContext, Instance } from "../fault.ts";
 import { partOf } from "../probes/stop-probe.ts";
 import { callLimitMs } from "../targets/edges.ts";

@@ -1,5 +1,5 @@
 import t from "tap";
-import { createRng } from "../../cluster/interfaces/rng.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import { createFakeCluster } from "../testing/fake-cluster.ts";
 import { healthyView } from "../testing/healthy-view.ts";
 import { fault } from "./kill.ts";

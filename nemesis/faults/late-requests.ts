@@ -1,5 +1,5 @@
-import { forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { Done, RequestDelay } from "../../cluster/interfaces/control.ts";
+import { forEach } from "../../cluster/interfaces/utilities/callbacks.ts";
 import { marked } from "../effect.ts";
 import type { Fault, FaultContext, Instance, Observation } from "../fault.ts";
 import { provenByCounters } from "../probes/counter-probe.ts";

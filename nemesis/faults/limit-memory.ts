@@ -1,7 +1,7 @@
-import { forEach, inTurn, mapValues } from "../../cluster/interfaces/callbacks.ts";
 import type { Done } from "../../cluster/interfaces/control.ts";
 import type { MemoryLimit, ResourceState } from "../../cluster/interfaces/resources.ts";
-import { readBytes } from "../../cluster/interfaces/sizes.ts";
+import { forEach, inTurn, mapValues } from "../../cluster/interfaces/utilities/callbacks.ts";
+import { readBytes } from "../../cluster/interfaces/utilities/sizes.ts";
 import type { Fault, Observation, Observations } from "../fault.ts";
 import { allAre, probeStatus } from "../probes/status-probe.ts";
 import { amountSchema, drawNumber } from "../targets/draw-numbers.ts";

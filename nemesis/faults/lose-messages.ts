@@ -1,6 +1,6 @@
-import { forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { Done } from "../../cluster/interfaces/control.ts";
 import { withServices } from "../../cluster/interfaces/topology.ts";
+import { forEach } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault, Observation } from "../fault.ts";
 import { judgeClientTraffic, probeClientTraffic } from "../probes/client-traffic-probe.ts";
 import { drawNumber, permilleSchema, shareSchema } from "../targets/draw-numbers.ts";

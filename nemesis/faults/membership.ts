@@ -1,6 +1,6 @@
-import { forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { Done } from "../../cluster/interfaces/control.ts";
 import { quorumSize } from "../../cluster/interfaces/topology.ts";
+import { forEach } from "../../cluster/interfaces/utilities/callbacks.ts";
 import { changeMember, type Standing, standingOf } from "../admin/change-member.ts";
 import { marked } from "../effect.ts";
 import type { ClusterView, Fault, Instance, Observation } from "../fault.ts";

@@ -1,6 +1,6 @@
 import t from "tap";
 import { linkKey } from "../../cluster/interfaces/control.ts";
-import { createRng } from "../../cluster/interfaces/rng.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import { createFakeCluster, fiveNodes } from "../testing/fake-cluster.ts";
 import { healthyView } from "../testing/healthy-view.ts";
 import { fault } from "./partition.ts";

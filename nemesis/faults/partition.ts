@@ -1,6 +1,6 @@
 import type { Link } from "../../cluster/interfaces/control.ts";
 import type { Json, NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { ClusterView, Fault, Observation } from "../fault.ts";
 import { provenByProbes } from "../probes/link-probe.ts";
 import { drawEntry, wordsSchema } from "../targets/draw-words.ts";

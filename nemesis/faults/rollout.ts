@@ -1,7 +1,7 @@
-import { inTurn } from "../../cluster/interfaces/callbacks.ts";
 import type { Done } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { durationText } from "../../cluster/interfaces/timeouts.ts";
+import { inTurn } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault, FaultContext } from "../fault.ts";
 import { podDeadline } from "../probes/pod-deadline.ts";
 import { drawNodes, nodesSchema, whyAsleep } from "../targets/select-nodes.ts";

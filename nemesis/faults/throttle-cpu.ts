@@ -1,5 +1,5 @@
-import { forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { ResourceState } from "../../cluster/interfaces/resources.ts";
+import { forEach } from "../../cluster/interfaces/utilities/callbacks.ts";
 import { marked } from "../effect.ts";
 import type { Fault, Observation } from "../fault.ts";
 import { drawNumber } from "../targets/draw-numbers.ts";

@@ -1,7 +1,7 @@
-import { inTurn } from "../../cluster/interfaces/callbacks.ts";
 import type { Done } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { durationText } from "../../cluster/interfaces/timeouts.ts";
+import { inTurn } from "../../cluster/interfaces/utilities/callbacks.ts";
 import { defaultVersion, type VersionState } from "../../cluster/interfaces/versions.ts";
 import { marked } from "../effect.ts";
 import type { Fault, FaultContext, Instance, Observation } from "../fault.ts";

@@ -1,4 +1,4 @@
-import { inTurn } from "../../cluster/interfaces/callbacks.ts";
+import { inTurn } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault } from "../fault.ts";
 import { wasHit } from "../probes/counter-probe.ts";
 import { partOf } from "../probes/stop-probe.ts";

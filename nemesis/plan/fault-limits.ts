@@ -1,11 +1,11 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import { createRng } from "../../cluster/interfaces/rng.ts";
 import {
   isPlainMajority,
   membersOf,
   spareCount,
   type Topology,
 } from "../../cluster/interfaces/topology.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { Effect } from "../effect.ts";
 import type { Fault } from "../fault.ts";
 import { wholeView } from "../probes/view-cluster.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import t from "tap";
-import { createRng } from "../../cluster/interfaces/rng.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import { FaultIds } from "./fault-ids.ts";
 import type { NemesisSpec, Range } from "./nemesis-spec.ts";
 import { type PlannedFault, planFaults } from "./plan-faults.ts";

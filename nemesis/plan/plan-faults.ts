@@ -1,4 +1,4 @@
-import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import { namesRole } from "../targets/roles.ts";
 import type { FaultIds } from "./fault-ids.ts";
 import type { FaultCall, FaultSpec, NemesisSpec, Range } from "./nemesis-spec.ts";

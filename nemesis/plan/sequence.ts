@@ -1,4 +1,4 @@
-import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { Instance } from "../fault.ts";
 import { schedulesOf } from "./fault-kinds.ts";
 import type { FaultSpec, NemesisSpec } from "./nemesis-spec.ts";

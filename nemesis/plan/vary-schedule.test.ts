@@ -1,5 +1,5 @@
 import t from "tap";
-import { createRng } from "../../cluster/interfaces/rng.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { FaultSpec, NemesisSpec } from "./nemesis-spec.ts";
 import { varySchedule } from "./vary-schedule.ts";
 

@@ -1,6 +1,6 @@
-import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import type { Json } from "../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
+import { mapValues } from "../../cluster/interfaces/utilities/callbacks.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import { rangeIn } from "../targets/draw-numbers.ts";
 import type { FaultSpec, NemesisSpec, Range } from "./nemesis-spec.ts";
 

@@ -1,6 +1,6 @@
-import { collect } from "../../cluster/interfaces/callbacks.ts";
 import type { ClientTraffic, Control } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import { collect } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Judgement, Observation, Observations } from "../fault.ts";
 
 /** Reads how many client requests have passed the proxies of these nodes, and how many lost a message. */

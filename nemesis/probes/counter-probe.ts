@@ -1,6 +1,6 @@
-import { byName, collect } from "../../cluster/interfaces/callbacks.ts";
 import type { Counters } from "../../cluster/interfaces/counters.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import { byName, collect } from "../../cluster/interfaces/utilities/callbacks.ts";
 import { linksIn } from "../effect.ts";
 import type { Fault, FaultContext, Instance, Observation, Observations } from "../fault.ts";
 

@@ -1,6 +1,6 @@
-import { byName, collect } from "../../cluster/interfaces/callbacks.ts";
 import type { DiskState } from "../../cluster/interfaces/disks.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import { byName, collect } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault, Observation, Observations } from "../fault.ts";
 
 /** Adds `disks`, the state of each target's disk, to a probe. Changes nothing if the driver has no real disks. */

@@ -1,5 +1,5 @@
-import { byName } from "../../cluster/interfaces/callbacks.ts";
 import { type LinkState, linkKey } from "../../cluster/interfaces/control.ts";
+import { byName } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault, Observation } from "../fault.ts";
 
 /** Verifies faults that cut links, by testing whether a probe message arrives over each link. */

@@ -1,6 +1,6 @@
-import { collectByName } from "../../cluster/interfaces/callbacks.ts";
 import type { Json, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { StatusProbe } from "../../cluster/interfaces/subject.ts";
+import { collectByName } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault, FaultContext, Observation, Observations } from "../fault.ts";
 
 const copies = 3;

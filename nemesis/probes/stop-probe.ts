@@ -1,4 +1,4 @@
-import { collect } from "../../cluster/interfaces/callbacks.ts";
+import { collect } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault, Observation, Observations } from "../fault.ts";
 import { type Counted, probeCounters } from "./counter-probe.ts";
 import { probeStatus } from "./status-probe.ts";

@@ -1,7 +1,7 @@
-import { collectByName } from "../../cluster/interfaces/callbacks.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { StatusProbe } from "../../cluster/interfaces/subject.ts";
 import type { Topology } from "../../cluster/interfaces/topology.ts";
+import { collectByName } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Roster } from "../admin/roster.ts";
 import { type Effect, marked } from "../effect.ts";
 import type { ClusterView, FaultContext, FaultLimits, Lead } from "../fault.ts";

@@ -1,5 +1,5 @@
 import type { Json } from "../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { Range } from "../plan/nemesis-spec.ts";
 import { drawEntry, orListOf } from "./draw-words.ts";
 

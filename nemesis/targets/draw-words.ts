@@ -1,5 +1,5 @@
 import type { Json } from "../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 
 /** Picks one entry if the parameter is a list. Other values are returned unchanged. */
 export function drawEntry(value: Json | undefined, rng: Rng): Json | undefined {

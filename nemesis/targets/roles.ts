@@ -1,6 +1,6 @@
-import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import type { Json, NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
+import { mapValues } from "../../cluster/interfaces/utilities/callbacks.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import { traitsOf } from "../known-faults.ts";
 import type { FaultCall } from "../plan/nemesis-spec.ts";
 import { isRelative, isSubset, type Subset } from "./subsets.ts";

@@ -1,7 +1,7 @@
 import t from "tap";
 import type { Json } from "../../cluster/interfaces/node-env.ts";
-import { createRng } from "../../cluster/interfaces/rng.ts";
 import { oneGroup } from "../../cluster/interfaces/topology.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { ClusterView } from "../fault.ts";
 import { fiveNodes } from "../testing/fake-cluster.ts";
 import { healthyView } from "../testing/healthy-view.ts";

@@ -1,5 +1,4 @@
 import type { Json, NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
 import { leaderNames, selectors } from "../../cluster/interfaces/selector-words.ts";
 import {
   type Group,
@@ -8,6 +7,7 @@ import {
   oneGroup,
   type Topology,
 } from "../../cluster/interfaces/topology.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import { marked } from "../effect.ts";
 import type { ClusterView } from "../fault.ts";
 import { drawEntry, orListOf } from "./draw-words.ts";

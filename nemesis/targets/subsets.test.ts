@@ -1,6 +1,6 @@
 import t from "tap";
 import type { Json } from "../../cluster/interfaces/node-env.ts";
-import { createRng } from "../../cluster/interfaces/rng.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { ClusterView } from "../fault.ts";
 import { fault as partition } from "../faults/partition.ts";
 import { leaderUseOf } from "../plan/leader-use.ts";

@@ -1,5 +1,5 @@
 import { allCapabilities, type Capability } from "../../cluster/interfaces/control.ts";
-import { createRng } from "../../cluster/interfaces/rng.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import { Nemesis } from "../actor/nemesis.ts";
 import type { NemesisOptions } from "../actor/nemesis-options.ts";
 import type { Fault, Observation } from "../fault.ts";

@@ -1,6 +1,6 @@
 import t from "tap";
-import { createRng } from "../../cluster/interfaces/rng.ts";
 import { oneGroup, type Topology } from "../../cluster/interfaces/topology.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { Effect } from "../effect.ts";
 import { bridge, halves, isolate, majoritiesRing, oneWay } from "../targets/partition-shapes.ts";
 import { hasQuorums, withShards } from "./quorums.ts";

@@ -1,5 +1,5 @@
 import type { Anomaly, Op } from "porcupine-ts";
-import { createRng, type Rng } from "../../cluster/interfaces/rng.ts";
+import { createRng, type Rng } from "../../cluster/interfaces/utilities/rng.ts";
 
 const nodes = ["n1", "n2", "n3", "n4", "n5"];
 const clientCount = 20;

@@ -1,4 +1,4 @@
-import { mapValues } from "../../cluster/interfaces/callbacks.ts";
+import { mapValues } from "../../cluster/interfaces/utilities/callbacks.ts";
 import { anomalyWindows, type TimeWindow } from "../nodes/anomaly-windows.ts";
 import { scanText } from "../nodes/byte-lines.ts";
 import { logLines } from "../nodes/log-lines.ts";

@@ -1,5 +1,5 @@
 import type { Op, Verdict } from "porcupine-ts";
-import { createRng } from "../../cluster/interfaces/rng.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import { tableOf } from "../operations/table-builder.ts";
 import type { CheckerResult, FaultResult, RunResult } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";

@@ -3,7 +3,7 @@ import type { CustomOperation } from "../../cluster/interfaces/custom-operations
 import { groupBy } from "../../reports/group-by.ts";
 import { models } from "../models.ts";
 import { runClients, type Sent } from "../testing/run-clients.ts";
-import { objectsOf } from "./objects.ts";
+import { objectsOf } from "./application/objects.ts";
 
 const collisions = "50%";
 

@@ -1,5 +1,5 @@
-import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Invocation } from "../../cluster/interfaces/subject.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import type { Generator } from "./generator.ts";
 import type { Target } from "./generators/model-generator.ts";

@@ -1,5 +1,5 @@
-import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Invocation } from "../../cluster/interfaces/subject.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { Loop } from "./closed-loop.ts";
 import type { FinalReadsOptions } from "./final-reads.ts";
 import type { Worker } from "./workers.ts";

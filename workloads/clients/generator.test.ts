@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import t from "tap";
-import { createRng } from "../../cluster/interfaces/rng.ts";
 import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import { models } from "../models.ts";
 import type { KeyChoice, OperationSpec } from "../operation-spec.ts";
 import type { Workload } from "../workload.ts";

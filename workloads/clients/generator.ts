@@ -1,14 +1,15 @@
 import assert from "node:assert/strict";
 import { isReadOnly } from "porcupine-ts";
 import type { CustomOperations } from "../../cluster/interfaces/custom-operations.ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import { type ModelName, models } from "../models.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import type { Workload } from "../workload.ts";
 import { customModel, finalFunctionOf } from "../workload-model.ts";
+import { isLaterStep } from "./application/journeys.ts";
+import { objectsOf } from "./application/objects.ts";
 import { withCustomOperations } from "./generators/custom.ts";
-import { isLaterStep } from "./generators/journeys.ts";
 import type {
   Caller,
   Draws,
@@ -18,7 +19,6 @@ import type {
 } from "./generators/model-generator.ts";
 import { createWeightedChooser } from "./key-chooser.ts";
 import { KeySlots } from "./key-slots.ts";
-import { objectsOf } from "./objects.ts";
 import { createValues } from "./unique-values.ts";
 
 /**

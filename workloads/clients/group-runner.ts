@@ -1,5 +1,5 @@
 import type { Clock, NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { Contention, GroupLoad } from "../groups-and-phases.ts";
 import { type JoinableLoop, runClosedLoop } from "./closed-loop.ts";
 import { Collisions } from "./collisions.ts";

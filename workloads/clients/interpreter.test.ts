@@ -1,6 +1,6 @@
 import t from "tap";
-import { createRng } from "../../cluster/interfaces/rng.ts";
 import type { Client, Completion, Invocation } from "../../cluster/interfaces/subject.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import { createVirtualClock, type VirtualClock } from "../../nemesis/testing/virtual-clock.ts";
 import { createGenerator } from "./generator.ts";
 import { createInterpreter, type Interpreter, type InterpreterOptions } from "./interpreter.ts";

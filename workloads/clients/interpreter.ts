@@ -1,6 +1,6 @@
 import { isReadOnly, isServed } from "porcupine-ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { Routine } from "../../nemesis/actor/interpreter.ts";
 import type { EpisodeLoad } from "../../nemesis/plan/nemesis-spec.ts";
 import type { LoadPhase } from "../groups-and-phases.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { KeysSpec } from "../operation-spec.ts";
 import { power } from "./power.ts";
 

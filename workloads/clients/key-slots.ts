@@ -1,6 +1,6 @@
 import { isServed } from "porcupine-ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Completion } from "../../cluster/interfaces/subject.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import type { Workload } from "../workload.ts";
 import { createKeyChooser } from "./key-chooser.ts";

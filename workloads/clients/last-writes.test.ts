@@ -1,14 +1,14 @@
 import type { Op } from "porcupine-ts";
 import t from "tap";
 import type { CustomOperation } from "../../cluster/interfaces/custom-operations.ts";
-import { createRng } from "../../cluster/interfaces/rng.ts";
 import type { Completion } from "../../cluster/interfaces/subject.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import { Interpreter as Routines } from "../../nemesis/actor/interpreter.ts";
 import { models } from "../models.ts";
 import { acknowledge, type ClientsSetup, runClients, type Sent } from "../testing/run-clients.ts";
+import { objectsOf } from "./application/objects.ts";
 import { createGenerator } from "./generator.ts";
 import { followInterruptedWrites } from "./interrupted-writes.ts";
-import { objectsOf } from "./objects.ts";
 import type { LastWrites } from "./run-lines.ts";
 
 const locked: Completion = { type: "info", error: "500 locked" };

@@ -1,6 +1,6 @@
 import type { NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Invocation } from "../../cluster/interfaces/subject.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import { type EpisodeLoad, lastingLoads } from "../../nemesis/plan/nemesis-spec.ts";
 import {
   type ClientGroup,

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "../../cluster/interfaces/node-env.ts";
-import { exponential, type Rng } from "../../cluster/interfaces/rng.ts";
 import type { Invocation } from "../../cluster/interfaces/subject.ts";
+import { exponential, type Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { Range } from "../../nemesis/plan/nemesis-spec.ts";
 import type { Contention } from "../groups-and-phases.ts";
 import type { JoinableLoop } from "./closed-loop.ts";

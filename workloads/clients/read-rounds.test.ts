@@ -1,7 +1,7 @@
 import { checkers, type Op } from "porcupine-ts";
 import t from "tap";
-import { createRng } from "../../cluster/interfaces/rng.ts";
 import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
 import { checksFor } from "../models.ts";
 import type { CheckSpec } from "../workload.ts";

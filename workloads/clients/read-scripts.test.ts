@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { checkers, type Op } from "porcupine-ts";
 import t from "tap";
-import { createRng } from "../../cluster/interfaces/rng.ts";
+import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
 import { partitionedLog } from "../log-model.ts";
 import { logStore, type Tamper } from "../testing/log-store.ts";

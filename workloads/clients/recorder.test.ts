@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { type Op, parseHeader, parseOp } from "porcupine-ts";
 import t from "tap";
-import { openJournalFile } from "../../cluster/run/lifecycle/journal-file.ts";
+import { openJournalFile } from "../../cluster/run/lifecycle/saved/journal-file.ts";
 import { createRecorder, nemesisLine, newLine } from "./recorder.ts";
 
 const header = {

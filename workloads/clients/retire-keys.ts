@@ -1,5 +1,5 @@
 import type { Op } from "porcupine-ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { Generator } from "./generator.ts";
 import { runLines } from "./run-lines.ts";
 

@@ -1,5 +1,5 @@
-import { compact, compactWithin, expand } from "../../cluster/interfaces/sized-values.ts";
 import type { Client } from "../../cluster/interfaces/subject.ts";
+import { compact, compactWithin, expand } from "../../cluster/interfaces/utilities/sized-values.ts";
 import { type ModelName, models } from "../models.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import { hasSizes } from "../value-size.ts";

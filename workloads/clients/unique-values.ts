@@ -1,5 +1,5 @@
-import type { Rng } from "../../cluster/interfaces/rng.ts";
-import { sizedValue } from "../../cluster/interfaces/sized-values.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
+import { sizedValue } from "../../cluster/interfaces/utilities/sized-values.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import { hasSizes, type SizeRange, sizeOf } from "../value-size.ts";
 import type { ModelGenerator } from "./generators/model-generator.ts";

@@ -1,4 +1,4 @@
-import { formatCount } from "../../cluster/interfaces/format-count.ts";
+import { formatCount } from "../../cluster/interfaces/utilities/format-count.ts";
 import { defaultClientsMax } from "../groups-and-phases.ts";
 import { operationsMax } from "../workload.ts";
 import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";

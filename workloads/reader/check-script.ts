@@ -1,5 +1,5 @@
-import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import { withServices } from "../../cluster/interfaces/topology.ts";
+import { mapValues } from "../../cluster/interfaces/utilities/callbacks.ts";
 import { marks } from "../../nemesis/effect.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { faultNamed } from "../../nemesis/known-faults.ts";

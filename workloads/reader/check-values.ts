@@ -1,4 +1,4 @@
-import { valueBytesMax } from "../../cluster/interfaces/sized-values.ts";
+import { valueBytesMax } from "../../cluster/interfaces/utilities/sized-values.ts";
 import { groupLoad, groupsOf } from "../groups-and-phases.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import { lengthOf } from "../transaction-length.ts";

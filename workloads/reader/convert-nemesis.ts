@@ -1,6 +1,6 @@
 import { Ajv } from "ajv";
-import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import type { Json } from "../../cluster/interfaces/node-env.ts";
+import { mapValues } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Observation } from "../../nemesis/fault.ts";
 import { faultNamed } from "../../nemesis/known-faults.ts";
 import type { FaultSpec, NemesisSpec, ScriptStep, Step } from "../../nemesis/plan/nemesis-spec.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import t from "tap";
-import { projectRoot } from "../../cluster/interfaces/project.ts";
+import { projectRoot } from "../../cluster/interfaces/utilities/project.ts";
 import { load, registries, small } from "../testing/small-workload.ts";
 import { formatWorkload } from "./convert-workload.ts";
 import { workloadOfSeed } from "./load-workload.ts";

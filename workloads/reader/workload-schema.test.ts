@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { Ajv } from "ajv";
 import t from "tap";
-import { projectRoot } from "../../cluster/interfaces/project.ts";
+import { projectRoot } from "../../cluster/interfaces/utilities/project.ts";
 import { programSchema } from "../../cluster/registry/registry.ts";
 import { systemSchema } from "../../cluster/system-files/system-schema.ts";
 import { load, registries } from "../testing/small-workload.ts";

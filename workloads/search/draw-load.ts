@@ -1,6 +1,6 @@
 import { isReadOnly } from "porcupine-ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { SearchSpace, Timing } from "../../cluster/interfaces/search-space.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { Mapping } from "../yaml/yaml-source.ts";
 import type { Setting } from "./draw-schedule.ts";
 

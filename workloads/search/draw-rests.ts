@@ -1,4 +1,4 @@
-import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { Mapping } from "../yaml/yaml-source.ts";
 import { ms, type Setting, timedFaults } from "./draw-schedule.ts";
 

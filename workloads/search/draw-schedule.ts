@@ -1,5 +1,5 @@
-import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { SearchSpace, Timing } from "../../cluster/interfaces/search-space.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import { traitsOf } from "../../nemesis/known-faults.ts";
 import type { Mapping } from "../yaml/yaml-source.ts";
 

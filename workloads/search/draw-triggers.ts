@@ -1,4 +1,4 @@
-import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import { type Entry, ms, type Setting } from "./draw-schedule.ts";
 
 /** Chooses a few faults that follow protocol events. `kinds` are the subject's kinds of event. */

@@ -1,14 +1,14 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import type { NodeOptions } from "../../cluster/interfaces/program.ts";
-import { projectRoot } from "../../cluster/interfaces/project.ts";
-import { createRng, type Rng } from "../../cluster/interfaces/rng.ts";
 import type { SearchSpace } from "../../cluster/interfaces/search-space.ts";
 import type { Shape } from "../../cluster/interfaces/shape.ts";
 import { recoveryDefaultMs } from "../../cluster/interfaces/timeouts.ts";
 import { nodeNames, oneGroup } from "../../cluster/interfaces/topology.ts";
+import { mapValues } from "../../cluster/interfaces/utilities/callbacks.ts";
+import { projectRoot } from "../../cluster/interfaces/utilities/project.ts";
+import { createRng, type Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import { defaultContention } from "../groups-and-phases.ts";
 import type { RegisteredSubject } from "../reader/registries.ts";
 import { durationIn } from "../yaml/units.ts";

@@ -1,4 +1,4 @@
-import { openJournalFile } from "../../cluster/run/lifecycle/journal-file.ts";
+import { openJournalFile } from "../../cluster/run/lifecycle/saved/journal-file.ts";
 import { createRecorder, newLine } from "../clients/recorder.ts";
 
 // Records lines to the file given as its argument until a write fails, then prints the error.

@@ -1,7 +1,7 @@
 // Compiling a schema takes far longer than validating a value, and a file uses few of the keys that its schema allows. So each
 // key and each branch is compiled when a value first reaches it, and only once in a process.
 import { Ajv, type ErrorObject, type SchemaValidateFunction, type ValidateFunction } from "ajv";
-import { mapValues } from "../../cluster/interfaces/callbacks.ts";
+import { mapValues } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { KeySchemas, Schema } from "./schema.ts";
 
 const bySchema = new WeakMap<Schema, ValidateFunction>();

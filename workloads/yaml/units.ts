@@ -1,6 +1,6 @@
-import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import type { Json } from "../../cluster/interfaces/node-env.ts";
 import { durationText } from "../../cluster/interfaces/timeouts.ts";
+import { mapValues } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Observation } from "../../nemesis/fault.ts";
 import type { Range } from "../../nemesis/plan/nemesis-spec.ts";
 import { isSubset } from "../../nemesis/targets/subsets.ts";

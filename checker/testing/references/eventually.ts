@@ -1,4 +1,4 @@
-import type { Lookup, LookupsLine } from "../../checkers/evidence/application/lookups.ts";
+import type { Lookup, LookupsLine } from "../../checkers/application/evidence/lookups.ts";
 import type { Op } from "../../history/history.ts";
 import type { Reference } from "../reference.ts";
 import { type Call, callsOf, interleave, permutations, subsets } from "./calls.ts";

@@ -4,10 +4,10 @@ import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matri
 import { planCell } from "../../campaign/plan-campaign.ts";
 import { readCampaign } from "../../cli/read-campaign.ts";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
-import { mapValues } from "../../interfaces/callbacks.ts";
 import type { Driver } from "../../interfaces/control.ts";
-import { projectRoot } from "../../interfaces/project.ts";
 import type { NodeStatus, ProgramSubject } from "../../interfaces/subject.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import type { RunPlan } from "../../run/planning/plan-run.ts";
 import { prepareRun, type RunSettings } from "../../run/prepare/prepare-run.ts";

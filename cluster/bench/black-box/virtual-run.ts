@@ -5,14 +5,14 @@ import { lastLinesOfLog, type ProcessExit } from "../../interfaces/exits.ts";
 import { plantBug } from "../../interfaces/program.ts";
 import type { BugInfo, ProgramSubject } from "../../interfaces/subject.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
-import { awaitHealth } from "../../run/lifecycle/await-health.ts";
+import { demandOfIntactNodes, recordRoles } from "../../run/lifecycle/record-real-load.ts";
+import { awaitHealth } from "../../run/lifecycle/stages/await-health.ts";
 import {
   createClientsAndNemesis,
   type RunContext,
-} from "../../run/lifecycle/clients-and-nemesis.ts";
-import { stopOnAnomaly, watchJournal } from "../../run/lifecycle/live-check.ts";
-import { demandOfIntactNodes, recordRoles } from "../../run/lifecycle/record-real-load.ts";
-import { runStages } from "../../run/lifecycle/run-stages.ts";
+} from "../../run/lifecycle/stages/clients-and-nemesis.ts";
+import { runStages } from "../../run/lifecycle/stages/run-stages.ts";
+import { stopOnAnomaly, watchJournal } from "../../run/lifecycle/watch/live-check.ts";
 import type { RunPlan } from "../../run/planning/plan-run.ts";
 import { type Load, loadOf } from "../../run/run-request.ts";
 import { failedRestarts } from "../../run/verdict/checks/failed-restarts.ts";

@@ -4,7 +4,7 @@
 import { parseArgs } from "node:util";
 import { median } from "../../../reports/median.ts";
 import { parseInteger } from "../../cli/terminal/inputs.ts";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { loadSubjects } from "../../registry/subjects.ts";
 import { openSearch, type SoughtBug, seedsPerSearch } from "./planted-copy.ts";
 

@@ -11,7 +11,7 @@ import { appendFileSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { parseInteger } from "../../cli/terminal/inputs.ts";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { loadSubjects } from "../../registry/subjects.ts";
 import { openSearch, type SoughtBug, seedsPerSearch } from "./planted-copy.ts";
 import { unseenBugs } from "./unseen-bugs.ts";

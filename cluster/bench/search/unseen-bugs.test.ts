@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { unseenBugs, withBug } from "./unseen-bugs.ts";
 
 // If this fails, ask someone who does not work on the search to adapt the listed bugs to the new code.

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import t from "tap";
 import { createVirtualClock } from "../../../nemesis/testing/virtual-clock.ts";
-import { createRng } from "../../interfaces/rng.ts";
 import type { Client, ClientContext, Completion, Invocation } from "../../interfaces/subject.ts";
+import { createRng } from "../../interfaces/utilities/rng.ts";
 import { startKvsrv } from "../testing/kvsrv-node.ts";
 import { createVirtualNetwork, type Fate } from "../testing/virtual-network.ts";
 import type { CallCompletion } from "./clerk-rules.ts";

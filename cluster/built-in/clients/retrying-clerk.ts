@@ -1,6 +1,6 @@
 import type { NodeName, Outcome, Request } from "../../interfaces/node-env.ts";
-import { createRng, type Rng } from "../../interfaces/rng.ts";
 import type { ClientContext } from "../../interfaces/subject.ts";
+import { createRng, type Rng } from "../../interfaces/utilities/rng.ts";
 import {
   type Call,
   type CallCompletion,

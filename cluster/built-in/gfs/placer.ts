@@ -1,5 +1,5 @@
 import type { NodeEnv, NodeName } from "../../interfaces/node-env.ts";
-import { createRng, type Rng } from "../../interfaces/rng.ts";
+import { createRng, type Rng } from "../../interfaces/utilities/rng.ts";
 import type { RaftNode } from "../raft/raft-node.ts";
 import { type Placement, replicaCount, type Send, type ToMaster } from "./messages.ts";
 import type { Chunk, Entry, Metadata } from "./metadata.ts";

@@ -2,7 +2,7 @@ import { checkers, type Op } from "porcupine-ts";
 import t from "tap";
 import { createVirtualClock, type VirtualClock } from "../../../nemesis/testing/virtual-clock.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
-import { createRng } from "../../interfaces/rng.ts";
+import { createRng } from "../../interfaces/utilities/rng.ts";
 import type { CallCompletion } from "../clients/clerk-rules.ts";
 import { type Clerk, openClerk } from "../clients/retrying-clerk.ts";
 import { startKvsrv } from "../testing/kvsrv-node.ts";

@@ -1,6 +1,6 @@
 import type { ClockSetting } from "../../interfaces/control.ts";
-import { createHostClock } from "../../interfaces/host-clock.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
+import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
 
 export type NodeClock = Clock & { setWallClock(setting: ClockSetting): void };
 

@@ -1,5 +1,5 @@
 import type { Json, NodeEnv, NodeName, Response } from "../../interfaces/node-env.ts";
-import { compactWithin } from "../../interfaces/sized-values.ts";
+import { compactWithin } from "../../interfaces/utilities/sized-values.ts";
 import { notLeader } from "../responses.ts";
 import type { BadRequest, StoreCall } from "../versioned-store/store-requests.ts";
 import { HeldAnswers } from "./held-responses.ts";

@@ -1,5 +1,5 @@
 import type { Json, NodeEnv, NodeName, Timer } from "../../interfaces/node-env.ts";
-import { createRng } from "../../interfaces/rng.ts";
+import { createRng } from "../../interfaces/utilities/rng.ts";
 import { createRaft } from "./core/create-raft.ts";
 import type {
   Effect,

@@ -1,6 +1,6 @@
-import { mapValues } from "../../interfaces/callbacks.ts";
 import type { OptionSchema, ProgramSubject } from "../../interfaces/subject.ts";
 import { oneGroup } from "../../interfaces/topology.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { defineSubject } from "../define-subject.ts";
 import { raftEvents, sent } from "../raft-events.ts";
 import { optionSchemas } from "../raft-kv/options.ts";

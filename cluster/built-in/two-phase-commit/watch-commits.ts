@@ -1,7 +1,7 @@
 import { type Op, type Story, type StoryEvent, storyOf } from "porcupine-ts";
-import { formatCount } from "../../interfaces/format-count.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { ProtocolWatch } from "../../interfaces/protocol.ts";
+import { formatCount } from "../../interfaces/utilities/format-count.ts";
 import { type Breach, healedAt, resultOfWatch, seenByClient } from "../invariant-violations.ts";
 import type { Group, TransactionRecord } from "./messages.ts";
 

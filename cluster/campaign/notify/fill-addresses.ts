@@ -1,5 +1,5 @@
 import type { Addresses } from "../../../workloads/reader/load-campaign.ts";
-import { addSecret } from "../../interfaces/secrets.ts";
+import { addSecret } from "../../interfaces/secrets/secrets.ts";
 
 /** The notification URLs of a campaign. An entry is absent if it is not configured or not usable. */
 export type FilledAddresses = { readonly [name in keyof Addresses]?: URL };

@@ -1,5 +1,5 @@
 import type { Redis as Client } from "ioredis";
-import { projectVersion } from "../../interfaces/project.ts";
+import { projectVersion } from "../../interfaces/utilities/project.ts";
 import { queueError, type Redis } from "./open-redis.ts";
 import { type Kind, prefix } from "./queued-run.ts";
 

@@ -1,6 +1,6 @@
 import type { Redis as Client } from "ioredis";
 import { ClusterError } from "../../interfaces/errors.ts";
-import { scaled } from "../../interfaces/timeout-scale.ts";
+import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import { parseRedisAddress, type RedisAddress } from "./redis-address.ts";
 
 /** An open connection to Redis. */

@@ -6,7 +6,7 @@ import { type CampaignRun, outcomeOf } from "../../../reports/campaign/campaign.
 import type { StatusFileWriter } from "../../../reports/campaign/files/status-file.ts";
 import type { DriverName } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
-import { hideSecrets } from "../../interfaces/secrets.ts";
+import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { cellNameOf, runLabel } from "../campaign-records.ts";
 import type { CampaignRunOptions } from "../plan-campaign.ts";
 import { type JobResult, runJob } from "../run-job.ts";

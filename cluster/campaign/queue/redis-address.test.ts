@@ -1,5 +1,5 @@
 import t from "tap";
-import { hideSecrets } from "../../interfaces/secrets.ts";
+import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { parseRedisAddress } from "./redis-address.ts";
 
 t.test("a Redis address is parsed, and displayed without its password", async (t) => {

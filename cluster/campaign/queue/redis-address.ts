@@ -1,5 +1,5 @@
 import { InputError } from "../../interfaces/errors.ts";
-import { addSecret } from "../../interfaces/secrets.ts";
+import { addSecret } from "../../interfaces/secrets/secrets.ts";
 
 export type RedisAddress = {
   /** The address without its password. */

@@ -1,7 +1,7 @@
 import type { RunWatch } from "../../../reports/campaign/files/status-file.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import type { DriverName } from "../../interfaces/control.ts";
-import { projectVersion } from "../../interfaces/project.ts";
+import { projectVersion } from "../../interfaces/utilities/project.ts";
 import { cellNameOf } from "../campaign-records.ts";
 import type { JobRequest } from "../run-job.ts";
 import { findPeers, otherVersions, type Peers } from "./find-peers.ts";

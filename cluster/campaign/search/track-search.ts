@@ -7,8 +7,8 @@ import {
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import { bootLoadMsMin } from "../../../workloads/search/episodes/draw-boot.ts";
 import { unnumbered } from "../../../workloads/search/episodes/plot.ts";
-import { templatesMax } from "../../run/lifecycle/log-templates.ts";
-import { type BootSeen, readEpisodes } from "../../run/lifecycle/saved-episodes.ts";
+import { type BootSeen, readEpisodes } from "../../run/lifecycle/saved/saved-episodes.ts";
+import { templatesMax } from "../../run/lifecycle/watch/log-templates.ts";
 import type { CampaignRecord } from "../open-record.ts";
 import { type CampaignRunOptions, isBoot } from "../plan-campaign.ts";
 import type { JobResult } from "../run-job.ts";

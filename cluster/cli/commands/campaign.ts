@@ -28,7 +28,7 @@ import type { ShrinkRun } from "../../campaign/shrink-findings.ts";
 import { loadCustomCode } from "../../custom-code/run-custom-checks.ts";
 import { machineCapacity } from "../../drivers/machine-capacity.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { hideSecrets } from "../../interfaces/secrets.ts";
+import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { readNamed } from "../../run/prepare/named-file.ts";
 import type { WithSystems } from "../../run/prepare/with-system.ts";

@@ -8,7 +8,7 @@ import { type Capacity, machineCapacity } from "../../drivers/machine-capacity.t
 import type { Driver, MachineNeed } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import type { KubernetesAccess } from "../../interfaces/kubernetes.ts";
-import { siblingModule } from "../../interfaces/project.ts";
+import { siblingModule } from "../../interfaces/utilities/project.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
 import { checkKubernetes, type Finding } from "../doctor/check-kubernetes.ts";
 import { type Tried, tryFaults } from "../doctor/try-faults.ts";

@@ -16,7 +16,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
 import { parse } from "yaml";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { readSystem } from "../../system-files/read-system.ts";
 import { callCliIn } from "../testing/call-cli.ts";

@@ -3,22 +3,22 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { basename, dirname, join, relative } from "node:path";
 import type { Command } from "commander";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
+import { applicationTemplate } from "../../init/application-template.ts";
+import {
+  commandsInContext,
+  isKubernetes,
+  kubernetesTemplate,
+} from "../../init/kubernetes-template.ts";
+import { findNeeds } from "../../init/needed-files.ts";
+import { nameAfterFile, type Template } from "../../init/template.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { findByName } from "../../run/planning/find-by-name.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { shellWord } from "../../run/planning/shell-word.ts";
 import { installInVenv } from "../../system-files/clients/missing-library.ts";
 import { isChart } from "../../system-files/kubernetes/read-manifests.ts";
-import { applicationTemplate } from "../init/application-template.ts";
-import {
-  commandsInContext,
-  isKubernetes,
-  kubernetesTemplate,
-} from "../init/kubernetes-template.ts";
-import { findNeeds } from "../init/needed-files.ts";
 import { fillWorkflow, nextForGitHub } from "../init/next-for-github.ts";
-import { nameAfterFile, type Template } from "../init/template.ts";
 import { unattendedTemplates } from "../init/unattended-templates.ts";
 import { createOutput, visiblePath } from "../terminal/output.ts";
 
@@ -240,7 +240,7 @@ async function readOpenApi({ openapi, paths }: OpenApiFlags, isApplication: bool
     );
   }
   // Only this flag needs the parsers, so no other command waits for them to load.
-  const { inferOperations } = await import("../init/openapi/infer-operations.ts");
+  const { inferOperations } = await import("../../init/openapi/infer-operations.ts");
   return inferOperations(openapi, paths ?? []);
 }
 

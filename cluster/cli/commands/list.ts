@@ -3,8 +3,8 @@ import { join } from "node:path";
 import type { Command } from "commander";
 import type { ModelOperation } from "../../../workloads/models.ts";
 import { currentName, storedFaultName } from "../../interfaces/aliases.ts";
-import { projectRoot } from "../../interfaces/project.ts";
 import type { Subject } from "../../interfaces/subject.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { findByName } from "../../run/planning/find-by-name.ts";
 import { createOutput, type Output } from "../terminal/output.ts";
 

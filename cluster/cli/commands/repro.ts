@@ -26,8 +26,8 @@ import {
   versionVerdict,
 } from "../../diagnose/repro.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { imageFact, theNodes } from "../../interfaces/planned-images.ts";
-import { seedMax } from "../../interfaces/rng.ts";
+import { imageFact, theNodes } from "../../interfaces/utilities/planned-images.ts";
+import { seedMax } from "../../interfaces/utilities/rng.ts";
 import { isOutsideRun } from "../../run/prepare/read-stored-run.ts";
 import { bisectCodes, guardExitCode, isBisecting } from "../git-bisect.ts";
 import { shownAccess } from "../kubernetes-access.ts";

@@ -5,7 +5,7 @@ import { setImmediate } from "node:timers/promises";
 import { Command } from "commander";
 import t, { type Test } from "tap";
 import { ClusterError } from "../../interfaces/errors.ts";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import type { SimRun } from "../../run/run-request.ts";
 import { threads } from "../../simulator/driver/driver.ts";
 import type { SweepSummary } from "../../simulator/sweep/summary.ts";

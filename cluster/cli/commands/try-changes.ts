@@ -5,11 +5,11 @@ import { dirname, join, resolve, sep } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { parse } from "yaml";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
-import { buildContextEntries } from "../../interfaces/build-context.ts";
 import type { NodePlace } from "../../interfaces/container.ts";
 import { containersOf } from "../../interfaces/deployment.ts";
 import type { ImageBuild } from "../../interfaces/image-build.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
+import { buildContextEntries } from "../../interfaces/utilities/build-context.ts";
 import { programFiles } from "../../system-files/archive/program-files.ts";
 import type { System } from "../../system-files/system.ts";
 

@@ -11,12 +11,12 @@ import { createRecorder, newLine } from "../../../workloads/clients/recorder.ts"
 import { runLines } from "../../../workloads/clients/run-lines.ts";
 import type { Cluster } from "../../interfaces/control.ts";
 import type { Call, LookupResponse } from "../../interfaces/custom-operations.ts";
-import { maskResult } from "../../interfaces/mask-data.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
-import { createRng } from "../../interfaces/rng.ts";
+import { maskResult } from "../../interfaces/secrets/mask-data.ts";
 import type { Client, Completion, Invocation, Subject } from "../../interfaces/subject.ts";
-import { type DrainOptions, drainAndCheck } from "../../run/lifecycle/drain.ts";
-import { untilProven } from "../../run/lifecycle/prove-inferences.ts";
+import { createRng } from "../../interfaces/utilities/rng.ts";
+import { type DrainOptions, drainAndCheck } from "../../run/lifecycle/stages/application/drain.ts";
+import { untilProven } from "../../run/lifecycle/stages/application/prove-inferences.ts";
 import { checkCommands } from "../../run/verdict/checks/check-commands.ts";
 import { checkEffects } from "../../run/verdict/checks/check-effects.ts";
 import { operationLimitMs } from "../../system-files/preflight/run-preflight.ts";

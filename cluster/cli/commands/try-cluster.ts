@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import type { Cluster, Driver } from "../../interfaces/control.ts";
-import { createHostClock } from "../../interfaces/host-clock.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
+import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
 import type { Numbering } from "../../system-files/preflight/first-check.ts";
 import type { System } from "../../system-files/system.ts";
 import type { Output } from "../terminal/output.ts";

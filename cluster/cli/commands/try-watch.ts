@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { codeOf, errorKind } from "../../run/execute/error-kind.ts";
-import { findSavedLogs } from "../../run/lifecycle/saved-logs.ts";
+import { findSavedLogs } from "../../run/lifecycle/saved/saved-logs.ts";
 import type { System } from "../../system-files/system.ts";
 import { formatError, logsLine } from "../terminal/errors.ts";
 import { visiblePath } from "../terminal/output.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import t from "tap";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { callCli } from "../testing/call-cli.ts";
 
 const files = {

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import type { Capability, Cluster, Done } from "../../interfaces/control.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
-import { scaled } from "../../interfaces/timeout-scale.ts";
+import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 
 /** Injects and heals a fault on one running node. Throws if its effect does not appear, or does not disappear. */
 export type NodeTrial = readonly [Capability, (cluster: Cluster, node: NodeName) => Promise<void>];

@@ -1,13 +1,13 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, relative, sep } from "node:path";
-import { projectVersion } from "../../interfaces/project.ts";
+import { findNeeds, type Needs } from "../../init/needed-files.ts";
+import { missing } from "../../init/template.ts";
+import { testedFile, testedSecrets } from "../../init/tested-file.ts";
+import { projectVersion } from "../../interfaces/utilities/project.ts";
 import { shellWord } from "../../run/planning/shell-word.ts";
 import { dependencyFolder, hasPrivateName } from "../../system-files/archive/file-kinds.ts";
 import { installInVenv } from "../../system-files/clients/missing-library.ts";
 import { visiblePath } from "../terminal/output.ts";
-import { findNeeds, type Needs } from "./needed-files.ts";
-import { missing } from "./template.ts";
-import { testedFile, testedSecrets } from "./tested-file.ts";
 
 /** Only the step that runs Whitewater gets the secrets, so that the scripts of `npm ci` cannot read them. */
 export function fillWorkflow(text: string, ...others: readonly string[]): string {

@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import { userInfo } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { projectRoot } from "../../interfaces/project.ts";
+import { missing, nameAfterFile, type Template } from "../../init/template.ts";
+import { testedFile } from "../../init/tested-file.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { shellWord } from "../../run/planning/shell-word.ts";
 import { fillWorkflow, nextForGitHub } from "./next-for-github.ts";
-import { missing, nameAfterFile, type Template } from "./template.ts";
-import { testedFile } from "./tested-file.ts";
 
 const folder = "cluster/cli/templates";
 const searchOfSystem = `# The search composes new sequences of faults every night, and reports what earlier nights did not reach.

@@ -5,7 +5,7 @@ import { campaignSchema } from "../../../workloads/reader/campaign-schema.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { nemesisSchema } from "../../../workloads/reader/nemesis-schema.ts";
 import { workloadSchema } from "../../../workloads/reader/workload-schema.ts";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { systemSchema } from "../../system-files/system-schema.ts";
 import { describeFault } from "./describe-fault.ts";

@@ -11,7 +11,7 @@ import { nemesisSchema } from "../../../workloads/reader/nemesis-schema.ts";
 import { workloadSchema } from "../../../workloads/reader/workload-schema.ts";
 import type { Schema } from "../../../workloads/yaml/schema.ts";
 import { storedFaultName } from "../../interfaces/aliases.ts";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { type FullRegistries, loadRegistries, programSchema } from "../../registry/registry.ts";
 import { systemSchema } from "../../system-files/system-schema.ts";
 import { type CommandEntry, commandGroups, commands } from "../command-table.ts";

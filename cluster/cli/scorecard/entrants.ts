@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import type { FullRegistries } from "../../registry/registry.ts";
 import type { Entrant } from "./trials.ts";
 

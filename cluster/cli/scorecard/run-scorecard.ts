@@ -7,7 +7,7 @@ import {
   scorecardMarkdown,
 } from "../../../reports/html/scorecard-page.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
-import { hostProvenance } from "../../run/lifecycle/watch-host.ts";
+import { hostProvenance } from "../../run/lifecycle/watch/watch-host.ts";
 import { repeatCommand } from "../../run/planning/repeat-command.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import { type Output, visiblePath } from "../terminal/output.ts";

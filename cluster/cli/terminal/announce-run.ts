@@ -29,7 +29,7 @@ import { overloadFirst } from "../../../reports/wording/overload.ts";
 import type { SuspectView } from "../../../reports/wording/suspect.ts";
 import { uncheckedAside, uncheckedReason } from "../../../reports/wording/unchecked.ts";
 import { withVariantName } from "../../../reports/wording/variant.ts";
-import { findSavedLogs } from "../../run/lifecycle/saved-logs.ts";
+import { findSavedLogs } from "../../run/lifecycle/saved/saved-logs.ts";
 import { type Row, verbatimRow } from "./layout.ts";
 import { printNextSteps } from "./next-steps.ts";
 import { type Output, visiblePath } from "./output.ts";

@@ -1,7 +1,7 @@
 import { durationPattern, parseDurationMs } from "../../../workloads/yaml/units.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { formatCount } from "../../interfaces/format-count.ts";
-import { seedMax } from "../../interfaces/rng.ts";
+import { formatCount } from "../../interfaces/utilities/format-count.ts";
+import { seedMax } from "../../interfaces/utilities/rng.ts";
 
 /** Parses a duration flag into milliseconds. */
 export function parseTime(flag: string, text: string, example: string): number {

@@ -3,7 +3,7 @@ import { styleText } from "node:util";
 import type { Command } from "commander";
 import type { Verdict } from "porcupine-ts";
 import { unprintable } from "../../../reports/wording/describe.ts";
-import { hideSecrets } from "../../interfaces/secrets.ts";
+import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { alignRows, marks, type Row, wrap } from "./layout.ts";
 
 /** A command's output: results on stdout, and everything else on stderr. */

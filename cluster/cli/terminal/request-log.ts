@@ -1,6 +1,6 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
-import { unlessBinary } from "../../interfaces/plain-text.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
+import { unlessBinary } from "../../interfaces/utilities/plain-text.ts";
 import type { Answered } from "../../system-files/preflight/first-check.ts";
 import { visible } from "./output.ts";
 

@@ -3,7 +3,7 @@ import { Writable } from "node:stream";
 import { pathToFileURL } from "node:url";
 // esbuild remembers the working directory of its first import, which must not be a folder that a test deletes.
 import "esbuild";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import type { CliEnd } from "../../testing/cli.ts";
 
 const load = (path: string) => import(pathToFileURL(join(projectRoot, path)).href);

@@ -5,7 +5,7 @@ import { delimiter, join, resolve } from "node:path";
 import { execa } from "execa";
 import type { Test } from "tap";
 import { openFailure } from "../../diagnose/failure.ts";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { entriesIn } from "../../system-files/archive/shared-files.ts";
 import { callCliIn } from "./call-cli.ts";
 

@@ -16,7 +16,7 @@ import { readResult } from "../../../reports/store/run-folder.ts";
 import { shellCommand, shellWord } from "../../../reports/wording/pasteable.ts";
 import { kindsOf } from "../../diagnose/failure.ts";
 import { historyDifference } from "../../diagnose/repro-exact.ts";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 
 // Acts as a user who pastes every command that Whitewater prints or writes into a shell.
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { mapValues } from "../../interfaces/callbacks.ts";
-import { imageFact, tagFact, theNodes } from "../../interfaces/planned-images.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
+import { imageFact, tagFact, theNodes } from "../../interfaces/utilities/planned-images.ts";
 import { readContents } from "../../system-files/archive/archived-system.ts";
 import { baseImagesOf } from "../../system-files/archive/base-images.ts";
 

@@ -15,7 +15,7 @@ import t, { type Test } from "tap";
 import { writeResult } from "../../../reports/store/run-folder.ts";
 import { syntheticRun } from "../../../reports/testing/synthetic-run.ts";
 import { callCli } from "../../cli/testing/call-cli.ts";
-import { saveStarts } from "../../run/lifecycle/saved-starts.ts";
+import { saveStarts } from "../../run/lifecycle/saved/saved-starts.ts";
 import { assignments } from "../../run/planning/repeat-command.ts";
 import {
   environmentOfRun,

@@ -19,7 +19,7 @@ import { sharedAccess } from "../../../reports/wording/access.ts";
 import { storedRunCommand } from "../../../reports/wording/reproduce.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { SharedRun, ShareOptions } from "../../interfaces/shared-run.ts";
-import { readStarts } from "../../run/lifecycle/saved-starts.ts";
+import { readStarts } from "../../run/lifecycle/saved/saved-starts.ts";
 import { assignments } from "../../run/planning/repeat-command.ts";
 import { type Failure, openFailure, openOriginal } from "../failure.ts";
 import { formatBugReport } from "./bug-report.ts";

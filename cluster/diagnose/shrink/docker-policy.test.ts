@@ -1,5 +1,5 @@
 import t from "tap";
-import { createRng } from "../../interfaces/rng.ts";
+import { createRng } from "../../interfaces/utilities/rng.ts";
 import { noRuns } from "../rate.ts";
 import type { TrialResult } from "../trial.ts";
 import { dockerPolicy } from "./docker-policy.ts";

@@ -1,7 +1,7 @@
 import { driverTraits } from "../../../reports/drivers.ts";
 import { durationIn, formatDuration } from "../../../workloads/yaml/units.ts";
 import { isMapping, listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
-import type { Rng } from "../../interfaces/rng.ts";
+import type { Rng } from "../../interfaces/utilities/rng.ts";
 import { namingAnomaly } from "../failure.ts";
 import { byRole, sourceOf } from "./by-role.ts";
 import {

@@ -1,7 +1,7 @@
 import { mkdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { writeWhole } from "../../../reports/write-whole.ts";
-import { hideSecrets } from "../../interfaces/secrets.ts";
+import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { sha256 } from "../../system-files/archive/archived-system.ts";
 import type { Trial, TrialResult } from "../trial.ts";
 

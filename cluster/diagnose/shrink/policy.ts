@@ -1,5 +1,5 @@
 import type { Size } from "../../../reports/store/diagnosis.ts";
-import { createRng } from "../../interfaces/rng.ts";
+import { createRng } from "../../interfaces/utilities/rng.ts";
 import { range, runMany } from "../../run/execute/run-many.ts";
 import type { TrialResult } from "../trial.ts";
 import type { Variation } from "./failing-run.ts";

@@ -2,7 +2,7 @@ import { driverTraits } from "../../../reports/drivers.ts";
 import type { ShrinkSummary, Size } from "../../../reports/store/diagnosis.ts";
 import { durationIn } from "../../../workloads/yaml/units.ts";
 import { type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
-import { createRng } from "../../interfaces/rng.ts";
+import { createRng } from "../../interfaces/utilities/rng.ts";
 import type { Failure } from "../failure.ts";
 import { allRuns, noRuns, type Tally, withOutcome } from "../rate.ts";
 import type { Trial, TrialResult } from "../trial.ts";

@@ -1,5 +1,5 @@
 import t from "tap";
-import { createRng } from "../../interfaces/rng.ts";
+import { createRng } from "../../interfaces/utilities/rng.ts";
 import { ConnectionTrap } from "./connection-trap.ts";
 
 const message = { ports: "1:2", opens: false, closes: false, hasData: true, endsMessage: true };

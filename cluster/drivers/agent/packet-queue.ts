@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { scaled } from "../../interfaces/timeout-scale.ts";
+import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import { headBytes } from "./tcp-segment.ts";
 
 // The kernel passes packets that match an NFQUEUE rule to a netlink socket, and holds each until it gets a verdict

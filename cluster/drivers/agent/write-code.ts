@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeSync } from "node:fs";
-import { scaled } from "../../interfaces/timeout-scale.ts";
+import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import { requireProcessor } from "./processors.ts";
 
 export type Patch = { readonly from: number; readonly code: Buffer };

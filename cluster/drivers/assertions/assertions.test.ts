@@ -1,8 +1,8 @@
 import { appendFileSync, closeSync, openSync, writeFileSync, writeSync } from "node:fs";
 import t, { type Test } from "tap";
 import { assertionVariable } from "../../interfaces/assertions.ts";
-import { addSecret } from "../../interfaces/secrets.ts";
-import { readAssertions } from "../../run/lifecycle/saved-assertions.ts";
+import { addSecret } from "../../interfaces/secrets/secrets.ts";
+import { readAssertions } from "../../run/lifecycle/saved/saved-assertions.ts";
 import { assertionsResult } from "../../run/verdict/checks/check-assertions.ts";
 import { ProgramProcess } from "../../system-files/clients/program-process.ts";
 import { type AssertionOutput, createCollector, openLocalOutput } from "./collector.ts";

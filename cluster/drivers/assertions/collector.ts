@@ -5,7 +5,7 @@ import {
   assertionFolder,
   assertionVariable,
 } from "../../interfaces/assertions.ts";
-import { hideSecrets } from "../../interfaces/secrets.ts";
+import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { createWorkspace } from "../process/workspace.ts";
 import { OutputFolder, type RecordsBySource } from "./output-folder.ts";
 

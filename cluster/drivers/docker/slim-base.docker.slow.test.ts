@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import type { RunResult } from "../../../reports/result.ts";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { startCli } from "../../testing/cli.ts";
 import { runUntilVerified } from "../../testing/run-until-verified.ts";
 import { requireDockerAnd } from "./testing/require-docker.ts";

@@ -1,7 +1,7 @@
-import { mapValues } from "../../interfaces/callbacks.ts";
 import type { BootOptions, Capability, Driver } from "../../interfaces/control.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { NodeCommand, RunningCluster } from "../../interfaces/running.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { bootCluster, type Creation, type RealCluster } from "../real-cluster.ts";
 import type { RealNode } from "../real-node.ts";
 import { runCommand } from "./run-command.ts";

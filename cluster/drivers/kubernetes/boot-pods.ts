@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { BootOptions, Capability, KeptNode } from "../../interfaces/control.ts";
 import type { KubernetesAccess } from "../../interfaces/kubernetes.ts";
-import { learnSecretObject } from "../../interfaces/secret-objects.ts";
+import { learnSecretObject } from "../../interfaces/secrets/secret-objects.ts";
 import { allSettled } from "../all-settled.ts";
 import { removeAbandoned } from "../leftover.ts";
 import type { Creation, RealCluster } from "../real-cluster.ts";

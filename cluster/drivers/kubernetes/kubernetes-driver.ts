@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import type { Capability, Driver } from "../../interfaces/control.ts";
 import { interruptible } from "../../interfaces/errors.ts";
 import { defaultAgentImage, type KubernetesAccess } from "../../interfaces/kubernetes.ts";
-import { scaled } from "../../interfaces/timeout-scale.ts";
+import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import { supportedArchitectures } from "../agent/processors.ts";
 import { bootCluster } from "../real-cluster.ts";
 import { agentPod } from "./agents/start-agents.ts";

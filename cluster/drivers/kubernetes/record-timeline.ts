@@ -1,6 +1,6 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { hideSecrets } from "../../interfaces/secrets.ts";
+import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { addressesBehind, type Pod, serviceOf } from "./api/objects.ts";
 import { isLeaving, isReady } from "./api/pod-status.ts";
 import { relayName } from "./relay/relay-objects.ts";

@@ -1,5 +1,5 @@
 import type { KubernetesObject } from "../../interfaces/kubernetes.ts";
-import { scaled } from "../../interfaces/timeout-scale.ts";
+import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import { bootLabel, ownerLabels, runLabel } from "../run-labels.ts";
 import { currentOwner } from "../run-owner.ts";
 import { readScopes } from "./admit-objects.ts";

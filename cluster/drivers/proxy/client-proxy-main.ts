@@ -8,7 +8,7 @@ import {
 import type { Server } from "node:net";
 import type { ClientTraffic, MessageLoss } from "../../interfaces/control.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
-import { createRng, type Rng } from "../../interfaces/rng.ts";
+import { createRng, type Rng } from "../../interfaces/utilities/rng.ts";
 import type { ClientProxyCommand } from "./client-proxy.ts";
 import { listenOnLoopback, serveCommands } from "./serve-proxies.ts";
 import { createStreamProxy, type Fate } from "./stream-proxy.ts";

@@ -1,6 +1,6 @@
-import { mapValues } from "../../interfaces/callbacks.ts";
 import type { ClientTraffic, MessageLoss } from "../../interfaces/control.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { type StartProxy, startProxyProcess } from "./proxy-process.ts";
 
 export type ClientProxyCommand =

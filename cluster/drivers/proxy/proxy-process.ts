@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { ClusterError } from "../../interfaces/errors.ts";
 import type { Address } from "../../interfaces/node-env.ts";
-import { scaled } from "../../interfaces/timeout-scale.ts";
+import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import { bundleModule } from "../bundle-program.ts";
 import { type Answer, createRpcClient, type RpcClient } from "../rpc.ts";
 

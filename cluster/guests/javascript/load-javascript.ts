@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { posix } from "node:path";
 import type { Readable } from "node:stream";
 import vm from "node:vm";
-import { createRng } from "../../interfaces/rng.ts";
+import { createRng } from "../../interfaces/utilities/rng.ts";
 import type { StartGuest } from "../guest.ts";
 import { installGlobals } from "./globals.ts";
 import { createModules } from "./modules.ts";

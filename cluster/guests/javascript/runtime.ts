@@ -1,4 +1,4 @@
-import type { Rng } from "../../interfaces/rng.ts";
+import type { Rng } from "../../interfaces/utilities/rng.ts";
 import type { Host } from "../guest.ts";
 import type { ProgramClock } from "./time.ts";
 import type { Timers } from "./timers.ts";

@@ -1,5 +1,5 @@
 import type { Clock, Timer } from "../../interfaces/node-env.ts";
-import type { Rng } from "../../interfaces/rng.ts";
+import type { Rng } from "../../interfaces/utilities/rng.ts";
 
 /** Each reading takes this long, so that two readings differ, and a loop that waits for the clock ends. */
 const readingNs = 100;

@@ -3,7 +3,7 @@
  * results are above the stack pointer.
  */
 
-import type { Rng } from "../../interfaces/rng.ts";
+import type { Rng } from "../../interfaces/utilities/rng.ts";
 import type { Memory } from "./memory.ts";
 import type { ProcessClock } from "./process-clock.ts";
 import { refuse } from "./stop.ts";

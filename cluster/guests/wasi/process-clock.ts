@@ -1,4 +1,4 @@
-import type { Rng } from "../../interfaces/rng.ts";
+import type { Rng } from "../../interfaces/utilities/rng.ts";
 import { refuse } from "./stop.ts";
 
 /** The host's clocks at the moment when a program starts or wakes. */

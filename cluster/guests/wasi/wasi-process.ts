@@ -1,4 +1,4 @@
-import { createRng, type Rng } from "../../interfaces/rng.ts";
+import { createRng, type Rng } from "../../interfaces/utilities/rng.ts";
 import { dataPath, homePath } from "../data-directory.ts";
 import { type Calls, fileCalls } from "./file-calls.ts";
 import { GoRuntime } from "./go-runtime.ts";

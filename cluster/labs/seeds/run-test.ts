@@ -7,7 +7,7 @@ import type { Time } from "../../guests/wasi/process-clock.ts";
 import { refuse } from "../../guests/wasi/stop.ts";
 import { type Program, WasiProcess } from "../../guests/wasi/wasi-process.ts";
 import { finishesWithin } from "../../guests/watchdog.ts";
-import { createRng } from "../../interfaces/rng.ts";
+import { createRng } from "../../interfaces/utilities/rng.ts";
 
 /** One execution of a test binary. */
 export type TestJob = {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 
 /** One line of the reference lab, and a mistake that a student might write instead. */
 type PlantedBug = { readonly file: string; readonly right: string; readonly wrong: string };

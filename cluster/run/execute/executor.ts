@@ -4,8 +4,8 @@ import type { StatusFileWriter } from "../../../reports/campaign/files/status-fi
 import { driverTraits } from "../../../reports/drivers.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import { createRunDir } from "../../../reports/store/run-folder.ts";
-import { resultOf } from "../lifecycle/result-of.ts";
 import { runLifecycle } from "../lifecycle/run-lifecycle.ts";
+import { resultOf } from "../lifecycle/saved/result-of.ts";
 import type { RunPlan } from "../planning/plan-run.ts";
 import { timestamp } from "../planning/run-id.ts";
 import type { RunRequest, Signals, SimRun, Simulator } from "../run-request.ts";

@@ -9,33 +9,33 @@ import { formatCount } from "../../../reports/wording/describe.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Cluster } from "../../interfaces/control.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
-import { noteSecrets } from "../../interfaces/history-secrets.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
-import { scaled } from "../../interfaces/timeout-scale.ts";
+import { noteSecrets } from "../../interfaces/secrets/history-secrets.ts";
 import { membersOf, tolerates } from "../../interfaces/topology.ts";
+import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import { type Load, loadOf, type RunRequest } from "../run-request.ts";
 import { isOfWarmUp } from "../verdict/checks/check-phases.ts";
 import { damagedNodes, failedRestarts, withPowerLoss } from "../verdict/checks/failed-restarts.ts";
 import { isCrash, lackedDependency } from "../verdict/checks/node-exits.ts";
 import { RecentResponses } from "../verdict/explain/kept-responses.ts";
 import { isStarved } from "../verdict/explain/overload.ts";
+import { openJournalFile } from "./saved/journal-file.ts";
+import { writeMaskedHistory } from "./saved/masked-history.ts";
+import { checkHistory } from "./saved/saved-evidence.ts";
 import {
   type ClientsAndNemesis,
   createClientsAndNemesis,
   withTimestamps,
-} from "./clients-and-nemesis.ts";
-import { demandLiveness, livenessTerms } from "./demand-liveness.ts";
-import { exitLine } from "./exit-line.ts";
-import { type Extension, extendIfStarved, mustBackOff } from "./extend-load.ts";
-import { findExited } from "./gone-nodes.ts";
-import { openJournalFile } from "./journal-file.ts";
-import { stopOnAnomaly, watchJournal } from "./live-check.ts";
-import { writeMaskedHistory } from "./masked-history.ts";
-import { runStages } from "./run-stages.ts";
-import { checkHistory } from "./saved-evidence.ts";
-import type { StagesOptions } from "./stages-options.ts";
-import { type HostWatch, watchHost } from "./watch-host.ts";
-import { watchRoles } from "./watch-roles.ts";
+} from "./stages/clients-and-nemesis.ts";
+import { demandLiveness, livenessTerms } from "./stages/demand-liveness.ts";
+import { type Extension, extendIfStarved, mustBackOff } from "./stages/extend-load.ts";
+import { runStages } from "./stages/run-stages.ts";
+import type { StagesOptions } from "./stages/stages-options.ts";
+import { exitLine } from "./watch/exit-line.ts";
+import { findExited } from "./watch/gone-nodes.ts";
+import { stopOnAnomaly, watchJournal } from "./watch/live-check.ts";
+import { type HostWatch, watchHost } from "./watch/watch-host.ts";
+import { watchRoles } from "./watch/watch-roles.ts";
 
 const statusTimeoutMs = scaled(500);
 

@@ -15,9 +15,9 @@ import { keepChecks, keepFaults, trustChecks } from "../../custom-code/keep-chec
 import type { Cluster, Driver } from "../../interfaces/control.ts";
 import { hostedOf } from "../../interfaces/deployment.ts";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
-import { createHostClock } from "../../interfaces/host-clock.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
+import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
 import { notStoredAdvice } from "../../system-files/archive/not-stored.ts";
 import { followsLogs } from "../planning/triggers.ts";
 import { type DriverResult, headerOf, type RunRequest } from "../run-request.ts";
@@ -27,17 +27,22 @@ import type { ClaimRun } from "../verdict/claims/family.ts";
 import { evaluateRun } from "../verdict/evaluate-run.ts";
 import { accountForWrites } from "../verdict/evidence/account-writes.ts";
 import { explainRun } from "../verdict/explain/explain-run.ts";
-import { untilHealthy } from "./await-health.ts";
-import { countFromLoad } from "./count-from-load.ts";
-import { type Copies, scheduleWithCopies, withCopies, withCustomFaults } from "./custom-faults.ts";
-import { whileAllLive } from "./ended-early.ts";
 import { emptyLoad, recordRealLoad } from "./record-real-load.ts";
-import { resultOf } from "./result-of.ts";
-import { saveEpisodes } from "./saved-episodes.ts";
-import { evidenceOf } from "./saved-evidence.ts";
-import { withSavedLogs } from "./saved-logs.ts";
-import { saveStarts } from "./saved-starts.ts";
-import { namingOverload } from "./watch-host.ts";
+import { countFromLoad } from "./saved/count-from-load.ts";
+import { resultOf } from "./saved/result-of.ts";
+import { saveEpisodes } from "./saved/saved-episodes.ts";
+import { evidenceOf } from "./saved/saved-evidence.ts";
+import { withSavedLogs } from "./saved/saved-logs.ts";
+import { saveStarts } from "./saved/saved-starts.ts";
+import { untilHealthy } from "./stages/await-health.ts";
+import {
+  type Copies,
+  scheduleWithCopies,
+  withCopies,
+  withCustomFaults,
+} from "./stages/custom-faults.ts";
+import { whileAllLive } from "./stages/ended-early.ts";
+import { namingOverload } from "./watch/watch-host.ts";
 
 /**
  * One run from boot to report: up, healthy, workload and nemesis, heal, final reads, down, check.

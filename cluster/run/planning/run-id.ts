@@ -3,7 +3,7 @@ import { driverTraits } from "../../../reports/drivers.ts";
 import { withoutFolders } from "../../../workloads/fault-files.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import type { DriverName } from "../../interfaces/control.ts";
-import { projectVersion } from "../../interfaces/project.ts";
+import { projectVersion } from "../../interfaces/utilities/project.ts";
 
 /**
  * A simulated run's id identifies its inputs, and is the same on every machine with the same version. Other runs' ids give the

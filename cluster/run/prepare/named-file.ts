@@ -4,7 +4,7 @@ import { basename, join, relative } from "node:path";
 import { decodeText, HistoryError } from "porcupine-ts";
 import { nearestName } from "../../../workloads/yaml/nearest-name.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 
 /** A file named on the command line: its name for error messages, and its contents. */
 export type NamedFile = { readonly file: string; readonly text: string };

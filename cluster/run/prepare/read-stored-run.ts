@@ -5,8 +5,8 @@ import { readResult } from "../../../reports/store/run-folder.ts";
 import { mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { containersOf } from "../../interfaces/deployment.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { withImagesOfRun } from "../../interfaces/planned-images.ts";
 import type { Subject } from "../../interfaces/subject.ts";
+import { withImagesOfRun } from "../../interfaces/utilities/planned-images.ts";
 import {
   findArchivedSystem,
   readArchivedSystem,

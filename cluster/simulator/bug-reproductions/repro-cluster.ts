@@ -5,7 +5,7 @@ import { type DiskShape, plainDisk, type Unsynced } from "../../interfaces/disks
 import { type LinkShape, plainLink } from "../../interfaces/link-shape.ts";
 import type { Json, NodeName, TraceRecord } from "../../interfaces/node-env.ts";
 import type { OpenClient } from "../../interfaces/subject.ts";
-import { openObserved } from "../../run/lifecycle/observe-client.ts";
+import { openObserved } from "../../run/lifecycle/watch/observe-client.ts";
 import type { TraceJudge } from "../observe-nodes.ts";
 import { check, linksBetween, ScriptedCluster } from "../scripted-cluster.ts";
 import type { WorldOptions } from "../world/world.ts";

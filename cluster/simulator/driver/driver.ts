@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { readHistory } from "porcupine-ts/node";
-import { describeAnomaly } from "../../run/lifecycle/live-check.ts";
+import { describeAnomaly } from "../../run/lifecycle/watch/live-check.ts";
 import type { Simulator } from "../../run/run-request.ts";
 import { type DriverResult, headerOf, type RunRequest } from "../../run/run-request.ts";
 import { ThreadPool } from "../worker/thread-pool.ts";

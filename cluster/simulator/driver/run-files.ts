@@ -10,9 +10,9 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { trafficFile } from "../../../reports/traffic/traffic-log.ts";
-import { clipLog, logBytesMax } from "../../interfaces/clip-log.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
+import { clipLog, logBytesMax } from "../../interfaces/utilities/clip-log.ts";
 import type { NodeOutput } from "../observe-nodes.ts";
 
 /** Lines wait in a buffer of this size. As strings they would outlive the young generation and fill the heap. */

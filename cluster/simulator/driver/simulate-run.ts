@@ -1,6 +1,6 @@
 import { type Anomaly, formatHeader, formatOp, type HistoryHeader, type Op } from "porcupine-ts";
 import { faultRecords } from "../../../nemesis/verdict/fault-records.ts";
-import { type LiveCheck, watchJournal } from "../../run/lifecycle/live-check.ts";
+import { type LiveCheck, watchJournal } from "../../run/lifecycle/watch/live-check.ts";
 import type { DriverResult } from "../../run/run-request.ts";
 import { checkedRange } from "../../run/verdict/run-evidence.ts";
 import { evaluateSimulated } from "../check-simulated.ts";

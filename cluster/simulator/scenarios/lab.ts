@@ -1,9 +1,9 @@
 import { recoverWal } from "../../built-in/raft/write-ahead-log.ts";
-import { encodeFrame } from "../../interfaces/frame-stream.ts";
 import type { Json, Network, NodeName } from "../../interfaces/node-env.ts";
 import type { NodeProgram } from "../../interfaces/program.ts";
-import { createRng, type Rng } from "../../interfaces/rng.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
+import { encodeFrame } from "../../interfaces/utilities/frame-stream.ts";
+import { createRng, type Rng } from "../../interfaces/utilities/rng.ts";
 import { ScriptedCluster } from "../scripted-cluster.ts";
 import { type BackgroundFaults, calm } from "../world/background-faults.ts";
 

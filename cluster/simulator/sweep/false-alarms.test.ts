@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { createPlan } from "../sim-plan.ts";
 import { runSeed } from "./run-seed.ts";

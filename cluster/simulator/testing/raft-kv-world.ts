@@ -4,7 +4,7 @@ import { subject } from "../../built-in/raft-kv/subject.ts";
 import type { Done, Link } from "../../interfaces/control.ts";
 import { plainLink } from "../../interfaces/link-shape.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
-import { createRng } from "../../interfaces/rng.ts";
+import { createRng } from "../../interfaces/utilities/rng.ts";
 import type { BackgroundFaults } from "../world/background-faults.ts";
 import { createWorld, type World } from "../world/world.ts";
 

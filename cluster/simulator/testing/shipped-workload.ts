@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import type { Workload } from "../../../workloads/workload.ts";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { type FullRegistries, loadRegistries } from "../../registry/registry.ts";
 
 export const registries: FullRegistries = await loadRegistries();

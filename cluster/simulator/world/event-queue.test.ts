@@ -1,5 +1,5 @@
 import t from "tap";
-import { createRng } from "../../interfaces/rng.ts";
+import { createRng } from "../../interfaces/utilities/rng.ts";
 import { EventQueue, type SimEvent } from "./event-queue.ts";
 
 const event = (fire: () => void): SimEvent => ({ fire });

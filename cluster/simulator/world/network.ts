@@ -1,10 +1,10 @@
 import { withoutId } from "../../built-in/node-runtime/network/record-messages.ts";
 import { addTo } from "../../interfaces/counters.ts";
-import { createFrameReader, encodeFrame } from "../../interfaces/frame-stream.ts";
 import type { LinkShape } from "../../interfaces/link-shape.ts";
 import type { Json, Network, NodeName, TraceRecord } from "../../interfaces/node-env.ts";
-import type { Rng } from "../../interfaces/rng.ts";
-import { exponential } from "../../interfaces/rng.ts";
+import { createFrameReader, encodeFrame } from "../../interfaces/utilities/frame-stream.ts";
+import type { Rng } from "../../interfaces/utilities/rng.ts";
+import { exponential } from "../../interfaces/utilities/rng.ts";
 import type { BackgroundFaults } from "./background-faults.ts";
 import { addCall } from "./clocks.ts";
 import type { Engine } from "./engine.ts";

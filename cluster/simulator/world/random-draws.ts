@@ -2,7 +2,7 @@
  * Random distributions for the hot path. They use only sums and products of integers in doubles, which every machine rounds
  * the same way. The bias of less than one in a million is irrelevant here.
  */
-import type { Rng } from "../../interfaces/rng.ts";
+import type { Rng } from "../../interfaces/utilities/rng.ts";
 
 /** Where the random bits come from. */
 export type Source = Pick<Rng, "uint32">;

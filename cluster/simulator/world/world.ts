@@ -13,8 +13,8 @@ import type {
 } from "../../interfaces/node-env.ts";
 import type { Pace } from "../../interfaces/pace.ts";
 import type { NodeConfig, NodeOptions, NodeProgram } from "../../interfaces/program.ts";
-import { createRng, type Rng } from "../../interfaces/rng.ts";
 import type { NodeListener } from "../../interfaces/run-events.ts";
+import { createRng, type Rng } from "../../interfaces/utilities/rng.ts";
 import type { BackgroundFaults } from "./background-faults.ts";
 import { SimClients } from "./clients.ts";
 import { addCall, Call, nodeClock, trueClock } from "./clocks.ts";

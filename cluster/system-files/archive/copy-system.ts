@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 import { messageOf } from "porcupine-ts";
-import { hideSecretBytes } from "../../interfaces/secrets.ts";
+import { hideSecretBytes } from "../../interfaces/secrets/secrets.ts";
 import type { System, SystemPart } from "../system.ts";
 import { dependencyFolder, hasPrivateKey, hasPrivateName } from "./file-kinds.ts";
 import { publicKubernetesFile, withoutOtherValues } from "./kubernetes-files.ts";

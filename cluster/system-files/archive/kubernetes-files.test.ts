@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { models } from "porcupine-ts";
 import t from "tap";
-import { hideSecrets } from "../../interfaces/secrets.ts";
+import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { systemSubject } from "../system-subject.ts";
 import { fakeHelm, readPods, workload } from "../testing/manifests.ts";
 import { readArchivedSystem, readContents } from "./archived-system.ts";

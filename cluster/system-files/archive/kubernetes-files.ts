@@ -2,8 +2,8 @@ import { readFileSync, statSync } from "node:fs";
 import { relative } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { decodeText } from "porcupine-ts";
-import { hideSecretValues } from "../../interfaces/secret-objects.ts";
-import { hideSecretBytes } from "../../interfaces/secrets.ts";
+import { hideSecretValues } from "../../interfaces/secrets/secret-objects.ts";
+import { hideSecretBytes } from "../../interfaces/secrets/secrets.ts";
 import { hasOnlyExamples, hasPrivateKey, hasPrivateName } from "./file-kinds.ts";
 import { hideByName, secretPlaces } from "./redact.ts";
 

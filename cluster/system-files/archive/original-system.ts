@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { mapValues } from "../../interfaces/callbacks.ts";
-import { withEnvironment } from "../../interfaces/environment.ts";
 import { InputError } from "../../interfaces/errors.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
+import { withEnvironment } from "../../interfaces/utilities/environment.ts";
 import type { Variant } from "../../interfaces/variants.ts";
 import { type ModelFunctions, readSystem } from "../read-system.ts";
 import type { System } from "../system.ts";

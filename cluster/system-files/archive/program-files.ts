@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, extname, isAbsolute, join, resolve } from "node:path";
-import { splitWords } from "../../interfaces/split-words.ts";
+import { splitWords } from "../../interfaces/utilities/split-words.ts";
 import type { System } from "../system.ts";
 
 const sourceEnding = /\.(py|[cm]?[jt]s|go|rb|sh|pl|php|lua|java|exs|clj)$/;

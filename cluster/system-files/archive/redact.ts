@@ -11,7 +11,7 @@ import {
   type Scalar,
   visit,
 } from "yaml";
-import { isSecretValue } from "../../interfaces/secret-objects.ts";
+import { isSecretValue } from "../../interfaces/secrets/secret-objects.ts";
 import {
   hideInField,
   hideSecrets,
@@ -19,7 +19,7 @@ import {
   isSwitch,
   type SecretFilter,
   secretLengthMin,
-} from "../../interfaces/secrets.ts";
+} from "../../interfaces/secrets/secrets.ts";
 import { envLine } from "../compose/read-env-file.ts";
 import { isSecretName } from "../system-secrets.ts";
 import { isDependency, isProgram } from "./file-kinds.ts";

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { models } from "porcupine-ts";
 import t, { type Test } from "tap";
-import { createHostClock } from "../../interfaces/host-clock.ts";
 import type { Completion, Invocation } from "../../interfaces/subject.ts";
+import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
 import { readSystem } from "../read-system.ts";
 import { systemSubject } from "../system-subject.ts";
 

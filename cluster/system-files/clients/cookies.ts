@@ -1,6 +1,6 @@
 import { unescape as decode } from "node:querystring";
 import type { CookieJar as Jar } from "tough-cookie";
-import { addSecret, secretLengthMin } from "../../interfaces/secrets.ts";
+import { addSecret, secretLengthMin } from "../../interfaces/secrets/secrets.ts";
 import type { TextRequest } from "./exchange-text.ts";
 import type { Answer } from "./http-messages.ts";
 

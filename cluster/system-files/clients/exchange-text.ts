@@ -1,5 +1,9 @@
 import type { ClientRequest, IncomingHttpHeaders } from "node:http";
-import { exchangeHttp, type HttpEnd, type HttpFailure } from "../../interfaces/http-exchange.ts";
+import {
+  exchangeHttp,
+  type HttpEnd,
+  type HttpFailure,
+} from "../../interfaces/utilities/http-exchange.ts";
 
 /** One request as it goes over the wire. */
 export type TextRequest = {

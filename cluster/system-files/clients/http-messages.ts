@@ -1,5 +1,5 @@
 import type { Call } from "../../interfaces/custom-operations.ts";
-import { plainText, unlessBinary } from "../../interfaces/plain-text.ts";
+import { plainText, unlessBinary } from "../../interfaces/utilities/plain-text.ts";
 import type { Template } from "../compile-template.ts";
 import { visibleText } from "../html-forms.ts";
 import type { RequestOperation, RequestText } from "../system.ts";

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import type { LaunchProgram } from "../../interfaces/client-launcher.ts";
-import { environment } from "../../interfaces/environment.ts";
+import { environment } from "../../interfaces/utilities/environment.ts";
 
 /** How long output is read after the exit, in case a process that was left behind keeps it open. */
 const lastOutputMs = 500;

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { models } from "porcupine-ts";
 import t from "tap";
-import { hideSecrets } from "../../interfaces/secrets.ts";
+import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import type { Completion } from "../../interfaces/subject.ts";
 import { readSystem } from "../read-system.ts";
 import { listen } from "../testing/etag-store.ts";

@@ -1,6 +1,6 @@
 import { messageOf } from "porcupine-ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
-import { addSecret, hideSecrets } from "../../interfaces/secrets.ts";
+import { addSecret, hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { asksForPassword } from "../html-forms.ts";
 import type { LoginRequest } from "../system.ts";
 import type { Cookies } from "./cookies.ts";

@@ -1,5 +1,5 @@
 import { InputError } from "../../interfaces/errors.ts";
-import { scaled } from "../../interfaces/timeout-scale.ts";
+import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import type { System } from "../system.ts";
 
 /** A proxy responds with status 404 until it has learned its routes. */

@@ -1,8 +1,7 @@
 import { isReadOnly, messageOf } from "porcupine-ts";
 import type { Call } from "../../interfaces/custom-operations.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
-import { createRng } from "../../interfaces/rng.ts";
-import { hideSecrets } from "../../interfaces/secrets.ts";
+import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import type {
   Client,
   Completion,
@@ -10,6 +9,8 @@ import type {
   ProbeResponse,
   Route,
 } from "../../interfaces/subject.ts";
+import { createRng } from "../../interfaces/utilities/rng.ts";
+import { lookUp } from "../application/look-up.ts";
 import { requestValues } from "../place-values.ts";
 import type { RequestOperation, System, SystemClient } from "../system.ts";
 import { hideTokens, isCredentialHeader } from "../system-secrets.ts";
@@ -25,7 +26,6 @@ import {
   summaryOf,
   type Values,
 } from "./http-messages.ts";
-import { lookUp } from "./look-up.ts";
 import { readShard } from "./read-shards.ts";
 import { mayBeLoggedOut, type Sender, type Sent, sendInSession } from "./send-in-session.ts";
 import { mustGuessLoss, type Sessions, sessionValues } from "./sessions.ts";

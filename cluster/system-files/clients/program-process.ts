@@ -1,5 +1,5 @@
 import type { LaunchedProgram, LaunchProgram } from "../../interfaces/client-launcher.ts";
-import { plainText } from "../../interfaces/plain-text.ts";
+import { plainText } from "../../interfaces/utilities/plain-text.ts";
 import { answerBytesMax } from "./exchange-text.ts";
 import { parseBody } from "./http-messages.ts";
 import { launchLocally } from "./launch-locally.ts";

@@ -1,6 +1,6 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { NodeStatus } from "../../interfaces/subject.ts";
-import { scaled } from "../../interfaces/timeout-scale.ts";
+import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import type { ClientPrograms, ProgramUser } from "./client-programs.ts";
 import type { ProgramAnswer } from "./program-process.ts";
 import { isShardRoles, readShards } from "./read-shards.ts";

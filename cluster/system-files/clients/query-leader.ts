@@ -1,6 +1,6 @@
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
-import { plainText } from "../../interfaces/plain-text.ts";
 import type { StatusProbe } from "../../interfaces/subject.ts";
+import { plainText } from "../../interfaces/utilities/plain-text.ts";
 import type { RequestText, System } from "../system.ts";
 import type { Connections } from "./connections.ts";
 import { fillRequest, responseValues, type Values } from "./http-messages.ts";

@@ -1,5 +1,5 @@
-import { plainText } from "../../interfaces/plain-text.ts";
 import type { Completion, NodeStatus } from "../../interfaces/subject.ts";
+import { plainText } from "../../interfaces/utilities/plain-text.ts";
 
 /** Each change of a node's role in a shard is a line of the history. */
 const shardsMax = 1000;

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
-import { mapValues } from "../../interfaces/callbacks.ts";
-import { addSecret } from "../../interfaces/secrets.ts";
+import { addSecret } from "../../interfaces/secrets/secrets.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import type { Login, RequestOperation } from "../system.ts";
 import { type Cookies, createCookies } from "./cookies.ts";
 import { isTrue, responseValues, type Values } from "./http-messages.ts";

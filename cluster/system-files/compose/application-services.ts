@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { nodesMax } from "../../../workloads/reader/registries.ts";
 import { mappingIn } from "../../../workloads/yaml/yaml-source.ts";
-import { mapValues } from "../../interfaces/callbacks.ts";
 import type { Disk, ServiceSettings } from "../../interfaces/container.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { reservedNames } from "../../interfaces/selector-words.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import type { ComposeSource } from "./compose-source.ts";
 import type { Service } from "./convert-service.ts";
 import { storeName, storeOf } from "./known-stores.ts";

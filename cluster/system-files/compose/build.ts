@@ -1,9 +1,9 @@
 import type { Path } from "../../../workloads/yaml/diagnostic.ts";
 import { isMapping, listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
-import { mapValues } from "../../interfaces/callbacks.ts";
 import type { ImageSource } from "../../interfaces/container.ts";
 import type { ImageBuild } from "../../interfaces/image-build.ts";
-import { addSecret } from "../../interfaces/secrets.ts";
+import { addSecret } from "../../interfaces/secrets/secrets.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { type ComposeSource, pairsOf } from "./compose-source.ts";
 
 const buildKeys = [

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { models } from "porcupine-ts";
 import t, { type Test } from "tap";
-import { withEnvironment } from "../../interfaces/environment.ts";
+import { withEnvironment } from "../../interfaces/utilities/environment.ts";
 import { keepSystem, readArchivedSystem, warnVariables } from "../archive/archived-system.ts";
 import { readSystem } from "../read-system.ts";
 import type { System } from "../system.ts";

@@ -5,9 +5,9 @@ import { messageOf } from "porcupine-ts";
 import type { Path } from "../../../workloads/yaml/diagnostic.ts";
 import type { Problem } from "../../../workloads/yaml/workload-error.ts";
 import { type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
-import { mapValues } from "../../interfaces/callbacks.ts";
-import { environment } from "../../interfaces/environment.ts";
-import { readBytes } from "../../interfaces/sizes.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
+import { environment } from "../../interfaces/utilities/environment.ts";
+import { readBytes } from "../../interfaces/utilities/sizes.ts";
 import type { SystemPart } from "../system.ts";
 import { ComposeFiles, type FileOptions } from "./compose-files.ts";
 import {

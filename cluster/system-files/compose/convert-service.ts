@@ -4,7 +4,7 @@ import type { Path } from "../../../workloads/yaml/diagnostic.ts";
 import { findSchemaProblems } from "../../../workloads/yaml/schema-problems.ts";
 import { isMapping, listIn, type Mapping } from "../../../workloads/yaml/yaml-source.ts";
 import type { ContainerSettings, ImageSource, NodeContainer } from "../../interfaces/container.ts";
-import { addSecret } from "../../interfaces/secrets.ts";
+import { addSecret } from "../../interfaces/secrets/secrets.ts";
 import { isSecretName, learnNames } from "../system-secrets.ts";
 import { imageOf } from "./build.ts";
 import { type ComposeSource, pairsOf } from "./compose-source.ts";

@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import type { Path } from "../../../workloads/yaml/diagnostic.ts";
 import { isMapping, listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { FileAccess, NodeContainer } from "../../interfaces/container.ts";
-import { addSecret } from "../../interfaces/secrets.ts";
+import { addSecret } from "../../interfaces/secrets/secrets.ts";
 import type { ComposeSource } from "./compose-source.ts";
 
 type Granted = { readonly bytes: Buffer; readonly access: FileAccess };

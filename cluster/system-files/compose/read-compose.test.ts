@@ -5,7 +5,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t, { type Test } from "tap";
-import { hideSecrets } from "../../interfaces/secrets.ts";
+import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { type Compose, readCompose } from "./read-compose.ts";
 
 function readFile(file: string, options: Parameters<typeof readCompose>[2]): Compose {

@@ -1,8 +1,8 @@
 import { Document } from "yaml";
 import { listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
-import { mapValues } from "../../interfaces/callbacks.ts";
 import type { NodeContainer, StartsAfter } from "../../interfaces/container.ts";
 import { type StandIn, type StandIns, standInFiles } from "../../interfaces/stand-ins.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import type { Service } from "./convert-service.ts";
 import { networksOf } from "./networks.ts";
 
@@ -42,7 +42,10 @@ export function asStandIn(service: Service, standIn: StandIn | undefined): Servi
 
 export function standInProgram(standIn: StandIn): Pick<NodeContainer, "files" | "bundled"> {
   const files = { [standInFiles.routes]: Buffer.from(JSON.stringify(standIn)) };
-  const bundled = { module: "system-files/stand-ins/stand-in-main", to: standInFiles.program };
+  const bundled = {
+    module: "system-files/application/stand-ins/stand-in-main",
+    to: standInFiles.program,
+  };
   return { files, bundled };
 }
 

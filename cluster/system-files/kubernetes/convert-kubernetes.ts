@@ -1,6 +1,6 @@
-import { mapValues } from "../../interfaces/callbacks.ts";
 import type { ContainerPlan } from "../../interfaces/container.ts";
 import type { KubernetesPlan, PodRole } from "../../interfaces/kubernetes.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import type { Context } from "../converter.ts";
 import { dataOf } from "../data-directory.ts";
 import { entryServicesOf } from "../roles/convert-topology.ts";

@@ -8,7 +8,7 @@ import {
   when,
 } from "../../../workloads/yaml/schema.ts";
 import { isMapping, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
-import { mapValues } from "../../interfaces/callbacks.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 
 const paths: Schema = when(
   { type: "array" },

@@ -1,6 +1,6 @@
 import { type Diagnostic, type Path, unexpected } from "../../../workloads/yaml/diagnostic.ts";
-import { mapValues } from "../../interfaces/callbacks.ts";
 import { hasLabels, type Labels } from "../../interfaces/kubernetes.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import type { EntryService, RoleConfig, SystemConfig } from "../system-config.ts";
 import { problemAt } from "./kubernetes-keys.ts";
 import { behind, labelsIn, type Service, type Workload } from "./workloads.ts";

@@ -6,8 +6,8 @@ import { findDeepValue } from "../../../workloads/yaml/nesting.ts";
 import { mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { KubernetesObject, Manifest } from "../../interfaces/kubernetes.ts";
-import { learnSecretObject } from "../../interfaces/secret-objects.ts";
-import { learnSecret, learnUrlPasswords } from "../../interfaces/secrets.ts";
+import { learnSecretObject } from "../../interfaces/secrets/secret-objects.ts";
+import { learnSecret, learnUrlPasswords } from "../../interfaces/secrets/secrets.ts";
 import { readText } from "../read-text.ts";
 import { isSecretName, learnNames } from "../system-secrets.ts";
 

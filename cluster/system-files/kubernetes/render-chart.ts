@@ -5,7 +5,7 @@ import { execa, execaSync } from "execa";
 import { type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Manifest } from "../../interfaces/kubernetes.ts";
-import { hideSecrets } from "../../interfaces/secrets.ts";
+import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { readText } from "../read-text.ts";
 import { isChart, parseManifests } from "./read-manifests.ts";
 

@@ -1,7 +1,7 @@
 import { type Diagnostic, unexpected } from "../../../workloads/yaml/diagnostic.ts";
-import { mapValues } from "../../interfaces/callbacks.ts";
 import { hasLabels, type KubernetesPlan, type Manifest } from "../../interfaces/kubernetes.ts";
 import { type StandIns, standInFiles } from "../../interfaces/stand-ins.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { standInProgram } from "../compose/stand-in-services.ts";
 import { servicesIn, workloadsIn } from "./workloads.ts";
 

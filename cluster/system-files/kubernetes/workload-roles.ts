@@ -1,7 +1,7 @@
 import { nodesMax } from "../../../workloads/reader/registries.ts";
 import { type Path, unexpected } from "../../../workloads/yaml/diagnostic.ts";
-import { mapValues } from "../../interfaces/callbacks.ts";
 import { standInLabels } from "../../interfaces/kubernetes.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { replicaNames } from "../compose/application-services.ts";
 import { entryPorts, withServiceRoles } from "../roles/application.ts";
 import type { EntryService, SystemConfig } from "../system-config.ts";

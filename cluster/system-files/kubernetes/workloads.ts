@@ -1,6 +1,6 @@
 import { listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
-import { mapValues } from "../../interfaces/callbacks.ts";
 import { hasLabels, type Labels, type Manifest } from "../../interfaces/kubernetes.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { storeName, storeOf } from "../compose/known-stores.ts";
 import { valueAt } from "./kubernetes-keys.ts";
 

@@ -1,7 +1,7 @@
 import { isReadOnly, isServed } from "porcupine-ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
-import { scaled } from "../../interfaces/timeout-scale.ts";
+import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import { isTransient } from "../clients/http-messages.ts";
 import { watchMistakes } from "../clients/mistakes.ts";
 import type { Answered, FirstCheck } from "./first-check.ts";

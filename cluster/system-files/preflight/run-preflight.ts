@@ -7,9 +7,9 @@ import { type ModelEntry, type ModelName, models } from "../../../workloads/mode
 import { customModel } from "../../../workloads/workload-model.ts";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
-import { createRng } from "../../interfaces/rng.ts";
-import { scaled } from "../../interfaces/timeout-scale.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
+import { createRng } from "../../interfaces/utilities/rng.ts";
+import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import { operationsOf, type System } from "../system.ts";
 import type { Answered, FirstCheck, Numbering, SendOperation } from "./first-check.ts";
 import { Rejections } from "./rejections.ts";

@@ -6,7 +6,7 @@ import { healthyView } from "../../../nemesis/testing/healthy-view.ts";
 import { checkNemesis } from "../../../workloads/reader/check-nemesis.ts";
 import { nemesisContext } from "../../../workloads/reader/nemesis-context.ts";
 import type { ContainerPlan } from "../../interfaces/container.ts";
-import { createRng } from "../../interfaces/rng.ts";
+import { createRng } from "../../interfaces/utilities/rng.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { withImage } from "../../run/planning/with-image.ts";
 import { storeOf } from "../compose/known-stores.ts";

@@ -1,5 +1,5 @@
 import { type Diagnostic, unexpected } from "../../../workloads/yaml/diagnostic.ts";
-import { mapValues } from "../../interfaces/callbacks.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import type { Compose } from "../compose/read-compose.ts";
 import type { RoleConfig, SystemConfig } from "../system-config.ts";
 

@@ -1,6 +1,6 @@
 import type { Path } from "../../../workloads/yaml/diagnostic.ts";
-import { mapValues } from "../../interfaces/callbacks.ts";
 import type { ContainerPlan, LocalPlace, NodePlace } from "../../interfaces/container.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import type { Compose } from "../compose/read-compose.ts";
 import { type Context, Converter } from "../converter.ts";
 import { convertReady } from "../ready.ts";

@@ -1,6 +1,5 @@
 import { nodesMax } from "../../../workloads/reader/registries.ts";
 import { parseDurationMs } from "../../../workloads/yaml/units.ts";
-import { mapValues } from "../../interfaces/callbacks.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import {
   type Group,
@@ -9,6 +8,7 @@ import {
   type Quorum,
   type Topology,
 } from "../../interfaces/topology.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { sparesOf } from "../membership.ts";
 import type { System } from "../system.ts";
 import type { EntryService, NeedsConfig, SystemConfig } from "../system-config.ts";

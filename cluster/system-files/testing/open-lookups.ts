@@ -10,10 +10,10 @@ import { type JournalLine, nemesisLine, newLine } from "../../../workloads/clien
 import type { DrainLine } from "../../../workloads/clients/run-lines.ts";
 import { registries } from "../../../workloads/testing/small-workload.ts";
 import type { RunCheck } from "../../interfaces/command-checks.ts";
-import { createHostClock } from "../../interfaces/host-clock.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
-import { createRng } from "../../interfaces/rng.ts";
 import type { Client } from "../../interfaces/subject.ts";
+import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
+import { createRng } from "../../interfaces/utilities/rng.ts";
 import { RunClients } from "../clients/run-clients.ts";
 import { readSystem } from "../read-system.ts";
 import type { System } from "../system.ts";

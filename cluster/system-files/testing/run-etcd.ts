@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Test } from "tap";
-import { projectRoot } from "../../interfaces/project.ts";
+import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { startCli } from "../../testing/cli.ts";
 
 const workload = (system: string, load: string): string => `name: cut-off

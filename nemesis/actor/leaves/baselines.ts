@@ -1,5 +1,5 @@
-import { forEach } from "../../../cluster/interfaces/callbacks.ts";
 import type { NodeName, Timer } from "../../../cluster/interfaces/node-env.ts";
+import { forEach } from "../../../cluster/interfaces/utilities/callbacks.ts";
 import type { Target } from "../admission.ts";
 import { againMs } from "../fault-run.ts";
 import type { Baseline } from "../injector.ts";

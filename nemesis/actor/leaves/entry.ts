@@ -1,7 +1,7 @@
-import { byName } from "../../../cluster/interfaces/callbacks.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../../cluster/interfaces/rng.ts";
 import type { RunEvent, Trigger } from "../../../cluster/interfaces/run-events.ts";
+import { byName } from "../../../cluster/interfaces/utilities/callbacks.ts";
+import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import type { ClusterView } from "../../fault.ts";
 import { leaderUseOf } from "../../plan/leader-use.ts";
 import type { FaultSpec } from "../../plan/nemesis-spec.ts";

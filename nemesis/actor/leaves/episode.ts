@@ -1,6 +1,6 @@
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../../cluster/interfaces/rng.ts";
 import type { RunEvent, Trigger } from "../../../cluster/interfaces/run-events.ts";
+import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { marked } from "../../effect.ts";
 import { injectsIn } from "../../plan/fault-kinds.ts";
 import type { FaultSpec, Inject } from "../../plan/nemesis-spec.ts";

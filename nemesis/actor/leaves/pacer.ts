@@ -1,5 +1,5 @@
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../../cluster/interfaces/rng.ts";
+import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { traitsOf } from "../../known-faults.ts";
 import { aimsAtLeader } from "../../plan/leader-use.ts";
 import type { FaultSpec, Range } from "../../plan/nemesis-spec.ts";

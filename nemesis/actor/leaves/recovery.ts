@@ -1,6 +1,6 @@
 import type { Outage } from "porcupine-ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../../cluster/interfaces/rng.ts";
+import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { drawMs } from "../../plan/plan-faults.ts";
 import { podDeadline } from "../../probes/pod-deadline.ts";
 import type { FaultRun } from "../fault-run.ts";

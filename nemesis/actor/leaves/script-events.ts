@@ -1,5 +1,5 @@
-import type { Rng } from "../../../cluster/interfaces/rng.ts";
 import type { RunEvent, Trigger } from "../../../cluster/interfaces/run-events.ts";
+import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { type Routine, resultOf } from "../interpreter.ts";
 import type { Scope } from "../scope.ts";
 

@@ -1,5 +1,5 @@
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../../cluster/interfaces/rng.ts";
+import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import type { ElectorateView } from "../../fault.ts";
 import { injectsIn } from "../../plan/fault-kinds.ts";
 import { leaderUseOf } from "../../plan/leader-use.ts";

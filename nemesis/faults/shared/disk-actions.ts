@@ -1,7 +1,7 @@
-import { forEach, inTurn } from "../../../cluster/interfaces/callbacks.ts";
 import type { Control, Done } from "../../../cluster/interfaces/control.ts";
 import { type FileDamage, plainDisk } from "../../../cluster/interfaces/disks.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
+import { forEach, inTurn } from "../../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault, Instance, Observation } from "../../fault.ts";
 import { type DiskKind, diskKind } from "./disk-kinds.ts";
 

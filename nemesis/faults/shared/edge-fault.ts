@@ -1,4 +1,3 @@
-import { mapValues } from "../../../cluster/interfaces/callbacks.ts";
 import {
   type Edge,
   edgeName,
@@ -7,6 +6,7 @@ import {
   type TrapState,
 } from "../../../cluster/interfaces/calls.ts";
 import { type Link, linkKey } from "../../../cluster/interfaces/control.ts";
+import { mapValues } from "../../../cluster/interfaces/utilities/callbacks.ts";
 import { type Effect, marked } from "../../effect.ts";
 import type { ClusterView, Fault, Observation } from "../../fault.ts";
 import { linksOf, matchingEdges } from "../../targets/edges.ts";

@@ -1,6 +1,6 @@
-import { byName, collect } from "../../../cluster/interfaces/callbacks.ts";
 import type { Control } from "../../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
+import { byName, collect } from "../../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault, Observation, Observations } from "../../fault.ts";
 
 type Part = "resources" | "versions";

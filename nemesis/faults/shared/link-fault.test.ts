@@ -1,6 +1,6 @@
 import t from "tap";
 import { linkKey } from "../../../cluster/interfaces/control.ts";
-import { createRng } from "../../../cluster/interfaces/rng.ts";
+import { createRng } from "../../../cluster/interfaces/utilities/rng.ts";
 import type { Observation } from "../../fault.ts";
 import { healthyView } from "../../testing/healthy-view.ts";
 import { fault as clog } from "../clog.ts";

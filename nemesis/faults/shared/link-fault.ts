@@ -1,7 +1,7 @@
 import { type Link, linkKey } from "../../../cluster/interfaces/control.ts";
 import { type LinkShape, plainLink } from "../../../cluster/interfaces/link-shape.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../../cluster/interfaces/rng.ts";
+import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { type LinkMark, marked } from "../../effect.ts";
 import type { ClusterView, Fault, FaultTraits, Instance, Observation } from "../../fault.ts";
 import { drawWord, wordsSchema } from "../../targets/draw-words.ts";

@@ -1,6 +1,6 @@
-import { byName, forEach } from "../../../cluster/interfaces/callbacks.ts";
 import type { Done } from "../../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
+import { byName, forEach } from "../../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault, FaultContext, Observation, Observations } from "../../fault.ts";
 import { allAre, probeStatus } from "../../probes/status-probe.ts";
 import { partOf as looksAt } from "../../probes/stop-probe.ts";

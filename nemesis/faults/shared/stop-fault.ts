@@ -1,7 +1,7 @@
-import { forEach, mapValues } from "../../../cluster/interfaces/callbacks.ts";
 import type { Control, Done } from "../../../cluster/interfaces/control.ts";
 import type { Counter } from "../../../cluster/interfaces/counters.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
+import { forEach, mapValues } from "../../../cluster/interfaces/utilities/callbacks.ts";
 import type { Effect } from "../../effect.ts";
 import type { Fault, FaultTraits, Observation, Observations } from "../../fault.ts";
 import { describeHits, wasHit } from "../../probes/counter-probe.ts";

@@ -1,5 +1,5 @@
 import t from "tap";
-import { createRng } from "../../../cluster/interfaces/rng.ts";
+import { createRng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { layOutGraph } from "./graph-layout.ts";
 
 t.test("no edge or service shares a cell, even with cycles and loops", async (t) => {

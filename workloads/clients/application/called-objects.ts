@@ -5,9 +5,9 @@ import type {
   Eventually,
   Scope,
 } from "../../../cluster/interfaces/custom-operations.ts";
-import { isLaterStep } from "../generators/journeys.ts";
-import { takenValues } from "../objects.ts";
 import { uniqueValuesIn } from "../unique-values.ts";
+import { isLaterStep } from "./journeys.ts";
+import { takenValues } from "./objects.ts";
 
 export type MadeCall = RecordedCall &
   Call & {

@@ -1,12 +1,12 @@
 import type { LookupRule, Op } from "porcupine-ts";
 import type { Call, CustomOperations } from "../../../cluster/interfaces/custom-operations.ts";
-import type { Rng } from "../../../cluster/interfaces/rng.ts";
 import type { Completion } from "../../../cluster/interfaces/subject.ts";
+import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import { type CustomGenerator, withCustomOperations } from "../generators/custom.ts";
-import { isLaterStep } from "../generators/journeys.ts";
 import { type CalledObjects, requestOf } from "./called-objects.ts";
 import { evaluate } from "./examine-object.ts";
+import { isLaterStep } from "./journeys.ts";
 import type { Ask } from "./lookup-sender.ts";
 
 /** How many calls are generated to find one whose object is unused. */

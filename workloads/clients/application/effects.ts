@@ -1,11 +1,11 @@
 import { messageOf, type Op } from "porcupine-ts";
 import type { CallControl } from "../../../cluster/interfaces/control.ts";
-import { plainText } from "../../../cluster/interfaces/plain-text.ts";
 import {
   type EffectRoute,
   effectName,
   type Ledger,
 } from "../../../cluster/interfaces/stand-ins.ts";
+import { plainText } from "../../../cluster/interfaces/utilities/plain-text.ts";
 import { type Routine, resultOf } from "../../../nemesis/actor/interpreter.ts";
 import type { EffectsRecord } from "../run-lines.ts";
 import type { WriteEvidence } from "./lost-sessions.ts";

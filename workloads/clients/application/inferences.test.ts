@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: These strings are templates of a system file.
 
 import t, { type Test } from "tap";
-import { proveInferences } from "../../../cluster/run/lifecycle/prove-inferences.ts";
+import { proveInferences } from "../../../cluster/run/lifecycle/stages/application/prove-inferences.ts";
 import { openRun, WebApplication } from "../../../cluster/system-files/testing/web-application.ts";
 import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../recorder.ts";

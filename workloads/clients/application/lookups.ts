@@ -1,5 +1,4 @@
 import { failedCalls, type Lookup, type LookupRule, type Op, standingOf } from "porcupine-ts";
-import { mapValues } from "../../../cluster/interfaces/callbacks.ts";
 import type { RunCheck } from "../../../cluster/interfaces/command-checks.ts";
 import type {
   CustomOperations,
@@ -7,7 +6,8 @@ import type {
   LookupResponse,
 } from "../../../cluster/interfaces/custom-operations.ts";
 import type { Clock } from "../../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../../cluster/interfaces/rng.ts";
+import { mapValues } from "../../../cluster/interfaces/utilities/callbacks.ts";
+import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import { type JournalLine, nemesisLine } from "../recorder.ts";
 import {

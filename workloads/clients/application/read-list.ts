@@ -1,7 +1,7 @@
 import { messageOf } from "porcupine-ts";
 import type { CommandOutcome, RunCheck } from "../../../cluster/interfaces/command-checks.ts";
 import type { Find, LookupResponse } from "../../../cluster/interfaces/custom-operations.ts";
-import { plainText } from "../../../cluster/interfaces/plain-text.ts";
+import { plainText } from "../../../cluster/interfaces/utilities/plain-text.ts";
 import { type Routine, resultOf } from "../../../nemesis/actor/interpreter.ts";
 import type { MadeCall } from "./called-objects.ts";
 import { statusOf } from "./examine-object.ts";

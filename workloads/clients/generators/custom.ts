@@ -5,7 +5,7 @@ import type {
 } from "../../../cluster/interfaces/custom-operations.ts";
 import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
 import { mappingIn } from "../../yaml/yaml-source.ts";
-import { isLaterStep, Journeys, type Step } from "./journeys.ts";
+import { isLaterStep, Journeys, type Step } from "../application/journeys.ts";
 import type { Caller, Draws, ModelGenerator, Target } from "./model-generator.ts";
 import {
   type Earlier,

@@ -1,5 +1,5 @@
 import t from "tap";
-import { createRng } from "../../../cluster/interfaces/rng.ts";
+import { createRng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { partitionedLog } from "../../log-model.ts";
 import { createGenerator } from "../generator.ts";
 

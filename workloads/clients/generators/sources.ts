@@ -4,7 +4,7 @@ import type {
 } from "../../../cluster/interfaces/custom-operations.ts";
 import type { Invocation } from "../../../cluster/interfaces/subject.ts";
 import { isMapping, mappingIn } from "../../yaml/yaml-source.ts";
-import { objectNamed, takenValues } from "../objects.ts";
+import { objectNamed, takenValues } from "../application/objects.ts";
 import type { Target } from "./model-generator.ts";
 
 /** The arguments that one acknowledged operation provides, with its key, its user and its journey. */

@@ -1,6 +1,6 @@
 import type { MicroOperation } from "porcupine-ts";
 import t from "tap";
-import { createRng } from "../../../cluster/interfaces/rng.ts";
+import { createRng } from "../../../cluster/interfaces/utilities/rng.ts";
 import type { OperationSpec } from "../../operation-spec.ts";
 import { createGenerator } from "../generator.ts";
 

@@ -1,5 +1,5 @@
-import { createRng } from "../../../cluster/interfaces/rng.ts";
 import type { Shape } from "../../../cluster/interfaces/shape.ts";
+import { createRng } from "../../../cluster/interfaces/utilities/rng.ts";
 import type { Written } from "../../situations/situation.ts";
 import { sizedOperations } from "../../value-size.ts";
 import { durationIn, formatDuration } from "../../yaml/units.ts";

@@ -1,7 +1,7 @@
 import t from "tap";
-import { createRng } from "../../../cluster/interfaces/rng.ts";
 import type { Shape } from "../../../cluster/interfaces/shape.ts";
 import { oneGroup } from "../../../cluster/interfaces/topology.ts";
+import { createRng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { loadRegistries } from "../../../cluster/registry/registry.ts";
 import { loadWorkload } from "../../reader/load-workload.ts";
 import type { RegisteredSubject } from "../../reader/registries.ts";

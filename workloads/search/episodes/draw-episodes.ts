@@ -1,5 +1,5 @@
-import type { Rng } from "../../../cluster/interfaces/rng.ts";
 import type { Shape } from "../../../cluster/interfaces/shape.ts";
+import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { lastingLoads } from "../../../nemesis/plan/nemesis-spec.ts";
 import { Composer, restarts } from "./compose.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { checkers, type Op } from "porcupine-ts";
 import type { Clock } from "../../../cluster/interfaces/node-env.ts";
-import { createRng, type Rng } from "../../../cluster/interfaces/rng.ts";
 import type { Client, Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import { createRng, type Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { createVirtualClock } from "../../../nemesis/testing/virtual-clock.ts";
 import { createGenerator } from "../../clients/generator.ts";
 import { createInterpreter } from "../../clients/interpreter.ts";

@@ -2,8 +2,8 @@ import { connect, createServer, type Socket } from "node:net";
 import t, { type Test } from "tap";
 import { findFreePorts } from "../../../drivers/process/find-free-ports.ts";
 import { startLinkProxy } from "../../../drivers/proxy/link-proxy.ts";
-import { createFrameReader, encodeFrame } from "../../../interfaces/frame-stream.ts";
 import type { Address, Json, Network } from "../../../interfaces/node-env.ts";
+import { createFrameReader, encodeFrame } from "../../../interfaces/utilities/frame-stream.ts";
 import { createNodeNetwork } from "./node-network.ts";
 
 const local = (port: number | undefined): Address => ({ host: "127.0.0.1", port: port ?? 0 });

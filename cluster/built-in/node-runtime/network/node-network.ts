@@ -1,6 +1,6 @@
 import { createServer, type Socket } from "node:net";
-import { createFrameReader, encodeFrame } from "../../../interfaces/frame-stream.ts";
 import type { Address, Json, Network, NodeName } from "../../../interfaces/node-env.ts";
+import { createFrameReader, encodeFrame } from "../../../interfaces/utilities/frame-stream.ts";
 import { createPeerLink, type PeerLink } from "./peer-link.ts";
 
 /** How long the receiver delays an acknowledgement. This is far below the sender's timeout of 1 s. */

@@ -1,5 +1,5 @@
-import { encodeFrame } from "../../../interfaces/frame-stream.ts";
 import type { Address, Json, NodeName } from "../../../interfaces/node-env.ts";
+import { encodeFrame } from "../../../interfaces/utilities/frame-stream.ts";
 import { dialPeer, type PeerConnection } from "./peer-connection.ts";
 
 /** The delay between a failed connection and the next attempt. */

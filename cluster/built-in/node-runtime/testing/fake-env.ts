@@ -6,7 +6,7 @@
  */
 import type { ClientEnv, NodeEnv, NodeName, TraceRecord } from "../../../interfaces/node-env.ts";
 import type { NodeOptions, NodeProgram } from "../../../interfaces/program.ts";
-import { createRng } from "../../../interfaces/rng.ts";
+import { createRng } from "../../../interfaces/utilities/rng.ts";
 import { type Appending, appendTo, createFakeDisk } from "./fake-disk.ts";
 import { createFakeNetwork, type FakeNetwork, type Listener } from "./fake-network.ts";
 import { createSchedule, Fatal, type Schedule } from "./fake-schedule.ts";

@@ -6,7 +6,7 @@ import type {
   Requester,
   Response,
 } from "../../../interfaces/node-env.ts";
-import type { Rng } from "../../../interfaces/rng.ts";
+import type { Rng } from "../../../interfaces/utilities/rng.ts";
 import type { Schedule } from "./fake-schedule.ts";
 
 /** Probabilities in thousandths, which apply to every frame between nodes. */

@@ -1,5 +1,5 @@
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import type { Rng } from "../../../interfaces/rng.ts";
+import type { Rng } from "../../../interfaces/utilities/rng.ts";
 import { resetElectionDeadline } from "./elections/follow-leader.ts";
 import { RaftLog } from "./log.ts";
 import { restartConfigurations } from "./membership/configuration.ts";

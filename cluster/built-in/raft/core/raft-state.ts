@@ -1,5 +1,5 @@
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import type { Rng } from "../../../interfaces/rng.ts";
+import type { Rng } from "../../../interfaces/utilities/rng.ts";
 import type { Effect, Ticket } from "./inputs-and-effects.ts";
 import type { RaftLog } from "./log.ts";
 import type {

@@ -1,7 +1,7 @@
 import t from "tap";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { NodeProgram } from "../../../interfaces/program.ts";
-import { createRng } from "../../../interfaces/rng.ts";
+import { createRng } from "../../../interfaces/utilities/rng.ts";
 import { createFakeWorld } from "../../node-runtime/testing/fake-env.ts";
 import { type RaftNode, startRaftNode } from "../raft-node.ts";
 import { type CommandList, createCommandList } from "../testing/command-list.ts";

@@ -1,5 +1,5 @@
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import { createRng } from "../../../interfaces/rng.ts";
+import { createRng } from "../../../interfaces/utilities/rng.ts";
 import { createRaft, type RaftStart } from "../core/create-raft.ts";
 import type { Effect, Input, Persist, Send } from "../core/inputs-and-effects.ts";
 import type { Message } from "../core/messages.ts";

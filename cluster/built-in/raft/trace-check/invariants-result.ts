@@ -1,7 +1,7 @@
 import { type Anomaly, withParts } from "porcupine-ts";
 import type { CheckedResult } from "porcupine-ts/node";
-import { formatCount } from "../../../interfaces/format-count.ts";
 import { type Moment, traceChecker } from "../../../interfaces/trace-check.ts";
+import { formatCount } from "../../../interfaces/utilities/format-count.ts";
 import { type Invariants, invariants as invariantTexts, type Violation } from "../invariants.ts";
 import { violationsNear } from "./violations-near.ts";
 

@@ -6,7 +6,7 @@ import type { CheckSpec } from "../../../../workloads/workload.ts";
 import { durationIn } from "../../../../workloads/yaml/units.ts";
 import { runCustomCheck } from "../../../custom-code/run-custom-checks.ts";
 import { InputError } from "../../../interfaces/errors.ts";
-import { maskResult } from "../../../interfaces/mask-data.ts";
+import { maskResult } from "../../../interfaces/secrets/mask-data.ts";
 import {
   checksFolder,
   describeCode,

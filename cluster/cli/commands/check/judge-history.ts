@@ -11,8 +11,8 @@ import type { CheckedHistory } from "../../../../reports/history/render-history.
 import { checkName } from "../../../../reports/wording/check-name.ts";
 import { formatMoment, plural } from "../../../../reports/wording/describe.ts";
 import { isCustomCheck } from "../../../../workloads/custom-check.ts";
-import { maskResult } from "../../../interfaces/mask-data.ts";
-import { secretForms } from "../../../interfaces/secrets.ts";
+import { maskResult } from "../../../interfaces/secrets/mask-data.ts";
+import { secretForms } from "../../../interfaces/secrets/secrets.ts";
 import type { Output } from "../../terminal/output.ts";
 import { announceCheck } from "./announce-check.ts";
 import { checkJson } from "./check-json.ts";

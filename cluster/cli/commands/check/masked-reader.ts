@@ -1,5 +1,5 @@
 import { type Format, formatHeader, formatOp, formats, type History } from "porcupine-ts";
-import { maskOp } from "../../../interfaces/mask-data.ts";
+import { maskOp } from "../../../interfaces/secrets/mask-data.ts";
 import type { NamedCheck } from "./check-request.ts";
 
 /** Passes these lines to a report, without their secrets. */

@@ -17,8 +17,8 @@ import { PassThrough, Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import { InputError } from "../../../interfaces/errors.ts";
-import { notedSecrets } from "../../../interfaces/history-secrets.ts";
-import { addSecret } from "../../../interfaces/secrets.ts";
+import { notedSecrets } from "../../../interfaces/secrets/history-secrets.ts";
+import { addSecret } from "../../../interfaces/secrets/secrets.ts";
 import { codeOf } from "../../../run/execute/error-kind.ts";
 import { exitCodes } from "../../terminal/exit-code.ts";
 

@@ -15,7 +15,7 @@ export async function optionsOfRun(
   const model = await modelOfResult(folder).catch(() => ({}));
   const written = await optionsOfWorkload(folder, checker, phase).catch(() => ({}));
   if (!checkers[checker]?.needsLogs) return { ...model, ...written };
-  const { readLogsOfRun } = await import("../../../run/lifecycle/saved-logs.ts");
+  const { readLogsOfRun } = await import("../../../run/lifecycle/saved/saved-logs.ts");
   return { ...written, logs: readLogsOfRun(folder) };
 }
 

@@ -7,7 +7,7 @@ import { stringify } from "yaml";
 import { trafficFile } from "../../../../reports/traffic/traffic-log.ts";
 import { hostedOf } from "../../../interfaces/deployment.ts";
 import { InputError } from "../../../interfaces/errors.ts";
-import { seedMax } from "../../../interfaces/rng.ts";
+import { seedMax } from "../../../interfaces/utilities/rng.ts";
 import { programsFolder, readProgram } from "../../../maelstrom/read-program.ts";
 import { codeOf } from "../../../run/execute/error-kind.ts";
 import type { RunRequest, Simulator } from "../../../run/run-request.ts";

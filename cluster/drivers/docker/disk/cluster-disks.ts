@@ -3,7 +3,7 @@ import type { BootOptions, Capability, Control } from "../../../interfaces/contr
 import { containersOf } from "../../../interfaces/deployment.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import { createRng } from "../../../interfaces/rng.ts";
+import { createRng } from "../../../interfaces/utilities/rng.ts";
 import { allSettled } from "../../all-settled.ts";
 import type { Creation, RealCluster } from "../../real-cluster.ts";
 import { finish, memberOf } from "../../real-control.ts";

@@ -3,7 +3,7 @@ import { createReadStream, existsSync } from "node:fs";
 import { type FileHandle, open, readdir, rm, stat, truncate } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { DamagedFile, FileDamage } from "../../../interfaces/disks.ts";
-import { createRng, type Rng } from "../../../interfaces/rng.ts";
+import { createRng, type Rng } from "../../../interfaces/utilities/rng.ts";
 import { globToRegExp } from "../engine/glob.ts";
 import { runTool } from "./run-tool.ts";
 

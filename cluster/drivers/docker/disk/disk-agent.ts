@@ -1,6 +1,6 @@
 import type Docker from "dockerode";
 import { ClusterError } from "../../../interfaces/errors.ts";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { bundleModule } from "../../bundle-program.ts";
 import type { Labels } from "../../run-labels.ts";
 import type { Engine } from "../engine/engine.ts";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import t from "tap";
-import { createRng } from "../../../interfaces/rng.ts";
+import { createRng } from "../../../interfaces/utilities/rng.ts";
 import { openEngine } from "../engine/engine.ts";
 import { findLeftovers } from "../engine/remove-leftovers.ts";
 import { DiskWriter } from "../testing/disk-writer.ts";

@@ -1,6 +1,6 @@
 import type { Counter } from "../../../interfaces/counters.ts";
 import type { DiskShape, PowerLoss } from "../../../interfaces/disks.ts";
-import { createRng, type Rng } from "../../../interfaces/rng.ts";
+import { createRng, type Rng } from "../../../interfaces/utilities/rng.ts";
 import type { Tearing } from "./disk-protocol.ts";
 
 const sectorBytes = 512;

@@ -8,8 +8,8 @@ import {
   plainDisk,
   type Unsynced,
 } from "../../../interfaces/disks.ts";
-import type { Rng } from "../../../interfaces/rng.ts";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import type { Rng } from "../../../interfaces/utilities/rng.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { createTurns } from "../../in-turn.ts";
 import type { Engine } from "../engine/engine.ts";
 import { accepting } from "../engine/engine-error.ts";

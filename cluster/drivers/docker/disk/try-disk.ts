@@ -1,4 +1,4 @@
-import { createRng } from "../../../interfaces/rng.ts";
+import { createRng } from "../../../interfaces/utilities/rng.ts";
 import type { Engine } from "../engine/engine.ts";
 import { runOnce } from "../engine/run-once.ts";
 import { createDisk, type DiskPlan } from "./create-disk.ts";

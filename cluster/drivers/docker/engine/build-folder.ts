@@ -1,9 +1,9 @@
 import { resolve } from "node:path";
 import { pack } from "tar-fs";
 import { pack as packEntries } from "tar-stream";
-import { buildContextEntries } from "../../../interfaces/build-context.ts";
 import type { ImageBuild } from "../../../interfaces/image-build.ts";
-import { plainText } from "../../../interfaces/plain-text.ts";
+import { buildContextEntries } from "../../../interfaces/utilities/build-context.ts";
+import { plainText } from "../../../interfaces/utilities/plain-text.ts";
 import { findLogins } from "../settings/find-login.ts";
 import { findProxies } from "../settings/find-proxies.ts";
 import { type Engine, isPodman } from "./engine.ts";

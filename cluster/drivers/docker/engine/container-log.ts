@@ -1,6 +1,6 @@
-import { outputSummary } from "../../../interfaces/output-summary.ts";
-import { plainText } from "../../../interfaces/plain-text.ts";
-import { hideSecretBytes } from "../../../interfaces/secrets.ts";
+import { hideSecretBytes } from "../../../interfaces/secrets/secrets.ts";
+import { outputSummary } from "../../../interfaces/utilities/output-summary.ts";
+import { plainText } from "../../../interfaces/utilities/plain-text.ts";
 import type { Engine } from "./engine.ts";
 
 type LogOptions = {

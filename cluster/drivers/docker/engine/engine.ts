@@ -2,7 +2,7 @@ import type { Agent as HttpAgent } from "node:http";
 import { Agent } from "node:https";
 import Docker from "dockerode";
 import { ClusterError } from "../../../interfaces/errors.ts";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { type Endpoint, findEndpoint } from "../settings/find-endpoint.ts";
 import { createSshAgent } from "../settings/ssh-agent.ts";
 import { reasonOf } from "./engine-error.ts";

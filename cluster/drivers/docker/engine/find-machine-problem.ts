@@ -4,7 +4,7 @@ import { mkdir, rm, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import type { MachineCheck, MachineNeed } from "../../../interfaces/control.ts";
-import { projectVersion } from "../../../interfaces/project.ts";
+import { projectVersion } from "../../../interfaces/utilities/project.ts";
 import { clockCapabilities } from "../../agent/agent-protocol.ts";
 import { bundleModule } from "../../bundle-program.ts";
 import { bootLabel, type Labels, ownerLabels, runLabel } from "../../run-labels.ts";

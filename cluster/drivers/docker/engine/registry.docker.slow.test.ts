@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import t, { type Test } from "tap";
 import type { ContainerPlan, ImageSource } from "../../../interfaces/container.ts";
-import { theNodes } from "../../../interfaces/planned-images.ts";
+import { theNodes } from "../../../interfaces/utilities/planned-images.ts";
 import { requireDockerAnd } from "../testing/require-docker.ts";
 import { registryLogin, startRegistry } from "../testing/start-registry.ts";
 import { requireEngine } from "./engine.ts";

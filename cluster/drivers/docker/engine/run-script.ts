@@ -1,6 +1,6 @@
 import { PassThrough } from "node:stream";
-import { plainText } from "../../../interfaces/plain-text.ts";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { plainText } from "../../../interfaces/utilities/plain-text.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { plainWords, type ScriptEnd, type ScriptLimits } from "../../shell.ts";
 import type { Engine } from "./engine.ts";
 import { statusOf } from "./engine-error.ts";

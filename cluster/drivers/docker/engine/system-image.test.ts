@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 import t, { type Test } from "tap";
 import type { ContainerPlan, ImageSource } from "../../../interfaces/container.ts";
 import type { ImageBuild } from "../../../interfaces/image-build.ts";
-import { theNodes } from "../../../interfaces/planned-images.ts";
+import { theNodes } from "../../../interfaces/utilities/planned-images.ts";
 import { memberOf } from "../../real-control.ts";
 import { serveEngine } from "../testing/serve-engine.ts";
 import { findRecipe } from "./base-image.ts";

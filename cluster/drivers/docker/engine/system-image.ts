@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import type { ContainerPlan, ImageSource } from "../../../interfaces/container.ts";
 import type { Capability } from "../../../interfaces/control.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
-import { plannedImages, theVersion } from "../../../interfaces/planned-images.ts";
+import { plannedImages, theVersion } from "../../../interfaces/utilities/planned-images.ts";
 import { buildFolder } from "./build-folder.ts";
 import type { Engine } from "./engine.ts";
 import { engineError, reasonOf } from "./engine-error.ts";

@@ -3,7 +3,7 @@ import type { NodeContainer } from "../../../interfaces/container.ts";
 import type { BootOptions } from "../../../interfaces/control.ts";
 import { containersOf } from "../../../interfaces/deployment.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import {
   type AssertionOutput,
   createCollector,

@@ -2,7 +2,7 @@ import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import type { Address, NodeName } from "../../../interfaces/node-env.ts";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { agentPort } from "../../agent/agent-protocol.ts";
 import { type Endpoint, remoteHost } from "../settings/find-endpoint.ts";
 import type { Pod, PodPlan } from "./pod.ts";

@@ -4,7 +4,7 @@ import { promisify } from "node:util";
 import t, { type Test } from "tap";
 import type { BootOptions, Cluster } from "../../../interfaces/control.ts";
 import type { ClientLauncher } from "../../../interfaces/node-env.ts";
-import { theClients } from "../../../interfaces/planned-images.ts";
+import { theClients } from "../../../interfaces/utilities/planned-images.ts";
 import { bootLabel } from "../../run-labels.ts";
 import { dockerDriver } from "../docker-driver.ts";
 import { requireEngine } from "../engine/engine.ts";

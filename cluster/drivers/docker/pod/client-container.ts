@@ -4,7 +4,7 @@ import type Docker from "dockerode";
 import type { BootOptions } from "../../../interfaces/control.ts";
 import { containersOf } from "../../../interfaces/deployment.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
-import { theClients } from "../../../interfaces/planned-images.ts";
+import { theClients } from "../../../interfaces/utilities/planned-images.ts";
 import { bundleModule } from "../../bundle-program.ts";
 import type { ProxyProcess, StartProxy } from "../../proxy/proxy-process.ts";
 import type { ClientContainer } from "../../real-cluster.ts";

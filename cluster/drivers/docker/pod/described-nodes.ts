@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { ContainerPlan, NodeContainer } from "../../../interfaces/container.ts";
 import type { BootOptions } from "../../../interfaces/control.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import { theNodes, theVersion } from "../../../interfaces/planned-images.ts";
+import { theNodes, theVersion } from "../../../interfaces/utilities/planned-images.ts";
 import { initialVersion } from "../../../interfaces/versions.ts";
 import { bundleModule } from "../../bundle-program.ts";
 import { memberOf } from "../../real-control.ts";

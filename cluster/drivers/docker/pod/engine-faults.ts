@@ -2,7 +2,7 @@ import type { BootOptions, Capability, Control } from "../../../interfaces/contr
 import { containersOf } from "../../../interfaces/deployment.ts";
 import { hasMemberCommands } from "../../../interfaces/members.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { commandError } from "../../command-end.ts";
 import type { Creation, RealCluster } from "../../real-cluster.ts";
 import { deliver, finish, memberOf } from "../../real-control.ts";

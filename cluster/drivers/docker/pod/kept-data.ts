@@ -1,8 +1,8 @@
 import { posix } from "node:path";
 import type { Readable } from "node:stream";
 import { extract, type Headers, pack } from "tar-stream";
-import { mapValues } from "../../../interfaces/callbacks.ts";
 import type { NodeContainer } from "../../../interfaces/container.ts";
+import { mapValues } from "../../../interfaces/utilities/callbacks.ts";
 import { chooseDataPath } from "./data-path.ts";
 import type { Container } from "./pod-software.ts";
 

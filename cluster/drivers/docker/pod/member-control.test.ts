@@ -1,5 +1,5 @@
 import t from "tap";
-import { addSecret } from "../../../interfaces/secrets.ts";
+import { addSecret } from "../../../interfaces/secrets/secrets.ts";
 import { listsNode } from "./member-control.ts";
 
 t.test("a member is recognized by any name that is its own", async (t) => {

@@ -1,10 +1,10 @@
-import { mapValues } from "../../../interfaces/callbacks.ts";
 import { type ContainerPlan, type NodePlace, planOf } from "../../../interfaces/container.ts";
 import type { BootOptions, Control } from "../../../interfaces/control.ts";
 import { containersOf } from "../../../interfaces/deployment.ts";
 import { hasMemberCommands, type MemberControl, type Move } from "../../../interfaces/members.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import { hideSecrets } from "../../../interfaces/secrets.ts";
+import { hideSecrets } from "../../../interfaces/secrets/secrets.ts";
+import { mapValues } from "../../../interfaces/utilities/callbacks.ts";
 import { commandError, commandWithinMs } from "../../command-end.ts";
 import type { RealCluster } from "../../real-cluster.ts";
 import { deliver, finish, memberOf } from "../../real-control.ts";

@@ -6,7 +6,7 @@ import type { ClockSetting } from "../../../interfaces/control.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import { endingOf, type ProcessExit, processExit } from "../../../interfaces/exits.ts";
 import { type NodeFile, nodeFiles } from "../../../interfaces/node-launch.ts";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { podFiles } from "../../agent/agent-protocol.ts";
 import type { ClockSkew } from "../../agent/clock-file.ts";
 import { createTurns } from "../../in-turn.ts";

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { initialVersion, type VersionState } from "../../../interfaces/versions.ts";
 import type { FileSource } from "../../save-files.ts";
 import { accepting, engineError } from "../engine/engine-error.ts";

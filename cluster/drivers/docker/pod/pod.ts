@@ -7,7 +7,11 @@ import type {
   ServiceSettings,
 } from "../../../interfaces/container.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
-import { scaled, timeoutScale, timeoutScaleVariable } from "../../../interfaces/timeout-scale.ts";
+import {
+  scaled,
+  timeoutScale,
+  timeoutScaleVariable,
+} from "../../../interfaces/utilities/timeout-scale.ts";
 import { agentPort, clockCapabilities } from "../../agent/agent-protocol.ts";
 import type { Labels } from "../../run-labels.ts";
 import { type Engine, isPodman } from "../engine/engine.ts";

@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { extract } from "tar-stream";
-import { clipNotice } from "../../../interfaces/clip-log.ts";
+import { clipNotice } from "../../../interfaces/utilities/clip-log.ts";
 import { readContainerLog } from "../engine/container-log.ts";
 import { statusOf } from "../engine/engine-error.ts";
 import { globToRegExp } from "../engine/glob.ts";

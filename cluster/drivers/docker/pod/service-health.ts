@@ -1,4 +1,4 @@
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { agentPort } from "../../agent/agent-protocol.ts";
 import { describeFailure } from "../../command-end.ts";
 import { runScript } from "../engine/run-script.ts";

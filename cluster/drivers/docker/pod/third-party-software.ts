@@ -1,6 +1,6 @@
 import type { ContainerPlan } from "../../../interfaces/container.ts";
 import type { BootOptions } from "../../../interfaces/control.ts";
-import { imageFact, plannedImages, tagFact } from "../../../interfaces/planned-images.ts";
+import { imageFact, plannedImages, tagFact } from "../../../interfaces/utilities/planned-images.ts";
 import { commandError, commandWithinMs } from "../../command-end.ts";
 import { runSetup } from "../../run-setup.ts";
 import type { Engine } from "../engine/engine.ts";

@@ -1,5 +1,5 @@
 import type { AuthConfig, RegistryConfig } from "dockerode";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { readDockerConfig } from "./docker-config.ts";
 
 /** The key for Docker Hub in the stored credentials. */

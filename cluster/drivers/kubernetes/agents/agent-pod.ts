@@ -1,5 +1,5 @@
 import type { KubernetesObject } from "../../../interfaces/kubernetes.ts";
-import { timeoutScale, timeoutScaleVariable } from "../../../interfaces/timeout-scale.ts";
+import { timeoutScale, timeoutScaleVariable } from "../../../interfaces/utilities/timeout-scale.ts";
 import { machineFiles } from "./machine-protocol.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { Worker } from "node:worker_threads";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { type Kubectl, scopeFlags } from "../api/kubectl.ts";
 import { machineFiles } from "./machine-protocol.ts";
 

@@ -1,5 +1,5 @@
 import type { ClockSetting } from "../../../interfaces/control.ts";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { createTurns } from "../../in-turn.ts";
 import type { Placement } from "../placements.ts";
 import type { ContainerId } from "./machine-protocol.ts";

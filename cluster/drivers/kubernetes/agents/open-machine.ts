@@ -1,6 +1,6 @@
 import { createInterface } from "node:readline";
 import { ClusterError } from "../../../interfaces/errors.ts";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { bundleModule } from "../../bundle-program.ts";
 import { type Answer, createRpcClient } from "../../rpc.ts";
 import { awaitPod } from "../api/await-pod.ts";

@@ -1,4 +1,4 @@
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { type Kubectl, kubernetesError } from "./kubectl.ts";
 import type { Pod } from "./objects.ts";
 import { isHopeless, isLeaving, whyNotReady } from "./pod-status.ts";

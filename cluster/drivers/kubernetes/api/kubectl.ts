@@ -2,8 +2,8 @@ import type { Readable, Writable } from "node:stream";
 import { execa } from "execa";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import type { KubernetesObject } from "../../../interfaces/kubernetes.ts";
-import { hideSecrets } from "../../../interfaces/secrets.ts";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { hideSecrets } from "../../../interfaces/secrets/secrets.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 
 type CallOptions = {
   readonly input?: string | Uint8Array;

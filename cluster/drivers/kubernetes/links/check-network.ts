@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { agentPort } from "../../agent/agent-protocol.ts";
 import type { RealLinks } from "../../real-control.ts";
 import { kubernetesError } from "../api/kubectl.ts";

@@ -1,7 +1,7 @@
 import { isIPv4 } from "node:net";
 import type { Address, NodeName } from "../../../interfaces/node-env.ts";
 import type { PodControl } from "../../../interfaces/pods.ts";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { deliver, finish } from "../../real-control.ts";
 import type { Kubectl } from "../api/kubectl.ts";
 import type { EndpointSlice, Service } from "../api/objects.ts";

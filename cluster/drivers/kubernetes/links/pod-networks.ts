@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { hasLabels } from "../../../interfaces/kubernetes.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import type { AskAgent } from "../../agent/agent-protocol.ts";
 import type { LinkEnd } from "../../agent-links.ts";
 import { createTurns } from "../../in-turn.ts";

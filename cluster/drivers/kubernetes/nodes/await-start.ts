@@ -1,8 +1,8 @@
 import { ClusterError, InputError } from "../../../interfaces/errors.ts";
 import { probeOf } from "../../../interfaces/ready.ts";
-import { hideSecrets } from "../../../interfaces/secrets.ts";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { hideSecrets } from "../../../interfaces/secrets/secrets.ts";
 import { defaultStartMs, durationText, raiseTimeout } from "../../../interfaces/timeouts.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { holds, type Pod } from "../api/objects.ts";
 import {
   containerOf,

@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline";
-import { clipNotice, logBytesMax } from "../../../interfaces/clip-log.ts";
-import { plainText } from "../../../interfaces/plain-text.ts";
-import { hideSecrets } from "../../../interfaces/secrets.ts";
+import { hideSecrets } from "../../../interfaces/secrets/secrets.ts";
+import { clipNotice, logBytesMax } from "../../../interfaces/utilities/clip-log.ts";
+import { plainText } from "../../../interfaces/utilities/plain-text.ts";
 import type { Creation } from "../../real-cluster.ts";
 import type { ContainerStatus, Pod } from "../api/objects.ts";
 import { containerOf, statusesOf } from "../api/pod-status.ts";

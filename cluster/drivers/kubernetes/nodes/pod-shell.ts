@@ -1,6 +1,6 @@
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import { plainText } from "../../../interfaces/plain-text.ts";
-import { hideSecrets } from "../../../interfaces/secrets.ts";
+import { hideSecrets } from "../../../interfaces/secrets/secrets.ts";
+import { plainText } from "../../../interfaces/utilities/plain-text.ts";
 import { commandWithinMs } from "../../command-end.ts";
 import { noShell, plainWords, type ScriptEnd, type ScriptLimits, type Shell } from "../../shell.ts";
 import { kubernetesError } from "../api/kubectl.ts";

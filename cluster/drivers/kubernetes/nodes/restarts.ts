@@ -1,5 +1,5 @@
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import type { Agents } from "../agents/agents.ts";
 import { kubernetesError } from "../api/kubectl.ts";
 import type { Pod } from "../api/objects.ts";

@@ -3,14 +3,14 @@ import type { CheckerResult } from "../../../../reports/result.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 import type { OperationSpec } from "../../../../workloads/operation-spec.ts";
 import { sizeOf } from "../../../../workloads/value-size.ts";
-import { formatCount } from "../../../interfaces/format-count.ts";
+import { formatCount } from "../../../interfaces/utilities/format-count.ts";
 import {
   bytesOf,
   type Corruption,
   corruptionIn,
   tokenBytesMin,
   tokens,
-} from "../../../interfaces/sized-values.ts";
+} from "../../../interfaces/utilities/sized-values.ts";
 
 const anomaliesMax = 20;
 

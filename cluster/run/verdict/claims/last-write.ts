@@ -1,7 +1,7 @@
 import { entriesOf } from "../../../../nemesis/plan/fault-kinds.ts";
 import type { Claim, SettledClaim } from "../../../../reports/claims/claim.ts";
 import { firstFew, plural, truncated } from "../../../../reports/wording/describe.ts";
-import { writesObjects } from "../../../../workloads/clients/objects.ts";
+import { writesObjects } from "../../../../workloads/clients/application/objects.ts";
 import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import { type ModelName, models } from "../../../../workloads/models.ts";
 import { modelOf } from "../../../../workloads/workload-model.ts";

@@ -1,5 +1,5 @@
 import t from "tap";
-import { createRng } from "../../../interfaces/rng.ts";
+import { createRng } from "../../../interfaces/utilities/rng.ts";
 import { onlyRejected } from "./only-rejected.ts";
 
 /** One call per second, to two nodes in turn. The warm-up ends after 20. */

@@ -6,7 +6,7 @@ import { findingId, nameFinding } from "../../../../reports/campaign/findings/na
 import { worstAnomaly } from "../../../../reports/explanation/ranking.ts";
 import { tableOf } from "../../../../reports/operations/table-builder.ts";
 import { suspectClause, suspectView } from "../../../../reports/wording/suspect.ts";
-import { addSecret } from "../../../interfaces/secrets.ts";
+import { addSecret } from "../../../interfaces/secrets/secrets.ts";
 import { applicationRun, type Planned } from "../../testing/application-run.ts";
 import { logsToCheck } from "../checks/logs-to-check.ts";
 import { attributed } from "./attribute.ts";

@@ -4,7 +4,7 @@ import { groupBy } from "../../../../reports/group-by.ts";
 import { isWithin, merged } from "../../../../reports/nodes/anomaly-windows.ts";
 import { truncated } from "../../../../reports/wording/describe.ts";
 import { runLines } from "../../../../workloads/clients/run-lines.ts";
-import { hideSecrets } from "../../../interfaces/secrets.ts";
+import { hideSecrets } from "../../../interfaces/secrets/secrets.ts";
 import { nodesBehind } from "../../../interfaces/topology.ts";
 import { redactFile } from "../../../system-files/archive/redact.ts";
 import type { RunEvidence } from "../run-evidence.ts";

@@ -1,5 +1,5 @@
 import t from "tap";
-import { addSecret } from "../../../interfaces/secrets.ts";
+import { addSecret } from "../../../interfaces/secrets/secrets.ts";
 import { applicationRun } from "../../testing/application-run.ts";
 import { RecentResponses, withResponses } from "./kept-responses.ts";
 

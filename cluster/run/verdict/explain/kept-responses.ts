@@ -3,7 +3,7 @@ import { shownAnomalies } from "../../../../reports/explanation/ranking.ts";
 import type { CheckerResult, KeptResponse } from "../../../../reports/result.ts";
 import { truncated } from "../../../../reports/wording/describe.ts";
 import type { RawResponse } from "../../../interfaces/node-env.ts";
-import { plainText, unlessBinary } from "../../../interfaces/plain-text.ts";
+import { plainText, unlessBinary } from "../../../interfaces/utilities/plain-text.ts";
 import { redactFile } from "../../../system-files/archive/redact.ts";
 
 const shownCharsMax = 4000;

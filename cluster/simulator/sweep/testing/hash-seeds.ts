@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { formatOp } from "porcupine-ts";
-import { projectRoot } from "../../../interfaces/project.ts";
+import { projectRoot } from "../../../interfaces/utilities/project.ts";
 import { createPlan, drawSimulation } from "../../sim-plan.ts";
 import { simulate } from "../../simulate.ts";
 import { loadBuiltIn, registries } from "../../testing/shipped-workload.ts";

@@ -1,6 +1,6 @@
 import { decodeRecords, encodeRecord } from "../../../built-in/node-runtime/disk/record-codec.ts";
 import type { FileContent, Json } from "../../../interfaces/node-env.ts";
-import type { Rng } from "../../../interfaces/rng.ts";
+import type { Rng } from "../../../interfaces/utilities/rng.ts";
 import { below } from "../random-draws.ts";
 import type { FileImage } from "./file-image.ts";
 

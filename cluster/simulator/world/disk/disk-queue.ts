@@ -1,6 +1,6 @@
 import type { MutableCounters } from "../../../interfaces/counters.ts";
 import type { Disk, FileContent, Json } from "../../../interfaces/node-env.ts";
-import type { Rng } from "../../../interfaces/rng.ts";
+import type { Rng } from "../../../interfaces/utilities/rng.ts";
 import type { BackgroundFaults } from "../background-faults.ts";
 import { Call } from "../clocks.ts";
 import type { Engine } from "../engine.ts";

@@ -1,7 +1,7 @@
 import type { MutableCounters } from "../../../interfaces/counters.ts";
 import type { DiskShape, Unsynced } from "../../../interfaces/disks.ts";
 import type { FileContent, Json } from "../../../interfaces/node-env.ts";
-import type { Rng } from "../../../interfaces/rng.ts";
+import type { Rng } from "../../../interfaces/utilities/rng.ts";
 import { below, between, isDrawn } from "../random-draws.ts";
 import type { FileImage } from "./file-image.ts";
 

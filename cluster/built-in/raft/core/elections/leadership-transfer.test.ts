@@ -1,5 +1,5 @@
 import t from "tap";
-import { createRng } from "../../../../interfaces/rng.ts";
+import { createRng } from "../../../../interfaces/utilities/rng.ts";
 import { createCluster } from "../../testing/cluster.ts";
 import {
   agree,

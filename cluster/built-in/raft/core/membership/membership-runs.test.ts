@@ -1,6 +1,6 @@
 import t from "tap";
 import type { NodeName } from "../../../../interfaces/node-env.ts";
-import { createRng } from "../../../../interfaces/rng.ts";
+import { createRng } from "../../../../interfaces/utilities/rng.ts";
 import { createCluster, type RaftCluster } from "../../testing/cluster.ts";
 import { findViolation } from "../../testing/invariants.ts";
 import { fiveNodes } from "../../testing/one-node.ts";

@@ -1,5 +1,5 @@
 import type { ClockSetting } from "../../../../interfaces/control.ts";
-import { scaled } from "../../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../../interfaces/utilities/timeout-scale.ts";
 import { createProgramClocks, trueTime, turnEveryMs } from "../../../agent/program-clocks.ts";
 import { isFrozen, processesOf } from "./cgroups.ts";
 import { sharesMachine, until } from "./processes.ts";

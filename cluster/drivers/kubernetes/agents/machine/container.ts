@@ -1,5 +1,5 @@
 import type { ClockSetting } from "../../../../interfaces/control.ts";
-import { scaled } from "../../../../interfaces/timeout-scale.ts";
+import { scaled } from "../../../../interfaces/utilities/timeout-scale.ts";
 import { isFrozen, processesOf, requestFrozen } from "./cgroups.ts";
 import { type ContainerClock, createContainerClock } from "./container-clock.ts";
 import { hideExit } from "./hide-exit.ts";

@@ -1,0 +1,130 @@
+import { InputError } from "../../interfaces/errors.ts";
+import { type Endpoint, labelOf, listEndpoints, nounOf, sendableTypes } from "./endpoints.ts";
+import { Journey } from "./journey.ts";
+import { hasPassword, inferLogin, type Login } from "./login.ts";
+import { identifier, shortLine } from "./quote.ts";
+import type { Description } from "./read-description.ts";
+import { findResources } from "./resources.ts";
+
+/** The test for a description. Each selected operation is either used or left out with a reason. */
+export type Plan = {
+  readonly login: Login;
+  readonly journeys: readonly Journey[];
+  readonly notes: readonly string[];
+  /** Methods and paths, by reason. */
+  readonly leftOut: ReadonlyMap<string, readonly string[]>;
+  readonly usedCount: number;
+  readonly totalCount: number;
+};
+
+/** More journeys make a long file, and leave each operation few calls during a fault. */
+const journeysMax = 5;
+
+const reasons = {
+  surplus: `Beyond the first ${journeysMax} resources (select them with --paths)`,
+  harmful: "Could break the test, by changing its users, its credentials or the server",
+  orphan: "No operation was found that creates the object in the path",
+  unpaired: "No GET was found that shows the effect",
+  unmarked: "The update has no text field that the read returns",
+  unsendable: "The body is neither a JSON object nor a URL-encoded form",
+  deprecated: "Deprecated",
+  read: "Reads that check no write",
+};
+
+const harmfulWords =
+  /\b(passwords?|log ?(in|out)|sign ?(in|out|up)|o?auth2?|tokens?|api keys?|credentials?|[2mt]fa|totp|shutdown|restart|reset)\b/;
+
+/** `paths` selects resources by a path of theirs, in which a final `*` matches any rest. Throws an `InputError` if one matches nothing. */
+export function planTest({ root, notes: unresolved }: Description, paths: readonly string[]): Plan {
+  const endpoints = listEndpoints(root);
+  const selected = new Set(
+    paths.length === 0 ? endpoints : paths.flatMap((path) => select(endpoints, path)),
+  );
+  const notes = new Set<string>();
+  const login = inferLogin(root, endpoints, notes);
+  const excluded = new Map(endpoints.map((one) => [one, whyExcluded(one, login)]));
+  const resources = findResources(endpoints.filter((one) => excluded.get(one) === undefined));
+  const options = { resources, query: login.query ?? [] };
+  const drafts = resources
+    .filter(({ create, read }) => selected.has(create) || selected.has(read))
+    .map((resource) => new Journey(resource, { ...options, names: new Set() }));
+  const names = new Set<string>();
+  const journeys = rank(
+    drafts.filter(({ steps }) => steps.length > 0),
+    endpoints,
+  )
+    .slice(0, paths.length === 0 ? journeysMax : undefined)
+    .map(({ resource }) => new Journey(resource, { ...options, names }));
+
+  for (const { resource, steps, endpoints: possible } of drafts) {
+    const { create, updates, remove } = resource;
+    for (const one of [create, ...updates, ...(remove ? [remove] : [])]) {
+      const reason = possible.has(one) ? reasons.surplus : reasons.unmarked;
+      excluded.set(one, steps.length === 0 ? reasons.orphan : reason);
+    }
+  }
+  const used = new Set([
+    ...journeys.flatMap((one) => [...one.endpoints]),
+    ...(login.endpoints ?? []),
+  ]);
+  const readable = new Set(
+    endpoints.filter(({ method }) => method === "GET").map(({ shape }) => shape),
+  );
+  const leftOut = new Map(Object.values(reasons).map((reason) => [reason, [] as string[]]));
+  for (const one of [...selected].filter((one) => !used.has(one))) {
+    const ofWrite =
+      one.shape.endsWith("{}") && readable.has(one.shape) ? reasons.orphan : reasons.unpaired;
+    leftOut
+      .get(excluded.get(one) ?? (one.method === "GET" ? reasons.read : ofWrite))
+      ?.push(labelOf(one));
+  }
+  return {
+    login,
+    journeys,
+    notes: [...new Set([...notes, ...journeys.flatMap((one) => [...one.notes]), ...unresolved])],
+    leftOut,
+    usedCount: endpoints.filter((one) => used.has(one)).length,
+    totalCount: endpoints.length,
+  };
+}
+
+function select(endpoints: readonly Endpoint[], wanted: string): Endpoint[] {
+  const matches = (path: string) =>
+    wanted.endsWith("*")
+      ? path.startsWith(wanted.slice(0, -1))
+      : [wanted, `${wanted}/`].includes(path);
+  const found = endpoints.filter(({ base, path }) => matches(path) || matches(base + path));
+  if (found.length > 0) return found;
+  const example = shortLine(endpoints.find(({ method }) => method === "POST")?.path ?? "/orders");
+  throw new InputError(
+    `--paths: expected a path of the description, such as ${example}, got ${wanted}`,
+  );
+}
+
+function whyExcluded(endpoint: Endpoint, login: Login): string | undefined {
+  const { method, shape, body, written } = endpoint;
+  if (method === "GET") return undefined;
+  const words = identifier(shape).replace(/[A-Z]/g, " $&").toLowerCase();
+  const noun = nounOf(endpoint).toLowerCase();
+  // An account without a password may be a bank account. Without a login, users are ordinary data.
+  const isAboutUser =
+    /^(user|me|self|session)$/.test(noun) ||
+    (noun === "account" && (hasPassword(endpoint) || shape.endsWith("/account")));
+  if (harmfulWords.test(words) || (isAboutUser && Object.keys(login).length > 0))
+    return reasons.harmful;
+  if (body && !sendableTypes.some((type) => type.test(body.mediaType))) return reasons.unsendable;
+  return written["deprecated"] === true ? reasons.deprecated : undefined;
+}
+
+/** Journeys that probably work unchanged come first. Among them, a resource with more operations under its path is more central. */
+function rank(journeys: readonly Journey[], endpoints: readonly Endpoint[]): Journey[] {
+  return journeys
+    .map((journey) => {
+      const { create, read } = journey.resource;
+      const doubts = journey.notes.size + (/admin|hook|mirror/i.test(create.path) ? 1 : 0);
+      const size = endpoints.filter(({ shape }) => shape.startsWith(read.shape)).length;
+      return { journey, doubts, weight: size / (1 + journey.needed.size) };
+    })
+    .sort((a, b) => a.doubts - b.doubts || b.weight - a.weight)
+    .map(({ journey }) => journey);
+}

@@ -1,0 +1,27 @@
+import { existsSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { mappingIn } from "../../workloads/yaml/yaml-source.ts";
+import { findOverride } from "../system-files/compose/compose-files.ts";
+import { readExtended } from "../system-files/read-system.ts";
+import { readText } from "../system-files/read-text.ts";
+import { isSecretName, secretsUsedIn } from "../system-files/system-secrets.ts";
+
+/** The file that a workflow or a campaign in this folder runs. A system file needs no workload. */
+export function testedFile(folder = "."): string {
+  const names = ["workload.yaml", "system.yaml"];
+  return names.find((name) => existsSync(join(folder, name))) ?? "workload.yaml";
+}
+
+/** The secrets that a workload or a system file needs. The files are only scanned, because the secrets may not be set here. */
+export function testedSecrets(file: string = testedFile()): string[] {
+  if (!existsSync(file)) return [];
+  const named = String(mappingIn(readExtended(file).value)["system"]);
+  const isWorkload = /\.ya?ml$/.test(named) && existsSync(named);
+  const { value, locate } = readExtended(isWorkload ? named : file);
+  const folder = dirname(locate({ path: ["compose"], message: "" }).file);
+  const listed = [mappingIn(value)["compose"] ?? []].flat().map((one) => resolve(folder, `${one}`));
+  const files = [...listed, findOverride(listed[0] ?? "") ?? ""].filter(existsSync);
+  const required = /(?<!\$)\$\{?(\w+)\b(?!:?[-+])/g;
+  const uses = [...files.map(readText).join("\n").matchAll(required)].map(([, name = ""]) => name);
+  return [...new Set([...secretsUsedIn(JSON.stringify([value])), ...uses.filter(isSecretName)])];
+}

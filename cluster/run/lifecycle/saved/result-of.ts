@@ -1,0 +1,117 @@
+import { leftOutClaim } from "../../../../reports/claims/claim.ts";
+import { validSentence } from "../../../../reports/explanation/run-sentence.ts";
+import type { RunResult } from "../../../../reports/result.ts";
+import { maskResult } from "../../../interfaces/secrets/mask-data.ts";
+import { effectiveVariant } from "../../../interfaces/variants.ts";
+import { labelsOf } from "../../planning/node-names.ts";
+import { whyNot } from "../../planning/plan-run.ts";
+import type { RunRequest } from "../../run-request.ts";
+import type { Judged } from "../../verdict/explain/judged.ts";
+import { hostProvenance } from "../watch/watch-host.ts";
+
+type Plan = Pick<
+  RunRequest,
+  | "run"
+  | "workload"
+  | "subject"
+  | "driver"
+  | "terms"
+  | "seed"
+  | "bug"
+  | "repeat"
+  | "faults"
+  | "skippedFaults"
+  | "skipReasons"
+  | "notJudged"
+>;
+
+/** Builds `result.json`: what ran, in which environment, and with which verdict. Every run ends here, so this masks the secrets. */
+export async function resultOf(
+  plan: Plan,
+  of: Pick<RunResult, "nodes" | "durationMs" | "loadMs" | "interrupted" | "provenance"> & {
+    readonly judged: Judged;
+    readonly startedAt: Date;
+    /** The maximum offset between the nodes' timestamps and the history's, in nanoseconds. */
+    readonly clockErrorNs: number;
+  },
+): Promise<RunResult> {
+  const { workload, subject } = plan;
+  const { clockErrorNs: errorNs } = of;
+  const { roles, zones } = labelsOf(plan.terms.topology);
+  const variant = subject.source?.variant;
+  const { vacuousCodes: _, ...judged } = maskResult(of.judged);
+  return {
+    whitewater: 1,
+    run: plan.run,
+    ...withPlannedSkips(
+      {
+        ...judged,
+        durationMs: of.durationMs,
+        ...(of.loadMs !== undefined && { loadMs: of.loadMs }),
+      },
+      plan,
+    ),
+    workload: workload.name,
+    subject: subject.name,
+    ...(variant && { variant: effectiveVariant(variant, workload.nodes) }),
+    driver: plan.driver.name,
+    ...(plan.driver.access && { access: plan.driver.access }),
+    nodes: of.nodes,
+    ...(roles && { roles }),
+    ...(zones && { zones }),
+    options: workload.options,
+    seed: plan.seed,
+    bug: plan.bug?.id ?? null,
+    startedAt: of.startedAt.toISOString(),
+    repeat: plan.repeat,
+    skippedFaults: plan.skippedFaults,
+    interrupted: of.interrupted,
+    ...(errorNs > 0 && { clockErrorNs: errorNs }),
+    provenance: {
+      ...(await hostProvenance()),
+      ...of.provenance,
+      ...(errorNs > 0 && {
+        "clock of the nodes": `differs from the history's clock; node times are accurate to ${(errorNs / 1e6).toFixed(1)} ms`,
+      }),
+      "reads the wall clock": wallClockWords(subject.readsWallClock),
+    },
+  };
+}
+
+/** Adds what was left out before the boot. Those claims are excluded, so the verdict stays. */
+function withPlannedSkips<Run extends Judged & Pick<RunResult, "durationMs">>(
+  run: Run,
+  plan: Plan,
+): Run {
+  const { faults, skippedFaults, notJudged = [] } = plan;
+  if (skippedFaults.length + notJudged.length === 0 || run.exercised === undefined) return run;
+  const skipped = skippedFaults.map((fault) => ({
+    fault,
+    reason: plan.skipReasons?.[fault] ?? whyNot(faults.get(fault), plan) ?? "",
+  }));
+  const { claims: own = [] } = run;
+  // Another entry of the same kind may have run.
+  const idOf = (fault: string) =>
+    own.some(({ id }) => id === `fault/${fault}`) ? `fault/${fault}/skipped` : `fault/${fault}`;
+  const claims = [
+    ...own,
+    ...skipped.map(({ fault, reason }) =>
+      leftOutClaim(idOf(fault), `${fault} faults`, reason, "excluded"),
+    ),
+    ...notJudged.map((text, at) =>
+      leftOutClaim(`complete/scope/${at + 1}`, "other code", text, "excluded"),
+    ),
+  ];
+  const whole = {
+    ...run,
+    claims,
+    ...(notJudged.length > 0 && { notJudged: [...notJudged, ...(run.notJudged ?? [])] }),
+    exercised: { ...run.exercised, skipped: [...skipped, ...run.exercised.skipped] },
+  };
+  return run.verdict === "valid" ? { ...whole, sentence: validSentence(whole) } : whole;
+}
+
+function wallClockWords(readsWallClock: boolean | null): string {
+  if (readsWallClock === null) return "unknown";
+  return readsWallClock ? "yes" : "no";
+}

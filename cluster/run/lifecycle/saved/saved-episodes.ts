@@ -1,0 +1,46 @@
+import { readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { isMap, isSeq, parseDocument } from "yaml";
+import type { ClaimRun } from "../../verdict/claims/family.ts";
+import { begunEpisodes } from "../../verdict/claims/situations.ts";
+
+const fileName = "episodes.json";
+
+/** The content of that file. */
+export type BootSeen = {
+  /** The time from the start of the load until the last fault ended. */
+  readonly loadMs: number;
+  readonly episodes: ReturnType<typeof begunEpisodes>;
+  readonly logTemplates: readonly string[];
+};
+
+/** Saves what a boot reached for the campaign. The run's workload keeps the episodes that began, so that a slower repeat runs them all. */
+export async function saveEpisodes(runDir: string, run: ClaimRun): Promise<void> {
+  const { logTemplates } = run.load;
+  if (logTemplates === undefined) return;
+  const seen = begunEpisodes(run);
+  const loadMs = Math.round(
+    Math.max(0, ...run.load.records.map(({ healDueAt }) => healDueAt ?? 0)) / 1e6,
+  );
+  await writeFile(
+    join(runDir, fileName),
+    JSON.stringify({ loadMs, episodes: seen, logTemplates } satisfies BootSeen),
+  );
+  const file = join(runDir, "workload.yaml");
+  const workload = parseDocument(await readFile(file, "utf8"));
+  const faults = workload.getIn(["nemesis", "faults"]);
+  if (!isSeq(faults) || seen.length === 0) return;
+  const hasBegun = (name: unknown): boolean => seen.some(({ situation }) => situation === name);
+  faults.items = faults.items.filter(
+    (entry) => !isMap(entry) || entry.get("optional") !== true || hasBegun(entry.get("situation")),
+  );
+  workload.setIn(["nemesis", "episodes"], true);
+  await writeFile(file, String(workload));
+}
+
+/** Null if the run has none. */
+export function readEpisodes(runDir: string): Promise<BootSeen | null> {
+  return readFile(join(runDir, fileName), "utf8")
+    .then((text) => JSON.parse(text))
+    .catch(() => null);
+}

@@ -1,0 +1,34 @@
+import { type Routine, resultOf, sleep } from "../../../../../nemesis/actor/interpreter.ts";
+import type { Demand } from "../../../../../workloads/clients/run-lines.ts";
+import { startDeadline } from "../deadline.ts";
+import type { StagesOptions } from "../stages-options.ts";
+import type { DrainOptions } from "./drain.ts";
+
+/** A wrong guess takes this long in every run, so it does not get the whole of `timeouts.drain`. */
+const proofMs = 10_000;
+const pollMs = 300;
+
+/** Sends each operation that has an inferred `eventually`, and looks it up before the journey's next step can overwrite it. */
+export function* proveInferences(options: StagesOptions, served: readonly Demand[]): Routine {
+  const { actors, subject, isOver } = options;
+  for (const [f, { eventually }] of subject.customOperations) {
+    const node = served.find((one) => one.f === f)?.node;
+    if (node === undefined || eventually === false || !eventually?.isInferred) continue;
+    const isOwed = (one: Demand) => one.f === f && one.node === node && !one.isServed && !isOver();
+    const { isDue } = startDeadline(options, actors.recoveryMs);
+    yield* resultOf<unknown>((onEnd) => actors.interpreter.serveEach({ isDue, isOwed, onEnd }));
+    if (!(yield* untilProven(options, f)) && !isOver())
+      options.onProgress?.(`the inferred \`eventually\` of ${f} does not hold`);
+  }
+}
+
+/** Repeats the lookups of the calls of `f` until its `eventually` counts. Returns false if it is a guess that never held. */
+export function* untilProven(options: DrainOptions, f: string): Routine<boolean> {
+  const { lookups } = options.actors;
+  const deadline = startDeadline(options, proofMs);
+  for (; lookups && !deadline.isDue() && !options.isOver(); yield* sleep(pollMs)) {
+    yield* resultOf<unknown>((done) => lookups.poll({ all: false, including: f }, done));
+    if (!lookups.isUnproven(f)) return true;
+  }
+  return false;
+}

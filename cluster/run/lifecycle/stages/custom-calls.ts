@@ -1,0 +1,80 @@
+import type { Op } from "porcupine-ts";
+import { Lookups } from "../../../../workloads/clients/application/lookups.ts";
+import { LostSessions } from "../../../../workloads/clients/application/lost-sessions.ts";
+import { createGenerator, type Generator } from "../../../../workloads/clients/generator.ts";
+import type { Recorder } from "../../../../workloads/clients/recorder.ts";
+import { withRetries } from "../../../../workloads/clients/repeated-calls.ts";
+import { retireDuringFaults } from "../../../../workloads/clients/retire-keys.ts";
+import { runLines } from "../../../../workloads/clients/run-lines.ts";
+import type { Workload } from "../../../../workloads/workload.ts";
+import { hasLookups } from "../../../../workloads/workload-model.ts";
+import type { RunCheck } from "../../../interfaces/command-checks.ts";
+import { InputError } from "../../../interfaces/errors.ts";
+import type { ClientEnv, NodeName } from "../../../interfaces/node-env.ts";
+import type { Client, Subject } from "../../../interfaces/subject.ts";
+import { createRng } from "../../../interfaces/utilities/rng.ts";
+import type { RunTerms } from "../../verdict/run-terms.ts";
+
+/** A healthy system may respond more slowly than a workload with a short timeout allows. */
+const lookupTimeoutMinMs = 2000;
+
+/**
+ * A run's generator, with the retries, retired keys and lookups of custom calls. `push` takes each line of the history. It ends
+ * the run with an `InputError` if a login is refused before the first fault.
+ */
+export function createCustomCalls(
+  context: { workload: Workload; subject: Subject; model: string; seed: number; terms: RunTerms },
+  { env, runCheck }: { readonly env: ClientEnv; readonly runCheck?: RunCheck | undefined },
+  nodes: readonly NodeName[],
+  record: Recorder["record"],
+): {
+  generator: Generator;
+  lookups: Lookups | undefined;
+  lostSessions: LostSessions;
+  push(op: Op): void;
+} {
+  const { workload, subject, model, seed } = context;
+  const { customOperations: operations } = subject;
+  const rng = createRng(seed);
+  // A built-in system must repeat the run of a seed. With shards, the next keys may be available.
+  const load = {
+    ...workload,
+    keepsKeysInOutages: subject.source !== null && !context.terms.topology.shards,
+  };
+  const generator = createGenerator(load, model, rng.fork("workload"), operations);
+  const { application, roles = {} } = context.terms.topology;
+  const retiring = application && retireDuringFaults(generator, rng.fork("retire"));
+  const timeoutMs = Math.max(workload.timeoutMs, lookupTimeoutMinMs);
+  const place = { env, timeoutMs, process: 0, route: "pinned", seed: "" } as const;
+  const openClient = (thread: number, node = ""): Client => {
+    const replicas = application && Object.values(roles).find((all) => all.includes(node));
+    return subject.openClient(model, { ...place, thread, nodes: replicas ?? nodes });
+  };
+  // The other replicas may never have known the session.
+  const lostSessions = new LostSessions((node) =>
+    subject.openClient(model, { ...place, thread: 0, nodes, ...(node && { home: node }) }),
+  );
+  const lookups = hasLookups(workload.operations, operations)
+    ? new Lookups({
+        operations,
+        rng: rng.fork("lookups"),
+        clock: env.clock,
+        openClient,
+        runCheck,
+        record,
+      })
+    : undefined;
+  let hasFaults = false;
+  return {
+    generator: operations.size === 0 ? generator : withRetries(generator, env.clock),
+    lookups,
+    lostSessions,
+    push(op) {
+      hasFaults ||= runLines.read(op)?.f === "inject";
+      if (op.session === "refused" && !hasFaults) throw new InputError(String(op.error));
+      retiring?.push(op);
+      lookups?.push(op);
+      lostSessions.push(op);
+    },
+  };
+}

@@ -1,0 +1,44 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Cluster } from "../../../interfaces/control.ts";
+import { ClusterError, interruptible } from "../../../interfaces/errors.ts";
+import type { ProcessExit } from "../../../interfaces/exits.ts";
+
+const pollMs = 100;
+
+/**
+ * The error for a third-party node that exited before any operation worked. Usually the system file is wrong, so this is never
+ * a finding.
+ */
+export function endedEarly({ node, reason, lastLines }: ProcessExit): ClusterError {
+  const log = lastLines.length === 0 ? "It logged nothing." : "Its last log lines:";
+  const message = `${node} exited before the preflight check finished (${reason}). ${log}`;
+  return new ClusterError("E_NODE_EXITED", [message, ...lastLines].join("\n  "), { node });
+}
+
+/**
+ * Runs the preflight check, which needs all nodes. Rejects with `endedEarly` as soon as a node exits and is not restarted, and
+ * with E_INTERRUPTED once `signal` is aborted.
+ */
+export async function whileAllLive(
+  cluster: Pick<Cluster, "unexpectedExits">,
+  signal: AbortSignal,
+  work: (signal: AbortSignal) => Promise<void>,
+): Promise<void> {
+  const over = new AbortController();
+  const working = work(AbortSignal.any([signal, over.signal]));
+  const watching = (async (): Promise<void> => {
+    while (!over.signal.aborted) {
+      const exit = cluster.unexpectedExits().find(({ isStartedAgain }) => isStartedAgain !== true);
+      if (exit !== undefined) throw endedEarly(exit);
+      await sleep(pollMs);
+    }
+  })();
+  try {
+    await interruptible(signal, "during the preflight check", () =>
+      Promise.race([working, watching]),
+    );
+  } finally {
+    over.abort();
+    await Promise.allSettled([working, watching]);
+  }
+}

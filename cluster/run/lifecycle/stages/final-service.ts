@@ -1,0 +1,97 @@
+import { isServed } from "porcupine-ts";
+import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
+import type { EndOfRun } from "../../../../workloads/clients/run-lines.ts";
+import { pollMs, watchCatchUp } from "./pending-work.ts";
+import type { StagesOptions } from "./stages-options.ts";
+
+export type Service = Pick<EndOfRun, "isServing" | "unwritten" | "heldWrites">;
+
+/** Writes would repair what the last fault left. Returns the outcome if the final reads must come before any write. */
+export function* holdWrites(options: StagesOptions): Routine<Service | undefined> {
+  if (!(yield* untilReadable(options))) return { isServing: false, heldWrites: true };
+  return (yield* staysDiverged(options)) ? { isServing: null, heldWrites: true } : undefined;
+}
+
+/** Continues the load until the system, and each shard whose writes were failing, has served a write. */
+export function untilServed(
+  options: StagesOptions,
+  healedAt: number,
+  done: (service: Service) => void,
+): void {
+  const { actors, clock, isOver } = options;
+  const { interpreter, nemesis, outages, recoveryMs } = actors;
+  const heldMs = Math.round((clock.now() - healedAt) / 1e6);
+  const needsMoreTime = recoveryMs - heldMs < reconnectMs(options);
+
+  function awaitShards(): void {
+    const waiting = outages.unwrittenSince(healedAt);
+    const failedAfter = (ms: number) => waiting.find(({ toNs }) => toNs >= healedAt + ms * 1e6);
+    const stuck = failedAfter(recoveryMs);
+    // A rarely used shard may have recovered unnoticed, so its first request after the limit decides.
+    const limitMs = recoveryMs * (failedAfter(recoveryMs / 2) ? 1.5 : 1);
+    const withinMs = limitMs - (clock.now() - healedAt) / 1e6;
+    if (stuck === undefined && waiting.length > 0 && withinMs > 0 && !isOver())
+      interpreter.runUntilServed({ sinceNs: clock.now() + 1, withinMs }, awaitShards);
+    else if (stuck === undefined) done({ isServing: true });
+    else
+      done({
+        isServing: false,
+        unwritten: { shard: stuck.shard, last: stuck.last?.request.index },
+      });
+  }
+  // The wait for the replicas counts. If it left too little time, a late write neither meets the limit nor misses it.
+  const withinMs = needsMoreTime ? reconnectMs(options) : recoveryMs - heldMs;
+  interpreter.runUntilServed({ sinceNs: nemesis.healedNs(), withinMs }, (isServing) => {
+    const isLate = needsMoreTime && interpreter.servedNs() > healedAt + recoveryMs * 1e6;
+    if (isServing && !isLate) awaitShards();
+    else done({ isServing, ...(isServing && { heldWrites: true }) });
+  });
+}
+
+/** The part of the recovery limit that the clients need, after their writes were held back. */
+function reconnectMs({ actors, workload }: StagesOptions): number {
+  return Math.min(actors.recoveryMs / 2, 3 * workload.timeoutMs);
+}
+
+/**
+ * After a final crash, waits until every replica serves a read, because the others are not compared.
+ * Returns false if no replica served one within the recovery limit.
+ */
+function* untilReadable(options: StagesOptions): Routine<boolean> {
+  const { clock, isOver } = options;
+  const { replicas, nemesis, recoveryMs } = options.actors;
+  if (!replicas || !nemesis.records().at(-1)?.effect.down) return true;
+  const [read] = replicas.reads();
+  if (read === undefined) return true;
+  const startNs = clock.now();
+  const clients = [...replicas.open()];
+  const silent = new Set(clients);
+  const standbys = replicas.standbys();
+  // A standby must not use up the time of the writes, even if its last read and the comparison both time out.
+  const shortMs = recoveryMs - reconnectMs(options) - options.workload.timeoutMs;
+  const withinMs = (): number =>
+    clients.every((client, at) => standbys[at] || !silent.has(client)) ? shortMs : recoveryMs;
+  while (silent.size > 0 && clock.now() < startNs + withinMs() * 1e6 && !isOver()) {
+    let open = silent.size;
+    for (const client of [...silent])
+      client.invoke(read, (completion) => {
+        if (isServed(completion)) silent.delete(client);
+        open -= 1;
+      });
+    do yield* sleep(pollMs);
+    while (open > 0);
+  }
+  for (const client of clients) client.close();
+  return silent.size < clients.length;
+}
+
+/** Whether the replicas still differ after the recovery limit without any client's write, and no longer change. */
+function* staysDiverged(options: StagesOptions): Routine<boolean> {
+  const { clock, isOver } = options;
+  const endNs = clock.now() + options.actors.recoveryMs * 1e6;
+  for (;;) {
+    const { end, of } = yield* watchCatchUp(options);
+    if (end === "done" || of !== "replicas" || isOver()) return false;
+    if (clock.now() >= endNs) return end === "idle";
+  }
+}

@@ -1,0 +1,193 @@
+import {
+  type Routine,
+  Interpreter as Routines,
+  resultOf,
+} from "../../../../nemesis/actor/interpreter.ts";
+import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
+import type { ReadBackContext } from "../../../../workloads/clients/read-back.ts";
+import { nemesisLine } from "../../../../workloads/clients/recorder.ts";
+import type { EndOfRun, FinalReadsOutcome } from "../../../../workloads/clients/run-lines.ts";
+import { owesService, whatIsUnhealed } from "../../verdict/checks/availability.ts";
+import { failedRestarts } from "../../verdict/checks/failed-restarts.ts";
+import { drainAndCheck } from "./application/drain.ts";
+import { resumesWork } from "./application/resumed-work.ts";
+import { warmUp } from "./application/warm-up.ts";
+import { withTimestamps } from "./clients-and-nemesis.ts";
+import { stallExcuse, startDeadline } from "./deadline.ts";
+import { holdWrites, type Service, untilServed } from "./final-service.ts";
+import { fitRate } from "./fit-rate.ts";
+import type { ServiceProbe, StagesOptions } from "./stages-options.ts";
+import { runWorkloadPhases } from "./workload-phases.ts";
+
+/** The last fault outlasts the load by this long, or the pending retries of the last writes would repair the replicas. */
+const retriesEndMs = 3000;
+
+export type Stages = {
+  /** Call once `isOver` is true. No new operation starts, and those in flight end. */
+  end(): void;
+  /** Ends the load if it is still running. The later phases run as usual. */
+  endLoad(): void;
+};
+
+/**
+ * The stages of a run, in order: warm-up (of an application, or to fit the rate), load under faults, heal, wait for service, settle, liveness (if
+ * checked), drain, final reads, last writes. Calls `done` once, when nothing is in flight. The caller closes the actors.
+ */
+export function runStages(given: StagesOptions, done: () => void): Stages {
+  const { actors, clock } = given;
+  const options = {
+    ...given,
+    isOver: () => given.isOver() || actors.failure.error !== null,
+    onProgress: given.onProgress && withTimestamps(clock, given.onProgress),
+  };
+  let current: Stages = { end: actors.interpreter.stop, endLoad: () => undefined };
+
+  function* run(): Routine {
+    const { fitsRate, hasWarmUp } = options.terms;
+    if (fitsRate && !hasWarmUp) yield* fitRate(options);
+    const probe = hasWarmUp ? yield* warmUp(options) : undefined;
+    if (probe === null || (fitsRate && options.isOver())) return done();
+    const { calls } = actors.nemesis;
+    current = runFromLoad(options, probe, () => (calls ? calls.record("end", done) : done()));
+  }
+  new Routines(clock).spawn(run());
+  const end = (): void => {
+    actors.lookups?.stop();
+    current.end();
+  };
+  return { end, endLoad: () => current.endLoad() };
+}
+
+const beyondPromise = "the faults exceeded what it promises to survive";
+
+/** Only an application has a `probe`. */
+function runFromLoad(
+  options: StagesOptions,
+  probe: ServiceProbe | undefined,
+  done: () => void,
+): Stages {
+  const { actors, workload, clock, isOver, onProgress, extendLoad = (next) => next() } = options;
+  const { interpreter, nemesis, recorder, recoveryMs } = actors;
+  const checksLiveness = workload.check.some(({ checker }) => checker === "liveness");
+  const mayDiverge = actors.replicas && workload.nemesis.faults.at(-1)?.until === "end";
+  let endSettling: (() => void) | undefined;
+  let isLoading = true;
+  let endPhases: (() => void) | undefined;
+
+  function* afterLoad(): Routine {
+    isLoading = false;
+    options.onLoadEnd?.();
+    endPhases?.();
+    if (mayDiverge && !isOver()) yield* resultOf((next) => settle(retriesEndMs, next));
+    onProgress?.("healing all faults");
+    yield* resultOf((next) => nemesis.stop(next));
+    if (probe) yield* probe.stop();
+    actors.events.stop();
+    const records = nemesis.records();
+    const healedAt = Math.round(clock.now());
+    const recovery = startDeadline(options, recoveryMs);
+    const isOwed = owesService({ ...options.terms, workload }, records);
+    const excuse = isOwed ? (whatIsUnhealed(records) ?? undefined) : beyondPromise;
+    const held = isOwed && mayDiverge ? yield* holdWrites(options) : undefined;
+    let service = held ?? { isServing: null };
+    // One write satisfies the `liveness` check, which says nothing about the other shards or operations.
+    const isOpen = probe || !checksLiveness || actors.leadership.isDivided;
+    if (!isOver() && isOwed && !held && isOpen) {
+      onProgress?.("waiting until the system serves requests");
+      service = probe
+        ? { isServing: yield* probe.recover(excuse) }
+        : yield* resultOf<Service>((next) => untilServed(options, healedAt, next));
+    }
+    const isDown = service.isServing === false;
+    // This comes after the wait for service, because checks of eventual consistency need a pause after the last write.
+    if (!isOver()) yield* resultOf((next) => settle(isDown ? 0 : workload.after.settleMs, next));
+    if (!isOver() && checksLiveness) {
+      onProgress?.("checking liveness");
+      yield* resultOf((next) => options.demandLiveness(next));
+    }
+    const hasFailed = isDown && (excuse ?? stallExcuse(recovery)) === undefined;
+    yield* drainAndCheck(hasFailed ? withoutUnready(options, records) : options, "end", excuse);
+    let reads: FinalReadsOutcome | null = null;
+    if (!isOver() && workload.after.readEveryKey) {
+      onProgress?.("running the final reads");
+      for (const line of actors.lostSessions?.lines() ?? []) recorder.record(line);
+      // A system that has already missed the limit gets one more try, not the whole limit again.
+      const withinMs = isDown ? Math.min(workload.timeoutMs, recoveryMs) : recoveryMs;
+      const context = {
+        ...afterFaults(records, healedAt, isOwed && !isDown),
+        onProgress,
+        followsProgress: options.terms.isRealCluster,
+      };
+      reads = yield* resultOf<FinalReadsOutcome>((next) =>
+        interpreter.runFinalReads(withinMs, next, context),
+      );
+    }
+    const end: EndOfRun = { healedAt, withinMs: recoveryMs, ...service, reads };
+    // The line `recovered` already says whether an application serves requests.
+    const isKnown = probe !== undefined && (isDown || reads === null);
+    if (isOwed && !isOver() && !isKnown) recorder.record(nemesisLine("availability", end));
+    if (excuse === undefined && !isDown && !reads?.failed) yield* writeLast(options);
+  }
+
+  function settle(ms: number, next: () => void): void {
+    endSettling = () => {
+      endSettling = undefined;
+      timer.cancel();
+      next();
+    };
+    const timer = clock.setTimer(ms, endSettling);
+  }
+
+  if (nemesis.isHeld)
+    nemesis.start(
+      probe && { hasServedSince: probe.hasServedSince, resumesWork: () => resumesWork(options) },
+    );
+  interpreter.start(() => extendLoad(() => new Routines(clock).spawn(afterLoad(), done)));
+  const { phases } = workload;
+  if (phases !== undefined) endPhases = runWorkloadPhases({ actors, phases, clock, onProgress });
+  return {
+    endLoad: () => (isLoading ? interpreter.stop() : undefined),
+    end: () => {
+      interpreter.stop();
+      endSettling?.();
+    },
+  };
+}
+
+/** A node that never became ready is also gone, once the system has missed its limit for the recovery too. */
+function withoutUnready(options: StagesOptions, records: readonly FaultRecord[]): StagesOptions {
+  const unready = failedRestarts({ records, exits: [] }).map(({ node }) => node);
+  return {
+    ...options,
+    isGone: (node) => unready.includes(node) || options.isGone?.(node) === true,
+  };
+}
+
+/** Writes once more to the objects that the faults interrupted, because nothing else may ever need a lock that they left behind. */
+function* writeLast(options: StagesOptions): Routine {
+  const { interpreter, interrupted, recorder, recoveryMs: withinMs } = options.actors;
+  if (interrupted === undefined || options.isOver()) return;
+  const targets = interrupted.targets();
+  if (targets.length > 0)
+    options.onProgress?.("writing to the objects that the faults interrupted");
+  const deadline = startDeadline(options, withinMs);
+  const endNs = options.clock.now() + 2 * withinMs * 1e6;
+  const isOver = (): boolean => options.isOver() || options.clock.now() > endNs;
+  const outcome = yield* interpreter.runLastWrites({ targets, isDue: deadline.isDue, isOver });
+  const excuse = outcome.stuck.length > 0 ? stallExcuse(deadline) : undefined;
+  if (!options.isOver())
+    recorder.record(nemesisLine("last-write", { ...outcome, withinMs, excuse }));
+}
+
+/** Which replicas need not catch up, and whether the faults excuse the others. */
+function afterFaults(
+  records: readonly FaultRecord[],
+  healedAt: number,
+  hasRecovered: boolean,
+): ReadBackContext {
+  const excuse = hasRecovered
+    ? whatIsUnhealed(records)
+    : "the system may not have recovered from the faults";
+  const retired = records.flatMap(({ effect }) => effect.retired ?? []);
+  return { heal: { healedAt, ...(excuse !== null && { excuse }) }, retired };
+}

@@ -1,0 +1,42 @@
+import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
+import type { Workload } from "../../../../workloads/workload.ts";
+import type { RunCheck } from "../../../interfaces/command-checks.ts";
+import type { Clock, NodeName } from "../../../interfaces/node-env.ts";
+import type { Subject } from "../../../interfaces/subject.ts";
+import type { PlanTerms } from "../../verdict/run-terms.ts";
+import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
+
+/** Asks an application for what it served in the warm-up. */
+export type ServiceProbe = {
+  /** Between faults: whether each entry node has served each of its operations since then. If not, it starts sending them. */
+  hasServedSince(sinceNs: number): boolean;
+  /** Returns when nothing is in flight. */
+  stop(): Routine;
+  /** After the last heal: whether it serves everything again. `unhealed` names a fault that may still prevent that. */
+  recover(unhealed: string | undefined): Routine<boolean>;
+};
+
+export type StagesOptions = {
+  readonly actors: ClientsAndNemesis;
+  readonly workload: Workload;
+  readonly subject: Subject;
+  readonly terms: PlanTerms;
+  readonly clock: Clock;
+  /** Called at the planned end of the load. It may run more load before it calls back. */
+  readonly extendLoad?: (done: () => void) => void;
+  /** Called when the load has ended, before the faults are healed. */
+  readonly onLoadEnd?: () => void;
+  /** The second phase of a run: the healed nodes must serve requests. */
+  readonly demandLiveness: (done: () => void) => void;
+  readonly runCheck?: RunCheck | undefined;
+  /** Whether the workload's checks accept the history so far, and no service has crashed. */
+  readonly checkWarmUp?: (done: (hasPassed: boolean) => void) => void;
+  /** How long the machine has stalled in total. */
+  readonly stalledMs?: () => number;
+  /** After the last heal: whether a service is down for good. That is a finding already, and nothing waits for the service. */
+  readonly isGone?: (node: NodeName) => boolean;
+  /** Whether the run is ending early. */
+  readonly isOver: () => boolean;
+  /** Null if progress is not displayed. */
+  readonly onProgress: ((line: string) => void) | null;
+};

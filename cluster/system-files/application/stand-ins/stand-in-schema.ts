@@ -1,0 +1,60 @@
+import { boolean, integer, key, mapping, type Schema } from "../../../../workloads/yaml/schema.ts";
+import { text, texts } from "../../request-schemas.ts";
+
+const name = { title: "a name such as payments", type: "string", pattern: "^[A-Za-z][\\w.-]*$" };
+
+function byName(title: string, additionalProperties: Schema): Schema {
+  return { title, type: "object", minProperties: 1, propertyNames: name, additionalProperties };
+}
+
+const route = mapping(
+  "a route: a mapping with http",
+  {
+    http: key(
+      {
+        title: "a method and a path without a query, such as POST /charges/{id}/refund",
+        type: "string",
+        pattern: "^[A-Z]+ /[^?$\\s]*$",
+      },
+      "The method and the path. `{name}` matches one segment, which templates see in `params`.",
+    ),
+    value: key(
+      text,
+      "An expression that identifies the effect of a request, such as `${body.order}`. A route without it has no effect.",
+    ),
+    idempotencyHeader: key(
+      text,
+      "A request that repeats a value of this header has no effect, and gets the first response again.",
+    ),
+    atMostOnce: key(
+      boolean,
+      "Whether each value may take effect only once. Default: whether the route has an `idempotencyHeader`.",
+    ),
+    status: key(integer(200, 599), "The status of the response.", 200),
+    headers: key(texts, "The headers of the response."),
+    body: key(
+      { title: "a string, or another value that is sent as JSON" },
+      "The body of the response. Default: `{}`.",
+    ),
+  },
+  "http",
+);
+
+export const standInsSchema: Schema = byName(
+  "a mapping of stand-ins by the name of their service",
+  mapping(
+    "a stand-in: a mapping with routes",
+    {
+      port: key(integer(1, 60_000), "The port on which it serves plain HTTP.", 80),
+      hosts: key(
+        { title: "a list of host names", type: "array", items: name },
+        "Further names by which the services reach it.",
+      ),
+      routes: key(
+        byName("a mapping of routes by name", route),
+        "Its routes. The first one that matches a request serves it.",
+      ),
+    },
+    "routes",
+  ),
+);
