@@ -33,7 +33,7 @@ const transactional: DatabaseShape = {
 t.test("the list of checkers matches the files in the folder", async (t) => {
   const folder = new URL("./checkers/", import.meta.url);
   const files = readdirSync(folder, { recursive: true, encoding: "utf8" })
-    .filter((file) => /^(?!evidence).*(?<!\.test)\.ts$/.test(file))
+    .filter((file) => /^(?!.*evidence).*(?<!\.test)\.ts$/.test(file))
     .map((file) => basename(file, ".ts"));
   t.same(Object.keys(checkers).sort(), files.sort());
 });
