@@ -94,11 +94,12 @@ export {
 /** @internal */
 export { standingOf } from "./checkers/application/evidence/weigh.ts";
 /** @internal */
-export { quorumLossesIn, stallsIn } from "./checkers/evidence/excuses.ts";
+export { quorumLossesIn } from "./checkers/evidence/excuses.ts";
 /** @internal */
 export { signatureOf } from "./checkers/evidence/log-patterns.ts";
 /** @internal */
 export { owedBetween, owedNs } from "./checkers/evidence/owed-stretches.ts";
+export { Stalls, stallsIn } from "./checkers/evidence/stalls.ts";
 /** @internal */
 export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";
 /** @internal */

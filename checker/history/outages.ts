@@ -58,7 +58,7 @@ export function outagesOf(
 }
 
 /** For how long clients asked during the period, or during its part that lies in `within`. */
-export function askedNs(period: Period, within: Stretch = period): number {
+export function askedNs(period: Omit<Period, "waits">, within: Stretch = period): number {
   const overlapNs = ({ fromNs, toNs }: Stretch): number =>
     Math.max(0, Math.min(toNs, within.toNs) - Math.max(fromNs, within.fromNs));
   return period.quiet.reduce((ns, one) => ns - overlapNs(one), overlapNs(period));

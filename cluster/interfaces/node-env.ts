@@ -4,6 +4,7 @@
  * incarnation of a node: after a kill, the old incarnation's callbacks never fire.
  */
 
+import type { Stalls } from "porcupine-ts";
 import type { LaunchProgram } from "./client-launcher.ts";
 
 /** Name of a member of the cluster: `n1`, `n2`, ... */
@@ -36,6 +37,8 @@ export type Clock = {
   setTimer(delayMs: number, onTimer: () => void): Timer;
   /** The factor for Whitewater's own time limits. Absent in virtual time. */
   readonly timeoutScale?: number;
+  /** The stalls that the history has so far. Only the clock of a real load has them. */
+  readonly stalls?: Stalls;
 };
 
 /** Carries frames between nodes. Delivery is unordered, lossy and at most once. */

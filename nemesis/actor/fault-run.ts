@@ -1,5 +1,6 @@
 import type { Timer } from "../../cluster/interfaces/node-env.ts";
 import { collectByName } from "../../cluster/interfaces/utilities/callbacks.ts";
+import { Deadline } from "../../cluster/interfaces/utilities/deadline.ts";
 import type { Instance, Judgement, Observation } from "../fault.ts";
 import { triggered } from "../plan/triggers.ts";
 import { EffectProof } from "../probes/effect-proof.ts";
@@ -314,6 +315,7 @@ export class FaultRun {
         ...(judged.excluded && { excluded: judged.excluded }),
         healed: isOver,
         ...(!isOver && notReady && { notReady }),
+        ...((!isOver || failure) && context.clock.stalls && { limitMs: this.#limitMs() }),
         evidence: failure === null ? evidence : `injection failed: ${failure.message}; ${evidence}`,
         looks: { ...this.#proof.looks },
       },
@@ -330,13 +332,19 @@ export class FaultRun {
   }
 
   #isPast(deadlineNs: number): boolean {
-    return this.#options.isGivenUp() || this.#options.limitNowNs() >= deadlineNs;
+    const { context, limitNowNs, isGivenUp } = this.#options;
+    const fromNs = deadlineNs + (context.clock.now() - limitNowNs()) - this.#limitMs() * 1e6;
+    return isGivenUp() || new Deadline(context.clock, this.#limitMs(), fromNs).isDue();
   }
 
   #deadlineNs(): number {
-    const { restartMs, context, limitNowNs } = this.#options;
+    return this.#options.limitNowNs() + this.#limitMs() * 1e6;
+  }
+
+  #limitMs(): number {
+    const { restartMs, context } = this.#options;
     const step = { isVerifying: this.phase === "verifying", restartMs };
-    return limitNowNs() + healLimitMs(this.instance.effect, step, context.clock) * 1e6;
+    return healLimitMs(this.instance.effect, step, context.clock);
   }
 
   /** Restarts the time limit while other faults block the heal. */

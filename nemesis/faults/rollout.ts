@@ -75,12 +75,14 @@ export const fault: Fault = {
 function untilReady(context: FaultContext, node: NodeName, done: Done): void {
   const { control, clock, status, restartMs = 60_000 } = context;
   const { pods, isReady = (_node, next) => next(pods?.describe(node)?.isReady === true) } = control;
+  const startNs = clock.now();
   const isLate = podDeadline(context, restartMs);
   const decide = (isUp: boolean): void => {
     if (isUp) done(null);
     else if (!isLate([node])) clock.setTimer(pollMs, check);
     else {
-      if (!pods?.describe(node)?.isDelayed) stuckAt.set(context, { node, waitedMs: restartMs });
+      const waitedMs = Math.round((clock.now() - startNs) / 1e6);
+      if (!pods?.describe(node)?.isDelayed) stuckAt.set(context, { node, waitedMs });
       const limit = `timeouts.restart (${durationText(restartMs)})`;
       done(new Error(`the new pod of ${node} was not ready within ${limit}`));
     }

@@ -2,6 +2,7 @@ import type { Done } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { durationText } from "../../cluster/interfaces/timeouts.ts";
 import { inTurn } from "../../cluster/interfaces/utilities/callbacks.ts";
+import { Deadline } from "../../cluster/interfaces/utilities/deadline.ts";
 import { defaultVersion, type VersionState } from "../../cluster/interfaces/versions.ts";
 import { marked } from "../effect.ts";
 import type { Fault, FaultContext, Instance, Observation } from "../fault.ts";
@@ -148,14 +149,14 @@ function untilReady(
 ): void {
   const { probe, restartMs } = partOf(control, "versions");
   const { isReady = (_node, next) => next(true) } = control;
-  const deadlineNs = clock.now() + restartMs * 1e6;
+  const deadline = new Deadline(clock, restartMs);
   const check = (): void =>
     probe(node, (error, state) => {
       if (state === undefined) return done(error);
       const fail = (what: string) =>
         done(new Error(`${node} ${what} on the version ${state.version}`));
       const retry = (): void => {
-        if (clock.now() < deadlineNs) clock.setTimer(pollMs, check);
+        if (!deadline.isDue()) clock.setTimer(pollMs, check);
         else fail(`was not ready within timeouts.restart (${durationText(restartMs)})`);
       };
       if (state.hasCrashed) return fail("crashed");

@@ -1,4 +1,5 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import { Deadline } from "../../cluster/interfaces/utilities/deadline.ts";
 import type { FaultContext } from "../fault.ts";
 
 /** Returns a function to poll, which says whether the limit has passed. Time in which Kubernetes delays one of its nodes does not count. */
@@ -7,12 +8,12 @@ export function podDeadline(
   limitMs: number,
 ): (nodes: readonly NodeName[]) => boolean {
   let polledNs = clock.now();
-  let deadlineNs = polledNs + limitMs * 1e6;
+  let fromNs = polledNs;
   // Otherwise a node that exits at every start would never reach its limit.
-  const latestNs = deadlineNs + (pods?.delayMaxMs ?? 0) * 1e6;
+  const latestNs = fromNs + (pods?.delayMaxMs ?? 0) * 1e6;
   return (nodes) => {
-    if (nodes.some((node) => pods?.describe(node)?.isDelayed)) deadlineNs += clock.now() - polledNs;
+    if (nodes.some((node) => pods?.describe(node)?.isDelayed)) fromNs += clock.now() - polledNs;
     polledNs = clock.now();
-    return polledNs >= Math.min(deadlineNs, latestNs);
+    return new Deadline(clock, limitMs, Math.min(fromNs, latestNs)).isDue();
   };
 }

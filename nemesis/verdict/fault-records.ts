@@ -43,6 +43,8 @@ export type FaultRecord = {
   readonly healed: boolean | null;
   /** The restarted nodes that responded, but had not passed their `ready` probe at the time limit. */
   readonly notReady?: readonly string[];
+  /** In real time, after a failure: the time limit of the heal. */
+  readonly limitMs?: number;
   /** The error of a failed injection. */
   readonly failure?: string;
   /** Set if the fault saw none of the system's traffic. Describes what was missing. */
@@ -104,7 +106,7 @@ export type FaultValues = Pick<CheckedValues, "healed" | "quorum"> & {
   readonly heal: { readonly id: string; readonly lateNs?: number };
   /** The last line of an instance. */
   readonly judge: Fields<
-    "effective" | "missed" | "excluded" | "healed" | "notReady" | "evidence" | "looks"
+    "effective" | "missed" | "excluded" | "healed" | "notReady" | "evidence" | "looks" | "limitMs"
   >;
   /** The only line of an instance that found no target. */
   readonly skip: Fields<"fault" | "unmet" | "stuck" | "excluded" | "situation"> & {

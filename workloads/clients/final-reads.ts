@@ -1,5 +1,6 @@
 import { isReadOnly, isServed } from "porcupine-ts";
 import type { Invocation } from "../../cluster/interfaces/subject.ts";
+import { Deadline } from "../../cluster/interfaces/utilities/deadline.ts";
 import { type ClosedLoopOptions, type Loop, runClosedLoop } from "./closed-loop.ts";
 import type { FinalReadsOutcome } from "./run-lines.ts";
 import type { Worker } from "./workers.ts";
@@ -54,7 +55,7 @@ export function runFinalReads(options: FinalReadsOptions): Loop {
   let isStopped = false;
   let failures = 0;
   const isOver = (): boolean =>
-    isStopped || (failures >= failuresMin && clock.now() - servedNs > withinMs * 1e6);
+    isStopped || (failures >= failuresMin && new Deadline(clock, withinMs, servedNs).leftMs() < 0);
 
   function runRound(waiting: Invocation[], round: number): void {
     const failed: Invocation[] = [];
@@ -88,7 +89,14 @@ export function runFinalReads(options: FinalReadsOptions): Loop {
       onEnd: () => {
         const left = [...failed, ...waiting.slice(next)];
         if (left.length === 0 || isOver()) {
-          onEnd({ total: reads.length, failed: left.length, ...(undrained > 0 && { undrained }) });
+          const missed = left[0] &&
+            clock.stalls && { wait: { fromNs: servedNs, toNs: clock.now() } };
+          onEnd({
+            total: reads.length,
+            failed: left.length,
+            ...missed,
+            ...(undrained > 0 && { undrained }),
+          });
           return;
         }
         // A system that is only slower than the load's timeout is not unavailable.

@@ -1,5 +1,6 @@
 import { isReadOnly, isServed } from "porcupine-ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import { Deadline } from "../../cluster/interfaces/utilities/deadline.ts";
 import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { Routine } from "../../nemesis/actor/interpreter.ts";
 import type { EpisodeLoad } from "../../nemesis/plan/nemesis-spec.ts";
@@ -159,7 +160,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
       const fromNs = Math.max(sinceNs, clock.now() - recentNs);
       const wasServed = (): boolean => servedNs() >= fromNs;
       if (wasServed()) return onEnd(true);
-      const deadline = clock.setTimer(withinMs, () => running.stop());
+      const deadline = new Deadline(clock, withinMs).whenDue(() => running.stop());
       resume(wasServed, () => {
         deadline.cancel();
         onEnd(wasServed());

@@ -1,4 +1,4 @@
-import { checkers, type Op } from "porcupine-ts";
+import { checkers, type Op, Stalls } from "porcupine-ts";
 import t from "tap";
 import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
 import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
@@ -17,7 +17,7 @@ type Setting = {
   model?: keyof typeof writes;
   /** Whether the outcome of the first write is unknown. */
   timesOut?: boolean;
-  stallAt?: number;
+  stallAt?: number | number[];
   stopAt?: number;
   followsProgress?: boolean;
 };
@@ -25,7 +25,7 @@ type Setting = {
 /** One client writes to one key for 100 ms. The three nodes then have 10 s to converge. */
 function run(respond: (read: Read) => Partial<Completion>, setting: Setting = {}) {
   const { model = "append-list", timesOut = false, stallAt, stopAt, followsProgress } = setting;
-  const clock = createVirtualClock();
+  const clock = Object.assign(createVirtualClock(), { stalls: new Stalls() });
   const ops: Op[] = [];
   const all: unknown[] = [];
   const journal = { append: (op: Op) => ops.push(JSON.parse(JSON.stringify(op))) };
@@ -51,7 +51,8 @@ function run(respond: (read: Read) => Partial<Completion>, setting: Setting = {}
     }),
   });
   let seconds = Number.NaN;
-  if (stallAt) clock.setTimer(stallAt * 1000, () => record(nemesisLine("stall", { ms: 600 })));
+  for (const at of [stallAt ?? []].flat())
+    clock.setTimer(at * 1000, () => record(nemesisLine("stall", { ms: 600 })));
   if (stopAt) clock.setTimer(stopAt * 1000, interpreter.stop);
   interpreter.start(() =>
     interpreter.runFinalReads(
@@ -222,7 +223,10 @@ t.test("a drain continues for as long as messages arrive", async (t) => {
 t.test("a stall at the end or an interruption leaves the verdict open", async (t) => {
   const { seconds } = run(lagging(["n3"]));
 
-  t.equal(run(lagging(["n3"]), { stallAt: seconds - 0.5 }).verdict, "unknown");
+  const always = Array.from({ length: 30 }, (_, at) => at);
+  t.equal(run(lagging(["n3"]), { stallAt: always }).verdict, "unknown");
+  t.equal(run(lagging(["n3"]), { stallAt: seconds - 0.5 }).verdict, "invalid");
+  t.equal(run(lagging(["n3"], seconds + 1), { stallAt: [2, 5] }).verdict, "valid");
   t.equal(run(lagging(["n3"]), { stallAt: 1 }).verdict, "invalid");
   t.match(run(lagging(["n3"]), { stopAt: 3 }), { verdict: "unknown", seconds: /^[34]\./ });
 });

@@ -9,6 +9,7 @@ import {
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Invocation } from "../../cluster/interfaces/subject.ts";
 import { backlogLimits, behindExcuse } from "../../cluster/interfaces/timeouts.ts";
+import { Deadline } from "../../cluster/interfaces/utilities/deadline.ts";
 import type { CheckSpec } from "../workload.ts";
 import type { Loop } from "./closed-loop.ts";
 import { addReaders, type FinalReadsOptions, runFinalReads } from "./final-reads.ts";
@@ -167,7 +168,9 @@ export class ReadRounds implements Loop {
       const key = unsorted.pop() as Pending;
       lines += key.from + 1;
       const need = this.#needOf(key, round);
-      const hasTime = round.startNs < Math.max(key.dueNs, this.#progress.untilNs);
+      const fromNs = Math.max(key.dueNs, this.#progress.untilNs) - withinMs * 1e6;
+      const allowedMs = new Deadline(clock, withinMs, fromNs).allowedMs();
+      const hasTime = round.startNs < fromNs + allowedMs * 1e6;
       if (need === "reads" || (need === "time" && hasTime)) pending.set(key, need);
     }
     if (this.#isStopped) onEnd();

@@ -1,4 +1,4 @@
-import { type CheckedValues, type LineReader, lineReader } from "porcupine-ts";
+import { type CheckedValues, type LineReader, lineReader, type Stretch } from "porcupine-ts";
 import type { CommandCheck, CommandOutcome } from "../../cluster/interfaces/command-checks.ts";
 import type { EffectRoute } from "../../cluster/interfaces/stand-ins.ts";
 import type { SuiteRound } from "../../cluster/interfaces/suite.ts";
@@ -55,6 +55,8 @@ export type EndOfRun = {
   readonly unwritten?: { readonly shard: string | undefined; readonly last: number | undefined };
   /** The wait for the replicas left the clients too little of the limit to send writes. */
   readonly heldWrites?: true;
+  /** In real time: the wait for service, if it failed. */
+  readonly wait?: Stretch;
   /** Null: the workload has no final reads. */
   readonly reads: FinalReadsOutcome | null;
 };
@@ -109,6 +111,8 @@ export type FinalReadsOutcome = {
   /** The number of final reads, and how many of them never succeeded. */
   readonly total: number;
   readonly failed: number;
+  /** In real time: the wait after which the failed reads were given up. */
+  readonly wait?: Stretch;
   /** How many reads of a queue or a partition were given up before its end. Absent if there were none. */
   readonly undrained?: number;
 };

@@ -2,16 +2,6 @@ import type { Op } from "../../history/history.ts";
 import { checkedLines } from "../../history/nemesis-lines.ts";
 import type { Stretch } from "../../history/outages.ts";
 
-/** A longer machine stall may explain a delay. */
-const stallMsMax = 500;
-
-/** The periods in which the machine stalled, or had no CPU for a node, for long enough to explain a delay. */
-export function stallsIn(ops: readonly Op[]): Stretch[] {
-  return checkedLines.named(ops, "stall").flatMap(({ time, value: { ms } }) => {
-    return ms > stallMsMax ? [{ fromNs: time - ms * 1_000_000, toNs: time }] : [];
-  });
-}
-
 /** Whether a nemesis line says that a majority of the nodes is connected; null for all other lines. */
 export function majorityIn(op: Op): boolean | null {
   const line = checkedLines.read(op);

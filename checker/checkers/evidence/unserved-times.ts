@@ -1,19 +1,21 @@
 import type { Op } from "../../history/history.ts";
 import { Lanes, type Unserved } from "../../history/lanes.ts";
-import { askedNs, outagesOf, type Stretch } from "../../history/outages.ts";
+import { askedNs, outagesOf, type Period } from "../../history/outages.ts";
 import { majorityIn } from "./excuses.ts";
+
+type Time = Omit<Period, "waits"> & { readonly askedNs: number };
 
 /** Reads a history line by line. */
 export type UnservedTimes = {
   push(op: Op): void;
   /** Called once, after the last line. `askedNs` leaves out the phases without requests. */
-  end(): readonly (Stretch & { readonly askedNs: number })[];
+  end(): readonly Time[];
 };
 
 /** Finds the outages of all requests together, however short, in time order. Time in which no service was owed is excluded. */
 export function unservedTimes(): UnservedTimes {
   const lanes = new Lanes(undefined, 0);
-  const times: (Stretch & { askedNs: number })[] = [];
+  const times: Time[] = [];
   const owed = [{ fromNs: 0, toNs: Infinity }];
 
   function add(unserved: Unserved): void {
@@ -25,7 +27,12 @@ export function unservedTimes(): UnservedTimes {
         const fromNs = Math.max(outage.fromNs, within.fromNs, first?.request.time ?? Infinity);
         const toNs = Math.min(outage.toNs, within.toNs);
         if (fromNs <= toNs)
-          times.push({ fromNs, toNs, askedNs: askedNs(outage, { fromNs, toNs }) });
+          times.push({
+            fromNs,
+            toNs,
+            quiet: outage.quiet,
+            askedNs: askedNs(outage, { fromNs, toNs }),
+          });
       }
     }
   }

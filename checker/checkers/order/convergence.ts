@@ -17,7 +17,6 @@ import { operationsOf } from "../../history/operations-of.ts";
 import { checkCounter } from "../collections/counter.ts";
 import { checkRemovableSet, conflictsOption } from "../collections/removable-set.ts";
 import { checkSet } from "../collections/set.ts";
-import { stallsIn } from "../evidence/excuses.ts";
 import { describeLag, isLag, type Replicas } from "../evidence/replicas/lag.ts";
 import {
   type Comparison,
@@ -29,6 +28,7 @@ import {
   type Side,
   sidesOf,
 } from "../evidence/replicas/replica-reads.ts";
+import { Stalls } from "../evidence/stalls.ts";
 import { checkStaleness } from "./staleness.ts";
 
 type DataType = Comparison &
@@ -207,16 +207,12 @@ function dataTypeOf(model: string): DataType {
   );
 }
 
-/** One short stall early in a long wait explains nothing, and would hide every anomaly on a shared machine. */
 function excuseOf(
   ops: readonly Op[],
   end: EndOfRounds & { readonly at: number },
 ): string | undefined {
-  const tenthNs = (end.withinMs * 1e6) / 10;
-  const stalls = stallsIn(ops).filter(({ toNs }) => toNs >= end.healedAt);
-  const stalledNs = stalls.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
-  const hasStalled = stalledNs >= tenthNs || stalls.some(({ toNs }) => toNs >= end.at - tenthNs);
-  return hasStalled && !end.isBehind ? "this machine stalled during that time" : end.excuse;
+  const stalled = new Stalls(ops).excuse({ fromNs: end.healedAt, toNs: end.at }, end.withinMs);
+  return stalled && !end.isBehind ? stalled : end.excuse;
 }
 
 function askedIn(rounds: readonly Round[]): string[] {

@@ -105,8 +105,14 @@ t.test("deposing a leader that its core could reach is invalid", async (t) => {
 });
 
 t.test("a stalled machine or a run without the liveness phase gives no verdict", async (t) => {
-  const stalled = [line("stall", { ms: 900 }), line("liveness", late, 1)];
+  const verdictOf = (stallAt: number, tookMs: number) => {
+    const stall = { ...line("stall", { ms: 900 }), time: stallAt * 1e9 };
+    const end = { ...line("liveness", { ...late, tookMs }, 1), time: 30e9 };
+    return checker.check([stall, end], {}, unbounded).verdict;
+  };
 
-  t.equal(checker.check(stalled, {}, unbounded).verdict, "unknown");
+  t.equal(verdictOf(25, 11_800), "unknown");
+  t.equal(verdictOf(25, 12_000), "invalid", "the wait made up for the stall");
+  t.equal(verdictOf(15, 10_000), "invalid", "an earlier stall");
   t.equal(checker.check([line("quorum", { majority: true })], {}, unbounded).verdict, "unknown");
 });

@@ -6,6 +6,7 @@ import type { Op } from "../../history/history.ts";
 import { type CheckedValues, checkedLines, type LineOf } from "../../history/nemesis-lines.ts";
 import { pairOperations } from "../../history/pairing.ts";
 import { formatTime, silenceAt } from "../../history/unavailability.ts";
+import { Stalls } from "../evidence/stalls.ts";
 
 const withinMsDefault = 10_000;
 
@@ -19,8 +20,7 @@ const withinMsDefault = 10_000;
  * With `idle`, `idleMs` is the time until the core had caught up without any request. `compared` is false if the nodes
  * report no log positions.
  * `deposed` describes how `leader`, which the whole core heard from in `term`, lost its leadership; an isolated node must not
- * cause that (thesis §9.6). The verdict is `unknown` if the run ended before this line, or if a bound was missed while the
- * machine stalled.
+ * cause that (thesis §9.6). The verdict is `unknown` if the run ended before this line, or if a stall explains the delay.
  */
 const parts = [part("caught-up", "the catch-up of the replicas", "the replicas were not compared")];
 
@@ -85,8 +85,9 @@ function check(ops: readonly Op[], options: CheckOptions): ShownResult {
     ? deposition(line, nodes)
     : missed(ops, line, { nodes, withinMs });
   const anomalies: Anomaly[] = [{ kind: "stuck", ...seen }];
-  const hasStalled = checkedLines.named(ops, "stall").some(({ time }) => time >= line.time - 2e10);
-  return { verdict: hasStalled ? "unknown" : "invalid", summary, anomalies, stats };
+  const excuse = new Stalls(ops).excuse({ fromNs: seen.since ?? 0, toNs: line.time }, withinMs);
+  if (excuse) return { verdict: "unknown", summary: `${summary}, but ${excuse}`, anomalies, stats };
+  return { verdict: "invalid", summary, anomalies, stats };
 }
 
 type Line = LineOf<CheckedValues, "liveness">;

@@ -7,8 +7,9 @@ import { askedNs, endOf, outagesOf, type Period } from "../../history/outages.ts
 import { pairOperations } from "../../history/pairing.ts";
 import { isServed } from "../../history/served.ts";
 import { formatTime, silenceAt, silenceOf } from "../../history/unavailability.ts";
-import { majorityIn, stallsIn } from "../evidence/excuses.ts";
+import { majorityIn } from "../evidence/excuses.ts";
 import { type Recovery, recoveriesIn } from "../evidence/owed-stretches.ts";
+import { Stalls } from "../evidence/stalls.ts";
 
 const withinMsDefault = 10_000;
 
@@ -22,7 +23,7 @@ type IsReadOnly = (op: Op) => boolean;
  * Checks that an outage ends within a limit once the system owes service again.
  *
  * The nemesis line `quorum` with `{"majority": boolean}` reports whether it does (initially true). `stall` with `{"ms": n}` ends
- * a period in which the machine stalled or had no CPU for a node. A limit that was missed during a stall gives `unknown`.
+ * a period in which the machine stalled or had no CPU for a node. A delay that a stall explains gives `unknown`.
  *
  * If `inject` lines list `groups`, each shard owes reads and writes. Otherwise the majority is only an assumption, so the system
  * owes some response under faults, and writes without faults.
@@ -177,8 +178,8 @@ function lateness(recovery: Recovery, lane: Unserved, evidence: Evidence): Evalu
   for (const from of [start, ...calms]) {
     const outage = outageFrom(from, lane, evidence, changes);
     if (!isLateAt(dueUntil(from), outage)) continue;
-    const inLimit = stallsIn(ops).filter(({ fromNs }) => !isLateAt(fromNs, outage));
-    if (inLimit.some((stall) => stall.toNs >= from.time)) return { outcome: "stalled" };
+    if (!isLateAt(dueUntil(from), new Stalls(ops).deductFrom(outage)))
+      return { outcome: "stalled" };
     const { last, next, text } = isTotal ? silenceAt(ops, from.index) : silenceOf(lane);
     const failed = isTotal ? undefined : outage.waits.findLast(({ hasFailed }) => hasFailed);
     const event = from.f === "judge" ? "a fault ended" : "enough nodes reconnected";

@@ -102,6 +102,7 @@ t.test("the store is not blamed while the machine stalls or there is no majority
 
   t.match(verdictOf(history(slow), options), /^invalid: .*; .*; /);
   t.match(verdictOf(history(slow, [stall]), options), /^unknown: .*but the host had stalled/);
+  t.match(verdictOf(history(slow, [stall]), { goneAtMostMs: 2000 }), /^invalid/);
   t.match(verdictOf(history(slow, outage), options), /^valid/);
 });
 

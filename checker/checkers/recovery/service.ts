@@ -9,10 +9,11 @@ import { askedNs, outagesOf } from "../../history/outages.ts";
 import { pairOperations } from "../../history/pairing.ts";
 import { isServed } from "../../history/served.ts";
 import { formatTime } from "../../history/unavailability.ts";
-import { quorumLossesIn, stallsIn } from "../evidence/excuses.ts";
+import { quorumLossesIn } from "../evidence/excuses.ts";
 import { opsOfPhase } from "../evidence/phases.ts";
 import { quantilesOf } from "../evidence/quantiles.ts";
 import { roundsIn } from "../evidence/replicas/replica-reads.ts";
+import { Stalls } from "../evidence/stalls.ts";
 import { unservedTimes } from "../evidence/unserved-times.ts";
 
 const nsPerMs = 1_000_000;
@@ -24,10 +25,10 @@ const patienceMs = 1000;
  *
  * An operation is served if it was acknowledged, or rejected because of the store's contents (`ErrVersion`, `held`, `empty`,
  * ...). Anything else is an error. For an operation without a response, `p99Below` knows only how long the client waited, and
- * counts it if that was too long. Operations are ignored if they were in flight while the machine stalled for more than 500
- * ms, or while no majority was connected (nemesis lines `stall` and `quorum`, as for `recovery`).
+ * counts it if that was too long. Operations are ignored if they were in flight at a time that a stall excuses,
+ * or while no majority was connected (nemesis lines `stall` and `quorum`, as for `recovery`).
  *
- * `invalid`: a bound is violated. `unknown`: an outage was too long but the machine stalled during it, or no bound is given.
+ * `invalid`: a bound is violated. `unknown`: an outage was too long but a stall explains it, or no bound is given.
  * `vacuous`: there is too little data, and that data alone does not violate the bound. A p99 or an error rate of 1 % needs 100
  * operations, and `maxOutage` needs a load longer than the bound. It is also `vacuous` if only two outages together would exceed
  * the bound, and no request shows that service returned between them.
@@ -134,7 +135,9 @@ type Call = { readonly ms: number; readonly isServed: boolean };
 
 /** The operations for which the system is responsible, and the number of the others. The history ends at `endNs`. */
 function callsIn(ops: readonly Op[], endNs: number) {
-  const coming = [...stallsIn(ops), ...quorumLossesIn(ops)].sort((a, b) => a.fromNs - b.fromNs);
+  const coming = [...new Stalls(ops).excused, ...quorumLossesIn(ops)].sort(
+    (a, b) => a.fromNs - b.fromNs,
+  );
   const invokedNs = new Map<Op["process"], number>();
   const calls: Call[] = [];
   const skipped = { "during-a-stall-or-without-a-majority": 0, "still-in-flight": 0 };
@@ -203,12 +206,10 @@ function checkErrors(calls: readonly Call[], below: string): Evaluation {
 }
 
 function checkOutages(ops: readonly Op[], atMostMs: number): Evaluation {
-  const stalls = stallsIn(ops);
+  const stalls = new Stalls(ops);
   const times = longestFirst(ops);
   const tooLong = times.filter((time) => time.askedNs > atMostMs * nsPerMs);
-  const blamed = tooLong.find(
-    ({ fromNs, toNs }) => !stalls.some((stall) => stall.fromNs <= toNs && stall.toNs >= fromNs),
-  );
+  const blamed = tooLong.find((time) => askedNs(stalls.deductFrom(time)) > atMostMs * nsPerMs);
   const worst = blamed ?? times[0];
   const goneMs = (worst?.askedNs ?? 0) / nsPerMs;
   const stats = { goneMs };

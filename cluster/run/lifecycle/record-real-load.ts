@@ -68,24 +68,15 @@ export async function recordRealLoad(options: LoadOptions): Promise<Load> {
     env: { ...options.env, onResponse: responses.add },
     journal: live.journal,
   });
-  const stalled = { ms: 0, untilMs: 0 };
-  const watch = watchHost(cluster.pids, (stall) => {
-    actors.recorder.record(nemesisLine("stall", stall));
-    // Several processes report the same stall.
-    const nowMs = options.env.clock.now() / 1e6;
-    stalled.ms += Math.min(stall.ms, nowMs - stalled.untilMs);
-    stalled.untilMs = nowMs;
-  });
+  const watch = watchHost(cluster.pids, (stall) =>
+    actors.recorder.record(nemesisLine("stall", stall)),
+  );
   const roles = recordRoles(options, actors, cluster.control.nodes);
   let extension: Extension;
   let host: Pick<Load, "machine" | "shortage">;
   const exits: ProcessExit[] = [];
   try {
-    extension = await runUntilEnd(options, actors, exits, {
-      ...watch,
-      ...stopper,
-      stalledMs: () => stalled.ms,
-    });
+    extension = await runUntilEnd(options, actors, exits, { ...watch, ...stopper });
   } finally {
     await new Promise<void>((resolve) => actors.nemesis.stop(resolve));
     roles.stop();
@@ -253,7 +244,6 @@ async function runUntilEnd(
     isOver,
     onProgress: request.onProgress,
     runCheck: cluster.runCheck,
-    stalledMs: observed.stalledMs,
     isGone: (node) => exited.includes(node),
     checkWarmUp: (done) => passesSoFar(options, exits).then(done),
     demandLiveness: (done) => demandOfIntactNodes({ request, env }, actors, isOver, done),
@@ -289,7 +279,7 @@ async function passesSoFar(options: LoadOptions, exits: readonly ProcessExit[]):
   return !exits.some(isCrash) && !results.some((one) => isOfWarmUp(one) && one.verdict !== "valid");
 }
 
-type Observed = Pick<HostWatch, "shortage"> & { hasAnomaly(): boolean; stalledMs(): number };
+type Observed = Pick<HostWatch, "shortage"> & { hasAnomaly(): boolean };
 
 function extensionOf(
   options: LoadOptions,

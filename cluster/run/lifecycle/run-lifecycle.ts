@@ -1,6 +1,6 @@
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf, Stalls } from "porcupine-ts";
 import { parseDocument } from "yaml";
 import { type Lives, livesOf } from "../../../reports/nodes/fault-holds.ts";
 import { linesOf, readTraces } from "../../../reports/nodes/read-recordings.ts";
@@ -234,7 +234,7 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
     const isUp = exits.length === 0;
     const loadNs = isUp ? env.clock.now() : 0;
     const began = isUp ? { loadAtMs: Date.now() } : {};
-    const clock = createHostClock(originNs + loadNs);
+    const clock = { ...createHostClock(originNs + loadNs), stalls: new Stalls() };
     const options = { request, cluster, env: { ...env, clock }, header: headerOf(request), loadNs };
     const executed = isUp ? await recordRealLoad(options) : emptyLoad(options, exits);
     const ended = executed.exits.map((exit) => ({ ...exit, atNs: exit.atNs - loadNs }));

@@ -1,4 +1,4 @@
-import { checkers, type Op } from "porcupine-ts";
+import { checkers, type Op, Stalls } from "porcupine-ts";
 import { stringify } from "yaml";
 import type { Nemesis } from "../../../nemesis/actor/nemesis.ts";
 import { createFakeCluster, fiveNodes } from "../../../nemesis/testing/fake-cluster.ts";
@@ -83,8 +83,8 @@ export type Behavior = {
   readonly isStarved?: boolean;
   readonly stalledPercent?: number;
   readonly isDurationFixed?: boolean;
-  /** When the machine stalls. */
-  readonly stallAtMs?: number;
+  /** When each stall of 2 s ends. */
+  readonly stallAtMs?: number | readonly number[];
   /** When the live check reports an anomaly, which no final check confirms. */
   readonly anomalyAtMs?: number;
 };
@@ -102,6 +102,7 @@ export function runVirtualSystem(
   keys: object = {},
 ): VirtualRun {
   const { clock, control: usual, subject, system } = createStore(behavior, file);
+  Object.assign(clock, { stalls: new Stalls() });
   const control = { ...usual, ...behavior.driver?.(usual, clock) };
   const ownLoad = ["rate", "groups", "phases"].some((key) => key in keys) && { fitRate: undefined };
   const loaded = loadWorkload({
@@ -146,8 +147,8 @@ export function runVirtualSystem(
     onChange: (report) => record(nemesisLine("role", report)),
     status: (node, done) => subject.status(env, node, 500, done),
   });
-  if (behavior.stallAtMs !== undefined) {
-    clock.setTimer(behavior.stallAtMs, () => record(nemesisLine("stall", { ms: 2000 })));
+  for (const atMs of [behavior.stallAtMs ?? []].flat()) {
+    clock.setTimer(atMs, () => record(nemesisLine("stall", { ms: 2000 })));
   }
   const stoppedEarly = plantAnomaly(behavior, clock, actors.nemesis);
   let isDone = false;

@@ -1,5 +1,6 @@
 import type { Outage } from "porcupine-ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
+import { Deadline } from "../../../cluster/interfaces/utilities/deadline.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { drawMs } from "../../plan/plan-faults.ts";
 import { podDeadline } from "../../probes/pod-deadline.ts";
@@ -59,9 +60,15 @@ export class Recovery {
     const { recoveryMs, suite } = this.#load;
     // The round that the fault hit may hang until its limit, and the last one may fail just before the system is back.
     const roundsMs = suite ? suite.limitMs + (1 + suite.turns) * suite.roundMs : 0;
-    const untilMs = Math.min(scope.nowMs() + recoveryMs + roundsMs, endMs);
+    const deadline = new Deadline(scope.options.clock, recoveryMs + roundsMs);
+    const sinceMs = scope.nowMs();
+    const dueMs = (): number => Math.min(sinceMs + deadline.allowedMs(), endMs);
+    let untilMs: number;
     const { calls } = scope.injector;
-    yield* poll(scope, () => this.#missingSince(sinceNs) === null, untilMs);
+    do {
+      untilMs = dueMs();
+      yield* poll(scope, () => this.#missingSince(sinceNs) === null, untilMs);
+    } while (untilMs < dueMs() && this.#missingSince(sinceNs) !== null);
     const missing = (): string | null =>
       hasServedSince?.(sinceNs) === false
         ? "an entry node did not serve all its operations"

@@ -5,6 +5,7 @@ import type { Workload } from "../../../../workloads/workload.ts";
 import type { ClientEnv, NodeName } from "../../../interfaces/node-env.ts";
 import type { NodeStatus, StatusProbe, Subject } from "../../../interfaces/subject.ts";
 import type { Topology } from "../../../interfaces/topology.ts";
+import { Deadline } from "../../../interfaces/utilities/deadline.ts";
 import { leaderless, probeAll } from "./await-health.ts";
 
 const pollMs = 50;
@@ -52,6 +53,7 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
   const { core, others = null, heal, idle, env, interpreter, record, withinMs, isOver } = options;
   const { clock } = env;
   const startNs = clock.now();
+  const deadline = new Deadline(clock, withinMs, startNs);
   const sinceStartMs = (): number => (clock.now() - startNs) / 1e6;
   let writtenMs: number | null = null;
   let idleMs: number | null = null;
@@ -78,7 +80,7 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
     probeAll({ nodes: core, subject: options.subject, env }, (probes) => {
       const missing = whatIsMissing(options, probes);
       if (missing === null && !isOver()) next(sinceStartMs(), statusesOf(core, probes));
-      else if (isOver() || sinceStartMs() > withinMs) finish(null, missing);
+      else if (isOver() || deadline.leftMs() < 0) finish(null, missing);
       else clock.setTimer(pollMs, () => whenCaughtUp(next));
     });
   }
@@ -101,7 +103,7 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
   function write(afterMs: number): void {
     idleMs = afterMs;
     pending += 1;
-    const deadline = clock.setTimer(Math.max(0, withinMs - afterMs), interpreter.stop);
+    const timer = deadline.whenDue(interpreter.stop);
     interpreter.runUntilWritten(
       () => {
         writtenMs = sinceStartMs();
@@ -110,7 +112,7 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
         whenCaughtUp(checkSteady);
       },
       () => {
-        deadline.cancel();
+        timer.cancel();
         if (writtenMs === null) finish(null, "no write had been acknowledged");
         endOne();
       },

@@ -1,6 +1,7 @@
 import { isServed } from "porcupine-ts";
 import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import type { EndOfRun } from "../../../../workloads/clients/run-lines.ts";
+import { Deadline } from "../../../interfaces/utilities/deadline.ts";
 import { pollMs, watchCatchUp } from "./pending-work.ts";
 import type { StagesOptions } from "./stages-options.ts";
 
@@ -21,14 +22,15 @@ export function untilServed(
   const { actors, clock, isOver } = options;
   const { interpreter, nemesis, outages, recoveryMs } = actors;
   const heldMs = Math.round((clock.now() - healedAt) / 1e6);
-  const needsMoreTime = recoveryMs - heldMs < reconnectMs(options);
+  const deadline = new Deadline(clock, recoveryMs, healedAt);
+  const needsMoreTime = deadline.allowedMs() - heldMs < reconnectMs(options);
 
   function awaitShards(): void {
     const waiting = outages.unwrittenSince(healedAt);
     const failedAfter = (ms: number) => waiting.find(({ toNs }) => toNs >= healedAt + ms * 1e6);
-    const stuck = failedAfter(recoveryMs);
+    const stuck = failedAfter(deadline.allowedMs());
     // A rarely used shard may have recovered unnoticed, so its first request after the limit decides.
-    const limitMs = recoveryMs * (failedAfter(recoveryMs / 2) ? 1.5 : 1);
+    const limitMs = deadline.allowedMs() * (failedAfter(recoveryMs / 2) ? 1.5 : 1);
     const withinMs = limitMs - (clock.now() - healedAt) / 1e6;
     if (stuck === undefined && waiting.length > 0 && withinMs > 0 && !isOver())
       interpreter.runUntilServed({ sinceNs: clock.now() + 1, withinMs }, awaitShards);
@@ -40,9 +42,9 @@ export function untilServed(
       });
   }
   // The wait for the replicas counts. If it left too little time, a late write neither meets the limit nor misses it.
-  const withinMs = needsMoreTime ? reconnectMs(options) : recoveryMs - heldMs;
+  const withinMs = needsMoreTime ? reconnectMs(options) : deadline.allowedMs() - heldMs;
   interpreter.runUntilServed({ sinceNs: nemesis.healedNs(), withinMs }, (isServing) => {
-    const isLate = needsMoreTime && interpreter.servedNs() > healedAt + recoveryMs * 1e6;
+    const isLate = needsMoreTime && interpreter.servedNs() > healedAt + deadline.allowedMs() * 1e6;
     if (isServing && !isLate) awaitShards();
     else done({ isServing, ...(isServing && { heldWrites: true }) });
   });
@@ -71,7 +73,7 @@ function* untilReadable(options: StagesOptions): Routine<boolean> {
   const shortMs = recoveryMs - reconnectMs(options) - options.workload.timeoutMs;
   const withinMs = (): number =>
     clients.every((client, at) => standbys[at] || !silent.has(client)) ? shortMs : recoveryMs;
-  while (silent.size > 0 && clock.now() < startNs + withinMs() * 1e6 && !isOver()) {
+  while (silent.size > 0 && !new Deadline(clock, withinMs(), startNs).isDue() && !isOver()) {
     let open = silent.size;
     for (const client of [...silent])
       client.invoke(read, (completion) => {

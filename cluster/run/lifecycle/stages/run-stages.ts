@@ -7,13 +7,13 @@ import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { ReadBackContext } from "../../../../workloads/clients/read-back.ts";
 import { nemesisLine } from "../../../../workloads/clients/recorder.ts";
 import type { EndOfRun, FinalReadsOutcome } from "../../../../workloads/clients/run-lines.ts";
+import { Deadline } from "../../../interfaces/utilities/deadline.ts";
 import { owesService, whatIsUnhealed } from "../../verdict/checks/availability.ts";
 import { failedRestarts } from "../../verdict/checks/failed-restarts.ts";
 import { drainAndCheck } from "./application/drain.ts";
 import { resumesWork } from "./application/resumed-work.ts";
 import { warmUp } from "./application/warm-up.ts";
 import { withTimestamps } from "./clients-and-nemesis.ts";
-import { stallExcuse, startDeadline } from "./deadline.ts";
 import { holdWrites, type Service, untilServed } from "./final-service.ts";
 import { fitRate } from "./fit-rate.ts";
 import type { ServiceProbe, StagesOptions } from "./stages-options.ts";
@@ -85,7 +85,7 @@ function runFromLoad(
     actors.events.stop();
     const records = nemesis.records();
     const healedAt = Math.round(clock.now());
-    const recovery = startDeadline(options, recoveryMs);
+    const recovery = new Deadline(options.clock, recoveryMs);
     const isOwed = owesService({ ...options.terms, workload }, records);
     const excuse = isOwed ? (whatIsUnhealed(records) ?? undefined) : beyondPromise;
     const held = isOwed && mayDiverge ? yield* holdWrites(options) : undefined;
@@ -99,30 +99,18 @@ function runFromLoad(
         : yield* resultOf<Service>((next) => untilServed(options, healedAt, next));
     }
     const isDown = service.isServing === false;
+    const missed = isDown && clock.stalls && { wait: { fromNs: healedAt, toNs: clock.now() } };
     // This comes after the wait for service, because checks of eventual consistency need a pause after the last write.
     if (!isOver()) yield* resultOf((next) => settle(isDown ? 0 : workload.after.settleMs, next));
     if (!isOver() && checksLiveness) {
       onProgress?.("checking liveness");
       yield* resultOf((next) => options.demandLiveness(next));
     }
-    const hasFailed = isDown && (excuse ?? stallExcuse(recovery)) === undefined;
+    const hasFailed = isDown && (excuse ?? recovery.excuse()) === undefined;
     yield* drainAndCheck(hasFailed ? withoutUnready(options, records) : options, "end", excuse);
-    let reads: FinalReadsOutcome | null = null;
-    if (!isOver() && workload.after.readEveryKey) {
-      onProgress?.("running the final reads");
-      for (const line of actors.lostSessions?.lines() ?? []) recorder.record(line);
-      // A system that has already missed the limit gets one more try, not the whole limit again.
-      const withinMs = isDown ? Math.min(workload.timeoutMs, recoveryMs) : recoveryMs;
-      const context = {
-        ...afterFaults(records, healedAt, isOwed && !isDown),
-        onProgress,
-        followsProgress: options.terms.isRealCluster,
-      };
-      reads = yield* resultOf<FinalReadsOutcome>((next) =>
-        interpreter.runFinalReads(withinMs, next, context),
-      );
-    }
-    const end: EndOfRun = { healedAt, withinMs: recoveryMs, ...service, reads };
+    const context = afterFaults(records, healedAt, isOwed && !isDown);
+    const reads = yield* readLast(options, context, isDown);
+    const end: EndOfRun = { healedAt, withinMs: recoveryMs, ...service, ...missed, reads };
     // The line `recovered` already says whether an application serves requests.
     const isKnown = probe !== undefined && (isDown || reads === null);
     if (isOwed && !isOver() && !isKnown) recorder.record(nemesisLine("availability", end));
@@ -163,6 +151,25 @@ function withoutUnready(options: StagesOptions, records: readonly FaultRecord[])
   };
 }
 
+/** Null if the run has no final reads. */
+function* readLast(
+  options: StagesOptions,
+  context: ReadBackContext,
+  isDown: boolean,
+): Routine<FinalReadsOutcome | null> {
+  const { workload, terms, onProgress, isOver } = options;
+  const { interpreter, lostSessions, recorder, recoveryMs } = options.actors;
+  if (isOver() || !workload.after.readEveryKey) return null;
+  onProgress?.("running the final reads");
+  for (const line of lostSessions?.lines() ?? []) recorder.record(line);
+  // A system that has already missed the limit gets one more try, not the whole limit again.
+  const withinMs = isDown ? Math.min(workload.timeoutMs, recoveryMs) : recoveryMs;
+  const plan = { ...context, onProgress, followsProgress: terms.isRealCluster };
+  return yield* resultOf<FinalReadsOutcome>((next) =>
+    interpreter.runFinalReads(withinMs, next, plan),
+  );
+}
+
 /** Writes once more to the objects that the faults interrupted, because nothing else may ever need a lock that they left behind. */
 function* writeLast(options: StagesOptions): Routine {
   const { interpreter, interrupted, recorder, recoveryMs: withinMs } = options.actors;
@@ -170,11 +177,15 @@ function* writeLast(options: StagesOptions): Routine {
   const targets = interrupted.targets();
   if (targets.length > 0)
     options.onProgress?.("writing to the objects that the faults interrupted");
-  const deadline = startDeadline(options, withinMs);
+  const deadline = new Deadline(options.clock, withinMs);
   const endNs = options.clock.now() + 2 * withinMs * 1e6;
   const isOver = (): boolean => options.isOver() || options.clock.now() > endNs;
-  const outcome = yield* interpreter.runLastWrites({ targets, isDue: deadline.isDue, isOver });
-  const excuse = outcome.stuck.length > 0 ? stallExcuse(deadline) : undefined;
+  const outcome = yield* interpreter.runLastWrites({
+    targets,
+    isDue: () => deadline.isDue(),
+    isOver,
+  });
+  const excuse = outcome.stuck.length > 0 ? deadline.excuse() : undefined;
   if (!options.isOver())
     recorder.record(nemesisLine("last-write", { ...outcome, withinMs, excuse }));
 }

@@ -31,8 +31,6 @@ export type StagesOptions = {
   readonly runCheck?: RunCheck | undefined;
   /** Whether the workload's checks accept the history so far, and no service has crashed. */
   readonly checkWarmUp?: (done: (hasPassed: boolean) => void) => void;
-  /** How long the machine has stalled in total. */
-  readonly stalledMs?: () => number;
   /** After the last heal: whether a service is down for good. That is a finding already, and nothing waits for the service. */
   readonly isGone?: (node: NodeName) => boolean;
   /** Whether the run is ending early. */

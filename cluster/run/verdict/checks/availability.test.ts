@@ -61,7 +61,9 @@ t.test("the limit is that of the recovery check", async (t) => {
 t.test("the system is not blamed for a machine that stalled", async (t) => {
   const hangs = (_: unknown, nowMs: number): boolean => nowMs > 10_000;
 
-  t.equal(run({ hangs, stallAtMs: 25_000 }).verdict, "unknown");
+  const always = Array.from({ length: 100 }, (_, at) => at * 2500);
+  t.equal(run({ hangs, stallAtMs: always }).verdict, "unknown");
+  t.equal(run({ hangs, stallAtMs: 25_000 }).verdict, "invalid", "the wait outlasts a short stall");
   t.equal(run({ hangs, stallAtMs: 5000 }).verdict, "invalid", "an earlier stall is no excuse");
 });
 
@@ -173,4 +175,18 @@ t.test("restarted nodes may respond as slowly as the clients' timeout allows", a
 
   t.match(run(3000).records, [{ healed: true }]);
   t.match(run(5000), { verdict: "invalid", sentence: /did not come back/ });
+});
+
+t.test("a restart gets as much more time as a stall excuses", async (t) => {
+  const nemesis = { faults: [{ fault: "kill", nodes: ["n2"], at: "2s", for: "1s" }] };
+  const verdictOf = (readyAfterMs: number, stallAtMs: number[]) =>
+    run({ readyAfterMs, stallAtMs }, { nemesis }).checks.find(
+      ({ checker }) => checker === "restarts",
+    )?.verdict;
+  const always = Array.from({ length: 100 }, (_, at) => at * 2500);
+
+  t.equal(verdictOf(62_000, []), "invalid");
+  t.equal(verdictOf(62_000, [30_000]), undefined);
+  t.equal(verdictOf(65_000, [30_000]), "invalid");
+  t.equal(verdictOf(500_000, always), "unknown");
 });

@@ -1,4 +1,4 @@
-import { type Anomaly, checkers, isServed, type Op, stallsIn } from "porcupine-ts";
+import { type Anomaly, checkers, isServed, type Op, Stalls } from "porcupine-ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { expectationsOf } from "../../../../nemesis/verdict/survivable.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
@@ -52,7 +52,7 @@ export function checkAvailability(workload: Workload, load: Load): CheckerResult
   const served = load.ops.findLast((op) => op.process !== "nemesis" && isServed(op));
   // Without a single response, the client or its timeout is the likelier cause.
   if (served === undefined) return [{ ...result("vacuous", "no request was ever served"), stats }];
-  const excuse = excuseOf(load, end);
+  const excuse = excuseOf(load, end, line.time);
   if (excuse !== null) return [{ ...result("unknown", `${problem}, but ${excuse}`), stats }];
   const last = end.unwritten
     ? ""
@@ -106,10 +106,12 @@ function successOf({ reads }: EndOfRun): string {
 }
 
 /** Why the system may not be to blame. */
-function excuseOf({ ops, records }: Load, { healedAt }: EndOfRun): string | null {
-  if (stallsIn(ops).some(({ toNs }) => toNs >= healedAt))
-    return "this machine stalled during that time";
-  return whatIsUnhealed(records);
+function excuseOf({ ops, records }: Load, end: EndOfRun, toNs: number): string | null {
+  const wait = end.wait ?? end.reads?.wait;
+  // If the failed wait was not recorded, any stall since the heal may have been part of it.
+  const limitMs = wait ? end.withinMs : Infinity;
+  const stalled = new Stalls(ops).excuse(wait ?? { fromNs: end.healedAt, toNs }, limitMs);
+  return stalled ?? whatIsUnhealed(records);
 }
 
 /** A clause that names a fault which is still in effect, or null. */

@@ -1,4 +1,4 @@
-import { type Anomaly, type Op, stallsIn } from "porcupine-ts";
+import { type Anomaly, askedNs, type Op, Stalls, type Stretch } from "porcupine-ts";
 import type { Stuck } from "../../../../nemesis/faults/rollout.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
@@ -14,8 +14,7 @@ import { isCrash } from "./node-exits.ts";
 /** A node with intact files that Whitewater started or resumed, and that never became ready. */
 export type FailedRestart = { readonly node: NodeName; readonly record: FaultRecord };
 
-/** The shares of the wait for a node that the machine may stall, and that other faults may last, without excusing the node. */
-const stalledShareMax = 0.1;
+/** The share of the wait for a node that other faults may last without excusing the node. */
 const disturbedShareMax = 0.5;
 /** A node may respond before it has read all its files. */
 const recoversWithinNs = 60e9;
@@ -153,11 +152,10 @@ function explain(restart: FailedRestart, load: Load, logs: Readonly<Record<strin
   const start = record.effect.down ? "its restart" : "it was resumed";
   const observed = `${what}: it was not ready ${formatMoment(toNs - fromNs, 0)} after ${start} (${advice})`;
   const lines = lastLinesOfLog(logs[node] ?? "");
-  const excuse = excuseOf(load, restart, { fromNs, toNs });
+  const stalled = new Stalls(load.ops).excuse({ fromNs, toNs }, record.limitMs ?? Infinity);
+  const excuse = stalled ?? excuseOf(load, restart, { fromNs, toNs });
   return { node, expected, observed, time: toNs, lines, excuse };
 }
-
-type Stretch = { readonly fromNs: number; readonly toNs: number };
 
 /** Why the node may not be to blame for its silence. */
 function excuseOf(
@@ -177,16 +175,12 @@ function excuseOf(
     return "it served clients during that time, so it may only be overloaded. Lower `rate`";
   const [damaged] = traitsOf(record.fault).cutsPower ? [] : damagedNodes(records, wait.toNs);
   if (damaged !== undefined) return `it may need ${damaged}, whose files a fault had damaged`;
-  const shareOf = (stretches: readonly Stretch[]): number =>
-    stretches
-      .map(({ fromNs, toNs }) => Math.min(toNs, wait.toNs) - Math.max(fromNs, wait.fromNs))
-      .reduce((sum, ns) => sum + Math.max(0, ns), 0) /
-    (wait.toNs - wait.fromNs);
-  if (shareOf(stallsIn(ops)) > stalledShareMax) return "this machine stalled during that time";
   const others = records.flatMap(({ id, effect, injectedAt, healedAt, healed }) => {
     if (id === record.id || injectedAt === null) return [];
     const isStuck = healed === false && !(effect.down ?? effect.paused);
     return { fromNs: injectedAt, toNs: isStuck ? wait.toNs : (healedAt ?? wait.toNs) };
   });
-  return shareOf(others) > disturbedShareMax ? "other faults were active during that time" : null;
+  const disturbedNs = others.reduce((ns, one) => ns + askedNs({ ...wait, quiet: [] }, one), 0);
+  const isDisturbed = disturbedNs > disturbedShareMax * (wait.toNs - wait.fromNs);
+  return isDisturbed ? "other faults were active during that time" : null;
 }

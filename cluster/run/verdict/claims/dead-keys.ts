@@ -52,7 +52,7 @@ function inLongOutages(
   shard: string | undefined,
   run: ClaimRun,
 ): Exchange[] {
-  const { workload, ops, load, leadership } = run;
+  const { workload, ops, leadership } = run;
   const keys = new Set(failed.map(({ call }) => call.key));
   const byIndex = new Map(failed.map((one) => [one.call.index, one]));
   const assumed = ops.map((op) =>
@@ -63,6 +63,6 @@ function inLongOutages(
   return new Outages(isReadOnly, Infinity).read(assumed).flatMap((outage) => {
     const own = outage.waits.flatMap(({ request }) => byIndex.get(request.index) ?? []);
     const isAsked = outage.shard !== undefined && own.length >= attemptsMin;
-    return isAsked && owedMsOf(outage, calm, load, leadership.seats()) > limitMs ? own : [];
+    return isAsked && owedMsOf(outage, calm, run, leadership.seats()) > limitMs ? own : [];
   });
 }

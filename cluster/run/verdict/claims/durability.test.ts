@@ -67,7 +67,13 @@ function fault(
     nemesis(at, "inject", { id, fault: name, targets, detail, effect }),
     nemesis(at + 0.5, "heal", { id }),
     nemesis(at + 0.5, "healed", { id }),
-    nemesis(at + (healed ? 0.6 : 60.5), "judge", { id, effective: true, healed, looks: { after } }),
+    nemesis(at + (healed ? 0.6 : 60.5), "judge", {
+      id,
+      effective: true,
+      healed,
+      limitMs: 58_000,
+      looks: { after },
+    }),
   ];
 }
 

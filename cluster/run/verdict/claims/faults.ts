@@ -1,4 +1,4 @@
-import { stallsIn } from "porcupine-ts";
+import { Stalls } from "porcupine-ts";
 import { linksIn } from "../../../../nemesis/effect.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { entriesOf, kindsRequested } from "../../../../nemesis/plan/fault-kinds.ts";
@@ -181,8 +181,7 @@ function spoiled(window: FaultWindow, run: ClaimRun): Gap[] {
   const gaps = gapsIn(window, run);
   if (gaps.length === 0 || roundStarts === undefined || record.failure !== undefined)
     return atSpeed("missed", gaps);
-  if (!stallsIn(run.ops).some(({ fromNs, toNs }) => fromNs <= to && from <= toNs))
-    return atSpeed("missed", gaps);
+  if (!new Stalls(run.ops).touch({ fromNs: from, toNs: to })) return atSpeed("missed", gaps);
   const originOf = ({ id }: FaultRecord): string => JSON.stringify(origins?.get(id) ?? id);
   const rounds = [0, ...roundStarts].map((start, at) => {
     const alike = run.records

@@ -5,8 +5,8 @@ import {
   Outages,
   owedBetween,
   owedNs,
+  Stalls,
   type Stretch,
-  stallsIn,
 } from "porcupine-ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { Seat } from "../../../../nemesis/verdict/seat.ts";
@@ -27,7 +27,7 @@ export function longestOutages(run: Excusable, seats: readonly Seat[] = []): Lon
   // Most runs have no outage that needs an excuse.
   const long = shown.filter((one) => askedNs(one) > limitMs * 1e6);
   const owed = long.length === 0 ? [] : owedBetween(excusesIn(run));
-  const owedMs = (outage: Outage) => owedMsOf(outage, owed, load, seats);
+  const owedMs = (outage: Outage) => owedMsOf(outage, owed, run, seats);
   const late = long.filter(
     (one) => owedMs(one) > limitMs && (one.waits.length >= requestsMin || !faultAt(one, load)),
   );
@@ -59,16 +59,18 @@ export function hasLimit({ check }: Excusable["workload"]): boolean {
 export function owedMsOf(
   outage: Outage,
   owed: readonly Stretch[],
-  load: Load,
+  { workload, load }: Excusable,
   seats: readonly Seat[],
 ): number {
-  // A stall only deducts its own length. Otherwise a busy machine would hide every outage.
-  const stalledNs = stallsIn(load.ops).reduce((ns, stall) => ns + askedNs(outage, stall), 0);
   // Faults on other shards pause the limit of this one, and do not restart it.
   const isPaused = faultsDuring(outage, load).every((one) => isElsewhere(one, outage.shard, seats));
   const parts = isPaused && outage.shard !== undefined ? owed.map((one) => [one]) : [owed];
-  const totalNs = parts.reduce((ns, part) => ns + owedNs(outage, part), 0);
-  return Math.floor((totalNs - stalledNs) / 1e6);
+  const msOf = (one: Outage) => parts.reduce((ns, part) => ns + owedNs(one, part), 0) / 1e6;
+  const limitMs = checkOption(workload, "recovery", "withinMs");
+  // As in a wait, stalls at most double the limit. Otherwise a starved machine would pass every outage.
+  return Math.floor(
+    Math.max(msOf(new Stalls(load.ops).deductFrom(outage)), msOf(outage) - limitMs),
+  );
 }
 
 /** Whether the fault hit only the nodes of other shards. */

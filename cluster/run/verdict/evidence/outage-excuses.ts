@@ -1,4 +1,4 @@
-import { type Exchange, owedBetween, quorumLossesIn, type Stretch, stallsIn } from "porcupine-ts";
+import { type Exchange, owedBetween, quorumLossesIn, Stalls, type Stretch } from "porcupine-ts";
 import { failoverLimitMs } from "../../../../nemesis/plan/sequence.ts";
 import { hitsAll, hitsLeader, type Strike } from "../../../../nemesis/verdict/excusing-faults.ts";
 import { Leadership } from "../../../../nemesis/verdict/leadership.ts";
@@ -25,10 +25,10 @@ export function calmIn(run: Excusable): Stretch[] {
 
 /** The requests whose failure nothing would excuse: they began and ended in one calm time, and the machine did not stall. */
 export function whileCalm(exchanges: readonly Exchange[], run: Excusable): Exchange[] {
-  const [calm, stalls] = [calmIn(run), stallsIn(run.load.ops)];
+  const [calm, stalls] = [calmIn(run), new Stalls(run.load.ops)];
   return exchanges.filter(({ call: { time }, end }) => {
     const endNs = end?.time ?? time;
-    const isStalled = stalls.some(({ fromNs, toNs }) => fromNs <= endNs && time <= toNs);
+    const isStalled = stalls.touch({ fromNs: time, toNs: endNs });
     return !isStalled && calm.some(({ fromNs, toNs }) => fromNs <= time && endNs <= toNs);
   });
 }

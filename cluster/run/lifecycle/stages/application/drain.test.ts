@@ -1,4 +1,5 @@
 import type { Op } from "porcupine-ts";
+import { Stalls } from "porcupine-ts";
 import t from "tap";
 import { Interpreter } from "../../../../../nemesis/actor/interpreter.ts";
 import { createFakeCluster } from "../../../../../nemesis/testing/fake-cluster.ts";
@@ -16,7 +17,8 @@ type Scenario = {
   readonly unsettled?: (second: number, all: boolean) => number;
   readonly advances?: (second: number) => number;
   readonly hints?: (second: number) => number;
-  readonly stalled?: (second: number) => number;
+  /** The machine stalls until this second. */
+  readonly stalled?: number;
   /** The nodes that are down for good. The entry is `api`. */
   readonly gone?: readonly string[];
   readonly final?: number;
@@ -27,8 +29,14 @@ type Scenario = {
 };
 
 function drain({ stage = "end", stopAt = Infinity, ...given }: Scenario) {
-  const { drained = () => 0, invariant = () => 0, unsettled = () => 0, stalled = () => 0 } = given;
-  const { clock } = createFakeCluster();
+  const { drained = () => 0, invariant = () => 0, unsettled = () => 0, stalled = 0 } = given;
+  const stall = {
+    process: "nemesis",
+    f: "stall",
+    time: stalled * 1e9,
+    value: { ms: stalled * 1000 },
+  };
+  const clock = Object.assign(createFakeCluster().clock, { stalls: new Stalls([stall as Op]) });
   const now = (): number => Math.floor(clock.now() / 1e9);
   const ops: Op[] = [];
   const journal = { append: (op: Op) => ops.push(op) };
@@ -63,7 +71,6 @@ function drain({ stage = "end", stopAt = Infinity, ...given }: Scenario) {
     isGone: (node) => given.gone?.includes(node) === true,
     onProgress: null,
     isOver: () => now() >= stopAt,
-    stalledMs: () => 1000 * stalled(now()),
     runCheck(node, run, done) {
       const output = (run === "drained" ? drained : invariant)(now(), node);
       done(
@@ -109,9 +116,9 @@ const cases: [string, Scenario, string][] = [
   ["a changing timestamp", { drained: (s) => `v1 12:${99 - s}:00` }, stuck],
   ["a job that appears during the lookups", { drained: (s) => Number(s > 0) }, stuck],
   ["an object that breaks late", { unsettled: (_, all) => Number(all) }, "stuck valid valid"],
-  ["a stall", { drained: (s) => Number(s < 75), stalled: (s) => Math.min(s, 20) }, fine],
-  ["a stuck queue after a stall", { drained: () => 1, stalled: (s) => Math.min(s, 20) }, stuck],
-  ["endless stalls", { drained: () => 1, stalled: (s) => 0.8 * s }, slow],
+  ["a stall", { drained: (s) => Number(s < 75), stalled: 20 }, fine],
+  ["a stuck queue after a stall", { drained: () => 1, stalled: 20 }, stuck],
+  ["endless stalls", { drained: () => 1, stalled: 999 }, slow],
   [
     "an invariant during progress",
     { drained: (s) => 399 - s, invariant: () => 1 },
@@ -173,7 +180,7 @@ t.test("a stuck queue names the limit, and long output is capped and escaped", a
 });
 
 t.test("a shrinking backlog gets five times the limit, and the advice names `rate`", async (t) => {
-  const { checks, seconds } = drain({ drained: (s) => 400 - s, stalled: (s) => s / 100 });
+  const { checks, seconds } = drain({ drained: (s) => 400 - s, stalled: 3 });
 
   t.equal(Math.floor(seconds / 60), 5);
   t.match(checks[0]?.summary, /still catching up after 300s.*set a lower `rate`$/);

@@ -12,16 +12,16 @@ import {
   drainDefaultMs,
   durationText,
 } from "../../../../interfaces/timeouts.ts";
+import { Deadline } from "../../../../interfaces/utilities/deadline.ts";
 import { plainText } from "../../../../interfaces/utilities/plain-text.ts";
 import { describeCommand, holds } from "../../../verdict/checks/check-commands.ts";
 import { isEntryGone } from "../../watch/gone-nodes.ts";
-import { stallExcuse, startDeadline } from "../deadline.ts";
 import type { StagesOptions } from "../stages-options.ts";
 import { Backlog } from "./backlog.ts";
 
 export type DrainOptions = Pick<
   StagesOptions,
-  "clock" | "isOver" | "onProgress" | "runCheck" | "stalledMs" | "isGone"
+  "clock" | "isOver" | "onProgress" | "runCheck" | "isGone"
 > & {
   readonly terms?: StagesOptions["terms"];
   readonly subject: Pick<StagesOptions["subject"], "commandChecks" | "timeouts">;
@@ -51,7 +51,7 @@ export function* drainAndCheck(
   if (!(actors.lookups ?? actors.effects) && drained.length + checks.length === 0) return true;
   const drain = yield* whileShrinking(options, stage, excuse);
   const invariants: CommandRecord[] = [];
-  const retries = startDeadline(options, stage === "end" ? actors.recoveryMs : warmUpRetryMs);
+  const retries = new Deadline(options.clock, stage === "end" ? actors.recoveryMs : warmUpRetryMs);
   const mustRetry = (records: readonly CommandRecord[]): boolean =>
     records.every((one) => one.error || holds(one)) &&
     records.some(({ error, node }) => error && !options.isGone?.(node)) &&
@@ -116,11 +116,11 @@ function* untilDrained(
   const { lookups } = actors;
   const commands = subject.commandChecks?.drained ?? [];
   const limitMs = subject.timeouts?.drainMs ?? drainDefaultMs;
-  const deadline = startDeadline(options, limitMs);
+  const deadline = new Deadline(options.clock, limitMs);
   // Without `drained`, nothing shows a job that waits for its retry, and that job could still do damage.
   const isBlind = stage === "end" && subject.commandChecks?.drained.length === 0;
   const backlog = new Backlog();
-  let retries = startDeadline(options, warmUpRetryMs);
+  let retries = new Deadline(options.clock, warmUpRetryMs);
   let [unsettled, failed, final] = [0, 0, 0];
   for (let round = 0; ; round++) {
     const isLast = deadline.isDue();
@@ -162,12 +162,12 @@ function* untilDrained(
     backlog.add("effects", missing, deadline.used());
     for (const [at, { output }] of drained.entries())
       if (output !== undefined) backlog.addOutput(String(at), output, deadline.used());
-    if (!drained.some(({ error }) => error)) retries = startDeadline(options, warmUpRetryMs);
+    if (!drained.some(({ error }) => error)) retries = new Deadline(options.clock, warmUpRetryMs);
     else if (stage === "warm-up" && retries.isDue())
       return { ...line, outcome: "progressing", excuse: "a `drained` command failed" };
     // A stall is reported only after it has ended, so the deadline may have moved during this round.
     if (isLast && deadline.isDue()) {
-      const excuse = given ?? stallExcuse(deadline);
+      const excuse = given ?? deadline.excuse();
       if (backlog.isShrinking) return { ...line, outcome: "progressing", isBehind: true };
       return { ...line, excuse, outcome: excuse ? "progressing" : "stuck" };
     }

@@ -1,6 +1,6 @@
 import { type Routine, resultOf, sleep } from "../../../../../nemesis/actor/interpreter.ts";
 import type { Demand } from "../../../../../workloads/clients/run-lines.ts";
-import { startDeadline } from "../deadline.ts";
+import { Deadline } from "../../../../interfaces/utilities/deadline.ts";
 import type { StagesOptions } from "../stages-options.ts";
 import type { DrainOptions } from "./drain.ts";
 
@@ -15,7 +15,8 @@ export function* proveInferences(options: StagesOptions, served: readonly Demand
     const node = served.find((one) => one.f === f)?.node;
     if (node === undefined || eventually === false || !eventually?.isInferred) continue;
     const isOwed = (one: Demand) => one.f === f && one.node === node && !one.isServed && !isOver();
-    const { isDue } = startDeadline(options, actors.recoveryMs);
+    const deadline = new Deadline(options.clock, actors.recoveryMs);
+    const isDue = () => deadline.isDue();
     yield* resultOf<unknown>((onEnd) => actors.interpreter.serveEach({ isDue, isOwed, onEnd }));
     if (!(yield* untilProven(options, f)) && !isOver())
       options.onProgress?.(`the inferred \`eventually\` of ${f} does not hold`);
@@ -25,7 +26,7 @@ export function* proveInferences(options: StagesOptions, served: readonly Demand
 /** Repeats the lookups of the calls of `f` until its `eventually` counts. Returns false if it is a guess that never held. */
 export function* untilProven(options: DrainOptions, f: string): Routine<boolean> {
   const { lookups } = options.actors;
-  const deadline = startDeadline(options, proofMs);
+  const deadline = new Deadline(options.clock, proofMs);
   for (; lookups && !deadline.isDue() && !options.isOver(); yield* sleep(pollMs)) {
     yield* resultOf<unknown>((done) => lookups.poll({ all: false, including: f }, done));
     if (!lookups.isUnproven(f)) return true;

@@ -2,8 +2,8 @@ import type { Routine } from "../../../../../nemesis/actor/interpreter.ts";
 import { formatMoment, plural } from "../../../../../reports/wording/describe.ts";
 import type { SuiteLoad } from "../../../../../workloads/clients/application/suite-load.ts";
 import type { RoundLine } from "../../../../../workloads/clients/run-lines.ts";
+import { Deadline } from "../../../../interfaces/utilities/deadline.ts";
 import { isEntryGone } from "../../watch/gone-nodes.ts";
-import { startDeadline } from "../deadline.ts";
 import type { ServiceProbe, StagesOptions } from "../stages-options.ts";
 
 type Options = Pick<StagesOptions, "isOver" | "onProgress">;
@@ -21,7 +21,7 @@ export function probeSuite(suite: SuiteLoad, options: StagesOptions): ServicePro
     hasServedSince: () => true,
     stop: () => suite.untilIdle(options.isOver),
     *recover() {
-      const deadline = startDeadline(options, options.actors.recoveryMs);
+      const deadline = new Deadline(options.clock, options.actors.recoveryMs);
       for (let left = suite.turns; left > 0; ) {
         const isLast = deadline.isDue() || isEntryGone(options);
         if (yield* passes(suite, "end", options)) left -= 1;

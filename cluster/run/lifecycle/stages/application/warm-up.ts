@@ -3,7 +3,7 @@ import type { SuiteLoad } from "../../../../../workloads/clients/application/sui
 import { nemesisLine } from "../../../../../workloads/clients/recorder.ts";
 import type { Demand, ServedLine } from "../../../../../workloads/clients/run-lines.ts";
 import type { ServeEachPlan } from "../../../../../workloads/clients/serve-each.ts";
-import { stallExcuse, startDeadline } from "../deadline.ts";
+import { Deadline } from "../../../../interfaces/utilities/deadline.ts";
 import { fitRate } from "../fit-rate.ts";
 import type { ServiceProbe, StagesOptions } from "../stages-options.ts";
 import { drainAndCheck } from "./drain.ts";
@@ -130,7 +130,7 @@ function* untilServed(
   isWanted: ServeEachPlan["isOwed"],
 ): Routine<ServedLine & { served: Demand[] }> {
   const { interpreter, nemesis, recoveryMs: withinMs } = options.actors;
-  const deadline = startDeadline(options, withinMs);
+  const deadline = new Deadline(options.clock, withinMs);
   const isOwed: typeof isWanted = (one, all) => !options.isOver() && isWanted(one, all);
   // For a node that is gone, the limit counts from the last heal. The `recovery` check needs failed requests for that long.
   const hasFailed = ({ node, error }: Demand): boolean =>
@@ -140,9 +140,9 @@ function* untilServed(
   const isAwaited: typeof isWanted = (one, all) =>
     isOwed(one, all) && !all.some((other) => other.node === one.node && hasFailed(other));
   const all = yield* resultOf<readonly Demand[]>((onEnd) =>
-    interpreter.serveEach({ ...deadline, isOwed: isAwaited, onEnd }),
+    interpreter.serveEach({ isDue: () => deadline.isDue(), isOwed: isAwaited, onEnd }),
   );
   const unserved = all.filter((one) => !one.isServed && isOwed(one, all));
-  const excuse = unserved.some((one) => isAwaited(one, all)) ? stallExcuse(deadline) : undefined;
+  const excuse = unserved.some((one) => isAwaited(one, all)) ? deadline.excuse() : undefined;
   return { withinMs, unserved, excuse, served: all.filter(({ isServed }) => isServed) };
 }
