@@ -175,7 +175,8 @@ async function probe(
 ): Promise<Completion> {
   const { system } = sender.channel;
   const ends = (value: ProbeResponse): Completion => ({ type: "ok", value });
-  if (operation === undefined || !mustGuessLoss(system.logIn)) return ends("needless");
+  if (operation === undefined || (within === "expired" && !mustGuessLoss(system.logIn)))
+    return ends("needless");
   const { outcome, session, problem, endsLoggedOut } = await sendInSession(operation, {
     ...sender,
     within: within === "own" ? await sender.sessions?.originalOf(sender.within) : within,

@@ -128,7 +128,7 @@ export class Sessions {
         if (this.#login.loggedOut !== null) this.retired.set(session.number, session);
       },
     };
-    if (mustGuessLoss(this.#login))
+    if (this.#login.hasUsers)
       this.#originals.set(session.number, { ...session, cookies: await cookies.copy() });
     return session;
   }

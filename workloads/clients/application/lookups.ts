@@ -1,4 +1,11 @@
-import { failedCalls, type Lookup, type LookupRule, type Op, standingOf } from "porcupine-ts";
+import {
+  failedCalls,
+  groupBy,
+  type Lookup,
+  type LookupRule,
+  type Op,
+  standingOf,
+} from "porcupine-ts";
 import type { RunCheck } from "../../../cluster/interfaces/command-checks.ts";
 import type {
   CustomOperations,
@@ -240,6 +247,23 @@ export class Lookups {
       const lost = missing.filter((one) => one.f === f && !calls.has(indexOf(one)));
       this.#scopes.learn(f, { acceptsLostSession: true, sessionRuledOut: lost.map(indexOf) });
       this.#record([]);
+    }
+  }
+
+  /** Withdraws the lookups that missed their object in a login which does not work. */
+  *withdrawBlind(works: (session: number, write: number) => Routine<boolean>): Routine {
+    const error =
+      "it found nothing, but the system may not know the user's new login: it accepted no write in it either";
+    for (const [session, misses] of groupBy(
+      [...this.#scopes.unvouched],
+      ([, { fresh }]) => fresh,
+    )) {
+      const objects = misses.map(([object]) => object).filter((one) => this.#isDue(one));
+      const write = objects
+        .flatMap(({ calls }) => calls)
+        .find(({ completion }) => completion?.type === "ok");
+      if (write && !(yield* works(session, indexOf(write))))
+        this.#record(objects.map((object) => examine(object, error, this.#rules)));
     }
   }
 

@@ -114,6 +114,15 @@ export class LostSessions {
     return undecided;
   }
 
+  /** Whether the system treats a write in this session better than in a forged one. */
+  *works(session: number, index: number, inquiry: Inquiry): Routine<boolean> {
+    const write = this.#writes.get(index);
+    if (write === undefined) return true;
+    const response = yield* this.#repeat({ ...write, session }, "own", inquiry);
+    if (response !== "different") return response === "acknowledged";
+    return (yield* this.#repeat(write, "expired", inquiry)) !== "different";
+  }
+
   /** Takes the missing writes of one operation by session, and returns those that stay undecided. */
   *#probeEach(sessions: Write[][], hasFinding: boolean, inquiry: Inquiry): Routine<Write[]> {
     const undecided: Write[][] = [];

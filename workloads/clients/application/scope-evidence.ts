@@ -21,6 +21,9 @@ type Facts = Pick<
   | "sessionRuledOut"
 >;
 
+/** The operation of an object, and the two sessions that did not see it. */
+type Miss = { readonly f: string; readonly old: unknown; readonly fresh: number };
+
 /** One call may hold in a new session by chance. */
 const witnessCount = 3;
 
@@ -40,6 +43,8 @@ export class ScopeEvidence {
   /** In this round, by session and operation: where a lookup saw a write, and where a new login saw something else. */
   readonly #seeing = new Set<string>();
   readonly #disputed = new Map<string, string>();
+  /** The objects that a new login missed as a forged one would, while neither it nor the old session is known to work. */
+  readonly unvouched: Map<CalledObject, Miss> = new Map();
 
   constructor(objects: CalledObjects) {
     this.#objects = objects;
@@ -54,7 +59,7 @@ export class ScopeEvidence {
   ): Pick<Lookup, "fitsScope" | "isOtherSession" | "sharedRequest" | "isAssumedShared"> {
     const { calls } = object;
     const { scope, isScopeGuessed } = calls[0]?.eventually ?? {};
-    if (showsContent(object, lookup)) this.#seeing.add(`${seen.session} ${calls[0]?.f}`);
+    if (showsContent(object, lookup)) this.#noteSeeing(seen.session, calls[0]?.f);
     // Without a login, nothing shows that the system has replaced a session.
     if (!isScopeGuessed)
       return scope === "session" && seen.session === undefined ? { isOtherSession: true } : {};
@@ -99,18 +104,20 @@ export class ScopeEvidence {
    */
   *secondLook(object: CalledObject, first: Seen, ask: Ask, rules: Rules): Routine<Seen> {
     const [call] = [...object.calls, ...object.rejected];
+    this.unvouched.delete(object);
     if (!call?.eventually.scope || typeof first === "string") return first;
     const read = (seen: Seen) => examine(object, seen, rules);
     const old = read(first);
     const seesWrite = showsContent(object, old);
     const mayBeAnonymous = first.mayBeAnonymous && !seesWrite;
     const isUnsettled = standingOf(old, object.calls, rules) === "unsettled";
+    // A declared `absent` may be false for the 404 that strangers get.
+    const isMissing = isUnsettled && (old.isAbsent === true || statusOf(first) === 404);
     // A lost session would also confirm every deletion.
     const seemsDeleted = first.session !== undefined && old.isAbsent && old.holds.length > 0;
     // A page for strangers would confirm an `expect` that tests only the status.
     const seemsPresent = mayBeAnonymous && old.holds.length > 0;
-    if (!(isUnsettled ? old.isAbsent || mayBeAnonymous : seemsDeleted || seemsPresent))
-      return first;
+    if (!(isUnsettled ? isMissing || mayBeAnonymous : seemsDeleted || seemsPresent)) return first;
     const isSame = ({ holds, isAbsent, rejected }: Lookup) =>
       isAbsent === old.isAbsent && `${holds} ${rejected}` === `${old.holds} ${old.rejected}`;
     const looksAlike = (forged: LookupResponse) =>
@@ -124,10 +131,21 @@ export class ScopeEvidence {
       return first;
     }
 
-    const second = yield* ask(call, { within: isUnsettled && old.isAbsent ? "newest" : "new" });
+    const second = yield* ask(call, { within: isMissing ? "newest" : "new" });
     const fresh = read(second);
-    const hasAppeared = isUnsettled && old.isAbsent === true && fresh.holds.length > 0;
+    const hasAppeared = isMissing && fresh.holds.length > 0;
     this.needsNewLogins ||= hasAppeared;
+    if (
+      isMissing &&
+      typeof second === "object" &&
+      second.session !== undefined &&
+      looksAlike(second) &&
+      !this.#seeing.has(`${second.session} ${call.f}`)
+    ) {
+      const forged = yield* ask(call, { within: "expired" });
+      if (typeof forged === "object" && looksAlike(forged))
+        this.unvouched.set(object, { f: call.f, old: first.session, fresh: second.session });
+    }
     const counted = (!isUnsettled && seemsDeleted) || hasAppeared ? second : first;
     if (!(mayBeAnonymous || hasAppeared) || fresh.error || isSame(fresh)) return counted;
 
@@ -161,6 +179,14 @@ export class ScopeEvidence {
     for (const [place, f] of this.#disputed)
       if (!this.#seeing.has(place)) this.learn(f, { hidesLostSession: true });
     for (const ofRound of [this.#doubted, this.#seeing, this.#disputed]) ofRound.clear();
+  }
+
+  /** A session that sees a write now also worked for its earlier lookups. */
+  #noteSeeing(session: unknown, f: string | undefined): void {
+    this.#seeing.add(`${session} ${f}`);
+    for (const [object, miss] of this.unvouched)
+      if (miss.f === f && (miss.old === session || miss.fresh === session))
+        this.unvouched.delete(object);
   }
 
   learn(f: string, fact: Facts): void {

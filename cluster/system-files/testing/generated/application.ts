@@ -36,6 +36,8 @@ export class GeneratedApplication {
   /** What the next login returns instead of a token. */
   badToken: string | undefined;
   isDown = false;
+  /** No login works any more, and a stranger's read finds nothing. */
+  forgetsLogins = false;
   readonly #shape: Shape;
   readonly #created = new Map<string, string>();
   #logins = 0;
@@ -52,6 +54,7 @@ export class GeneratedApplication {
     if (this.isDown) return answer(503);
     if (route === "login") return this.#logIn(id);
     if (token === "error") return answer(400);
+    if (this.forgetsLogins && method === "GET") return answer(404);
     if (owner !== "no users" && !this.sessions.has(token))
       return answer(turnsAway === "silent" ? 200 : turnsAway === 403 ? 403 : 401);
     const space = `${owner === "login" ? token : owner === "account" ? this.sessions.get(token) : ""}/`;
@@ -63,7 +66,7 @@ export class GeneratedApplication {
 
   #logIn(account: string): TextOutcome {
     const [token, bad] = [`t${++this.#logins}`, this.badToken];
-    this.sessions.set(token, account);
+    if (!this.forgetsLogins) this.sessions.set(token, account);
     this.badToken = undefined;
     return answer(200, bad ?? token);
   }

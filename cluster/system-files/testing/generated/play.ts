@@ -58,6 +58,10 @@ export class Player {
     // The last fault may have taken the system down for good.
     const { event, outcome } = script.at(-1) as Step;
     this.#application.isDown = event === "fault" && outcome === "failed";
+    if (event === "bad token" && outcome === "failed" && this.#shape.owner !== "no users") {
+      this.#application.sessions.clear();
+      this.#application.forgetsLogins = true;
+    }
     await run.poll(true);
     const exposed = this.#exposed();
     await probeQuickly(run);
@@ -137,7 +141,7 @@ export class Player {
   }
 
   #exposed(): string[] {
-    if (this.#application.isDown) return [];
+    if (this.#application.isDown || this.#application.forgetsLogins) return [];
     const { objects, sessions } = this.#application;
     const { find, owner, quirk } = this.#shape;
     const places = new Set([

@@ -86,8 +86,11 @@ export function* probeLostSessions(
 ): Routine<Pick<DrainLine, "effects">> {
   if (lostSessions === undefined) return {};
   const evidence = [lookups?.evidence() ?? [], effects?.evidence() ?? []].flat();
-  const undecided = yield* lostSessions.findUndecided({ evidence, limitMs, isOver });
+  const inquiry = { evidence, limitMs, isOver };
+  const undecided = yield* lostSessions.findUndecided(inquiry);
   lookups?.recordUndecided(undecided);
+  if (lookups)
+    yield* lookups.withdrawBlind((session, write) => lostSessions.works(session, write, inquiry));
   return effects ? { effects: effects.withUndecided(undecided) } : {};
 }
 
