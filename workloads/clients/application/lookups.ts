@@ -1,3 +1,8 @@
+// A lookup is the request that reads the object of a write, as its `eventually` declares. All calls with the same lookup share
+// one object. This module only observes: it records whose `expect` the response meets, and the checker `eventually` decides.
+//
+// For example, calls 4 and 9 both rename show k1, and `GET /shows/k1` returns the title of call 4. The history gets
+// `{ request: "GET /shows/k1", calls: [4, 9], holds: [4] }`. That is wrong if call 9 was acknowledged, and began after call 4 ended.
 import {
   failedCalls,
   groupBy,
