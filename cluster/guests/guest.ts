@@ -19,7 +19,7 @@ export type Prepared = {
 export type Ending =
   | { readonly kind: "exit"; readonly code: number }
   /** An uncaught error with its stack, a trap or a signal. */
-  | { readonly kind: "crash"; readonly reason: string }
+  | { readonly kind: "crash"; readonly reason: string; readonly signal?: string | null }
   /** `isDiskFull`: the program's files reached their limit. As a real process, it might fill the real disk. */
   | { readonly kind: "unsupported"; readonly call: string; readonly isDiskFull?: true }
   /** The program did not become idle within this much real time. */

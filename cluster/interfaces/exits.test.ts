@@ -9,7 +9,6 @@ t.test("the message passed to `fatal` is the exit reason", async (t) => {
   t.match(processExit({ ...byItself, log }), {
     reason: "the log has a hole at index 7 (exit status 1)",
     isFatal: true,
-    isEnvironment: false,
     lastLines: ["4.100000 leads term 3", "5.000000 fatal: the log has a hole at index 7"],
   });
 });
@@ -31,7 +30,6 @@ t.test("the reason for an uncaught error is its message, not its stack", async (
   t.match(processExit({ ...byItself, log: stack.join("\n") }), {
     reason: "AssertionError [ERR_ASSERTION]: commitIndex 9 is past the log's end 8 (exit status 1)",
     isFatal: false,
-    isEnvironment: false,
   });
 });
 
@@ -59,25 +57,15 @@ t.test("a Go data race is reported from its first line, without tabs", async (t)
   const log = ["ready", "=====", ...race, "====="].join("\n");
   t.match(processExit({ ...byItself, ending: endingOf(66), log }), {
     reason: "WARNING: DATA RACE (exit status 66)",
-    isEnvironment: false,
     lastLines: [race[0], race[1], /^ {2}server\.go:64$/],
   });
 });
 
 t.test("a node that logs no error is reported by its exit status or signal", async (t) => {
   const crashed = processExit({ ...byItself, ending: endingOf(139), log: "" });
-  t.match(crashed, { reason: "killed by SIGSEGV", isEnvironment: false, lastLines: [] });
+  t.match(crashed, { reason: "killed by SIGSEGV", lastLines: [] });
   const left = processExit({ ...byItself, ending: endingOf(0), log: "5.0 leads term 3" });
-  t.match(left, { reason: "exit status 0", isEnvironment: false });
-});
-
-t.test("an exit caused by the host is not a finding about the node", async (t) => {
-  const killed = processExit({ ...byItself, ending: endingOf(137), log: "5.0 leads term 3" });
-  t.match(killed, { reason: "killed by SIGKILL", isEnvironment: true });
-  const starved = processExit({ ...byItself, ending: endingOf(1), log: "", isOutOfMemory: true });
-  t.match(starved, { reason: /out of memory/, isEnvironment: true });
-  const log = "5.0 fatal: cannot write log: ENOSPC: no space left on device, write";
-  t.match(processExit({ ...byItself, log }), { isEnvironment: true });
+  t.match(left, { reason: "exit status 0" });
 });
 
 t.test("long logs and long lines are truncated", async (t) => {

@@ -2,29 +2,31 @@ import { constants } from "node:os";
 import type { NodeName } from "./node-env.ts";
 import { plainText } from "./utilities/plain-text.ts";
 
-/** An exit of a node's program that no fault caused. */
-export type Exit = {
+/** An exit of a node's program that no fault caused. A driver reports the facts that it has, and `classifyExit` assigns the blame. */
+export type Exit = Partial<Ending> & {
   readonly node: NodeName;
   /** The reason that the program gave. If it has several lines, the first is the summary. */
   readonly reason: string;
-  /** Nanoseconds since the start of the run. */
+  /** Nanoseconds since the boot request. In a `Load`, the time counts from the load, as in the history. */
   readonly atNs: number;
   /** True if the program called `fatal`. False if it threw an error or simply exited. */
   readonly isFatal: boolean;
+  /** The last error in the program's log. */
+  readonly message?: string | undefined;
+  /** The program panicked or aborted. */
+  readonly isPanic?: boolean;
+  /** The kernel killed the process because it ran out of memory. */
+  readonly isOutOfMemory?: boolean;
+  /** A `restart` policy in the system's files covers this exit. */
+  readonly isRestarted?: boolean | undefined;
+  /** What the driver can no longer control: this node, or the runtime that hosts all nodes. */
+  readonly lost?: "node" | "runtime";
+  /** On Kubernetes: whether the kubelet stopped the container after a probe, and whether a fault cut it off from the API server. */
+  readonly pod?: { readonly hasFailedProbe: boolean; readonly hasLostApi: boolean };
 };
 
 /** An exit of a node's process or container. */
 export type ProcessExit = Exit & {
-  /** The host killed the process, could not run it or can no longer monitor it. This says nothing about the program. */
-  readonly isEnvironment: boolean;
-  /** The only sign of an environment failure is a disk error in the log. */
-  readonly isDiskError?: true;
-  /** The runtime that hosts the nodes no longer responds, so none of the nodes can be controlled. */
-  readonly isOutOfReach?: true;
-  /** This system's nodes are restarted when they exit, so the exit is counted but is not a finding. */
-  readonly isStartedAgain?: true;
-  /** The kubelet stopped the container, because its liveness or startup probe failed. */
-  readonly isByProbe?: true;
   /** The last 20 log lines at most, oldest first. For a Go crash or data race, the first 40 lines of its report. */
   readonly lastLines: readonly string[];
 };
@@ -36,19 +38,6 @@ const linesMax = 20;
 /** A race has two stacks. */
 const crashLinesMax = 40;
 const lineCharsMax = 500;
-
-/** Signals that come from outside the program: the OOM killer, an operator, or a host shutdown. */
-const sentFromOutside: ReadonlySet<string> = new Set(["SIGKILL", "SIGTERM", "SIGINT", "SIGHUP"]);
-
-/** Errors that the host causes, unless a fault has touched the node's disk. */
-const diskErrors = /\b(?:ENOSPC|EDQUOT|EROFS|EIO)\b/;
-/** Errors that only the host can cause. */
-const machineErrors = /\b(?:EMFILE|ENFILE|ENOMEM|EACCES|EADDRINUSE|EADDRNOTAVAIL)\b/;
-
-/** A shell's exit codes for a missing or non-executable program, and Node's exit code for an unknown flag. */
-const neverRan: ReadonlySet<number> = new Set([126, 127, 9]);
-/** Node prints this before any line of the program has run. */
-const notFound = /\bCannot find (?:module|package)\b/;
 
 const fatalLine = /(?:^|\s)fatal: (?<message>.*)$/;
 const errorLine =
@@ -63,49 +52,39 @@ const rustPanic = { line: /\bpanicked at /, code: 101 } as const;
 /** The log line and exit code of Go's `log.Fatal`. */
 const goFatal = { line: /^\d{4}(?:\/\d\d){2} [\d:.]+ (?<message>.+)$/, code: 1 } as const;
 
-/** Classifies an unexpected exit from its exit status and the tail of its log. */
+/** Describes an unexpected exit from its exit status and the tail of its log. */
 export function processExit({
   node,
   atNs,
   ending,
   log,
   isOutOfMemory = false,
-}: {
-  readonly node: NodeName;
-  readonly atNs: number;
+}: Pick<Exit, "node" | "atNs" | "isOutOfMemory"> & {
   readonly ending: Ending;
-  /** The tail of the log. */
   readonly log: string;
-  /** The kernel killed the process because it ran out of memory. */
-  readonly isOutOfMemory?: boolean;
 }): ProcessExit {
   const { code, signal } = ending;
   const lastLines = lastLinesOfLog(log, code);
   const last = lastLines.at(-1) ?? "";
   const fatal = fatalLine.exec(last)?.groups?.["message"];
   const logged = code === goFatal.code ? goFatal.line.exec(last)?.groups?.["message"] : undefined;
-  const message = fatal ?? logged ?? lastLines.findLast((line) => errorLine.test(line)) ?? null;
+  const message = fatal ?? logged ?? lastLines.findLast((line) => errorLine.test(line));
   const status = signal === null ? `exit status ${code}` : `killed by ${signal}`;
   const how = isOutOfMemory ? "killed by the kernel, out of memory" : status;
-  const isByHost =
-    isOutOfMemory ||
-    (signal !== null && sentFromOutside.has(signal)) ||
-    (code !== null && neverRan.has(code)) ||
-    (message !== null && (machineErrors.test(message) || notFound.test(message)));
-  const isDiskError = !isByHost && message !== null && diskErrors.test(message);
   return {
     node,
-    reason: message === null || isOutOfMemory ? how : `${message} (${how})`,
+    reason: message === undefined || isOutOfMemory ? how : `${message} (${how})`,
     atNs,
     isFatal: fatal !== undefined,
-    isEnvironment: isByHost || isDiskError,
-    ...(isDiskError && { isDiskError }),
+    ...ending,
+    message,
+    isPanic: isPanic(ending, log),
+    isOutOfMemory,
     lastLines,
   };
 }
 
-/** Whether the program panicked or aborted. An error code alone may be deliberate. */
-export function isPanic({ code, signal }: Ending, log: string): boolean {
+function isPanic({ code, signal }: Ending, log: string): boolean {
   if (signal !== null) return /^SIG(?:SEGV|ABRT|BUS|ILL|FPE|TRAP)$/.test(signal);
   const report = code === rustPanic.code ? rustPanic.line : goCrashLines.get(code);
   return plainText(log)

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { InputError } from "../interfaces/errors.ts";
 import { type ProcessExit, processExit } from "../interfaces/exits.ts";
 import { scaled } from "../interfaces/utilities/timeout-scale.ts";
+import { classifyExit } from "../run/verdict/exits/classify-exit.ts";
 import { floodIn } from "./find-flood.ts";
 import type { Lab } from "./labs.ts";
 
@@ -42,7 +43,7 @@ export async function tryLab(program: string, { name, nodes }: Lab): Promise<Tri
   if (flood !== null) throw new InputError(flood);
   if (code !== 0) {
     const exit = processExit({ node: name, atNs: 0, ending: { code, signal }, log: stderr });
-    return exit.isEnvironment
+    return classifyExit(exit).blame === "host"
       ? { kind: "not-done", why: `it made no progress: ${exit.reason}` }
       : { kind: "crashed", exit };
   }

@@ -15,6 +15,7 @@ import type { ProgramSubject } from "../interfaces/subject.ts";
 import { nodeNames } from "../interfaces/topology.ts";
 import { createRng } from "../interfaces/utilities/rng.ts";
 import { exitsResult } from "../run/verdict/checks/node-exits.ts";
+import { classifyExit } from "../run/verdict/exits/classify-exit.ts";
 import type { CheckHistory, HostedRequest, HostedRun, ProgramHost } from "../simulator/hosted.ts";
 import { type BackgroundFaults, calm } from "../simulator/world/background-faults.ts";
 import { createClients, problemOf } from "./client.ts";
@@ -284,9 +285,10 @@ class MaelstromRun implements HostedRun {
       return outcome("watchdog", "unknown", summary, { isRunaway: true });
     }
     const code = ending.kind === "exit" ? ending.code : null;
-    const exit = processExit({ node, atNs: this.#nowNs(), ending: { code, signal: null }, log });
+    const signal = (ending.kind === "crash" && ending.signal) || null;
+    const exit = processExit({ node, atNs: this.#nowNs(), ending: { code, signal }, log });
     const reason = ending.kind === "crash" ? ending.reason : exit.reason;
-    if (this.#system.isRealTime && (exit.isEnvironment || /SIG(KILL|TERM|INT|HUP)/.test(reason))) {
+    if (this.#system.isRealTime && classifyExit(exit).blame === "host") {
       const message = `this machine could not run ${node}, or killed it: ${reason}`;
       this.#error = new ClusterError("E_NODE_EXITED", [message, ...exit.lastLines].join("\n  "));
     }

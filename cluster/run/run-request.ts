@@ -4,12 +4,13 @@ import type { Fault } from "../../nemesis/fault.ts";
 import { type FaultRecord, faultRecords } from "../../nemesis/verdict/fault-records.ts";
 import type { CheckerResult, CpuShortage } from "../../reports/result.ts";
 import type { Workload } from "../../workloads/workload.ts";
-import type { Capability, Driver, KeptNode } from "../interfaces/control.ts";
+import type { Capability, Cluster, Driver, KeptNode } from "../interfaces/control.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
-import type { NodeName, RawResponse } from "../interfaces/node-env.ts";
+import type { ClientEnv, NodeName, RawResponse } from "../interfaces/node-env.ts";
 import type { BugInfo, Subject } from "../interfaces/subject.ts";
 import { suiteMethods } from "../interfaces/suite.ts";
 import type { SimOptions, SimSummary } from "./execute/sim-summary.ts";
+import type { ClassifiedExit } from "./verdict/exits/classify-exit.ts";
 import type { PlanTerms } from "./verdict/run-terms.ts";
 
 /** A fully resolved run. */
@@ -90,6 +91,16 @@ export type SimRun = Pick<RunRequest, "workload" | "subject" | "bug" | "seed"> &
 
 export type AnyDriver = Driver | Simulator | Omit<Simulator, "simulate">;
 
+/** The input of the load phase on a real cluster. */
+export type LoadOptions = {
+  readonly request: RunRequest;
+  readonly cluster: Cluster;
+  readonly env: ClientEnv;
+  readonly header: HistoryHeader;
+  /** When the load began, on the clock of the cluster's exits, which counts from the boot. */
+  readonly loadNs: number;
+};
+
 /** The output of the load phase, read back from the history on disk. */
 export type Load = {
   readonly ops: readonly Op[];
@@ -100,7 +111,7 @@ export type Load = {
   readonly shortened?: Shortened;
   readonly droppedArrivals: number;
   /** Process exits that no fault caused. */
-  readonly exits: readonly ProcessExit[];
+  readonly exits: readonly ClassifiedExit[];
   /** Present if the live check stopped the load: when, and for which anomaly. */
   readonly stoppedEarly?: { readonly atNs: number; readonly anomaly: string } | undefined;
   /** The latest responses of a system that is tested over HTTP or TCP. */

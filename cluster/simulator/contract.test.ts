@@ -46,9 +46,7 @@ function boot(): { readonly cluster: Cluster; readonly world: World } {
       addresses: {},
       provenance: {},
       unexpectedExits: () =>
-        world
-          .unexpectedExits()
-          .map((exit) => ({ ...exit, isEnvironment: false, lastLines: [exit.reason] })),
+        world.unexpectedExits().map((exit) => ({ ...exit, lastLines: [exit.reason] })),
       pids: () => new Map(),
       collect,
       clockErrorNs: () => 0,

@@ -163,9 +163,10 @@ export class Nemesis {
     return this.#injector.healedNs;
   }
 
-  /** The faults so far, with times in nanoseconds since the nemesis was created. */
+  /** The faults so far, with times in nanoseconds of the clock, as in the history. */
   records(): FaultRecord[] {
-    return faultRecords(this.#injector.lines);
+    const { lines, startedNs } = this.#injector;
+    return faultRecords(lines.map((line) => ({ ...line, time: startedNs + line.time })));
   }
 
   /** See `FaultIds.origins`. */

@@ -2,10 +2,7 @@ import { stringify } from "yaml";
 import type { FaultRecord } from "../verdict/fault-records.ts";
 import type { NemesisSpec, ScriptStep } from "./nemesis-spec.ts";
 
-/**
- * Converts fault records to a script that replays them. The records' times count from the start of the nemesis, as in
- * `Nemesis.records()`.
- */
+/** Converts fault records to a script that replays them. The records' times must count from the start of the nemesis. */
 export function scriptOf(records: readonly FaultRecord[]): ScriptStep[] {
   return records
     .flatMap(({ id, fault, injectedAt, healDueAt, targets, detail, effect }): ScriptStep[] => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Op } from "porcupine-ts";
 import type { Control } from "../../interfaces/control.ts";
-import { lastLinesOfLog, type ProcessExit } from "../../interfaces/exits.ts";
+import { lastLinesOfLog } from "../../interfaces/exits.ts";
 import { plantBug } from "../../interfaces/program.ts";
 import type { BugInfo, ProgramSubject } from "../../interfaces/subject.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
@@ -18,6 +18,7 @@ import { type Load, loadOf } from "../../run/run-request.ts";
 import { failedRestarts } from "../../run/verdict/checks/failed-restarts.ts";
 import { logsToCheck } from "../../run/verdict/checks/logs-to-check.ts";
 import { type Evaluation, evaluateRun } from "../../run/verdict/evaluate-run.ts";
+import { type ClassifiedExit, classifyExit } from "../../run/verdict/exits/classify-exit.ts";
 import { checkHistory } from "../../simulator/check-simulated.ts";
 import { observeNodes } from "../../simulator/observe-nodes.ts";
 import { type BackgroundFaults, calm } from "../../simulator/world/background-faults.ts";
@@ -91,13 +92,13 @@ function recordLoad(plan: RunPlan & RunContext, world: World, logs: VirtualRun["
     isDone = true;
     world.halt();
   });
-  const exits: ProcessExit[] = [];
+  const exits: ClassifiedExit[] = [];
   while (!isDone) {
     assert(world.now() < durationMaxNs, "a run ends within an hour");
     world.runUntil(world.now() + pollNs);
     for (const exit of world.unexpectedExits()) {
       const lastLines = lastLinesOfLog(logs[exit.node] ?? "");
-      exits.push({ ...exit, isEnvironment: false, lastLines });
+      exits.push(classifyExit({ ...exit, lastLines }));
     }
     if (failedRestarts({ records: actors.nemesis.records(), exits }).length > 0) endLoad();
   }

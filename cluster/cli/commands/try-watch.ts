@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { codeOf, errorKind } from "../../run/execute/error-kind.ts";
 import { findSavedLogs } from "../../run/lifecycle/saved/saved-logs.ts";
+import { classifyExit } from "../../run/verdict/exits/classify-exit.ts";
 import type { System } from "../../system-files/system.ts";
 import { formatError, logsLine } from "../terminal/errors.ts";
 import { visiblePath } from "../terminal/output.ts";
@@ -96,7 +97,9 @@ function startBoot(watch: Watch, { system, fingerprint }: Version, number: numbe
     booted,
     isGone: () =>
       closing.signal.aborted ||
-      (running?.cluster.unexpectedExits() ?? []).some(({ isStartedAgain }) => !isStartedAgain),
+      (running?.cluster.unexpectedExits() ?? []).some(
+        (exit) => classifyExit(exit).blame !== "nobody",
+      ),
     async close() {
       if (closing.signal.aborted) return;
       closing.abort();

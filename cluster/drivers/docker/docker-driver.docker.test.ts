@@ -100,7 +100,7 @@ t.test("the docker driver", await requireDocker(), async (t) => {
       await new Promise((resolve) => setTimeout(resolve, 50));
       exits = cluster.unexpectedExits();
     }
-    t.match(exits, [{ node: "n3", reason: /^told to end.*exit status 1/, isEnvironment: false }]);
+    t.match(exits, [{ node: "n3", reason: /^told to end.*exit status 1/ }]);
     t.same(cluster.unexpectedExits(), []);
   });
 

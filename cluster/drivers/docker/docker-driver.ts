@@ -254,7 +254,7 @@ async function startPods(
   const isRestarted = containersOf(boot)?.isRestarted === true;
   let hasEnded = false;
   const onExit = (exit: ProcessExit): void => {
-    hasEnded ||= exit.isStartedAgain !== true;
+    hasEnded ||= exit.isRestarted !== true;
     creation.onExit(exit);
   };
   const containers = new Map(

@@ -149,12 +149,8 @@ function watchRun(
     if (view.closed.aborted) return;
     view.close(error);
     const exit = { node: boot.nodes[0] ?? "", atNs: now(), isFatal: false, lastLines: [] };
-    onExit({
-      ...exit,
-      reason: `Whitewater lost track of the pods: ${error.message}`,
-      isEnvironment: true,
-      isOutOfReach: true,
-    });
+    const reason = `Whitewater lost track of the pods: ${error.message}`;
+    onExit({ ...exit, reason, lost: "runtime" });
   };
   const view = viewNamespace(kubectl, onLost);
   detachers.push(view.close);

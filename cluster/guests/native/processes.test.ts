@@ -38,7 +38,7 @@ t.test("TypeScript falls back to real Node.js, at its own place", async (t) => {
     "why",
   );
   t.has(prepared, { kind: "native", whyNative: "why" });
-  const ending = { kind: "crash", reason: "signal SIGKILL" };
+  const ending = { kind: "crash", reason: "signal SIGKILL", signal: "SIGKILL" };
   t.has(await runGuest(load(prepared)()), { stdout: ["true"], ending });
 });
 

@@ -79,7 +79,9 @@ function start({ id, folder, args }: Start): void {
     stdin.close();
     await Promise.all(drained);
     const ending: Ending =
-      code === null ? { kind: "crash", reason: `signal ${cause}` } : { kind: "exit", code };
+      code === null
+        ? { kind: "crash", reason: `signal ${cause}`, signal: cause }
+        : { kind: "exit", code };
     report({ kind: "ended", id, ending });
   });
 }

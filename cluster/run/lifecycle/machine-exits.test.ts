@@ -7,7 +7,7 @@ import { processDriver } from "../../drivers/process/process-driver.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import { planRun } from "../planning/plan-run.ts";
+import { planRun, type RunPlan } from "../planning/plan-run.ts";
 import { runLifecycle } from "./run-lifecycle.ts";
 
 /** The load is longer than any test may take. */
@@ -25,17 +25,20 @@ async function play(
   driver: Driver,
   runDir: string,
   onProgress: (line: string) => void = () => undefined,
+  change: (plan: RunPlan) => object = () => ({}),
 ): Promise<RunResult> {
   const registries = await loadRegistries();
   const workload = loadWorkload({ file: "long.yaml", text, registries });
   const never = new AbortController().signal;
+  const plan = planRun({ workload, source: "long.yaml", flags: {}, registries, driver, seed: 1 });
   return await runLifecycle({
-    ...planRun({ workload, source: "long.yaml", flags: {}, registries, driver, seed: 1 }),
+    ...plan,
     runDir,
     drainSignal: never,
     abortSignal: never,
     onProgress,
     onViolation: () => undefined,
+    ...change(plan),
   });
 }
 
@@ -88,8 +91,7 @@ t.test("unreachable nodes are reported once, and a failed heal is not retried", 
     atNs: 0,
     lastLines: [],
     isFatal: false,
-    isEnvironment: true,
-    isOutOfReach: true,
+    lost: "runtime",
   };
   let resumeCount = 0;
   const driver: Driver = {
@@ -123,4 +125,36 @@ t.test("unreachable nodes are reported once, and a failed heal is not retried", 
     t.equal(lines.filter((line) => line.includes("the engine is mute")).length, 1);
   }
   t.equal(resumeCount, 1);
+});
+
+t.test("a missing dependency excuses an exit in the last moment of a run", async (t) => {
+  const runDir = t.testdir({});
+  const [real, drain] = [processDriver(), new AbortController()];
+  const driver: Driver = {
+    ...real,
+    async boot(options) {
+      const exits = [{ node: "n1", reason: "ECONNREFUSED", isFatal: false, lastLines: [] }];
+      let atNs = 0;
+      function unexpectedExits(): ProcessExit[] {
+        const file = join(runDir, "history.jsonl");
+        const history = existsSync(file) ? readFileSync(file, "utf8") : "";
+        if (!history.includes('"injected"')) return [];
+        atNs ||= Number(process.hrtime.bigint()) - options.originNs;
+        drain.abort();
+        return history.includes('"judge"') ? exits.splice(0).map((one) => ({ ...one, atNs })) : [];
+      }
+      return { ...(await real.boot(options)), unexpectedExits };
+    },
+  };
+  const nemesis =
+    "nemesis: { sequential: true, faults: [{ fault: pause, nodes: [n2], for: 1m, outage: allowed }], quiet: { first: 0s } }";
+  const roles = { api: ["n1", "n3"], db: ["n2"] };
+
+  const result = await play(text + nemesis, driver, runDir, undefined, ({ terms }) => ({
+    terms: { ...terms, topology: { ...terms.topology, roles } },
+    drainSignal: drain.signal,
+  }));
+
+  t.not(result.verdict, "invalid");
+  t.equal(result.provenance["ended by themselves, started again"], "n1 1 times");
 });

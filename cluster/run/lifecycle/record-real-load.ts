@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { checkers, type HistoryHeader } from "porcupine-ts";
+import { checkers } from "porcupine-ts";
 import { readHistory } from "porcupine-ts/node";
 import type { FaultContext } from "../../../nemesis/fault.ts";
 import { formatSchedule } from "../../../nemesis/plan/format-schedule.ts";
@@ -8,15 +8,14 @@ import type { RunResult } from "../../../reports/result.ts";
 import { formatCount } from "../../../reports/wording/describe.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Cluster } from "../../interfaces/control.ts";
-import type { ProcessExit } from "../../interfaces/exits.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import { noteSecrets } from "../../interfaces/secrets/history-secrets.ts";
 import { membersOf, tolerates } from "../../interfaces/topology.ts";
 import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
-import { type Load, loadOf, type RunRequest } from "../run-request.ts";
+import { type Load, type LoadOptions, loadOf, type RunRequest } from "../run-request.ts";
 import { isOfWarmUp } from "../verdict/checks/check-phases.ts";
-import { damagedNodes, failedRestarts, withPowerLoss } from "../verdict/checks/failed-restarts.ts";
-import { isCrash, lackedDependency } from "../verdict/checks/node-exits.ts";
+import { damagedNodes, failedRestarts } from "../verdict/checks/failed-restarts.ts";
+import { type ClassifiedExit, classifyExit } from "../verdict/exits/classify-exit.ts";
 import { RecentResponses } from "../verdict/explain/kept-responses.ts";
 import { isStarved } from "../verdict/explain/overload.ts";
 import { openJournalFile } from "./saved/journal-file.ts";
@@ -31,22 +30,13 @@ import { demandLiveness, livenessTerms } from "./stages/demand-liveness.ts";
 import { type Extension, extendIfStarved, mustBackOff } from "./stages/extend-load.ts";
 import { runStages } from "./stages/run-stages.ts";
 import type { StagesOptions } from "./stages/stages-options.ts";
-import { exitLine } from "./watch/exit-line.ts";
 import { findExited } from "./watch/gone-nodes.ts";
 import { stopOnAnomaly, watchJournal } from "./watch/live-check.ts";
+import { exitLine, takeExits } from "./watch/watch-exits.ts";
 import { type HostWatch, watchHost } from "./watch/watch-host.ts";
 import { watchRoles } from "./watch/watch-roles.ts";
 
 const statusTimeoutMs = scaled(500);
-
-export type LoadOptions = {
-  readonly request: RunRequest;
-  readonly cluster: Cluster;
-  readonly env: ClientEnv;
-  readonly header: HistoryHeader;
-  /** When the load began, on the clock of the cluster's exits, which counts from the boot. */
-  readonly loadNs: number;
-};
 
 /**
  * Runs the workload and its nemesis against a healthy cluster: load, heal, settle, final reads.
@@ -74,7 +64,7 @@ export async function recordRealLoad(options: LoadOptions): Promise<Load> {
   const roles = recordRoles(options, actors, cluster.control.nodes);
   let extension: Extension;
   let host: Pick<Load, "machine" | "shortage">;
-  const exits: ProcessExit[] = [];
+  const exits: ClassifiedExit[] = [];
   try {
     extension = await runUntilEnd(options, actors, exits, { ...watch, ...stopper });
   } finally {
@@ -95,16 +85,13 @@ export async function recordRealLoad(options: LoadOptions): Promise<Load> {
   if (actors.failure.error !== null) throw actors.failure.error;
 
   const load = await readLoad(options);
-  const lastExits = cluster
-    .unexpectedExits()
-    .map((exit) => withPowerLoss(exit, load.records, options.env.clock.now()));
   return {
     ...load,
     stoppedEarly: stopper.stoppedEarly(),
     schedule: actors.nemesis.schedule(),
     shortened: actors.nemesis.shortened(),
     droppedArrivals: actors.interpreter.counts().droppedArrivals,
-    exits: [...exits, ...lastExits],
+    exits: [...exits, ...takeExits(options, actors.nemesis)],
     hasLiveAnomaly: stopper.hasAnomaly(),
     logTemplates: actors.logTemplates?.list(),
     responses: responses.list(),
@@ -141,7 +128,7 @@ export function recordRoles(
 /** The load of a run whose nodes crashed before any client could send a request. */
 export function emptyLoad(
   { request, cluster, header }: LoadOptions,
-  exits: readonly ProcessExit[],
+  exits: readonly ClassifiedExit[],
 ): Load {
   openJournalFile(join(request.runDir, "history.jsonl"), header).close();
   for (const { node, reason } of exits) {
@@ -150,41 +137,14 @@ export function emptyLoad(
   return {
     ...loadOf([], cluster.control.nodes),
     schedule: formatSchedule([], request.workload.nemesis),
-    exits: [...exits, ...cluster.unexpectedExits()],
+    exits: [...exits, ...cluster.unexpectedExits().map((exit) => classifyExit(exit))],
   };
 }
 
-/** The exits since the last call. A service that exited for want of a dependency is started again, as by a restart policy. */
-function collectExits(
-  { request, cluster, env, loadNs }: LoadOptions,
-  { nemesis }: ClientsAndNemesis,
-): ProcessExit[] {
-  const records = nemesis.records();
-  return cluster.unexpectedExits().map((seen) => {
-    const exit = withPowerLoss(seen, records, env.clock.now());
-    if (
-      !isCrash(exit) ||
-      !lackedDependency(
-        { ...exit, atNs: exit.atNs - loadNs },
-        records,
-        request.terms,
-        nemesis.calls?.edges,
-      )
-    )
-      return exit;
-    nemesis.startAgain(exit.node);
-    return {
-      ...exit,
-      isStartedAgain: true,
-      reason: "a dependency was down, so it is started again",
-    };
-  });
-}
-
 /** Whether every node has crashed, and no fault has restarted one. */
-function areAllGone(cluster: Cluster, exits: readonly ProcessExit[]): boolean {
+function areAllGone(cluster: Cluster, exits: readonly ClassifiedExit[]): boolean {
   const hasEnded = (node: string) =>
-    exits.some((exit) => exit.node === node && !exit.isStartedAgain);
+    exits.some((exit) => exit.node === node && exit.blame !== "nobody");
   return cluster.control.nodes.every(hasEnded) && cluster.pids().size === 0;
 }
 
@@ -195,7 +155,7 @@ function areAllGone(cluster: Cluster, exits: readonly ProcessExit[]): boolean {
 async function runUntilEnd(
   options: LoadOptions,
   actors: ClientsAndNemesis,
-  exits: ProcessExit[],
+  exits: ClassifiedExit[],
   observed: Observed,
 ): Promise<Extension> {
   const { request, cluster, env } = options;
@@ -203,7 +163,7 @@ async function runUntilEnd(
   const onProgress = withTimestamps(env.clock, request.onProgress);
   let isDeserted = false;
   const isOver = (): boolean =>
-    drainSignal.aborted || isDeserted || exits.some(({ isEnvironment }) => isEnvironment);
+    drainSignal.aborted || isDeserted || exits.some(({ blame }) => blame === "host");
   // After a failed restart, each further fault would only wait for the node to time out. The final reads still run.
   const mustEnd = (): boolean =>
     isOver() || failedRestarts({ records: actors.nemesis.records(), exits }).length > 0;
@@ -215,12 +175,13 @@ async function runUntilEnd(
   const watcher = setInterval(async () => {
     actors.interpreter.backOff(mustBackOff(request, observed.shortage()));
     actors.nemesis.notePods();
-    for (const exit of collectExits(options, actors)) {
+    for (const exit of takeExits(options, actors.nemesis)) {
       const line = exitLine(exit, exits);
       exits.push(exit);
       if (line !== null) onProgress(line);
+      if (exit.restartBecause) actors.nemesis.startAgain(exit.node);
+      if (exit.cause === "lost-runtime") actors.nemesis.giveUpHealing();
     }
-    if (exits.some(({ isOutOfReach }) => isOutOfReach)) actors.nemesis.giveUpHealing();
     if (!isOver() && areAllGone(cluster, exits)) {
       isDeserted = true;
       onProgress("all nodes have exited; stopping the load");
@@ -268,7 +229,10 @@ async function readLoad({ request, cluster }: LoadOptions): Promise<Load> {
 }
 
 /** Runs the checks whose findings no later operation can undo. */
-async function passesSoFar(options: LoadOptions, exits: readonly ProcessExit[]): Promise<boolean> {
+async function passesSoFar(
+  options: LoadOptions,
+  exits: readonly ClassifiedExit[],
+): Promise<boolean> {
   const asked = options.request.workload.check.filter(
     ({ checker }) => checkers[checker]?.soundOnPrefix && !checkers[checker].needsLogs,
   );
@@ -276,7 +240,8 @@ async function passesSoFar(options: LoadOptions, exits: readonly ProcessExit[]):
   const results = await readLoad(options)
     .then(({ ops }) => checkHistory(options.request, asked, ops))
     .catch(() => []);
-  return !exits.some(isCrash) && !results.some((one) => isOfWarmUp(one) && one.verdict !== "valid");
+  if (exits.some(({ blame }) => blame === "system")) return false;
+  return !results.some((one) => isOfWarmUp(one) && one.verdict !== "valid");
 }
 
 type Observed = Pick<HostWatch, "shortage"> & { hasAnomaly(): boolean };

@@ -236,9 +236,7 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
     const began = isUp ? { loadAtMs: Date.now() } : {};
     const clock = { ...createHostClock(originNs + loadNs), stalls: new Stalls() };
     const options = { request, cluster, env: { ...env, clock }, header: headerOf(request), loadNs };
-    const executed = isUp ? await recordRealLoad(options) : emptyLoad(options, exits);
-    const ended = executed.exits.map((exit) => ({ ...exit, atNs: exit.atNs - loadNs }));
-    const load = { ...executed, exits: ended };
+    const load = isUp ? await recordRealLoad(options) : emptyLoad(options, exits);
     const collectedNs = clock.now();
     await collect(request, cluster, env);
     await countFromLoad(request.runDir, loadNs, "trace", "logs", "assertions", "kubernetes.jsonl");

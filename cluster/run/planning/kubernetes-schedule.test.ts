@@ -2,7 +2,6 @@ import t from "tap";
 import { parse } from "yaml";
 import { fiveNodes } from "../../../nemesis/testing/fake-cluster.ts";
 import type { Control, Driver } from "../../interfaces/control.ts";
-import type { ProcessExit } from "../../interfaces/exits.ts";
 import type { PodControl, PodState } from "../../interfaces/pods.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import type { Topology } from "../../interfaces/topology.ts";
@@ -10,6 +9,7 @@ import { defaultFaults } from "../../system-files/default-workload.ts";
 import type { System } from "../../system-files/system.ts";
 import { type Behavior, runVirtualSystem, type VirtualRun } from "../testing/virtual-system.ts";
 import { evaluateRunNow } from "../verdict/evaluate-run.ts";
+import type { ClassifiedExit } from "../verdict/exits/classify-exit.ts";
 import { whyNot } from "./supported-faults.ts";
 
 const deployment = {
@@ -275,7 +275,7 @@ t.test("the kubelet's back-off counts toward no limit", async (t) => {
 t.test("no failover is missing if a liveness probe ended the pause", async (t) => {
   const pause = { fault: "pause", nodes: "leader", until: "failover", for: "30s" };
   const { evidence, verdict } = run({ failoverMs: Infinity }, {}, only(pause));
-  const exit = { node: "n1", atNs: 10e9, reason: "killed", isStartedAgain: true } as ProcessExit;
+  const exit = { node: "n1", atNs: 10e9, reason: "killed", blame: "nobody" } as ClassifiedExit;
 
   t.equal(verdict, "vacuous");
   t.equal(

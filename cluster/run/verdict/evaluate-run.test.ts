@@ -63,7 +63,8 @@ t.test(
       node: "n1",
       reason: "panic",
       isFatal: true,
-      isEnvironment: false,
+      cause: "crash" as const,
+      blame: "system" as const,
       lastLines: [],
     };
     const withExitAt = (atNs: number) =>

@@ -31,7 +31,7 @@ export type RunEvidence = RunTerms & {
   readonly logs?: (safeUntilNs: number) => CheckedLog[];
   /** The end of each node's log. */
   readonly logTails?: () => Promise<Readonly<Record<string, string>>>;
-  /** Crashes in addition to those in `load`. */
+  /** Exits in addition to those in `load`: those of simulated nodes, and of programs that are no nodes. */
   readonly crashes?: readonly Exit[];
   readonly assertions?: readonly SourcedRecord[];
 };

@@ -60,7 +60,7 @@ t.test("an upgrade keeps the node's own disk, and reports a crash", docker, asyn
   await moveTo("broken");
   await probeUntil(versions.probe, ({ hasCrashed }) => hasCrashed);
   const reason = /unknown format .* after its restart into the version broken/;
-  t.match(cluster.unexpectedExits(), [{ reason, isEnvironment: false }]);
+  t.match(cluster.unexpectedExits(), [{ reason }]);
   await moveTo("initial");
   t.equal(await readStarts(cluster), "first second first ");
 });

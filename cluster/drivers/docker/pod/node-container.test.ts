@@ -51,5 +51,5 @@ t.test("a restart policy covers an exit right after a heal", async (t) => {
   exit({ StatusCode: 1 });
   await node.kill();
 
-  t.match(exits, [{ isStartedAgain: true }]);
+  t.match(exits, [{ isRestarted: true }]);
 });

@@ -84,7 +84,7 @@ export function createNodeContainer(
   }
 
   async function startAgain(ended: Life, exit: ProcessExit, next: Restarts): Promise<void> {
-    onExit({ ...exit, isStartedAgain: true });
+    onExit({ ...exit, isRestarted: true });
     await sleep(next.pauseMs, undefined, { ref: false });
     await inTurn(async () => {
       // Restart it, unless a fault keeps it down or has already started it.
@@ -150,7 +150,7 @@ export function createNodeContainer(
 }
 
 function notRestarted(exit: ProcessExit, { message }: Error): ProcessExit {
-  return { ...exit, isEnvironment: true, reason: `it could not be restarted: ${message}` };
+  return { ...exit, lost: "node", reason: `${exit.reason}. It could not be restarted: ${message}` };
 }
 
 function newLife(exitCauses: ReadonlySet<string>): Life {
@@ -275,9 +275,9 @@ async function untilExit(
   } catch (error) {
     if (signal.aborted) return null;
     const reason = `Whitewater lost track of its container: ${reasonOf(error)}`;
-    const exit = { node, reason, atNs: now(), isFatal: false, isEnvironment: true, lastLines: [] };
     // An engine that responds with an error is still reachable for the other nodes.
-    return statusOf(error) === null ? { ...exit, isOutOfReach: true } : exit;
+    const lost = statusOf(error) === null ? "runtime" : "node";
+    return { node, reason, atNs: now(), isFatal: false, lost, lastLines: [] };
   }
 }
 

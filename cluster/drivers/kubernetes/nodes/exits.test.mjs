@@ -1,4 +1,5 @@
 import t from "tap";
+import { classifyExit } from "../../../run/verdict/exits/classify-exit.ts";
 import { fakeRun, podOf } from "../testing/fake-namespace.mjs";
 import { withPodControl } from "./pod-control.ts";
 import { reportLives } from "./pod-nodes.ts";
@@ -29,20 +30,24 @@ function watched(log = "", isRestarted = false) {
       ),
     exit(exitCode) {
       put({ state: { terminated: { exitCode, containerID: "containerd://db-0" } } });
-      return exits[0];
+      return classifyExit(exits[0]);
     },
   };
 }
 
 t.test("a panic is a finding, but an error code is not", async (t) => {
-  t.ok(watched("", true).exit(139).isStartedAgain, "with `restart`");
+  t.equal(watched("", true).exit(139).blame, "nobody", "with `restart`");
   const { cutApi, exit } = watched("panic: lost the lease");
   cutApi();
-  t.ok(exit(2).isStartedAgain, "without the API server");
+  t.equal(exit(2).blame, "nobody", "without the API server");
   for (const [code, log] of [[139], [134], [2, "panic: nil map"], [101, "panicked at a.rs:1"]])
-    t.notOk(watched(log).exit(code).isStartedAgain, `${code}`);
+    t.equal(watched(log).exit(code).blame, "system", `${code}`);
   for (const [code, log] of [[0], [137], [1, "fatal: lost the lease"], [2, "no such host"]])
-    t.match(watched(log).exit(code), { isStartedAgain: true, isByProbe: undefined }, `${code}`);
+    t.match(
+      watched(log).exit(code),
+      { blame: "nobody", pod: { hasFailedProbe: false } },
+      `${code}`,
+    );
 });
 
 t.test("a failed probe delays its node from the event until the next container", async (t) => {
@@ -52,7 +57,7 @@ t.test("a failed probe delays its node from the event until the next container",
   t.notOk(isDelayed());
   failProbe("db");
   t.ok(isDelayed());
-  t.match(exit(134), { isStartedAgain: true, isByProbe: true });
+  t.match(exit(134), { cause: "failed-probe" });
   t.ok(isDelayed());
   put({ containerID: "next", state: { running: { startedAt: "2026-01-01T00:00:02Z" } } });
   failProbe("db");

@@ -1,4 +1,4 @@
-import { endingOf, isPanic, processExit } from "../../../interfaces/exits.ts";
+import { endingOf, processExit } from "../../../interfaces/exits.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import { probeOf } from "../../../interfaces/ready.ts";
 import type { Creation } from "../../real-cluster.ts";
@@ -49,10 +49,7 @@ export function createPodNode(run: Run, node: NodeName, means: Means): RealNode 
   };
 }
 
-/**
- * Reports the containers that start or exit from now on. Only a panic is a finding, because programs on Kubernetes exit on
- * purpose when they lose their lease or the API server.
- */
+/** Reports the containers that start or exit from now on. */
 export function reportLives(
   run: Run,
   { restarts, logs }: { readonly restarts: Restarts; readonly logs: PodLogs },
@@ -73,22 +70,13 @@ export function reportLives(
       exited.add(exit.containerID);
       const [ending, isOutOfMemory] = [endingOf(exit.exitCode), exit.reason === "OOMKilled"];
       const log = logs.lastLines(node, linesRead);
-      const { isDiskError: _, ...seen } = processExit({
-        node,
-        atNs: now(),
-        ending,
-        isOutOfMemory,
-        log,
-      });
-      const isByProbe = restarts.probeKills.has(exit.containerID);
-      const mayExit = run.plan.isRestarted || isByProbe || restarts.hasLostApi(node);
-      const isCrash = !mayExit && !seen.isEnvironment && isPanic(ending, log);
-      // A signal comes from a probe or a limit in the manifests, and not from the host.
+      const seen = processExit({ node, atNs: now(), ending, isOutOfMemory, log });
+      const hasFailedProbe = restarts.probeKills.has(exit.containerID);
       onExit({
         ...seen,
-        isEnvironment: false,
-        ...(!isCrash && { isStartedAgain: true }),
-        ...(isByProbe && { isByProbe, reason: `it failed a probe: ${seen.reason}` }),
+        reason: hasFailedProbe ? `it failed a probe: ${seen.reason}` : seen.reason,
+        isRestarted: run.plan.isRestarted,
+        pod: { hasFailedProbe, hasLostApi: restarts.hasLostApi(node) },
       });
     }
     if (id === undefined || started.has(id) || restarts.wasStopped(pod, id)) return;

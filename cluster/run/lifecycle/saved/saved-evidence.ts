@@ -11,7 +11,6 @@ import type { Moment } from "../../../interfaces/trace-check.ts";
 import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import type { DriverResult, RunRequest } from "../../run-request.ts";
 import { checkProtocol } from "../../verdict/checks/check-protocol.ts";
-import { isCrash } from "../../verdict/checks/node-exits.ts";
 import type { RunEvidence } from "../../verdict/run-evidence.ts";
 import { readAssertions } from "./saved-assertions.ts";
 import { readSavedLogs } from "./saved-logs.ts";
@@ -34,7 +33,7 @@ export async function evidenceOf(request: RunRequest, result: DriverResult): Pro
     checkHistory: (asked, ops) => checkHistory(request, asked, ops),
     logs: (safeUntilNs) => readSavedLogs(runDir, { ...load, startedMs, endNs, safeUntilNs }),
     logTails: async () => (await readLogs(runDir)).logs,
-    crashes: ((await request.findExits?.(runDir, load.ops)) ?? []).filter(isCrash),
+    crashes: (await request.findExits?.(runDir, load.ops)) ?? [],
     ...(hasAssertions && { assertions: await readAssertions(runDir) }),
   };
 }

@@ -1,12 +1,12 @@
 import { electorateName } from "porcupine-ts";
 import type { Cluster } from "../../../interfaces/control.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
-import type { ProcessExit } from "../../../interfaces/exits.ts";
 import type { ClientEnv, NodeName } from "../../../interfaces/node-env.ts";
 import type { StatusProbe, Subject } from "../../../interfaces/subject.ts";
 import { durationText, raiseTimeout } from "../../../interfaces/timeouts.ts";
 import { collect } from "../../../interfaces/utilities/callbacks.ts";
 import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
+import { type ClassifiedExit, classifyExit } from "../../verdict/exits/classify-exit.ts";
 import { rolesIn } from "../watch/watch-roles.ts";
 import { awaitReady } from "./await-ready.ts";
 import { endedEarly } from "./ended-early.ts";
@@ -68,15 +68,15 @@ export async function untilHealthy(options: {
   /** Overrides the subject's start limit. */
   readonly withinMs?: number;
   readonly signal: AbortSignal;
-}): Promise<readonly ProcessExit[]> {
+}): Promise<readonly ClassifiedExit[]> {
   const { cluster, subject, env, signal } = options;
   const { timeouts, source } = subject;
   const { withinMs = timeouts?.startMs ?? ownStartMs } = options;
   const probeMs = Math.max(scaled(probeTimeoutMs), timeouts?.operationMs ?? 0);
-  const exits: ProcessExit[] = [];
+  const exits: ClassifiedExit[] = [];
   const giveUp = (): ClusterError | null => {
-    exits.push(...cluster.unexpectedExits());
-    const exit = exits.find(isOfMachine) ?? exits.find(({ isStartedAgain }) => !isStartedAgain);
+    exits.push(...cluster.unexpectedExits().map((exit) => classifyExit(exit)));
+    const exit = exits.find(isOfMachine) ?? exits.find(({ blame }) => blame === "system");
     if (exit !== undefined) return exitedAtStart(exit);
     if (!signal.aborted) return null;
     return new ClusterError("E_INTERRUPTED", "interrupted while the nodes were starting");
@@ -101,11 +101,11 @@ export async function untilHealthy(options: {
   return exits;
 }
 
-function isOfMachine({ isEnvironment }: ProcessExit): boolean {
-  return isEnvironment;
+function isOfMachine({ blame }: ClassifiedExit): boolean {
+  return blame === "host";
 }
 
-function exitedAtStart({ node, reason, lastLines }: ProcessExit): ClusterError {
+function exitedAtStart({ node, reason, lastLines }: ClassifiedExit): ClusterError {
   const text = lastLines.length === 0 ? "" : `. Its last log line: ${lastLines.at(-1)}`;
   const message = `${node} failed to start, or the host killed it during startup: ${reason}${text}`;
   return new ClusterError("E_NODE_EXITED", message, { node });

@@ -7,7 +7,6 @@ const exit: ProcessExit = {
   reason: "exit status 2",
   atNs: 0,
   isFatal: false,
-  isEnvironment: false,
   lastLines: ["unknown flag --nmae", "usage: store"],
 };
 const never = new AbortController().signal;
@@ -25,10 +24,18 @@ t.test(
 );
 
 t.test("a node that is restarted does not stop the check", async (t) => {
-  const cluster = { unexpectedExits: () => [{ ...exit, isStartedAgain: true as const }] };
+  const cluster = { unexpectedExits: () => [{ ...exit, isRestarted: true }] };
   await t.resolves(whileAllLive(cluster, never, async () => undefined));
   await t.rejects(
     whileAllLive(cluster, never, async () => Promise.reject(new Error("a wrong mapping"))),
     { message: "a wrong mapping" },
+  );
+});
+
+t.test("a restart policy does not hide that the host killed a node", async (t) => {
+  const cluster = { unexpectedExits: () => [{ ...exit, isRestarted: true, isOutOfMemory: true }] };
+  await t.rejects(
+    whileAllLive(cluster, never, () => new Promise((resolve) => setImmediate(resolve))),
+    { code: "E_NODE_EXITED" },
   );
 });

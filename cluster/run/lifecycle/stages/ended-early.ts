@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Cluster } from "../../../interfaces/control.ts";
 import { ClusterError, interruptible } from "../../../interfaces/errors.ts";
 import type { ProcessExit } from "../../../interfaces/exits.ts";
+import { classifyExit } from "../../verdict/exits/classify-exit.ts";
 
 const pollMs = 100;
 
@@ -16,7 +17,7 @@ export function endedEarly({ node, reason, lastLines }: ProcessExit): ClusterErr
 }
 
 /**
- * Runs the preflight check, which needs all nodes. Rejects with `endedEarly` as soon as a node exits and is not restarted, and
+ * Runs the preflight check, which needs all nodes. Rejects with `endedEarly` as soon as a node crashes or the host kills it, and
  * with E_INTERRUPTED once `signal` is aborted.
  */
 export async function whileAllLive(
@@ -28,7 +29,7 @@ export async function whileAllLive(
   const working = work(AbortSignal.any([signal, over.signal]));
   const watching = (async (): Promise<void> => {
     while (!over.signal.aborted) {
-      const exit = cluster.unexpectedExits().find(({ isStartedAgain }) => isStartedAgain !== true);
+      const exit = cluster.unexpectedExits().find((one) => classifyExit(one).blame !== "nobody");
       if (exit !== undefined) throw endedEarly(exit);
       await sleep(pollMs);
     }

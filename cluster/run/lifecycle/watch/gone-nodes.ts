@@ -1,17 +1,18 @@
-import type { ProcessExit } from "../../../interfaces/exits.ts";
 import type { ClientEnv, NodeName } from "../../../interfaces/node-env.ts";
-import { isCrash } from "../../verdict/checks/node-exits.ts";
+import type { ClassifiedExit } from "../../verdict/exits/classify-exit.ts";
 import type { StagesOptions } from "../stages/stages-options.ts";
 
 const probeMs = 500;
 
 /** The nodes that have crashed and are not running. A fault may start such a node again, so this asks the driver. */
 export async function findExited(
-  exits: readonly ProcessExit[],
+  exits: readonly ClassifiedExit[],
   { probeProcess }: Pick<ClientEnv, "probeProcess">,
 ): Promise<NodeName[]> {
   const latest = new Map(exits.map((exit) => [exit.node, exit]));
-  const crashed = [...latest.values()].filter(isCrash).map(({ node }) => node);
+  const crashed = [...latest.values()].flatMap((exit) =>
+    exit.blame === "system" ? exit.node : [],
+  );
   // If the driver cannot tell, the run waits as usual.
   const probe = (node: NodeName) => probeProcess?.(node, probeMs).catch(() => undefined);
   const probes = await Promise.all(crashed.map(probe));

@@ -34,7 +34,7 @@ export function owesService(
 export function checkAvailability(workload: Workload, load: Load): CheckerResult[] {
   const line = runLines.named(load.ops, "availability").at(-1);
   if (line === undefined) {
-    if (!load.exits.some(({ isEnvironment }) => isEnvironment)) return [];
+    if (!load.exits.some(({ blame }) => blame === "host")) return [];
     return [result("unknown", "an environment failure ended the run before the final reads")];
   }
   const end = line.value;

@@ -6,18 +6,16 @@ import type { CheckerResult } from "../../../../reports/result.ts";
 import { formatMoment } from "../../../../reports/wording/describe.ts";
 import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import { currentName } from "../../../interfaces/aliases.ts";
-import { lastLinesOfLog, type ProcessExit } from "../../../interfaces/exits.ts";
+import { lastLinesOfLog } from "../../../interfaces/exits.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { Load } from "../../run-request.ts";
-import { isCrash } from "./node-exits.ts";
+import type { ClassifiedExit } from "../exits/classify-exit.ts";
 
 /** A node with intact files that Whitewater started or resumed, and that never became ready. */
 export type FailedRestart = { readonly node: NodeName; readonly record: FaultRecord };
 
 /** The share of the wait for a node that other faults may last without excusing the node. */
 const disturbedShareMax = 0.5;
-/** A node may respond before it has read all its files. */
-const recoversWithinNs = 60e9;
 
 /** The nodes that may refuse to start, because one of these faults damaged or removed their data or failed their I/O. */
 export function damagedNodes(
@@ -39,15 +37,15 @@ export function failedRestarts({
   records,
   exits,
 }: Pick<Load, "records" | "exits">): FailedRestart[] {
-  if (exits.some(({ isEnvironment }) => isEnvironment)) return [];
+  if (exits.some(({ blame }) => blame === "host")) return [];
   const first = new Map<NodeName, FailedRestart>();
   for (const record of records.map(asRestart)) {
     const { fault, targets, effect, healed, healedAt, failure } = record;
     if (healed !== false || healedAt === null || failure || !(effect.down ?? effect.paused))
       continue;
     // A crash is a finding of its own. An earlier one may be the reason why other nodes are not ready.
-    const explains = (exit: ProcessExit): boolean =>
-      isCrash(exit) && (exit.atNs < healedAt || targets.includes(exit.node));
+    const explains = (exit: ClassifiedExit): boolean =>
+      exit.blame === "system" && (exit.atNs < healedAt || targets.includes(exit.node));
     if (!traitsOf(fault).cutsPower && exits.some(explains)) continue;
     for (const node of missingAfter(record, damagedNodes(records, healedAt)))
       if (!first.has(node)) first.set(node, { node, record });
@@ -89,21 +87,8 @@ export function silentIn(look: FaultRecord["looks"]["after"]): NodeName[] {
 }
 
 /** Whether the exit is one of the node's failed attempts to start. */
-export function isPartOf({ node, record }: FailedRestart, exit: ProcessExit): boolean {
+export function isPartOf({ node, record }: FailedRestart, exit: ClassifiedExit): boolean {
   return exit.node === node && exit.atNs >= (record.healBeganAt ?? 0);
-}
-
-/** Shortly after a power loss, a disk error in a node's log is about its own files, and not about the host's disk. */
-export function withPowerLoss(
-  exit: ProcessExit,
-  records: readonly FaultRecord[],
-  nowNs: number,
-): ProcessExit {
-  if (exit.isDiskError !== true) return exit;
-  const stop = records.findLast(({ effect }) => effect.down?.includes(exit.node));
-  if (stop === undefined || !traitsOf(stop.fault).cutsPower) return exit;
-  const isRecent = stop.healed !== true || nowNs - (stop.healedAt ?? 0) < recoversWithinNs;
-  return isRecent ? { ...exit, isEnvironment: false } : exit;
 }
 
 /** Checks that stopped and paused nodes came back. Empty if they all did. `logs` has the end of each node's log. */

@@ -2,6 +2,7 @@ import { checkers } from "porcupine-ts";
 import { staysImpaired } from "../../../../nemesis/verdict/survivable.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import type { CheckSpec } from "../../../../workloads/workload.ts";
+import { classifyExit } from "../exits/classify-exit.ts";
 import type { CheckedRange, Results, RunEvidence } from "../run-evidence.ts";
 import { checkAvailability } from "./availability.ts";
 import { assertionsResult } from "./check-assertions.ts";
@@ -9,7 +10,7 @@ import { checkPhases, endedInWarmUp } from "./check-phases.ts";
 import { checkRestarts, failedRestarts, isPartOf } from "./failed-restarts.ts";
 import { checkIntegrity, hasTokens } from "./integrity.ts";
 import { namedMoments } from "./named-moments.ts";
-import { exitsResult, isCrash } from "./node-exits.ts";
+import { exitsResult } from "./node-exits.ts";
 
 type Run = RunEvidence & CheckedRange;
 type Earlier = readonly CheckerResult[];
@@ -47,7 +48,9 @@ const table: readonly Entry[] = [
     // A fault that could not be healed may have stopped the node itself. A membership change is no such excuse.
     const unhealed = load.records.find((one) => staysImpaired(one) && !one.effect.joined);
     const untilNs = unhealed?.injectedAt ?? Number.POSITIVE_INFINITY;
-    const all = [...own.filter((exit) => isCrash(exit) && exit.atNs < untilNs), ...crashes];
+    const others = crashes.map((exit) => classifyExit(exit));
+    const exits = [...own.filter(({ atNs }) => atNs < untilNs), ...others];
+    const all = exits.filter(({ blame }) => blame === "system");
     return all.length === 0 ? [] : [exitsResult(all, { isUp: load.ops.length > 0 })];
   }),
   entry(["logTails", "isWhole"], async ({ load, logTails }) =>

@@ -5,14 +5,15 @@ import { isOfRestarts } from "../../../../reports/explanation/nodes/node-checks.
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { loadWorkload } from "../../../../workloads/reader/load-workload.ts";
 import type { Driver } from "../../../interfaces/control.ts";
-import { endingOf, type ProcessExit, processExit } from "../../../interfaces/exits.ts";
+import { endingOf, processExit } from "../../../interfaces/exits.ts";
 import type { Subject } from "../../../interfaces/subject.ts";
 import { oneGroup } from "../../../interfaces/topology.ts";
 import { loadRegistries } from "../../../registry/registry.ts";
 import { termsOf } from "../../planning/resolve-terms.ts";
 import { type Load, loadOf } from "../../run-request.ts";
-import { checkRestarts, withPowerLoss } from "../checks/failed-restarts.ts";
+import { checkRestarts } from "../checks/failed-restarts.ts";
 import { evaluateRunNow } from "../evaluate-run.ts";
+import { type ClassifiedExit, classifyExit } from "../exits/classify-exit.ts";
 import { explainRun } from "../explain/explain-run.ts";
 import type { RunTerms } from "../run-terms.ts";
 
@@ -77,7 +78,7 @@ function fault(
   ];
 }
 
-function loadFrom(lines: readonly Line[][], exits: readonly ProcessExit[] = []): Load {
+function loadFrom(lines: readonly Line[][], exits: readonly ClassifiedExit[] = []): Load {
   const sorted = lines.flat().sort((a, b) => a.time - b.time);
   const ops = sorted.map((line, index) => ({ ...line, index, time: Math.round(line.time * 1e9) }));
   return { ...loadOf(ops, nodes), exits };
@@ -244,7 +245,7 @@ t.test("a wipe limits the verdict, unless the system promises to survive it", as
 const stuck = fault("power-loss", 5, { silent: ["n2"] });
 const log = "replaying\nfatal: cannot read wal: EIO\n";
 
-function restarted(lines: readonly Line[][], exits: readonly ProcessExit[] = []) {
+function restarted(lines: readonly Line[][], exits: readonly ClassifiedExit[] = []) {
   const load = loadFrom([put(1, 0), call(70, "get", null), ...lines], exits);
   return verdictOf(load, [...passed, ...checkRestarts(load, { n2: "replaying\n" })]);
 }
@@ -269,17 +270,19 @@ t.test("a node that hangs after a kill or a pause is no failure of the environme
     lines.map((line) =>
       line.f === "judge" ? { ...line, value: { ...(line.value as object), ...fields } } : line,
     );
-  const failedAfter = (lines: Line[], exits: ProcessExit[] = []) => {
+  const failedAfter = (lines: Line[], exits: ClassifiedExit[] = []) => {
     const { verdict, environment, checks } = restarted([lines], exits);
     return [verdict, environment, checks.find(isOfRestarts)?.stats?.["nodes"]];
   };
-  const exit = processExit({ node: "n2", atNs: 6e9, log: "panic\n", ending: endingOf(1) });
+  const exit = classifyExit(
+    processExit({ node: "n2", atNs: 6e9, log: "panic\n", ending: endingOf(1) }),
+  );
   const silent = { n2: "silent" };
 
   t.match(restarted([kill]).sentence, /^Failed restart: n2 did not come back after the kill at 5/);
   t.same(failedAfter(pause), ["invalid", [], ["n2"]]);
   t.same(failedAfter(judged(kill, { looks: {}, notReady: ["n3"] })), ["invalid", [], ["n3"]]);
-  t.same(failedAfter(kill, [{ ...exit, isStartedAgain: true }]), ["invalid", [], ["n2"]]);
+  t.same(failedAfter(kill, [{ ...exit, blame: "nobody" }]), ["invalid", [], ["n2"]]);
   t.equal(failedAfter(kill, [exit])[2], undefined, "`exits` reports a crash");
   const lateExit = { ...exit, node: "api", atNs: 70e9 };
   t.same(failedAfter(kill, [lateExit]), ["invalid", [], ["n2"]], "its caller crashes later");
@@ -293,20 +296,19 @@ t.test("a node that hangs after a kill or a pause is no failure of the environme
 });
 
 t.test("a disk error at startup after a power loss is not the host's", async (t) => {
-  const ended = { node: "n2", atNs: 6e9, log };
-  const after = (lines: Line[], status = 1, nowNs = 6e9) =>
-    withPowerLoss(
-      processExit({ ...ended, ending: endingOf(status) }),
-      loadFrom([lines]).records,
-      nowNs,
-    );
+  const after = (lines: Line[], status = 1, atNs = 6e9) =>
+    classifyExit(processExit({ node: "n2", atNs, log, ending: endingOf(status) }), {
+      records: loadFrom([lines]).records,
+      topology: { groups: [] },
+      recoveryMs: 0,
+    });
   const { sentence, environment } = restarted([stuck], [after(stuck)]);
 
   t.match(sentence, /^Failed restart: n2 .* exited during startup with cannot read wal: EIO/);
   t.same(environment, []);
-  t.ok(after(fault("kill", 5)).isEnvironment, "after a kill");
-  t.ok(after(stuck, 137).isEnvironment, "killed from outside");
-  t.ok(after(powerLoss, 1, 600e9).isEnvironment, "long after its recovery");
+  t.equal(after(fault("kill", 5)).blame, "host", "after a kill");
+  t.equal(after(stuck, 137).blame, "host", "killed from outside");
+  t.equal(after(powerLoss, 1, 600e9).blame, "host", "long after its recovery");
 });
 
 t.test("a silent node is not blamed for a slow machine or for damaged files", async (t) => {

@@ -2,8 +2,8 @@ import t from "tap";
 import { placeClaims } from "../../../../reports/claims/application-claims.ts";
 import type { RunResult } from "../../../../reports/result.ts";
 import { exercisedLines } from "../../../../reports/wording/exercised.ts";
-import type { ProcessExit } from "../../../interfaces/exits.ts";
 import { applicationRun } from "../../testing/application-run.ts";
+import type { ClassifiedExit } from "../exits/classify-exit.ts";
 import { applicationCoverage } from "./coverage.ts";
 
 t.test("an application's claims say what was not tested, and why", async (t) => {
@@ -21,7 +21,7 @@ t.test("an application's claims say what was not tested, and why", async (t) => 
     ],
     { edges: [...busy, edge("worker", "api", 0)] },
   );
-  const exits = [{ node: "api-2", isStartedAgain: true } as ProcessExit];
+  const exits = [{ node: "api-2", blame: "nobody" } as ClassifiedExit];
 
   const application = applicationCoverage(topology, { ...load, exits });
 

@@ -68,7 +68,7 @@ export function applicationCoverage(topology: Topology, load: Load): Application
       notTested.push({ place, reason: "no-fault" });
     if (unkillable.includes(service) && !excluded.includes(service) && !wasKilled)
       notTested.push({ place, reason: "not-killed" });
-    const exits = load.exits.filter((exit) => exit.isStartedAgain && nodes.includes(exit.node));
+    const exits = load.exits.filter((exit) => exit.blame === "nobody" && nodes.includes(exit.node));
     const kind = standIns.includes(service) && { isStandIn: true as const };
     return { service, faults: tally(place), exits: exits.length, ...kind };
   });

@@ -72,7 +72,7 @@ function excusesOfFaults(run: Excusable): Stretch[] {
         return { fromNs, toNs };
       // A failed probe may take away more nodes than the fault did.
       const restarts = kubeletRestarts(run, fromNs, ended)
-        .filter(({ node, isByProbe }) => isByProbe && !targets.includes(node))
+        .filter(({ node, cause }) => cause === "failed-probe" && !targets.includes(node))
         .map(({ atNs }) => ({ fromNs: atNs, toNs: ended }));
       if (!hitsLeader(strike)) return restarts;
       const sinceNs = injected.find(({ value }) => value.id === id)?.time ?? fromNs;

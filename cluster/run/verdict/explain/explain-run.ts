@@ -105,8 +105,8 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
 
 /** It is unknown whether a node that the host killed would have kept running. */
 function endedByMachine({ exits }: Load): string[] {
-  const lost = exits.filter(({ isOutOfReach }) => isOutOfReach);
-  const ended = exits.filter((exit) => exit.isEnvironment && !lost.includes(exit));
+  const lost = exits.filter(({ cause }) => cause === "lost-runtime");
+  const ended = exits.filter((exit) => exit.blame === "host" && !lost.includes(exit));
   return [
     ...ended.map(({ node, reason }) => `${node} was killed by the host, not by a fault: ${reason}`),
     // The reason is the same for all nodes, so report it once.

@@ -1,7 +1,7 @@
 import t from "tap";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { ProcessExit } from "../../../interfaces/exits.ts";
-import { lackedDependency } from "./node-exits.ts";
+import { lackedDependency } from "./lacked-dependency.ts";
 
 const topology = { groups: [], roles: { api: ["api"], db: ["db-1", "db-2"] } };
 const stop = {
@@ -19,11 +19,14 @@ const isExcused = (
   shape = {},
   recoveryMs = 5000,
 ) =>
-  lackedDependency(
-    { node, atNs: seconds * 1e9 } as ProcessExit,
-    [{ ...stop, ...changes } as Partial<FaultRecord> as FaultRecord, ...(later as FaultRecord[])],
-    { topology: { ...topology, ...shape }, recoveryMs },
-  );
+  lackedDependency({ node, atNs: seconds * 1e9 } as ProcessExit, {
+    records: [
+      { ...stop, ...changes } as Partial<FaultRecord> as FaultRecord,
+      ...(later as FaultRecord[]),
+    ],
+    topology: { ...topology, ...shape },
+    recoveryMs,
+  });
 
 t.test("an exit is excused while another service is down, and shortly afterwards", async (t) => {
   t.same(

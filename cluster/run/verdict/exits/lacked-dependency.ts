@@ -1,0 +1,62 @@
+import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
+import type { Edge } from "../../../interfaces/calls.ts";
+import type { Exit } from "../../../interfaces/exits.ts";
+import { labelOf } from "../../../interfaces/topology.ts";
+import type { PlanTerms } from "../run-terms.ts";
+
+/** What a run knows at the time of an exit. */
+export type RunSoFar = Pick<PlanTerms, "topology" | "recoveryMs"> & {
+  readonly records: readonly FaultRecord[];
+  /** The calls between the services of an application. */
+  readonly edges?: readonly Edge[] | undefined;
+};
+
+/** A service may notice a missing dependency only after that has returned. */
+const graceNs = 10e9;
+const togetherNs = 1e8;
+
+/**
+ * Whether the node lacked something at the exit or just before, under a fault that allows an outage: all nodes of another role or
+ * service, or any node or link while it was starting.
+ */
+export function lackedDependency(
+  { node, atNs }: Exit,
+  { records, topology, recoveryMs, edges = [] }: RunSoFar,
+): boolean {
+  const { roles = {}, application } = topology;
+  // A service without a health check counts as ready while it still starts.
+  const afterHealNs = Math.max(graceNs, application ? recoveryMs * 1e6 : 0);
+  const own = labelOf(roles, node) ?? "";
+  const mayNeed = (role: string, seen: readonly string[] = [own]): boolean => {
+    if (application === undefined) return true;
+    const from = seen.at(-1) ?? "";
+    const called = edges.flatMap(({ caller, callee }) => (caller === from ? callee : []));
+    return [...called, ...(application.dependsOn?.[from] ?? [])].some(
+      (next) => next === role || (!seen.includes(next) && mayNeed(role, [...seen, next])),
+    );
+  };
+  const start = records.findLast(
+    ({ effect, healBeganAt }) => effect.down?.includes(node) && (healBeganAt ?? Infinity) <= atNs,
+  );
+  const startedNs = start?.healBeganAt ?? -Infinity;
+  return records.some(({ effect, situation, injectedAt, healBeganAt, healedAt, healed }) => {
+    const { excused, cut = [], degraded = [] } = effect;
+    const down = [...(effect.down ?? []), ...(effect.paused ?? [])].filter((one) => one !== node);
+    if (excused === undefined || (injectedAt ?? Infinity) > atNs || healed === false) return false;
+    // The next fault may give the node another reason to exit.
+    const isNext = (one: FaultRecord): boolean =>
+      Number(one.injectedAt) > Number(healedAt) && Number(one.injectedAt) <= atNs;
+    if (healed && (atNs > Number(healedAt) + afterHealNs || records.some(isNext))) return false;
+    // Faults that are healed together, such as its own kill, do not count.
+    const isStarting =
+      situation === start?.situation &&
+      Number(injectedAt) < startedNs + graceNs &&
+      startedNs + togetherNs < (healBeganAt ?? Infinity);
+    const isCutOff = [...cut, ...degraded].some(({ from, to }) => from === node || to === node);
+    if (isStarting && (isCutOff || down.some((one) => mayNeed(labelOf(roles, one) ?? ""))))
+      return true;
+    return Object.entries(roles).some(
+      ([role, nodes]) => role !== own && nodes.every((one) => down.includes(one)) && mayNeed(role),
+    );
+  });
+}
