@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
-import { register } from "node:module";
+import modules from "node:module";
 import { pathToFileURL } from "node:url";
+import { resolve } from "./resolve-hook.ts";
 
 export type ModuleReply = {
   readonly result?: unknown;
@@ -18,7 +19,10 @@ export async function serveModule<Module>(
   process.on("uncaughtExceptionMonitor", (error) =>
     reply({ error: String(error), place: placeOf(error) }),
   );
-  register("./resolve-hook.js", import.meta.url);
+  // Node.js 20 lacks `registerHooks`, and Node.js 26 warns about `register`.
+  const { registerHooks } = modules as { registerHooks?: (hooks: object) => void };
+  if (registerHooks) registerHooks({ resolve });
+  else modules.register("./resolve-hook.js", import.meta.url);
   reply({ result: await use(await import(pathToFileURL(file).href)) });
   // Timers and sockets that the user's code left open must not delay the result.
   process.stdout.write("", () => exit(0));

@@ -20,8 +20,18 @@ type Target = Pick<SuiteRound, "onRequest" | "timeoutMs"> & {
 
 /** As much as a browser accepts. */
 const maxHeaderSize = 2 ** 18;
+/** Java's client offers HTTP/2 with ordinary requests. The proxy ignores the offer. */
+const shouldUpgradeCallback = ({ headers }: IncomingMessage) =>
+  !/^h2c$/i.test(headers.upgrade ?? "");
+const serverOptions = {
+  keepAliveTimeout: 0,
+  requestTimeout: 0,
+  maxHeaderSize,
+  shouldUpgradeCallback,
+};
 /** Node.js refuses `Trailer` without chunks, and re-encodes a file name that follows `Content-Length`. The length therefore goes last. */
 const framing = /^(trailer|content-length)$/i;
+const framingOrOffer = /^(trailer|content-length|upgrade)$/i;
 const pathCharsMax = 200;
 /** Words and small numbers. A token, a UUID, an email address or a code of six digits is neither. */
 const plainPiece = /^(?:[A-Za-z][a-z]{0,14}(?:[A-Z][a-z]{2,14})*\d{0,2}|\d{0,5})$/;
@@ -42,7 +52,7 @@ export function maskPath(url: string): string {
  * and redirects lead back here.
  */
 export class RecordingProxy {
-  readonly #server = createServer({ keepAliveTimeout: 0, requestTimeout: 0, maxHeaderSize });
+  readonly #server = createServer(serverOptions);
   readonly #connections: Connections;
   /** Cancels each exchange that has not ended. */
   readonly #open = new Set<() => void>();
@@ -89,7 +99,10 @@ export class RecordingProxy {
     const { node, address, timeoutMs, onRequest } = this.#target;
     const { method = "GET", url: path = "/" } = request;
     const { "content-length": length, "transfer-encoding": encoding } = request.headers;
-    const headers = headersOf(request, framing).flat();
+    const headers = headersOf(
+      request,
+      shouldUpgradeCallback(request) ? framing : framingOrOffer,
+    ).flat();
     // Without a length, Node.js would send an empty write in chunks, which some servers refuse.
     if (length !== undefined || (encoding === undefined && suiteMethods[method] !== "read"))
       headers.push("Content-Length", length ?? "0");
@@ -120,8 +133,8 @@ export class RecordingProxy {
   }
 
   #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
-    // Java's client offers HTTP/2 with ordinary requests. Without the offer, the server parses such a request as usual.
-    if (request.headers.upgrade?.toLowerCase() === "h2c") {
+    // Node.js 20 ignores the callback. Without the offer, the server parses such a request as usual.
+    if (!shouldUpgradeCallback(request)) {
       const start = headOf(`${request.method} ${request.url} HTTP/1.1`, request, /^upgrade$/i);
       socket.unshift(Buffer.concat([start, head]));
       this.#server.emit("connection", socket);
