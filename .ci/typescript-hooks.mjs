@@ -1,6 +1,8 @@
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
+import { threadId } from "node:worker_threads";
 
 const cache = fileURLToPath(new URL("../node_modules/.cache/typescript/", import.meta.url));
 mkdirSync(cache, { recursive: true });
@@ -15,11 +17,11 @@ export function resolve(specifier, context, next) {
 }
 
 /** Node calls this for each imported module. */
-export async function load(url, context, next) {
-  if (!/^file:.*\.tsx?$/.test(url)) return await next(url, context);
+export function load(url, context, next) {
+  if (!/^file:.*\.tsx?$/.test(url)) return next(url, context);
   const text = readFileSync(fileURLToPath(url), "utf8");
   const file = `${cache}${createHash("sha256").update(`${sourcemap} ${url}`).update(text).digest("hex")}.js`;
-  const source = read(file) ?? (await strip(url, text, file));
+  const source = read(file) ?? strip(url, text, file);
   return { format: "module", source, shortCircuit: true };
 }
 
@@ -36,11 +38,12 @@ export function stripOptions(sourcefile) {
   return { loader, target: "node20", jsx: "automatic", jsxImportSource: "preact", sourcefile };
 }
 
-async function strip(url, text, file) {
-  const { transform } = await import("esbuild");
-  const { code } = await transform(text, { ...stripOptions(fileURLToPath(url)), sourcemap });
+function strip(url, text, file) {
+  const { transformSync } = createRequire(import.meta.url)("esbuild");
+  const { code } = transformSync(text, { ...stripOptions(fileURLToPath(url)), sourcemap });
   // Tests run in parallel, so write the file atomically.
-  writeFileSync(`${file}.${process.pid}`, code);
-  renameSync(`${file}.${process.pid}`, file);
+  const draft = `${file}.${process.pid}.${threadId}`;
+  writeFileSync(draft, code);
+  renameSync(draft, file);
   return code;
 }

@@ -1,28 +1,15 @@
 // Runs the test files in the arguments one after another in this process, each as a subtest.
 import { pathToFileURL } from "node:url";
-import { transform } from "esbuild";
+import { transformSync } from "esbuild";
 import { addHooks } from "../add-hooks.mjs";
 
 // The hooks start esbuild at the first uncached source, when a test may have changed the directory or faked the platform.
-await transform("");
+transformSync("");
 
 // tap puts the arguments into the names of test folders, so remove them before it loads.
 const files = process.argv.splice(2);
-await addHooks(new URL("./file-test-hooks.mjs", import.meta.url));
 const { runFile } = await import("./file-test.mjs");
-
-// Passed assertions wait for the next other line, because a write for each would wake the reporter 30,000 times.
-const write = process.stdout.write.bind(process.stdout);
-let passed = "";
-process.stdout.write = (chunk, ...rest) => {
-  if (/^ {8,}ok .*\n$/.test(chunk)) {
-    passed += chunk;
-    return true;
-  }
-  const text = passed + chunk;
-  passed = "";
-  return write(text, ...rest);
-};
+await addHooks(new URL("./file-test-hooks.mjs", import.meta.url));
 
 const env = { ...process.env };
 const cwd = process.cwd();

@@ -1,6 +1,8 @@
 // Replaces "tap" in a batch. The default export is the subtest of the current file, so its hooks and timeout apply to it alone.
-import root from "tap";
+import { createRequire } from "node:module";
 
+// On Node.js 20, an import would send each of tap's modules through the thread of the hooks.
+const root = createRequire(import.meta.url)("tap").t;
 const fileTimeoutMs = 420_000;
 
 let current = root;
@@ -16,11 +18,3 @@ export async function runFile(name, load) {
     await load();
   });
 }
-
-// Node also reports unhandled rejections here.
-process.on("uncaughtException", (error) => {
-  let running = root;
-  while (running.activeSubtests.size > 0) [running] = running.activeSubtests;
-  process.exitCode = 1;
-  running.threw(error instanceof Error ? error : new Error(String(error)));
-});

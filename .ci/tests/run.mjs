@@ -73,11 +73,7 @@ function batchesOf(files) {
 }
 
 async function runBatch(files, reporter) {
-  const flags = [
-    "--expose-internals",
-    "--import=./.ci/typescript.mjs",
-    "--conditions=porcupine-source",
-  ];
+  const flags = ["--import=./.ci/typescript.mjs", "--conditions=porcupine-source"];
   const args = [...flags, ...v8Flags, ".ci/tests/batch.mjs", ...files];
   const child = spawn(process.execPath, args, {
     stdio: ["ignore", "pipe", "inherit"],

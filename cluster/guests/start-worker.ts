@@ -6,9 +6,8 @@ export function startWorker(name: string, url: string, options: WorkerOptions): 
   const isSource = url.endsWith(".ts");
   const loader = new URL("../../.ci/typescript.mjs", import.meta.url);
   const main = new URL(`./${name}.${isSource ? "ts" : "js"}`, url);
-  const internals = process.execArgv.filter((flag) => flag === "--expose-internals");
   return new Worker(main, {
     ...options,
-    execArgv: isSource ? [...internals, `--import=${loader}`] : [],
+    execArgv: isSource ? [`--import=${loader}`] : [],
   });
 }

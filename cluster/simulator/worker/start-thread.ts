@@ -95,7 +95,6 @@ function startWorker(isForLongRun: boolean): Worker {
   }
   // Only a checkout runs from the sources. A thread does not always inherit a loader, so it gets that of the tests.
   const loader = new URL("../../../.ci/typescript.mjs", import.meta.url);
-  const internals = process.execArgv.filter((flag) => flag === "--expose-internals");
-  const execArgv = [...internals, `--import=${loader}`, "--conditions=porcupine-source"];
+  const execArgv = [`--import=${loader}`, "--conditions=porcupine-source"];
   return new Worker(new URL("./worker.ts", import.meta.url), { env: SHARE_ENV, execArgv });
 }

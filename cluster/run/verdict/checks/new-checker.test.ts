@@ -10,10 +10,11 @@ import { type Step, sequentialHistory } from "../../testing/sequential-history.t
 // This is the only edit that the sample needs.
 const sample = new URL("../../testing/topic-checker.ts", import.meta.url);
 const entry = `import { checker as topic } from "${sample}"; const list = [topic,`;
-const hook = `export async function load(url, context, next) {
-  const module = await next(url, context);
-  if (!url.endsWith("/checker/checkers.ts")) return module;
-  return { ...module, source: String(module.source).replace("const list = [", ${JSON.stringify(entry)}) };
+const hook = `export function load(url, context, next) {
+  const loaded = next(url, context);
+  if (!url.endsWith("/checker/checkers.ts")) return loaded;
+  const edit = (module) => ({ ...module, source: String(module.source).replace("const list = [", ${JSON.stringify(entry)}) });
+  return loaded instanceof Promise ? loaded.then(edit) : edit(loaded);
 }`;
 const { addHooks } = await import(new URL("../../../../.ci/add-hooks.mjs", import.meta.url).href);
 await addHooks(`data:text/javascript,${encodeURIComponent(hook)}`);
