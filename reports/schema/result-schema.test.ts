@@ -15,7 +15,8 @@ const validate = ajv.compile(resultSchema);
 const { result } = syntheticRun({ verdict: "invalid", operations: 400 });
 
 t.test("the published schema is current (run npm run schemas to update it)", async (t) => {
-  t.same(resultSchema, generateResultSchema());
+  const { $comment: _, ...published } = resultSchema;
+  t.same(published, generateResultSchema());
 });
 
 t.test("results match the schema, and wrongly typed or missing fields do not", async (t) => {

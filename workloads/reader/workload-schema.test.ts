@@ -19,6 +19,16 @@ const workloads = readWorkloads(folder);
 
 const command = "npm run schemas";
 
+/** Puts the shared parts of a published schema, whose names end in a number, back in their places. */
+function expand(text: string): unknown {
+  const { $comment: _, ...schema } = JSON.parse(text);
+  const expanded = JSON.stringify(schema, (key, part) => {
+    if (/-\d+$/.test(key)) return undefined;
+    return /-\d+$/.test(part?.$ref) ? schema.definitions[part.$ref.split("/").at(-1)] : part;
+  });
+  return JSON.parse(expanded);
+}
+
 t.test(
   `the published schemas are what the loader uses (to update them, run ${command})`,
   async (t) => {
@@ -30,7 +40,7 @@ t.test(
     };
     for (const [file, schema] of Object.entries(published)) {
       const text = readFileSync(join(folder, file), "utf8");
-      t.same(JSON.parse(text), JSON.parse(formatSchema(schema)), file);
+      t.same(expand(text), { definitions: {}, ...JSON.parse(formatSchema(schema)) }, file);
       const ajv = new Ajv({
         strict: false,
         discriminator: true,
@@ -38,7 +48,7 @@ t.test(
         inlineRefs: false,
         code: { optimize: false },
       });
-      t.ok(ajv.compile(schema), "is a valid schema");
+      t.ok(ajv.compile(JSON.parse(text)), "is a valid schema");
     }
   },
 );
