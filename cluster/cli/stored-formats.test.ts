@@ -34,9 +34,9 @@ async function json(...args: string[]) {
   return stdout === "" ? stderr : JSON.parse(stdout);
 }
 
-t.equal(runs.length, 9, "the archives have all their runs");
+t.equal(runs.length, 14, "the archives have all their runs");
 
-for (const run of runs) {
+for (const run of runs.filter((one) => !/(program|application)-run/.test(one))) {
   t.test(`${run} opens whole, and is checked, exported and reported`, async (t) => {
     const stored = JSON.parse(read(run, "result.json"));
     const [, ...ops] = linesOf(run, "history.jsonl").map((line) => JSON.parse(line));
@@ -71,6 +71,24 @@ for (const release of releases) {
     t.match(await callCli("validate", ...inputs.map((name) => at(release, name))), { code: 0 });
   });
 }
+
+t.test("a stored program is reported, and runs again from its copy", async (t) => {
+  for (const run of runs.filter((one) => one.endsWith("program-run"))) {
+    t.match(await callCli("report", at(run)), { code: 0 });
+    t.match(await json("run", at(run), "--trust", "--out", at("programs", run)), {
+      verdict: /^valid/,
+      seed: 1,
+    });
+  }
+});
+
+t.test("a stored run of an application is reported, and has the same anomalies", async (t) => {
+  t.match(await callCli("report", at("486f8ba8/application-run")), { code: 0 });
+  t.match(await json("check", at("486f8ba8/application-run")), {
+    verdict: "invalid",
+    anomalies: [{ class: "wrong-final-state", count: 6 }],
+  });
+});
 
 t.test("serve lists the campaign of each release", async (t) => {
   for (const release of releases) {
