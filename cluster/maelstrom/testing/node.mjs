@@ -75,8 +75,11 @@ async function handle(body) {
   const result = handlers[body.type](to, body);
   local = to;
   if (store === "file") writeFileSync("state", JSON.stringify(to));
-  const isRefused =
-    isShared && (await call({ type: "cas", from, to, create_if_not_exists: true })).code;
+  const update =
+    mistake === "overwrites"
+      ? { type: "write", value: to }
+      : { type: "cas", from, to, create_if_not_exists: true };
+  const isRefused = isShared && (await call(update)).code;
   return isRefused ? handle(body) : { ...result, ...mistakes[mistake]?.() };
 }
 
