@@ -1,7 +1,7 @@
 // Runs the tests: `node .ci/tests/run.mjs unit|integration|slow [PATH...]`. A path selects the files that contain it.
 //
 // Loading tap and the sources takes longer than most test files do, so unit tests of related folders share a process.
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { availableParallelism } from "node:os";
@@ -110,6 +110,7 @@ if (files.length === 0) {
   process.exit(64);
 }
 
+const ownEnv = { ...process.env };
 // Every Node process would parse these certificates as it starts, and tests connect only to their own servers.
 delete process.env.NODE_EXTRA_CA_CERTS;
 if (suite !== "slow") {
@@ -131,3 +132,7 @@ await Promise.all(
   }),
 );
 process.exitCode = reporter.finish() ? 0 : 1;
+// The installation is the last slow test. It runs alone, because it packs the checkout.
+if (suite === "slow" && paths.length === 0)
+  process.exitCode ||=
+    spawnSync(".ci/install", ["--interrupted"], { stdio: "inherit", env: ownEnv }).status ?? 1;

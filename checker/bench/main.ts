@@ -12,11 +12,11 @@ import { type Row, rows } from "./rows.ts";
 import { goalsMissed, type Line, renderCorpus, renderTable } from "./table.ts";
 
 /**
- * `npm run bench:checker`: checks the speed and memory goals, measuring each row in a separate process.
+ * `npm run bench -- checker`: checks the speed and memory goals, measuring each row in a separate process.
  *
  * Exits with code 1 if a goal is missed.
  */
-const usage = `usage: bench:checker [--data DIR] [--row TEXT] [--baseline DIR]
+const usage = `usage: npm run bench -- checker [--data DIR] [--row TEXT] [--baseline DIR]
   --data       folder of recorded histories (default ../shared/data/histories)
   --row        only rows whose name contains this
   --baseline   a built checkout to compare with this one in the explanation rows`;

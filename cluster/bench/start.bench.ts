@@ -25,7 +25,7 @@ const { values, positionals } = parseArgs({
 const rounds = Number(values.rounds ?? (values.baseline ? 3 : 11));
 const known = values.baseline ? Object.keys(firstSteps) : [];
 if (!Number.isInteger(rounds) || rounds < 1 || positionals.some((row) => !known.includes(row))) {
-  console.error("usage: npm run bench:start -- [--rounds N] [--baseline DIR [ci] [demo] [start]]");
+  console.error("usage: npm run bench -- start [--rounds N] [--baseline DIR [ci] [demo] [start]]");
   process.exit(64);
 }
 if (values.baseline)

@@ -6,7 +6,7 @@ import { timePage } from "./time-page.ts";
 import { buildCommand, timeWriting } from "./time-writing.ts";
 
 // Measures how long the report of a large run takes to write, open and scroll, and exits 1 if a goal is missed. `npm run
-// bench:report -- 100000` measures one size only.
+// bench -- report 100000` measures one size only.
 
 type Goals = {
   readonly operations: number;

@@ -23,7 +23,7 @@ export async function showRun(plan: RunPlan, planted: Planted): Promise<void> {
   const { name, capabilities, supports } = plan.driver;
   const driver = { name, capabilities, supports, isSimulated: true, drive };
   const { signal } = new AbortController();
-  const repeat = `npm run bench:black-box -- ${process.argv.slice(2).join(" ")}`;
+  const repeat = `npm run bench -- black-box ${process.argv.slice(2).join(" ")}`;
   const signals = { drainSignal: signal, abortSignal: signal };
   const request = await withFolder({ ...plan, driver, bug: planted.bug, repeat }, signals);
   const result = await executeRun(request);

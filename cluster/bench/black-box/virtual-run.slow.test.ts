@@ -55,7 +55,7 @@ t.test(
 t.test("the search finds bugs that need another variant or a script", async (t) => {
   const builtIn = builtInSystems.find(({ name }) => name === "raft-kv") as ProgramSubject;
   const planBoot = await planSearch(builtIn);
-  // This shows that the bugs are within reach. `npm run bench:black-box` measures how soon they are found.
+  // This shows that the bugs are within reach. `npm run bench -- black-box` measures how soon they are found.
   const settings = { budgetMs: 3_600_000, firstSeed: 1 } as const;
 
   for (const id of ["M33", "M8", "M17"]) {

@@ -1,6 +1,6 @@
 // Compares the CPU time of the search with that of another checkout. The two alternate, so that other load affects both.
 //
-//   npm run bench:compare-search -- DIR [--rounds 3] [--runs 500] [--bugs M8,M25]
+//   npm run bench -- compare-search DIR [--rounds 3] [--runs 500] [--bugs M8,M25]
 import { parseArgs } from "node:util";
 import { median } from "../../../reports/median.ts";
 import { parseInteger } from "../../cli/terminal/inputs.ts";

@@ -2,7 +2,7 @@
 // unseen-bugs.json from the subjects' code, without seeing the schedules or the generic workloads.
 // If you work on the search, do not open that file or use --reveal: a bug that you have seen no longer measures anything.
 //
-//   npm run bench:search -- [--runs 1000] [--only U01,U02] [--searches 1] [--checkout DIR] [--out FILE] [--reveal]
+//   npm run bench -- search [--runs 1000] [--only U01,U02] [--searches 1] [--checkout DIR] [--out FILE] [--reveal]
 //
 // With --catalogue, it measures the bugs of `whitewater list bugs` instead, such as --only M14,M51.
 // Results are appended to --out, by commit. The same command resumes them, also with a higher --runs. Uses one core.

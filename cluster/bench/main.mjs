@@ -1,0 +1,44 @@
+// `npm run bench -- [NAME [ARGUMENT...]]` runs one benchmark. Without a name, it runs those of real clusters.
+import { spawnSync } from "node:child_process";
+
+const source = ["--import=tsx", "--conditions=porcupine-source"];
+const heap = ["--max-semi-space-size=64", "--min-semi-space-size=64"];
+const real = "boot nodes throughput disk redis-cluster application suite kubernetes".split(" ");
+
+/** The arguments of Node.js for each benchmark. */
+const benchmarks = new Map([
+  ...[...real, "start", "openapi", "lab"].map((name) => [
+    name,
+    [...source, `cluster/bench/${name}.bench.ts`],
+  ]),
+  ["sim", [...heap, "--expose-gc", "--always-sparkplug", "dist/cluster/bench/sim.bench.bundle.js"]],
+  ["search", ["--import=tsx", "cluster/bench/search/main.ts"]],
+  ["compare-search", ["--import=tsx", "cluster/bench/search/compare.ts"]],
+  [
+    "black-box",
+    [
+      ...heap,
+      "--import=./.ci/typescript.mjs",
+      "--conditions=porcupine-source",
+      "cluster/bench/black-box/main.ts",
+    ],
+  ],
+  ["report", [...source, "reports/bench/report.bench.ts"]],
+  ["checker", [...source, "checker/bench/main.ts"]],
+]);
+
+const [chosen, ...args] = process.argv.slice(2);
+if (chosen !== undefined && !benchmarks.has(chosen)) {
+  console.error(
+    `usage: npm run bench -- [NAME [ARGUMENT...]]\nnames: ${[...benchmarks.keys()].join(", ")}`,
+  );
+  process.exit(chosen === "--help" ? 0 : 64);
+}
+// The benchmark also receives Ctrl-C, and must remove its containers before this process exits.
+process.on("SIGINT", () => {});
+for (const name of chosen === undefined ? real : [chosen]) {
+  const { status } = spawnSync(process.execPath, [...benchmarks.get(name), ...args], {
+    stdio: "inherit",
+  });
+  if (status !== 0) process.exit(status ?? 1);
+}
