@@ -89,6 +89,8 @@ t.test("the user's commands inject faults, and the cluster is healed at the end"
   const { faults } = await run(join(folder, "pauses.yaml"), {
     ...options,
     out: join(folder, "run"),
+    // The second pause ends the run, however slow the machine is.
+    duration: "60s",
     signal: early.signal,
     onProgress: (line) => /^(\[.*\] )?pause n1$/.test(line) && ++pauses === 2 && early.abort(),
   });
