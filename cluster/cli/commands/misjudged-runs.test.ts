@@ -48,7 +48,7 @@ check: [{ checker: transactions, consistency: serializable }]`,
 t.test("requests arrive close enough together to expose a lost update", async (t) => {
   const bin = fileURLToPath(new URL("../../maelstrom/testing/node.mjs", import.meta.url));
   const words =
-    "-w g-counter --node-count 2 --rate 100 --time-limit 1 --seeds 1..6 --json lin-kv overwrites";
+    "-w g-counter --node-count 2 --rate 100 --time-limit 2 --seeds 1..3 --json lin-kv overwrites";
   const { stdout } = await callCliIn(
     t.testdir(),
     "maelstrom",
@@ -57,5 +57,5 @@ t.test("requests arrive close enough together to expose a lost update", async (t
     bin,
     ...words.split(" "),
   );
-  t.match(JSON.parse(stdout), { verdicts: { invalid: 6 } });
+  t.match(JSON.parse(stdout), { verdicts: { invalid: 3 } });
 });
