@@ -1,32 +1,33 @@
-import type { Written } from "../../workloads/situations/situation.ts";
+import { type Entry, inject, kill } from "../../workloads/situations/step.ts";
 import type { Capability } from "../interfaces/control.ts";
 
 /** The entry of a schedule for each name in `--nemesis` and `survives`. Maelstrom has only the first. */
 const entries: Readonly<
-  Record<string, (nodes: number, names: readonly string[]) => Written | false>
+  Record<string, (nodes: number, names: readonly string[]) => Entry | false>
 > = {
   partition: (nodes) =>
-    nodes > 1 && {
+    nodes > 1 &&
+    inject({
       fault: "partition",
       // The ring needs three nodes to cut a link, and the third needs four.
       shape: ["isolate", "halves", "majorities-ring", "minority-third"].slice(0, nodes),
-    },
-  "one-way": (nodes) => nodes > 1 && { fault: "partition", shape: "one-way" },
+    }),
+  "one-way": (nodes) => nodes > 1 && inject({ fault: "partition", shape: "one-way" }),
   loss: lossyLinks,
   duplicate: (nodes, names) => !names.includes("loss") && lossyLinks(nodes, names),
-  delay: (nodes) => nodes > 1 && { fault: "slow-links", nodes: "all", delayUpTo: "10ms..2s" },
-  late: (nodes) => nodes > 1 && { fault: "late-messages", withhold: "0%" },
-  pause: () => ({ fault: "pause", nodes: "random" }),
-  clock: () => ({ fault: "clock", nodes: "random", offset: "-10s..10s" }),
-  kill: () => ({ fault: "kill", nodes: ["random", "random", "all"] }),
+  delay: (nodes) =>
+    nodes > 1 && inject({ fault: "slow-links", nodes: "all", delayUpTo: "10ms..2s" }),
+  late: (nodes) => nodes > 1 && inject({ fault: "late-messages", withhold: "0%" }),
+  pause: () => inject({ fault: "pause", nodes: "random" }),
+  clock: () => inject({ fault: "clock", nodes: "random", offset: "-10s..10s" }),
+  kill: () => kill({ nodes: ["random", "random", "all"] }),
 };
 
 /** One entry covers both names, because a link can have only one such fault at a time. */
-function lossyLinks(nodes: number, names: readonly string[]): Written | false {
-  const [loss, duplicates] = ["loss", "duplicate"].map((name) =>
-    names.includes(name) ? "5%..40%" : "0%",
-  );
-  return nodes > 1 && { fault: "lossy-links", nodes: "all", loss, duplicates };
+function lossyLinks(nodes: number, names: readonly string[]): Entry | false {
+  const share = (name: string): string => (names.includes(name) ? "5%..40%" : "0%");
+  const [loss, duplicates] = [share("loss"), share("duplicate")];
+  return nodes > 1 && inject({ fault: "lossy-links", nodes: "all", loss, duplicates });
 }
 
 export const faultNames: readonly string[] = Object.keys(entries);
@@ -50,7 +51,7 @@ export const capabilities: readonly Capability[] = [
 ];
 
 /** The faults with these names, without times. A single node has no network faults. */
-export function faultsOf(names: readonly string[], nodes: number): Written[] {
+export function faultsOf(names: readonly string[], nodes: number): Entry[] {
   return names.flatMap((name) => entries[name]?.(nodes, names) || []);
 }
 

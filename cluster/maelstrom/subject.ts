@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { defaultContention } from "../../workloads/groups-and-phases.ts";
 import { nodesMax } from "../../workloads/reader/registries.ts";
-import { lastFault } from "../../workloads/situations/of-clusters.ts";
 import { ofPrograms } from "../../workloads/situations/of-programs.ts";
+import { lastFault } from "../../workloads/situations/situation.ts";
 import { parseDurationMs } from "../../workloads/yaml/units.ts";
 import type { Mapping } from "../../workloads/yaml/yaml-source.ts";
 import type { ProgramSubject } from "../interfaces/subject.ts";

@@ -1,8 +1,9 @@
 import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
-import { type Entry, ms, type Setting } from "./draw-schedule.ts";
+import { type FaultStep, inject, isolate } from "../situations/step.ts";
+import { ms, type Setting } from "./draw-schedule.ts";
 
 /** Chooses a few faults that follow protocol events. `kinds` are the subject's kinds of event. */
-export function drawTriggers(setting: Setting, kinds: readonly string[], rng: Rng): Entry[] {
+export function drawTriggers(setting: Setting, kinds: readonly string[], rng: Rng): FaultStep[] {
   const { failoverMs, faults, voters } = setting;
   if (kinds.length === 0) return [];
   const tolerated = reactions(setting).filter(({ fault }) => faults.includes(fault));
@@ -22,7 +23,7 @@ export function drawTriggers(setting: Setting, kinds: readonly string[], rng: Rn
   const count = Math.ceil(kinds.length / (voters === 1 ? 1 : rng.pick([1, 2, 3])));
   const event = count === kinds.length ? "any" : rng.shuffle(kinds).slice(0, count);
   const pace = rng.pick([0.5, 1, 2]);
-  const sampled = chosen.map((entry) => {
+  const sampled = chosen.map((entry): FaultStep => {
     const forMs = failoverMs * rng.pick([0.02, 0.3, 1, 2, 3]);
     // Together, the entries fire about once in `pace` failovers, if half of the kinds happen all the time.
     const oncePer = ms((pace * failoverMs * chosen.length * count) / 4);
@@ -39,14 +40,14 @@ export function drawTriggers(setting: Setting, kinds: readonly string[], rng: Rn
 }
 
 /** One fault of a chain. Its times are in failovers. */
-type Link = Entry & {
+type Link = FaultStep & {
   readonly on: string;
   readonly oncePer: number;
   readonly within: number;
   readonly lasts: readonly [number, number];
 };
 
-function entryOf({ on, oncePer, within, lasts, ...entry }: Link, failoverMs: number): Entry {
+function entryOf({ on, oncePer, within, lasts, ...entry }: Link, failoverMs: number): FaultStep {
   return {
     ...entry,
     when: { event: on, oncePer: `${Math.round(oncePer * failoverMs)}ms` },
@@ -78,7 +79,7 @@ const unaware = [handOver, cutOffLeader];
 /** A handover is lost, so that `late-messages` can deliver it after the leader has given up on it. */
 const lostHandOver: readonly Link[] = [
   { ...handOver, to: "n2", oncePer: 0, every: "1200ms" },
-  { ...cutOffLeader, shape: "isolate", nodes: "n2", on: "send timeoutNow", lasts: [0.8, 1] },
+  { ...cutOffLeader, ...isolate({ nodes: "n2" }), on: "send timeoutNow", lasts: [0.8, 1] },
   cutOffLeader,
 ];
 
@@ -88,12 +89,12 @@ function leaseTriggers(
   kinds: readonly string[],
   isPossible: (link: Link) => boolean,
   rng: Rng,
-): Entry[] {
+): FaultStep[] {
   if (!unaware.every(isPossible)) return [];
   if (lostHandOver.every(isPossible) && rng.chance(2, 3))
     return lostHandOver.map((link) => entryOf(link, failoverMs));
   const event = kinds.filter((kind) => kind.startsWith("send "));
-  const delay = {
+  const delay: FaultStep = {
     fault: "clog",
     from: "event-node",
     to: ["follower", "minority"],
@@ -106,19 +107,23 @@ function leaseTriggers(
 /** Each fault of a chain causes the event that the next one waits for. Independent entries rarely line up like this. */
 function chains({ nodes, voters }: Setting): (readonly Link[])[] {
   const shape = nodes > 3 ? "leader-in-minority" : "isolate-leader";
-  const depose = {
+  const depose: Link = {
     fault: "partition",
     shape,
     on: "apply",
     oncePer: 2,
     within: 0,
     lasts: [1.5, 2.5],
-  } as const;
+  };
   const self = { ...soon, nodes: "event-node" };
   const back = { ...soon, fault: "transfer", to: "event-node" };
   const crash: Link = { ...self, fault: "power-loss", on: "apply", oncePer: 1.5, within: 0 };
   const failAtOnce: Link = { ...self, fault: "power-loss", on: "leader", within: 0.2 };
-  const comeback = [depose, { ...back, on: "truncate", oncePer: 0 }, { ...back, on: "deposed" }];
+  const comeback: Link[] = [
+    depose,
+    { ...back, on: "truncate", oncePer: 0 },
+    { ...back, on: "deposed" },
+  ];
   // A node crashes again while it recovers, or the leader fails before that node has caught up.
   const local: Link[][] = [[crash, { ...self, fault: "power-loss", on: "start" }]];
   if (voters === 1) return local;
@@ -133,21 +138,17 @@ function chains({ nodes, voters }: Setting): (readonly Link[])[] {
     // A new leader fails before it has established itself.
     [depose, failAtOnce],
     // When it restarts, it can reach only some of the nodes that know about its election.
-    [
-      depose,
-      { ...failAtOnce, within: 0.7 },
-      { ...soon, fault: "partition", shape: "isolate", on: "start", lasts: [1, 2] },
-    ],
+    [depose, { ...failAtOnce, within: 0.7 }, { ...soon, ...isolate(), on: "start", lasts: [1, 2] }],
     [
       depose,
       { ...soon, fault: "kill", nodes: "majority", on: "leader", within: 0.3, lasts: [0, 1] },
     ],
-    [depose, { ...self, fault: "partition", shape: "isolate", on: "leader", lasts: [1, 2] }],
+    [depose, { ...self, ...isolate(), on: "leader", lasts: [1, 2] }],
   ];
 }
 
-function reactions({ nodes, voters }: Setting): Entry[] {
-  const local: Entry[] = [
+function reactions({ nodes, voters }: Setting): FaultStep[] {
+  const local: FaultStep[] = [
     { fault: "kill", nodes: "event-node" },
     { fault: "power-loss", nodes: ["event-node", "event-node", "majority", "all"] },
     { fault: "pause", nodes: "event-node" },
@@ -155,15 +156,13 @@ function reactions({ nodes, voters }: Setting): Entry[] {
   if (voters === 1) return local;
   return [
     ...local,
-    { fault: "partition", shape: "isolate", nodes: "event-node" },
+    isolate({ nodes: "event-node" }),
     { fault: "partition", shape: nodes > 3 ? "leader-in-minority" : "isolate-leader" },
     { fault: "clog", nodes: "event-node" },
     { fault: "clog", from: "event-node", to: ["follower", "leader"] },
     { fault: "transfer", to: ["event-node", "follower"] },
-    ...(voters > 2 ? [true, false] : []).map((handover) => ({
-      fault: "membership",
-      nodes: ["event-node", "leader"],
-      handover,
-    })),
+    ...(voters > 2 ? [true, false] : []).map((handover) =>
+      inject({ fault: "membership", nodes: ["event-node", "leader"], handover }),
+    ),
   ];
 }

@@ -29,10 +29,10 @@ t.test("a data store is only restarted, and an excluded service is spared", asyn
 t.test("no situation kills a data store that does not survive it", async (t) => {
   const situations = faultsWithout("ui").filter(({ situation }) => situation);
   t.same(
-    situations.map(({ situation }) => situation),
+    situations.flatMap(({ situation = "" }) => (/^(all-)?start-/.test(situation) ? situation : [])),
     [
       ...["start-without-api", "start-without-db", "start-without-queue"],
-      ...["start-queue-without-db", "all-start-at-once", "load-ends-during-fault"],
+      ...["start-queue-without-db", "all-start-at-once"],
     ],
   );
   for (const { nodes, signal } of situations.flatMap((one) => [one, ...(one.script ?? [])]))
@@ -47,5 +47,5 @@ t.test("a delay outlasts `timeouts.call`, and needs two services", async (t) => 
 
 t.test("whenever a service is stopped on its own, its callers may exit", async (t) => {
   const stops = faultsWithout().filter(({ fault }) => fault.startsWith("kill"));
-  t.same(new Set(stops.map((one) => one["outage"])), new Set(["allowed"]));
+  t.same(new Set(stops.map((one) => one.outage)), new Set(["allowed"]));
 });

@@ -3,7 +3,8 @@ import { callDefaultMs } from "../../cluster/interfaces/timeouts.ts";
 import { sparedServices } from "../../cluster/interfaces/topology.ts";
 import { failures } from "../../nemesis/faults/fail-requests.ts";
 import { formatDuration } from "../yaml/units.ts";
-import { allLoseApi, isOnKubernetes, type Situation, type Written } from "./situation.ts";
+import { allLoseApi, isOnKubernetes, type Situation } from "./situation.ts";
+import { type Entry, gracefully, inject, kill, noService, type Step } from "./step.ts";
 
 /**
  * Workers must keep up with the rate, or a fault would hit calls from long before it. Few, patient clients slow down with the
@@ -14,8 +15,6 @@ export const applicationOperationMs = 5000;
 
 /** Time for a caller to act on its timeout. */
 const marginMs = 500;
-
-const gracefully = { signal: "SIGTERM" };
 
 function servicesOf({ roles = {}, application }: Shape) {
   const { unkillable = [] } = application ?? {};
@@ -33,30 +32,24 @@ function mayStopSeveral(shape: Shape): boolean {
 }
 
 /** With `outage`, a service that exits because it needs the stopped one is started again. */
-const briefly = { for: "200ms", outage: "allowed" };
+const briefly: Step = { for: "200ms", ...noService };
 
-function kill(role: string) {
-  return { fault: "kill", nodes: { role }, ...briefly };
+function killService(role: string): Entry {
+  return kill({ nodes: { role } }, briefly);
 }
 
-const starts = { optional: true, shuffle: "starts", outage: "allowed" };
+const starts: Step = { optional: true, shuffle: "starts", ...noService };
 
 /** `restarted` selects and stops the services that start while `dependency` is down. */
-function startWithout(
-  situation: string,
-  dependency: string,
-  restarted: object,
-  shape: Shape,
-): Written {
-  return {
-    ...{ situation, ...starts, ...kill(dependency) },
-    ...(servicesOf(shape).stores.includes(dependency) && gracefully),
+function startWithout(situation: string, dependency: string, restarted: Step, shape: Shape): Entry {
+  const isStore = servicesOf(shape).stores.includes(dependency);
+  return inject({ situation }, starts, killService(dependency), isStore && gracefully, {
     script: [
-      { fault: "kill", ...restarted, id: "restart" },
+      kill(restarted, { id: "restart" }),
       { heal: "restart" },
       { until: "ready", after: "2s..3s" },
     ],
-  };
+  });
 }
 
 /**
@@ -67,12 +60,13 @@ export const ofApplications: readonly Situation[] = [
   {
     entries: (shape) => {
       const { all, killable } = servicesOf(shape);
-      const stops = all.map((role) => ({ ...kill(role), ...gracefully }));
-      return [...stops, ...killable.map(kill)].map((one) => ({ ...one, shuffle: "services" }));
+      const stops = all.map((role) => inject(killService(role), gracefully));
+      const kills = killable.map(killService);
+      return [...stops, ...kills].map((one) => inject(one, { shuffle: "services" }));
     },
   },
   // A kill gets one chance on each connection, whereas the other faults hit many calls.
-  { applies: hasEdges, entries: () => [1, 2].map(() => ({ fault: "kill-caller", ...briefly })) },
+  { applies: hasEdges, entries: () => [1, 2].map(() => inject({ fault: "kill-caller" }, briefly)) },
   {
     applies: mayStopSeveral,
     entries: (shape) =>
@@ -103,55 +97,59 @@ export const ofApplications: readonly Situation[] = [
     applies: mayStopSeveral,
     entries: (shape) => {
       const { killable, stores } = servicesOf(shape);
-      const stop = (roles: readonly string[]) => ({
-        ...{ fault: "kill", nodes: [roles.map((role) => ({ role }))], outage: "allowed" },
-        ...(roles === stores && gracefully),
-      });
+      const stop = (roles: readonly string[]) => {
+        const nodes = [roles.map((role) => ({ role }))];
+        return kill({ nodes }, noService, roles === stores && gracefully);
+      };
       const [first, second] = [killable, stores].filter(({ length }) => length > 0).map(stop);
-      const script = second && { script: [{ ...second, id: "stores" }] };
-      return first
-        ? [{ situation: "all-start-at-once", ...starts, ...first, for: "200ms", ...script }]
-        : [];
+      if (first === undefined) return [];
+      const all = inject({ situation: "all-start-at-once" }, starts, first, { for: "200ms" });
+      return [inject(all, second && { script: [{ ...second, id: "stores" }] })];
     },
   },
   // Unlike a restart, a new pod has a new address.
   {
     applies: (shape) => isOnKubernetes(shape) && servicesOf(shape).all.length > 0,
     entries: (shape) => [
-      ...servicesOf(shape).all.map((role) => ({
-        ...(shape.roles?.[role]?.length === 1
-          ? { situation: `${role}-pod-deleted`, fault: "delete-pod" }
-          : { situation: `rollout-of-${role}`, fault: "rollout" }),
-        ...{ nodes: { role }, ...briefly, shuffle: "pods" },
-      })),
-      { situation: "pod-evicted", fault: "evict-pod", nodes: "random", ...briefly },
+      ...servicesOf(shape).all.map((role) =>
+        inject(
+          shape.roles?.[role]?.length === 1
+            ? { situation: `${role}-pod-deleted`, fault: "delete-pod" }
+            : { situation: `rollout-of-${role}`, fault: "rollout" },
+          { nodes: { role }, ...briefly, shuffle: "pods" },
+        ),
+      ),
+      inject({ situation: "pod-evicted", fault: "evict-pod", nodes: "random" }, briefly),
       allLoseApi,
     ],
   },
   {
     entries: (shape) => {
       const { callMs = callDefaultMs } = shape.timeouts;
-      const onEdges = [
+      const onEdges: Step[] = [
         { fault: "delay-responses", for: formatDuration(callMs + marginMs) },
         { fault: "drop-requests", for: "500ms" },
         { fault: "refuse-requests", for: "1s" },
         { fault: "lose-responses", for: "1200ms" },
-        ...(shape.application?.standIns?.length ? failures : []).map((one) => ({
-          fault: "fail-requests",
-          with: one,
-          for: "1s",
-        })),
+        ...(shape.application?.standIns?.length ? failures : []).map((one) =>
+          inject({ fault: "fail-requests", with: one, for: "1s" }),
+        ),
       ];
       return [
-        { fault: "lose-messages", replies: "20%", for: "1s" },
+        inject({ fault: "lose-messages", replies: "20%", for: "1s" }),
         ...(hasEdges(shape) ? onEdges : []),
-      ].map((one) => ({ ...one, shuffle: "calls" }));
+      ].map((one) => inject(one, { shuffle: "calls" }));
     },
   },
   {
     applies: hasEdges,
     entries: () => [
-      { situation: "load-ends-during-fault", fault: "refuse-requests", until: "end", for: "1s" },
+      inject({
+        situation: "load-ends-during-fault",
+        fault: "refuse-requests",
+        until: "end",
+        for: "1s",
+      }),
     ],
   },
 ];

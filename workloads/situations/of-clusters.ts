@@ -1,37 +1,41 @@
 import type { Shape } from "../../cluster/interfaces/shape.ts";
 import { nodesBehind, spareCount } from "../../cluster/interfaces/topology.ts";
 import { formatDuration } from "../yaml/units.ts";
-import { allLoseApi, isOnKubernetes, type Situation, type Written } from "./situation.ts";
+import { allLoseApi, isOnKubernetes, killTwice, lastFault, type Situation } from "./situation.ts";
+import { type Entry, inject, isolate, kill, noService, type Part, type Step } from "./step.ts";
 
-const noService = { outage: "allowed" };
-const isolate = { fault: "partition", shape: "isolate" };
-const loseMessages = { fault: "lose-messages", replies: "10%", for: "3s" };
-const slowLinks = { fault: "slow-links", delayUpTo: "100ms" };
-const slowCluster = {
-  ...slowLinks,
-  ...noService,
+const loseMessages = inject({ fault: "lose-messages", replies: "10%", for: "3s" });
+const slowLinks = inject({ fault: "slow-links", delayUpTo: "100ms" });
+const slowCluster = inject(slowLinks, noService, {
   nodes: "all",
   direction: "both",
   delayUpTo: "250ms",
   for: "500ms",
-};
-const powerLoss = { fault: "power-loss", survives: "none" };
+});
+const killLeader = kill({ nodes: "leader" }, noService);
+const isolateFollower = isolate({ nodes: "follower" }, noService);
+const powerLoss = inject({ fault: "power-loss", survives: "none" });
 /** A store that syncs on a timer may have done so just before one of them. */
-const blackouts = (): Written[] => [1, 2].map(() => ({ ...powerLoss, nodes: "all", for: "1s" }));
+const blackouts = () => [1, 2].map(() => inject(powerLoss, { nodes: "all", for: "1s" }));
 
 /** How long a fault on the leader lasts. */
-function untilFailover({ hasFailover, timeouts }: Shape) {
+function untilFailover({ hasFailover, timeouts }: Shape): Step {
   return hasFailover
     ? { until: "failover", for: formatDuration(timeouts.failoverMs) }
     : { for: "8s" };
 }
 
-/** The keys of a situation that runs if there is time. */
-function optional(situation: string, shape: Shape) {
-  return { situation, optional: true, shuffle: "situations", ...withinNeeds(shape) };
+/** A fault that leaves the leader partly connected. It waits for a failover, but the system owes none. */
+function hinderLeader(shape: Shape, fault: Step): Entry {
+  return inject(fault, noService, untilFailover(shape));
 }
 
-function withinNeeds({ allowsRestartAll, nodes }: Shape) {
+/** A situation that runs if there is time. */
+function optional(situation: string, shape: Shape, ...parts: readonly Part[]): Entry {
+  return inject({ situation, optional: true, shuffle: "situations" }, withinNeeds(shape), ...parts);
+}
+
+function withinNeeds({ allowsRestartAll, nodes }: Shape): Part {
   return !allowsRestartAll && nodes.length > 1 && { unless: "unavailable" };
 }
 
@@ -67,59 +71,48 @@ function mayLeadByApi({ kubernetes }: Shape): boolean {
 }
 
 /** An isolated pod still reaches the API server, so a system that may use it owes no failover. */
-function isolateLeader(shape: Shape) {
-  return { fault: "partition", shape: "isolate-leader", ...(mayLeadByApi(shape) && noService) };
+function isolateLeader(shape: Shape): Entry {
+  return inject({ fault: "partition", shape: "isolate-leader" }, mayLeadByApi(shape) && noService);
 }
 
 /** A new pod may be ready before a failover is due, so none is awaited. These come late, because a pod may lose its data. */
 const replacePods: Situation = {
   applies: isOnKubernetes,
-  entries: ({ nodes, roles = {} }) =>
-    [
-      {
-        situation: "leader-pod-deleted",
-        fault: "delete-pod",
-        nodes: nodes.length === 1 ? "all" : "leader",
-      },
+  entries: ({ nodes, roles = {} }) => {
+    const leader = nodes.length === 1 ? "all" : "leader";
+    const replacements: Step[] = [
+      { situation: "leader-pod-deleted", fault: "delete-pod", nodes: leader },
       { situation: "pod-evicted", fault: "evict-pod", nodes: "random" },
-      ...Object.entries(roles).flatMap(([role, { length }]) =>
-        length > 1 ? { situation: `rollout-of-${role}`, fault: "rollout", nodes: { role } } : [],
+      ...Object.entries(roles).flatMap(([role, { length }]): Step[] =>
+        length > 1 ? [{ situation: `rollout-of-${role}`, fault: "rollout", nodes: { role } }] : [],
       ),
-    ].map((one) => ({ ...one, for: "500ms" })),
+    ];
+    return replacements.map((one) => inject(one, { for: "500ms" }));
+  },
 };
 
-function killPeersOf(peers: string) {
-  return { fault: "kill", nodes: { peers }, ...noService };
+function killPeersOf(peers: string): Entry {
+  return kill({ nodes: { peers } }, noService);
 }
 
-function restartInterrupted(shape: Shape): Written {
+function restartInterrupted(shape: Shape): Entry {
   const node = shape.nodes.length === 1 ? "all" : shape.hasFailover ? "follower" : "leader";
-  return {
-    ...optional("restart-interrupted", shape),
-    ...{ fault: "kill", nodes: node, for: "500ms..2s" },
-    script: [{ heal: "kill" }, { after: "0ms..300ms", fault: "kill", nodes: node, id: "again" }],
-  };
+  return optional("restart-interrupted", shape, killTwice(node));
 }
-
-export const lastFault = {
-  situation: "load-ends-during-fault",
-  until: "end",
-  for: "1s..2s",
-} as const;
 
 export const ofOneNode: readonly Situation[] = [
   {
-    entries: (shape) => {
-      const kill = () => ({ fault: "kill", nodes: "all", for: "1s..2s" });
-      const pause = { fault: "pause", nodes: "all", for: "5s" };
-      const faults = [kill(), pause, kill(), loseMessages, kill()];
-      return [...faults.map((one) => ({ ...one, shuffle: "faults" })), restartInterrupted(shape)];
+    entries: () => {
+      const crash = kill({ nodes: "all", for: "1s..2s" });
+      const pause = inject({ fault: "pause", nodes: "all", for: "5s" });
+      const faults = [crash, pause, crash, loseMessages, crash];
+      return faults.map((one) => inject(one, { shuffle: "faults" }));
     },
   },
-  { entries: blackouts },
+  { entries: (shape) => [restartInterrupted(shape), ...blackouts()] },
   { applies: isOnKubernetes, entries: () => [allLoseApi] },
   replacePods,
-  { entries: () => [{ ...lastFault, fault: "kill", nodes: "all" }] },
+  { entries: () => [inject(lastFault, kill({ nodes: "all" }))] },
 ];
 
 /**
@@ -129,48 +122,45 @@ export const ofOneNode: readonly Situation[] = [
 export const ofClusters: readonly Situation[] = [
   {
     entries: (shape) =>
-      ["kill", "pause"].map((fault) => ({
-        ...{ fault, nodes: "leader", shuffle: "leader" },
-        ...untilFailover(shape),
-      })),
+      ["kill", "pause"].map((fault) =>
+        inject({ fault, nodes: "leader", shuffle: "leader" }, untilFailover(shape)),
+      ),
   },
   // Routers keep sending writes to the leader. If they also decide the failover, only the kill causes one.
   {
     applies: mayLeadAlone,
     entries: (shape) => {
       const from = [[{ peers: "leader" }, ...innerNodes(shape)]];
-      const kill = { after: "1s..2s", fault: "kill", nodes: "leader", ...noService };
-      const script = [kill, { heal: "partition" }, { until: "new leader" }];
-      // A lease in the API server outlasts any cut, and a standby that lags far behind may refuse to take over.
-      const length = mayHaveRouters(shape) ? untilFailover(shape) : { for: "500ms" };
+      const lateKill = inject({ after: "1s..2s" }, killLeader);
+      const script: Step[] = [lateKill, { heal: "partition" }, { until: "new leader" }];
       return [
-        {
-          ...{ situation: "leader-cut-off-from-peers", shuffle: "network", ...withinNeeds(shape) },
-          ...{ ...isolate, nodes: "leader", from, ...noService, ...length },
-          ...(shape.hasFailover && shape.isPromised("kill") && { script }),
-        },
+        inject(
+          { situation: "leader-cut-off-from-peers", shuffle: "network" },
+          withinNeeds(shape),
+          isolate({ nodes: "leader", from }, noService),
+          // A lease in the API server outlasts any cut, and a standby that lags far behind may refuse to take over.
+          mayHaveRouters(shape) ? untilFailover(shape) : { for: "500ms" },
+          shape.hasFailover && shape.isPromised("kill") && { script },
+        ),
       ];
     },
   },
   {
     applies: (shape) => !isIsolationOptional(shape),
-    entries: (shape) => [
-      {
-        ...(!mayLeadAlone(shape) && { situation: "leader-cut-off-from-peers" }),
-        ...{ ...isolateLeader(shape), shuffle: "network" },
-        ...untilFailover(shape),
-      },
-    ],
+    entries: (shape) => {
+      const name: Part = !mayLeadAlone(shape) && { situation: "leader-cut-off-from-peers" };
+      return [inject(name, isolateLeader(shape), { shuffle: "network" }, untilFailover(shape))];
+    },
   },
   // The cut outlasts the failover, because a Service may then point to both leaders. A system that ignores it needs no failover.
   {
     applies: isOnKubernetes,
     entries: (shape) => [
-      {
-        ...{ situation: "leader-loses-api-server", shuffle: "network" },
-        ...{ fault: "cut-api", nodes: "leader", ...noService, ...untilFailover(shape) },
-        script: [{ after: "3s..4s" }],
-      },
+      inject(
+        { situation: "leader-loses-api-server", shuffle: "network" },
+        hinderLeader(shape, { fault: "cut-api", nodes: "leader" }),
+        { script: [{ after: "3s..4s" }] },
+      ),
     ],
   },
   {
@@ -178,104 +168,79 @@ export const ofClusters: readonly Situation[] = [
       [
         loseMessages,
         // A random node may have a role without traffic, so that no delay would be seen.
-        { ...slowLinks, ...(shape.roles && { nodes: "all" }), for: "3s" },
-        { fault: "partition", shape: "halves", for: "4s", ...withinNeeds(shape) },
-      ].map((one) => ({ ...one, shuffle: "network" })),
+        inject(slowLinks, shape.roles && { nodes: "all" }, { for: "3s" }),
+        inject({ fault: "partition", shape: "halves", for: "4s" }, withinNeeds(shape)),
+      ].map((one) => inject(one, { shuffle: "network" })),
   },
   {
     entries: ({ roles = {} }) =>
-      Object.keys(roles).flatMap((role) =>
-        [{ fault: "kill" }, isolate].map((fault) => ({
-          ...{ ...fault, nodes: { role, pick: "random" } },
-          ...{ unless: "covered", for: "4s" },
-        })),
-      ),
+      Object.keys(roles).flatMap((role) => {
+        const oneNode: Step = { nodes: { role, pick: "random" }, unless: "covered", for: "4s" };
+        return [kill(oneNode), isolate(oneNode)];
+      }),
   },
   {
     entries: (shape) =>
-      Object.keys(shape.zones ?? {}).map((zone) => ({
-        ...(shape.isPromised("kill") ? { fault: "kill" } : isolate),
-        ...{ nodes: { zone }, unless: "unavailable", ...untilFailover(shape) },
-      })),
+      Object.keys(shape.zones ?? {}).map((zone) => {
+        const lose = shape.isPromised("kill") ? kill : isolate;
+        return lose({ nodes: { zone }, unless: "unavailable" }, untilFailover(shape));
+      }),
   },
   {
     applies: isIsolationOptional,
     entries: (shape) => [
-      {
-        ...optional("leader-isolated", shape),
-        ...{ ...isolateLeader(shape), ...untilFailover(shape) },
-      },
+      optional("leader-isolated", shape, isolateLeader(shape), untilFailover(shape)),
     ],
   },
   {
     entries: (shape) =>
-      innerRoles(shape).map((role) => ({
-        ...optional(`leader-loses-${role}`, shape),
-        ...{ ...isolate, nodes: "leader", from: { role }, ...noService, ...untilFailover(shape) },
-      })),
+      innerRoles(shape).map((role) => {
+        const cut = isolate({ nodes: "leader", from: { role } });
+        return optional(`leader-loses-${role}`, shape, hinderLeader(shape, cut));
+      }),
   },
   {
     applies: ({ nodes }) => nodes.length > 2,
-    entries: (shape) => [
-      {
-        ...optional("leader-loses-one-peer", shape),
-        ...{ ...isolate, nodes: "leader", from: { peers: "leader", pick: "random" } },
-        ...{ ...noService, ...untilFailover(shape) },
-      },
-    ],
+    entries: (shape) => {
+      const cut = isolate({ nodes: "leader", from: { peers: "leader", pick: "random" } });
+      return [optional("leader-loses-one-peer", shape, hinderLeader(shape, cut))];
+    },
   },
   {
-    entries: (shape) => [
-      {
-        ...optional("leader-loses-one-direction", shape),
-        ...{ fault: "partition", shape: "one-way", nodes: "leader" },
-        ...{ ...noService, ...untilFailover(shape) },
-      },
-    ],
+    entries: (shape) => {
+      const cut = inject({ fault: "partition", shape: "one-way", nodes: "leader" });
+      return [optional("leader-loses-one-direction", shape, hinderLeader(shape, cut))];
+    },
   },
   {
     applies: (shape) => shape.hasFailover && mayLoseTwo(shape),
     entries: (shape) => [
-      {
-        ...optional("new-leader-fails", shape),
-        ...{ ...isolateLeader(shape), ...untilFailover(shape) },
+      optional("new-leader-fails", shape, isolateLeader(shape), untilFailover(shape), {
         script: [
           { heal: "partition" },
-          { after: "0ms..500ms", fault: "kill", nodes: "new-leader", ...noService },
+          { after: "0ms..500ms", ...kill({ nodes: "new-leader" }, noService) },
           { until: "new leader" },
         ],
-      },
-      {
-        ...optional("lagging-follower-returns", shape),
-        ...{ ...isolate, nodes: "follower", ...noService, for: "1s..2s" },
-        script: [
-          { fault: "kill", nodes: "leader", ...noService },
-          { heal: "partition" },
-          { until: "new leader" },
-        ],
-      },
+      }),
+      optional("lagging-follower-returns", shape, isolateFollower, {
+        for: "1s..2s",
+        script: [killLeader, { heal: "partition" }, { until: "new leader" }],
+      }),
     ],
   },
   // Slow links widen the time in which a new leader serves requests before it has caught up.
   {
     applies: ({ hasFailover }) => hasFailover,
     entries: (shape) => [
-      {
-        ...optional("failover-on-slow-links", shape),
-        ...slowCluster,
-        script: [{ fault: "kill", nodes: "leader", ...noService }, { until: "new leader" }],
-      },
-      {
-        ...optional("old-leader-messages-arrive-late", shape),
-        ...{
-          fault: "clog",
-          nodes: "leader",
-          direction: "both",
-          ...noService,
-          ...untilFailover(shape),
-        },
-        script: [{ after: "0ms..200ms", heal: "clog" }],
-      },
+      optional("failover-on-slow-links", shape, slowCluster, {
+        script: [killLeader, { until: "new leader" }],
+      }),
+      optional(
+        "old-leader-messages-arrive-late",
+        shape,
+        hinderLeader(shape, { fault: "clog", nodes: "leader", direction: "both" }),
+        { script: [{ after: "0ms..200ms", heal: "clog" }] },
+      ),
     ],
   },
   { entries: (shape) => [restartInterrupted(shape)] },
@@ -283,62 +248,49 @@ export const ofClusters: readonly Situation[] = [
   {
     applies: ({ allowsRestartAll, hasFailover }) => allowsRestartAll && hasFailover,
     entries: (shape) => [
-      {
-        ...optional("old-leader-is-left", shape),
-        ...{ ...isolateLeader(shape), ...untilFailover(shape) },
+      optional("old-leader-is-left", shape, isolateLeader(shape), untilFailover(shape), {
         script: [
-          { fault: "kill", nodes: "leader", id: "old" },
+          kill({ nodes: "leader", id: "old" }),
           { heal: "old" },
           { heal: "partition" },
           { until: "ready", after: "200ms..400ms", ...killPeersOf("leader") },
           { after: "200ms..600ms" },
         ],
-      },
-      {
-        ...optional("lagging-follower-is-left", shape),
-        ...{ ...isolate, nodes: "follower", ...noService, for: "1s..2s" },
+      }),
+      optional("lagging-follower-is-left", shape, isolateFollower, {
+        for: "1s..2s",
         script: [killPeersOf("follower"), { heal: "partition" }, { after: "200ms..600ms" }],
-      },
+      }),
     ],
   },
   {
     applies: ({ allowsRestartAll, nodes }) => allowsRestartAll && nodes.length > 2,
     entries: (shape) => [
-      {
-        ...optional("restart-without-one-node", shape),
-        ...{ ...isolate, nodes: "follower", ...noService, for: "200ms" },
+      optional("restart-without-one-node", shape, isolateFollower, {
+        for: "200ms",
         script: [killPeersOf("follower"), { heal: "kill" }, { until: "ready", after: "1s..2s" }],
-      },
+      }),
     ],
   },
   {
     applies: ({ allowsRestartAll }) => allowsRestartAll,
     entries: (shape) => [
       ...innerRoles(shape).map((role) => startWithout(role, shape)),
-      {
-        ...optional("restart-on-slow-links", shape),
-        ...slowCluster,
-        script: [
-          { fault: "kill", nodes: "all" },
-          { heal: "kill" },
-          { until: "ready", after: "2s..3s" },
-        ],
-      },
-      { fault: "kill", nodes: "all", for: "1s" },
+      optional("restart-on-slow-links", shape, slowCluster, {
+        script: [kill({ nodes: "all" }), { heal: "kill" }, { until: "ready", after: "2s..3s" }],
+      }),
+      kill({ nodes: "all", for: "1s" }),
       ...blackouts(),
     ],
   },
   {
     applies: ({ allowsRestartAll }) => !allowsRestartAll,
-    entries: (shape) => [{ ...powerLoss, nodes: "leader", ...untilFailover(shape) }],
+    entries: (shape) => [inject(powerLoss, { nodes: "leader" }, untilFailover(shape))],
   },
   replacePods,
   {
     entries: (shape) => [
-      {
-        ...{ ...lastFault, ...withinNeeds(shape) },
-        ...(shape.isPromised("partition") ? isolate : { fault: "kill" }),
-      },
+      inject(lastFault, withinNeeds(shape), shape.isPromised("partition") ? isolate() : kill()),
     ],
   },
 ];
@@ -351,12 +303,11 @@ function isIsolationOptional(shape: Shape): boolean {
 }
 
 /** One node of each other role starts while this role is down. */
-function startWithout(role: string, shape: Shape): Written {
+function startWithout(role: string, shape: Shape): Entry {
   const others = Object.keys(shape.roles ?? {}).filter((name) => name !== role);
   const nodes = [others.map((name) => ({ role: name, pick: "random" }))];
-  return {
-    ...optional(`start-without-${role}`, shape),
-    ...{ fault: "kill", nodes: { role }, ...noService, for: "200ms" },
-    script: [{ fault: "kill", nodes, id: "others" }, { heal: "others" }, { after: "2s..4s" }],
-  };
+  return optional(`start-without-${role}`, shape, kill({ nodes: { role } }, noService), {
+    for: "200ms",
+    script: [kill({ nodes, id: "others" }), { heal: "others" }, { after: "2s..4s" }],
+  });
 }

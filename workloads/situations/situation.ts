@@ -1,19 +1,15 @@
 import type { Shape } from "../../cluster/interfaces/shape.ts";
+import { type Entry, inject, kill, type Step } from "./step.ts";
 
-type Step = { readonly fault?: string; readonly [key: string]: unknown };
-
-/** An entry of a sequential schedule, as it is written in YAML. One with a `situation` is a claim of its own. */
-export type Written = Step & { readonly fault: string; readonly script?: readonly Step[] };
-
-/** A row of the default run's table. */
+/** A row of the default run's table. An entry with a `situation` is a claim of its own. */
 export type Situation = {
   /** Default: always. */
   readonly applies?: (shape: Shape) => boolean;
-  readonly entries: (shape: Shape) => readonly Written[];
+  readonly entries: (shape: Shape) => readonly Entry[];
 };
 
 /** The entries of the rows that apply, in order, unless they have a fault that the system does not promise to survive. */
-export function entriesFor(table: readonly Situation[], shape: Shape): Written[] {
+export function entriesFor(table: readonly Situation[], shape: Shape): Entry[] {
   const isPromised = ({ fault }: Step): boolean => fault === undefined || shape.isPromised(fault);
   return table
     .filter(({ applies }) => applies === undefined || applies(shape))
@@ -26,9 +22,17 @@ export function isOnKubernetes({ kubernetes }: Shape): boolean {
 }
 
 /** For systems without a leader to aim at. */
-export const allLoseApi: Written = {
+export const allLoseApi: Entry = inject({
   situation: "pods-lose-api-server",
   fault: "cut-api",
   nodes: "all",
   for: "3s",
-};
+});
+
+export const lastFault: Step = { situation: "load-ends-during-fault", until: "end", for: "1s..2s" };
+
+/** Kills the node again while it starts. */
+export function killTwice(nodes: string): Entry {
+  const again = inject({ after: "0ms..300ms" }, kill({ nodes, id: "again" }));
+  return kill({ nodes, for: "500ms..2s", script: [{ heal: "kill" }, again] });
+}

@@ -1,16 +1,19 @@
+// The pacer runs a sequential schedule at the speed of the system under test. For each entry, it waits until the system has
+// recovered, injects the fault, holds it, runs the entry's script and heals. One round through the entries is a pass.
+//
+// Take `{ fault: kill, nodes: leader, until: failover, for: 30s }`. The pacer waits until writes succeed, and kills the leader
+// n1. If n2 takes over after 3 s, it restarts n1 a few seconds later, long before the 30 s are over. If the kill has no
+// visible effect, the pacer makes another attempt. With several shards, it makes an attempt on the leader of each.
+//
+// A `Budget` limits the optional entries. The pacer decides no verdict: the claims do that, from the records of its faults.
+
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { traitsOf } from "../../known-faults.ts";
 import { aimsAtLeader } from "../../plan/leader-use.ts";
 import type { FaultSpec, Range } from "../../plan/nemesis-spec.ts";
 import { drawMs } from "../../plan/plan-faults.ts";
-import {
-  drawPass,
-  hasRoomForFailover,
-  isEpisode,
-  quietOf,
-  withoutLeader,
-} from "../../plan/sequence.ts";
+import { drawPass, hasRoomForFailover, quietOf, withoutLeader } from "../../plan/sequence.ts";
 import { callLimitMs } from "../../targets/edges.ts";
 import { namesRole, withCast } from "../../targets/roles.ts";
 import type { Seat } from "../../verdict/seat.ts";
@@ -19,6 +22,7 @@ import { poll, type Routine, resultOf, sleep } from "../interpreter.ts";
 import type { NemesisOptions } from "../nemesis-options.ts";
 import type { Scope } from "../scope.ts";
 import type { Task, Turn } from "../tasks.ts";
+import { type Budget, budgetOf } from "./budget.ts";
 import { Episode } from "./episode.ts";
 import { forEachEdge, rerouted } from "./pace-edges.ts";
 import { Recovery } from "./recovery.ts";
@@ -39,13 +43,8 @@ const passesMax = 3;
 const holdMsMin = 1000;
 /** A fault whose effect was not seen is tried this often in total. */
 const attemptsMax = 3;
-/** In one pass, no optional entry starts after the others have taken this long, and this share of the pass. A slow system needs the share. */
-const optionalMax = { ms: 35_000, share: 0.25 };
 /** In a load with a duration, optional entries leave this much time to each of the others. */
 const attemptMs = 4000;
-
-/** The fresh keys of an episode get some values before its first fault. */
-const freshKeysMs: Range = { from: 100, to: 400 };
 
 type Load = NonNullable<NemesisOptions["sequence"]>;
 
@@ -57,7 +56,7 @@ type Attempt = {
   readonly seat?: string;
 };
 
-/** The leaves of a sequential schedule. Each fault starts when the system has recovered from the previous one. */
+/** The leaves of a sequential schedule. */
 export class Pacer {
   /** Decides whether another pass follows. Otherwise ends a load that has no duration. */
   readonly endPass: Task = { run: () => this.#endPass(), stop: () => this.#skipPending() };
@@ -73,14 +72,13 @@ export class Pacer {
   #gapMs: number;
   /** The seats that have had their turn. */
   readonly #tried = new Set<string>();
-  /** The entries of this pass, its start, and the time that its optional ones have taken. */
+  /** The entries of this pass. */
   #order: readonly FaultSpec[] = [];
-  #passMs = 0;
-  #optionalMs = 0;
   /** Whether the system has recovered, and no fault has begun since. */
   #isRested = false;
   /** What the system lacked, if the load ends because it did not recover. */
   #stuck: string | undefined;
+  readonly #budget: Budget;
   readonly #takeovers: Takeovers;
   readonly #recovery: Recovery;
 
@@ -90,6 +88,7 @@ export class Pacer {
     this.#entries = entries;
     this.#load = load;
     this.#rng = rng;
+    this.#budget = budgetOf(scope, rng);
     this.#recovery = new Recovery(scope, load, rng);
     this.#takeovers = new Takeovers(scope, load.leadership);
     this.#endMs = scope.startedNs / 1e6 + durationMs - spec.quiet.lastMs;
@@ -100,9 +99,7 @@ export class Pacer {
   /** Returns the entries of the next pass, in order. */
   readonly beginPass = (): readonly FaultSpec[] => {
     this.#order = drawPass(this.#entries, this.#rng.fork(`pass-${this.#pass}`));
-    this.#passMs = this.#scope.nowMs();
-    // The limit of a search spans its passes.
-    if (this.#scope.options.spec.episodes === undefined) this.#optionalMs = 0;
+    this.#budget.beginPass();
     return this.#order;
   };
 
@@ -123,7 +120,7 @@ export class Pacer {
     later.unshift(...Array<FaultSpec>(turn?.leftCount ?? 0).fill(entry));
     const own =
       entry.optional && !this.#hasSpareTime(later.length) ? [] : forEachEdge(scope, entry);
-    if (own.length === 0 && isEpisode(scope.options.spec, entry)) return true;
+    if (own.length === 0 && this.#budget.omitsAtOnce(entry)) return true;
     this.#pending = [...this.#inOrder(entry, own), ...later].map((one) => ({
       entry: one,
       count: 1,
@@ -136,7 +133,7 @@ export class Pacer {
       task.obstacle = "the fault was skipped";
       yield* sleep(pollMs);
     }
-    if (entry.optional) this.#optionalMs += scope.nowMs() - startedMs;
+    if (entry.optional) this.#budget.spend(scope.nowMs() - startedMs);
     // A pass must take time even if it leaves everything out.
     if (own.length === 0) yield* sleep(pollMs);
     return true;
@@ -196,11 +193,7 @@ export class Pacer {
   /** Whether an optional entry may start, with this many other attempts to follow it. */
   #hasSpareTime(laterCount: number): boolean {
     const leftMs = this.#endMs - this.#scope.nowMs();
-    const { episodes } = this.#scope.options.spec;
-    const spareMs = episodes
-      ? (episodes.limitMs ?? Infinity)
-      : Math.max(optionalMax.ms, optionalMax.share * (this.#scope.nowMs() - this.#passMs));
-    return this.#optionalMs < spareMs && leftMs >= (laterCount + 2) * attemptMs;
+    return this.#budget.hasTime() && leftMs >= (laterCount + 2) * attemptMs;
   }
 
   *#endPass(): Routine<boolean> {
@@ -233,10 +226,9 @@ export class Pacer {
 
   #skipPending(): void {
     if (this.#pass > 1) return;
-    const { episodes } = this.#scope.options.spec;
-    for (const { fault, parameters, optional } of new Set(this.#pending.map(({ entry }) => entry)))
-      if (!namesRole(parameters, "each") && (!optional || episodes))
-        this.#scope.skipRest(fault, this.#stuck);
+    for (const entry of new Set(this.#pending.map((one) => one.entry)))
+      if (!namesRole(entry.parameters, "each") && this.#budget.recordsSkip(entry))
+        this.#scope.skipRest(entry.fault, this.#stuck);
   }
 
   /** A later restart would repair a client that never reconnects, and hide the bug. So the load ends if an application or a search is stuck. */
@@ -260,8 +252,11 @@ export class Pacer {
     const scope = this.#scope;
     const id = scope.injector.ids.next(entry.fault, [entry, each, guessed, seat]);
     const episode = new Episode(entry, guessed ?? leader, {
-      ...{ scope, leadership: this.#load.leadership, takeovers: this.#takeovers },
-      ...{ rng: this.#rng.fork(`${id}/steps`), recovery: this.#recovery },
+      scope,
+      leadership: this.#load.leadership,
+      takeovers: this.#takeovers,
+      rng: this.#rng.fork(`${id}/steps`),
+      recovery: this.#recovery,
       recoveryMs: this.#load.recoveryMs,
     });
     const draw = { ...withCast(entry, { ...episode.cast, each }), rng: this.#rng.fork(id) };
@@ -272,10 +267,7 @@ export class Pacer {
       return entry.optional && !scope.admission.exclusions.has(target)
         ? undefined
         : scope.skip(entry.fault, target, id, entry.situation);
-    if (isEpisode(scope.options.spec, entry)) {
-      this.#load.onEpisode?.(entry.load, guessed ?? leader);
-      yield* sleep(drawMs(freshKeysMs, this.#rng));
-    }
+    yield* this.#budget.prepare(entry, guessed ?? leader);
     const isGuess = guessed !== undefined && guessed !== leader;
     const { until, situation, forMs } = entry;
     const run = scope.begin({

@@ -1,16 +1,16 @@
 import type { Shape } from "../../../cluster/interfaces/shape.ts";
 import { spareCount } from "../../../cluster/interfaces/topology.ts";
-import { lastFault } from "../../situations/of-clusters.ts";
-import type { Plot, Step } from "./plot.ts";
+import { lastFault } from "../../situations/situation.ts";
+import { inject, isolate, kill, noService, type Step } from "../../situations/step.ts";
+import type { Plot } from "./plot.ts";
 
 /** The steps of an episode that a random choice of faults would rarely form. */
 type Attack = readonly Step[];
 
-const noService = { outage: "allowed" };
-const isolate = { fault: "partition", shape: "isolate", ...noService };
-const kill = { fault: "kill", ...noService };
-const slowDisk = { fault: "disk", kind: "slow", slowBy: "50ms..300ms" };
-const hindrances = [
+export const slowDisk: Step = { fault: "disk", kind: "slow", slowBy: "50ms..300ms" };
+export const powerLoss: Step = { fault: "power-loss", survives: ["none", "torn"] };
+export const diskErrors: Step = { fault: "disk", kind: ["full", "write-errors"] };
+const hindrances: readonly Step[] = [
   { fault: "lossy-links", direction: "both", loss: "20%..50%" },
   { fault: "slow-links", direction: "both", delayUpTo: "50ms..300ms" },
   slowDisk,
@@ -41,15 +41,16 @@ function scriptsFor({ allowsRestartAll, groups, shards }: Shape): Attack[] {
  * and never hits the reconnection.
  */
 const flakyEdge: Attack = [{ fault: "lose-responses", ...noService }, { after: "6s..12s" }];
+/** Most clients have used up their retries by its end. */
+const closedEdge: Attack = [{ fault: "refuse-requests", ...noService }, { after: "4s..8s" }];
 
 /** The attacks on an application whose services call each other. One that is listed twice is twice as likely. */
 export const attacksOnCalls: readonly Plot[] = [
   ...Array<Attack>(4).fill(flakyEdge),
-  // Most clients have used up their retries by then.
-  [{ fault: "refuse-requests", ...noService }, { after: "4s..8s" }],
+  closedEdge,
 ].map((steps) => ({ steps }));
 
-const depose: Attack = [{ ...isolate, nodes: "leader" }, { until: "new leader" }];
+const depose: Attack = [isolate(noService, { nodes: "leader" }), { until: "new leader" }];
 
 /** Ordinary clients soon block on an isolated leader, and then give up. So they miss its wrong responses. */
 const onDeposedLeader: readonly Plot[] = [
@@ -67,14 +68,14 @@ const onDeposedLeader: readonly Plot[] = [
 ];
 
 /** The last entry of a boot. The replicas must agree after the restart, without a write that would prompt them. */
-export const crashWithLaggingNode: Step = {
-  ...{ ...lastFault, ...kill, nodes: "follower" },
-  script: [{ ...kill, nodes: { peers: "follower" }, id: "peers" }, { after: "500ms" }],
-};
+export const crashWithLaggingNode: Step = inject(lastFault, kill(noService), {
+  nodes: "follower",
+  script: [kill(noService, { nodes: { peers: "follower" }, id: "peers" }), { after: "500ms" }],
+});
 
 /** Service is owed. Only a system that blocks on its peer keeps the fault beyond the recovery limit. */
 const followerStaysDown: Attack = [
-  { fault: "kill", nodes: { peers: "leader", pick: "random" }, unless: "unavailable" },
+  kill({ nodes: { peers: "leader", pick: "random" }, unless: "unavailable" }),
   { after: "1s" },
   { until: { writes: 1 }, after: "1s" },
 ];
@@ -82,12 +83,12 @@ const followerStaysDown: Attack = [
 /** A node falls behind or diverges, and catches up with difficulty. Then its peers restart, so that it may lead and show its state. */
 function rejoin(victim: string, hindrance: Step): Attack {
   return [
-    { ...isolate, nodes: victim },
+    isolate(noService, { nodes: victim }),
     victim === "leader" ? { until: "new leader" } : { after: "500ms..1s" },
     { after: "100ms..1s", ...hindrance, ...noService, nodes: victim, id: "hindrance" },
     { heal: "partition" },
     { after: "500ms..1500ms", heal: "hindrance" },
-    { after: "100ms..300ms", ...kill, nodes: { peers: victim } },
+    { after: "100ms..300ms", ...kill(noService, { nodes: { peers: victim } }) },
     { after: "200ms..600ms", heal: "kill" },
   ];
 }
@@ -98,23 +99,24 @@ function rejoin(victim: string, hindrance: Step): Attack {
  */
 function quorumChanges(victim: string, lagging: readonly string[]): Attack[] {
   const after = "300ms..1s";
-  const side = { nodes: [[victim, ...lagging]], from: { peers: victim } };
-  const loseOthers = { ...isolate, ...side, id: "others" };
-  const onVictim = (step: Step) => ({ ...step, ...noService, nodes: victim });
-  const crash = (step: Step) => ({ ...onVictim(step), id: "crash" });
-  const powerLoss = crash({ fault: "power-loss", survives: ["none", "torn"] });
-  const diskErrors = onVictim({ fault: "disk", kind: ["full", "write-errors"] });
-  return [
-    [{ after, ...crash(kill) }, loseOthers],
-    [onVictim(slowDisk), { after, ...powerLoss }, loseOthers, { heal: "disk" }],
-    [diskErrors, { after, ...loseOthers }, { heal: "disk" }, crash(kill)],
-  ].map((damage) => [
-    { ...isolate, nodes: [lagging] },
-    { after: "100ms..300ms" },
-    ...damage,
-    { heal: "partition" },
-    { heal: "crash" },
-    // A write of the new quorum replaces what only the other peers have.
-    { until: { writes: 1 }, after: "300ms..1s" },
-  ]);
+  const side: Step = { nodes: [[victim, ...lagging]], from: { peers: victim } };
+  const loseOthers = isolate(noService, side, { id: "others" });
+  const onVictim = (step: Step) => inject(step, noService, { nodes: victim });
+  const crash = (step: Step) => inject(onVictim(step), { id: "crash" });
+  const damages: Attack[] = [
+    [{ after, ...crash(kill()) }, loseOthers],
+    [onVictim(slowDisk), { after, ...crash(powerLoss) }, loseOthers, { heal: "disk" }],
+    [onVictim(diskErrors), { after, ...loseOthers }, { heal: "disk" }, crash(kill())],
+  ];
+  return damages.map(
+    (damage): Attack => [
+      isolate(noService, { nodes: [lagging] }),
+      { after: "100ms..300ms" },
+      ...damage,
+      { heal: "partition" },
+      { heal: "crash" },
+      // A write of the new quorum replaces what only the other peers have.
+      { until: { writes: 1 }, after: "300ms..1s" },
+    ],
+  );
 }

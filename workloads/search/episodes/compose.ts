@@ -1,9 +1,10 @@
 import type { Shape } from "../../../cluster/interfaces/shape.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { traitsOf } from "../../../nemesis/known-faults.ts";
+import { inject, noService, type Part, type Step } from "../../situations/step.ts";
 import { mappingIn } from "../../yaml/yaml-source.ts";
 import type { Move, Moves } from "./moves.ts";
-import { activeIn, idOf, injectionsIn, type Step } from "./plot.ts";
+import { activeIn, idOf, injectionsIn } from "./plot.ts";
 
 const [atOnce, soon, later] = ["1ms..50ms", "50ms..400ms", "500ms..2s"];
 const leaderShapes = ["isolate-leader", "deafen-leader", "leader-in-minority"];
@@ -35,7 +36,7 @@ export class Composer {
     const wait = this.#drawWait();
     const hasNewLeader = [...this.steps, wait].some(({ until }) => until === "new leader");
     const possible = this.#moves.faults.filter(
-      (move) => this.#fits(move) && (hasNewLeader || move.step["nodes"] !== "new-leader"),
+      (move) => this.#fits(move) && (hasNewLeader || move.step.nodes !== "new-leader"),
     );
     if (possible.length === 0) return;
     const move = this.#rng.pick(possible);
@@ -68,7 +69,7 @@ export class Composer {
       this.#isCondition(one) ? [] : victimOf(one),
     );
     const moves = this.#moves.promotions.filter(({ step }) =>
-      victims.includes(mappingIn(step["nodes"])["peers"]),
+      victims.includes(mappingIn(step.nodes)["peers"]),
     );
     if (moves.length === 0) return false;
     this.#heal(this.#activeFaults(), this.#drawWait());
@@ -87,8 +88,8 @@ export class Composer {
   }
 
   #inject({ step }: Move, wait: Step): void {
-    const own = this.steps.length > 0 && { ...wait, id: `fault-${this.faultCount + 1}` };
-    this.steps.push({ ...own, ...step, outage: "allowed" });
+    const own: Part = this.steps.length > 0 && { ...wait, id: `fault-${this.faultCount + 1}` };
+    this.steps.push(inject(own, step, noService));
   }
 
   #heal(injections: readonly Step[], wait: Step): void {
@@ -147,7 +148,7 @@ function isWaitForLeader({ until, fault }: Step): boolean {
 }
 
 function isAlike(one: Step, other: Step): boolean {
-  return one.fault === other.fault && one["kind"] === other["kind"];
+  return one.fault === other.fault && one.kind === other.kind;
 }
 
 export function restarts({ fault }: Step): boolean {

@@ -1,6 +1,6 @@
 import type { Shape } from "../../../cluster/interfaces/shape.ts";
 import { createRng } from "../../../cluster/interfaces/utilities/rng.ts";
-import type { Written } from "../../situations/situation.ts";
+import { type Entry, inject } from "../../situations/step.ts";
 import { sizedOperations } from "../../value-size.ts";
 import { durationIn, formatDuration } from "../../yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../yaml/yaml-source.ts";
@@ -32,13 +32,14 @@ export function drawBoot(
   const draw = hasCalls && rng.fork("restarts").chance(1, 3) ? drawWithoutRestarts : drawEpisodes;
   const plots = draw(shape, loadMs, rng.fork("episodes"));
   const isLimited = !shape.allowsRestartAll && !shape.application && shape.nodes.length > 1;
-  const episodes = plots.map((plot, at) => ({
-    ...entryOf(plot, at + 1),
-    ...(isLimited && { unless: "unavailable" }),
-  }));
+  const episodes = plots.map((plot, at) =>
+    inject(entryOf(plot, at + 1), isLimited && { unless: "unavailable" }),
+  );
   const endsWithCrash = mustAgreeAfterCrash(shape, base) && rng.fork("ending").chance(1, 2);
   const nemesis = {
-    ...{ sequential: true, faultLimits: "within", episodes: formatDuration(loadMs) },
+    sequential: true,
+    faultLimits: "within",
+    episodes: formatDuration(loadMs),
     ...(!shape.application && { gap: "200ms..600ms" }),
     faults: [
       ...openingOf(table, shape),
@@ -76,7 +77,7 @@ function withLargeValues(
 }
 
 /** These faults show how long a failover and a restart take, which limits the waits of the episodes. */
-function openingOf(table: readonly Written[], { application }: Shape): Written[] {
+function openingOf(table: readonly Entry[], { application }: Shape): Entry[] {
   const stops = table.filter(({ signal, optional }) => signal !== undefined && !optional);
   const first = table.filter(({ optional, until }) => !optional && until !== "end").slice(0, 1);
   return application ? stops : first;

@@ -3,9 +3,17 @@ import { sparedServices } from "../../../cluster/interfaces/topology.ts";
 import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { ofApplications } from "../../situations/of-applications.ts";
 import { ofClusters, ofOneNode } from "../../situations/of-clusters.ts";
-import { entriesFor, type Written } from "../../situations/situation.ts";
-import { attacksOn, attacksOnCalls } from "./attacks.ts";
-import { injectionOf, injectionsIn, type Plot, type Step } from "./plot.ts";
+import { entriesFor } from "../../situations/situation.ts";
+import {
+  type Entry,
+  gracefully,
+  isolate,
+  kill,
+  type Nodes,
+  type Step,
+} from "../../situations/step.ts";
+import { attacksOn, attacksOnCalls, diskErrors, powerLoss, slowDisk } from "./attacks.ts";
+import { injectionOf, injectionsIn, type Plot } from "./plot.ts";
 
 /** A fault that an episode can use. One that is listed twice is twice as likely. */
 export type Move = {
@@ -17,7 +25,7 @@ export type Move = {
 /** What a search may do to a system. */
 export type Moves = {
   /** The default run's schedule. */
-  readonly table: readonly Written[];
+  readonly table: readonly Entry[];
   readonly attacks: readonly Plot[];
   /** These come first, and last for the whole episode. They widen the windows that the other faults must hit. */
   readonly conditions: readonly Move[];
@@ -26,15 +34,10 @@ export type Moves = {
   readonly promotions: readonly Move[];
 };
 
-const isolate = { fault: "partition", shape: "isolate" };
-const gracefully = { signal: "SIGTERM" };
-const stops = [
-  { fault: "kill" },
-  { fault: "kill" },
-  { fault: "power-loss", survives: ["none", "torn"] },
-];
+const stops = [kill(), kill(), powerLoss];
+const oneWay: Step = { fault: "partition", shape: "one-way" };
 const victims = ["leader", "follower"];
-const interruptions = [...stops, { fault: "pause" }];
+const interruptions: readonly Step[] = [...stops, { fault: "pause" }];
 
 export function movesOf(shape: Shape): Moves {
   const isPromised = (step: Step): boolean => shape.isPromised(promiseOf(step));
@@ -57,28 +60,25 @@ function promiseOf({ fault, kind }: Step): string {
   return kind === "slow" ? "power-loss" : "disk-errors";
 }
 
-function on(faults: readonly Step[], ...targets: readonly unknown[]): Move[] {
+function on(faults: readonly Step[], ...targets: readonly Nodes[]): Move[] {
   return targets.flatMap((nodes) => faults.map((fault) => ({ step: { ...fault, nodes } })));
 }
 
 function inCluster(shape: Shape): Moves {
   const isSingle = shape.nodes.length === 1;
-  const [leader, ...some] = isSingle ? ["all"] : ["leader", "follower"];
-  const conditions = [
+  const [leader = "all", ...some] = isSingle ? [] : victims;
+  const conditions: Move[] = [
     { step: { fault: "lose-messages", replies: "20%" }, lasts: "500ms..1s" },
-    ...on([{ fault: "disk", kind: "slow", slowBy: "50ms..300ms" }], leader, "all"),
+    ...on([slowDisk], leader, "all"),
     ...on([{ fault: "clock", offset: "-90s..90s", strobe: "200ms..2s" }], leader, "all"),
   ];
-  const diskErrors = on([{ fault: "disk", kind: ["full", "write-errors"] }], leader, ...some);
+  const onDisks = on([diskErrors], leader, ...some);
   if (isSingle) {
-    const faults = [
-      ...on([...interruptions, { fault: "kill", ...gracefully }], "all"),
-      ...diskErrors,
-    ];
+    const faults = [...on([...interruptions, kill(gracefully)], "all"), ...onDisks];
     const table = entriesFor(ofOneNode, shape);
     return { table, attacks: [], conditions, faults, promotions: [] };
   }
-  const links = [
+  const links: Step[] = [
     { fault: "slow-links", direction: "both", delayUpTo: "50ms..300ms" },
     { fault: "lossy-links", direction: "both", loss: "10%..40%" },
   ];
@@ -86,10 +86,10 @@ function inCluster(shape: Shape): Moves {
     table: entriesFor(ofClusters, shape),
     attacks: attacksOn(shape),
     conditions: [...conditions, ...on(links, "all")],
-    faults: [...ofReplicas(shape), ...ofRoles(shape), ...diskErrors],
+    faults: [...ofReplicas(shape), ...ofRoles(shape), ...onDisks],
     promotions:
       shape.allowsRestartAll && shape.hasFailover
-        ? on([{ fault: "kill" }], ...victims.map((peers) => ({ peers })))
+        ? on([kill()], ...victims.map((peers) => ({ peers })))
         : [],
   };
 }
@@ -100,30 +100,24 @@ function ofReplicas({ allowsRestartAll, kubernetes }: Shape): Move[] {
   return [
     ...on(interruptions, "leader", "new-leader", "follower"),
     ...on(stops, ...several),
-    ...on([{ fault: "kill", ...gracefully }], "leader"),
-    ...on([isolate, isolate, isolate], "leader", "new-leader", "follower"),
-    ...on(
-      [
-        { ...isolate, from: "follower" },
-        { fault: "partition", shape: "one-way" },
-      ],
-      "leader",
-    ),
-    ...on([{ fault: "partition", shape: "one-way" }], "follower"),
+    ...on([kill(gracefully)], "leader"),
+    ...on([isolate(), isolate(), isolate()], "leader", "new-leader", "follower"),
+    ...on([isolate({ from: "follower" }), oneWay], "leader"),
+    ...on([oneWay], "follower"),
     ...on([{ fault: "clog" }], "leader", "leader", "follower"),
     ...(kubernetes ? on([{ fault: "cut-api" }], "leader", "leader", "new-leader") : []),
-    ...shapes.map((name) => ({ step: { fault: "partition", shape: name } })),
+    ...shapes.map((name): Move => ({ step: { fault: "partition", shape: name } })),
   ];
 }
 
 function ofRoles({ roles = {}, zones = {}, allowsRestartAll }: Shape): Move[] {
   return [
     ...Object.keys(roles).flatMap((role) => [
-      ...on([{ fault: "kill" }, { fault: "pause" }, isolate], { role, pick: "random" }),
-      ...on([{ ...isolate, from: { role } }], "leader"),
-      ...(allowsRestartAll ? on([{ fault: "kill" }], { role }) : []),
+      ...on([kill(), { fault: "pause" }, isolate()], { role, pick: "random" }),
+      ...on([isolate({ from: { role } })], "leader"),
+      ...(allowsRestartAll ? on([kill()], { role }) : []),
     ]),
-    ...Object.keys(zones).flatMap((zone) => on([{ fault: "kill" }, isolate], { zone })),
+    ...Object.keys(zones).flatMap((zone) => on([kill(), isolate()], { zone })),
   ];
 }
 
@@ -132,13 +126,13 @@ function inApplication(shape: Shape): Moves {
   const table = entriesFor(ofApplications, shape);
   const ofService = (role: string): Move[] => {
     if (sparedServices(shape.application).includes(role) || roles[role] === undefined) return [];
-    const kills = unkillable.includes(role) ? [] : [{ fault: "kill" }, { fault: "kill" }];
-    const faults = [...kills, { fault: "kill", ...gracefully }, { fault: "pause" }];
+    const kills = unkillable.includes(role) ? [] : [kill(), kill()];
+    const faults: Step[] = [...kills, kill(gracefully), { fault: "pause" }];
     return on(faults, { role }, ...(roles[role].length > 1 ? [{ role, pick: "random" }] : []));
   };
   const calls = table
     .filter(({ fault, situation }) => fault !== "kill" && situation === undefined)
-    .map((entry) => ({ step: injectionOf(entry), lasts: String(entry["for"]) }));
+    .map((entry) => ({ step: injectionOf(entry), lasts: String(entry.for) }));
   const onEdges = calls.filter(({ step }) => traitsOf(step.fault).onEdge);
   const services = Object.keys(roles).flatMap(ofService);
   // About half of the faults hit calls, however many services there are.

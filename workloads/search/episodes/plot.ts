@@ -1,15 +1,6 @@
 import type { EpisodeLoad } from "../../../nemesis/plan/nemesis-spec.ts";
-import type { Written } from "../../situations/situation.ts";
-import { isMapping, type Mapping } from "../../yaml/yaml-source.ts";
-
-/** A step of a script, as it is written in YAML. */
-export type Step = Mapping & {
-  readonly fault?: string;
-  readonly id?: string;
-  readonly heal?: string;
-  readonly until?: string | { readonly writes: number };
-  readonly after?: string;
-};
+import { type Entry, inject, type Step } from "../../situations/step.ts";
+import { isMapping } from "../../yaml/yaml-source.ts";
 
 /** An episode as one list of steps, of which the first injects a fault. */
 export type Plot = {
@@ -24,7 +15,7 @@ const keysOfCourse = ["id", "until", "after", "for", "outage", "script"];
 const keysOfEntry = ["situation", "optional", "shuffle", "unless"];
 
 /** What a step or an entry injects: the fault and its parameters. */
-export function injectionOf(step: Mapping): Step {
+export function injectionOf(step: Step): Step {
   const others = [...keysOfCourse, ...keysOfEntry];
   return Object.fromEntries(Object.entries(step).filter(([key]) => !others.includes(key)));
 }
@@ -42,28 +33,28 @@ export function activeIn(steps: readonly Step[]): Step[] {
   return injectionsIn(steps).filter((one) => !steps.some(({ heal }) => heal === idOf(one)));
 }
 
-export function plotOf(entry: Written): Plot {
+export function plotOf(entry: Entry): Plot {
   const { until, script, outage, situation } = entry;
-  const first = { ...injectionOf(entry), ...(outage !== undefined && { outage }) };
+  const first = inject(injectionOf(entry), outage && { outage });
   const hold: Step =
     until === "failover"
       ? { until: "new leader", ...(script === undefined && { after: "1s..2s" }) }
-      : { after: String(entry["for"]) };
-  return { steps: [first, hold, ...(script ?? [])], situation: situation as string | undefined };
+      : { after: String(entry.for) };
+  return { steps: [first, hold, ...(script ?? [])], situation };
 }
 
 /** The entry of a sequential schedule. `number` makes its name unique. */
-export function entryOf(plot: Plot, number: number): Mapping {
+export function entryOf(plot: Plot, number: number): Entry {
   const [first, second = {}, ...others] = plot.steps;
   const { after, ...next } = second;
   const isHold = second.until === undefined && after !== undefined;
   const script = [isHold ? next : second, ...others].filter((one) => Object.keys(one).length > 0);
-  return {
-    ...{ situation: `${number}. ${nameOf(plot)}`, optional: true, ...first },
-    for: isHold ? after : "1ms",
-    ...(plot.load && { load: plot.load }),
-    ...(script.length > 0 && { script }),
-  };
+  return inject(
+    { situation: `${number}. ${nameOf(plot)}`, optional: true, ...first },
+    { for: isHold ? after : "1ms" },
+    plot.load && { load: plot.load },
+    script.length > 0 && { script },
+  );
 }
 
 /** The name of an entry from `entryOf` without its number. */
