@@ -5,13 +5,17 @@ import { isCustom } from "./admit-objects.ts";
 import { openKubectl } from "./api/kubectl.ts";
 import type { OwnNamespace } from "./run-namespace.ts";
 
-const retryEveryMs = 1000;
+type Limits = {
+  readonly signal: AbortSignal;
+  readonly withinMs: number;
+  readonly retryEveryMs?: number;
+};
 
 /** The namespace owns every object, so Kubernetes also removes those that are outside it. */
 export async function createObjects(
   { kubectl, uid }: OwnNamespace,
   objects: readonly KubernetesObject[],
-  { signal, withinMs }: { readonly signal: AbortSignal; readonly withinMs: number },
+  { signal, withinMs, retryEveryMs = 1000 }: Limits,
 ): Promise<void> {
   const ownerReferences = [{ apiVersion: "v1", kind: "Namespace", name: kubectl.namespace, uid }];
   const owned = objects.map((object) => ({

@@ -1,9 +1,8 @@
-import { chmodSync, readFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
 import t from "tap";
 import { admitObjects } from "./admit-objects.ts";
 import { kubernetesDriver } from "./kubernetes-driver.ts";
 import { findLeftovers } from "./leftovers.ts";
+import { scriptedKubectl } from "./testing/scripted-kubectl.mjs";
 
 const objectOf = (kind, spec, metadata) => ({
   apiVersion: "v1",
@@ -49,36 +48,27 @@ function fakeKubectl(
   t,
   { namespaces = [], refusal = 'pods "a" is forbidden: violates PodSecurity' } = {},
 ) {
-  const kubectl = `#!/bin/sh
-    cd "$(dirname "$0")"
-    case "$*" in *--filename=-*) echo "$* $(cat)" ;; *) echo "$*" ;; esac >>calls
+  const script = `
     case "$*" in
       *api-resources*) printf 'pods po v1 true Pod\\nnodes no v1 false Node\\ndbs a.org/v1 true Db\\n' ;;
       *labelSelector*) cat namespaces ;;
       *"create --raw"*) echo '{"metadata":{"uid":"u1"}}' ;;
       *create*) cat refusal >&2; exit 1 ;;
+      *wait*--filename*) echo "(NotFound)" >&2; exit 1 ;;
       *watch=1*) ;;
       *get*) echo '{"items":[],"metadata":{"uid":"u"}}' ;;
     esac`;
   const items = namespaces.map((metadata) => ({ metadata }));
-  const folder = t.testdir({ kubectl, refusal, namespaces: JSON.stringify({ items }), calls: "" });
-  chmodSync(join(folder, "kubectl"), 0o755);
-  const { PATH } = process.env;
-  process.env.PATH = `${folder}${delimiter}${PATH}`;
-  t.teardown(() => Object.assign(process.env, { PATH }));
-  return (pattern) =>
-    readFileSync(join(folder, "calls"), "utf8")
-      .split("\n")
-      .filter((line) => pattern.test(line));
+  return scriptedKubectl(t, script, { refusal, namespaces: JSON.stringify({ items }) });
 }
 
 const progress = { signal: new AbortController().signal, onProgress() {} };
 const driverOf = (...allow) => kubernetesDriver({ context: "test", allow });
 
-function boot(object) {
-  const render = async () => [{ object, place: "a.yaml:1" }];
+function boot(objects, ...allow) {
+  const render = async () => objects.map((object) => ({ object, place: "a.yaml:1" }));
   const deployment = { kind: "kubernetes", render, roles: [], services: {}, standIns: {} };
-  return driverOf().boot({
+  return driverOf(...allow).boot({
     ...progress,
     deployment,
     run: "r",
@@ -90,7 +80,7 @@ function boot(object) {
 t.test("a refused object creates nothing", async (t) => {
   const calls = fakeKubectl(t);
 
-  await t.rejects(boot(objectOf("Node")), { code: "E_INPUT" });
+  await t.rejects(boot([objectOf("Node")]), { code: "E_INPUT" });
   t.same(calls(/ (create|delete) /), []);
 });
 
@@ -99,12 +89,25 @@ t.test(
   async (t) => {
     const calls = fakeKubectl(t);
 
-    await t.rejects(boot(objectOf("Pod")), { code: "E_KUBERNETES", message: /PodSecurity/ });
+    await t.rejects(boot([objectOf("Pod")]), { code: "E_KUBERNETES", message: /PodSecurity/ });
     t.equal(calls(/delete --raw=\S+\/whitewater-\w{8} .*"preconditions":\{"uid":"u1"/).length, 1);
     t.same(calls(/^(?!--context=test --namespace=\S)./), []);
     t.same(calls(/agents/), [], "no agent without consent");
   },
 );
+
+t.test("the clean-up ends with a wait for each object outside the namespace", async (t) => {
+  const calls = fakeKubectl(t);
+  const objects = [objectOf("Node"), objectOf("Pod"), objectOf("Pod", {}, { namespace: "other" })];
+
+  await t.rejects(boot(objects, "cluster-objects", "other-namespaces"), /PodSecurity/);
+  t.match(calls(/wait --for=delete/), {
+    length: 3,
+    0: /namespace\/whitewater-/,
+    1: /--namespace=default .*"kind":"Node"/,
+    2: /--namespace=other .*"kind":"Pod"/,
+  });
+});
 
 t.test("a policy takes the agent's faults away", async (t) => {
   fakeKubectl(t);

@@ -13,7 +13,7 @@ type PodTemplate = {
   readonly metadata?: KubernetesObject["metadata"];
   readonly spec?: { containers?: Container[]; initContainers?: Container[] };
 };
-type Spec = { readonly template?: PodTemplate; readonly selector?: Labels } | undefined;
+type Spec = { template?: PodTemplate; jobTemplate?: { spec: Spec }; selector?: Labels } | undefined;
 
 /**
  * Replaces the image of the roles, or of an application's entry. Every container with that image gets the new one, because
@@ -47,7 +47,8 @@ export function withPodImage(
 }
 
 function podsOf(object: KubernetesObject): PodTemplate[] {
-  const template = object.kind === "Pod" ? object : (object["spec"] as Spec)?.template;
+  const spec = object["spec"] as Spec;
+  const template = object.kind === "Pod" ? object : (spec?.jobTemplate?.spec ?? spec)?.template;
   return template ? [template] : [];
 }
 
@@ -63,7 +64,7 @@ function testedImages(
     )
     .map((service) => (service["spec"] as Spec)?.selector);
   // A Job may have the labels of a role, but its pods are no nodes.
-  const pods = objects.filter(({ kind }) => kind !== "Job").flatMap(podsOf);
+  const pods = objects.filter(({ kind }) => kind !== "Job" && kind !== "CronJob").flatMap(podsOf);
   return pods.flatMap(({ metadata, spec }) => {
     const role = roleWith(metadata?.labels, roles);
     const isEntry =

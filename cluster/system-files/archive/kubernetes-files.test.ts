@@ -1,6 +1,6 @@
 // Runs in its own process, because it adds secrets to those that the process knows.
 import { cpSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { gzipSync } from "node:zlib";
 import { models } from "porcupine-ts";
 import t from "tap";
@@ -8,6 +8,7 @@ import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { systemSubject } from "../system-subject.ts";
 import { fakeHelm, readPods, workload } from "../testing/manifests.ts";
 import { readArchivedSystem, readContents } from "./archived-system.ts";
+import { withoutOtherValues } from "./kubernetes-files.ts";
 import { readOriginalSystem } from "./original-system.ts";
 import { shareRun } from "./share-run.ts";
 import { entriesIn } from "./shared-files.ts";
@@ -96,4 +97,31 @@ t.test("no Secret is stored or shared, and the run can still be repeated", async
   t.notMatch(textIn(into), "marmot");
   t.match(textIn(into), template);
   t.match(textIn(into), sample);
+});
+
+t.test("a chart's other values are stored only if a template reads them", async (t) => {
+  const [prod, conf, sub] = ["values-prod.yaml", "conf/values.yaml", "charts/db/values-a.yaml"];
+  const chart = t.testdir({ templates: {}, charts: { db: { templates: {} } } });
+  const cases: [code: string, kept: string[], template?: string][] = [
+    [".Values.size", []],
+    ['.Files.Glob "dashboards/*.json"', []],
+    ['.Files.Glob "conf/*"', [conf]],
+    ['.Files.Glob "conf/*.ini"', []],
+    ['.Files.Glob "*/*.yaml"', [conf]],
+    ['.Files.Glob "{conf,etc}/*.{yaml,yml}"', [conf]],
+    ['.Files.Glob "conf/values*"', [conf]],
+    ['.Files.Glob "**.yaml"', [prod, conf]],
+    ['.Files.Glob "*.yaml"', [sub], "charts/db/templates/a.yaml"],
+    ['.Files.Glob "conf/*"', [conf], "charts/db/templates/_library.tpl"],
+    ['.Files.Glob (printf "conf/%s" .Values.name)', [conf]],
+    ['.Files.Get (printf "values-%s.yaml" .Values.stage)', [prod, conf]],
+  ];
+  for (const [code, kept, template = "templates/a.yaml"] of cases) {
+    writeFileSync(join(chart, template), `data: {{ ${code} }}`);
+    const paths = [template, "values.yaml", prod, conf, sub].map((name) => join(chart, name));
+
+    const stored = withoutOtherValues(chart, paths).map((path) => relative(chart, path));
+
+    t.same(stored, [template, "values.yaml", ...kept], code);
+  }
 });

@@ -1,23 +1,43 @@
 import { readFileSync, statSync } from "node:fs";
-import { relative } from "node:path";
+import { basename, relative } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { decodeText } from "porcupine-ts";
 import { hideSecretValues } from "../../interfaces/secrets/secret-objects.ts";
 import { hideSecretBytes } from "../../interfaces/secrets/secrets.ts";
+import { globToRegExp } from "../../interfaces/utilities/glob.ts";
 import { hasOnlyExamples, hasPrivateKey, hasPrivateName } from "./file-kinds.ts";
 import { hideByName, secretPlaces } from "./redact.ts";
 
 /** Leaves out files such as `values-prod.yaml`, whose secrets are unknown. Those that the system file names are separate parts. */
 export function withoutOtherValues(chart: string, paths: readonly string[]): readonly string[] {
   const nameOf = (path: string) => relative(chart, path).replace(/^(charts\/[^/]+\/)+/, "");
-  const reads = paths
-    .filter((path) => nameOf(path).startsWith("templates/") && statSync(path).isFile())
-    .flatMap((path) => readFileSync(path, "utf8").match(/\.Files\b.*(values|Glob|printf).*/g) ?? [])
-    .join("\n");
+  const chartOf = (path: string) => path.slice(0, -nameOf(path).length);
+  const templates = paths.filter(
+    (one) => nameOf(one).startsWith("templates/") && statSync(one).isFile(),
+  );
   const otherValues = /^(?!values\.yaml$|(templates|crds|files)\/).*values.*\.ya?ml$/;
-  const isRead = (name: string) =>
-    reads.includes("values") || reads.includes(`"${name.split("/")[0]}/`);
-  return paths.filter((path) => !otherValues.test(nameOf(path)) || isRead(nameOf(path)));
+  // A template reads the files of its own chart, but any chart can include a helper.
+  const isRead = (path: string) =>
+    templates
+      .filter((one) => chartOf(one) === chartOf(path) || basename(one).startsWith("_"))
+      .some((one) => mayRead(readFileSync(one, "utf8"), nameOf(path)));
+  return paths.filter((path) => !otherValues.test(nameOf(path)) || isRead(path));
+}
+
+/** A literal pattern decides. Of a name that the template computes, only parts are known. */
+function mayRead(template: string, name: string): boolean {
+  const literal = /\.Files\.Glob\s+"([^"]*)"/g;
+  const globs = [...template.matchAll(literal)].flatMap(([, glob = ""]) => expandBraces(glob));
+  const others = template.replace(literal, "").match(/\.Files\b.*(values|Glob|printf).*/g) ?? [];
+  return (
+    globs.some((glob) => globToRegExp(glob).test(name)) ||
+    others.some((code) => code.includes("values") || code.includes(`"${name.split("/")[0]}/`))
+  );
+}
+
+function expandBraces(glob: string): string[] {
+  const [, before, choices, after] = /^(.*)\{([^{}]*)\}(.*)$/.exec(glob) ?? [];
+  return choices?.split(",").flatMap((one) => expandBraces(`${before}${one}${after}`)) ?? [glob];
 }
 
 /** Masks the secrets in a manifest, a file of values or a file of a chart. Null if the whole file must be left out. */

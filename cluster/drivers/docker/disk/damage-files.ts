@@ -3,8 +3,8 @@ import { createReadStream, existsSync } from "node:fs";
 import { type FileHandle, open, readdir, rm, stat, truncate } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { DamagedFile, FileDamage } from "../../../interfaces/disks.ts";
+import { globToRegExp } from "../../../interfaces/utilities/glob.ts";
 import { createRng, type Rng } from "../../../interfaces/utilities/rng.ts";
-import { globToRegExp } from "../engine/glob.ts";
 import { runTool } from "./run-tool.ts";
 
 const chunkBytes = 2 ** 20;

@@ -188,6 +188,21 @@ t.test("the load waits for a Job, also for one without a pod", async (t) => {
   await t.resolves(awaitStart(run, logs, "ready"));
 });
 
+t.test("the load waits for no pod of a CronJob, even one that cannot start", async (t) => {
+  const withJobOf = (kind) => {
+    const run = runOf();
+    const job = { uid: "j", name: "backup-1", ownerReferences: [{ kind, name: "backup" }] };
+    const metadata = { ownerReferences: [{ kind: "Job", name: job.name }] };
+    const container = { state: { waiting: { reason: "ImagePullBackOff" } } };
+    run.put({ metadata: job, status: {} }, "jobs");
+    run.put(podOf("backup-1-a", { metadata, container }));
+    return run;
+  };
+
+  await t.resolves(awaitStart(withJobOf("CronJob"), logs, "ready"));
+  await t.rejects(awaitStart(withJobOf("Namespace"), logs, "ready"), /backup-1-a cannot pull/);
+});
+
 t.test("clients do not use the address of a pod that has stopped", async (t) => {
   const run = runOf();
   run.put(podOf("db-0", { status: { phase: "Failed" }, container: { state: { terminated: {} } } }));
