@@ -88,6 +88,7 @@ export {
   type Lookup,
   type LookupRule,
   type LookupsLine,
+  mayDelete,
   precedes,
   type RecordedCall,
 } from "./checkers/application/evidence/lookups.ts";
@@ -107,7 +108,7 @@ export type { CheckedLog } from "./checkers/logs.ts";
 /** @internal `onlyLooks` is the former name. */
 export { isReadOnly, isReadOnly as onlyLooks } from "./checkers.ts";
 /** @internal */
-export { caveatsOf, part, withParts } from "./contracts/parts.ts";
+export { part, withParts } from "./contracts/parts.ts";
 /** @internal */
 export { countedAs, severities, severityOf } from "./contracts/ranking.ts";
 /** @internal */

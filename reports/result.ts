@@ -115,6 +115,8 @@ export type CheckerResult = {
   readonly witnesses?: Readonly<Record<string, number>>;
   /** The parts that `witnesses` counts. Each is a claim of the run. */
   readonly parts?: readonly CheckPart[];
+  /** If `summary` ends with what the `parts` lack: the summary without that. */
+  readonly bareSummary?: string;
   /** The class of the first anomaly, which names the finding. Absent without an anomaly, and in older files. */
   readonly class?: AnomalyClass;
   /** For a failed check of an application: the suspect edge or service, and the failed calls. */

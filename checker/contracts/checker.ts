@@ -69,6 +69,8 @@ export type CheckResult = {
   readonly witnesses?: Readonly<Record<string, number>>;
   /** The parts that `witnesses` counts. Here, `lacking` may name the keys or nodes that this history did not cover. */
   readonly parts?: readonly CheckPart[];
+  /** If `summary` ends with what the `parts` lack: the summary without that. */
+  readonly bareSummary?: string;
   /** Set if `linearizable` returns `unknown` because a limit stopped a search. */
   readonly progress?: Progress;
   readonly plots?: readonly CheckPlot[];

@@ -23,11 +23,13 @@ export function withParts(
     return typeof found === "number" ? one : { ...one, lacking: found };
   });
   const counted = { ...result, parts, witnesses };
-  return { ...counted, summary: result.summary + caveatsOf(counted) };
+  const caveats = caveatsOf(counted);
+  if (caveats === "") return counted;
+  return { ...counted, summary: result.summary + caveats, bareSummary: result.summary };
 }
 
 /** The end of a summary, for readers who have no claims. Empty unless a `valid` result has a part without witnesses. */
-export function caveatsOf({ verdict, parts = [], witnesses = {} }: CheckResult): string {
+function caveatsOf({ verdict, parts = [], witnesses = {} }: CheckResult): string {
   const open = verdict === "valid" ? parts.filter(({ name }) => !witnesses[name]) : [];
   return [...new Set(open.map(({ lacking }) => `; ${lacking}`))].join("");
 }

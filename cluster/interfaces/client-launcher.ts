@@ -5,7 +5,7 @@ type ProgramListener = {
   /** The program accepts no more input. Some of its output may still arrive. */
   onExit(): void;
   /** Called last. `how` describes the exit and completes a sentence whose subject is the program. */
-  onEnd(how: string): void;
+  onEnd(how: string, exitCode?: number | null): void;
 };
 
 export type LaunchedProgram = {

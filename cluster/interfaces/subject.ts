@@ -38,6 +38,7 @@ export type Completion = CustomFields & {
   readonly type: "ok" | "fail" | "info";
   readonly value?: unknown;
   readonly error?: string;
+  readonly malformed?: true;
   /** The node that responded, or the last node that was tried. */
   readonly node?: NodeName;
   readonly shard?: string;

@@ -19,8 +19,8 @@ type Shape = readonly [words: string, test: (value: unknown) => boolean];
 type Script = Generator<readonly [Body, Field?], unknown, unknown>;
 type Step = readonly [f: string, key: Json, value: Json];
 
-/** The `error` of an operation starts with this if the response had the wrong shape. */
-export const malformed = "malformed response";
+/** `brief` replaces an `error` that quotes the response, once the history has too many different errors. */
+type Ending = Completion & { readonly brief?: string };
 
 /** Go encodes an empty slice as null, and Maelstrom accepts that. */
 const isListOf = (test: Shape[1]) => (value: unknown) =>
@@ -45,10 +45,9 @@ const detailedErrorsMax = 200;
 /** Opens the clients of one run. */
 export function createClients(workload: WorkloadName): Subject["openClient"] {
   const errors = new Set(Object.values(errorNames));
-  const shorten = (error = ""): string => {
+  const shorten = (error = "", brief = error): string => {
     if (errors.size < detailedErrorsMax) errors.add(error);
-    if (errors.has(error)) return error;
-    return [malformed, "error"].find((start) => error.startsWith(start)) ?? error;
+    return errors.has(error) ? error : brief;
   };
   return (_model, context) => openClient(workload, context, shorten);
 }
@@ -56,7 +55,7 @@ export function createClients(workload: WorkloadName): Subject["openClient"] {
 function openClient(
   workload: WorkloadName,
   context: ClientContext,
-  shorten: (error?: string) => string,
+  shorten: (error?: string, brief?: string) => string,
 ): Client {
   const { env, nodes, thread, home, process, route, timeoutMs } = context;
   const rng = createRng(context.seed);
@@ -82,10 +81,10 @@ function openClient(
         timeoutMs,
         (outcome) => {
           if (isClosed) return;
-          const { type, value, error } = completionOf(outcome, body, field);
+          const { type, value, error, brief, ...marks } = completionOf(outcome, body, field);
           const isRead = ["read", "assign"].includes(operation.f);
           if (type === "ok") resume(value);
-          else done({ type: isRead ? "fail" : type, error: shorten(error), node });
+          else done({ type: isRead ? "fail" : type, error: shorten(error, brief), node, ...marks });
         },
       );
     };
@@ -97,7 +96,7 @@ function openClient(
   return { invoke, close };
 }
 
-function completionOf(outcome: Outcome, request: Body, field?: Field): Completion {
+function completionOf(outcome: Outcome, request: Body, field?: Field): Ending {
   if (outcome.kind !== "response")
     return { type: outcome.kind === "lost" ? "info" : "fail", error: outcome.error };
   const response = outcome.body as Body;
@@ -106,11 +105,13 @@ function completionOf(outcome: Outcome, request: Body, field?: Field): Completio
     const error = errorNames[code] ?? `error ${excerpt(response["code"])}`;
     // These requests are only a step of an operation with another name.
     const step = String(request["type"]).endsWith("_offsets") ? ` in ${request["type"]}` : "";
-    return { type: code in definiteErrors ? "fail" : "info", error: error + step };
+    const brief = code in errorNames ? error + step : "error";
+    return { type: code in definiteErrors ? "fail" : "info", error: error + step, brief };
   }
   const problem = problemOf(response, `${request["type"]}_ok`, field);
   if (problem === null) return { type: "ok", value: field && response[field.name] };
-  return { type: "info", error: `${malformed} ${excerpt(response)}: ${problem}` };
+  const error = `malformed response ${excerpt(response)}: ${problem}`;
+  return { type: "info", error, brief: "malformed response", malformed: true };
 }
 
 /** Returns why Maelstrom's schema rejects a response, or null. */

@@ -1,5 +1,6 @@
 import type { Electorate } from "porcupine-ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import type { Instance } from "../fault.ts";
 
 /** Another node became the leader and acknowledged a write at `at`, in nanoseconds of the run. */
 export type Failover = Electorate & {
@@ -7,6 +8,18 @@ export type Failover = Electorate & {
   readonly to: NodeName;
   readonly at: number;
 };
+
+/**
+ * Whether a fault that was active at the time forced the failover: it hit the old leader and spared the new one, or it cut the
+ * link between them. The pacer waits for such a failover, and the claim counts it as timely.
+ */
+export function isForcedBy(
+  { from, to }: Failover,
+  { targets, effect: { cut = [] } }: Pick<Instance, "targets" | "effect">,
+): boolean {
+  const isCut = cut.some((link) => link.from === from && link.to === to);
+  return isCut || (targets.includes(from) && !targets.includes(to));
+}
 
 /** An acknowledged write. `node` is null if the response names none. */
 export type Write = {

@@ -92,9 +92,7 @@ export function createGenerator(
 
   function writeTo(target: Target, caller: Caller, mix: readonly OperationSpec[]) {
     const { object, write } = target;
-    // Some models add a suffix to the key that they were given.
-    const [key, index] = /^k(\d+)(-\d+)?/.exec(write.key ?? object) ?? [];
-    slots.count(key, Number(index));
+    const key = slots.count(write.key ?? object);
     for (const one of [chooseOperation(mix), ...mix.filter(({ f }) => f === write.f), ...mix]) {
       if (one.shape === "read") continue;
       // A rival can begin a journey, but it cannot join or interrupt one.

@@ -8,6 +8,16 @@ import { createKeyChooser } from "./key-chooser.ts";
 /** A slot holds one key at a time, and rotation replaces it: `k3`, then `k3-1`, `k3-2` and so on. */
 type Slot = { generation: number; operations: number; key: string };
 
+function keyName(index: number, generation: number): string {
+  return generation === 0 ? `k${index}` : `k${index}-${generation}`;
+}
+
+/** The `keyName` with which a name starts, and its slot. Some models add a suffix to the key that they were given. */
+function parseKey(name = ""): { readonly key: string | undefined; readonly index: number } {
+  const [key, index] = /^k(\d+)(-\d+)?/.exec(name) ?? [];
+  return { key, index: Number(index) };
+}
+
 const recentPerSlot = 8;
 /** While other keys are served, a refused key must rotate, or the whole load would gather on unavailable keys. */
 const outageRequestsMin = 10;
@@ -36,7 +46,7 @@ export class KeySlots {
     this.#slots = Array.from({ length: Math.max(...counts) }, (_, index) => ({
       generation: 0,
       operations: 0,
-      key: `k${index}`,
+      key: keyName(index, 0),
     }));
   }
 
@@ -55,17 +65,19 @@ export class KeySlots {
     return recent.length === 0 ? undefined : rng.pick(recent);
   }
 
-  /** Counts an operation on a key that `draw` did not choose. */
-  count(key: string | undefined, index: number): void {
+  /** Counts an operation on an object that `draw` did not choose. Returns its key, if it has one. */
+  count(object: string): string | undefined {
+    const { key, index } = parseKey(object);
     const slot = this.#slots[index];
     if (slot !== undefined && slot.key === key) slot.operations += 1;
+    return key;
   }
 
   /** During an outage, takes back the use by a refused request, unless the key is already due for replacement. */
   observe(key: string | undefined, completion: Completion): void {
     this.#unserved = isServed(completion) ? 0 : this.#unserved + 1;
     if (completion.type !== "fail" || this.#unserved < outageRequestsMin) return;
-    const slot = this.#slots[Number.parseInt(key?.slice(1) ?? "", 10)];
+    const slot = this.#slots[parseKey(key).index];
     // The first slot keeps rotating, in case only the current keys are unavailable.
     if (slot === undefined || slot.key !== key || slot === this.#slots[0]) return;
     if (slot.operations > 1 && slot.operations < (this.#keys.rotateAfterOps ?? 0))
@@ -88,6 +100,6 @@ export class KeySlots {
     this.#onRetired(slot.key);
     slot.generation += 1;
     slot.operations = 0;
-    slot.key = `k${index}-${slot.generation}`;
+    slot.key = keyName(index, slot.generation);
   }
 }

@@ -25,6 +25,7 @@ export type JournalLine = {
   readonly events?: readonly unknown[] | undefined;
   readonly custom?: Op["custom"];
   readonly rejected?: Op["rejected"];
+  readonly malformed?: Op["malformed"];
   readonly callId?: Op["callId"];
   readonly user?: Op["user"];
   readonly session?: Op["session"];
@@ -46,6 +47,7 @@ export function newLine(
     events,
     custom,
     rejected,
+    malformed,
     callId,
     user,
     session,
@@ -54,7 +56,8 @@ export function newLine(
   intended?: number,
 ): JournalLine {
   // The short shape needs a third less memory, and a long simulation keeps every line.
-  if ((shard ?? events ?? custom ?? rejected ?? callId ?? user ?? session ?? journey) === undefined)
+  const ofApplication = custom ?? rejected ?? callId ?? user ?? session ?? journey;
+  if ((shard ?? events ?? malformed ?? ofApplication) === undefined)
     return { index: -1, time: -1, process, type, f, key, value, error, node, intended, wire };
   return {
     index: -1,
@@ -72,6 +75,7 @@ export function newLine(
     events,
     custom,
     rejected,
+    malformed,
     callId,
     user,
     session,

@@ -21,7 +21,7 @@ export function judgeStored(
     checks.every(({ checker, verdict }) => verdict !== "unknown" || checker in checkers);
   return judgeCalls({
     config: withDefaults<Config>(system as Config, configKeys),
-    ops,
+    ops: ops.map(withMalformed),
     checkHistory: (specs, some) =>
       checkHistory(
         specs.map((one) => ({ ...one, options: { ...one.options, ...given[one.checker] } })),
@@ -30,6 +30,11 @@ export function judgeStored(
     finalNs: finalNsOf(ops),
     ...{ isInterrupted: !isDecided, lag: undefined, stray: undefined },
   }).filter(({ checker }) => isDecided || checkers[checker]?.soundOnPrefix);
+}
+
+/** Older histories lack the field. This reads their wording, so it must not follow later changes. */
+function withMalformed(op: Op): Op {
+  return op.error?.startsWith("malformed response") ? { ...op, malformed: true } : op;
 }
 
 /** Final polls begin with a seek. Final reads are the last operations, and all clients invoke them at once. */

@@ -3,6 +3,7 @@ import t from "tap";
 import type { WorkloadName } from "../workloads.ts";
 import { outcome } from "./evidence.ts";
 import { type FinishedRun, judge } from "./judge.ts";
+import { judgeStored } from "./judge-stored.ts";
 
 type Call = readonly [f: string, value: unknown, type?: Op["type"], key?: string];
 
@@ -106,4 +107,18 @@ t.test("a node that fails its final read gets a note", async (t) => {
 t.test("the count of messages mentions stale responses", async (t) => {
   const results = resultsOf("g-counter", [["read", 0]], false, 0);
   t.match(results.find(({ checker }) => checker === "messages")?.summary, "2 stale responses");
+});
+
+t.test("a malformed response is known by its field, and in older runs by its error", async (t) => {
+  const isFound = (end: Partial<Op>) => {
+    const call: Op = { index: 0, time: 0, process: 0, type: "invoke", f: "generate" };
+    const ops: Op[] = [call, { ...call, index: 1, type: "info", ...end }];
+    const system = { system: "s", bin: "s", workload: "unique-ids", strict: true };
+    const stored = { checks: [outcome("availability", "invalid", "")] };
+    return judgeStored(system, ops, stored, {}).some(({ checker }) => checker === "protocol");
+  };
+
+  t.ok(isFound({ error: "any words", malformed: true }));
+  t.ok(isFound({ error: "malformed response {}: expected the type generate_ok" }));
+  t.notOk(isFound({ error: "timeout" }));
 });

@@ -3,7 +3,6 @@ import { faultRecords } from "../../../nemesis/verdict/fault-records.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import type { CheckHistory } from "../../simulator/hosted.ts";
-import { malformed } from "../client.ts";
 import type { PreparedSystem } from "../config.ts";
 import { type Completed, callsIn, type Evidence, finding, isOk, outcome } from "./evidence.ts";
 import { excuseLag } from "./lag.ts";
@@ -101,7 +100,7 @@ function availability(
   const problem = never ? `no ${call.f} succeeded` : `${summary}, but ${percent(required)} must`;
   const hint = stray !== undefined && end.error === "timeout" ? `. ${stray}` : "";
   const reason = `${problem}. One ${call.f} on ${end.node} ended with ${end.error}${hint}`;
-  const isExcusable = okFraction >= required && hint === "" && !end.error?.startsWith(malformed);
+  const isExcusable = okFraction >= required && hint === "" && !end.malformed;
   if (isExcusable && !hadHealthyCall(call.f, calls, ops)) {
     const doubt =
       "Maelstrom fails such a run, but every attempt came during a partition or right after one. Use a longer --time-limit, or another seed";
@@ -140,7 +139,7 @@ function unreadNodes(finals: readonly Completed[]): CheckerResult[] {
 
 /** Maelstrom treats such a response as an unknown outcome. */
 function wrongShapes(calls: readonly Completed[]): CheckerResult[] {
-  const wrong = calls.filter(({ end }) => end.error?.startsWith(malformed));
+  const wrong = calls.filter(({ end }) => end.malformed);
   return wrong.slice(0, 1).map(({ call, end }) => {
     const reason = `${plural(wrong.length, "response")} had the wrong shape. ${end.node} sent the ${end.error}`;
     return finding("protocol", { class: "broken-protocol", reason, operation: call.index });

@@ -27,6 +27,8 @@ export type TextOutcome =
       readonly error: string;
       /** A response had started to arrive, so the node is serving. */
       readonly hasBegun?: true;
+      /** The system has no route for the login that had to come first. */
+      readonly isMisrouted?: boolean;
     };
 
 /** Clients stop reading a longer response, so its outcome is unknown. */

@@ -100,6 +100,9 @@ export function isTransient({ status }: Answer): boolean {
   return (status ?? 0) >= 500 || status === 408 || status === 429;
 }
 
+/** With this status, a system says that it is still starting. */
+export const tooEarly = 425;
+
 export const lookupCharsMax = 4000;
 
 export function summaryOf(

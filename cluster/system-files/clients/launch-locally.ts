@@ -38,7 +38,7 @@ export function launchLocally(folder: string): LaunchProgram {
       listener.onExit();
       const end = (): void => {
         clearTimeout(timer);
-        listener.onEnd(signal === null ? `exited with code ${code}` : `was killed by ${signal}`);
+        listener.onEnd(signal ? `was killed by ${signal}` : `exited with code ${code}`, code);
       };
       const timer = setTimeout(end, lastOutputMs);
       child.once("close", end);

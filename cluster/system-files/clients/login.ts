@@ -12,6 +12,7 @@ import {
   isTransient,
   responseValues,
   summaryOf,
+  tooEarly,
   type Values,
 } from "./http-messages.ts";
 import type { LoginPages } from "./login-pages.ts";
@@ -21,10 +22,13 @@ import { type Channel, type Visit, visit } from "./redirects.ts";
 export class LoginError extends Error {
   /** Whether the system said no, so that another attempt would not help. */
   readonly isRefused: boolean;
+  /** Whether the system has no route for the request, which may be a mistake in the system file. */
+  readonly isMisrouted: boolean;
 
-  constructor(message: string, isRefused: boolean) {
+  constructor(message: string, isRefused: boolean, isMisrouted = false) {
     super(hideSecrets(message));
     this.isRefused = isRefused;
+    this.isMisrouted = isMisrouted;
   }
 }
 
@@ -106,6 +110,7 @@ async function sendOne(
       throw new LoginError(
         `${what} failed: ${summaryOf(outcome)} (check the method and the path at ${request.place})`,
         false,
+        outcome.status !== tooEarly,
       );
     const target = outcome.headers.location?.replace(/[;?#].*/, "");
     const response =
@@ -121,7 +126,7 @@ async function sendOne(
 /** A proxy responds like this until the application has started. Some applications also use 404 for a wrong password. */
 function hasNoRoute(answer: Answer): boolean {
   return (
-    [404, 405, 421, 424, 425].includes(Number(answer.status)) &&
+    [404, 405, 421, 424, tooEarly].includes(Number(answer.status)) &&
     !/[\s"](password|credentials)\b/i.test(summaryOf(answer))
   );
 }

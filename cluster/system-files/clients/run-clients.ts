@@ -127,7 +127,7 @@ export class RunClients {
     if (!system.logIn?.hasUsers) return;
     const { startMs, operationMs = 0 } = system.timeouts;
     const way = { system, nodes, connections: this.#connections, addresses: this.#addresses };
-    const noteErrors = watchMistakes(system);
+    const noteErrors = watchMistakes();
     const reported = new Set<string>();
     let servedMs = performance.now();
     for (let [user, failures] = [0, 0]; user < count && !this.#isEnded; ) {
@@ -142,7 +142,7 @@ export class RunClients {
         if (error.isRefused) throw new InputError(error.message);
         if (!reported.has(error.message)) onError?.(error.message);
         reported.add(error.message);
-        noteErrors([error.message], `${system.placeOf(["users"])}: ${error.message}`);
+        noteErrors([error], `${system.placeOf(["users"])}: ${error.message}`);
         if (performance.now() > servedMs + startMs) {
           const problem = `${system.placeOf(["users"])}: user ${user} could not log in within ${durationText(startMs)}: ${error.message}`;
           throw new ClusterError(

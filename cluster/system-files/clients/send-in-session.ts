@@ -41,7 +41,7 @@ export async function sendInSession(
     if (!(error instanceof LoginError)) throw error;
     return {
       node,
-      outcome: notSent(error.message),
+      outcome: { kind: "not-sent", error: error.message, isMisrouted: error.isMisrouted },
       ...(error.isRefused && { problem: "refused" }),
     };
   }

@@ -1,21 +1,17 @@
 import { isReadOnly, isServed } from "porcupine-ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
-import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
-import { isTransient } from "../clients/http-messages.ts";
-import { watchMistakes } from "../clients/mistakes.ts";
+import { isTransient, tooEarly } from "../clients/http-messages.ts";
+import { graceMs, watchMistakes } from "../clients/mistakes.ts";
 import type { Answered, FirstCheck } from "./first-check.ts";
 
-/** A proxy responds with status 404 until it has learned its routes. */
-const graceMs = scaled(5_000);
 /** These statuses blame the form of a request, and not the state of the system. */
 const malformed = [400, 405, 415, 422];
-const tooEarly = 425;
 
 /** Tells a wrong request from a system that is still starting, so that `try` need not wait for `timeouts.start`. */
 export class Rejections {
   readonly #system: FirstCheck["system"];
-  readonly #noteLogins: ReturnType<typeof watchMistakes>;
+  readonly #noteLogins = watchMistakes();
   /** The failures of this round, by operation. */
   readonly #unserved = new Map<string, Answered[]>();
   /** Without such a sign, a store may refuse any request until its cluster has formed. */
@@ -28,7 +24,6 @@ export class Rejections {
     const hasJourney = [...customOperations.values()].some(({ journey }) => journey);
     const isApplication = system.topology(nodes).application || logIn?.hasUsers || hasJourney;
     this.#system = system;
-    this.#noteLogins = watchMistakes(system);
     this.#hasStarted = Boolean(isApplication || ready || leader);
   }
 
@@ -58,7 +53,7 @@ export class Rejections {
     }
     const unsent = unserved
       .flatMap(([, all]) => all)
-      .flatMap(({ outcome }) => (outcome?.kind === "not-sent" ? outcome.error : []));
+      .flatMap(({ outcome }) => (outcome?.kind === "not-sent" ? outcome : []));
     if (this.#hasStarted) this.#noteLogins(unsent, `${placeOf(["operations"])}: ${reason}`);
   }
 

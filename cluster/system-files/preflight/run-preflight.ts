@@ -39,14 +39,17 @@ export async function runPreflight(options: FirstCheck): Promise<void> {
   const untilMs = performance.now() + system.timeouts.startMs;
   const unserved = new Map<string, number>();
   const rejections = options.sendsCustomWrites ? new Rejections(options) : undefined;
-  let hasTimeouts = false;
+  const seen = { hasTimeouts: false, hasErrorStatus: false };
   let isInDoubt = false;
   let excuses = 0;
   const ask: SendOperation = async (node, invocation) => {
     const answered = await options.ask(node, invocation);
     rejections?.note(invocation, answered);
-    hasTimeouts ||= answered.isTimeout === true;
-    isInDoubt ||= answered.completion.type === "info" && !isReadOnly(invocation);
+    const { completion, outcome, isTimeout = false } = answered;
+    seen.hasTimeouts ||= isTimeout;
+    if (outcome?.kind === "answer" && !isServed(completion))
+      seen.hasErrorStatus ||= Number(outcome.status) >= 400;
+    isInDoubt ||= completion.type === "info" && !isReadOnly(invocation);
     return answered;
   };
   for (;;) {
@@ -62,7 +65,7 @@ export async function runPreflight(options: FirstCheck): Promise<void> {
     if (reason === excused) continue;
     rejections?.endRound(reason);
     for (const one of reason.split("\n")) unserved.set(one, (unserved.get(one) ?? 0) + 1);
-    if (performance.now() > untilMs) throw notServed(system, unserved, hasTimeouts);
+    if (performance.now() > untilMs) throw notServed(system, unserved, seen);
     await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
   }
 }
@@ -240,12 +243,11 @@ function mismatch(
 function notServed(
   system: System,
   reasons: ReadonlyMap<string, number>,
-  hasTimeouts: boolean,
+  { hasTimeouts, hasErrorStatus }: Readonly<Record<"hasTimeouts" | "hasErrorStatus", boolean>>,
 ): ClusterError {
   const { placeOf, timeouts } = system;
   // The advice does not apply to timeouts and broken connections.
-  const isAnswered = [...reasons.keys()].some((reason) => /"[45]\d\d\b/.test(reason));
-  const advice = isAnswered
+  const advice = hasErrorStatus
     ? ". If a response means that another node may accept the request, add it to `tryNextNode`"
     : "";
   const counted = [...reasons].map(([reason, count]) => `${count} x ${reason}`).join("; ");

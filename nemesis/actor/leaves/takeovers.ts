@@ -1,5 +1,5 @@
 import type { Leadership } from "../../verdict/leadership.ts";
-import type { Seat } from "../../verdict/seat.ts";
+import { isForcedBy, type Seat } from "../../verdict/seat.ts";
 import type { FaultRun } from "../fault-run.ts";
 import { poll, type Routine } from "../interpreter.ts";
 import type { Scope } from "../scope.ts";
@@ -64,8 +64,11 @@ export class Takeovers {
     const [scope, leadership] = [this.#scope, this.#leadership];
     const { targets } = run.instance;
     if (scope.known.nodes.length === 1) return true;
+    const faults = [run.instance, ...scope.active.othersThan(run.id)];
     const hasFailedOver = ({ failovers }: Pick<Seat, "failovers">): boolean =>
-      failovers.some(({ to, at }) => at > sinceNs && !targets.includes(to));
+      failovers
+        .filter(({ to, at }) => at > sinceNs && !targets.includes(to))
+        .some((failover) => faults.some((fault) => isForcedBy(failover, fault)));
     const due = leadership
       .seats()
       .filter(({ name, canFailOver }) => canFailOver && hit.includes(name));

@@ -1,4 +1,4 @@
-import { isReadOnly, leavesOf, type Op, type RecordedCall } from "porcupine-ts";
+import { isReadOnly, leavesOf, mayDelete, type Op, type RecordedCall } from "porcupine-ts";
 import type {
   Call,
   CustomOperations,
@@ -136,7 +136,8 @@ export class CalledObjects {
       const [request, after] = [nameOf(call), [...own, ...requests]];
       if (after.includes(request)) continue;
       const { calls = [] } = this.byRequest.get(request) ?? {};
-      if (calls.some((one) => !areCopies(one, call)) && !calls.some(mayDelete)) return false;
+      const mayBeDeleted = calls.some(({ eventually }) => mayDelete(eventually));
+      if (calls.some((one) => !areCopies(one, call)) && !mayBeDeleted) return false;
       const { result, decoy } = call;
       const found = { after, mayHaveMoved: own.length > 0 && !isListed };
       this.#place({ ...call, found, decoy: decoy && { ...decoy, result } });
@@ -229,8 +230,4 @@ export function hasResult(call: MadeCall): boolean {
     call.found !== undefined ||
     (call.completion?.type === "ok" && call.eventually.lacks(call) === undefined)
   );
-}
-
-export function mayDelete({ eventually }: MadeCall): boolean {
-  return !eventually.keepsObject;
 }

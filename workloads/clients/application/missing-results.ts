@@ -1,12 +1,11 @@
 // A call with an unknown outcome has no result, so an `eventually` that uses the result cannot be evaluated for it.
-import type { Lookup, LookupsLine } from "porcupine-ts";
+import { type Lookup, type LookupsLine, mayDelete } from "porcupine-ts";
 import type { LookupResponse } from "../../../cluster/interfaces/custom-operations.ts";
 import {
   type CalledObject,
   type CalledObjects,
   hasResult,
   type MadeCall,
-  mayDelete,
 } from "./called-objects.ts";
 import { holdsIn, indexOf, isAbsent, quotedIn, showsOwnValue } from "./examine-object.ts";
 
@@ -44,13 +43,14 @@ export function findRecreation(
   const isShown = (call: MadeCall) => holdsIn(seen, call) && showsOwnValue(call, seen);
   if (created === undefined || isShown(created) || calls.some(({ found }) => found)) return {};
   const gone = (status: number) => ({ ...seen, values: { ...seen.values, status, body: null } });
-  const isDeletion = (call: MadeCall) =>
+  const acceptsAbsence = (call: MadeCall) =>
     rules[call.f]?.control?.holds ||
     [404, ...call.eventually.statuses].some((status) => holdsIn(gone(status), call));
   const later = calls.filter(
     (call) => call.completion?.type !== "ok" || call.completion.index > indexOf(created),
   );
-  if (!later.some((call) => mayDelete(call) || isDeletion(call))) return {};
+  // The control is left out, because a deletion that only marks its object may also free the id.
+  if (!later.some((call) => mayDelete(call.eventually) || acceptsAbsence(call))) return {};
   const { f, result } = created;
   const unplaced = creations.filter(
     (call) => call.f === f && call.completion?.type !== "fail" && !hasResult(call),
@@ -61,8 +61,8 @@ export function findRecreation(
     .map((call) => ({ ...call, result, decoy: call.decoy && { ...call.decoy, result } }))
     .filter((call) => rules[f]?.unproven || holdsIn(seen, call));
   if (successors.some(isShown)) return { recreated: "shown" };
-  if (successors.length === 0 || !later.some(isDeletion)) return {};
+  if (successors.length === 0 || !later.some(acceptsAbsence)) return {};
   // Only a unique value from before the deletion tells the old object from a new one.
-  const isOld = calls.slice(0, calls.findLastIndex(isDeletion)).some(isShown);
+  const isOld = calls.slice(0, calls.findLastIndex(acceptsAbsence)).some(isShown);
   return isOld ? {} : { recreated: "possible" };
 }

@@ -159,3 +159,10 @@ export function exists({
 }: Partial<Lookup>): boolean {
   return (!isAbsent || lacksOnlyItems === true) && (error ?? lacks ?? isSessionLost) === undefined;
 }
+
+/** A deletion makes its object absent. A call is none if it creates or keeps the object, or if a control shows that its `expect` needs one. */
+export function mayDelete(
+  rule: Pick<LookupRule, "keepsObject" | "needsResult" | "control"> = {},
+): boolean {
+  return !rule.keepsObject && rule.needsResult !== "request" && rule.control?.holds !== false;
+}

@@ -6,6 +6,7 @@ import {
   isIn,
   type LookedUp,
   type LookupRule,
+  mayDelete,
   precedes,
   type RecordedCall,
 } from "./lookups.ts";
@@ -39,13 +40,7 @@ function findReusedId({ lookup, calls, others, rules }: LookedUp): Reuse[] {
       ruleOf(call)?.needsResult === "request" &&
       lookup.parts?.[call.invocation.index] === undefined,
   );
-  // A call is no deletion if its `expect` is known to be false for an absent object.
-  const deletions = [...others, ...calls].filter(
-    (call) =>
-      !ruleOf(call)?.keepsObject &&
-      ruleOf(call)?.needsResult !== "request" &&
-      ruleOf(call)?.control?.holds !== false,
-  );
+  const deletions = [...others, ...calls].filter((call) => mayDelete(ruleOf(call)));
   for (const [at, later] of creations.entries()) {
     const earlier = creations[at - 1];
     if (earlier?.invocation.f !== later.invocation.f || describe(earlier) === describe(later))

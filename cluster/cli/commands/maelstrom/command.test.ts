@@ -96,6 +96,7 @@ t.test("hundreds of different malformed responses can be checked", async (t) => 
     "memory extra-field --node-count 1 --rate 150 --seed 1",
   );
   t.match(stdout, 'does not allow the field "extra"');
+  t.match(stdout, /\d{3} responses had the wrong shape/);
   t.notMatch(stdout, "too many distinct");
 });
 

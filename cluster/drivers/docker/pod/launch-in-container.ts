@@ -21,6 +21,7 @@ export function launchInContainer(container: Container, folder: string): LaunchP
     const stderr = new PassThrough({ encoding: "utf8" }).on("data", listener.onStderr);
     let stream: Duplex | null = null;
     let isKilled = false;
+    let exitCode: number | null = null;
 
     /** Resolves with how the program ended. */
     async function run(): Promise<string> {
@@ -41,6 +42,7 @@ export function launchInContainer(container: Container, folder: string): LaunchP
       if (isKilled) return "was killed";
       listener.onExit();
       const { ExitCode: code, Running: isRunning } = await exec.inspect();
+      if (!isRunning) exitCode = code;
       return isRunning ? "lost its connection to Docker" : `exited with code ${code}`;
     }
 
@@ -48,7 +50,7 @@ export function launchInContainer(container: Container, folder: string): LaunchP
       .catch((error: unknown) => `could not be run in its container: ${reasonOf(error)}`)
       .then((how) => {
         stream?.destroy();
-        if (!isKilled) listener.onEnd(how);
+        if (!isKilled) listener.onEnd(how, exitCode);
       });
     return {
       write: (text) => void input.write(text),

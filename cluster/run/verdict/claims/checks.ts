@@ -1,4 +1,4 @@
-import { type CheckPart, caveatsOf, checkers } from "porcupine-ts";
+import { type CheckPart, checkers } from "porcupine-ts";
 import { claimOfCheck } from "../../../../reports/claims/claims-of.ts";
 import type { AssertionResult, CheckerResult } from "../../../../reports/result.ts";
 import { checkName } from "../../../../reports/wording/check-name.ts";
@@ -74,7 +74,7 @@ function checkEntry(check: string, isCertain: boolean): Entry {
       if (result === undefined)
         return run.liveness ? { ...none, lacking: `${claim.text} did not run` } : none;
       // The parts have their own claims.
-      const own = result.summary.slice(0, result.summary.length - caveatsOf(result).length);
+      const own = (result.verdict === "valid" && result.bareSummary) || result.summary;
       if (result.verdict !== "vacuous") return claimOfCheck({ ...result, summary: own });
       const { checker, summary, assertions } = result;
       const advice =

@@ -6,7 +6,7 @@ import { isSubset } from "../../../../nemesis/targets/subsets.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { Leadership } from "../../../../nemesis/verdict/leadership.ts";
 import { hasQuorums } from "../../../../nemesis/verdict/quorums.ts";
-import type { Failover, Seat } from "../../../../nemesis/verdict/seat.ts";
+import { type Failover, isForcedBy, type Seat } from "../../../../nemesis/verdict/seat.ts";
 import { firstFew, plural } from "../../../../reports/wording/describe.ts";
 import { describeFailovers, tooShortNote } from "../../../../reports/wording/exercised.ts";
 import type { Workload } from "../../../../workloads/workload.ts";
@@ -75,13 +75,12 @@ function heldFaults({ workload, load }: ClaimRun): FaultRecord[] {
 
 /** Whether a wait for a failover ran out, and each of these successors served writes only once its predecessor was back. */
 function areAllLate(failovers: readonly Failover[], run: ClaimRun): boolean {
-  const isTimely = ({ from, to, at }: Failover): boolean =>
+  const isTimely = (failover: Failover): boolean =>
     run.load.records.some(
-      ({ targets, effect: { cut = [] }, injectedAt, healBeganAt }) =>
-        (injectedAt ?? Infinity) <= at &&
-        at <= (healBeganAt ?? Infinity) &&
-        ((targets.includes(from) && !targets.includes(to)) ||
-          cut.some((link) => link.from === from && link.to === to)),
+      (record) =>
+        (record.injectedAt ?? Infinity) <= failover.at &&
+        failover.at <= (record.healBeganAt ?? Infinity) &&
+        isForcedBy(failover, record),
     );
   const ranOut = heldFaults(run).length > 0 || tooShortForFailover(run.workload) !== null;
   return failovers.length > 0 && ranOut && !failovers.some(isTimely);

@@ -1,3 +1,11 @@
+// A claim is something that a run should show, such as a failover. Each family lists its claims from what was known before
+// the first fault, so a run cannot pass by doing less. The evidence then settles each claim as `held`, `violated`, `undecided`
+// or `untested`, and `verdictOf` derives the verdict from the claims alone.
+//
+// Take a schedule that kills the leader and waits for a failover. It makes the claim `failover` required. If n2 takes over and
+// serves a write during the kill, that is a witness, and the claim holds. If no node does, the claim is `untested`, and its gap
+// says what to change. The run is then `vacuous`, even if every checker has passed.
+
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { entriesOf, schedulesOf } from "../../../../nemesis/plan/fault-kinds.ts";
 import { hasLimits } from "../../../../nemesis/plan/fault-limits.ts";

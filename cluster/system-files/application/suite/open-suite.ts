@@ -53,7 +53,7 @@ export function openSuite(
     const keep = (text: string): void => {
       output = (output + text).slice(-outputCharsMax);
     };
-    const end = (how: string): void => {
+    const end = (how: string, code?: number | null): void => {
       if (hasEnded) return;
       hasEnded = true;
       program?.kill();
@@ -62,7 +62,7 @@ export function openSuite(
         `[whitewater] round ${round.number} ${how}\n${plainText(output).trimEnd()}\n`,
       );
       const failure = [how, outputSummary(output)].filter(Boolean).join(": ");
-      round.onEnd(how === "exited with code 0" ? null : failure);
+      round.onEnd(code === 0 ? null : failure);
     };
     for (const { name, proxy } of services) {
       const replicas = targetsOf(name) ?? [];

@@ -117,6 +117,16 @@ t.test("a round runs in the folder of its file, and reports its output", async (
   );
 });
 
+t.test("a round passes if the command exits with code 0", async (t) => {
+  const { folder, read } = project(t, 'extends: ../base.yaml\nload: { run: "true" }');
+  const address = { host: "127.0.0.1", port: 0 };
+  const suite = openSuite(read(), { addresses: { "api-1": address }, logFolder: folder });
+  t.teardown(suite.close);
+  const round = { number: 1, stage: "end", turn: 0, timeoutMs: 60_000, onRequest: into([]) };
+
+  t.equal(await new Promise((onEnd) => suite.start({ ...round, onEnd })), null);
+});
+
 t.test("mistakes are refused with their line", async (t) => {
   t.throws(project(t, `${withLoad}rate: 5/s`).read, /system.yaml:3:1: rate: does not apply/);
   t.throws(project(t, "system: a\nimage: a\nload: { run: a }").read, /3:1: `load` needs an app/);
