@@ -73,6 +73,10 @@ export { messageOf } from "./base/errors.ts";
 /** @internal */
 export { groupBy } from "./base/group-by.ts";
 /** @internal */
+export { parseJsonOr } from "./base/json.ts";
+/** @internal */
+export { countWhile } from "./base/numbers.ts";
+/** @internal */
 export { decodeText } from "./base/to-utf8.ts";
 /** @internal */
 export {

@@ -50,3 +50,12 @@ export function foreignPart(value: unknown, levels: number = levelsMax): string 
   }
   return null;
 }
+
+/** The value of a text that may be JSON, and otherwise `fallback`. */
+export function parseJsonOr(text: string, fallback: unknown): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return fallback;
+  }
+}

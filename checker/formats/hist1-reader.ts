@@ -1,6 +1,6 @@
 import { refuse } from "../base/errors.ts";
 import { grown } from "../base/grown.ts";
-import { isObject } from "../base/json.ts";
+import { isObject, parseJsonOr } from "../base/json.ts";
 import type {
   HistoryReader,
   OperationSink,
@@ -282,11 +282,6 @@ class Ticks {
 /** The fields of a hist1 header line, or null if the line is not one. */
 export function parseHist1Header(line: string): Readonly<Record<string, unknown>> | null {
   if (!line.startsWith("#{")) return null;
-  try {
-    const header: unknown = JSON.parse(line.slice(1));
-    return isObject(header) && header["format"] === "hist1" ? header : null;
-  } catch {
-    // Whatever the error, the generator did not write this line.
-    return null;
-  }
+  const header = parseJsonOr(line.slice(1), null);
+  return isObject(header) && header["format"] === "hist1" ? header : null;
 }

@@ -58,7 +58,10 @@ export async function shrinkRun(
   const search = journaled(stored, join(journal, "search"));
   const final = journaled(onlyCompleteRuns(stored), join(journal, "final"));
   const record = await shrinkAndStore({
-    ...{ failure, earlier, signal, storedTrial: final },
+    failure,
+    earlier,
+    signal,
+    storedTrial: final,
     trial: isSimulated ? await memoryTrial(failure, testbed) : search,
     policy: isSimulated ? simulatorPolicy : dockerPolicy(rate),
     budgetMs: isSimulated ? budgetsMs.simulated : budgetsMs.real,

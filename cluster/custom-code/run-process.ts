@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import type { Readable } from "node:stream";
 import { environment } from "../interfaces/utilities/environment.ts";
+import { signalGroup } from "../interfaces/utilities/signal-group.ts";
 
 export type ProcessJob = {
   readonly words: readonly string[];
@@ -67,7 +68,7 @@ export function runProcess(job: ProcessJob): Promise<ProcessEnd> {
   };
   const stop = (problem: string): void => {
     end.problem ??= problem;
-    killGroup(pid);
+    signalGroup(pid, "SIGKILL");
     // A child that left the group could keep the pipes open forever.
     for (const stream of child.stdio) stream?.destroy();
   };
@@ -100,11 +101,11 @@ export function runProcess(job: ProcessJob): Promise<ProcessEnd> {
   child.on("message", (report: Pick<ProcessEnd, "problem" | "exit">) => {
     hasEnded = true;
     if (end.problem === null && report.problem !== null) Object.assign(end, report);
-    killGroup(pid);
+    signalGroup(pid, "SIGKILL");
   });
   child.on("exit", () => {
     if (!hasEnded && end.problem === null) Object.assign(end, { problem: "was killed", exit: {} });
-    killGroup(pid);
+    signalGroup(pid, "SIGKILL");
   });
   return new Promise((resolve) =>
     child.on("close", () => {
@@ -113,12 +114,4 @@ export function runProcess(job: ProcessJob): Promise<ProcessEnd> {
       resolve(end);
     }),
   );
-}
-
-function killGroup(pid: number): void {
-  try {
-    process.kill(-pid, "SIGKILL");
-  } catch {
-    // The group is already empty.
-  }
 }

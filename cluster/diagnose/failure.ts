@@ -59,7 +59,13 @@ export async function openFailure(run: string): Promise<Failure> {
   const hasPhases = "phases" in workload && existsSync(history);
   const phases = hasPhases ? (await readNemesisLines(history)).load.phases : [];
   return {
-    ...{ runDir, result, workload: withExtension(workload, result), seed, driver, bug, kind },
+    runDir,
+    result,
+    workload: withExtension(workload, result),
+    seed,
+    driver,
+    bug,
+    kind,
     ...(hasPhases && {
       phasesMs: phases.reduce((sum, { from, to }) => sum + (to - from) / 1e6, 0),
     }),

@@ -1,3 +1,5 @@
+import { countWhile } from "porcupine-ts";
+
 /** One reading of another clock, with the local times of the request and the response, in nanoseconds. */
 export type ClockPing = {
   readonly sentNs: number;
@@ -43,7 +45,7 @@ export class ClockOffset {
   at(oursNs: number): { readonly aheadNs: number; readonly errorNs: number } {
     if (this.isShared) return { aheadNs: 0, errorNs: 0 };
     const bounds = this.#bounds();
-    const after = firstFrom(bounds, oursNs);
+    const after = countWhile(bounds.length, (at) => (bounds[at]?.atNs ?? 0) < oursNs);
     const near = [bounds[after - 1], bounds[after]].filter((each) => each !== undefined);
     const [lowNs, highNs] = meet(near.map((each) => widen(each, oursNs)));
     // If the clock jumped (a suspended machine), the bounds contradict each other. The gap is then the error.
@@ -88,15 +90,4 @@ function widen({ atNs, lowNs, highNs }: Bounds, toNs: number): Bounds {
 function meet(bounds: readonly Bounds[]): readonly [lowNs: number, highNs: number] {
   const lowNs = Math.max(...bounds.map((each) => each.lowNs));
   return [lowNs, Math.min(...bounds.map((each) => each.highNs))];
-}
-
-/** The index of the first entry that is not earlier than `timeNs`. */
-function firstFrom(bounds: readonly Bounds[], timeNs: number): number {
-  let [from, to] = [0, bounds.length];
-  while (from < to) {
-    const middle = (from + to) >>> 1;
-    if ((bounds[middle]?.atNs ?? 0) < timeNs) from = middle + 1;
-    else to = middle;
-  }
-  return from;
 }

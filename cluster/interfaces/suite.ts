@@ -5,8 +5,13 @@ export const suiteOperation = "suite";
 
 /** In the history, each request is an operation with the name of its method. Any other method also counts as a write. */
 export const suiteMethods: Readonly<Record<string, "read" | "write">> = {
-  ...{ GET: "read", HEAD: "read", OPTIONS: "read" },
-  ...{ POST: "write", PUT: "write", PATCH: "write", DELETE: "write" },
+  GET: "read",
+  HEAD: "read",
+  OPTIONS: "read",
+  POST: "write",
+  PUT: "write",
+  PATCH: "write",
+  DELETE: "write",
 };
 
 /** An HTTP request of the suite. Its path is masked. */

@@ -1,5 +1,6 @@
 import { open } from "node:fs/promises";
 import { StringDecoder } from "node:string_decoder";
+import { parseJsonOr } from "porcupine-ts";
 import type { TraceLine } from "../interfaces/node-env.ts";
 
 const chunkBytes = 256 * 1024;
@@ -64,12 +65,8 @@ function parseAfterTear(text: string): TraceLine | null {
 }
 
 function parse(text: string): TraceLine | null {
-  try {
-    const line: unknown = JSON.parse(text);
-    return isTraceLine(line) ? line : null;
-  } catch {
-    return null;
-  }
+  const line = parseJsonOr(text, null);
+  return isTraceLine(line) ? line : null;
 }
 
 function isTraceLine(line: unknown): line is TraceLine {

@@ -107,7 +107,10 @@ export class Injector {
     this.faults = options.faults;
     if (roster === undefined || control.members === undefined) return;
     const fault = membershipByCommands({
-      ...{ ...options, roster, members: control.members, effects: this.begun },
+      ...options,
+      roster,
+      members: control.members,
+      effects: this.begun,
       // One holder for all changes, because a spare stays stopped between them.
       control: this.#sharedControl.forInstance("members"),
     });

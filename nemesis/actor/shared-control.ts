@@ -1,7 +1,7 @@
+import { groupBy } from "porcupine-ts";
 import {
   type Control,
   type Done,
-  type Link,
   linkKey,
   type MessageLoss,
 } from "../../cluster/interfaces/control.ts";
@@ -203,14 +203,8 @@ function shareLinks(control: Control, inTurn: Turns): Share {
     shapeLinks: (links, shape, done) =>
       inTurn("links", done, (next) => {
         // Group the links by shape. The links that only one instance shapes all share the same object.
-        const alike = new Map<LinkShape | null, Link[]>();
-        for (const link of links) {
-          shapes.want(linkKey(link), id, shape);
-          const merged = heaviest(shapes.of(linkKey(link)));
-          const some = alike.get(merged);
-          if (some === undefined) alike.set(merged, [link]);
-          else some.push(link);
-        }
+        for (const link of links) shapes.want(linkKey(link), id, shape);
+        const alike = groupBy(links, (link) => heaviest(shapes.of(linkKey(link))));
         forEach([...alike], ([merged, some], on) => control.shapeLinks(some, merged, on), next);
       }),
     resetLinks: (links, done) => inTurn("links", done, (next) => control.resetLinks(links, next)),

@@ -12,8 +12,11 @@ export function createFakePods(
   return {
     delayMaxMs: 0,
     describe: (name) => ({
-      ...{ name, uid: `${name}-${removals.get(name) ?? 0}` },
-      ...{ isReady: !processOf(name).isDown, volatileData: null, isManaged: true },
+      name,
+      uid: `${name}-${removals.get(name) ?? 0}`,
+      isReady: !processOf(name).isDown,
+      volatileData: null,
+      isManaged: true,
       isDelayed: false,
     }),
     remove: (name, how, done) =>

@@ -1,3 +1,4 @@
+import { groupBy } from "porcupine-ts";
 import { faultBands, nodesHit } from "../nodes/fault-bands.ts";
 import type { FaultResult } from "../result.ts";
 import { fieldsOf, isRecord, isText } from "../schema/shapes.ts";
@@ -30,12 +31,7 @@ export function eventCoverageOf(
   bursts: readonly Burst[],
   faults: readonly FaultResult[],
 ): EventCoverage {
-  const seen = new Map<string, Burst[]>();
-  for (const burst of bursts) {
-    const ofKind = seen.get(burst.kind);
-    if (ofKind === undefined) seen.set(burst.kind, [burst]);
-    else ofKind.push(burst);
-  }
+  const seen = groupBy(bursts, ({ kind }) => kind);
   const reached = kinds.filter((kind) => seen.has(kind));
   const met = new Map<string, Set<string>>();
   for (const band of faultBands(faults, Number.POSITIVE_INFINITY)) {

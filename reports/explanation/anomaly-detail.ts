@@ -1,4 +1,4 @@
-import type { Anomaly, AnomalyDetail, AnsweredCopy } from "porcupine-ts";
+import { type Anomaly, type AnomalyDetail, type AnsweredCopy, parseJsonOr } from "porcupine-ts";
 import { withClients } from "../wording/describe.ts";
 
 /**
@@ -55,11 +55,7 @@ function answerIn(expected: string, observed: string): AnomalyDetail | null {
 
 /** Returns an empty list if the stored sentence was truncated. */
 function attemptsIn(list: string): readonly AnsweredCopy[] {
-  try {
-    return JSON.parse(`[${list}]`) as readonly AnsweredCopy[];
-  } catch {
-    return [];
-  }
+  return parseJsonOr(`[${list}]`, []) as readonly AnsweredCopy[];
 }
 
 /** `durability: what a node had on disk is there when it starts again (fig. 2)`. */

@@ -1,3 +1,5 @@
+import { parseJsonOr } from "porcupine-ts";
+
 // Lines are handled as bytes, because most are skipped and need no decoding. The page imports this too.
 
 /** Receives one line, from `from` up to but excluding `end`, without its line break. Valid only during the call. */
@@ -21,11 +23,7 @@ export function scanText<T>(text: string, scan: LineScan<T>): T {
 
 /** Parses a line of JSON. Returns null for an invalid line, such as the torn last line of a killed process. */
 export function parseJsonLine<T>(line: string): T | null {
-  try {
-    return JSON.parse(line) as T;
-  } catch {
-    return null;
-  }
+  return parseJsonOr(line, null) as T | null;
 }
 
 export function bytesOf(text: string): Uint8Array {

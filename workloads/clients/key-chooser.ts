@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { countWhile } from "porcupine-ts";
 import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { KeysSpec } from "../operation-spec.ts";
 import { power } from "./power.ts";
@@ -51,13 +52,6 @@ export function createWeightedChooser(weights: readonly number[], rng: Rng): () 
   });
   return () => {
     const draw = rng.int(1, total);
-    let low = 0;
-    let high = weights.length - 1;
-    while (low < high) {
-      const middle = Math.floor((low + high) / 2);
-      if ((cumulative[middle] ?? 0) < draw) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countWhile(weights.length - 1, (at) => (cumulative[at] ?? 0) < draw);
   };
 }

@@ -140,7 +140,10 @@ export class ReadRounds implements Loop {
     let active = nodes.length;
     this.#running = this.#readers.map((threads) =>
       runFinalReads({
-        ...{ workers: { ...workers, perform }, threads, clock, timeoutMs },
+        workers: { ...workers, perform },
+        threads,
+        clock,
+        timeoutMs,
         reads: pending.map(({ read }) => read),
         // A node that is down must not hold up the round. The next round tries it again.
         withinMs: timeoutMs,

@@ -127,7 +127,9 @@ export function drawRealCluster(
       ...(subject.topology?.(names, options) ?? oneGroup(names)),
       nodes: names,
       timeouts: { failoverMs: recoveryMs, recoveryMs },
-      ...{ hasFailover: nodes > 1, entryLeads: "yes", allowsRestartAll: true },
+      hasFailover: nodes > 1,
+      entryLeads: "yes",
+      allowsRestartAll: true,
       isPromised: (fault) => search.faults.includes(fault === "disk-errors" ? "disk" : fault),
     },
   };

@@ -38,7 +38,10 @@ export function runClients(setup: ClientsSetup): Clients {
   const { keys, operations } = (models[model as ModelName] ?? models.register).load;
   const workload = {
     ...({ clients: 10, clientsMax: 10, route: "pinned", timeoutMs: 500 } as const),
-    ...{ keys, operations, durationMs: 100_000, ratePerSecond: 10 },
+    keys,
+    operations,
+    durationMs: 100_000,
+    ratePerSecond: 10,
     ...setup.workload,
   };
   const clock = createVirtualClock();

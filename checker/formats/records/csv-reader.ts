@@ -1,4 +1,5 @@
 import { refuse } from "../../base/errors.ts";
+import { parseJsonOr } from "../../base/json.ts";
 import { plural } from "../../base/plural.ts";
 import type { HistoryReader, OperationSink, ReadSummary } from "../../history/operation-sink.ts";
 import { quoteLongIntegers } from "../json-values.ts";
@@ -172,10 +173,6 @@ export class CsvReader implements HistoryReader {
     if (/^(?:true|false|null)$/i.test(cell)) return JSON.parse(cell.toLowerCase());
     if (cell === "nil" || cell === "<nil>" || cell === "None") return null;
     if (!/^[-\d[{"]/.test(cell)) return cell;
-    try {
-      return JSON.parse(quoteLongIntegers(cell));
-    } catch {
-      return cell;
-    }
+    return parseJsonOr(quoteLongIntegers(cell), cell);
   }
 }

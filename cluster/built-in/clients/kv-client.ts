@@ -1,3 +1,4 @@
+import { parseJsonOr } from "porcupine-ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { Client, ClientContext, Completion } from "../../interfaces/subject.ts";
 import { type Guarded, leaseMs, openResource } from "../fenced-resource.ts";
@@ -90,16 +91,9 @@ function parseList(text: string): unknown[] {
   const lines = text.split(separator);
   if (lines.at(-1) === "") lines.pop();
   // Parsing all lines at once is several times faster.
-  const all = parsed(`[${lines.join()}]`);
-  return Array.isArray(all) && all.length === lines.length ? all : lines.map(parsed);
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
+  const all = parseJsonOr(`[${lines.join()}]`, null);
+  if (Array.isArray(all) && all.length === lines.length) return all;
+  return lines.map((line) => parseJsonOr(line, line));
 }
 
 function openMutex(context: ClientContext, clerk: Clerk, rules: ClientRules): Functions {

@@ -72,8 +72,16 @@ async function search(session: Session, images: readonly string[]): Promise<numb
   output.say("");
   output.rows(rows.map(({ row }) => row));
   output.json({
-    ...{ firstBad, lastGood, suspects, sentence, kind: failure.kind, confidence, cleanRuns, rate },
-    ...{ images: rows.map(({ json }) => json), kept },
+    firstBad,
+    lastGood,
+    suspects,
+    sentence,
+    kind: failure.kind,
+    confidence,
+    cleanRuns,
+    rate,
+    images: rows.map(({ json }) => json),
+    kept,
   });
   if (firstBad !== null) return exitCodes.valid;
   return signal.aborted ? exitCodes.interrupted : exitCodes.unknown;

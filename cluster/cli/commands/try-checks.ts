@@ -88,7 +88,10 @@ export function createTrialChecks({
     f?: string,
   ): Promise<void> {
     const options = {
-      ...{ ...env, ...cluster, onProgress: output.progress, isOver: () => signal.aborted },
+      ...env,
+      ...cluster,
+      onProgress: output.progress,
+      isOver: () => signal.aborted,
       actors: { ...followers, recorder, recoveryMs: 0 },
       subject: { timeouts, ...part },
     };

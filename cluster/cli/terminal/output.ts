@@ -3,7 +3,7 @@ import { styleText } from "node:util";
 import type { Command } from "commander";
 import type { Verdict } from "porcupine-ts";
 import { unprintable } from "../../../reports/wording/describe.ts";
-import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
+import { hideSecrets, unicodeEscape } from "../../interfaces/secrets/secrets.ts";
 import { alignRows, marks, type Row, wrap } from "./layout.ts";
 
 /** A command's output: results on stdout, and everything else on stderr. */
@@ -48,15 +48,11 @@ export function visiblePath(path: string): string {
   return visible(relative(".", path)).replaceAll("\n", lineEnd);
 }
 
-function writtenOut(character: string): string {
-  return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
-}
-
 function unlessLineEnd(character: string): string {
-  return character === "\n" ? character : writtenOut(character);
+  return character === "\n" ? character : unicodeEscape(character);
 }
 
-const lineEnd = writtenOut("\n");
+const lineEnd = unicodeEscape("\n");
 /** A line end before a workflow command of GitHub Actions (`::error::...`, `##[error]...`). */
 const commandLine = /\n(?=\s*(?:::|##\[))/g;
 

@@ -110,7 +110,14 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
   if (verified) rate = await addToRate(folder, rate);
   if (verified && isSmaller) await rm(unconfirmedFile, { force: true });
   const record: ShrinkRecord = {
-    ...{ kind, driver, ...shrunk, runs, undecided: tally.undecided, isSmaller, verified, rate },
+    kind,
+    driver,
+    ...shrunk,
+    runs,
+    undecided: tally.undecided,
+    isSmaller,
+    verified,
+    rate,
     ...(earlier && { before: earlier.before }),
     ...(earlier?.stopped === "done" && !isSmaller && { stopped: "done" }),
     finalRuns: { made, skipped },

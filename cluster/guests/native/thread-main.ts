@@ -5,6 +5,7 @@ import { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { workerData } from "node:worker_threads";
+import { signalGroup } from "../../interfaces/utilities/signal-group.ts";
 import type { Ending } from "../guest.ts";
 import { Feeder } from "./feeder.ts";
 import type { Order, Report, Start, ThreadData } from "./orders.ts";
@@ -115,11 +116,7 @@ function forward(id: number, kind: "stdout" | "stderr", fd: number): Promise<unk
 
 function signal(id: number, name: NodeJS.Signals): void {
   const pid = processes.get(id)?.pid;
-  try {
-    if (pid !== undefined) process.kill(-pid, name);
-  } catch {
-    // The whole group has already ended.
-  }
+  if (pid !== undefined) signalGroup(pid, name);
 }
 
 function tellCleaner(): void {

@@ -137,7 +137,7 @@ export function formsNear(text: string): Iterable<string> {
   );
 }
 
-function unicodeEscape(character: string): string {
+export function unicodeEscape(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }
 

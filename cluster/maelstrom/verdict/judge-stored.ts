@@ -28,7 +28,9 @@ export function judgeStored(
         some,
       ),
     finalNs: finalNsOf(ops),
-    ...{ isInterrupted: !isDecided, lag: undefined, stray: undefined },
+    isInterrupted: !isDecided,
+    lag: undefined,
+    stray: undefined,
   }).filter(({ checker }) => isDecided || checkers[checker]?.soundOnPrefix);
 }
 

@@ -255,7 +255,11 @@ function extensionOf(
   const { request, env } = options;
   const { workload, isDurationFixed } = request;
   return {
-    ...{ ...request.terms, workload, isDurationFixed, actors, clock: env.clock },
+    ...request.terms,
+    workload,
+    isDurationFixed,
+    actors,
+    clock: env.clock,
     onProgress: withTimestamps(env.clock, request.onProgress),
     isStarved: () => actors.interpreter.hasBackedOff() || isStarved(shortage()),
     readLoad: async (done) => {

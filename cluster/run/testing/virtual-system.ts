@@ -201,7 +201,10 @@ function createHost(
   const shortage = { pressurePercent: 95, stealPercent: 0, lagMs, stalledPercent };
   const figures = { shortage };
   const options: Parameters<typeof extendIfStarved>[0] = {
-    ...{ ...run, ...run.terms, isDurationFixed, onProgress: () => undefined },
+    ...run,
+    ...run.terms,
+    isDurationFixed,
+    onProgress: () => undefined,
     isStarved: () => isStarved,
     readLoad: (done) => done(loadOf(ops, fiveNodes)),
   };

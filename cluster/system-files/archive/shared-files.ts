@@ -55,7 +55,11 @@ export function listSystemFiles(runDir: string, mebibytesMax: number): SharedFil
   const moved = (record: Readonly<Record<string, string>>) =>
     Object.fromEntries(Object.entries(record).map(([name, value]) => [inside(name), value]));
   const shared: SharedFiles = {
-    ...{ files: new Map(), omitted: new Map(), contexts: [], required: new Set(), top },
+    files: new Map(),
+    omitted: new Map(),
+    contexts: [],
+    required: new Set(),
+    top,
     isKubernetes: system?.kubernetes !== undefined,
     originals: Object.keys({ ...stored?.hidden, ...stored?.lacks }).flatMap((name) => [
       join(root, name),

@@ -1,3 +1,4 @@
+import { parseJsonOr } from "porcupine-ts";
 import type { Call } from "../../interfaces/custom-operations.ts";
 import { plainText, unlessBinary } from "../../interfaces/utilities/plain-text.ts";
 import type { Template } from "../compile-template.ts";
@@ -88,11 +89,7 @@ export function isTrue(condition: Template | null | undefined, seen: Values): bo
 
 /** Parses the body as JSON if possible, and otherwise returns the text. */
 export function parseBody(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
+  return parseJsonOr(text, text);
 }
 
 /** A server error or a rate limit says nothing about the request itself. */

@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import type { LaunchProgram } from "../../interfaces/client-launcher.ts";
 import { environment } from "../../interfaces/utilities/environment.ts";
+import { signalGroup } from "../../interfaces/utilities/signal-group.ts";
 
 /** How long output is read after the exit, in case a process that was left behind keeps it open. */
 const lastOutputMs = 500;
@@ -56,10 +57,5 @@ export function launchLocally(folder: string): LaunchProgram {
 
 /** Only once, because the system may give the id to another process afterwards. */
 function killGroup(pid: number): void {
-  if (!groups.delete(pid)) return;
-  try {
-    process.kill(-pid, "SIGKILL");
-  } catch {
-    // The group is empty.
-  }
+  if (groups.delete(pid)) signalGroup(pid, "SIGKILL");
 }

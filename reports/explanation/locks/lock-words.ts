@@ -1,3 +1,4 @@
+import { parseJsonOr } from "porcupine-ts";
 import { isRedirect, type RecordedAttempt } from "../../operations/request-attempts.ts";
 import { formatValue } from "../../wording/describe.ts";
 import { isFree, type LockChanges } from "./lock-changes.ts";
@@ -34,9 +35,5 @@ export function withRequest(
 
 /** Formats a value that is not a lock holder's id. The data that a lock guards is JSON. */
 function textOf(value: string | null): string {
-  try {
-    return formatValue(JSON.parse(value ?? "null"));
-  } catch {
-    return formatValue(value);
-  }
+  return formatValue(parseJsonOr(value ?? "null", value));
 }

@@ -75,7 +75,15 @@ export function Diagram(props: Props): VNode {
               onSelect={props.onSelect}
             />
           ))}
-          <Drawing rows={visible} {...{ first, arrows, lanes, lanePx, bands, selected }} />
+          <Drawing
+            rows={visible}
+            first={first}
+            arrows={arrows}
+            lanes={lanes}
+            lanePx={lanePx}
+            bands={bands}
+            selected={selected}
+          />
         </div>
       </div>
     </div>

@@ -66,7 +66,10 @@ export function TrafficSection({ view, focus }: Props): VNode {
         </div>
       </div>
       <Diagram
-        {...{ rows, lanes, target, selected }}
+        rows={rows}
+        lanes={lanes}
+        target={target}
+        selected={selected}
         bands={view.bands}
         lane={filter.lane}
         onLane={(lane) => setFilter({ ...filter, lane })}

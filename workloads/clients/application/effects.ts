@@ -142,7 +142,11 @@ function compare(route: Followed, ledger: Ledger, undecided?: ReadonlySet<number
   );
   const isUndecided = lost.length === 0 && missing.length > 0;
   return {
-    ...{ name, standIn, isAtMostOnce, values: counts.size, owed: owed.length },
+    name,
+    standIn,
+    isAtMostOnce,
+    values: counts.size,
+    owed: owed.length,
     isDeclared: route.declaredBy.size > 0,
     repeated: listed([...counts.keys()].filter((value) => isAtMostOnce && countOf(value) > 1)),
     missing: listed(isUndecided ? missing : lost),

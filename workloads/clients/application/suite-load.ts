@@ -63,7 +63,9 @@ export class SuiteLoad {
     const unused = (): void => undefined;
     return {
       ...clients,
-      ...{ backOff: unused, enterEpisode: unused, leaveEpisode: unused },
+      backOff: unused,
+      enterEpisode: unused,
+      leaveEpisode: unused,
       start: (onEnd) => this.#start(durationMs, onEnd),
       extend: (onEnd) => this.#start(Infinity, onEnd),
       stop: () => this.#stop(),

@@ -122,7 +122,9 @@ export function formatGroupsAndPhases(
 ): object {
   return {
     ...(groups && {
-      ...{ clients: undefined, clientsMax: undefined, operations: undefined },
+      clients: undefined,
+      clientsMax: undefined,
+      operations: undefined,
       groups: groups.map(({ ratePerSecond, route, operations, ...group }) => ({
         ...group,
         route: group.node === undefined ? route : undefined,
@@ -131,7 +133,8 @@ export function formatGroupsAndPhases(
       })),
     }),
     ...(phases && {
-      ...{ duration: undefined, operations: undefined },
+      duration: undefined,
+      operations: undefined,
       phases: phases.map(({ durationMs, until, rate, ...phase }) => ({
         ...phase,
         duration: formatDuration(durationMs),

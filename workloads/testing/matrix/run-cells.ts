@@ -99,7 +99,11 @@ export function historyOf(
       ...load,
     },
     generator: createGenerator({ ...load, check }, model, rng.fork("generator")),
-    ...{ nodes, clock, originNs: 0, rng, record },
+    nodes,
+    clock,
+    originNs: 0,
+    rng,
+    record,
     openClient: (process, thread, _, { home }) => {
       const node = home ?? nodes[thread % nodes.length] ?? "";
       return clientOf(network, (invocation) =>

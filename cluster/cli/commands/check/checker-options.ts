@@ -1,4 +1,4 @@
-import { type Checker, type CheckOptions, checkers, models } from "porcupine-ts";
+import { type Checker, type CheckOptions, checkers, models, parseJsonOr } from "porcupine-ts";
 import { isPath } from "../../../../workloads/custom-check.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 
@@ -11,11 +11,7 @@ export function splitPair(flag: string, pair: string, example: string): [string,
 
 /** Parses a flag's value as JSON, or otherwise takes it as a string: `42`, `[1,2]`, `abc`. */
 export function parseValue(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text === "nil" ? null : text;
-  }
+  return text === "nil" ? null : parseJsonOr(text, text);
 }
 
 /** Returns a function that parses the `--option` flags for a checker, once for each checker. */

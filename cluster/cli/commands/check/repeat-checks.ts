@@ -12,7 +12,10 @@ const summary =
 const noneRepeated: NamedCheck = {
   checker: "history",
   result: { verdict: "unknown", summary, anomalies: [] },
-  ...{ facts: null, core: [], checkMs: 0, peakRssBytes: 0 },
+  facts: null,
+  core: [],
+  checkMs: 0,
+  peakRssBytes: 0,
 };
 
 /** Repeats a run's checks of data, or its other built-in checks if it had none. Null if the folder names no checks. */

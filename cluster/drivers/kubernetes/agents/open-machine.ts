@@ -1,4 +1,5 @@
 import { createInterface } from "node:readline";
+import { parseJsonOr } from "porcupine-ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { bundleModule } from "../../bundle-program.ts";
@@ -69,7 +70,8 @@ export async function openMachine(options: MachineOptions): Promise<Machine> {
   const stopRenewing = keepLease(kubectl, { pod: name, renew, onLost: lose });
   void stream.ended.then((errors) => lose(`was lost: ${errors || "its stream closed"}`));
   createInterface({ input: stream.stdout }).on("line", (line) => {
-    const message = parseLine(line);
+    // The stream may end within a line.
+    const message = parseJsonOr(line, null) as Answer | NetworkFound | null;
     if (message === null) lose("was lost: its stream broke off");
     else if ("id" in message) rpc.onAnswer(message);
     else onNetwork(message);
@@ -96,12 +98,4 @@ export async function openMachine(options: MachineOptions): Promise<Machine> {
 
 async function codeOf(module: string): Promise<string> {
   return Buffer.from((await bundleModule(module)).code).toString();
-}
-
-function parseLine(line: string): Answer | NetworkFound | null {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return null; // the stream ended within a line
-  }
 }

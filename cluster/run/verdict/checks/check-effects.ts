@@ -54,7 +54,12 @@ function anomaliesIn(record: EffectsRecord, { outcome, limitMs }: DrainLine): An
     examples.map(({ value, count, calls: [operation, ...related] }, at): Anomaly => {
       const observed = `${standIn} applied ${name} ${plural(count, "time")} for ${printable(value)}`;
       return {
-        ...{ kind: "custom", class: kind, nodes: [standIn], related, expected, observed },
+        kind: "custom",
+        class: kind,
+        nodes: [standIn],
+        related,
+        expected,
+        observed,
         ...(operation !== undefined && { operation }),
         ...(at === 0 && { count: total }),
         reason: `${observed}${why}`,

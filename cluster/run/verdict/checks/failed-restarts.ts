@@ -63,8 +63,13 @@ function asRestart(record: FaultRecord): FaultRecord {
   const after = silentIn(looks.after).includes(stuck.node) ? { [stuck.node]: "silent" } : {};
   return {
     ...rest,
-    ...{ targets: down, effect: { down }, notReady: down, looks: { ...looks, after } },
-    ...{ healed: false, healBeganAt: startedAt, healedAt: startedAt },
+    targets: down,
+    effect: { down },
+    notReady: down,
+    looks: { ...looks, after },
+    healed: false,
+    healBeganAt: startedAt,
+    healedAt: startedAt,
   };
 }
 
