@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { CampaignRun } from "../../reports/campaign/campaign.ts";
 import { ReportError } from "../../reports/errors.ts";
 import { readResult, writeReport } from "../../reports/store/run-folder.ts";
+import { awaitsMasking, maskedHistoryName } from "../../reports/store/shown-history.ts";
 import { notedSecrets } from "../interfaces/secrets/history-secrets.ts";
 import { addSecret, secretForms } from "../interfaces/secrets/secrets.ts";
 import { writeMaskedHistory } from "../run/lifecycle/saved/masked-history.ts";
@@ -35,9 +36,7 @@ export async function rebuildReports(
   try {
     if (run.runDir !== null) {
       const runDir = join(folder, run.runDir);
-      // The full disk may also have prevented the masked copy.
-      for (const secret of notedSecrets(runDir) ?? []) addSecret(secret);
-      if (secretForms.size > 0) await writeMaskedHistory(runDir);
+      await catchUpMasking(runDir);
       await writeReport(runDir);
       // The stored result lists what else the environment did to the run.
       const { environment } = await readResult(runDir);
@@ -52,4 +51,14 @@ export async function rebuildReports(
   const kept = run.runDir === null ? "" : `; its remaining files are in ${run.runDir}`;
   onWarning(`cannot rebuild the report of this run, which stays ${run.verdict}${kept}`);
   return { ...clean, runDir: null };
+}
+
+/** The full disk may also have prevented the masked copy. Without the run's note, the tokens of its logins are unknown. */
+async function catchUpMasking(runDir: string): Promise<void> {
+  const noted = notedSecrets(runDir);
+  noted?.forEach(addSecret);
+  // An earlier release left no empty copy.
+  const isMissing = secretForms.size > 0 && !existsSync(join(runDir, maskedHistoryName));
+  const isDue = isMissing || (noted !== null && awaitsMasking(runDir));
+  if (isDue && existsSync(join(runDir, "history.jsonl"))) await writeMaskedHistory(runDir);
 }

@@ -12,6 +12,7 @@ import {
 import { digestOf } from "../../reports/campaign/files/digest.ts";
 import { readDigest } from "../../reports/campaign/files/read-digest.ts";
 import type { StatusFileWriter } from "../../reports/campaign/files/status-file.ts";
+import { unmaskedAdvice } from "../../reports/store/shown-history.ts";
 import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { scaled } from "../interfaces/utilities/timeout-scale.ts";
@@ -172,7 +173,12 @@ async function runWithFiles(request: JobRequest, cell: Cell, plan: RunPlan) {
   const run = await withFolder(plan, { ...request, onViolation: onProgress }, runDir);
   const result = await executeRun(run, { status, onSalvaged }).catch(async (error: unknown) => {
     // On a full disk, a run's partial files would leave no space for the campaign's files.
-    if (isDiskFull(error)) await rm(runDir, { recursive: true, force: true });
+    if (!isDiskFull(error)) throw error;
+    await rm(runDir, { recursive: true, force: true });
+    error.message = error.message.replace(
+      unmaskedAdvice(runDir),
+      "They showed no anomaly, so the campaign removed them.",
+    );
     throw error;
   });
   if (result.verdict === "invalid") {

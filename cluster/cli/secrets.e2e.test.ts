@@ -1,7 +1,7 @@
 // Runs in its own process, because it adds secrets to those that the process knows.
 import assert from "node:assert/strict";
 import { execSync } from "node:child_process";
-import { cpSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, rmSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, inflateRawSync } from "node:zlib";
 import t from "tap";
@@ -118,8 +118,11 @@ t.test("only the history has a secret that the store echoes", async (t) => {
     cpSync(join(run, "history.jsonl"), join(killed, "history.jsonl"));
     for (const [step] of readFileSync(workflow, "utf8").matchAll(/find whitewater-runs .*/g))
       execSync(step, { cwd, env: { PATH: "/usr/bin:/bin" } });
-    t.same(readdirSync(killed), []);
-    t.notMatch(readFileSync(join(uploaded, "history.jsonl"), "utf8"), secret);
+    t.same(readdirSync(killed), ["history.jsonl"]);
+    // The upload leaves this name out.
+    rmSync(join(uploaded, "history.jsonl"));
+    await command(1, "check", uploaded, "--trust");
+    await command(0, "bundle", uploaded, "--allow-unknown-secrets");
     t.strictSame(
       [run, uploaded].map((one) => isHistoryMasked(one, masked)),
       [false, true],
@@ -127,8 +130,10 @@ t.test("only the history has a secret that the store echoes", async (t) => {
     t.equal((await openFailure(uploaded)).kind, (await openFailure(run)).kind);
   }
 
-  // A full disk leaves a run without its masked history.
-  rmSync(masked);
+  // A full disk leaves a run with an empty masked history.
+  truncateSync(masked);
+  t.match(await command(64, "report", run), "do not publish it");
+  await command(0, "bundle", run, "--allow-unknown-secrets", "--out", join(out, "unfinished"));
   await rebuildReports(out, { runDir: "run" } as CampaignRun, async () => null, assert.fail);
   t.match(await command(64, "bundle", run), /ECHO_LOGIN: set.*--allow-unknown-secrets/s);
   await command(0, "bundle", run, "--allow-unknown-secrets");

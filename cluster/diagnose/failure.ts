@@ -10,6 +10,7 @@ import { readTable } from "../../reports/operations/read-table.ts";
 import type { RunResult } from "../../reports/result.ts";
 import { originalOf } from "../../reports/store/diagnosis.ts";
 import { readResult } from "../../reports/store/run-folder.ts";
+import { storedHistory } from "../../reports/store/shown-history.ts";
 import { durationIn } from "../../workloads/yaml/units.ts";
 import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
 import { type Mapping, mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
@@ -55,7 +56,7 @@ export async function openFailure(run: string): Promise<Failure> {
   const workload = await readMapping(join(runDir, "workload.yaml"));
   if (workload === null) throw new InputError(`${run} has no workload.yaml, so it cannot be run`);
   const { seed, driver, bug, provenance } = result;
-  const history = join(runDir, "history.jsonl");
+  const history = storedHistory(runDir);
   const hasPhases = "phases" in workload && existsSync(history);
   const phases = hasPhases ? (await readNemesisLines(history)).load.phases : [];
   return {
@@ -109,7 +110,7 @@ export function namingAnomaly(result: Checked): Anomaly | null {
 }
 
 export async function readAnomalyNs(runDir: string, result: RunResult): Promise<number | null> {
-  const history = join(runDir, "history.jsonl");
+  const history = storedHistory(runDir);
   const { time, operation } = namingAnomaly(result) ?? {};
   if (time !== undefined || operation === undefined || !existsSync(history)) return time ?? null;
   const found = (await readTable(history)).find(operation);

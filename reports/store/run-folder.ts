@@ -27,7 +27,7 @@ import { storedRunCommand } from "../wording/reproduce.ts";
 import { writeWhole } from "../write-whole.ts";
 import { originalOf, readDiagnosis } from "./diagnosis.ts";
 import { launcher, runsFolder } from "./runs-folder.ts";
-import { shownHistory } from "./shown-history.ts";
+import { awaitsMasking, shownHistory, unmaskedAdvice } from "./shown-history.ts";
 import { writeRunExports } from "./write-exports.ts";
 
 // Writes and reads the folder of a run.
@@ -195,6 +195,8 @@ async function expectHistory(folder: string, file: string): Promise<void> {
     if (!hasCode(error, "ENOENT") && !hasCode(error, "ELOOP")) throw error;
     throw notARun(folder, "it has no history.jsonl, which the report needs", error);
   });
+  if (awaitsMasking(folder))
+    throw notARun(folder, `its masking did not finish. ${unmaskedAdvice(folder)}`);
   // Reading a pipe would block.
   if (!found.isFile()) throw notARun(folder, "its history.jsonl is not a file");
 }

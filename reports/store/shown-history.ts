@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 
 /** A run has this copy only if its history may hold a secret. */
@@ -8,4 +8,19 @@ export const maskedHistoryName = "history.masked.jsonl";
 export function shownHistory(runDir: string): string {
   const masked = join(runDir, maskedHistoryName);
   return existsSync(masked) ? masked : join(runDir, "history.jsonl");
+}
+
+/** The history that checks read. A run that was downloaded from CI has only the masked copy. */
+export function storedHistory(runDir: string): string {
+  const raw = join(runDir, "history.jsonl");
+  return existsSync(raw) ? raw : shownHistory(runDir);
+}
+
+/** The masked copy is empty during a run, and stays empty after a kill or on a full disk. */
+export function awaitsMasking(runDir: string): boolean {
+  return statSync(join(runDir, maskedHistoryName), { throwIfNoEntry: false })?.size === 0;
+}
+
+export function unmaskedAdvice(runDir: string): string {
+  return `The history is in ${join(runDir, "history.jsonl")}. It is not masked, so do not publish it. For a masked report, free some space, keep the run's secret variables set, and run \`whitewater check\` on that folder with --report FILE.`;
 }

@@ -9,7 +9,11 @@ import { exportEdn } from "porcupine-ts/node";
 import { chromeTrace } from "../../../reports/exports/chrome-trace.ts";
 import { readRun } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
-import { maskedHistoryName } from "../../../reports/store/shown-history.ts";
+import {
+  awaitsMasking,
+  maskedHistoryName,
+  storedHistory,
+} from "../../../reports/store/shown-history.ts";
 import { viewModel } from "../../../reports/view-model.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { InputError } from "../../interfaces/errors.ts";
@@ -60,10 +64,9 @@ async function exportCommand(input: string, flags: ExportFlags): Promise<void> {
   const runDir = basename(input) === "history.jsonl" ? dirname(input) : input;
   const masked = join(runDir, maskedHistoryName);
   // Another checker must see the real values, so the export does not mask them.
-  if (flags.format === "edn" && existsSync(masked)) {
-    output.warn(
-      `the export keeps the history's secrets. To mask them, export ${visiblePath(masked)}`,
-    );
+  if (flags.format === "edn" && existsSync(masked) && storedHistory(runDir) !== masked) {
+    const advice = awaitsMasking(runDir) ? "" : `. To mask them, export ${visiblePath(masked)}`;
+    output.warn(`the export keeps the history's secrets${advice}`);
   }
   const fail = (error: unknown) => Promise.reject(explain(error, input, out));
   if (out === "-") {
@@ -88,7 +91,7 @@ async function exportCommand(input: string, flags: ExportFlags): Promise<void> {
 async function write(input: string, stream: Writable, flags: ExportFlags): Promise<number> {
   const isFolder = (await stat(input)).isDirectory();
   if (flags.format === "edn") {
-    return exportEdn(isFolder ? join(input, "history.jsonl") : input, stream, {
+    return exportEdn(isFolder ? storedHistory(input) : input, stream, {
       transactions: flags.elle === true,
     });
   }

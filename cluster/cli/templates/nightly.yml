@@ -47,17 +47,18 @@ jobs:
             whitewater-runs/*/campaign.json
             whitewater-runs/*/search.json
           key: whitewater-${{ strategy.job-index }}-${{ github.run_id }}-${{ github.run_attempt }}
-      # A history keeps any secret that the system returned, so its masked copy is uploaded instead.
-      # A run without a result may have been killed before it wrote that copy.
+      # history.jsonl keeps any secret that the system returned, so only history.masked.jsonl is uploaded.
+      # A finished run without that copy has no secret in its history, which this step links under the uploaded name.
       - if: always()
         run: |
           mkdir -p whitewater-runs
-          find whitewater-runs -name history.jsonl ! -execdir test -e result.json \; -delete
-          find whitewater-runs -name history.masked.jsonl -execdir cp {} history.jsonl \;
+          find whitewater-runs -name history.jsonl -execdir test -e result.json -a ! -e history.masked.jsonl \; -execdir ln {} history.masked.jsonl \;
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         if: always()
         with:
           name: whitewater-${{ strategy.job-index }}
-          path: ${{ env.NIGHT }}
+          path: |
+            ${{ env.NIGHT }}
+            !whitewater-runs/**/history.jsonl
           # A run needs its copies of files such as .env. Whitewater masks only the secrets that it recognizes in them.
           include-hidden-files: true

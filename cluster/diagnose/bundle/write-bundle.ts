@@ -13,7 +13,11 @@ import { worstClass } from "../../../reports/explanation/classify.ts";
 import { worstCheck } from "../../../reports/explanation/ranking.ts";
 import { readDiagnosis } from "../../../reports/store/diagnosis.ts";
 import { readRun, writeReport, writeResult } from "../../../reports/store/run-folder.ts";
-import { shownHistory } from "../../../reports/store/shown-history.ts";
+import {
+  awaitsMasking,
+  shownHistory,
+  storedHistory,
+} from "../../../reports/store/shown-history.ts";
 import { viewModel } from "../../../reports/view-model.ts";
 import { sharedAccess } from "../../../reports/wording/access.ts";
 import { storedRunCommand } from "../../../reports/wording/reproduce.ts";
@@ -63,7 +67,9 @@ export async function writeBundle(run: string, options: BundleOptions): Promise<
   try {
     const copy = join(staging, name, "run");
     const startedMs = Date.parse(original.result.startedAt);
-    const source = { runDir, systemDir, history: shownHistory(runDir) };
+    // `share` masks what it copies, and refuses a run whose secrets it cannot know.
+    const history = awaitsMasking(runDir) ? storedHistory(runDir) : shownHistory(runDir);
+    const source = { runDir, systemDir, history };
     const shared = await options.share({ ...options, ...source, into: copy, startedMs });
     // Everything below reads only the copy, so no secret can reach the reports.
     const { result, workload } = await openFailure(copy);

@@ -1,4 +1,4 @@
-import { readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { hideSecretBytes, knowsSecrets, secretForms } from "./secrets.ts";
 
@@ -12,9 +12,18 @@ const pieceBytes = 2 ** 24;
 /** Byte ranges in a history of this size. */
 type Places = { readonly bytes: number; readonly ranges: readonly (readonly number[])[] };
 
+/** Takes the space for the note while the disk still has some. */
+export function reserveNote(runDir: string): void {
+  writeFileSync(join(runDir, placesFile), " ".repeat(4096));
+}
+
 /** Notes the first place of each secret in the run's history. Returns whether there is any. */
 export function noteSecrets(runDir: string): boolean {
-  if (!knowsSecrets()) return false;
+  const file = join(runDir, placesFile);
+  if (!knowsSecrets()) {
+    rmSync(file, { force: true });
+    return false;
+  }
   const history = readFileSync(join(runDir, "history.jsonl"));
   const headerEnd = history.indexOf("\n");
   const ranges = [...secretForms].flatMap((form) => {
@@ -23,7 +32,9 @@ export function noteSecrets(runDir: string): boolean {
     return from < 0 ? [] : [[from, from + escaped.length]];
   });
   const places: Places = { bytes: history.length, ranges };
-  writeFileSync(join(runDir, placesFile), `${JSON.stringify(places)}\n`);
+  const note = `${JSON.stringify(places)}\n`;
+  writeFileSync(file, note, { flag: existsSync(file) ? "r+" : "w" });
+  truncateSync(file, note.length);
   if (ranges.length > 0) return true;
   // A weak secret gets no place, because a later command would mask it everywhere.
   for (let at = headerEnd; at < history.length; at += pieceBytes) {
@@ -49,5 +60,11 @@ export function notedSecrets(runDir: string): string[] | null {
 /** Whether the masked copy has replaced the history, as in the upload of a generated workflow. `shown` is the history that reports use. */
 export function isHistoryMasked(runDir: string, shown: string): boolean {
   const file = join(runDir, "history.jsonl");
-  return basename(shown) !== basename(file) && readFileSync(shown).equals(readFileSync(file));
+  if (basename(shown) === basename(file)) return false;
+  return !existsSync(file) || readFileSync(shown).equals(readFileSync(file));
+}
+
+/** Whether the folder is that of a run, which may have been downloaded with only its masked history. */
+export function hasHistory(folder: string): boolean {
+  return ["history.jsonl", "history.masked.jsonl"].some((name) => existsSync(join(folder, name)));
 }

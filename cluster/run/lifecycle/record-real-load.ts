@@ -5,11 +5,12 @@ import type { FaultContext } from "../../../nemesis/fault.ts";
 import { formatSchedule } from "../../../nemesis/plan/format-schedule.ts";
 import { withShards } from "../../../nemesis/verdict/quorums.ts";
 import type { RunResult } from "../../../reports/result.ts";
+import { unmaskedAdvice } from "../../../reports/store/shown-history.ts";
 import { formatCount } from "../../../reports/wording/describe.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Cluster } from "../../interfaces/control.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
-import { noteSecrets } from "../../interfaces/secrets/history-secrets.ts";
+import { knowsSecrets } from "../../interfaces/secrets/secrets.ts";
 import { membersOf, tolerates } from "../../interfaces/topology.ts";
 import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import { type Load, type LoadOptions, loadOf, type RunRequest } from "../run-request.ts";
@@ -19,7 +20,7 @@ import { type ClassifiedExit, classifyExit } from "../verdict/exits/classify-exi
 import { RecentResponses } from "../verdict/explain/kept-responses.ts";
 import { isStarved } from "../verdict/explain/overload.ts";
 import { openJournalFile } from "./saved/journal-file.ts";
-import { writeMaskedHistory } from "./saved/masked-history.ts";
+import { finishMasking, requireMasking } from "./saved/masked-history.ts";
 import { checkHistory } from "./saved/saved-evidence.ts";
 import {
   type ClientsAndNemesis,
@@ -46,6 +47,8 @@ const statusTimeoutMs = scaled(500);
  */
 export async function recordRealLoad(options: LoadOptions): Promise<Load> {
   const { request, cluster, header } = options;
+  // A system file may reveal its first secret during the load, as in a login.
+  if (request.subject.source !== null || knowsSecrets()) requireMasking(request.runDir);
   const journal = openJournalFile(join(request.runDir, "history.jsonl"), header);
   const stopper = stopOnAnomaly(request, options.env.clock, () => actors.nemesis);
   const live = watchJournal({ workload: request.workload, journal, onAnomaly: stopper.onAnomaly });
@@ -75,12 +78,11 @@ export async function recordRealLoad(options: LoadOptions): Promise<Load> {
     host = { shortage: watch.shortage(), machine: watch.stop() };
     live.stop();
     journal.close();
-    try {
-      if (noteSecrets(request.runDir)) await writeMaskedHistory(request.runDir);
-    } catch (error) {
-      // On a full disk, this must not replace the error that ended the load.
-      actors.failure.error ??= error as Error;
-    }
+    // A complete history still gets its verdict. Writing the report tries the masking again, and reports its error.
+    await finishMasking(request.runDir).catch(() => {
+      if (actors.failure.error)
+        actors.failure.error.message += ` ${unmaskedAdvice(request.runDir)}`;
+    });
   }
   if (actors.failure.error !== null) throw actors.failure.error;
 

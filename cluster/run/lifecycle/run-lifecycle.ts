@@ -7,6 +7,7 @@ import { linesOf, readTraces } from "../../../reports/nodes/read-recordings.ts";
 import type { CheckerResult, RunResult } from "../../../reports/result.ts";
 import type { RunFiles } from "../../../reports/run-files.ts";
 import { writeReport, writeResult } from "../../../reports/store/run-folder.ts";
+import { awaitsMasking, unmaskedAdvice } from "../../../reports/store/shown-history.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { pinnedNodes, poissonRateMin } from "../../../workloads/groups-and-phases.ts";
 import { type ModelName, models } from "../../../workloads/models.ts";
@@ -29,6 +30,7 @@ import { accountForWrites } from "../verdict/evidence/account-writes.ts";
 import { explainRun } from "../verdict/explain/explain-run.ts";
 import { emptyLoad, recordRealLoad } from "./record-real-load.ts";
 import { countFromLoad } from "./saved/count-from-load.ts";
+import { finishMasking } from "./saved/masked-history.ts";
 import { resultOf } from "./saved/result-of.ts";
 import { saveEpisodes } from "./saved/saved-episodes.ts";
 import { evidenceOf } from "./saved/saved-evidence.ts";
@@ -165,10 +167,12 @@ async function writeAll(
     await recordRate(join(runDir, "workload.yaml"), result.fittedRate?.perSecond);
     await writeResult(runDir, result);
     await saveEpisodes(runDir, run);
+    await finishMasking(runDir);
     await writeReport(runDir, result);
     return [];
   } catch (error) {
-    return [`cannot write the report to ${runDir} (${messageOf(error)}). The history was saved.`];
+    const advice = awaitsMasking(runDir) ? unmaskedAdvice(runDir) : "The history was saved.";
+    return [`cannot write the report to ${runDir} (${messageOf(error)}). ${advice}`];
   }
 }
 

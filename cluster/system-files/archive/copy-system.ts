@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 import { messageOf } from "porcupine-ts";
+import { hasHistory } from "../../interfaces/secrets/history-secrets.ts";
 import { hideSecretBytes } from "../../interfaces/secrets/secrets.ts";
 import type { System, SystemPart } from "../system.ts";
 import { dependencyFolder, hasPrivateKey, hasPrivateName } from "./file-kinds.ts";
@@ -86,7 +87,7 @@ function* pathsOf(
   for (const entry of readdirSync(path, { withFileTypes: true })) {
     const inside = join(path, entry.name);
     // Run folders are among the user's files, and each run would otherwise copy all earlier ones.
-    if (entry.name === ".git" || existsSync(join(inside, "history.jsonl"))) continue;
+    if (entry.name === ".git" || hasHistory(inside)) continue;
     // A symlink is copied as its target file, unless it may point outside the folder.
     const isNear = entry.isSymbolicLink() && !/^\/|\.\./.test(readlinkSync(inside));
     if (entry.isDirectory() && dependencyFolder.test(entry.name) && postpone(inside)) continue;

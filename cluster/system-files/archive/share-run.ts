@@ -24,9 +24,7 @@ import { lostReason, restoreFiles } from "./stored-files.ts";
 
 /** The reports are not copied: they embed compressed data, so the caller writes them again from the copy. */
 const recordings =
-  "result.json repro.json nodes.json history.jsonl kubernetes.jsonl logs trace messages assertions".split(
-    " ",
-  );
+  "result.json repro.json nodes.json kubernetes.jsonl logs trace messages assertions".split(" ");
 const inputs = ["workload.yaml", "schedule.yaml", checksFolder];
 /** The limit for what is searched for secrets in one piece: a file, or one line of a history or trace. */
 const pieceMebibytesMax = 64;
@@ -42,6 +40,7 @@ export async function shareRun(options: ShareOptions): Promise<SharedRun> {
   for (const [name, path] of [...listed(runDir, inputs), ...listed(systemDir, ["system.yaml"])])
     files.set(name, path);
   const recorded = listed(runDir, recordings);
+  if (existsSync(options.history)) recorded.push(["history.jsonl", options.history]);
   for (const [, path] of [...files, ...recorded.filter(([name]) => !name.endsWith(".jsonl"))])
     refuseLarge(path, lstatSync(path).size);
   const variables = hideDeclaredSecrets(systemDir);
@@ -82,10 +81,7 @@ export async function shareRun(options: ShareOptions): Promise<SharedRun> {
   }
   // Links come last, so that nothing is written through one. A link with copied entries is a folder by now.
   for (const [to, target] of links) if (!existsSync(to)) await symlink(target, to);
-  for (const [name, path] of recorded) {
-    const from = name === "history.jsonl" ? options.history : path;
-    await copyRecording(from, join(into, name), signal);
-  }
+  for (const [name, path] of recorded) await copyRecording(path, join(into, name), signal);
   const unset = await writeContents(into, shared, masked);
   if (shared.contents !== null) masked.delete("system.yaml"); // the run reads the files in system/
   return {

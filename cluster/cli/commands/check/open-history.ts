@@ -16,6 +16,7 @@ import { createInterface } from "node:readline";
 import { PassThrough, Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
+import { maskedHistoryName } from "../../../../reports/store/shown-history.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { notedSecrets } from "../../../interfaces/secrets/history-secrets.ts";
 import { addSecret } from "../../../interfaces/secrets/secrets.ts";
@@ -76,7 +77,9 @@ async function openHistory(name: string): Promise<OpenHistory> {
     return await unpack(name);
   }
   if (stat?.isDirectory() !== true) return { file: name, close: () => {} };
-  const file = historyNames.map((one) => join(name, one)).find((one) => existsSync(one));
+  const file = [...historyNames, maskedHistoryName]
+    .map((one) => join(name, one))
+    .find((one) => existsSync(one));
   if (file === undefined) {
     const expected = `expected a run folder, but it has no ${historyNames.join(" and no ")}`;
     throw new InputError(`cannot read ${name}: ${expected}`);

@@ -1,9 +1,10 @@
-import { existsSync, readdirSync, statSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
 import type Docker from "dockerode";
 import type { BootOptions } from "../../../interfaces/control.ts";
 import { containersOf } from "../../../interfaces/deployment.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
+import { hasHistory } from "../../../interfaces/secrets/history-secrets.ts";
 import { theClients } from "../../../interfaces/utilities/planned-images.ts";
 import { bundleModule } from "../../bundle-program.ts";
 import type { ProxyProcess, StartProxy } from "../../proxy/proxy-process.ts";
@@ -132,7 +133,7 @@ function* filesIn(folder: string, inside: string): Generator<string> {
     const path = join(inside, entry.name);
     if (entry.isFile() || entry.isSymbolicLink()) yield path;
     if (!entry.isDirectory() || entry.name === ".git") continue;
-    if (!existsSync(join(folder, path, "history.jsonl"))) yield* filesIn(folder, path);
+    if (!hasHistory(join(folder, path))) yield* filesIn(folder, path);
   }
 }
 
