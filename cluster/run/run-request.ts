@@ -3,6 +3,7 @@ import type { Shortened } from "../../nemesis/actor/injector.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { type FaultRecord, faultRecords } from "../../nemesis/verdict/fault-records.ts";
 import type { CheckerResult, CpuShortage } from "../../reports/result.ts";
+import type { Generator } from "../../workloads/clients/generator.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { Capability, Cluster, Driver, KeptNode } from "../interfaces/control.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
@@ -52,6 +53,18 @@ export type RunRequest = {
   readonly findExits?: (runDir: string, ops: readonly Op[]) => Promise<readonly ProcessExit[]>;
   /** What the verdict does not cover although a reader might assume so, one clause each. */
   readonly notJudged?: readonly string[];
+};
+
+/** The part of a run that clients and nemesis need, on any driver. */
+export type RunContext = Pick<
+  RunRequest,
+  "workload" | "model" | "subject" | "terms" | "faults" | "seed"
+> & {
+  readonly bug: Pick<BugInfo, "openClient"> | null;
+  /** Default: the model's generator. */
+  readonly generator?: Generator;
+  /** Null if progress is not displayed. */
+  readonly onProgress: ((line: string) => void) | null;
 };
 
 type Keep = "never" | "failed" | "always";

@@ -2,7 +2,8 @@ import { loadLimitMs } from "../../workloads/workload.ts";
 import type { Clock, NodeName } from "../interfaces/node-env.ts";
 import type { NodeProgram } from "../interfaces/program.ts";
 import { createRng } from "../interfaces/utilities/rng.ts";
-import type { ClientsAndNemesis, RunContext } from "../run/lifecycle/stages/clients-and-nemesis.ts";
+import type { ClientsAndNemesis } from "../run/lifecycle/stages/clients-and-nemesis.ts";
+import type { RunContext } from "../run/run-request.ts";
 import { type CorePlan, drawEarlyCore } from "./liveness-core.ts";
 
 /**

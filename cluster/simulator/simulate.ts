@@ -20,12 +20,11 @@ import { awaitHealth } from "../run/lifecycle/stages/await-health.ts";
 import {
   type ClientsAndNemesis,
   createClientsAndNemesis,
-  type RunContext,
 } from "../run/lifecycle/stages/clients-and-nemesis.ts";
 import { demandLiveness, livenessTerms } from "../run/lifecycle/stages/demand-liveness.ts";
 import { runStages } from "../run/lifecycle/stages/run-stages.ts";
 import { healsMajority } from "../run/planning/resolve-terms.ts";
-import type { Load } from "../run/run-request.ts";
+import type { Load, RunContext } from "../run/run-request.ts";
 import { followEvents } from "./follow-events.ts";
 import type { HostedRun, ProgramHost } from "./hosted.ts";
 import {

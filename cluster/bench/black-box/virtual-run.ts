@@ -5,16 +5,14 @@ import { lastLinesOfLog } from "../../interfaces/exits.ts";
 import { plantBug } from "../../interfaces/program.ts";
 import type { BugInfo, ProgramSubject } from "../../interfaces/subject.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
-import { demandOfIntactNodes, recordRoles } from "../../run/lifecycle/record-real-load.ts";
+import { recordRoles } from "../../run/lifecycle/record-real-load.ts";
 import { awaitHealth } from "../../run/lifecycle/stages/await-health.ts";
-import {
-  createClientsAndNemesis,
-  type RunContext,
-} from "../../run/lifecycle/stages/clients-and-nemesis.ts";
+import { createClientsAndNemesis } from "../../run/lifecycle/stages/clients-and-nemesis.ts";
 import { runStages } from "../../run/lifecycle/stages/run-stages.ts";
+import { demandOfIntactNodes } from "../../run/lifecycle/stages/run-until-end.ts";
 import { stopOnAnomaly, watchJournal } from "../../run/lifecycle/watch/live-check.ts";
 import type { RunPlan } from "../../run/planning/plan-run.ts";
-import { type Load, loadOf } from "../../run/run-request.ts";
+import { type Load, loadOf, type RunContext } from "../../run/run-request.ts";
 import { failedRestarts } from "../../run/verdict/checks/failed-restarts.ts";
 import { logsToCheck } from "../../run/verdict/checks/logs-to-check.ts";
 import { type Evaluation, evaluateRun } from "../../run/verdict/evaluate-run.ts";

@@ -1,3 +1,11 @@
+// A trap interrupts the calls from one service to another, without knowing their protocol. On each TCP connection, it lets a
+// few messages pass, and then catches the connection: it resets it, or drops or holds its data.
+//
+// For example, a trap resets the responses from `db` to `api`. The responses to BEGIN and INSERT pass, and the one to COMMIT
+// is caught. The row is stored, but `api` sees an error. If `api` simply retries, it stores the row twice.
+//
+// This module only decides. `trap-connections.ts` gets the packets from the kernel, and applies the decisions.
+
 import type { Trap } from "../../interfaces/calls.ts";
 import type { Segment } from "./tcp-segment.ts";
 

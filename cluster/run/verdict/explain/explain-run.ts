@@ -1,10 +1,8 @@
 import type { Op } from "porcupine-ts";
-import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { lookupOf } from "../../../../reports/explanation/anomaly-analysis.ts";
 import { anomalyKeys } from "../../../../reports/explanation/anomaly-sentence.ts";
 import { classified } from "../../../../reports/explanation/classify.ts";
-import { isOfRestarts } from "../../../../reports/explanation/nodes/node-checks.ts";
 import { sentenceFor } from "../../../../reports/explanation/run-sentence.ts";
 import { withRolledBack } from "../../../../reports/explanation/values/rolled-back-writes.ts";
 import { faultBands } from "../../../../reports/nodes/fault-bands.ts";
@@ -12,18 +10,16 @@ import type { Lives } from "../../../../reports/nodes/fault-holds.ts";
 import { locatorFor } from "../../../../reports/operations/locate.ts";
 import { attemptsIn } from "../../../../reports/operations/request-attempts.ts";
 import { tableOf } from "../../../../reports/operations/table-builder.ts";
-import type { CheckerResult, FaultResult, RunResult } from "../../../../reports/result.ts";
+import type { FaultResult, RunResult } from "../../../../reports/result.ts";
 import type { RunFiles } from "../../../../reports/run-files.ts";
-import { formatMoment } from "../../../../reports/wording/describe.ts";
 import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import { labelsOf } from "../../planning/node-names.ts";
 import type { Load } from "../../run-request.ts";
-import { commandErrors } from "../checks/check-commands.ts";
 import { warmUpIn } from "../checks/check-phases.ts";
-import { damagedNodes, silentIn } from "../checks/failed-restarts.ts";
 import type { Evaluation } from "../evaluate-run.ts";
 import { unsyncedLostIn } from "../evidence/power-losses.ts";
 import { attributed } from "./attribute.ts";
+import { environmentProblems } from "./environment-problems.ts";
 import type { Judged } from "./judged.ts";
 import { withResponses } from "./kept-responses.ts";
 import { leftOut } from "./left-out.ts";
@@ -88,63 +84,12 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
     operations: countOutcomes(ops),
     ...countArrivals(load),
     ...overloadOf(evaluation),
-    environment: [
-      ...endedByMachine(load),
-      ...outlivedHeal(load, checks),
-      ...failedOrders(load),
-      ...commandErrors(checks, "environment"),
-      ...expiredCertificates(load),
-      ...(options.environment ?? []),
-    ],
+    environment: [...environmentProblems(load, checks), ...(options.environment ?? [])],
   };
   const { durationMs, traces = {}, lives = {}, clockErrorNs = 0 } = options;
   const facts = { ops, durationMs, traces, lives, clockErrorNs, nodes: load.nodes, ...known };
   const loadMs = options.loadMs ?? durationMs;
   return { ...pieces, sentence: sentenceFor({ ...pieces, ...facts, loadMs, roles, zones }) };
-}
-
-/** It is unknown whether a node that the host killed would have kept running. */
-function endedByMachine({ exits }: Load): string[] {
-  const lost = exits.filter(({ cause }) => cause === "lost-runtime");
-  const ended = exits.filter((exit) => exit.blame === "host" && !lost.includes(exit));
-  return [
-    ...ended.map(({ node, reason }) => `${node} was killed by the host, not by a fault: ${reason}`),
-    // The reason is the same for all nodes, so report it once.
-    ...lost.slice(0, 1).map(({ node, reason }) => `${node}: ${reason}`),
-  ];
-}
-
-/** If a node that crashed, failed to restart or has damaged files does not respond, the fault is not the cause. */
-function outlivedHeal({ records, exits }: Load, checks: readonly CheckerResult[]): string[] {
-  const notRestarted = checks.find(isOfRestarts)?.stats?.["nodes"];
-  const ended = new Set([...exits.map(({ node }) => node), ...[notRestarted].flat()]);
-  const isExplained = ({ targets, healedAt }: FaultRecord): boolean =>
-    targets.some((node) => ended.has(node) || damagedNodes(records, healedAt ?? -1).has(node));
-  // A broken system may have hung before the fault. Without a violation, a hung node must still fail the run.
-  const isBroken = checks.some(({ verdict }) => verdict === "invalid");
-  const hungBefore = ({ looks }: FaultRecord): boolean => {
-    const [before, after] = [silentIn(looks.before), silentIn(looks.after)];
-    return isBroken && after.length > 0 && after.every((node) => before.includes(node));
-  };
-  return records
-    .filter((record) => record.healed === false && !isExplained(record) && !hungBefore(record))
-    .map((record) => `${record.id} was still in effect after it was healed: ${record.evidence}`);
-}
-
-/** A failed promotion is a setup mistake, which a longer run would not fix. */
-function failedOrders({ records }: Load): string[] {
-  return records
-    .filter(({ fault, failure }) => traitsOf(fault).failsBySetup && typeof failure === "string")
-    .map(({ id, failure }) => `${id} could not be injected: ${failure}`);
-}
-
-/** After a certificate expires, no request can succeed, whatever the store does. */
-function expiredCertificates({ ops }: Load): string[] {
-  const first = ops.find(({ error }) => error?.includes("certificate has expired"));
-  if (first === undefined) return [];
-  return [
-    `a certificate had expired by ${formatMoment(first.time)}. Give the nodes new certificates.`,
-  ];
 }
 
 function faultResult(record: FaultRecord, shortened: FaultResult["shortened"]): FaultResult {

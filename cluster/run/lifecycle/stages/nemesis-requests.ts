@@ -1,0 +1,64 @@
+import type { Recorded, Requests, Simulated } from "../../../../nemesis/actor/exact-replay.ts";
+import type { WorldState } from "../../../../nemesis/probes/state-probe.ts";
+import type { RunScript } from "../../../interfaces/control.ts";
+import type { ClientEnv } from "../../../interfaces/node-env.ts";
+import type { RunContext } from "../../run-request.ts";
+
+const probeTimeoutMs = 500;
+/** An admin command may wait for a commit or for a new leader. */
+const orderTimeoutMs = 1000;
+
+export function requestsOf(
+  subject: RunContext["subject"],
+  env: ClientEnv,
+  runOrder?: RunScript,
+): Requests {
+  const { timeoutScale = 1 } = env.clock;
+  return {
+    status: (node, done, limitMs = 0) =>
+      subject.status(env, node, Math.max(limitMs, probeTimeoutMs * timeoutScale), done),
+    order: (node, order, done) => {
+      if (subject.order !== null)
+        subject.order(env, node, order, orderTimeoutMs * timeoutScale, done);
+      else done({ kind: "refused", reason: "the system does not support admin commands" });
+    },
+    runOrder:
+      (subject.protocol === undefined && runOrder) ||
+      postOrders(env, orderTimeoutMs * timeoutScale),
+  };
+}
+
+/** Built-in subjects receive admin commands as requests. */
+function postOrders({ requester }: ClientEnv, timeoutMs: number): RunScript {
+  return (node, order, done) => {
+    const request = { method: "POST", path: `/orders/${order}` } as const;
+    requester.request(node, request, timeoutMs, (outcome) => {
+      if (outcome.kind !== "response") done(new Error(`${node} did not respond: ${outcome.error}`));
+      else if (outcome.status === 200) done(null);
+      else done(new Error(`${node} responded with ${JSON.stringify(outcome.body)}`));
+    });
+  };
+}
+
+export type SimulatedEnvs = {
+  /** Simulator only: the environment for the requests behind triggers, with the state of the world. */
+  readonly eventsEnv?: ClientEnv & { readonly state: WorldState };
+  /** Simulator only: opens the environment for the requests of one fault. */
+  readonly openFaultEnv?: (draws: string | undefined) => ClientEnv & Recorded;
+};
+
+export function simulatedOf(
+  { subject, seed }: RunContext,
+  { openFaultEnv, eventsEnv }: SimulatedEnvs,
+): Simulated | undefined {
+  if (openFaultEnv === undefined || eventsEnv === undefined) return undefined;
+  return {
+    seed,
+    state: eventsEnv.state,
+    direct: { ...requestsOf(subject, eventsEnv), draws: () => "", isQueued: false },
+    open: (draws) => {
+      const own = openFaultEnv(draws);
+      return { ...requestsOf(subject, own), draws: own.draws, isQueued: own.isQueued };
+    },
+  };
+}

@@ -1,0 +1,60 @@
+import { isReadOnly, type Op } from "porcupine-ts";
+import type { Roster } from "../../../../nemesis/admin/roster.ts";
+import type { Generator } from "../../../../workloads/clients/generator.ts";
+import { awaitedBy } from "../../../../workloads/clients/read-rounds.ts";
+import { withSizedValues } from "../../../../workloads/clients/sized-client.ts";
+import type { WorkersOptions } from "../../../../workloads/clients/workers.ts";
+import type { Control } from "../../../interfaces/control.ts";
+import type { ClientEnv } from "../../../interfaces/node-env.ts";
+import type { Client, Invocation } from "../../../interfaces/subject.ts";
+import type { RunContext } from "../../run-request.ts";
+import { openObserved } from "../watch/observe-client.ts";
+
+export function clientOpener(
+  { workload, model, subject, bug, seed }: RunContext,
+  envOf: (process: number) => ClientEnv,
+  nodes: Control["nodes"],
+  roster: Roster | undefined,
+): WorkersOptions["openClient"] {
+  const open = bug?.openClient ?? subject.openClient;
+  return (process, thread, timeoutMs, { group: { route }, home }) => {
+    const serving = roster?.serving(nodes);
+    const place = { env: envOf(process), nodes, serving, process, thread, home, route, timeoutMs };
+    const client = openObserved(open, model, { seed: `${seed}/client/${process}`, ...place });
+    return withSizedValues(client, workload.operations, model);
+  };
+}
+
+/** A shared client program keeps a session for each number, and no process of the load counts this far. */
+const replicaReaders = 900_000_000;
+
+export type Replicas = {
+  /** One read for each key that the load has used. */
+  reads(): Invocation[];
+  /** Opens one client for each node. Their operations stay out of the history. */
+  open(): Client[];
+  /** For each node, whether it may be a standby: other nodes have served reads in this run, and it has not. */
+  standbys(): boolean[];
+  push(op: Op): void;
+};
+
+export function replicasOf(
+  { workload: { check, timeoutMs }, subject, model }: RunContext,
+  env: ClientEnv,
+  nodes: Control["nodes"],
+  generator: Generator,
+): Replicas | undefined {
+  if (nodes.length < 2 || awaitedBy(check).length === 0) return undefined;
+  const place = { env, nodes, timeoutMs, route: "pinned", seed: "" } as const;
+  const readers = new Set<string | undefined>();
+  return {
+    push: (op) => void (op.type === "ok" && isReadOnly(op) && readers.add(op.node)),
+    standbys: () =>
+      nodes.map((node) => !readers.has(node) && nodes.some((one) => readers.has(one))),
+    reads: () => generator.finalReads().filter((read) => isReadOnly(read) && !read.custom),
+    open: () =>
+      nodes.map((home, thread) =>
+        subject.openClient(model, { ...place, home, thread, process: replicaReaders + thread }),
+      ),
+  };
+}

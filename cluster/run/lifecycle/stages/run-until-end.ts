@@ -1,0 +1,185 @@
+import { join } from "node:path";
+import { checkers } from "porcupine-ts";
+import { readHistory } from "porcupine-ts/node";
+import { withShards } from "../../../../nemesis/verdict/quorums.ts";
+import { formatCount } from "../../../../reports/wording/describe.ts";
+import type { Cluster } from "../../../interfaces/control.ts";
+import type { ClientEnv, NodeName } from "../../../interfaces/node-env.ts";
+import { membersOf, tolerates } from "../../../interfaces/topology.ts";
+import { type Load, type LoadOptions, loadOf, type RunRequest } from "../../run-request.ts";
+import { isOfWarmUp } from "../../verdict/checks/check-phases.ts";
+import { damagedNodes, failedRestarts } from "../../verdict/checks/failed-restarts.ts";
+import type { ClassifiedExit } from "../../verdict/exits/classify-exit.ts";
+import { isStarved } from "../../verdict/explain/overload.ts";
+import { checkHistory } from "../saved/saved-evidence.ts";
+import { findExited } from "../watch/gone-nodes.ts";
+import { exitLine, takeExits } from "../watch/watch-exits.ts";
+import type { HostWatch } from "../watch/watch-host.ts";
+import { type ClientsAndNemesis, withTimestamps } from "./clients-and-nemesis.ts";
+import { demandLiveness, livenessTerms } from "./demand-liveness.ts";
+import { type Extension, extendIfStarved, mustBackOff } from "./extend-load.ts";
+import { runStages } from "./run-stages.ts";
+import type { StagesOptions } from "./stages-options.ts";
+
+/**
+ * Runs the stages in real time, and adds node exits to `exits`. Stops the load if the host kills a node or all nodes are gone, because the rest would prove
+ * nothing.
+ */
+export async function runUntilEnd(
+  options: LoadOptions,
+  actors: ClientsAndNemesis,
+  exits: ClassifiedExit[],
+  observed: Observed,
+): Promise<Extension> {
+  const { request, cluster, env } = options;
+  const { workload, drainSignal } = request;
+  const onProgress = withTimestamps(env.clock, request.onProgress);
+  let isDeserted = false;
+  const isOver = (): boolean =>
+    drainSignal.aborted || isDeserted || exits.some(({ blame }) => blame === "host");
+  // After a failed restart, each further fault would only wait for the node to time out. The final reads still run.
+  const mustEnd = (): boolean =>
+    isOver() || failedRestarts({ records: actors.nemesis.records(), exits }).length > 0;
+  const tickMs = process.stderr.isTTY === true ? 500 : 10_000;
+  const ticker = setInterval(() => printOutcomes(options, actors), tickMs);
+  let end = (): void => undefined;
+  let endLoad = end;
+  let exited: readonly NodeName[] = [];
+  const watcher = setInterval(async () => {
+    actors.interpreter.backOff(mustBackOff(request, observed.shortage()));
+    actors.nemesis.notePods();
+    for (const exit of takeExits(options, actors.nemesis)) {
+      const line = exitLine(exit, exits);
+      exits.push(exit);
+      if (line !== null) onProgress(line);
+      if (exit.restartBecause) actors.nemesis.startAgain(exit.node);
+      if (exit.cause === "lost-runtime") actors.nemesis.giveUpHealing();
+    }
+    if (!isOver() && areAllGone(cluster, exits)) {
+      isDeserted = true;
+      onProgress("all nodes have exited; stopping the load");
+    }
+    if (isOver()) end();
+    else if (mustEnd()) endLoad();
+    if (request.terms.topology.application) exited = await findExited(exits, env);
+  }, 500);
+  let extension: Extension = {};
+  const phases: StagesOptions = {
+    actors,
+    extendLoad: (done) =>
+      extendIfStarved(extensionOf(options, actors, observed, mustEnd), (added) => {
+        extension = added;
+        done();
+      }),
+    workload,
+    subject: request.subject,
+    terms: request.terms,
+    clock: env.clock,
+    isOver,
+    onProgress: request.onProgress,
+    runCheck: cluster.runCheck,
+    isGone: (node) => exited.includes(node),
+    checkWarmUp: (done) => passesSoFar(options, exits).then(done),
+    demandLiveness: (done) => demandOfIntactNodes({ request, env }, actors, isOver, done),
+  };
+  try {
+    await new Promise<void>((resolve) => {
+      ({ end, endLoad } = runStages(phases, resolve));
+      drainSignal.addEventListener("abort", end, { once: true });
+      if (drainSignal.aborted) end();
+    });
+    return extension;
+  } finally {
+    clearInterval(ticker);
+    clearInterval(watcher);
+    drainSignal.removeEventListener("abort", end);
+  }
+}
+
+/** Whether every node has crashed, and no fault has restarted one. */
+function areAllGone(cluster: Cluster, exits: readonly ClassifiedExit[]): boolean {
+  const hasEnded = (node: string) =>
+    exits.some((exit) => exit.node === node && exit.blame !== "nobody");
+  return cluster.control.nodes.every(hasEnded) && cluster.pids().size === 0;
+}
+
+export async function readLoad({ request, cluster }: LoadOptions): Promise<Load> {
+  const { ops } = await readHistory(join(request.runDir, "history.jsonl"));
+  return loadOf(ops, cluster.control.nodes);
+}
+
+/** Runs the checks whose findings no later operation can undo. */
+async function passesSoFar(
+  options: LoadOptions,
+  exits: readonly ClassifiedExit[],
+): Promise<boolean> {
+  const asked = options.request.workload.check.filter(
+    ({ checker }) => checkers[checker]?.soundOnPrefix && !checkers[checker].needsLogs,
+  );
+  // The final check reports any error.
+  const results = await readLoad(options)
+    .then(({ ops }) => checkHistory(options.request, asked, ops))
+    .catch(() => []);
+  if (exits.some(({ blame }) => blame === "system")) return false;
+  return !results.some((one) => isOfWarmUp(one) && one.verdict !== "valid");
+}
+
+type Observed = Pick<HostWatch, "shortage"> & { hasAnomaly(): boolean };
+
+function extensionOf(
+  options: LoadOptions,
+  actors: ClientsAndNemesis,
+  { shortage, hasAnomaly }: Observed,
+  mustEnd: () => boolean,
+): Parameters<typeof extendIfStarved>[0] {
+  const { request, env } = options;
+  const { workload, isDurationFixed } = request;
+  return {
+    ...request.terms,
+    workload,
+    isDurationFixed,
+    actors,
+    clock: env.clock,
+    onProgress: withTimestamps(env.clock, request.onProgress),
+    isStarved: () => actors.interpreter.hasBackedOff() || isStarved(shortage()),
+    readLoad: async (done) => {
+      // The read after the load reports this error.
+      const load = await readLoad(options).catch(() => null);
+      done(mustEnd() || hasAnomaly() || actors.failure.error !== null ? null : load);
+    },
+  };
+}
+
+function printOutcomes({ request, env }: LoadOptions, { interpreter }: ClientsAndNemesis): void {
+  const { endsWithSchedule, durationMs } = request.workload;
+  // The duration counts from the end of a warm-up.
+  const { hasWarmUp, fitsRate } = request.terms;
+  const isOpen = hasWarmUp || fitsRate || endsWithSchedule || env.clock.now() > durationMs * 1e6;
+  const length = isOpen ? "" : ` (load ends at ${durationMs / 1000}s)`;
+  const { ok, fail, info } = interpreter.counts();
+  const outcomes = `${formatCount(ok)} ok, ${formatCount(fail)} failed, ${formatCount(info)} unknown`;
+  withTimestamps(env.clock, request.onProgress)(outcomes + length);
+}
+
+export type Session = {
+  readonly request: Pick<RunRequest, "workload" | "subject" | "terms">;
+  readonly env: ClientEnv;
+};
+
+/** A node with damaged files may stay away, so the liveness check leaves it out. */
+export function demandOfIntactNodes(
+  { request: { workload, subject, terms }, env }: Session,
+  { interpreter, recorder, nemesis, leadership }: ClientsAndNemesis,
+  isOver: () => boolean,
+  done: () => void,
+): void {
+  const damaged = [...damagedNodes(nemesis.records())];
+  const { topology } = terms;
+  const seats = nemesis.roster?.electorates(leadership.seats()) ?? leadership.seats();
+  const excused = tolerates(withShards(topology, seats), damaged) ? damaged : [];
+  const core = membersOf(topology).filter((node) => !excused.includes(node));
+  const limits = livenessTerms(workload);
+  const { record } = recorder;
+  const cluster = { core, topology, isDivided: leadership.isDivided };
+  demandLiveness({ ...cluster, ...limits, subject, env, interpreter, record, isOver }, done);
+}
