@@ -38,7 +38,8 @@ t.test("a faster system gets a shorter run", async (t) => {
   const { verdict, durationMs } = runVirtualSystem({ failoverMs: 500 });
 
   t.equal(verdict, "valid");
-  t.ok(durationMs < 75_000, `${durationMs} ms`);
+  // The three faults on the leader alone would take this long if each used up `timeouts.failover`.
+  t.ok(durationMs < 3 * 30_000, `${durationMs} ms`);
 });
 
 t.test(
@@ -153,10 +154,9 @@ t.test("a slow restart delays the next fault, and does not count against recover
 
   t.equal(run.verdict, "valid", run.sentence);
   t.same(run.exercised?.skipped, []);
-  t.match(
-    run.checks.find(({ checker }) => checker === "recovery"),
-    { stats: { met: 2 } },
-  );
+  // The situation that the seed chooses may add a recovery.
+  const recovery = run.checks.find(({ checker }) => checker === "recovery");
+  t.ok(Number(recovery?.stats?.["met"]) >= 2);
 });
 
 t.test("a restart that takes too long names its key", async (t) => {
