@@ -97,6 +97,18 @@ export {
   type RecordedCall,
 } from "./checkers/application/evidence/lookups.ts";
 /** @internal */
+export type { ExplorationStats } from "./checkers/application/evidence/trials/coverage.ts";
+/** @internal */
+export { Exploration } from "./checkers/application/evidence/trials/exploration.ts";
+/** @internal */
+export {
+  type Observation,
+  type PlannedPair,
+  placeholder,
+  type TrialCall,
+  type TrialLine,
+} from "./checkers/application/evidence/trials/lines.ts";
+/** @internal */
 export { standingOf } from "./checkers/application/evidence/weigh.ts";
 /** @internal */
 export { quorumLossesIn } from "./checkers/evidence/excuses.ts";

@@ -1,4 +1,5 @@
 import type { CheckOptions } from "porcupine-ts";
+import type { ExploreSpec } from "../cluster/interfaces/exploration.ts";
 import type { NodeOptions } from "../cluster/interfaces/program.ts";
 import type { Route } from "../cluster/interfaces/subject.ts";
 import type { NemesisSpec } from "../nemesis/plan/nemesis-spec.ts";
@@ -40,6 +41,8 @@ export type Workload = Contention & {
   readonly ratePerSecond?: number;
   /** On a real cluster, a warm-up lowers the rate if the system cannot follow it. */
   readonly fitRate?: true;
+  /** Present for an exploration, whose trials replace the load. `durationMs` is their budget. */
+  readonly trials?: ExploreSpec;
   readonly timeoutMs: number;
   readonly keys: KeysSpec;
   /** With `groups` or `phases`, all of their operations. */

@@ -164,6 +164,25 @@ export type AnomalyDetail =
       readonly response?: string;
       readonly notes: readonly string[];
     }
+  /** For the classes of `trials`. */
+  | {
+      readonly kind: "trial";
+      readonly headline: string;
+      readonly trial: number;
+      /** The pairs that do this damage to `field`. The trial belongs to the first. */
+      readonly pairs: readonly string[];
+      readonly field: string;
+      /** The calls that leave the nearest legal state, such as "edit, then rename". */
+      readonly nearest: string;
+      /** The worst differences from that state, and the number of the others. */
+      readonly differences: readonly {
+        readonly read: string;
+        readonly field: string;
+        readonly expected: string;
+        readonly observed: string;
+      }[];
+      readonly more: number;
+    }
   /** For `failed-assertion`. `details` is the JSON that the assertion reported. */
   | { readonly kind: "assertion"; readonly message: string; readonly details?: string }
   /** For `gave-up`. `gap` is the first and last index of the entries that are missing from the node's disk. */

@@ -1,5 +1,11 @@
 import { isObject } from "../base/json.ts";
 import type { LookupsLine } from "../checkers/application/evidence/lookups.ts";
+import type {
+  ExplorationLine,
+  ExploredLine,
+  SnapshotLine,
+  TrialLine,
+} from "../checkers/application/evidence/trials/lines.ts";
 import type { Op } from "./history.ts";
 import { perHistory } from "./per-history.ts";
 
@@ -23,6 +29,10 @@ export type CheckedValues = {
   /** The workload's `duration` and the times of its schedule count from this line. */
   readonly "warm-up": { readonly hasPassed: boolean };
   readonly lookups: LookupsLine;
+  readonly exploration: ExplorationLine;
+  readonly trial: TrialLine;
+  readonly snapshot: SnapshotLine;
+  readonly explored: ExploredLine;
   readonly round: Partial<Round>;
   readonly "last-round": EndOfRounds;
   readonly drain: {

@@ -54,6 +54,13 @@ export const commandGroups: Readonly<Record<string, readonly CommandEntry[]>> = 
       load: async () => (await import("./commands/run.ts")).declareRun,
     },
     {
+      call: "explore <system>",
+      description:
+        "find races in an application, by comparing calls at once with calls in sequence",
+      manual: "cluster/docs/explore.md",
+      load: async () => (await import("./commands/explore.ts")).declareExplore,
+    },
+    {
       call: "sim [workload]",
       description: "run a workload with many seeds in the deterministic simulator",
       manual: "cluster/docs/simulator.md",

@@ -1,6 +1,7 @@
 import type { CommandChecks } from "./command-checks.ts";
 import type { Call, CustomFields, CustomOperations, Page } from "./custom-operations.ts";
 import type { Deployment, Program } from "./deployment.ts";
+import type { Explorable, SnapshotRead } from "./exploration.ts";
 import type { ClientEnv, NodeName, Request } from "./node-env.ts";
 import type { Bug, BugFamily, NodeOptions } from "./program.ts";
 import type { Protocol } from "./protocol.ts";
@@ -28,6 +29,10 @@ export type Invocation = Omit<CustomFields, "rejected"> & {
   readonly within?: "new" | "newest" | "expired" | "own" | undefined;
   /** Sends the call in `lookup` itself. The result is a `ProbeResponse`. */
   readonly isProbe?: boolean | undefined;
+  /** For a lookup: sends this read of a snapshot instead. A server error is then a response too. */
+  readonly observes?: Exclude<SnapshotRead["request"], "call">;
+  /** Asks an HTTP client for `Completion.exchange`. */
+  readonly isQuoted?: boolean;
 };
 
 /** How a response compares with those that acknowledged its operation. `needless`: nothing was sent, because lost sessions show. */
@@ -42,6 +47,8 @@ export type Completion = CustomFields & {
   /** The node that responded, or the last node that was tried. */
   readonly node?: NodeName;
   readonly shard?: string;
+  /** The request on one line, without headers and secrets, and the status of its response. */
+  readonly exchange?: { readonly request: string; readonly status: number | undefined };
   /** Each attempt of a request that was sent more than once. For a lock, every request that revealed something. */
   readonly wire?: readonly Attempt[];
   /** The events pushed to the client since its previous completion, in order. */
@@ -240,6 +247,8 @@ export type Subject = NamedNodes & {
   /** How a run learns who leads: from the nodes' traces, only by polling `status`, or not at all. */
   readonly leaderFrom: "traces" | "status" | null;
   readonly customOperations: CustomOperations;
+  /** Only a system file has it. */
+  readonly explorable?: Explorable | undefined;
   /** Only an application has them. */
   readonly commandChecks?: CommandChecks | undefined;
   readonly effectRoutes?: readonly EffectRoute[] | undefined;

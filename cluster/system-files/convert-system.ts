@@ -5,6 +5,7 @@ import type { Path } from "../../workloads/yaml/diagnostic.ts";
 import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
 import { nodeNames } from "../interfaces/topology.ts";
 import { convertCustomOperations } from "./application/eventually.ts";
+import { convertExplorable } from "./application/explorable.ts";
 import { convertStandIns } from "./application/stand-ins/convert-stand-ins.ts";
 import { convertSuite } from "./application/suite/suite-key.ts";
 import { convertLogin } from "./application/users.ts";
@@ -59,6 +60,7 @@ export function convertSystem(
     model,
     models: [model, ...otherModels],
     customOperations: convertCustomOperations(written, context),
+    explorable: convertExplorable(written, context),
     commandChecks: convertCommandChecks(written, context),
     effectRoutes: convertStandIns(written, context),
     ...parseGuarantees(written),

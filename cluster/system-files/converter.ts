@@ -27,7 +27,7 @@ import {
   variablesIn,
 } from "./compile-template.ts";
 import type { Compose } from "./compose/read-compose.ts";
-import { writtenOperations } from "./custom-operations.ts";
+import { writtenOperations, writtenReads } from "./custom-operations.ts";
 import { dataOf, placeOfDataPath } from "./data-directory.ts";
 import { convertMembership } from "./membership.ts";
 import {
@@ -55,7 +55,14 @@ import type {
   VersionConfig,
 } from "./system-config.ts";
 import { secretProblems } from "./system-secrets.ts";
-import { answerNames, askNames, listNames, lookupNames, placeNames } from "./template-names.ts";
+import {
+  answerNames,
+  askNames,
+  listNames,
+  lookupNames,
+  placeNames,
+  readNames,
+} from "./template-names.ts";
 import { parseTimeouts } from "./timeouts.ts";
 
 export type Context = {
@@ -326,6 +333,9 @@ export class Converter {
     return {
       kind: "http",
       headers: this.texts(headers, askNames, ["headers"]),
+      reads: writtenReads(written).map((one, at) =>
+        this.request(one, ["explore", "reads", at], readNames),
+      ),
       operations: mapValues(requests, (one, f) => this.operation(one, ["operations", f])),
     };
   }

@@ -14,7 +14,7 @@ import {
 import { isMapping } from "../../workloads/yaml/yaml-source.ts";
 import type { CustomArgument, CustomOperations } from "../interfaces/custom-operations.ts";
 import { mapValues } from "../interfaces/utilities/callbacks.ts";
-import type { OperationConfig, SystemConfig } from "./system-config.ts";
+import type { OperationConfig, ReadConfig, SystemConfig } from "./system-config.ts";
 
 const from: Schema = {
   title: "an operation and one of its values, such as create.id or create.result.id",
@@ -80,6 +80,10 @@ export function writtenOperations({ operations }: SystemConfig): [string, Operat
   return Object.entries(operations).map(([f, written]) => [f, written ?? {}]);
 }
 
+export function writtenReads({ explore }: SystemConfig): ReadConfig[] {
+  return (explore?.reads ?? []).map((one) => (typeof one === "string" ? { http: one } : one));
+}
+
 export function modelFunctions(written: SystemConfig): string[] {
   const all = builtInModels(written).flatMap((name) => Object.keys(models[name].operations));
   return [...new Set(all)];
@@ -136,7 +140,11 @@ export function* checkOperationNames(written: SystemConfig): Generator<Diagnosti
   const all = writtenOperations(written);
   const customKeysOf = (one: OperationConfig) =>
     [...Object.keys(customKeys), "eventually"].filter((name) => name in one);
-  if (model === undefined && check === undefined && !all.some(([, one]) => customKeysOf(one)[0])) {
+  if (
+    model === undefined &&
+    (check ?? written.explore) === undefined &&
+    !all.some(([, one]) => customKeysOf(one)[0])
+  ) {
     const message = `missing key model: expected one of ${Object.keys(models).join(", ")}, or the path of a custom model. A system with only custom operations needs \`check\` instead`;
     yield { path: [], message };
   }

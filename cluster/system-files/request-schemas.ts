@@ -179,6 +179,30 @@ export const journeys: Schema = {
   additionalProperties: { title: "a list of steps", type: "array", minItems: 1, items: step },
 };
 
+const read = mapping("a request such as GET /orders, or a mapping with http, or with in and run", {
+  ...http,
+  http: key(
+    request,
+    "A request that changes nothing. With `page` or `offset`, Whitewater reads all pages.",
+  ),
+  in: key(
+    text,
+    "Instead of a request: the service in which `run` prints one line for each object.",
+  ),
+  run: runKey,
+});
+
+export const explore: Schema = mapping("a mapping with reads or ignore", {
+  reads: key(
+    { title: "a list of reads", type: "array", items: when({ type: "string" }, request, read) },
+    "The reads of a snapshot, besides the lookups and the read-only operations. Each can use the results of operations under their names.",
+  ),
+  ignore: key(
+    { title: "a list of fields", type: "array", items: text },
+    "The fields that snapshots leave out, such as `version` or `owner.lastLogin`.",
+  ),
+});
+
 const loginRequest = mapping(
   "a request: a mapping with http",
   {

@@ -47,8 +47,9 @@ export type EventuallyConfig = RequestConfig & {
   readonly find?: FindConfig;
 };
 
-export type FindConfig = Omit<RequestConfig, "tcp"> &
-  Partial<Pick<CommandCheckConfig, "in" | "run">> &
+export type ReadConfig = Omit<RequestConfig, "tcp"> &
+  Partial<Pick<CommandCheckConfig, "in" | "run">>;
+export type FindConfig = ReadConfig &
   Readonly<Partial<Record<"items" | "where" | "result" | "next", string>>>;
 
 export type LoginConfig = Omit<RequestConfig, "tcp"> &
@@ -173,6 +174,10 @@ export type SystemConfig = MembershipConfig & {
   };
   readonly model?: string | readonly string[];
   readonly load?: { readonly run: string };
+  readonly explore?: {
+    readonly reads?: readonly (string | ReadConfig)[];
+    readonly ignore?: readonly string[];
+  };
   readonly standIns?: StandIns;
   readonly drained?: CommandCheckConfig | readonly CommandCheckConfig[];
   readonly check?: readonly WrittenCheck[];

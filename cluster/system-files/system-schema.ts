@@ -25,6 +25,7 @@ import { guaranteeKeys } from "./guarantees.ts";
 import { kubernetesSchema } from "./kubernetes/kubernetes-keys.ts";
 import {
   auth,
+  explore,
   journeys,
   leader,
   operation,
@@ -226,6 +227,7 @@ const applicationKeys: KeySchemas = {
     { title: "a mapping with in, run and expect, or a list of them", ...drainedSchema },
     "The commands that show that an application has finished its background work.",
   ),
+  explore: key(explore, "What `whitewater explore` observes and ignores."),
   standIns: key(
     standInsSchema,
     "Fake outside services of an application, such as a payment provider.",

@@ -41,6 +41,7 @@ export function systemSubject(
   const mayReportLeader = system.client.kind === "program" && system.nodeNames === undefined;
   return {
     customOperations,
+    explorable: system.explorable,
     commandChecks: system.commandChecks,
     effectRoutes: system.effectRoutes,
     valueBytesMax: system.valueBytesMax,

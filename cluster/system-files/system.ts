@@ -4,6 +4,7 @@ import type { Path } from "../../workloads/yaml/diagnostic.ts";
 import type { CommandChecks } from "../interfaces/command-checks.ts";
 import type { ContainerPlan } from "../interfaces/container.ts";
 import type { CustomOperations } from "../interfaces/custom-operations.ts";
+import type { Explorable } from "../interfaces/exploration.ts";
 import type { KubernetesPlan } from "../interfaces/kubernetes.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { ReadyProbes } from "../interfaces/ready.ts";
@@ -54,6 +55,8 @@ export type SystemClient =
   | {
       readonly kind: "http";
       readonly operations: Readonly<Record<string, RequestOperation>>;
+      /** The entries of `explore.reads`. */
+      readonly reads?: readonly RequestText[];
       /** Sent with each request over HTTP. */
       readonly headers: Readonly<Record<string, Template>>;
     }
@@ -159,6 +162,7 @@ export type System = NamedNodes & {
   readonly models: readonly string[];
   readonly customOperations: CustomOperations;
   readonly commandChecks?: CommandChecks | undefined;
+  readonly explorable?: Explorable | undefined;
   readonly effectRoutes?: readonly EffectRoute[] | undefined;
   /** The checks that the file adds to its default run. */
   readonly checks: readonly CheckSpec[];

@@ -18,6 +18,8 @@ export const askNames: readonly string[] = [...placeNames, "key", "value", "vers
 export const lookupNames: readonly string[] = [...askNames, "result"];
 export const pageNames: readonly string[] = ["page", "offset", "cursor"];
 export const listNames: readonly string[] = [...askNames, ...pageNames];
+/** The names available in `explore.reads`, besides those of the operations. */
+export const readNames: readonly string[] = [...placeNames, "key", "token", "page", "offset"];
 /** The names available when a response is read. */
 export const answerNames: readonly string[] = [...askNames, "status", "headers", "body"];
 
@@ -36,6 +38,10 @@ export function sessionNames({ users, auth }: SystemConfig): string[] {
 
 /** The variables that the file itself adds to the template at this path. */
 export function declaredNames(written: SystemConfig, [key, f]: Path): string[] {
+  if (key === "explore") {
+    const names = Object.keys(written.operations).filter((name) => !isBuiltInName(name));
+    return [...sessionNames(written), ...names.filter(canBeVariable)];
+  }
   if (key !== "operations" && key !== "headers") return [];
   const journeys = key === "operations" ? Object.values(written.journeys ?? {}) : [];
   const steps = journeys.find((all) => all.some(({ name }) => name === f)) ?? [];

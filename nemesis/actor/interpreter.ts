@@ -67,3 +67,18 @@ export function* poll(
 ): Routine {
   while (!isMet() && clock.nowMs() < untilMs) yield* sleep(everyMs);
 }
+
+/** Starts the routines in their order, and waits for all of them. */
+export function* inParallel<Result>(routines: readonly Routine<Result>[]): Routine<Result[]> {
+  const results: Result[] = [];
+  let active = routines.length;
+  function* keep(routine: Routine<Result>, at: number): Routine {
+    results[at] = yield* routine;
+  }
+  if (active > 0)
+    yield (resume, clock) => {
+      for (const [at, routine] of routines.entries())
+        new Interpreter(clock).spawn(keep(routine, at), () => --active === 0 && resume());
+    };
+  return results;
+}

@@ -23,7 +23,7 @@ import { afterKeys } from "./workload-schema.ts";
 
 /** A workload file's value after the schema accepted it. */
 export type WorkloadConfig = Pick<Workload, "name"> &
-  Partial<Pick<Workload, "summary" | "nodes" | "options" | "model" | "randomStreams">> &
+  Partial<Pick<Workload, "summary" | "nodes" | "options" | "model" | "randomStreams" | "trials">> &
   Partial<WrittenLoad> &
   WrittenGroupsAndPhases & {
     readonly system: string;
@@ -89,7 +89,7 @@ export function parseWorkload(
     ...(rate === undefined ? {} : { ratePerSecond: parseRate(rate) }),
   });
   const isListed = check.some(({ checker }) => checker === "eventually");
-  if (!isListed && hasLookups(operations, subject?.customOperations))
+  if (!isListed && !written.trials && hasLookups(operations, subject?.customOperations))
     check.unshift({ checker: "eventually", options: {} });
   // The order of the keys is part of a simulated run's id.
   return {
@@ -104,6 +104,7 @@ export function parseWorkload(
     ...(ratePerSecond !== undefined && { ratePerSecond }),
     ...contentionOf(written),
     ...(written.fitRate && { fitRate: true }),
+    ...(written.trials && { trials: written.trials }),
     timeoutMs: (written.timeout === undefined && operationMs) || parseDurationMs(timeout),
     ...own,
     keys: withDefaults<Workload["keys"]>(written.keys, storeKeys),

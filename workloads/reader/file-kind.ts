@@ -8,7 +8,7 @@ export type FileKind = "workload" | "campaign" | "schedule" | "system";
 /** `keys` are those that no other kind has, except that a workload and a system both have `check`, `rate` and `groups`. */
 const kinds = {
   workload: {
-    keys: "subject search randomStreams options clients clientsMax groups phases route rate fitRate arrivals collisions timeout keys nemesis after check",
+    keys: "subject search trials randomStreams options clients clientsMax groups phases route rate fitRate arrivals collisions timeout keys nemesis after check",
     needs: "name, system, operations and check",
     command: "whitewater run FILE",
   },
@@ -23,7 +23,7 @@ const kinds = {
     command: "whitewater run WORKLOAD --nemesis FILE",
   },
   system: {
-    keys: "bin image compose kubernetes ignore extends command local consistency auth users journeys commands admin orders user env files data versions variants port setup restart leader promise delivery order isolation groups retention compaction processing compareReplicas conflicts survives failover restartAll timeouts ready headers tls client fail tryNextNode elsewhere logs version maxValueSize assertions check rate roles entry load drained standIns services needs zones zoneLatency shards spares join leave members joinCommand",
+    keys: "bin image compose kubernetes ignore extends command local consistency auth users journeys commands admin orders user env files data versions variants port setup restart leader promise delivery order isolation groups retention compaction processing compareReplicas conflicts survives failover restartAll timeouts ready headers tls client fail tryNextNode elsewhere logs version maxValueSize assertions check rate roles entry load drained explore standIns services needs zones zoneLatency shards spares join leave members joinCommand",
     needs: "system, image, port, model and operations",
     command: "whitewater run FILE",
   },

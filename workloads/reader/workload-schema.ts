@@ -46,6 +46,14 @@ export const afterKeys: KeySchemas = {
   ),
 };
 
+const trialsSchema = mapping("a mapping with only or serial", {
+  only: key(
+    { title: "a list of names", type: "array", items: { type: "string" } },
+    "The pairs to try, or operations whose pairs to try. Default: all.",
+  ),
+  serial: key(boolean, "Whether the calls of each race are sent one after the other.", false),
+});
+
 const isSearch = { required: ["search"], properties: { search: { const: true } } };
 const hasModelFile = {
   required: ["model"],
@@ -67,6 +75,10 @@ export function workloadSchema(registries: Registries): Schema {
     search: key(
       boolean,
       "Whether each seed chooses the keys that this file omits: the cluster size, options, load, faults and checks. On a real cluster, it chooses episodes of faults, and `duration` is their total time. Default: `false`.",
+    ),
+    trials: key(
+      trialsSchema,
+      "Replaces the load and the faults by the trials of `whitewater explore`, with `duration` as their budget. Default: no trials.",
     ),
     randomStreams: key(
       { enum: ["shared", "separate"] },

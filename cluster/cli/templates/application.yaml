@@ -12,5 +12,9 @@ operations:
   #   body: "${value}"
   #   eventually: { http: "GET /orders/${value.ref}", expect: "${body.shipped === value.quantity}" }
 
+# `whitewater explore` needs no `eventually`, only the requests that show your data.
+# explore:
+#   reads: ["GET /orders/${order.ref}"]
+
 # Set `call` to the longest timeout between your services, and `drain` above your queue's redelivery timeout.
 # timeouts: { call: 1s, drain: 10s }

@@ -1,7 +1,7 @@
 // Writes `eventually.find` from the GET of a collection. A wrong guess only leaves calls unchecked, and `try` shows it.
 
 import type { Mapping } from "../../../workloads/yaml/yaml-source.ts";
-import { buildRequest, type RequestValues } from "./build-request.ts";
+import { buildRequest, type Request, type RequestValues } from "./build-request.ts";
 import { type Endpoint, nounOf, responseSchemaOf } from "./endpoints.ts";
 import type { Id } from "./find-ids.ts";
 import { embed, member, urlText } from "./quote.ts";
@@ -59,7 +59,7 @@ export function idInItem(
 }
 
 /** The keys of `find` that read all pages of the list. */
-export function readingOf({ endpoint, path }: List, values: RequestValues): object {
+export function readingOf({ endpoint, path }: List, values: RequestValues): Request {
   const items = member("body", path);
   const { parameters, next } = pagingOf(endpoint, items);
   const others = endpoint.parameters.filter((one) => !parameters.has(one));

@@ -37,7 +37,7 @@ export async function inferOperations(
   };
 }
 
-function formatJourneys({ journeys }: Plan): string {
+function formatJourneys({ journeys, reads }: Plan): string {
   const names = new Set(journeys.flatMap(({ steps }) => steps.map(({ name }) => name)));
   const single = journeys
     .flatMap(({ steps }) => (steps.length === 1 ? steps : []))
@@ -51,6 +51,8 @@ function formatJourneys({ journeys }: Plan): string {
     "\n# After the faults, `eventually` must hold for the last acknowledged write to each object.",
     single.length > 0 ? formatYaml({ operations: Object.fromEntries(single) }) : "",
     longer.length > 0 ? steps + formatYaml({ journeys: Object.fromEntries(longer) }) : "",
+    "\n# `whitewater explore` compares these responses after two writes at once and after the same writes in sequence.",
+    formatYaml({ explore: { reads } }),
   ].join("");
 }
 

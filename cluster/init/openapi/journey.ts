@@ -5,6 +5,7 @@ import { buildRequest, type Request } from "./build-request.ts";
 import { type Endpoint, labelOf } from "./endpoints.ts";
 import { idInItem, inItem, listOf, readingOf } from "./find-in-list.ts";
 import { embed, identifier, literal, member } from "./quote.ts";
+import type { KnownObject } from "./reads-around.ts";
 import { findReferenced, isIdName, parentShapeOf, type Resource } from "./resources.ts";
 import { type Field, findField, plainName } from "./schema.ts";
 import { textFields, uniqueExpression, uuidExpression } from "./unique-value.ts";
@@ -45,6 +46,7 @@ const objectsMax = 6;
 export class Journey {
   readonly resource: Resource;
   readonly steps: Step[] = [];
+  readonly objects: KnownObject[] = [];
   readonly endpoints: Set<Endpoint> = new Set();
   /** A sentence for each guess that the user should check. */
   readonly notes: Set<string> = new Set();
@@ -152,8 +154,15 @@ export class Journey {
       value: embed(result.expression),
       eventually: { ...this.#eventually(resource, lookup, expect), ...(find && { find }) },
     });
+    const path = sources.map((one) => (own.includes(one) ? result.read(name, one) : one));
+    this.objects.push({
+      resource,
+      ids: path,
+      parentIds: parent?.ids ?? [],
+      isNeeded: resource !== this.resource,
+    });
     return {
-      ids: sources.map((one) => (own.includes(one) ? result.read(name, one) : one)),
+      ids: path,
       id: result.read(name, idSource),
       gone: mark
         ? `${shown(read, marker)} !== ${result.read(name, mark)}`

@@ -4,12 +4,15 @@ import { Journey } from "./journey.ts";
 import { hasPassword, inferLogin, type Login } from "./login.ts";
 import { identifier, shortLine } from "./quote.ts";
 import type { Description } from "./read-description.ts";
+import { readsAround } from "./reads-around.ts";
 import { findResources } from "./resources.ts";
 
 /** The test for a description. Each selected operation is either used or left out with a reason. */
 export type Plan = {
   readonly login: Login;
   readonly journeys: readonly Journey[];
+  /** The entries of `explore.reads`. */
+  readonly reads: readonly unknown[];
   readonly notes: readonly string[];
   /** Methods and paths, by reason. */
   readonly leftOut: ReadonlyMap<string, readonly string[]>;
@@ -78,8 +81,12 @@ export function planTest({ root, notes: unresolved }: Description, paths: readon
       .get(excluded.get(one) ?? (one.method === "GET" ? reasons.read : ofWrite))
       ?.push(labelOf(one));
   }
+  const reads = journeys
+    .flatMap(({ objects }) => objects)
+    .flatMap((one) => readsAround(one, endpoints, login.query));
   return {
     login,
+    reads: [...new Map(reads.map((one) => [JSON.stringify(one), one])).values()],
     journeys,
     notes: [...new Set([...notes, ...journeys.flatMap((one) => [...one.notes]), ...unresolved])],
     leftOut,

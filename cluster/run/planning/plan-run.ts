@@ -11,6 +11,7 @@ import type { Subject } from "../../interfaces/subject.ts";
 import type { Variant } from "../../interfaces/variants.ts";
 import type { AnyDriver, RunRequest } from "../run-request.ts";
 import { findBug, findByName } from "./find-by-name.ts";
+import { checkExploration } from "./plan-exploration.ts";
 import { type PlanFlags, repeatCommand } from "./repeat-command.ts";
 import { healsMajority, termsOf } from "./resolve-terms.ts";
 import { runId } from "./run-id.ts";
@@ -65,6 +66,7 @@ export function planRun(options: {
   const found = findByName("subject", workload.subject, registries.subjects);
   const subject = withImage(found, flags.image);
   checkDeployment(subject, driver, flags);
+  if (workload.trials) checkExploration(workload, subject);
   const { needs, unsupported, nemesis } = splitFaults(workload, {
     driver,
     subject,

@@ -5,6 +5,7 @@ import { launcher } from "../../../reports/store/runs-folder.ts";
 import { accessWords } from "../../../reports/wording/access.ts";
 import { shellCommand } from "../../../reports/wording/pasteable.ts";
 import { storedRunCommand } from "../../../reports/wording/reproduce.ts";
+import type { ExploreSpec } from "../../interfaces/exploration.ts";
 import type { UsedEnvironment } from "../../interfaces/subject.ts";
 
 /** Flags that define a run, and therefore appear in its reproduce command. */
@@ -20,6 +21,8 @@ export type PlanFlags = {
   readonly keep?: boolean | "failed";
   readonly skipUnsupported?: boolean;
   readonly keepGoing?: boolean;
+  /** Explores a system file instead of running its default workload. `duration` is then the budget. */
+  readonly trials?: ExploreSpec | undefined;
 };
 
 const valueFlags = ["variant", "nodes", "nemesis", "duration", "bug", "image", "base"] as const;
@@ -36,14 +39,18 @@ export function repeatCommand(options: {
   readonly launcher?: readonly string[];
 }): string {
   const { flags, driver, launcher: start = launcher() } = options;
-  const words = ["run", options.source.replace(/^-/, "./-")];
+  const { trials } = flags;
+  const words = [trials ? "explore" : "run", options.source.replace(/^-/, "./-")];
   if (!driverTraits(driver.name).isChosenBySystem) words.push("--driver", driver.name);
   words.push(...accessWords(driver.access));
   if (flags.subject !== undefined) words.push("--system", flags.subject);
   for (const flag of valueFlags) {
     const value = flags[flag];
-    if (value !== undefined) words.push(`--${flag}`, String(value));
+    if (value !== undefined)
+      words.push(trials && flag === "duration" ? "--budget" : `--${flag}`, String(value));
   }
+  if (trials?.only) words.push("--only", trials.only.join(","));
+  if (trials?.serial) words.push("--serial");
   if (flags.skipUnsupported === true) words.push("--skip-unsupported");
   if (flags.keepGoing === true) words.push("--keep-going");
   words.push("--seed", String(options.seed));

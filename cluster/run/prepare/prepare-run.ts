@@ -11,6 +11,7 @@ import { loadCustomCode } from "../../custom-code/run-custom-checks.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { seedMax } from "../../interfaces/utilities/rng.ts";
 import { checkTimeoutScale } from "../../interfaces/utilities/timeout-scale.ts";
+import { explorationOf } from "../planning/plan-exploration.ts";
 import { planRun, type RunPlan } from "../planning/plan-run.ts";
 import { type PlanFlags, typedCommand } from "../planning/repeat-command.ts";
 import { whyBeyondLimits } from "../planning/supported-faults.ts";
@@ -60,7 +61,10 @@ export async function prepareRun(
   const workload = loadWorkload({
     file,
     text,
-    value: settings.workload ?? settings.inline,
+    value:
+      settings.workload ??
+      settings.inline ??
+      (flags.trials && explorationOf({ file, text }, registries, flags.trials)),
     registries,
     overrides: { subject, nemesis, duration, nodes },
     isSimulated: driverTraits(flags.driver).isDeterministic,

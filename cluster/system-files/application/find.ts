@@ -59,7 +59,7 @@ export function convertFind(
 }
 
 /** Each line is a JSON object, or columns as the clients of SQL databases print them. */
-function rowsIn(output: string): unknown[] {
+export function rowsIn(output: string): unknown[] {
   const column = (text: string) => (String(Number(text)) === text ? Number(text) : text);
   return output
     .split("\n")

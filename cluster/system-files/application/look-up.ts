@@ -13,17 +13,23 @@ import {
   sendInSession,
 } from "../clients/send-in-session.ts";
 import { mustGuessLoss, sessionValues } from "../clients/sessions.ts";
-import type { RequestOperation } from "../system.ts";
+import type { RequestOperation, RequestText } from "../system.ts";
 
 const lost: Completion = { type: "fail", error: "the session was lost", session: "lost" };
 
 /** A lookup without a session says nothing about its object, so it logs in again, unless the object ended with the session. */
 export async function lookUp(
   operation: RequestOperation | undefined,
-  { f, within, page }: Invocation,
+  { f, within, page, observes }: Invocation,
   given: Sender,
 ): Promise<Completion> {
-  const request = page ? operation?.list : operation?.lookup;
+  const { client } = given.channel.system;
+  const reads: Record<string, RequestText | undefined> = {
+    ...Object(client.kind === "http" && client.reads),
+    operation,
+    lookup: operation?.lookup,
+  };
+  const request = observes === undefined && page ? operation?.list : reads[observes ?? "lookup"];
   if (request === undefined) throw new RangeError(`${f} has no lookup`);
   const { customOperations, logIn } = given.channel.system;
   const { scope } = customOperations.get(f)?.eventually || {};
@@ -56,10 +62,11 @@ export async function lookUp(
   if (outcome.kind !== "answer") return { type: "fail", error: outcome.error };
   const leavesSystem = scope !== undefined && String(outcome.status).startsWith("3");
   // Such a response says nothing about the object either, even if it makes `expect` true.
-  if ((problem && !logIn?.expects401) || leavesSystem || isTransient(outcome))
+  const isFailure = isTransient(outcome) && (observes === undefined || statusOf(sent) < 500);
+  if ((problem && !logIn?.expects401) || leavesSystem || isFailure)
     return { type: "fail", error: summaryOf(outcome) };
   const value: LookupResponse = {
-    summary: summaryOf(outcome, lookupCharsMax),
+    summary: observes === undefined ? summaryOf(outcome, lookupCharsMax) : "",
     values: responseValues(session ? sessionValues(session) : {}, outcome),
     ...(session && (logIn?.login[0] || logIn?.loggedOut) && { session: session.number }),
     ...(problem && { isUnauthorized: true }),

@@ -83,7 +83,7 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
     return { channel, node, values, sessions, headers: spec.headers, user, within: session };
   }
 
-  async function ask(call: Call, given: Values, untilMs: number): Promise<Completion> {
+  async function ask(call: Invocation, given: Values, untilMs: number): Promise<Completion> {
     const { f } = call;
     const operation = spec.operations[f];
     if (operation === undefined) throw new RangeError(`${system.name} has no operation ${f}`);
@@ -97,7 +97,10 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
       const sent = await sendInSession(operation, sender);
       const { outcome, node } = sent;
       sessions?.noteOperation(sent.session);
-      const reading = readInSession(f, operation, sender, sent);
+      const reading = {
+        ...readInSession(f, operation, sender, sent),
+        ...(call.isQuoted && quote(sent)),
+      };
       if (reading.type === "ok" && outcome.kind === "answer") {
         sessions?.acknowledgements.add(kindOf(f, outcome));
         if (call.journey)
@@ -160,6 +163,17 @@ function hideStepTokens(spec: HttpClient, f: string, values: Values, { text }: A
       }
     });
   hideTokens(values[f], [{ [f]: values[f] }, parseBody(text)], credentials.join(" "));
+}
+
+const quotedCharsMax = 300;
+
+function quote({ request, outcome }: Sent): Pick<Completion, "exchange"> {
+  if (request === undefined) return {};
+  const words = "line" in request ? [request.line] : [request.method, request.path, request.body];
+  const status = (outcome.kind === "answer" && outcome.status) || undefined;
+  return {
+    exchange: { request: hideSecrets(words.join(" ").trim()).slice(0, quotedCharsMax), status },
+  };
 }
 
 /** Coarse, because two responses to a lost session must never differ in it. */

@@ -1,6 +1,7 @@
 import type { Op } from "porcupine-ts";
 import type { Template } from "../compile-template.ts";
 import type { RequestOperation, RequestText } from "../system.ts";
+import type { ClientRequest } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
 import { acceptsRedirect, fillRequest, summaryOf } from "./http-messages.ts";
 import { LoginError, type LoginPlace } from "./login.ts";
@@ -17,6 +18,7 @@ export type Sender = LoginPlace & {
 };
 
 export type Sent = Pick<Visit, "outcome" | "node"> & {
+  readonly request?: ClientRequest;
   readonly session?: Session | undefined;
   /** Why the request had no session. */
   readonly problem?: "lost" | "refused";
@@ -49,7 +51,8 @@ export async function sendInSession(
     return { node, outcome: notSent("the session was lost"), problem: "lost" };
   const values = { ...sender.values, ...sessionValues(session) };
   const { logIn } = channel.system;
-  const end = await visit(channel, node, fillRequest(request, sender.headers, values), {
+  const filled = fillRequest(request, sender.headers, values);
+  const end = await visit(channel, node, filled, {
     cookies: logIn?.hasUsers ? session?.cookies : undefined,
     stopsAt: (redirect, next) =>
       sessions?.pages.has(next) || acceptsRedirect(request, values, redirect),
@@ -80,7 +83,7 @@ export async function sendInSession(
       outcome: { kind: "lost", error: `after a redirect: ${isLoggedOut ? "logged out" : why}` },
     };
   }
-  if (!isLoggedOut || outcome.kind !== "answer") return { ...end, session };
+  if (!isLoggedOut || outcome.kind !== "answer") return { ...end, session, request: filled };
   // With `auth`, the patterns of the system file decide what a 401 means.
   if (url === null) return { ...end, session, problem: "lost" };
   const why = next === null ? summaryOf(outcome) : "redirected to the login page";

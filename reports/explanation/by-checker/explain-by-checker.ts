@@ -34,7 +34,7 @@ export function explainByChecker(anomaly: Anomaly, lookup: Lookup): AnomalyAnaly
   const [culprit = null, rival = null] = [lookup.at(operation), lookup.at(related[0] ?? -1)];
   const when = culprit === null || isByPosition() ? "" : `at ${formatMoment(endOf(culprit))}, `;
   const why = (isolation && abridged(isolation)) ?? withClients(reason).replaceAll("; ", ", and ");
-  const text = detail?.kind === "lookup" ? detail.headline : when + why;
+  const text = detail && "headline" in detail ? detail.headline : when + why;
   return { class: found, text, culprit, rival, isByChecker: true };
 }
 

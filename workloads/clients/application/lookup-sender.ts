@@ -1,7 +1,12 @@
 import type { Call, LookupResponse } from "../../../cluster/interfaces/custom-operations.ts";
 import type { Clock } from "../../../cluster/interfaces/node-env.ts";
 import type { Client, Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
-import { Interpreter, type Routine, resultOf } from "../../../nemesis/actor/interpreter.ts";
+import {
+  Interpreter,
+  inParallel,
+  type Routine,
+  resultOf,
+} from "../../../nemesis/actor/interpreter.ts";
 
 /** Opens a client of the service that `node` belongs to. It must respond asynchronously. */
 export type OpenClient = (thread: number, node: string | undefined) => Client;
@@ -50,15 +55,9 @@ export class LookupSender {
     function* work(queue: readonly Item[], ask: Ask): Routine {
       for (const item of queue) results.set(item, yield* job(item, ask));
     }
-    let active = queues.length;
-    if (active > 0)
-      yield* resultOf((done) => {
-        for (const [thread, queue] of queues.entries())
-          this.start(
-            this.inThread((ask) => work(queue, ask), thread),
-            () => --active === 0 && done(),
-          );
-      });
+    yield* inParallel(
+      queues.map((queue, thread) => this.inThread((ask) => work(queue, ask), thread)),
+    );
     return results;
   }
 

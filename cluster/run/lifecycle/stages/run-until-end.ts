@@ -1,3 +1,4 @@
+import { trialAccess } from "./application/explore.ts";
 import { join } from "node:path";
 import { checkers } from "porcupine-ts";
 import { readHistory } from "porcupine-ts/node";
@@ -41,7 +42,7 @@ export async function runUntilEnd(
   const mustEnd = (): boolean =>
     isOver() || failedRestarts({ records: actors.nemesis.records(), exits }).length > 0;
   const tickMs = process.stderr.isTTY === true ? 500 : 10_000;
-  const ticker = setInterval(() => printOutcomes(options, actors), tickMs);
+  const ticker = setInterval(() => workload.trials ?? printOutcomes(options, actors), tickMs);
   let end = (): void => undefined;
   let endLoad = end;
   let exited: readonly NodeName[] = [];
@@ -78,6 +79,7 @@ export async function runUntilEnd(
     isOver,
     onProgress: request.onProgress,
     runCheck: cluster.runCheck,
+    trials: workload.trials && trialAccess(request, env, cluster.control),
     isGone: (node) => exited.includes(node),
     checkWarmUp: (done) => passesSoFar(options, exits).then(done),
     demandLiveness: (done) => demandOfIntactNodes({ request, env }, actors, isOver, done),

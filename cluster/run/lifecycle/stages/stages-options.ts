@@ -1,8 +1,9 @@
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
 import type { Workload } from "../../../../workloads/workload.ts";
 import type { RunCheck } from "../../../interfaces/command-checks.ts";
+import type { CallControl } from "../../../interfaces/control.ts";
 import type { Clock, NodeName } from "../../../interfaces/node-env.ts";
-import type { Subject } from "../../../interfaces/subject.ts";
+import type { Client, Subject } from "../../../interfaces/subject.ts";
 import type { PlanTerms } from "../../verdict/run-terms.ts";
 import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
 
@@ -16,7 +17,16 @@ export type ServiceProbe = {
   recover(unhealed: string | undefined): Routine<boolean>;
 };
 
+/** How an exploration reaches its application. */
+export type TrialAccess = {
+  readonly seed: number;
+  readonly openClient: (replica: number, process: number) => Client;
+  readonly readLedger: CallControl["readLedger"];
+};
+
 export type StagesOptions = {
+  /** Present if the workload has `trials`. */
+  readonly trials?: TrialAccess | undefined;
   readonly actors: ClientsAndNemesis;
   readonly workload: Workload;
   readonly subject: Subject;

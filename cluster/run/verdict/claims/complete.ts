@@ -5,7 +5,7 @@ import { type ClaimRun, type Entry, type Family, type Gap, requiredIf } from "./
 
 /** That the run reached its end, with every fault healed, and that all of it was checked. */
 export const completeClaims: Family = {
-  list: ({ mayExceedLimits, hasOwnChecks }) => [
+  list: ({ mayExceedLimits, hasOwnChecks, workload }) => [
     {
       id: "complete",
       text: "the end of the run",
@@ -18,7 +18,7 @@ export const completeClaims: Family = {
         return { witnesses: run.load.ops.length, shown, lacking: "the history is empty", gaps };
       },
     },
-    ...(hasOwnChecks ? [] : [serviceEntry(!mayExceedLimits)]),
+    ...(hasOwnChecks || workload.trials ? [] : [serviceEntry(!mayExceedLimits)]),
   ],
 };
 

@@ -41,6 +41,9 @@ const families: readonly Family[] = [
   lastWriteClaims,
 ];
 
+/** An exploration has no load and no faults. The parts of its check count what it tested. */
+const ofExplorations: readonly Family[] = [checkClaims, completeClaims];
+
 export type Claims = {
   readonly claims: readonly SettledClaim[];
   /** What kept the required claims from holding, each once. */
@@ -53,7 +56,7 @@ type Settled = { readonly claim: SettledClaim; readonly gaps: readonly Gap[] };
 export function settleClaims(run: ClaimRun): Claims {
   const plan = planOf(run);
   const entries = new Map<string, Entry>();
-  for (const family of families) {
+  for (const family of run.workload.trials ? ofExplorations : families) {
     for (const entry of family.list(plan))
       if (
         !entries.has(entry.id) ||

@@ -1,0 +1,110 @@
+import { groupBy } from "../../../../base/group-by.ts";
+import { type Learned, legalControls, type Observed, type Order, ordersFor } from "./controls.ts";
+import { byDamage, damageOf } from "./damage.ts";
+import type { PlannedPair } from "./lines.ts";
+import { type Difference, differences, fieldOf, idText } from "./states.ts";
+
+/** A trial that ended in no legal state. */
+export type Deviation = {
+  readonly trial: Observed;
+  /** The control with the nearest legal state. */
+  readonly nearest: Observed;
+  /** The worst comes first. */
+  readonly differences: readonly [Difference, ...Difference[]];
+};
+
+export type Comparison = {
+  readonly pair: PlannedPair;
+  readonly learned: Learned;
+  readonly tests: readonly Observed[];
+  /** The others are `deviations`, or lack a control or a response. */
+  readonly passed: readonly Observed[];
+  readonly deviations: readonly Deviation[];
+  /** The orders whose controls some trial still needs. */
+  readonly lacking: readonly Order[];
+  /** For each class of damage, the deviations that share a field, if it recurred between new controls. */
+  readonly recurring: readonly (readonly [Deviation, ...Deviation[]])[];
+};
+
+export type IsIgnored = (place: Pick<Difference, "read" | "path">) => boolean;
+
+/** Compares each trial of a pair with the legal states. */
+export function compareTrials(
+  given: Pick<Comparison, "pair" | "learned" | "tests">,
+  isIgnored: IsIgnored,
+): Comparison {
+  const { pair, learned, tests } = given;
+  const passed: Observed[] = [];
+  const deviations: Deviation[] = [];
+  const lacking = new Set<Order>();
+  for (const trial of tests) {
+    const [best] = legalControls(trial, pair, learned)
+      .map((nearest) => ({ nearest, all: wrongIn(trial, nearest, learned, isIgnored) }))
+      .sort((a, b) => a.all.length - b.all.length);
+    const [worst, ...rest] = best?.all ?? [];
+    const unlearned = ordersFor(trial, pair).filter((order) => !learned.orders.has(order));
+    if (best && worst === undefined) {
+      if (![...best.nearest.state.keys()].some((read) => trial.reads[read]?.problem))
+        passed.push(trial);
+    } else if (best && worst && unlearned.length === 0)
+      deviations.push({ trial, nearest: best.nearest, differences: [worst, ...rest] });
+    else for (const order of unlearned) lacking.add(order);
+  }
+  const recurring = [
+    ...groupBy(deviations, (one) => damageOf(one.differences[0])).values(),
+  ].flatMap((alike) => recurrenceIn(alike, learned));
+  return { ...given, passed, deviations, lacking: [...lacking], recurring };
+}
+
+function wrongIn(
+  trial: Observed,
+  control: Observed,
+  learned: Learned,
+  isIgnored: IsIgnored,
+): Difference[] {
+  // A call with an error may have created an object whose id the trial never learned.
+  const unknownIds = Object.keys(control.ids).filter((name) => !(name in trial.ids));
+  const needsUnknownId = ({ path, expected }: Difference) =>
+    unknownIds.some(
+      (name) => path.includes(`[id ${name}]`) || expected.join().includes(idText(name)),
+    );
+  // A list of other objects can have one of the trial's ids by chance.
+  const isChance = (one: Difference) =>
+    one.path.at(-1)?.startsWith("[id ") && !learned.fields.has(fieldOf(one));
+  const mayLeaveTraces = Object.values(trial.reads).some(({ isAbsent }) => isAbsent);
+  const isTrace = (one: Difference) => !["unreadable-data", "lost-effect"].includes(damageOf(one));
+  const found = differences(control.state, trial.state)
+    .filter((one) => !isIgnored(one) && !needsUnknownId(one) && !isChance(one))
+    .filter((one) => !(mayLeaveTraces && isTrace(one)));
+  return found.length > 0 ? found.sort(byDamage) : failedChecks(trial, learned);
+}
+
+/** The `expect` expressions that are false, although they held in every control that sent the whole pair. */
+function failedChecks({ reads, calls }: Observed, { orders }: Learned): Difference[] {
+  const controls = (["01", "10"] as const).flatMap((order) => orders.get(order) ?? []);
+  if (controls.length === 0 || calls.some(({ outcome }) => outcome !== "ok")) return [];
+  return Object.entries(reads).flatMap(([read, { checks = {} }]) =>
+    Object.keys(checks)
+      .filter((call) => !checks[call] && controls.every((one) => one.reads[read]?.checks?.[call]))
+      .map((call) => ({
+        read,
+        path: [`.expect of ${call}`],
+        expected: ["true"],
+        observed: ["false"],
+      })),
+  );
+}
+
+/** The controls between and after the deviations rule out a state that only drifts, such as the first page of a growing list. */
+function recurrenceIn(alike: readonly Deviation[], { orders }: Learned): Comparison["recurring"] {
+  const controls = [...orders.values()].flat().map(({ id }) => id);
+  for (const [at, first] of alike.entries()) {
+    const field = fieldOf(first.differences[0]);
+    const recurs = ({ trial, differences }: Deviation) =>
+      differences.some((one) => fieldOf(one) === field) &&
+      controls.some((id) => first.trial.id < id && id < trial.id) &&
+      controls.some((id) => trial.id < id);
+    if (alike.some(recurs)) return [[first, ...alike.toSpliced(at, 1)]];
+  }
+  return [];
+}

@@ -1,0 +1,63 @@
+import { groupBy } from "../../../../base/group-by.ts";
+import type { PlannedPair, Trial } from "./lines.ts";
+import { anyTime, differences, fieldOf, placesIn, type State } from "./states.ts";
+
+export type Observed = Trial & { readonly state: State };
+
+/** The slots that a control sends, such as `10` for the second call and then the first. */
+export type Order = "" | "0" | "1" | "01" | "10";
+
+/** What the controls of one pair show. */
+export type Learned = {
+  /** Each order that has at least two controls with the same outcomes. */
+  readonly orders: ReadonlyMap<Order, readonly [Observed, ...Observed[]]>;
+  /** The fields that differ among the controls of an order. True if only a plain value does, such as a random token. */
+  readonly varying: ReadonlyMap<string, boolean>;
+  /** All fields, and whether each has a time. */
+  readonly fields: ReadonlyMap<string, boolean>;
+};
+
+export function learn(controls: readonly Observed[]): Learned {
+  const orders = new Map<Order, [Observed, ...Observed[]]>();
+  const varying = new Map<string, boolean>();
+  const fields = new Map<string, boolean>();
+  const orderOf = ({ calls }: Trial) => calls.map(({ slot }) => slot).join("") as Order;
+  for (const [order, all] of groupBy(controls, orderOf)) {
+    // A control in which a call failed by chance would make the loss of that call legal.
+    const alike = groupBy(all, ({ calls }) => calls.map(({ outcome }) => outcome).join());
+    const [usual = []] = [...alike.values()].sort((a, b) => b.length - a.length);
+    const [first, ...others] = usual.toSorted((a, b) => b.state.size - a.state.size);
+    if (first === undefined || others.length === 0) continue;
+    orders.set(order, [first, ...others]);
+    for (const one of others.flatMap(({ state }) => differences(first.state, state))) {
+      const isPlain = one.path.length > 1 && one.expected.length === one.observed.length;
+      varying.set(fieldOf(one), isPlain);
+    }
+    for (const place of placesIn(first.state))
+      fields.set(fieldOf(place), place.values.join().includes(anyTime));
+  }
+  return { orders, varying, fields };
+}
+
+/** The orders that send every acknowledged call of a trial, and no rejected one. */
+export function ordersFor({ calls }: Pick<Trial, "calls">, { kind }: PlannedPair): Order[] {
+  if (kind === "retry") {
+    if (calls.some(({ outcome }) => outcome === "ok")) return ["0"];
+    return calls.some(({ outcome }) => outcome === "error") ? ["0", ""] : [""];
+  }
+  return (["01", "10", "0", "1", ""] as const).filter((order) =>
+    calls.every(({ slot, outcome }) => outcome !== (order.includes(`${slot}`) ? "rejected" : "ok")),
+  );
+}
+
+/** One control for each state that the trial may end in. A control may also send a rejected call, if it did not succeed there either. */
+export function legalControls(trial: Trial, pair: PlannedPair, { orders }: Learned): Observed[] {
+  const rejected = trial.calls.flatMap(({ slot, outcome }) => (outcome === "rejected" ? slot : []));
+  const failsAlike = ({ calls }: Trial) =>
+    calls.length === 2 &&
+    calls.every(({ slot, outcome }) => outcome !== "ok" || !rejected.includes(slot));
+  const own = ordersFor(trial, pair);
+  return [...orders].flatMap(([order, [one]]) =>
+    own.includes(order) || failsAlike(one) ? one : [],
+  );
+}

@@ -1,0 +1,152 @@
+// What an exploration has tested. A pair counts only if a race between its calls could have shown.
+import { groupBy } from "../../../../base/group-by.ts";
+import { plural } from "../../../../base/plural.ts";
+import type { Op } from "../../../../history/history.ts";
+import type { Comparison } from "./compare-trials.ts";
+import type { Exploration } from "./exploration.ts";
+import type { ExploredLine, PlannedPair, Trial } from "./lines.ts";
+import { type Difference, fieldOf } from "./states.ts";
+import { describeDifference } from "./trial-anomalies.ts";
+
+export type PairResult = PlannedPair & {
+  readonly status: "held" | "broken" | "undecided" | "untested";
+  /** For the last two: a clause that says why. */
+  readonly reason?: string;
+  /** Without the controls. */
+  readonly trials: number;
+  readonly differing: number;
+  /** The responses that no control got. */
+  readonly notes: readonly string[];
+};
+
+/** The `stats` of the check. */
+export type ExplorationStats = {
+  readonly trials: number;
+  readonly controls: number;
+  readonly operations: Readonly<Record<string, "observed" | "unobserved" | "untested">>;
+  readonly pairs: readonly PairResult[];
+  /** By reason: the fields and reads that were not compared. */
+  readonly ignored: Readonly<
+    Record<"varying" | "times" | "declared" | "unread", readonly string[]>
+  >;
+};
+
+type Run = {
+  readonly exploration: Exploration;
+  readonly comparisons: readonly Comparison[];
+  readonly end: ExploredLine | undefined;
+  /** The completion of each invocation, by its index. */
+  readonly completions: ReadonlyMap<number, Op | null>;
+};
+
+/** By operation: what it changes in the controls. */
+type Effects = ReadonlyMap<string, readonly Difference[]>;
+
+export function coverageOf(run: Run): ExplorationStats {
+  const { exploration, comparisons } = run;
+  const effects = new Map<string, Difference[]>();
+  for (const comparison of comparisons)
+    for (const [f, effect] of exploration.effectsIn(comparison))
+      effects.set(f, [...(effects.get(f) ?? []), ...effect]);
+  const standingOf = (f: string) =>
+    effects.has(f) ? (effects.get(f)?.length ? "observed" : "unobserved") : "untested";
+  const trials = [...exploration.trials.values()];
+  const controls = trials.filter(({ isControl }) => isControl).length;
+  const listed = (texts: readonly string[]) => [...new Set(texts)].sort();
+  const learned = comparisons.map((one) => one.learned);
+  const reads = trials.flatMap((one) => Object.entries(one.reads));
+  return {
+    trials: trials.length - controls,
+    controls,
+    operations: Object.fromEntries(
+      comparisons.flatMap(({ pair }) => pair.operations).map((f) => [f, standingOf(f)]),
+    ),
+    pairs: comparisons.map((one) => ({
+      ...one.pair,
+      ...statusOf(one, effects, run),
+      trials: one.tests.length,
+      differing: one.deviations.length,
+      notes: notesOn(one),
+    })),
+    ignored: {
+      varying: listed(learned.flatMap(({ varying }) => [...varying.keys()])),
+      times: listed(
+        learned.flatMap(({ fields }) => [...fields.keys()].filter((one) => fields.get(one))),
+      ),
+      declared: exploration.plan.ignore,
+      unread: listed(
+        reads.flatMap(([read, { problem }]) => (problem ? `${read}: ${problem}` : [])),
+      ),
+    },
+  };
+}
+
+function statusOf(
+  comparison: Comparison,
+  effects: Effects,
+  run: Run,
+): Pick<PairResult, "status" | "reason"> {
+  const { pair, tests, passed, deviations, recurring } = comparison;
+  if (recurring.length > 0) return { status: "broken" };
+  const share = (count: number) => `${count} of ${plural(tests.length, "trial")}`;
+  if (deviations[0]) {
+    const reason = `${describeDifference(deviations[0].differences[0])} in ${share(deviations.length)}, but that did not recur after new controls`;
+    return { status: "undecided", reason };
+  }
+  if (run.end && passed.length < tests.length) {
+    const lack =
+      comparison.lacking.length > 0
+        ? "had outcomes that no two controls cover"
+        : "had a read without a usable response";
+    return { status: "undecided", reason: `${share(tests.length - passed.length)} ${lack}` };
+  }
+  const ended = run.end ? "the budget ended first" : "the run ended first";
+  const reason =
+    passed.length === 0
+      ? (run.end?.skipped[pair.name] ?? ended)
+      : whyBlind(comparison, effects, run);
+  return reason === undefined ? { status: "held" } : { status: "untested", reason };
+}
+
+function whyBlind(
+  { pair, learned, passed }: Comparison,
+  effects: Effects,
+  run: Run,
+): string | undefined {
+  const isIgnored = run.exploration.ignoredIn(pair);
+  // A deletion leaves no field behind, and hides those of the other call.
+  const isGone = (read: string) =>
+    [...learned.orders.values()].some(
+      ([one]) => one.calls.length === 2 && one.state.get(read)?.parts.size === 0,
+    );
+  const shows = (one: Difference) =>
+    !isIgnored(one) &&
+    (learned.fields.has(fieldOf(one)) || one.observed.length === 0 || isGone(one.read));
+  const unseen = pair.operations.find((f) => !effects.get(f)?.some(shows));
+  if (unseen !== undefined)
+    return effects.has(unseen)
+      ? `no read shows an effect of ${unseen}. Add one to \`explore.reads\``
+      : `${unseen} was not tried on its own`;
+  const overlaps = ({ calls: [first, second] }: Trial) =>
+    first && second && second.index < (run.completions.get(first.index)?.index ?? Infinity);
+  const served = passed.filter(({ calls }) => calls.some(({ outcome }) => outcome === "ok"));
+  if (served.length === 0) return "no call was acknowledged";
+  return pair.kind === "retry" || served.some(overlaps) ? undefined : "the calls never overlapped";
+}
+
+/** Responses decide nothing, because two deletions may both succeed. */
+function notesOn({ pair, learned, tests }: Comparison): string[] {
+  const responsesOf = ({ calls }: Trial) =>
+    calls
+      .toSorted((a, b) => a.slot - b.slot)
+      .map(({ slot, status, outcome }) => `${pair.operations[slot]} returned ${status ?? outcome}`)
+      .join(" and ");
+  const usual = [...learned.orders.values()].flat().map(responsesOf);
+  const isOdd = (trial: Trial) =>
+    pair.kind === "race"
+      ? !usual.includes(responsesOf(trial))
+      : trial.calls.some(({ outcome }) => outcome === "error");
+  return [...groupBy(tests.filter(isOdd), responsesOf)].map(
+    ([text, some]) => `${text} in ${some.length} of ${plural(tests.length, "trial")}`,
+  );
+}

@@ -1,0 +1,104 @@
+import type { Op } from "../../../../history/history.ts";
+import { checkedLines } from "../../../../history/nemesis-lines.ts";
+import { type Comparison, compareTrials, type IsIgnored } from "./compare-trials.ts";
+import { type Learned, learn, type Observed, type Order } from "./controls.ts";
+import type { ExplorationLine, PlannedPair, Trial } from "./lines.ts";
+import { differences, type Difference, fieldOf, type Place, stateOf } from "./states.ts";
+
+/** A value that varies among the controls of this many pairs is ignored in all. Two controls can agree by chance. */
+const witnessPairs = 2;
+
+/** Follows the lines of an exploration. The run uses it to choose its next trials, and the checker for the verdict. */
+export class Exploration {
+  plan: ExplorationLine = { pairs: [], ignore: [] };
+  readonly trials: Map<number, Trial> = new Map();
+  readonly #needsSettled: boolean;
+  /** By pair. The states themselves are large, so they are built again for each comparison. */
+  readonly #varying = new Map<string, Learned["varying"]>();
+  /** By kind of id. */
+  readonly #highest = new Map<string, number>();
+
+  constructor(snapshots: "settled" | "all") {
+    this.#needsSettled = snapshots === "settled";
+  }
+
+  push(op: Pick<Op, "process" | "f" | "value">): void {
+    const line = checkedLines.read(op);
+    if (line?.f === "exploration") this.plan = line.value;
+    else if (line?.f === "trial") {
+      this.trials.set(line.value.id, { ...line.value, reads: {}, isSettled: false });
+      for (const [name, id] of Object.entries(line.value.ids))
+        this.#highest.set(kindOf(name), Math.max(Number(id), this.#highest.get(kindOf(name)) ?? 0));
+    } else if (line?.f === "snapshot") {
+      const { trial: id, isSettled, reads } = line.value;
+      const trial = this.trials.get(id);
+      if (trial === undefined) return;
+      this.trials.set(id, { ...trial, isSettled, reads: { ...trial.reads, ...reads } });
+      this.#varying.delete(trial.pair);
+    }
+  }
+
+  compare(pair: PlannedPair): Comparison {
+    const learned = this.#learn(pair);
+    const tests = this.#observed(pair, false);
+    return compareTrials({ pair, learned, tests }, this.ignoredIn(pair));
+  }
+
+  /** Whether a place, or one around it, varies without any race. */
+  ignoredIn(pair: PlannedPair): IsIgnored {
+    const varyingIn = (one: PlannedPair) => this.#varying.get(one.name) ?? this.#learn(one).varying;
+    const [own, all] = [varyingIn(pair), this.plan.pairs.map(varyingIn)];
+    const varies = (field: string) =>
+      own.has(field) || all.filter((fields) => fields.get(field)).length >= witnessPairs;
+    return ({ read, path }) =>
+      [...path.keys(), path.length].some((end) =>
+        varies(fieldOf({ read, path: path.slice(0, end) })),
+      );
+  }
+
+  /** What the last call of each order changes, with its operation, as far as the pair has the controls for that. */
+  *effectsIn(comparison: Comparison): Generator<[f: string, effect: Difference[]]> {
+    for (const order of comparison.learned.orders.keys()) {
+      const effect = this.#effectOf(comparison, order);
+      if (effect) yield [comparison.pair.operations[order.endsWith("0") ? 0 : 1], effect];
+    }
+  }
+
+  #effectOf({ pair, learned: { orders } }: Comparison, order: Order): Difference[] | undefined {
+    const [before, after] = [orders.get(order.slice(0, -1) as Order)?.[0], orders.get(order)?.[0]];
+    if (before === undefined || after?.calls.at(-1)?.outcome !== "ok") return undefined;
+    // The lookup of a new object needs its id, so there is nothing to compare it with.
+    const absent: Place = { values: ["404"], parts: new Map() };
+    const created = [...after.state].filter(
+      ([read, { parts }]) => !before.reads[read] && parts.size > 0,
+    );
+    const state = new Map([...before.state, ...created.map(([read]) => [read, absent] as const)]);
+    const isIgnored = this.ignoredIn(pair);
+    return differences(state, after.state).filter((one) => !isIgnored(one));
+  }
+
+  #learn(pair: PlannedPair): Learned {
+    const learned = learn(this.#observed(pair, true));
+    this.#varying.set(pair.name, learned.varying);
+    return learned;
+  }
+
+  #observed({ name }: PlannedPair, isControl: boolean): Observed[] {
+    return [...this.trials.values()]
+      .filter((one) => one.pair === name && one.isControl === isControl)
+      .filter((one) => (this.#needsSettled ? one.isSettled : Object.keys(one.reads).length > 0))
+      .map((trial) => ({
+        ...trial,
+        state: stateOf(
+          trial,
+          this.plan.ignore,
+          (name) => this.#highest.get(kindOf(name)) ?? Infinity,
+        ),
+      }));
+  }
+}
+
+/** `comment#2` is the same kind of id as `comment`. */
+function kindOf(name: string): string {
+  return name.replace(/#\d/, "");
+}

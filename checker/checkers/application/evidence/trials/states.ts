@@ -1,0 +1,140 @@
+// A state is a snapshot in a form that does not depend on the time, on generated ids or on the order of lists.
+import { groupBy } from "../../../../base/group-by.ts";
+import { isObject } from "../../../../base/json.ts";
+import { type Observation, placeholdersIn, type Trial } from "./lines.ts";
+
+/** One place in a response. List items with the same placeholders share a place, which then has several `values`. */
+export type Place = {
+  /** As JSON, and sorted. An object is `{…}`, and a list is `[…]`. */
+  readonly values: readonly string[];
+  /** By `.field` or `[placeholders]`. `[id NAME]` has the items with that id of the trial, and `[]` all without a placeholder. */
+  readonly parts: ReadonlyMap<string, Place>;
+};
+
+/** By read. The value of a read's place is its status. */
+export type State = ReadonlyMap<string, Place>;
+
+export type Difference = {
+  readonly read: string;
+  /** The keys of `Place.parts`. Empty for the status. */
+  readonly path: readonly string[];
+  readonly expected: readonly string[];
+  readonly observed: readonly string[];
+};
+
+const noParts: Place["parts"] = new Map();
+
+export const anyTime = "(a time)";
+const timePattern =
+  /\b20\d\d-\d\d-\d\d([T ]\d\d:\d\d(:\d\d([.,]\d+)?)? ?(Z|[+-]\d\d(:?\d\d)?)?)?|\b\d\d? [A-Z][a-z]{2} 20\d\d \d\d:\d\d:\d\d|^(1[5-9]|2[0-4])\d{8}(\d{3}){0,3}(\.\d+)?$/g;
+/** A shorter id can equal a count, or the id of another kind of object. It only identifies a list item. */
+const longIdCharsMin = 16;
+
+export function idText(name: string): string {
+  return `(the id ${name})`;
+}
+
+/** `ignore` is that of the `ExplorationLine`. `highestOf` gives the highest number that any trial got for an id. */
+export function stateOf(
+  { reads, ids }: Trial,
+  ignore: readonly string[],
+  highestOf: (name: string) => number,
+): State {
+  const longIds = Object.entries(ids).filter(([, id]) => id.length >= longIdCharsMin);
+
+  function textOf(value: unknown): string {
+    if (typeof value === "object" && value !== null) return Array.isArray(value) ? "[…]" : "{…}";
+    const text = longIds.reduce(
+      (rest, [name, id]) => rest.replaceAll(id, idText(name)),
+      String(value).replace(timePattern, anyTime),
+    );
+    return typeof value === "string" && text !== anyTime ? JSON.stringify(text) : text;
+  }
+
+  function withId(items: readonly unknown[], name: string, id: string): unknown[] {
+    if (id.length >= longIdCharsMin) return items.filter((one) => JSON.stringify(one).includes(id));
+    const all = items.map((one) =>
+      String(isObject(one) ? (one["id"] ?? one["key"] ?? one["column1"]) : one),
+    );
+    const numbers = all.map((one) => Number(/\d+$/.exec(one)?.[0]));
+    // Order 5 is not comment 5. A list with a higher number than any comment got has other objects.
+    if (numbers.some((one) => one > highestOf(name))) return [];
+    return items.filter((_, at) => all[at] === id || numbers[at] === Number(id));
+  }
+
+  function placeOf(values: readonly unknown[]): Place {
+    const texts = values.map(textOf).sort();
+    if (!values.some((one) => typeof one === "object")) return { values: texts, parts: noParts };
+    const parts = new Map<string, Place>();
+    const fields = values.filter(isObject).flatMap((one) => Object.entries(one));
+    for (const [name, same] of groupBy(fields, ([name]) => name))
+      parts.set(`.${name}`, placeOf(same.map(([, value]) => value)));
+    for (const [key, items] of groupBy(values.filter(Array.isArray).flat(), keyOf)) {
+      parts.set(`[${key}]`, placeOf(items));
+      for (const [name, id] of key === "" ? Object.entries(ids) : []) {
+        const own = withId(items, name, id);
+        if (own.length > 0) parts.set(`[id ${name}]`, placeOf(own));
+      }
+    }
+    return { values: texts, parts };
+  }
+
+  const rootOf = ({ status = 200, body = null }: Observation): Place => ({
+    values: [String(status)],
+    // The text of an error says no more about the data than its status.
+    parts: status < 400 ? placeOf([without(ignore, { body })]).parts : noParts,
+  });
+  const usable = Object.entries(reads).filter(([, { problem }]) => problem === undefined);
+  return new Map(usable.map(([read, seen]) => [read, rootOf(seen)]));
+}
+
+function without(ignore: readonly string[], value: unknown, path = ""): unknown {
+  if (ignore.length === 0 || typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.map((item) => without(ignore, item, path));
+  return Object.fromEntries(
+    Object.entries(value)
+      .filter(([name]) => !ignore.some((end) => `${path}.${name}`.endsWith(`.${end}`)))
+      .map(([name, field]) => [name, without(ignore, field, `${path}.${name}`)]),
+  );
+}
+
+/** The lists inside an item have their own keys. */
+function keyOf(item: unknown): string {
+  const text = JSON.stringify(item, (name, part) => (name && Array.isArray(part) ? 0 : part));
+  return [...new Set(placeholdersIn(text))].sort().join(" ");
+}
+
+/** The outermost places that differ, in the reads that both states have. */
+export function differences(expected: State, observed: State): Difference[] {
+  const found: Difference[] = [];
+  function compare(read: string, path: string[], one?: Place, other?: Place): void {
+    if (one && other && one.values.join() === other.values.join()) {
+      for (const key of new Set([...one.parts.keys(), ...other.parts.keys()]))
+        compare(read, [...path, key], one.parts.get(key), other.parts.get(key));
+    } else found.push({ read, path, expected: one?.values ?? [], observed: other?.values ?? [] });
+  }
+  for (const [read, place] of expected)
+    if (observed.has(read)) compare(read, [], place, observed.get(read));
+  return found;
+}
+
+export function* placesIn(state: State): Generator<Pick<Difference, "read" | "path"> & Place> {
+  for (const [read, root] of state) {
+    const open: [string[], Place][] = [[[], root]];
+    for (const [path, place] of open) {
+      yield { read, path, ...place };
+      for (const [key, part] of place.parts) open.push([[...path, key], part]);
+    }
+  }
+}
+
+/** A path without the trial's values, such as `body[*].title`. */
+export function pathText(path: readonly string[]): string {
+  const keys = path.map((key) => (key.startsWith("[‹") ? "[*]" : key));
+  return keys.join("").slice(1) || "status";
+}
+
+/** Names a place in the same way for all trials, and for all calls of one operation. */
+export function fieldOf({ read, path }: Pick<Difference, "read" | "path">): string {
+  return `${pathText(path)} in ${read}`.replaceAll(/#\d/g, "");
+}

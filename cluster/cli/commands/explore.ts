@@ -1,0 +1,45 @@
+import type { Command } from "commander";
+import { runsFolder } from "../../../reports/store/runs-folder.ts";
+import { durationIn } from "../../../workloads/yaml/units.ts";
+import { InputError } from "../../interfaces/errors.ts";
+import { driverFlag } from "../choose-driver.ts";
+import { addAccessFlags } from "../kubernetes-access.ts";
+import type { RunFlags } from "../single-run.ts";
+import { variantFlag } from "../terminal/inputs.ts";
+import { addOutputFlags, type OutputFlags } from "../terminal/output.ts";
+import { runCommand } from "./run.ts";
+
+type ExploreFlags = RunFlags &
+  OutputFlags & { readonly budget?: string; readonly only?: string; readonly serial?: true };
+
+export function declareExplore(command: Command): void {
+  command
+    .argument("<system>", "the system file of an application")
+    .option("--budget <time>", "the time for the trials, without the boot (default: 10m)")
+    .option(
+      "--only <names>",
+      "try only these pairs, or the pairs of these writes, such as edit+rename,star",
+    )
+    .option("--serial", "send each race in sequence, so that any finding is a false alarm")
+    .option(
+      "--seed <number>",
+      "the seed for the order of the pairs, the arguments and the offsets (default: random)",
+    )
+    .option(...driverFlag, "auto")
+    .option(...variantFlag)
+    .option("--image <name>", "overrides the image of the system file")
+    .option("--out <folder>", `the output folder (default: ${runsFolder()}/RUN)`)
+    .option("--keep", "leave the application running; `whitewater clean RUN` removes it")
+    .addHelpText("after", "\nExample:\n  whitewater explore system.yaml --budget 3m")
+    .action(async (system: string, { budget, only, serial, ...flags }: ExploreFlags) => {
+      if (budget !== undefined && !durationIn(budget))
+        throw new InputError(`--budget: expected a time such as 90s or 10m, got ${budget}`);
+      const trials = {
+        ...(only !== undefined && { only: only.split(",") }),
+        ...(serial && { serial }),
+      };
+      process.exitCode = await runCommand(system, { ...flags, duration: budget, trials });
+    });
+  addAccessFlags(command);
+  addOutputFlags(command);
+}

@@ -1,0 +1,106 @@
+import type { ExplorationStats } from "porcupine-ts";
+import t from "tap";
+import { documentStore, exploreGenerated, survey } from "../../../testing/explored/survey.ts";
+
+const subject = documentStore(t);
+const plain = {
+  onConflict: "waits",
+  bug: "",
+  list: "paged",
+  work: "at once",
+  hasCache: false,
+} as const;
+const run = (only: string, shape = {}, amend?: Parameters<typeof exploreGenerated>[3]) =>
+  exploreGenerated(subject, 1, { ...plain, only: only.split(" "), ...shape }, amend);
+
+t.test("generated applications get no wrong verdict", async (t) => {
+  t.same(Object.keys(survey(subject, 41, 70)).sort(), ["exposed: invalid", "legal: valid"]);
+});
+
+t.test("a finding leads with its worst field, and groups the pairs that damage it", async (t) => {
+  const { anomalies } = run("pay+pay retry:pay unstar+unstar", { bug: "decides early" }).result;
+  const found = anomalies.map(
+    ({ detail }) =>
+      `${Object(detail).pairs.toSorted()}: ${Object(detail).headline.split(" when")[0]}`,
+  );
+
+  t.same(found.sort(), [
+    "pay+pay,retry:pay: body.payments was 2 instead of 1",
+    "unstar+unstar: body.stars was -1 instead of 0",
+  ]);
+  t.match(run("comment+comment rename+edit", { bug: "saves all fields" }).result.anomalies[0], {
+    class: "lost-effect",
+  });
+  t.match(run("rename+edit", { bug: "breaks late" }).result.anomalies, [
+    { class: "unreadable-data" },
+  ]);
+});
+
+t.test("a conflict is a note, and what varies is listed", async (t) => {
+  const { verdict, stats } = run("rename+edit", { onConflict: "409", times: "iso" }).result;
+  const { pairs, ignored } = stats as ExplorationStats;
+
+  t.equal(verdict, "valid");
+  t.match(pairs[0]?.notes, [/returned 409/]);
+  t.ok(ignored.varying.includes("body.token in GET /docs/{create}"));
+  t.same(ignored.times, ["body.changed in GET /docs/{create}"]);
+});
+
+t.test("a write whose only field is ignored does not count as tested", async (t) => {
+  const { result } = run("pay+pay edit+edit", { bug: "decides early" }, ({ subject }) => ({
+    subject: { ...subject, explorable: { ...Object(subject.explorable), ignore: ["payments"] } },
+  }));
+
+  t.match(result, {
+    summary: /^1 of 2 pairs held/,
+    witnesses: { "all-operations": 0, "all-pairs": 0 },
+  });
+  t.same(result.stats?.["operations"], { pay: "unobserved", edit: "observed" });
+});
+
+t.test("calls in sequence, or an early end, prove nothing", async (t) => {
+  const serial = run("pay+pay", { bug: "decides early" }, ({ workload }) => ({
+    workload: { ...workload, trials: { ...workload.trials, serial: true } },
+  }));
+  const stopped = run("edit", { work: "background with drained" }, ({ clock }) => ({
+    isOver: () => clock.now() > 15e9,
+  }));
+
+  t.match(serial.result, { verdict: "vacuous", summary: /never overlapped/ });
+  t.match(stopped.result, { verdict: "unknown", summary: /before its last snapshots/ });
+});
+
+t.test("the budget ends the trials, and the rest is listed", async (t) => {
+  const { ops, result } = run("edit", {}, ({ workload }) => ({
+    workload: { ...workload, durationMs: 10_000 },
+  }));
+
+  t.ok(Number(ops.at(-1)?.time) < 15e9);
+  t.match(result, { verdict: "valid", summary: /pairs not tested, .* the budget ended first/ });
+});
+
+t.test(
+  "a difference that does not recur, or an application that breaks, is undecided",
+  async (t) => {
+    const altered = (change: (trial: number, end: object) => object) =>
+      run("edit+edit", {}, ({ openClient }) => ({
+        openClient: (...place) => ({
+          close: () => undefined,
+          invoke: (call, done) =>
+            openClient(...place).invoke(call, (end) =>
+              done({ ...end, ...change((call.lookup ?? call).journey?.id ?? 0, end) }),
+            ),
+        }),
+      })).result;
+    const gone = { value: { values: { status: 404 } } };
+
+    t.match(
+      altered((trial, end) => (trial === 5 && !("exchange" in end) ? gone : {})),
+      { verdict: "unknown", summary: /did not recur/ },
+    );
+    t.match(
+      altered((trial) => (trial > 13 ? { type: "info", error: "timeout" } : {})),
+      { verdict: "unknown", summary: /stopped working/ },
+    );
+  },
+);

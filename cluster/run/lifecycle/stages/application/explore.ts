@@ -1,0 +1,142 @@
+import assert from "node:assert/strict";
+import type { Observation } from "porcupine-ts";
+import { type Routine, resultOf, sleep } from "../../../../../nemesis/actor/interpreter.ts";
+import { Explorer } from "../../../../../workloads/clients/application/explore/explorer.ts";
+import type { Snapshot } from "../../../../../workloads/clients/application/explore/snapshots.ts";
+import { TrialValues } from "../../../../../workloads/clients/application/explore/trial-values.ts";
+import type { CommandRecord } from "../../../../../workloads/clients/run-lines.ts";
+import type { Control } from "../../../../interfaces/control.ts";
+import type { ClientEnv } from "../../../../interfaces/node-env.ts";
+import { drainDefaultMs } from "../../../../interfaces/timeouts.ts";
+import { Deadline } from "../../../../interfaces/utilities/deadline.ts";
+import { rowsIn } from "../../../../system-files/application/find.ts";
+import type { RunRequest } from "../../../run-request.ts";
+import { describeCommand, holds } from "../../../verdict/checks/check-commands.ts";
+import type { StagesOptions, TrialAccess } from "../stages-options.ts";
+import { type DrainOptions, runAll } from "./drain.ts";
+
+export type ExploreOptions = DrainOptions &
+  Pick<StagesOptions, "subject"> &
+  TrialAccess & {
+    readonly workload: Pick<StagesOptions["workload"], "trials" | "durationMs">;
+  };
+
+const pollMs = 100;
+/** A call may have to sign up and log in first, and a timeout would only leave its trial undecided. */
+const timeoutMinMs = 10_000;
+
+/** Trials use the replicas of the first entry service, because another service may not know its objects. */
+export function trialAccess(
+  { subject, model, seed, workload, terms }: RunRequest,
+  env: ClientEnv,
+  control: Control,
+): TrialAccess {
+  const { entry = control.nodes, roles = {} } = terms.topology;
+  const nodes = Object.values(roles).find((all) => all.includes(entry[0] ?? "")) ?? entry;
+  const timeoutMs = Math.max(workload.timeoutMs, timeoutMinMs);
+  return {
+    seed,
+    openClient: (thread, process) =>
+      subject.openClient(model, {
+        env,
+        nodes,
+        thread,
+        process,
+        timeoutMs,
+        route: "pinned",
+        seed: "",
+      }),
+    readLedger: control.calls?.readLedger,
+  };
+}
+
+/** The only stage of an exploration. It replaces the warm-up, the load and the final checks. */
+export function* explore(options: ExploreOptions): Routine {
+  const { subject, workload, actors, clock, isOver } = options;
+  const { explorable, customOperations, commandChecks, timeouts } = subject;
+  assert(explorable !== undefined, "planning accepts only a system file");
+  const { drained = [], invariants = [] } = commandChecks ?? {};
+  const drainMs = timeouts?.drainMs ?? drainDefaultMs;
+  const commands = explorable.commands.map((one) => ({ ...one, place: one.name, expect: "" }));
+  const values = new TrialValues();
+  let busy: CommandRecord | undefined;
+  let checked: CommandRecord[] = [];
+
+  function* drain(): Routine<boolean> {
+    // A job that is stuck for good must not cost every batch the whole limit.
+    const deadline = new Deadline(clock, busy ? 0 : drainMs);
+    for (;;) {
+      busy = (yield* runAll(options, drained)).find((one) => !holds(one));
+      if (!busy || deadline.isDue()) return drained.length > 0 && !busy;
+      yield* sleep(pollMs);
+    }
+  }
+
+  function* readShared(): Routine<Snapshot> {
+    checked = yield* runAll(options, invariants);
+    const records = [...(yield* runAll(options, commands)), ...checked];
+    const outputs = records.map((one) => [
+      `the output of "${one.name}" in ${one.node}`,
+      observationOf(one),
+    ]);
+    return { ...Object.fromEntries(outputs), ...(yield* readEffects(options)) };
+  }
+
+  function doubts(): string[] {
+    const isUnowned = (one: CommandRecord) =>
+      !holds(one) && !one.output?.split("\n").every((line) => values.mentionsAny(line));
+    return [
+      ...(busy ? [`the application did not drain: ${describeCommand(busy)}`] : []),
+      ...checked
+        .filter(isUnowned)
+        .map(
+          (one) =>
+            `"${one.name}" does not hold, but its output names no trial: ${describeCommand(one)}. Make it print a unique value of each wrong object`,
+        ),
+    ];
+  }
+
+  yield* new Explorer({
+    explorable,
+    customOperations,
+    values,
+    clock,
+    seed: options.seed,
+    spec: workload.trials ?? {},
+    budgetMs: workload.durationMs,
+    drainMs,
+    recoveryMs: actors.recoveryMs,
+    recorder: actors.recorder,
+    openClient: options.openClient,
+    drain,
+    readShared,
+    doubts,
+    isOver,
+    onProgress: (line) => options.onProgress?.(line),
+  }).run();
+}
+
+/** Columns get names, because the order of a list does not count. */
+function observationOf({ output, error }: CommandRecord): Observation {
+  if (output === undefined) return { problem: `the command ${error}` };
+  const named = (row: unknown[]) =>
+    Object.fromEntries(row.map((one, at) => [`column${at + 1}`, one]));
+  return { body: rowsIn(output).map((row) => (Array.isArray(row) ? named(row) : row)) };
+}
+
+/** Lists each effect once for each time that it happened. Without `atMostOnce`, a repeat does no harm. */
+function* readEffects({ subject, readLedger }: ExploreOptions): Routine<Snapshot> {
+  const snapshot: Snapshot = {};
+  if (readLedger === undefined) return snapshot;
+  for (const { name, standIn, isAtMostOnce } of subject.effectRoutes ?? [])
+    snapshot[`the ${name} effects at ${standIn}`] = yield* resultOf<Observation>((done) =>
+      readLedger(standIn, (error, ledger) => {
+        const problem = error?.message ?? ledger?.problem;
+        const body = (ledger?.effects[name] ?? []).flatMap(([value, count]) =>
+          Array(isAtMostOnce ? count : 1).fill(value),
+        );
+        done(problem === undefined ? { body } : { problem });
+      }),
+    );
+  return snapshot;
+}

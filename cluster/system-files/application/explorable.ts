@@ -1,0 +1,89 @@
+import type { Explorable, SnapshotRead } from "../../interfaces/exploration.ts";
+import { commandNodes } from "../command-checks.ts";
+import { variablesIn } from "../compile-template.ts";
+import type { Context } from "../converter.ts";
+import { parseCustomOperations, writtenOperations, writtenReads } from "../custom-operations.ts";
+import type { RequestConfig, SystemConfig } from "../system-config.ts";
+
+/** Finds what each request needs, and collects the reads of a snapshot. */
+export function convertExplorable(written: SystemConfig, context: Context): Explorable {
+  const operations = parseCustomOperations(written);
+  const isProgram = written.client !== undefined;
+  const namesIn = (source: unknown) =>
+    variablesIn([source, written.headers]).filter((name) => name === "key" || operations.has(name));
+  const needs = new Map<string, string[]>();
+  const withResult = new Set<string>();
+  const reads: SnapshotRead[] = [];
+  for (const [f, config] of writtenOperations(written)) {
+    const operation = operations.get(f);
+    if (operation === undefined) continue;
+    const { args, journey, hasKey, isReadOnly } = operation;
+    const earlier = journey?.steps.slice(0, journey.steps.indexOf(f)) ?? [];
+    // A program may use anything that it gets.
+    const named = isProgram
+      ? [...earlier, ...(hasKey ? ["key"] : [])]
+      : namesIn(partsOf(config)).filter((name) => name === "key" || earlier.includes(name));
+    const own = [
+      ...new Set([
+        ...named,
+        ...Object.values(args).flatMap((one) => (one.kind === "earlier" ? one.f : [])),
+      ]),
+    ];
+    needs.set(f, own);
+    if (isProgram || config.value !== undefined) withResult.add(f);
+    if (isReadOnly)
+      reads.push({
+        f,
+        needs: own,
+        request: isProgram ? "call" : "operation",
+        source: isProgram ? "${value}" : sourceOf(partsOf(config)),
+      });
+    if (!config.eventually) continue;
+    const { operation: read, key, value } = Object(config.eventually);
+    const parts = [...partsOf(config.eventually), read, key, value];
+    const ofLookup = [...namesIn(parts), ...(variablesIn(parts).includes("result") ? [f] : [])];
+    reads.push({ f, needs: ofLookup, request: "lookup", source: sourceOf(parts) });
+  }
+  const commands = writtenReads(written).flatMap(({ in: service, run, ...request }, at) => {
+    const path = ["explore", "reads", at];
+    if (service !== undefined && run !== undefined && request.http === undefined)
+      return {
+        name: [run].flat().join(" "),
+        run,
+        nodes: commandNodes(service, path, context).slice(0, 1),
+      };
+    if (isProgram || request.http === undefined || (service ?? run) !== undefined)
+      context.report({
+        path,
+        message: `reads: expected ${isProgram ? "" : "either `http`, or "}both \`in\` and \`run\``,
+      });
+    const isPaged = variablesIn(request).some((name) => name === "page" || name === "offset");
+    reads.push({
+      f: "",
+      request: at,
+      needs: namesIn(request),
+      isPaged,
+      source: sourceOf(partsOf(request)),
+    });
+    return [];
+  });
+  const hasFreshUsers = written.users !== undefined && written.users.accounts === undefined;
+  return {
+    needs,
+    withResult,
+    reads,
+    commands,
+    hasFreshUsers,
+    ignore: written.explore?.ignore ?? [],
+  };
+}
+
+function partsOf({ http, tcp, headers, body, form }: RequestConfig): unknown[] {
+  return [http, tcp, headers, body, form];
+}
+
+function sourceOf(parts: readonly unknown[]): string {
+  return parts
+    .flatMap((part) => (typeof part === "object" ? JSON.stringify(part) : (part ?? [])))
+    .join(" ");
+}

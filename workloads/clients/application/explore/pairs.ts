@@ -1,0 +1,94 @@
+// Which writes can meet at one object, and which calls prepare that object.
+import type { PlannedPair } from "porcupine-ts";
+import type { CustomOperations } from "../../../../cluster/interfaces/custom-operations.ts";
+import type { Explorable } from "../../../../cluster/interfaces/exploration.ts";
+
+export type Application = {
+  readonly customOperations: CustomOperations;
+  readonly explorable: Explorable;
+};
+
+/** Each write with itself, each two writes that share an object, and the retry of each idempotent write. */
+export function pairsOf(application: Application, only: readonly string[] = []): PlannedPair[] {
+  const { customOperations: operations } = application;
+  const writes = [...operations].flatMap(([f, { isReadOnly }]) => (isReadOnly ? [] : f));
+  const meets = (one: string, other: string) =>
+    [other, ...neededBy([other], application)]
+      .flatMap((f) => objectsOf(f, application))
+      .some((object) => objectsOf(one, application).includes(object));
+  const races = writes.flatMap((one, at) =>
+    writes
+      .slice(at)
+      .filter((other) => other === one || meets(one, other) || meets(other, one))
+      .map(
+        (other): PlannedPair => ({
+          name: `${one}+${other}`,
+          kind: "race",
+          operations: [one, other],
+        }),
+      ),
+  );
+  const retries = writes
+    .filter((f) => operations.get(f)?.isIdempotent)
+    .map((f): PlannedPair => ({ name: `retry:${f}`, kind: "retry", operations: [f, f] }));
+  const namesOf = ({ name, operations: both }: PlannedPair) => [
+    name,
+    name.split("+").reverse().join("+"),
+    ...both,
+  ];
+  return [...races, ...retries].filter(
+    (pair) => only.length === 0 || namesOf(pair).some((name) => only.includes(name)),
+  );
+}
+
+/** A write that names no object, and creates none for others, changes what belongs to its user, such as the cart. */
+function objectsOf(f: string, application: Application): readonly string[] {
+  const needs = application.explorable.needs.get(f) ?? [];
+  return needs.length > 0 || isNeeded(f, application) ? needs : ["user"];
+}
+
+function isNeeded(f: string, { explorable }: Application): boolean {
+  return [...explorable.needs.values()].some((needs) => needs.includes(f));
+}
+
+/** The operations whose values these need, directly or not. */
+function neededBy(operations: readonly string[], { explorable: { needs } }: Application): string[] {
+  // A set also visits the entries that are added during the loop.
+  const needed = new Set(operations.flatMap((f) => needs.get(f) ?? []));
+  for (const f of needed) for (const one of needs.get(f) ?? []) needed.add(one);
+  return [...needed].filter((f) => needs.has(f));
+}
+
+/**
+ * The lists of calls that may prepare a pair, best first. A step may rely on an earlier one without naming it, as `unstar` does on
+ * `star`. But a step between the two may also make the first impossible, as a rename does. Only a control can tell.
+ */
+export function setupsOf({ operations: pair }: PlannedPair, application: Application): string[][] {
+  const { customOperations: operations, explorable } = application;
+  const stepsBefore = (f: string): readonly string[] => {
+    const { steps = [f] } = operations.get(f)?.journey ?? {};
+    return steps.slice(0, steps.indexOf(f));
+  };
+  const needed = neededBy(pair, application);
+  const earlier = [...pair, ...needed].flatMap(stepsBefore);
+  const isRelated = (f: string) =>
+    objectsOf(f, application).length > 0 &&
+    neededBy([f], application).every((one) => needed.includes(one));
+  const choices = [
+    earlier.filter((f) => isRelated(f) && !pair.includes(f)),
+    stepsBefore(pair[0]).filter(isRelated),
+    earlier,
+    [],
+  ].map((steps) => {
+    const chosen = new Set([...steps, ...neededBy([...steps, ...pair], application)]);
+    const ordered: string[] = [];
+    const add = (f: string): void => {
+      if (!chosen.delete(f)) return;
+      for (const one of [...stepsBefore(f), ...(explorable.needs.get(f) ?? [])]) add(one);
+      ordered.push(f);
+    };
+    for (const f of chosen) add(f);
+    return ordered;
+  });
+  return [...new Map(choices.map((setup) => [setup.join(), setup])).values()];
+}
