@@ -80,7 +80,15 @@ const byKey = [
   ...["session-guarantees", "set", "set-full", "staleness", "unique-ids"],
 ];
 /** These stop at their first anomaly, or list all that they find. */
-const withoutLimit = ["causal", "linearizable", "liveness", "recovery", "service", "stats"];
+const withoutLimit = [
+  "trials",
+  "causal",
+  "linearizable",
+  "liveness",
+  "recovery",
+  "service",
+  "stats",
+];
 
 const many = (count: number, turn: (n: number) => Turn) => inTurn(...range(count).map(turn));
 const lines = range(30).map((n) => ({ text: `panic: ${"x".repeat(n + 1)}` }));

@@ -48,7 +48,8 @@ function check(ops: readonly Op[]): ShownResult {
     const summary = `${broken?.length} of ${total} did damage: ${anomalies[0].reason}`;
     return { ...result, verdict: "invalid", summary };
   }
-  const doubt = undecided?.[0] ? `${undecided[0].name}: ${undecided[0].reason}` : end?.doubts[0];
+  const doubt =
+    end?.doubts[0] ?? (undecided?.[0] && `${undecided[0].name}: ${undecided[0].reason}`);
   if (doubt !== undefined) return { ...result, verdict: "unknown", summary: doubt };
   if (!held?.length) {
     const why = stats.pairs[0]?.reason ?? "the history has no trials";

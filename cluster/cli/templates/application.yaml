@@ -12,7 +12,7 @@ operations:
   #   body: "${value}"
   #   eventually: { http: "GET /orders/${value.ref}", expect: "${body.shipped === value.quantity}" }
 
-# `whitewater explore` needs no `eventually`, only the requests that show your data.
+# To find races, `whitewater explore` needs no `eventually`, only the requests that show your data.
 # explore:
 #   reads: ["GET /orders/${order.ref}"]
 

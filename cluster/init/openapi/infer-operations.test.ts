@@ -111,7 +111,8 @@ t.test("no text of a description becomes code or leaves a comment", async (t) =>
   const values = { value: { [Object.keys(args).join()]: "v1" }, body: { [odd]: "v1" }, newItem: 3 };
   const fill = (template: string) => compileTemplate(template, Object.keys(values))(values);
 
-  t.strictSame(Object.keys(rest), ["system", "compose", "entry"]);
+  t.strictSame(Object.keys(rest), ["system", "compose", "entry", "explore"]);
+  t.equal(fill(rest.explore.reads[0]), "GET /a$%7B%0A%60/3");
   t.strictSame([http, body.kind, eventually.part, eventually.expect].map(fill), [
     "PATCH /a$%7B%0A%60/3",
     odd,

@@ -1,4 +1,3 @@
-import { trialAccess } from "./application/explore.ts";
 import { join } from "node:path";
 import { checkers } from "porcupine-ts";
 import { readHistory } from "porcupine-ts/node";
@@ -16,6 +15,7 @@ import { checkHistory } from "../saved/saved-evidence.ts";
 import { findExited } from "../watch/gone-nodes.ts";
 import { exitLine, takeExits } from "../watch/watch-exits.ts";
 import type { HostWatch } from "../watch/watch-host.ts";
+import { trialAccess } from "./application/explore.ts";
 import { type ClientsAndNemesis, withTimestamps } from "./clients-and-nemesis.ts";
 import { demandLiveness, livenessTerms } from "./demand-liveness.ts";
 import { type Extension, extendIfStarved, mustBackOff } from "./extend-load.ts";

@@ -3,7 +3,7 @@ import { checkedLines } from "../../../../history/nemesis-lines.ts";
 import { type Comparison, compareTrials, type IsIgnored } from "./compare-trials.ts";
 import { type Learned, learn, type Observed, type Order } from "./controls.ts";
 import type { ExplorationLine, PlannedPair, Trial } from "./lines.ts";
-import { differences, type Difference, fieldOf, type Place, stateOf } from "./states.ts";
+import { type Difference, differences, fieldOf, type Place, stateOf } from "./states.ts";
 
 /** A value that varies among the controls of this many pairs is ignored in all. Two controls can agree by chance. */
 const witnessPairs = 2;
