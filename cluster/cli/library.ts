@@ -95,6 +95,29 @@ export async function run(
   return withEnvironment(env, () => runOnce(workload, options));
 }
 
+/** The flags of `whitewater explore`, with the same defaults. */
+export type ExploreOptions = Omit<
+  RunOptions,
+  "system" | "subject" | "nemesis" | "duration" | "bug" | "skipUnsupported" | "keepGoing"
+> & {
+  /** The time for the trials, e.g. `3m`; default: `10m`. */
+  readonly budget?: string;
+  /** Pairs such as `edit+rename`, or writes whose pairs to try; default: all. */
+  readonly only?: readonly string[];
+  /** Sends each race in sequence, so that any finding is a false alarm. */
+  readonly serial?: boolean;
+};
+
+/** Looks for races in the application of a system file, and writes a report. Its result and its errors are those of `run`. */
+export function explore(
+  system: string,
+  { budget, only, serial, ...options }: ExploreOptions = {},
+): Promise<RunOutcome> {
+  const trials = { ...(only && { only }), ...(serial && { serial }) };
+  const flags = { ...options, trials, ...(budget !== undefined && { duration: budget }) };
+  return run(system, flags);
+}
+
 async function runOnce(given: string | InlineWorkload, options: RunOptions): Promise<RunOutcome> {
   const { system, signal, trust, onProgress = () => undefined, ...named } = options;
   const workload = typeof given === "string" ? given : "inline workload";

@@ -109,7 +109,7 @@ function outcomeOf(request: RunRequest, result: RunResult, kept: readonly KeptNo
       verdict: check.verdict,
       summary: hideSecrets(check.summary),
       ...(check.class === undefined ? {} : { class: check.class }),
-      ...(hostedOf(subject) && check.stats && { stats: check.stats }),
+      ...((hostedOf(subject) ?? request.workload.trials) && check.stats && { stats: check.stats }),
     })),
     faults: result.faults,
     ...(result.exercised === undefined ? {} : { exercised: result.exercised }),

@@ -1,3 +1,4 @@
+import { trialFindings } from "../../reports/explanation/by-checker/trial-view.ts";
 import { existsSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
@@ -62,7 +63,7 @@ export async function openFailure(run: string): Promise<Failure> {
   return {
     runDir,
     result,
-    workload: withExtension(workload, result),
+    workload: withWorstPair(withExtension(workload, result), result),
     seed,
     driver,
     bug,
@@ -74,6 +75,12 @@ export async function openFailure(run: string): Promise<Failure> {
     image: provenance[imageFact(theNodes)] ?? null,
     anomalyNs: await readAnomalyNs(runDir, result),
   };
+}
+
+/** The pairs of an exploration are independent, so one is enough to repeat its finding. */
+function withWorstPair(workload: Mapping, { checks }: RunResult): Mapping {
+  const only = trialFindings(checks)[0]?.pairs.slice(0, 1);
+  return only ? { ...workload, trials: { ...mappingIn(workload["trials"]), only } } : workload;
 }
 
 /** The anomaly may have needed the rounds that were added to a starved run. */

@@ -30,6 +30,8 @@ export type RunRequest = {
   /** The absolute path of an existing, empty folder. */
   readonly runDir: string;
   readonly repeat: string;
+  /** For `explore`: the command that tries one pair again. */
+  readonly repeatPair?: (name: string) => string;
   /** Whether the load keeps its length on an overloaded machine. */
   readonly isDurationFixed?: boolean;
   /** Fault kinds that were requested but skipped. */

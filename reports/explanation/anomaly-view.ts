@@ -1,3 +1,4 @@
+import { type TrialDiff, trialDiff } from "./by-checker/trial-view.ts";
 import { isDeepStrictEqual } from "node:util";
 import type { Anomaly, Dependency, IsolationAnomaly, Story } from "porcupine-ts";
 import type { PairedOperation } from "../operations/operation.ts";
@@ -107,6 +108,7 @@ export type Focus = {
   readonly details: string | null;
   /** Present for a lookup: the checker's further sentences. */
   readonly notes?: readonly string[];
+  readonly diff?: TrialDiff;
   readonly responses: readonly ShownResponse[];
   /** The time range shown, in nanoseconds. */
   readonly from: number;
@@ -189,7 +191,10 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
     orders: explained.mistake === undefined ? struckOrders(anomaly, lettered) : null,
     omitted: Math.max(0, context.length - contextMax),
     // An application has no traces, and its suspect already names the fault.
-    records: check.attribution ? [] : recordsUpTo(check, anomaly, facts),
+    records:
+      check.attribution || anomaly.detail?.kind === "trial"
+        ? []
+        : recordsUpTo(check, anomaly, facts),
     ...windowOf(shown),
   };
 }
@@ -205,6 +210,7 @@ function quotedFrom(check: CheckerResult, anomaly: Anomaly) {
     lastLines: lastWordsOf(check, anomaly),
     logged: loggedErrorOf(anomaly),
     details: assertionDetails(anomaly),
+    ...(detail?.kind === "trial" && { diff: trialDiff(detail) }),
     ...(detail?.kind === "lookup" && { notes: detail.notes.map((note) => `${printable(note)}.`) }),
   };
 }

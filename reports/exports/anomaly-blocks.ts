@@ -64,12 +64,24 @@ export function anomalyBlocks(focus: Focus, { bands, headline, again }: Context)
     ...(focus.notes?.length
       ? [paragraph(...prose(short(focus.notes.join(" "), sentenceMax)))]
       : []),
+    ...diffBlocks(focus),
     ...suspectBlocks(focus),
     ...logExcerpt(focus),
     ...storyBlocks(focus),
     ...core(focus),
     ...argument(focus),
     ...records(focus),
+  ];
+}
+
+function diffBlocks({ diff }: Focus): Block[] {
+  if (diff === undefined) return [];
+  return [
+    paragraph(text(diff.caption)),
+    table(
+      diff.head,
+      diff.rows.map((row) => row.map((cell) => [text(cell)])),
+    ),
   ];
 }
 

@@ -1,3 +1,5 @@
+import { explorationIn } from "../explanation/by-checker/trial-view.ts";
+import { Pairs } from "./application/exploration.tsx";
 import type { VNode } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import type { Phase } from "../operations/load-structure.ts";
@@ -61,7 +63,7 @@ export function App({ data }: { data: PageData }): VNode {
       onSelect={moves.select}
     />
   );
-  const { history } = view;
+  const [{ history }, explored] = [view, explorationIn(result.checks)];
   if (history !== undefined) {
     const isDrawn = view.laneCount > 0;
     return (
@@ -87,11 +89,11 @@ export function App({ data }: { data: PageData }): VNode {
       {view.diagnosis && <DiagnosisResults diagnosis={view.diagnosis} />}
       <Claims view={view} />
       {view.hasTraffic && <TrafficSection view={view} focus={view.focuses[position]} />}
-      <Services result={result} />
-      <Exercised result={result} />
+      {explored ? <Pairs stats={explored} /> : <Services result={result} />}
+      {!explored && <Exercised result={result} />}
       <Timeline timeline={timeline} moves={moves} />
       <Phases phases={view.phases} onShow={(phase) => showPhase(phase, moves)} />
-      <Faults view={view} />
+      {!explored && <Faults view={view} />}
       <Repeat repeat={result.repeat} diagnosis={view.diagnosis} />
       <Logs view={view} inside={data.inside} />
       <Plots timeline={timeline} moves={moves} />

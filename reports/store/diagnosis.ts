@@ -1,3 +1,4 @@
+import { isOfTrials } from "../explanation/by-checker/trial-view.ts";
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
@@ -45,7 +46,10 @@ export async function readDiagnosis(runDir: string, result: RunResult): Promise<
     ...(result.access && { access: result.access }),
     rate: rate && rateSentence(rate, result),
     shrunk: shrunk && shrunkSentence(shrunk),
-    done: { repro: search !== null || Boolean(rate?.same), shrink: search?.stopped === "done" },
+    done: {
+      repro: search !== null || Boolean(rate?.same),
+      shrink: search?.stopped === "done" || result.checks.some(isOfTrials),
+    },
   };
 }
 

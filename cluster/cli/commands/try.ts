@@ -111,7 +111,13 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
     ]);
     const chosen =
       flags.variant === undefined ? [] : ["--variant", formatVariant(system.variants?.chosen)];
-    const next = typedCommand("run", file, ...chosen, ...accessWords(access));
+    const hasReads = system.explorable?.reads.some(({ request }) => typeof request === "number");
+    const next = typedCommand(
+      hasReads ? "explore" : "run",
+      file,
+      ...chosen,
+      ...accessWords(access),
+    );
     output.say(
       code === exitCodes.valid
         ? `${describeTrial(system, sent)} Next: ${next}`

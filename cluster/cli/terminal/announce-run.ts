@@ -1,3 +1,4 @@
+import { isOfTrials, trialFindings } from "../../../reports/explanation/by-checker/trial-view.ts";
 import { join } from "node:path";
 import { claimsOf } from "../../../reports/claims/claims-of.ts";
 import { type ClaimLine, wordClaims } from "../../../reports/claims/word-claims.ts";
@@ -61,6 +62,9 @@ export async function announceRun(
   output.rows(claimRows);
   if (focus !== undefined) printAnomaly(output, focus, checks);
   else if (result.verdict === "invalid") output.paragraph(`\n${result.sentence}`, "  ");
+  const [, ...further] = trialFindings(checks);
+  if (further.length > 0) output.say("\n  Further findings");
+  for (const { headline } of further) output.paragraph(printable(headline), "    ");
   for (const { node, lines } of lastWords(checks).slice(0, 1)) {
     output.say([`\n  Last log lines of ${node}`, ...lines].join("\n    "));
   }
@@ -77,7 +81,7 @@ export async function announceRun(
       label,
       text,
     })),
-    ...(result.verdict === "vacuous"
+    ...(result.verdict === "vacuous" && !checks.some(isOfTrials)
       ? [{ label: "Settings", text: `edit \`${settings}\` and run that file` }]
       : []),
     ...(logs === null ? [] : [verbatimRow("Logs", visiblePath(logs))]),
@@ -160,7 +164,8 @@ function printAnomaly(output: Output, focus: Focus, checks: readonly CheckerResu
 }
 
 /** The sentence repeats the operations, so it is only for anomalies that a comparison cannot show. */
-function explanationOf({ comparison, sentence, cause = "", notes }: Focus): string[] {
+function explanationOf({ comparison, sentence, cause = "", notes, diff }: Focus): string[] {
+  if (diff) return [sentence, diff.caption];
   if (comparison === null) return [sentence];
   const worded = ({ title, pieces, by }: Side): string =>
     `${title}${notes ? ":" : ""} ${pieces.map(({ text }) => text).join(" ")} (${by}).`;

@@ -12,7 +12,7 @@ import type { Variant } from "../../interfaces/variants.ts";
 import type { AnyDriver, RunRequest } from "../run-request.ts";
 import { findBug, findByName } from "./find-by-name.ts";
 import { checkExploration } from "./plan-exploration.ts";
-import { type PlanFlags, repeatCommand } from "./repeat-command.ts";
+import { type PlanFlags, repeatCommands } from "./repeat-command.ts";
 import { healsMajority, termsOf } from "./resolve-terms.ts";
 import { runId } from "./run-id.ts";
 import { splitFaults, whyUnsupported } from "./supported-faults.ts";
@@ -102,7 +102,7 @@ export function planRun(options: {
     seed,
     bug,
     ...(mayStop && !keepGoing && { shouldStop: () => true }),
-    repeat: repeatCommand({
+    ...repeatCommands({
       source,
       flags: { ...flags, keepGoing },
       driver,

@@ -57,6 +57,20 @@ export function repeatCommand(options: {
   return assignments(options.environment) + shellCommand([...start, ...words]);
 }
 
+/** An exploration also gets the command for one of its pairs. */
+export function repeatCommands(options: Parameters<typeof repeatCommand>[0]): {
+  repeat: string;
+  repeatPair?: (name: string) => string;
+} {
+  const { flags } = options;
+  const repeatPair = (name: string) =>
+    repeatCommand({
+      ...options,
+      flags: { ...flags, duration: undefined, trials: { ...flags.trials, only: [name] } },
+    });
+  return { repeat: repeatCommand(options), ...(flags.trials && { repeatPair }) };
+}
+
 /** The command that repeats a run from its folder alone. It suits a run whose workload no other file has. */
 export function folderCommand(runDir: string, access: ClusterAccess | undefined): string {
   return storedRunCommand({ launcher: launcher(), runDir: relative(".", runDir), access });

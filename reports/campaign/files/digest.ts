@@ -103,6 +103,10 @@ export function symptomsOf({ checks }: Pick<RunResult, "checks">): Symptom[] {
     const phase = phaseOf(check);
     const inPhase = phase === null ? null : `phase ${phase}`;
     if (anomaly === null || found === null) return [{ ...withoutAnomaly(checker), rule: inPhase }];
+    const ofPairs = check.anomalies.flatMap(({ class: own = found, detail }) =>
+      detail?.kind === "trial" ? detail.pairs.map((rule) => ({ checker, class: own, rule })) : [],
+    );
+    if (ofPairs.length > 0) return ofPairs;
     // Each logged error and each assertion is a finding of its own.
     const rules = check.anomalies.flatMap((one) =>
       one.detail?.kind === "assertion" ? one.detail.message : (loggedErrorOf(one)?.signature ?? []),

@@ -1,3 +1,4 @@
+import { isOfTrials } from "../../explanation/by-checker/trial-view.ts";
 import { type AnomalyClass, classes, classNamed } from "../../explanation/anomaly-classes.ts";
 import { isOfExits, isOfOutput } from "../../explanation/nodes/node-checks.ts";
 import { printable } from "../../wording/describe.ts";
@@ -7,7 +8,7 @@ export type Symptom = {
   readonly checker: string;
   /** The class of that anomaly on the run's page. */
   readonly class: AnomalyClass;
-  /** The violated invariant, the message of an assertion, the signature of a logged error, the phase of the check, or null. */
+  /** The violated invariant, the message of an assertion, the signature of a logged error, a pair of writes, the phase of the check, or null. */
   readonly rule: string | null;
 };
 
@@ -131,12 +132,12 @@ export function leadingSymptom(symptoms: readonly Symptom[]): Symptom | undefine
 }
 
 /**
- * The symptoms that a known finding in the same run must not hide: assertions, logged errors, crashes and outages. Several checks
+ * The symptoms that a known finding in the same run must not hide: assertions, logged errors, races, crashes and outages. Several checks
  * report the same failure to recover, so only the leading one counts.
  */
 export function independentSymptoms(symptoms: readonly Symptom[]): Symptom[] {
   const own = symptoms.filter(
-    (one) => isOfOutput(one) || isOfExits(one) || kindOf(one) === "service",
+    (one) => isOfOutput(one) || isOfExits(one) || isOfTrials(one) || kindOf(one) === "service",
   );
   const outage = leadingSymptom(
     symptoms.filter((one) => one.class === "stuck" && !own.includes(one)),
@@ -158,6 +159,7 @@ function describe(symptom: Symptom): string {
   const title = titleOf(symptom.class);
   if (["custom", "failed-invariant", "repeated-effect", "missing-effect"].includes(symptom.class))
     return withDetail(title, symptom.checker);
+  if (isOfTrials(symptom)) return withDetail(title, symptom.rule ?? "");
   // Without the quotes, "a" would be a less specific form of "a, b".
   if (kind === "assertions") return withDetail(title, `"${printable(symptom.rule ?? "")}"`);
   if (kind === "contradiction between clients") return title;

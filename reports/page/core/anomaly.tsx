@@ -1,3 +1,4 @@
+import { DiffTable } from "../application/exploration.tsx";
 import type { VNode } from "preact";
 import { inShards } from "../../explanation/anomaly-classes.ts";
 import type { Focus } from "../../explanation/anomaly-view.ts";
@@ -62,6 +63,7 @@ export function AnomalySection(props: Props): VNode | null {
         </p>
       )}
       {!isDescribedByRule(focus) && <Against focus={focus} />}
+      {focus.diff && <DiffTable diff={focus.diff} />}
       {focus.suspect && (
         <Suspect suspect={focus.suspect} fault={bands.find(({ id }) => id === focus.fault)} />
       )}
@@ -70,7 +72,7 @@ export function AnomalySection(props: Props): VNode | null {
       <LastLines lines={focus.lastLines} />
       {focus.notes && <p class="hint">{prose(focus.notes.join(" "))}</p>}
       {focus.story !== null && <StoryTable story={focus.story} />}
-      {focus.cycle.length <= timedCycleMax && !(focus.suspect && focus.story) && (
+      {focus.cycle.length <= timedCycleMax && !((focus.suspect ?? focus.diff) && focus.story) && (
         <CoreDrawing
           focus={focus}
           bands={bands}

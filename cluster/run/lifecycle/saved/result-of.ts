@@ -1,3 +1,4 @@
+import { trialFindings } from "../../../../reports/explanation/by-checker/trial-view.ts";
 import { leftOutClaim } from "../../../../reports/claims/claim.ts";
 import { validSentence } from "../../../../reports/explanation/run-sentence.ts";
 import type { RunResult } from "../../../../reports/result.ts";
@@ -19,6 +20,7 @@ type Plan = Pick<
   | "seed"
   | "bug"
   | "repeat"
+  | "repeatPair"
   | "faults"
   | "skippedFaults"
   | "skipReasons"
@@ -40,6 +42,7 @@ export async function resultOf(
   const { roles, zones } = labelsOf(plan.terms.topology);
   const variant = subject.source?.variant;
   const { vacuousCodes: _, ...judged } = maskResult(of.judged);
+  const pair = trialFindings(judged.checks)[0]?.pairs[0];
   return {
     whitewater: 1,
     run: plan.run,
@@ -63,7 +66,7 @@ export async function resultOf(
     seed: plan.seed,
     bug: plan.bug?.id ?? null,
     startedAt: of.startedAt.toISOString(),
-    repeat: plan.repeat,
+    repeat: (pair && plan.repeatPair?.(pair)) ?? plan.repeat,
     skippedFaults: plan.skippedFaults,
     interrupted: of.interrupted,
     ...(errorNs > 0 && { clockErrorNs: errorNs }),

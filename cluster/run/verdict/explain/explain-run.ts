@@ -66,7 +66,11 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
       known === null
         ? checks
         : classified(
-            withResponses(attributed(checks, run, known.table), ops, load.responses),
+            withResponses(
+              run.workload.trials ? checks : attributed(checks, run, known.table),
+              ops,
+              load.responses,
+            ),
             lookupOf(known.table, locatorFor(ops, { roles, nodes: load.nodes })),
             options.traces,
             known.copies,
