@@ -99,7 +99,7 @@ t.test("a restart deletes the pod only if that is safe, and saves time", async (
   }
 });
 
-t.test("an exit after a failed probe is counted, and a heal waits for its back-off", async (t) => {
+t.test("an unplanned exit is reported once, and a heal waits for its back-off", async (t) => {
   const run = runOf();
   const [restarts, seen] = [new Restarts(run, agents), []];
   reportLives(
@@ -117,7 +117,7 @@ t.test("an exit after a failed probe is counted, and a heal waits for its back-o
   t.ok(await isPending(healing));
   run.put(podOf("db-1", { container: { containerID: "containerd://next" } }));
   await healing;
-  t.match(seen, [{ node: "n2", isStartedAgain: true, isEnvironment: false }, "n2"]);
+  t.match(seen, [{ node: "n2", signal: "SIGKILL", pod: { hasFailedProbe: false } }, "n2"]);
   t.equal(seen.length, 2);
 });
 
