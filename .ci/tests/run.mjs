@@ -133,6 +133,8 @@ await Promise.all(
 );
 process.exitCode = reporter.finish() ? 0 : 1;
 // The installation is the last slow test. It runs alone, because it packs the checkout.
-if (suite === "slow" && paths.length === 0)
-  process.exitCode ||=
-    spawnSync(".ci/install", ["--interrupted"], { stdio: "inherit", env: ownEnv }).status ?? 1;
+if (suite === "slow" && paths.length === 0 && process.exitCode === 0) {
+  const install = fileURLToPath(new URL("../install", import.meta.url));
+  const { status } = spawnSync(install, ["--interrupted"], { stdio: "inherit", env: ownEnv });
+  process.exitCode = status ?? 1;
+}

@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer as createHttpsServer } from "node:https";
@@ -9,6 +8,7 @@ import t, { type Test } from "tap";
 import { run } from "../cli/library.ts";
 import { errorExitCode } from "../cli/terminal/errors.ts";
 import { etagOperations } from "./testing/etag-store.ts";
+import { writeCertificates } from "./testing/write-certificates.ts";
 
 const composed = `system: store
 compose: ./compose.yaml
@@ -74,11 +74,7 @@ networks: { ring: { ipam: { config: [{ subnet: 10.99.0.0/24 }] } } }
 
 t.test("an expired certificate is reported, whether it is the client's or a node's", async (t) => {
   const folder = t.testdir({});
-  const openssl = (command: string): Buffer =>
-    execFileSync("openssl", command.split(" "), { cwd: folder, stdio: "ignore" });
-  const kind = "req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:prime256v1";
-  openssl(`${kind} -keyout key.pem -out good.pem -subj /CN=localhost -days 1`);
-  openssl("x509 -in good.pem -signkey key.pem -days -1 -out old.pem");
+  writeCertificates(folder, "old.pem");
   const [key, cert] = ["key.pem", "old.pem"].map((name) => readFileSync(join(folder, name)));
   const server = createHttpsServer({ key, cert }, (_, response) => response.end("here"));
   server.listen(0, "127.0.0.1");

@@ -343,7 +343,8 @@ t.test("a token that a step returns stays out of the history, and an id does not
   journal.close();
   const shown = readFileSync(file, "utf8");
   t.notMatch(shown, "given-by-a-step");
-  t.match(shown, '["id-of-the-grant","<token 1>","<token 2>"]');
+  // Earlier tests in this process may have used the first numbers.
+  t.match(shown, /\["id-of-the-grant",("<token \d+>"),(?!\1)"<token \d+>"\]/);
 });
 
 t.test("work has not resumed while an early step stays undone and blocks the rest", async (t) => {

@@ -1,3 +1,5 @@
+import { mkdtempSync, rmdirSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import t from "tap";
@@ -68,7 +70,10 @@ t.test("an engine's rejection is reported with its message and a remedy", async 
 });
 
 t.test("the error for a missing engine names it and the setting that selected it", async (t) => {
-  setEnvironment(t, { DOCKER_HOST: `unix://${join(t.testdir({}), "none.sock")}` });
+  // The path of a test's own folder is too long for a socket.
+  const folder = mkdtempSync(join(tmpdir(), "engine-"));
+  t.teardown(() => rmdirSync(folder));
+  setEnvironment(t, { DOCKER_HOST: `unix://${join(folder, "none.sock")}` });
 
   t.match(await unavailable(), /none\.sock \(DOCKER_HOST\) \(ENOENT\)/);
   await t.rejects(requireEngine(), { code: "E_DOCKER_UNAVAILABLE" });
