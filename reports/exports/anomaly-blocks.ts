@@ -78,10 +78,7 @@ function diffBlocks({ diff }: Focus): Block[] {
   if (diff === undefined) return [];
   return [
     paragraph(text(diff.caption)),
-    table(
-      diff.head,
-      diff.rows.map((row) => row.map((cell) => [text(cell)])),
-    ),
+    table([diff.head, ...diff.rows].map((row) => row.map(text))),
   ];
 }
 
