@@ -97,7 +97,7 @@ export function withOperations(
 ): string {
   return [
     inferred?.login,
-    examples.replace(/\noperations:\n( .*\n)+/, (example) => inferred?.operations ?? example),
+    examples.replace(/\noperations:\n(.+\n)+/, (example) => inferred?.operations ?? example),
     storeExamples(stores),
     inferred?.leftOut,
   ].join("");

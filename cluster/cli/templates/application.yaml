@@ -11,7 +11,6 @@ operations:
   #   http: POST /orders
   #   body: "${value}"
   #   eventually: { http: "GET /orders/${value.ref}", expect: "${body.shipped === value.quantity}" }
-
 # To find races, `whitewater explore` needs no `eventually`, only the requests that show your data.
 # explore:
 #   reads: ["GET /orders/${order.ref}"]

@@ -72,7 +72,7 @@ export function setupsOf({ operations: pair }: PlannedPair, application: Applica
   const needed = neededBy(pair, application);
   const earlier = [...pair, ...needed].flatMap(stepsBefore);
   const isRelated = (f: string) =>
-    objectsOf(f, application).length > 0 &&
+    !isNeeded(f, application) &&
     neededBy([f], application).every((one) => needed.includes(one));
   const choices = [
     earlier.filter((f) => isRelated(f) && !pair.includes(f)),
