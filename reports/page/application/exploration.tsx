@@ -22,7 +22,7 @@ const whyIgnored = [
 
 export function DiffTable({ diff: { caption, head, rows } }: { readonly diff: TrialDiff }): VNode {
   return (
-    <Table caption={caption} head={head}>
+    <Table class="records" caption={caption} head={head}>
       {rows.map(([field, observed, expected, read], at) => (
         <tr key={at}>
           <td>{field}</td>

@@ -109,13 +109,26 @@ export function differences(expected: State, observed: State): Difference[] {
   const found: Difference[] = [];
   function compare(read: string, path: string[], one?: Place, other?: Place): void {
     if (one && other && one.values.join() === other.values.join()) {
-      for (const key of new Set([...one.parts.keys(), ...other.parts.keys()]))
-        compare(read, [...path, key], one.parts.get(key), other.parts.get(key));
+      if (one.parts === other.parts) return;
+      const parts = withChangedItem(one.parts, other.parts);
+      for (const key of new Set([...one.parts.keys(), ...parts.keys()]))
+        compare(read, [...path, key], one.parts.get(key), parts.get(key));
     } else found.push({ read, path, expected: one?.values ?? [], observed: other?.values ?? [] });
   }
   for (const [read, place] of expected)
     if (observed.has(read)) compare(read, [], place, observed.get(read));
   return found;
+}
+
+/** If one item is missing and one is new, they are one item with another value. This gives the new one the expected key. */
+function withChangedItem(expected: Place["parts"], observed: Place["parts"]): Place["parts"] {
+  const onlyIn = (one: Place["parts"], other: Place["parts"]) =>
+    [...one.keys()].filter((key) => key.startsWith("[‹") && !other.has(key));
+  const [missing, added] = [onlyIn(expected, observed), onlyIn(observed, expected)];
+  if (missing.length !== 1 || added.length !== 1) return observed;
+  return new Map(
+    [...observed].map(([key, place]) => [key === added[0] ? missing.join() : key, place]),
+  );
 }
 
 export function* placesIn(state: State): Generator<Pick<Difference, "read" | "path"> & Place> {

@@ -56,12 +56,12 @@ function anomalyOf(same: readonly Found[], ops: readonly Op[]): Anomaly {
     story: storyOf(`The requests of trial ${trial.id}`, [
       ...trial.setup.map((index) => ({
         time: timeOf(index),
-        who: "client 1",
+        who: `client ${ops[index]?.process}`,
         text: callText(index),
       })),
       ...trial.calls.map(({ index, slot, request, status, outcome }) => ({
         time: timeOf(index),
-        who: `client ${slot + 1}`,
+        who: `client ${ops[index]?.process}`,
         text: `${request ? `${of.pair.operations[slot]}: ${request}` : callText(index)} → ${status ?? outcome}`,
         mark: "wrong" as const,
       })),
