@@ -238,28 +238,28 @@ export class FaultRun {
       f: "heal",
       value: lateNs > 0 ? { id: this.id, lateNs } : { id: this.id },
     });
-    this.#tryHeal(this.#deadlineNs());
+    this.#tryHeal(this.#options.limitNowNs());
   }
 
   /** Retries a failed heal, with the same time limit that an effect has to go away. */
-  #tryHeal(deadlineNs: number): void {
+  #tryHeal(sinceNs: number): void {
     const { context, emit, fault, instance } = this.#options;
     fault.heal(context, instance, (error) => {
       this.isFailing = error !== null;
-      if (this.isFailing && !this.#isPast(deadlineNs)) {
-        this.#again(() => this.#tryHeal(this.#extended(deadlineNs)));
+      if (this.isFailing && !this.#isPast(sinceNs)) {
+        this.#again(() => this.#tryHeal(this.#extended(sinceNs)));
         return;
       }
       emit({ f: "healed", value: this.#outcome(error) });
       this.healedNs = context.clock.now();
       this.#enter("verifying");
       this.#completeStep();
-      this.#probeAfter(this.#deadlineNs());
+      this.#probeAfter(this.#options.limitNowNs());
     });
   }
 
   /** Probes until the effect is gone. The time limit restarts while another fault hides the targets. */
-  #probeAfter(deadlineNs: number): void {
+  #probeAfter(sinceNs: number): void {
     const left = withoutGone(this.instance, this.#options.gone());
     if (left === null) {
       // No heal can be observed any more, but the effect's trace may have appeared only with the heal.
@@ -269,13 +269,13 @@ export class FaultRun {
       return;
     }
     if (!this.#readsState && isHidden(left, this.#options.others())) {
-      this.#again(() => this.#probeAfter(this.#deadlineNs()));
+      this.#again(() => this.#probeAfter(this.#options.limitNowNs()));
       return;
     }
     const decide = (isOver: boolean, notReady?: string[]): void => {
       const mayStayDown = this.instance.effect.damaged !== undefined;
-      if (isOver || this.#isPast(deadlineNs)) this.#finish(isOver || mayStayDown, notReady);
-      else this.#again(() => this.#healAgain(this.#extended(deadlineNs)));
+      if (isOver || this.#isPast(sinceNs)) this.#finish(isOver || mayStayDown, notReady);
+      else this.#again(() => this.#healAgain(this.#extended(sinceNs)));
     };
     this.#proof.probeAfter(left, (isOver) =>
       isOver ? this.#findNotReady(left, (late) => decide(late.length === 0, late)) : decide(false),
@@ -290,10 +290,10 @@ export class FaultRun {
   }
 
   /** A node may crash after its disk was healed, because of a write that failed earlier. */
-  #healAgain(deadlineNs: number): void {
+  #healAgain(sinceNs: number): void {
     const { context, fault, instance } = this.#options;
     const heal = fault.healAgain ?? fault.heal;
-    heal.call(fault, context, instance, () => this.#probeAfter(deadlineNs));
+    heal.call(fault, context, instance, () => this.#probeAfter(sinceNs));
   }
 
   #finish(isOver: boolean, notReady?: string[]): void {
@@ -315,7 +315,7 @@ export class FaultRun {
         ...(judged.excluded && { excluded: judged.excluded }),
         healed: isOver,
         ...(!isOver && notReady && { notReady }),
-        ...((!isOver || failure) && context.clock.stalls && { limitMs: this.#limitMs() }),
+        ...(!isOver && context.clock.stalls && { limitMs: this.#limitMs() }),
         evidence: failure === null ? evidence : `injection failed: ${failure.message}; ${evidence}`,
         looks: { ...this.#proof.looks },
       },
@@ -331,14 +331,10 @@ export class FaultRun {
     return withoutGone(this.instance, gone()) === null;
   }
 
-  #isPast(deadlineNs: number): boolean {
+  #isPast(sinceNs: number): boolean {
     const { context, limitNowNs, isGivenUp } = this.#options;
-    const fromNs = deadlineNs + (context.clock.now() - limitNowNs()) - this.#limitMs() * 1e6;
+    const fromNs = sinceNs + (context.clock.now() - limitNowNs());
     return isGivenUp() || new Deadline(context.clock, this.#limitMs(), fromNs).isDue();
-  }
-
-  #deadlineNs(): number {
-    return this.#options.limitNowNs() + this.#limitMs() * 1e6;
   }
 
   #limitMs(): number {
@@ -348,9 +344,9 @@ export class FaultRun {
   }
 
   /** Restarts the time limit while other faults block the heal. */
-  #extended(deadlineNs: number): number {
+  #extended(sinceNs: number): number {
     const isBlocked = isHealBlocked(this.#options, this.phase === "verifying");
-    return isBlocked ? this.#deadlineNs() : deadlineNs;
+    return isBlocked ? this.#options.limitNowNs() : sinceNs;
   }
 
   #again(call: () => void): void {

@@ -10,7 +10,11 @@ import { podFault, removePod } from "./shared/pod-fault.ts";
 const pollMs = 200;
 
 /** The node at which a rollout stopped, because its new pod did not become ready. */
-export type Stuck = { readonly node: NodeName; readonly waitedMs: number };
+export type Stuck = {
+  readonly node: NodeName;
+  readonly waitedMs: number;
+  readonly limitMs: number;
+};
 
 /** Each instance has its own context. */
 const stuckAt = new WeakMap<FaultContext, Stuck>();
@@ -82,7 +86,8 @@ function untilReady(context: FaultContext, node: NodeName, done: Done): void {
     else if (!isLate([node])) clock.setTimer(pollMs, check);
     else {
       const waitedMs = Math.round((clock.now() - startNs) / 1e6);
-      if (!pods?.describe(node)?.isDelayed) stuckAt.set(context, { node, waitedMs });
+      if (!pods?.describe(node)?.isDelayed)
+        stuckAt.set(context, { node, waitedMs, limitMs: restartMs });
       const limit = `timeouts.restart (${durationText(restartMs)})`;
       done(new Error(`the new pod of ${node} was not ready within ${limit}`));
     }

@@ -56,11 +56,17 @@ export class Stalls {
 
   /** Why a wait that ended without success proves nothing. Undefined if the system had its whole limit. */
   excuse({ fromNs, toNs }: Stretch, limitMs: number): string | undefined {
-    // A longer wait has started its limit again.
-    const wait = { fromNs: Math.max(fromNs, toNs - 2 * limitMs * 1e6), toNs };
-    const excusedMs = this.#excusedMs(wait);
-    const isShort = Math.ceil((toNs - wait.fromNs) / 1e6 - excusedMs) < limitMs;
-    return excusedMs > 0 && isShort ? "this machine stalled during that time" : undefined;
+    const isShort = (wait: Stretch): boolean => {
+      const excusedMs = this.#excusedMs(wait);
+      return excusedMs > 0 && Math.ceil((wait.toNs - wait.fromNs) / 1e6 - excusedMs) < limitMs;
+    };
+    // A longer wait has either started its limit again, or let its last requests time out afterwards.
+    const longestNs = 2 * limitMs * 1e6;
+    const [first, last] = [
+      { fromNs, toNs: Math.min(toNs, fromNs + longestNs) },
+      { fromNs: Math.max(fromNs, toNs - longestNs), toNs },
+    ];
+    return isShort(first) || isShort(last) ? "this machine stalled during that time" : undefined;
   }
 
   #excusedMs({ fromNs, toNs }: Stretch): number {

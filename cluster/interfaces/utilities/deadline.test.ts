@@ -30,3 +30,11 @@ t.test("a stall postpones a deadline by its length and one second", async (t) =>
   t.equal(wait([9, 2], [17, 1]), "15 s, missed", "during the extra time");
   t.equal(wait([14, 9], [20, 2]), "20 s, excused", "at most twice the limit");
 });
+
+t.test("the requests that time out after a deadline give the system no more time", async (t) => {
+  const stalls = new Stalls([
+    { process: "nemesis", f: "stall", time: 14e9, value: { ms: 14_000 } } as Op,
+  ]);
+
+  t.ok(stalls.excuse({ fromNs: 0, toNs: 26e9 }, 10_000));
+});

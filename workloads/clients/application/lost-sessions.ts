@@ -120,7 +120,9 @@ export class LostSessions {
     if (write === undefined) return true;
     const response = yield* this.#repeat({ ...write, session }, "own", inquiry);
     if (response !== "different") return response === "acknowledged";
-    return (yield* this.#repeat(write, "expired", inquiry)) !== "different";
+    // `needless`: the file has `loggedOut`, and that did not match.
+    const forged = yield* this.#repeat(write, "expired", inquiry);
+    return forged !== null && forged !== "different";
   }
 
   /** Takes the missing writes of one operation by session, and returns those that stay undecided. */

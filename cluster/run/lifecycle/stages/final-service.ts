@@ -90,10 +90,10 @@ function* untilReadable(options: StagesOptions): Routine<boolean> {
 /** Whether the replicas still differ after the recovery limit without any client's write, and no longer change. */
 function* staysDiverged(options: StagesOptions): Routine<boolean> {
   const { clock, isOver } = options;
-  const endNs = clock.now() + options.actors.recoveryMs * 1e6;
+  const deadline = new Deadline(clock, options.actors.recoveryMs);
   for (;;) {
     const { end, of } = yield* watchCatchUp(options);
     if (end === "done" || of !== "replicas" || isOver()) return false;
-    if (clock.now() >= endNs) return end === "idle";
+    if (deadline.isDue()) return end === "idle";
   }
 }

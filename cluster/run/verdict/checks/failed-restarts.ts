@@ -68,6 +68,7 @@ function asRestart(record: FaultRecord): FaultRecord {
     notReady: down,
     looks: { ...looks, after },
     healed: false,
+    limitMs: stuck.limitMs,
     healBeganAt: startedAt,
     healedAt: startedAt,
   };
