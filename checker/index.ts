@@ -102,9 +102,11 @@ export type { ExplorationStats } from "./checkers/application/evidence/trials/co
 export { Exploration } from "./checkers/application/evidence/trials/exploration.ts";
 /** @internal */
 export {
+  hasFailed,
   type Observation,
   type PlannedPair,
   placeholder,
+  placeholdersIn,
   type TrialCall,
   type TrialLine,
 } from "./checkers/application/evidence/trials/lines.ts";
@@ -116,6 +118,7 @@ export { quorumLossesIn } from "./checkers/evidence/excuses.ts";
 export { signatureOf } from "./checkers/evidence/log-patterns.ts";
 /** @internal */
 export { owedBetween, owedNs } from "./checkers/evidence/owed-stretches.ts";
+/** @internal */
 export { Stalls, stallsIn } from "./checkers/evidence/stalls.ts";
 /** @internal */
 export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";

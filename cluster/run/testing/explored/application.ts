@@ -16,6 +16,7 @@ export const choices = {
     "decides early",
     "breaks",
     "breaks late",
+    "breaks the list",
     "rejects but applies",
   ],
   ids: ["number", "uuid"],
@@ -116,7 +117,7 @@ export class ExploredApplication {
       stored.changedMs = this.#clock.wallMs();
       if (work !== "at once") this.#showLater(stored, old);
       if (hasConflict && bug.startsWith("breaks"))
-        this.#job(bug === "breaks" ? 0 : 3000, () => {
+        this.#job(bug === "breaks late" ? 3000 : 0, () => {
           stored.doc &&= { ...stored.doc, isBroken: true };
         });
       if (write.f === "comment")
@@ -151,13 +152,16 @@ export class ExploredApplication {
     { observes, lookup, page }: Invocation,
     replica: number,
   ): { status: number; body?: unknown } {
+    const isOnlyList = this.#shape.bug === "breaks the list";
+    if (observes === 1 && isOnlyList && [...this.stored.values()].some(({ doc }) => doc?.isBroken))
+      return { status: 500 };
     if (observes === 1)
       return { status: 200, body: { total: this.stored.size, items: this.#list(page?.page ?? 1) } };
     const stored = this.stored.get(lookup?.journey?.id ?? 0) as Stored;
     const doc = this.#visible(stored);
     if (this.#shape.hasCache && Number(stored.cached?.untilMs ?? 0) <= this.#clock.wallMs())
       stored.cached = { doc, untilMs: this.#clock.wallMs() + 1000 };
-    if (doc === null || doc.isBroken)
+    if (doc === null || (doc.isBroken && !isOnlyList))
       return { status: doc ? 500 : 404, body: { request: this.#token() } };
     const comments = this.#rng
       .shuffle(doc.comments)
@@ -167,7 +171,8 @@ export class ExploredApplication {
       return { status: body ? 200 : 404, body };
     }
     const noise = {
-      token: stored.token,
+      etag: stored.token,
+      apiToken: `hidden-${stored.token}`,
       request: this.#requests,
       views: ++stored.views,
       server: `api-${replica}`,
@@ -177,6 +182,7 @@ export class ExploredApplication {
       body: {
         ...doc,
         ...noise,
+        isBroken: undefined,
         id: stored.id,
         url: `/docs/${stored.id}`,
         changed: this.#time(stored),

@@ -2,7 +2,7 @@
 //
 // For example, the pair `edit+rename` starts with the controls `edit, rename` and `rename, edit`. Four races follow, and then both
 // controls again. If a race leaves a third state, more races and controls show whether it recurs. The checker `trials` decides.
-import { Exploration, type PlannedPair } from "porcupine-ts";
+import { Exploration, hasFailed, type PlannedPair } from "porcupine-ts";
 import type { ExploreSpec } from "../../../../cluster/interfaces/exploration.ts";
 import { Deadline } from "../../../../cluster/interfaces/utilities/deadline.ts";
 import { createRng, type Rng } from "../../../../cluster/interfaces/utilities/rng.ts";
@@ -17,9 +17,8 @@ export type ExplorerOptions = SenderOptions & {
   readonly spec: ExploreSpec;
   readonly budgetMs: number;
   readonly drainMs: number;
-  readonly recoveryMs: number;
-  /** Waits for the `drained` commands. False if there are none, or if they do not hold in time. */
-  drain(): Routine<boolean>;
+  /** Waits for the `drained` commands. Null if there are none, and false if they do not hold in time. */
+  drain(isLast?: boolean): Routine<boolean | null>;
   /** What the commands and the stand-ins show now. */
   readShared(): Routine<Snapshot>;
   /** Signs of damage that the last of those show, and that belong to no trial. */
@@ -35,6 +34,7 @@ type PairState = {
   /** How many batches have tried to repeat a difference. */
   repeats: number;
   isBroken: boolean;
+  observedCount: number;
 };
 
 /** The number of batches for each pair, if the budget allows. */
@@ -52,11 +52,10 @@ export class Explorer {
   readonly #skipped: Record<string, string> = {};
   /** For each operation that has had controls of its own: whether they showed its effect. */
   readonly #hasEffect = new Map<string, boolean>();
-  readonly #observed = new Set<SentTrial>();
   readonly #endNs: number;
   /** The time that the last snapshots will take. */
   #reservedNs = 0;
-  #isDrained = false;
+  #isDrained: boolean | null = null;
   #isUnreachable = false;
   /** Why the application can no longer be explored. */
   #damage: string | undefined;
@@ -69,7 +68,7 @@ export class Explorer {
     this.#endNs = options.clock.now() + options.budgetMs * 1e6;
     this.#pairs = this.#rng
       .shuffle(pairsOf(options, options.spec.only))
-      .map((pair) => ({ pair, trials: [], repeats: 0, isBroken: false }));
+      .map((pair) => ({ pair, trials: [], repeats: 0, isBroken: false, observedCount: 0 }));
   }
 
   *run(): Routine {
@@ -121,6 +120,8 @@ export class Explorer {
       if (opening.length < serialOrders(pair).length) continue;
       state.setup = setup;
       for (const sent of opening) this.#keep(state, sent);
+      // The reads may never work again after the first race.
+      yield* this.#observe(state, opening[0] as SentTrial, {}, false);
       const alone = this.#ordersAlone(pair);
       return yield* this.#batch(state, alone, [...alone, ...serialOrders(pair)]);
     }
@@ -197,8 +198,9 @@ export class Explorer {
     this.#isDrained = yield* drain();
     const shared = yield* readShared();
     const startNs = clock.now();
-    for (const trial of state.trials)
-      if (!this.#observed.has(trial)) yield* this.#observe(state, trial, shared);
+    for (const trial of state.trials.slice(state.observedCount))
+      yield* this.#observe(state, trial, shared, this.#isDrained === true);
+    state.observedCount = state.trials.length;
     this.#reservedNs += clock.now() - startNs;
   }
 
@@ -224,7 +226,8 @@ export class Explorer {
     const endOf = ({ trials }: PairState) => trials.at(-1)?.objects.endNs ?? 0;
     let open = this.#pairs.filter(({ trials }) => trials.length > 0);
     while (open.length > 0 && !isOver()) {
-      this.#isDrained = yield* drain();
+      this.#isDrained = yield* drain(true);
+      if (this.#isDrained === false) return;
       onProgress(
         this.#isDrained
           ? "observing the trials again"
@@ -242,7 +245,12 @@ export class Explorer {
     }
   }
 
-  *#observe({ trials }: PairState, trial: SentTrial, shared: Snapshot, isLate = false): Routine {
+  *#observe(
+    { trials }: PairState,
+    trial: SentTrial,
+    shared: Snapshot,
+    isSettled: boolean,
+  ): Routine {
     if (this.#options.isOver() || this.#isUnreachable) return;
     // The controls of one order take turns, so that the name of a replica is seen to vary.
     const alike = trials.filter(
@@ -250,12 +258,11 @@ export class Explorer {
         action.order === trial.action.order && action.isControl === trial.action.isControl,
     );
     const replica = alike.indexOf(trial) % 2;
-    this.#observed.add(trial);
     const { id } = trial.line;
-    const snapshot = yield* this.#snapshots.take(trial.objects, replica, shared);
+    const snapshot = yield* this.#snapshots.take(trial, replica, shared);
     // A broken application must not replace the snapshots that show what happened before.
-    const isUnread = Object.keys(snapshot).every(
-      (read) => read in shared || snapshot[read]?.problem || Number(snapshot[read]?.status) >= 500,
+    const isUnread = Object.entries(snapshot).every(
+      ([read, seen]) => read in shared || hasFailed(seen),
     );
     this.#isUnreachable ||= isUnread && this.#damage !== undefined;
     if (this.#isUnreachable) return;
@@ -263,7 +270,6 @@ export class Explorer {
     const changed = Object.entries(snapshot).filter(
       ([read, seen]) => JSON.stringify(seen) !== JSON.stringify(before[read]),
     );
-    const isSettled = isLate || this.#isDrained;
     this.#record(
       nemesisLine("snapshot", { trial: id, isSettled, reads: Object.fromEntries(changed) }),
     );

@@ -12,6 +12,7 @@ import { type OwnCall, type TrialContext, TrialObjects } from "./trial-objects.t
 
 export type SenderOptions = TrialContext & {
   readonly clock: Clock;
+  readonly recoveryMs: number;
   readonly recorder: Recorder;
   /** Opens a client of the entry's replica with this number, modulo their count. */
   readonly openClient: (replica: number, process: number) => Client;

@@ -1,4 +1,4 @@
-import type { Observation } from "porcupine-ts";
+import { hasFailed, type Observation } from "porcupine-ts";
 import type { LookupResponse } from "../../../../cluster/interfaces/custom-operations.ts";
 import type { Client, Completion, Invocation } from "../../../../cluster/interfaces/subject.ts";
 import {
@@ -9,7 +9,7 @@ import {
 } from "../../../../nemesis/actor/interpreter.ts";
 import { evaluate } from "../examine-object.ts";
 import { dealt } from "../lookup-sender.ts";
-import type { SenderOptions } from "./send-trials.ts";
+import type { SenderOptions, SentTrial } from "./send-trials.ts";
 import type { OwnCall, TrialObjects } from "./trial-objects.ts";
 import { readsOf, type TrialRead } from "./trial-reads.ts";
 
@@ -30,19 +30,31 @@ export class Snapshots {
   /** By replica and thread. */
   readonly #clients = new Map<string, Client>();
   #processCount = 0;
+  /** By read: for how long it has kept controls waiting in vain. */
+  readonly #wastedMs = new Map<string, number>();
+  /** The responses that are the same for all trials, while nothing is written. Each `shared` stands for one such time. */
+  readonly #common = new WeakMap<Snapshot, Snapshot>();
 
   constructor(options: SenderOptions) {
     this.#options = options;
   }
 
   /** `shared` has what commands and stand-ins show of all trials. */
-  *take(trial: TrialObjects, replica: number, shared: Snapshot): Routine<Snapshot> {
+  *take(sent: SentTrial, replica: number, shared: Snapshot): Routine<Snapshot> {
+    const trial = sent.objects;
+    const common = this.#common.get(shared) ?? {};
+    this.#common.set(shared, common);
     const reads = [...readsOf(trial, this.#options)];
     const seen: Snapshot = Object.fromEntries(reads.map(([name]) => [name, {}]));
-    const read = this.#read.bind(this);
+    const read = this.#readUnlessHung.bind(this);
     yield* inParallel(
       dealt(reads, threadCount).map(function* (own, thread) {
-        for (const [name, one] of own) seen[name] = yield* read(one, trial, [replica, thread]);
+        for (const [name, one] of own) {
+          const place = `${replica} ${name}`;
+          const got = common[place] ?? (yield* read(name, one, sent, [replica, thread]));
+          seen[name] = got;
+          if (one.isCommon && !hasFailed(got)) common[place] = got;
+        }
       }),
     );
     const reduced = Object.entries({ ...seen, ...shared }).map(([name, one]) => {
@@ -55,6 +67,22 @@ export class Snapshots {
 
   close(): void {
     for (const client of this.#clients.values()) client.close();
+  }
+
+  /** Hundreds of trials must not each wait for a read that hangs. */
+  *#readUnlessHung(
+    name: string,
+    read: TrialRead,
+    { objects, action }: SentTrial,
+    via: Via,
+  ): Routine<Observation> {
+    const { clock, recoveryMs } = this.#options;
+    const [startNs, wastedMs] = [clock.now(), this.#wastedMs.get(name) ?? 0];
+    if (wastedMs > recoveryMs) return { problem: "it failed for longer than `timeouts.recovery`" };
+    const seen = yield* this.#read(read, objects, via);
+    if (action.isControl)
+      this.#wastedMs.set(name, hasFailed(seen) ? wastedMs + (clock.now() - startNs) / 1e6 : 0);
+    return seen;
   }
 
   *#read(
@@ -125,8 +153,8 @@ export class Snapshots {
       if (!invocation.lookup && (type === "ok" || rejected))
         return { summary: "", values: { body: rejected ? { rejected: error } : value } };
       const response = type === "ok" ? (value as LookupResponse) : (error ?? type);
-      const hasFailed = typeof response === "string" || Object(response.values).status >= 500;
-      if (!hasFailed || attempt === attemptsMax) return response;
+      const isError = typeof response === "string" || Object(response.values).status >= 500;
+      if (!isError || attempt === attemptsMax) return response;
       yield* sleep((attempt - 1) * retryMs);
     }
   }

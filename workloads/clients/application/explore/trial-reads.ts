@@ -6,6 +6,8 @@ import type { OwnCall, TrialObjects } from "./trial-objects.ts";
 export type TrialRead = {
   readonly invocation: Invocation;
   readonly isPaged: boolean;
+  /** All trials send the same request, as the same user. */
+  readonly isCommon: boolean;
   /** The calls whose lookup it is. */
   readonly lookupOf: OwnCall[];
 };
@@ -33,7 +35,8 @@ export function readsOf(trial: TrialObjects, application: Application): Map<stri
       const lookup = { ...call, result: own?.result, journey: trial.journey("", sources) };
       const invocation = request === "call" ? call : { f, lookup, observes: request };
       const name = nameOf(read, (one) => callOf(one)?.label ?? one);
-      const entry: TrialRead = reads.get(name) ?? { invocation, isPaged, lookupOf: [] };
+      const isCommon = f === "" && needs.length === 0 && !explorable.hasFreshUsers;
+      const entry: TrialRead = reads.get(name) ?? { invocation, isPaged, isCommon, lookupOf: [] };
       reads.set(name, entry);
       if (own && !entry.lookupOf.includes(own)) entry.lookupOf.push(own);
     }

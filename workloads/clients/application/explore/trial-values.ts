@@ -1,4 +1,4 @@
-import { placeholder } from "porcupine-ts";
+import { placeholder, placeholdersIn } from "porcupine-ts";
 import { hideSecrets } from "../../../../cluster/interfaces/secrets/secrets.ts";
 
 /** All values have seven digits, so that sizes do not vary. An expression may also use the number alone, or pad it with zeros. */
@@ -14,7 +14,12 @@ type Mentions = { own: number; foreign: number };
 /** Issues the unique values of all trials, and recognizes them in responses. */
 export class TrialValues {
   readonly #owners = new Map<string, Owner>();
+  readonly #isSecretField: (name: string) => boolean;
   #next = firstNumber;
+
+  constructor(isSecretField: (name: string) => boolean) {
+    this.#isSecretField = isSecretField;
+  }
 
   /** `name` is the same in all trials of a pair, such as `rename.title`. */
   issue(prefix: "v" | "k", owner: Owner): string {
@@ -28,6 +33,12 @@ export class TrialValues {
 
   mentionsAny(text: string): boolean {
     return this.reduce(text, 0) !== hideSecrets(text);
+  }
+
+  /** A response can have a secret that no request has sent. A value of the trial is none. */
+  #masked(name: string, value: unknown): unknown {
+    const isText = typeof value === "string" && value !== "" && placeholdersIn(value).length === 0;
+    return isText && this.#isSecretField(name) ? "***" : value;
   }
 
   /** Replaces the trial's values by placeholders, removes the list items of other trials, and masks secrets. */
@@ -44,7 +55,7 @@ export class TrialValues {
       return Object.fromEntries(
         fieldsOf(value).map(([name, field]) => [
           hideSecrets(name),
-          this.reduce(field, trial, seen),
+          this.#masked(name, this.reduce(field, trial, seen)),
         ]),
       );
     if (typeof value !== "string" && !this.#owners.has(String(value))) return value;

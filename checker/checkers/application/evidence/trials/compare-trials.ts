@@ -68,13 +68,11 @@ function wrongIn(
     unknownIds.some(
       (name) => path.includes(`[id ${name}]`) || expected.join().includes(idText(name)),
     );
-  // A list of other objects can have one of the trial's ids by chance.
-  const isChance = (one: Difference) =>
-    one.path.at(-1)?.startsWith("[id ") && !learned.fields.has(fieldOf(one));
   const mayLeaveTraces = Object.values(trial.reads).some(({ isAbsent }) => isAbsent);
-  const isTrace = (one: Difference) => !["unreadable-data", "lost-effect"].includes(damageOf(one));
+  const isTrace = (one: Difference) =>
+    !trial.reads[one.read]?.isStrict && !["unreadable-data", "lost-effect"].includes(damageOf(one));
   const found = differences(control.state, trial.state)
-    .filter((one) => !isIgnored(one) && !needsUnknownId(one) && !isChance(one))
+    .filter((one) => !isIgnored(one) && !needsUnknownId(one))
     .filter((one) => !(mayLeaveTraces && isTrace(one)));
   return found.length > 0 ? found.sort(byDamage) : failedChecks(trial, learned);
 }

@@ -88,6 +88,8 @@ function statusOf(
 ): Pick<PairResult, "status" | "reason"> {
   const { pair, tests, passed, deviations, recurring } = comparison;
   if (recurring.length > 0) return { status: "broken" };
+  const lost = run.exploration.lostRead(pair);
+  if (lost !== undefined) return { status: "undecided", reason: lost };
   const share = (count: number) => `${count} of ${plural(tests.length, "trial")}`;
   if (deviations[0]) {
     const reason = `${describeDifference(deviations[0].differences[0])} in ${share(deviations.length)}, but that did not recur after new controls`;

@@ -2,7 +2,7 @@ import type { Op } from "../../../../history/history.ts";
 import { checkedLines } from "../../../../history/nemesis-lines.ts";
 import { type Comparison, compareTrials, type IsIgnored } from "./compare-trials.ts";
 import { type Learned, learn, type Observed, type Order } from "./controls.ts";
-import type { ExplorationLine, PlannedPair, Trial } from "./lines.ts";
+import { type ExplorationLine, hasFailed, type PlannedPair, type Trial } from "./lines.ts";
 import { type Difference, differences, fieldOf, type Place, stateOf } from "./states.ts";
 
 /** A value that varies among the controls of this many pairs is ignored in all. Two controls can agree by chance. */
@@ -17,6 +17,10 @@ export class Exploration {
   readonly #varying = new Map<string, Learned["varying"]>();
   /** By kind of id. */
   readonly #highest = new Map<string, number>();
+  /** The fields that some control has. */
+  readonly #fields = new Set<string>();
+  /** By pair: the reads that some snapshot of a control had. */
+  readonly #worked = new Map<string, Set<string>>();
 
   constructor(snapshots: "settled" | "all") {
     this.#needsSettled = snapshots === "settled";
@@ -33,9 +37,33 @@ export class Exploration {
       const { trial: id, isSettled, reads } = line.value;
       const trial = this.trials.get(id);
       if (trial === undefined) return;
-      this.trials.set(id, { ...trial, isSettled, reads: { ...trial.reads, ...reads } });
+      const usable = trial.isControl ? this.#withoutErrors(trial.pair, reads) : reads;
+      this.trials.set(id, { ...trial, isSettled, reads: { ...trial.reads, ...usable } });
       this.#varying.delete(trial.pair);
     }
+  }
+
+  /** A server error in a control is no legal state, because a race may have broken a list that all trials share. */
+  #withoutErrors(pair: string, reads: Trial["reads"]): Trial["reads"] {
+    const worked = this.#worked.get(pair) ?? new Set();
+    this.#worked.set(pair, worked);
+    const usable = { ...reads };
+    for (const [read, seen] of Object.entries(reads)) {
+      if (hasFailed(seen)) usable[read] = { problem: seen.problem ?? `status ${seen.status}` };
+      else worked.add(read);
+    }
+    return usable;
+  }
+
+  /** Describes a read that has worked for the controls of a pair, and now fails for all of them. */
+  lostRead({ name }: PlannedPair): string | undefined {
+    const controls = [...this.trials.values()].filter((one) => one.pair === name && one.isControl);
+    for (const read of this.#worked.get(name) ?? []) {
+      const seen = controls.flatMap(({ reads }) => reads[read] ?? []);
+      if (seen.every(hasFailed))
+        return `${read} worked at first, but no longer does: ${seen[0]?.problem}`;
+    }
+    return undefined;
   }
 
   compare(pair: PlannedPair): Comparison {
@@ -50,7 +78,11 @@ export class Exploration {
     const [own, all] = [varyingIn(pair), this.plan.pairs.map(varyingIn)];
     const varies = (field: string) =>
       own.has(field) || all.filter((fields) => fields.get(field)).length >= witnessPairs;
+    // A list of other objects can have one of the trial's ids by chance.
+    const isChance: IsIgnored = (place) =>
+      place.path.at(-1)?.startsWith("[id ") === true && !this.#fields.has(fieldOf(place));
     return ({ read, path }) =>
+      isChance({ read, path }) ||
       [...path.keys(), path.length].some((end) =>
         varies(fieldOf({ read, path: path.slice(0, end) })),
       );
@@ -80,6 +112,7 @@ export class Exploration {
   #learn(pair: PlannedPair): Learned {
     const learned = learn(this.#observed(pair, true));
     this.#varying.set(pair.name, learned.varying);
+    for (const field of learned.fields.keys()) this.#fields.add(field);
     return learned;
   }
 

@@ -48,6 +48,8 @@ export type Observation = {
   readonly checks?: Readonly<Record<string, boolean>>;
   /** The `absent` of a rejected call is true. */
   readonly isAbsent?: true;
+  /** It is an invariant or the effects at a stand-in, so no `absent` applies to it. */
+  readonly isStrict?: true;
   /** Why there is no usable response. */
   readonly problem?: string;
 };
@@ -77,4 +79,8 @@ export function placeholder(name: string): string {
 
 export function placeholdersIn(text: string): string[] {
   return text.match(/‹[^‹›]+›/g) ?? [];
+}
+
+export function hasFailed({ problem, status = 200 }: Observation): boolean {
+  return problem !== undefined || status >= 500;
 }

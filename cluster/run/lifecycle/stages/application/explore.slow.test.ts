@@ -7,6 +7,8 @@ t.test("10,000 generated applications get no wrong verdict", { timeout: 0 }, asy
 
   t.same(outcomes["legal: invalid"], undefined);
   t.same(outcomes["exposed: valid"], undefined);
-  const decided = [outcomes["legal: valid"], outcomes["exposed: invalid"]].flat();
-  t.ok(decided.length >= 9900, "at most 1% are undecided");
+  t.ok(
+    [outcomes["legal: unknown"] ?? [], outcomes["legal: vacuous"] ?? []].flat().length < 100,
+    "few correct applications are undecided",
+  );
 });

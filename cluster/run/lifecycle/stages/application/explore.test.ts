@@ -14,7 +14,11 @@ const run = (only: string, shape = {}, amend?: Parameters<typeof exploreGenerate
   exploreGenerated(subject, 1, { ...plain, only: only.split(" "), ...shape }, amend);
 
 t.test("generated applications get no wrong verdict", async (t) => {
-  t.same(Object.keys(survey(subject, 41, 70)).sort(), ["exposed: invalid", "legal: valid"]);
+  t.same(Object.keys(survey(subject, 41, 70)).sort(), [
+    "exposed: invalid",
+    "exposed: unknown",
+    "legal: valid",
+  ]);
 });
 
 t.test("a finding leads with its worst field, and groups the pairs that damage it", async (t) => {
@@ -42,7 +46,7 @@ t.test("a conflict is a note, and what varies is listed", async (t) => {
 
   t.equal(verdict, "valid");
   t.match(pairs[0]?.notes, [/returned 409/]);
-  t.ok(ignored.varying.includes("body.token in GET /docs/{create}"));
+  t.ok(ignored.varying.includes("body.etag in GET /docs/{create}"));
   t.same(ignored.times, ["body.changed in GET /docs/{create}"]);
 });
 
@@ -104,3 +108,16 @@ t.test(
     );
   },
 );
+
+t.test("a shared list that breaks, or work that never ends, is undecided", async (t) => {
+  const busy = run("pay+pay", { bug: "decides early", work: "background with drained" }, () => ({
+    runCheck: (_node, _run, done) => done({ output: "1" }),
+  }));
+
+  t.match(run("edit+edit", { bug: "breaks the list" }).result, {
+    verdict: "unknown",
+    summary: /worked at first/,
+  });
+  t.match(busy.result, { verdict: "unknown", summary: /did not drain/ });
+  t.notMatch(JSON.stringify(busy.ops), "hidden-", "a field with the name of a secret is masked");
+});

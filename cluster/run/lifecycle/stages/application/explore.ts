@@ -1,3 +1,4 @@
+import { secretKey } from "../../../../system-files/archive/redact.ts";
 import assert from "node:assert/strict";
 import type { Observation } from "porcupine-ts";
 import { type Routine, resultOf, sleep } from "../../../../../nemesis/actor/interpreter.ts";
@@ -58,16 +59,17 @@ export function* explore(options: ExploreOptions): Routine {
   const { drained = [], invariants = [] } = commandChecks ?? {};
   const drainMs = timeouts?.drainMs ?? drainDefaultMs;
   const commands = explorable.commands.map((one) => ({ ...one, place: one.name, expect: "" }));
-  const values = new TrialValues();
+  const values = new TrialValues((name) => secretKey.test(name));
   let busy: CommandRecord | undefined;
   let checked: CommandRecord[] = [];
 
-  function* drain(): Routine<boolean> {
+  function* drain(isLast = false): Routine<boolean | null> {
+    if (drained.length === 0) return null;
     // A job that is stuck for good must not cost every batch the whole limit.
-    const deadline = new Deadline(clock, busy ? 0 : drainMs);
+    const deadline = new Deadline(clock, busy && !isLast ? 0 : drainMs);
     for (;;) {
       busy = (yield* runAll(options, drained)).find((one) => !holds(one));
-      if (!busy || deadline.isDue()) return drained.length > 0 && !busy;
+      if (!busy || deadline.isDue()) return !busy;
       yield* sleep(pollMs);
     }
   }
@@ -77,7 +79,7 @@ export function* explore(options: ExploreOptions): Routine {
     const records = [...(yield* runAll(options, commands)), ...checked];
     const outputs = records.map((one) => [
       `the output of "${one.name}" in ${one.node}`,
-      observationOf(one),
+      { ...observationOf(one), ...(checked.includes(one) && { isStrict: true }) },
     ]);
     return { ...Object.fromEntries(outputs), ...(yield* readEffects(options)) };
   }
@@ -135,7 +137,7 @@ function* readEffects({ subject, readLedger }: ExploreOptions): Routine<Snapshot
         const body = (ledger?.effects[name] ?? []).flatMap(([value, count]) =>
           Array(isAtMostOnce ? count : 1).fill(value),
         );
-        done(problem === undefined ? { body } : { problem });
+        done(problem === undefined ? { body, isStrict: true } : { problem });
       }),
     );
   return snapshot;
