@@ -47,6 +47,8 @@ export type Completion = CustomFields & {
   /** The node that responded, or the last node that was tried. */
   readonly node?: NodeName;
   readonly shard?: string;
+  /** Present if the client program exited during the operation. */
+  readonly exitCode?: number;
   /** The request on one line, without headers and secrets, and the status of its response. */
   readonly exchange?: { readonly request: string; readonly status: number | undefined };
   /** Each attempt of a request that was sent more than once. For a lock, every request that revealed something. */

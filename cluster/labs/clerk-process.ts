@@ -1,7 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { Op } from "porcupine-ts";
-import { endingOf, type ProcessExit, processExit } from "../interfaces/exits.ts";
+import { endingOf, processExit } from "../interfaces/exits.ts";
 import type { Completion } from "../interfaces/subject.ts";
 import type { RunRequest } from "../run/run-request.ts";
 
@@ -18,12 +17,21 @@ const summary =
  */
 export function stopAtClerkRestart(request: RunRequest, restart: AbortController): RunRequest {
   const { subject, drainSignal } = request;
-  const watch = ({ error }: Completion): void => {
+  let end: { readonly exitCode: number; readonly atNs: number } | undefined;
+  const watch = ({ error, exitCode }: Completion, atNs: number): void => {
+    if (exitCode !== undefined) end = { exitCode, atNs };
     if (error?.endsWith(restartedError)) restart.abort();
   };
   return {
     ...request,
     drainSignal: AbortSignal.any([drainSignal, restart.signal]),
+    findExits: async (runDir) => {
+      if (end === undefined) return [];
+      const log = await readFile(join(runDir, "logs", "clients.log"), "utf8").catch(() => "");
+      return [
+        processExit({ node: "a clerk", atNs: end.atNs, ending: endingOf(end.exitCode), log }),
+      ];
+    },
     subject: {
       ...subject,
       openClient: (model, context) => {
@@ -32,7 +40,7 @@ export function stopAtClerkRestart(request: RunRequest, restart: AbortController
           invoke: (operation, done) =>
             client.invoke(operation, (completion) => {
               done(completion);
-              watch(completion);
+              watch(completion, context.env.clock.now());
             }),
           close: () => client.close(),
         };
@@ -47,16 +55,4 @@ export function stopAtClerkRestart(request: RunRequest, restart: AbortController
       }),
     },
   };
-}
-
-/** The error of operations whose clerk process has exited. */
-const ended = /`\.\/lab clerks` exited with code (\d+)/;
-
-/** The exit of the clerk process during a run, if there was one. Only the operations that were in flight record it. */
-export async function findClerkEnd(runDir: string, ops: readonly Op[]): Promise<ProcessExit[]> {
-  const last = ops.findLast(({ error }) => ended.test(error ?? ""));
-  if (last === undefined) return [];
-  const log = await readFile(join(runDir, "logs", "clients.log"), "utf8").catch(() => "");
-  const ending = endingOf(Number(ended.exec(last.error ?? "")?.[1]));
-  return [processExit({ node: "a clerk", atNs: last.time, ending, log })];
 }

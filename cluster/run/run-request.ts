@@ -52,7 +52,7 @@ export type RunRequest = {
   /** Called with the nodes' addresses if the cluster is left running. */
   readonly onKept?: (nodes: readonly KeptNode[]) => void;
   /** Finds crashes of the subject's processes other than its nodes. Called when logs are collected. */
-  readonly findExits?: (runDir: string, ops: readonly Op[]) => Promise<readonly ProcessExit[]>;
+  readonly findExits?: (runDir: string) => Promise<readonly ProcessExit[]>;
   /** What the verdict does not cover although a reader might assume so, one clause each. */
   readonly notJudged?: readonly string[];
 };

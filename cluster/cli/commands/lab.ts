@@ -8,7 +8,7 @@ import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
 import { buildLab, describeLab } from "../../labs/build-lab.ts";
-import { findClerkEnd, stopAtClerkRestart } from "../../labs/clerk-process.ts";
+import { stopAtClerkRestart } from "../../labs/clerk-process.ts";
 import { findFlood } from "../../labs/find-flood.ts";
 import { type Course, findCourseFolder, findLabs } from "../../labs/find-labs.ts";
 import { findSnapshots } from "../../labs/find-snapshots.ts";
@@ -122,7 +122,6 @@ async function labCommand(path: string, flags: LabFlags): Promise<number> {
   const amend = (request: RunRequest): RunRequest => ({
     ...stopAtClerkRestart(request, restart),
     repeat: repeatOf(path, lab, flags, request),
-    findExits: findClerkEnd,
     notJudged: [
       ...unfinished.map(
         (name) => `only ${lab.name} was tested, because ${name} is not implemented yet`,

@@ -12,6 +12,7 @@ export type ProgramAnswer = {
   readonly value?: unknown;
   readonly error?: string;
   readonly rejected?: true;
+  readonly exitCode?: number;
   /** The node that executed it, if the program reports that. */
   readonly node?: string;
   readonly shard?: string;
@@ -76,7 +77,7 @@ export class ProgramProcess {
         onExit: () => {
           this.#end ??= "exited";
         },
-        onEnd: (how) => this.#onEnd(how),
+        onEnd: (how, exitCode) => this.#onEnd(how, exitCode),
       },
     );
   }
@@ -139,20 +140,24 @@ export class ProgramProcess {
   }
 
   /** Kills the process and its children. Operations in flight complete as `info`, with this reason. */
-  end(why: string): void {
+  end(why: string, exitCode?: number | null): void {
     this.#child.kill();
     const fate = `${this.#name} ${why}`;
     this.#end = fate;
     for (const id of [...this.#calls.keys()]) {
-      this.#settle(id, { type: "info", error: fate });
+      this.#settle(id, {
+        type: "info",
+        error: fate,
+        ...(typeof exitCode === "number" && { exitCode }),
+      });
     }
   }
 
-  #onEnd(how: string): void {
+  #onEnd(how: string, exitCode?: number | null): void {
     if (this.#missing !== null && this.#answers === 0) {
       this.#report(`${this.#name} ${how}: ${this.#missing}`);
     }
-    this.end(this.#lastError === "" ? how : `${how}: ${this.#lastError}`);
+    this.end(this.#lastError === "" ? how : `${how}: ${this.#lastError}`, exitCode);
   }
 
   #settle(id: number, answer: ProgramAnswer): void {

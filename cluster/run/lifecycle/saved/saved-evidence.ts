@@ -33,7 +33,7 @@ export async function evidenceOf(request: RunRequest, result: DriverResult): Pro
     checkHistory: (asked, ops) => checkHistory(request, asked, ops),
     logs: (safeUntilNs) => readSavedLogs(runDir, { ...load, startedMs, endNs, safeUntilNs }),
     logTails: async () => (await readLogs(runDir)).logs,
-    crashes: (await request.findExits?.(runDir, load.ops)) ?? [],
+    crashes: (await request.findExits?.(runDir)) ?? [],
     ...(hasAssertions && { assertions: await readAssertions(runDir) }),
   };
 }
