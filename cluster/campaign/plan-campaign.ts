@@ -13,6 +13,7 @@ import { planRun, type Registries, type RunPlan } from "../run/planning/plan-run
 import type { PlanFlags } from "../run/planning/repeat-command.ts";
 import type { AnyDriver } from "../run/run-request.ts";
 import { cellNameOf } from "./campaign-records.ts";
+import { withTimeShare } from "./explorations.ts";
 
 /** The settings that all runs of a campaign share. */
 export type CampaignRunOptions = {
@@ -68,7 +69,7 @@ export function planCampaign(
   const canariesMs = first.reduce((sum, { run }) => sum + estimateMs(run, means), 0);
   const endsMs = Array.from({ length: means.jobs }, () => canariesMs);
   let played = 0;
-  for (const run of runs) {
+  for (const run of runs.map((one) => withTimeShare(one, runs, means.budgetMs))) {
     const name = cellNameOf(run);
     const key = cellKey(name);
     const cell = cells.get(key) ?? { ...name, ...previewRun(run, means), runs: 0 };
@@ -122,7 +123,7 @@ export function isOpenEnded({ runs, freshSeeds }: Campaign, means: CampaignRunOp
   return (
     freshSeeds !== undefined &&
     Number.isFinite(means.budgetMs) &&
-    runs.every((cell) => isBoot(cell, means))
+    runs.every((cell) => cell.isExploration || isBoot(cell, means))
   );
 }
 
@@ -172,6 +173,7 @@ export function planCell(
     ...means.flags,
     ...overrides,
     bug: bug ?? undefined,
+    ...(cell.isExploration && { trials: workload.trials }),
     ...(cell.variant && { variant: formatVariant(cell.variant) }),
     ...(image === undefined ? {} : { image: image.source }),
   };

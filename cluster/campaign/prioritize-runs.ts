@@ -7,8 +7,8 @@ import { cellNameOf, pairKey } from "./campaign-records.ts";
 type Priority = readonly [urgency: number, round: number, tried: number];
 
 /**
- * Sorts runs to make the best use of a budget. Cells that no earlier campaign tried come first, then runs that found something
- * in the latest campaign, then all cells round-robin, fewest runs first. A cell continues with the seeds that earlier
+ * Sorts runs to make the best use of a budget. Explorations come first, then cells that no earlier campaign tried, then runs that
+ * found something in the latest campaign, then all cells round-robin, fewest runs first. A cell continues with the seeds that earlier
  * campaigns did not reach. Runs that are compared stay together, at the best priority among them. Matrix order breaks ties.
  * Pure.
  */
@@ -22,6 +22,7 @@ export function prioritizeRuns<Left extends { readonly cell: Cell }>(
   const seeds = [...new Set(runs.map(({ cell }) => cell.seed))];
   const placeOf = new Map(seeds.map((seed, place) => [seed, place]));
   const worth = ({ cell }: Left): Priority => {
+    if (cell.isExploration) return [-1, 0, 0];
     const key = cellKey(cellNameOf(cell));
     const before = tried.get(key) ?? 0;
     const place = placeOf.get(cell.seed) ?? 0;

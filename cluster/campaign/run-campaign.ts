@@ -15,6 +15,7 @@ import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.t
 import { runMany, stopReason } from "../run/execute/run-many.ts";
 import { cellNameOf, isDisturbed, runFolders, runLabel, skippedRun } from "./campaign-records.ts";
 import { earlyStops } from "./early-stops.ts";
+import { withTimeShare } from "./explorations.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 import { type CampaignRecord, openRecord } from "./open-record.ts";
 import { type CampaignRunOptions, driverOf, isOpenEnded } from "./plan-campaign.ts";
@@ -207,7 +208,7 @@ function jobRunner(request: CampaignRequest, record: CampaignRecord, track: Trac
     const executed =
       reason === null
         ? await track(
-            cell,
+            withTimeShare(cell, request.campaign.runs, budgetMs, record.spentMs()),
             (own) => elsewhere?.execute(cellRequest, own) ?? runJob(cellRequest, own),
           )
         : { run: skippedRun(cell, driver.name, reason) };

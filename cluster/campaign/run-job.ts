@@ -113,7 +113,12 @@ async function attempt(request: JobRequest, cell: Cell): Promise<JobResult> {
     const repeat = cell.workload.search?.bootLoadMs
       ? folderCommand(request.runDir, driver.access)
       : planned.repeat;
-    const plan = { ...planned, repeat, ...(planned.shouldStop && { shouldStop }) };
+    const plan = {
+      ...planned,
+      repeat,
+      repeatsAllFindings: true,
+      ...(planned.shouldStop && { shouldStop }),
+    };
     return { run: await ("simulate" in driver ? runSimulated : runWithFiles)(request, cell, plan) };
   } catch (error) {
     if (error instanceof InputError) {

@@ -7,6 +7,7 @@ import { cellKey, cellName } from "../../reports/campaign/cells.ts";
 import { campaignFindings } from "../../reports/campaign/findings/campaign-findings.ts";
 import { isKnown } from "../../reports/campaign/findings/notes.ts";
 import { attemptsOf } from "../../reports/campaign/findings/shrinks.ts";
+import { isOfTrials } from "../../reports/explanation/by-checker/trial-view.ts";
 import { formatDuration } from "../../reports/wording/campaign-format.ts";
 import { plural } from "../../reports/wording/describe.ts";
 import { budgetsMs } from "../diagnose/shrink/policy.ts";
@@ -178,6 +179,7 @@ function pendingFindings(request: Request, record: CampaignRecord): Pending[] {
       const isDone = state !== "back" && attempts.some(({ shrunk }) => shrunk?.isMinimal);
       const isNoted = isKnown(name, notes) || isKnown(name, baseline);
       if (runs === 0 || state === "gone" || isNoted || isTried || isDone) return [];
+      if (last.run.symptoms.some(isOfTrials)) return [];
       const isEarlier = last.base !== "";
       // A path outside runs/ comes from a damaged file. Shards would all write into the same earlier run.
       if (last.base === null || !/^runs\/\w[\w.-]*$/.test(last.run.runDir ?? "")) return [];

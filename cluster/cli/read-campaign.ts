@@ -3,6 +3,7 @@ import { stringify } from "yaml";
 import { type Campaign, loadCampaign } from "../../workloads/reader/load-campaign.ts";
 import { readWorkloads } from "../../workloads/reader/read-workloads.ts";
 import { mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
+import { withExplorations } from "../campaign/explorations.ts";
 import { projectRoot } from "../interfaces/utilities/project.ts";
 import type { FullRegistries } from "../registry/registry.ts";
 import { findByName } from "../run/planning/find-by-name.ts";
@@ -50,8 +51,9 @@ export async function readCampaign(
   }
   const variants = readVariants(registries);
   const read = { ...context, registries, workloads: texts, systems, variants };
-  const campaign = loadCampaign({ ...named, ...read, ...asked });
-  rejectUnknownBugs(campaign, registries);
+  const matrix = loadCampaign({ ...named, ...read, ...asked });
+  rejectUnknownBugs(matrix, registries);
+  const campaign = withExplorations(matrix, registries, variants, asked.onWarning);
   return { campaign, registries: { ...registries, variants } };
 }
 

@@ -12,6 +12,7 @@ import { budgetsMs, simulatorPolicy } from "../diagnose/shrink/policy.ts";
 import type { ShrinkOptions } from "../diagnose/shrink/shrink.ts";
 import { type ShrinkRecord, shrinkAndStore } from "../diagnose/shrink/store-shrunk.ts";
 import { onlyCompleteRuns } from "../diagnose/trial.ts";
+import { InputError } from "../interfaces/errors.ts";
 import type { KubernetesAccess } from "../interfaces/kubernetes.ts";
 import type { RunWatcher } from "../run/prepare/prepare-run.ts";
 import { readStoredRun } from "../run/prepare/read-stored-run.ts";
@@ -26,6 +27,10 @@ export async function shrinkRun(
     readonly access?: KubernetesAccess | undefined;
   } = {},
 ): Promise<ShrinkRecord> {
+  if ("trials" in failure.workload)
+    throw new InputError(
+      "an exploration cannot be shrunk, because each trial already has only two calls and no faults. To try one pair alone, pass it to `whitewater explore` with --only",
+    );
   const { drainSignal: signal, abortSignal } = watcher;
   const folder = join(failure.runDir, "shrunk");
   // A process that was killed while it replaced the earlier result has left that result here.

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { mappingIn } from "../../workloads/yaml/yaml-source.ts";
+import { mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
 import { findOverride } from "../system-files/compose/compose-files.ts";
 import { readExtended } from "../system-files/read-system.ts";
 import { readText } from "../system-files/read-text.ts";
@@ -10,6 +10,12 @@ import { isSecretName, secretsUsedIn } from "../system-files/system-secrets.ts";
 export function testedFile(folder = "."): string {
   const names = ["workload.yaml", "system.yaml"];
   return names.find((name) => existsSync(join(folder, name))) ?? "workload.yaml";
+}
+
+/** The file is only scanned, because it may be unfinished. */
+export function isApplication(file: string): boolean {
+  const written = mappingIn(parseYamlSource(file, readText(file)).value);
+  return ["entry", "journeys", "explore"].some((key) => key in written);
 }
 
 /** The secrets that a workload or a system file needs. The files are only scanned, because the secrets may not be set here. */

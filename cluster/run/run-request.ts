@@ -30,8 +30,10 @@ export type RunRequest = {
   /** The absolute path of an existing, empty folder. */
   readonly runDir: string;
   readonly repeat: string;
-  /** For `explore`: the command that tries one pair again. */
-  readonly repeatPair?: (name: string) => string;
+  /** For `explore`: the command that tries these pairs again. */
+  readonly repeatPairs?: (names: readonly string[]) => string;
+  /** A campaign shows one command for all findings of a run, so it must try more than the worst pair. */
+  readonly repeatsAllFindings?: boolean;
   /** Whether the load keeps its length on an overloaded machine. */
   readonly isDurationFixed?: boolean;
   /** Fault kinds that were requested but skipped. */

@@ -95,12 +95,19 @@ export function cleanRuns({ counts, shortened = 0 }: CampaignSummary["cells"][nu
 
 function occurrencesOf(runs: readonly CampaignRun[]): Occurrence[] {
   const alike = new Map<string, Occurrence>();
-  for (const run of runs) {
-    const symptoms = run.digest?.symptoms ?? [];
-    if (outcomeOf(run) !== "invalid" || symptoms.length === 0) continue;
+  // Each cause that an exploration found counts as if a run of its own had found it.
+  const causes = runs
+    .filter((run) => outcomeOf(run) === "invalid")
+    .flatMap((run) =>
+      groupBy(run.digest?.symptoms ?? [], ({ further = "" }) => further).map((symptoms) => ({
+        run,
+        symptoms,
+      })),
+    );
+  for (const { run, symptoms } of causes) {
     const cell = cellName(run);
     const { seed, runDir } = run;
-    const sentence = run.sentence.slice(0, sentenceCharactersMax);
+    const sentence = (symptoms[0].further ?? run.sentence).slice(0, sentenceCharactersMax);
     const key = JSON.stringify([cell, symptoms]);
     const access = run.digest?.access;
     const hasImage = run.digest?.provenance["system"] !== undefined;

@@ -26,6 +26,7 @@ import {
   raftHeldIn,
 } from "./anomaly-sentence.ts";
 import { headOf } from "./by-checker/explain-by-checker.ts";
+import { isOfTrials } from "./by-checker/trial-view.ts";
 import { describeCounts } from "./class-counts.ts";
 import { missingTraces } from "./missing-evidence.ts";
 import { type Crash, crashesOf, describeCrash } from "./nodes/crashes.ts";
@@ -107,11 +108,14 @@ export function validSentence(pieces: ResultPieces): string {
   const { ok, fail, info } = pieces.operations;
   const seconds = `${((pieces.loadMs ?? pieces.durationMs) / 1000).toFixed(0)} s`;
   const outcomes = `${formatCount(ok)} ok, ${formatCount(fail)} failed, ${formatCount(info)} unknown`;
-  const sentences = [
-    `No anomalies in ${plural(ok + fail + info, "operation")} over ${seconds} (${outcomes})`,
-    faultFigures(pieces.faults),
-    ...untestedInWords(claimsOf(pieces)),
-  ];
+  const explored = pieces.checks.find(isOfTrials);
+  const figures = explored
+    ? [`No anomalies: ${explored.summary}`]
+    : [
+        `No anomalies in ${plural(ok + fail + info, "operation")} over ${seconds} (${outcomes})`,
+        faultFigures(pieces.faults),
+      ];
+  const sentences = [...figures, ...untestedInWords(claimsOf(pieces))];
   return printable(`${sentences.filter((sentence) => sentence !== "").join(". ")}.`);
 }
 

@@ -1,6 +1,7 @@
 import type { PhrasingContent } from "mdast";
 import { claimMarks, type WordedClaims } from "../claims/word-claims.ts";
 import type { Focus } from "../explanation/anomaly-view.ts";
+import { explorationIn } from "../explanation/by-checker/trial-view.ts";
 import type { Evidence } from "../explanation/missing-evidence.ts";
 import { type LastWords, lastWords } from "../explanation/nodes/last-output.ts";
 import { groupBy } from "../group-by.ts";
@@ -101,7 +102,7 @@ export function runBlocks(
       ...lastWords(result.checks).map(logEnd),
       checks(result),
       phaseTable(phases),
-      faults(result),
+      pairs(result) ?? faults(result),
       environment(result),
     ],
     next: diagnosis === undefined ? [] : next(diagnosis),
@@ -225,6 +226,15 @@ function phaseTable(phases: ViewModel["phases"]): Block[] {
     heading(2, text("Phases")),
     table(rows.map((row) => row.map((cell) => text(short(cell))))),
   ];
+}
+
+/** Undefined unless the run is an exploration. */
+function pairs({ checks }: RunResult): Block[] | undefined {
+  const rows = explorationIn(checks)?.pairs.map(({ name, status, trials, differing, reason }) =>
+    [name, status, trials, differing, reason ?? ""].map((cell) => text(short(`${cell}`))),
+  );
+  const head = ["pair", "status", "trials", "differing", "reason"].map(text);
+  return rows && [heading(2, text("Pairs")), table([head, ...rows])];
 }
 
 function faults(result: RunResult): Block[] {

@@ -1,4 +1,5 @@
 import type { Accounting } from "porcupine-ts";
+import { isOfTrials } from "../explanation/by-checker/trial-view.ts";
 import { worstCheck } from "../explanation/ranking.ts";
 import { lostWritesIn } from "../explanation/totals.ts";
 import type { RunResult, WriteAccounting } from "../result.ts";
@@ -39,7 +40,7 @@ export function describeAccounting(accounting: Accounting): string {
  */
 export function describeWrites({ verdict, checks, writes, exercised }: RunResult): Fate[] {
   // Lookups and commands examine the writes of an application, so reads say little about them.
-  if (writes === undefined || exercised?.application) return [];
+  if (writes === undefined || exercised?.application || checks.some(isOfTrials)) return [];
   if (verdict !== "invalid") {
     return writeFates.map(([fate, label, meaning]) => ({
       text: `${formatCount(writes[fate])} ${label}`,

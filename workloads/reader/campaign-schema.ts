@@ -74,6 +74,11 @@ const shrink: Schema = {
   ],
 };
 
+const explore = key(
+  { title: "true or false", type: "boolean" },
+  "Looks for races in each application before the other runs, as `whitewater explore` does. The explorations share up to a third of `budget`. Without a budget, each gets up to 10 minutes. Default: `false`.",
+);
+
 const maxVacuous: Schema = {
   title: "a percentage from 0% to 100%",
   description:
@@ -128,6 +133,7 @@ export function campaignSchema(registries: Registries): Schema {
       ),
       title: "a duration such as 8h or 30m",
     },
+    explore,
     shrink,
     maxVacuous,
     expect: {

@@ -19,6 +19,7 @@ export type RawCampaign = {
   readonly maxVacuous?: string;
   readonly duration?: string;
   readonly budget?: string;
+  readonly explore?: boolean;
   readonly shrink?: string | false;
   /** The keys are entries of the lists above. */
   readonly expect?: Readonly<Record<string, "invalid">>;
@@ -43,6 +44,8 @@ export type CampaignRun = Setup & {
   readonly image?: CampaignImage;
   /** The values that the seed chose, if the system file has `variants`. */
   readonly variant?: Variant;
+  /** The key `explore` added this run. Its `source` is the argument for `whitewater explore`. */
+  readonly isExploration?: true;
   readonly seed: number;
 };
 

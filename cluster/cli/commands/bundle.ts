@@ -59,8 +59,9 @@ async function bundleCommand(run: string, flags: BundleFlags): Promise<void> {
     const { out, allowUnknownSecrets } = flags;
     const options = { out, allowUnknownSecrets, signal, faults, mebibytesMax, share: shareRun };
     const bundle = await writeBundle(run, options);
-    const { runDir, result } = await openFailure(run);
-    announce(output, [run, ...accessWords(await shownAccess(runDir, result))], bundle);
+    const { runDir, result, workload } = await openFailure(run);
+    const target = [run, ...accessWords(await shownAccess(runDir, result))];
+    announce(output, target, { ...bundle, isShrunk: bundle.isShrunk || "trials" in workload });
     const [archive, bugReport] = [relative(".", bundle.archive), relative(".", bundle.bugReport)];
     output.json({ ...bundle, archive, bugReport });
   } catch (error) {

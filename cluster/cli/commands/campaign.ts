@@ -306,8 +306,10 @@ async function defaultJobs(
 
 /** An open-ended search plans only the runs that fit, and its last boot takes the rest of the budget. */
 function withinBudget({ cells, played, ...plan }: CampaignPlan, estimatedMs: number): CampaignPlan {
-  const runs = Math.ceil(played / cells.length);
-  const own = cells.map((cell) => ({ ...cell, runs }));
+  // An exploration has one run, and the searches share the rest.
+  const single = cells.filter(({ runs }) => runs === 1).length;
+  const runs = Math.max(1, Math.ceil((played - single) / (cells.length - single)));
+  const own = cells.map((cell) => (cell.runs === 1 ? cell : { ...cell, runs }));
   return { ...plan, played, planned: played, cells: own, estimatedMs };
 }
 

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { userInfo } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { missing, nameAfterFile, type Template } from "../../init/template.ts";
-import { testedFile } from "../../init/tested-file.ts";
+import { isApplication, testedFile } from "../../init/tested-file.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { shellWord } from "../../run/planning/shell-word.ts";
@@ -13,6 +13,8 @@ const searchOfSystem = `# The search composes new sequences of faults every nigh
 # Add default to the list for the default run.
 workloads: [search]
 systems: [system.yaml]`;
+const exploreFirst =
+  "\nexplore: true # first look for races between the application's writes, for up to a third of the budget";
 const installedCommand = "node_modules/.bin/whitewater";
 
 /** Templates for a campaign, and for running it unattended every night. */
@@ -95,8 +97,9 @@ export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string
 function fillCampaign(text: string, file: string): string {
   const named = nameAfterFile("campaign")(text, file);
   if (testedFile(dirname(file)) === "workload.yaml") return named;
+  const explore = isApplication(join(dirname(file), "system.yaml")) ? exploreFirst : "";
   return named
-    .replace(/^# With --driver sim.*\nworkloads: .*/m, searchOfSystem)
+    .replace(/^# With --driver sim.*\nworkloads: .*/m, searchOfSystem + explore)
     .replace("count: 20 }", "count: 1000 }")
     .replace(/^(?=schedules:|bugs:|expect:)/gm, "# ");
 }

@@ -27,7 +27,7 @@ import {
 } from "../../../reports/campaign/findings/finding-steps.ts";
 import { findingTitle, listFindings } from "../../../reports/campaign/findings/list-findings.ts";
 import { mayBe } from "../../../reports/campaign/findings/name-finding.ts";
-import { isKnownRun } from "../../../reports/campaign/findings/notes.ts";
+import { isKnown, isKnownRun } from "../../../reports/campaign/findings/notes.ts";
 import { campaignHeadline, campaignOutcome } from "../../../reports/campaign/headline.ts";
 import { searchesInWords } from "../../../reports/campaign/search-progress.ts";
 import { eventsBySystem, eventsInWords } from "../../../reports/campaign/unreached-events.ts";
@@ -145,7 +145,7 @@ function findingRows({ result, earlier }: EndedCampaign, place: CampaignPlace): 
   const rows = found.slice(0, findingsShownMax).flatMap((finding, at) => {
     const { name, note } = finding;
     const text = `${findingTitle(finding)}${note ? `: ${note}` : ""}`;
-    const example = invalid.find((run) => mayBe(findingsIn(run)[0] ?? "", name));
+    const example = exampleOf(finding, invalid);
     const variants = variantsOfFinding(values, name).map((text) => ({ label: "Variants", text }));
     return [
       { label: at < lists.new.length ? "New" : "Known", text },
@@ -163,6 +163,13 @@ function findingRows({ result, earlier }: EndedCampaign, place: CampaignPlace): 
   const known = invalid.filter((run) => isKnownRun(run, result.baseline)).length;
   const text = `covers ${known} of ${plural(invalid.length, "invalid run")}. Known findings do not affect the exit code.`;
   return known === 0 ? rows : [...rows, { label: "Baseline", text }];
+}
+
+function exampleOf({ name, last }: CampaignFinding, invalid: readonly CampaignRun[]) {
+  const sentence = last.run.symptoms[0]?.further;
+  if (sentence === undefined) return invalid.find((run) => mayBe(findingsIn(run)[0] ?? "", name));
+  const run = invalid.find(({ runDir }) => runDir === last.run.runDir);
+  return run && { ...run, sentence };
 }
 
 function diagnosisRows(finding: CampaignFinding, place: CampaignPlace): Row[] {
@@ -210,7 +217,7 @@ function findingsJson(
     const { finding: own = "", isKnown: isInBaseline = false } = one;
     const finding = all.find((other) => other.runsNow > 0 && mayBe(own, other.name));
     const page = report === null ? null : written(report);
-    return {
+    const main = {
       run: `${group}, ${name}`,
       finding: finding?.name ?? own,
       state: finding?.state ?? "known",
@@ -219,6 +226,12 @@ function findingsJson(
       repeat: properties["repeat"],
       report: page,
     };
+    const others = all.flatMap(({ name: finding, state, runsNow, last: { run } }) => {
+      const sentence = run.symptoms[0]?.further;
+      if (!sentence || runsNow === 0 || run.runDir !== properties["runDir"]) return [];
+      return { ...main, finding, state, sentence, isInBaseline: isKnown(finding, result.baseline) };
+    });
+    return [main, ...others];
   });
 }
 

@@ -75,9 +75,6 @@ export function formatBugReport(facts: BugFacts): string {
   const kinds = [...new Set(bands.map(({ kind }) => kind))];
   const title = `${focus?.title ?? "Anomaly"} in ${system}${kinds.length === 1 ? ` under a ${kinds[0]} fault` : ""}`;
   const observed = asSentence(focus?.sentence ?? result.sentence);
-  const expected = checkers[focus?.checker ?? ""]?.linearizes
-    ? "The operations are linearizable: each takes effect at one instant between its request and its response."
-    : `No anomaly in the ${focus?.checker ?? "configured"} check of the workload below.`;
   // The heading and the meaning are already at the top.
   const context = { bands, headline: focus?.sentence ?? "", again: "" };
   const evidence = focus === undefined ? [] : anomalyBlocks(focus, context).slice(2);
@@ -93,11 +90,11 @@ export function formatBugReport(facts: BugFacts): string {
     ],
     section(
       "Steps to reproduce",
-      say(minimal),
+      say(focus?.diff ? "The failure needs no fault and no other load." : minimal),
       numbered,
       ...(bands.length > 0 ? [say(aboutTimes)] : []),
     ),
-    section("Expected result", say(expected)),
+    section("Expected result", say(expectedResult(view))),
     section("Observed result", say(short(observed, 1200)), ...evidence),
     section("Versions", versions(view)),
     section("Run the test", ...howToRun(facts)),
@@ -114,6 +111,14 @@ export function formatBugReport(facts: BugFacts): string {
   ];
   // GitHub accepts 65,536 characters.
   return compose(sections, { bytesMax: 60_000, leftOut: "The rest is in the archive." });
+}
+
+function expectedResult({ focuses: [focus] }: ViewModel): string {
+  if (focus?.diff)
+    return "The calls leave a state that they also leave one at a time. Below, ‹call.name› stands for the argument of that call.";
+  return checkers[focus?.checker ?? ""]?.linearizes
+    ? "The operations are linearizable: each takes effect at one instant between its request and its response."
+    : `No anomaly in the ${focus?.checker ?? "configured"} check of the workload below.`;
 }
 
 function addresses({ starts }: BugFacts, { result }: ViewModel): Block[] {

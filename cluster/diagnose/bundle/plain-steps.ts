@@ -1,6 +1,7 @@
 import { electorateName } from "porcupine-ts";
 import { stringify } from "yaml";
 import { driverTraits } from "../../../reports/drivers.ts";
+import { trialFindings } from "../../../reports/explanation/by-checker/trial-view.ts";
 import { groupBy } from "../../../reports/group-by.ts";
 import { clauseWith } from "../../../reports/nodes/effect-words.ts";
 import { type FaultBand, faultBands } from "../../../reports/nodes/fault-bands.ts";
@@ -27,11 +28,24 @@ export function plainSteps(
   const system = withVariantName(subject, result.variant);
   const { where, borrowsNodes } = driverTraits(driver);
   const { readEveryKey } = mappingIn(workload["after"]);
+  const start = `${borrowsNodes ? "Connect to" : "Start"} ${plural(nodes.length, "node")} of ${system}${where} (${provenance["nodes"] ?? nodes.join(", ")}), with the configuration below.`;
+  if ("trials" in workload) return [start, ...trialSteps(result)];
   return [
-    `${borrowsNodes ? "Connect to" : "Start"} ${plural(nodes.length, "node")} of ${system}${where} (${provenance["nodes"] ?? nodes.join(", ")}), with the configuration below.`,
+    start,
     loadStep(workload),
     ...faults,
     `Stop the clients${readEveryKey === false ? "" : ", wait for the cluster to recover, and read every key"}.`,
+  ];
+}
+
+function trialSteps({ checks }: RunFiles["result"]): string[] {
+  const [found] = trialFindings(checks);
+  if (found === undefined) return ["Send each two writes that use the same object at once."];
+  const how = found.pairs[0]?.startsWith("retry:") ? "as a call and its retry" : "at once";
+  return [
+    `Send the requests of trial ${found.trial}, which are listed below. Send the last two ${how}.`,
+    `Wait for any background work, and read \`${found.differences[0]?.read}\`.`,
+    "If the result is correct, try again with fresh objects.",
   ];
 }
 

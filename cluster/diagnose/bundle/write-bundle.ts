@@ -73,6 +73,8 @@ export async function writeBundle(run: string, options: BundleOptions): Promise<
     const shared = await options.share({ ...options, ...source, into: copy, startedMs });
     // Everything below reads only the copy, so no secret can reach the reports.
     const { result, workload } = await openFailure(copy);
+    // The recipient needs only the pair that the report describes.
+    if ("trials" in workload) await writeFile(join(copy, "workload.yaml"), stringify(workload));
     const unknown = Object.fromEntries(shared.variables.map((one) => [one, null]));
     const variables = assignments(unknown, "");
     const access = sharedAccess(result.access);

@@ -30,35 +30,43 @@ export function explorationOf(
   };
 }
 
-/** Throws an `InputError` unless the trials of a workload can test something. */
-export function checkExploration({ trials, nemesis, check }: Workload, subject: Subject): void {
-  const { name, explorable, customOperations, effectRoutes = [], commandChecks } = subject;
-  const refuse = (problem: string) => new InputError(`cannot explore ${name}: ${problem}`);
+/** Undefined if trials can test something in this system. */
+export function whyNotExplorable(subject: Subject): string | undefined {
+  const { explorable, effectRoutes = [], commandChecks } = subject;
   if (subject.deployment.kind === "external")
-    throw refuse("races can damage data, so Whitewater must start the application itself");
-  const all = explorable && !subject.openSuite ? pairsOf({ customOperations, explorable }) : [];
-  if (explorable === undefined || all[0] === undefined)
-    throw refuse(
-      "it has no custom writes. Add `journeys` or `operations` to a system file, or test it with `whitewater run`",
-    );
-  if (faultKinds(nemesis).length > 0 || check.some(({ checker }) => checker !== "trials"))
-    throw refuse("a workload with `trials` has no faults, and only the checker `trials`");
+    return "races can damage data, so Whitewater must start the application itself";
+  const [pair] = pairsIn(subject);
+  if (explorable === undefined || pair === undefined)
+    return "it has no custom writes. Add `journeys` or `operations` to a system file, or test it with `whitewater run`";
   const sources = [
     explorable.reads,
     explorable.commands,
     effectRoutes,
     commandChecks?.invariants ?? [],
   ];
-  if (sources.flat().length === 0)
-    throw refuse(`the file has nothing to observe. List the requests that show the effects of its writes, for example:
+  if (sources.flat().length > 0) return undefined;
+  return `the file has nothing to observe. List the requests that show the effects of its writes, for example:
 
   explore:
     reads:
-      - GET /orders/\${${all[0].operations[0]}}
-      - GET /orders?page=\${page}`);
-  const names = all.map((pair) => pair.name);
+      - GET /orders/\${${pair.operations[0]}}
+      - GET /orders?page=\${page}`;
+}
+
+function pairsIn({ explorable, customOperations, openSuite }: Subject, only?: readonly string[]) {
+  return explorable && !openSuite ? pairsOf({ customOperations, explorable }, only) : [];
+}
+
+/** Throws an `InputError` unless the trials of a workload can test something. */
+export function checkExploration({ trials, nemesis, check }: Workload, subject: Subject): void {
+  const refuse = (problem: string) => new InputError(`cannot explore ${subject.name}: ${problem}`);
+  const problem = whyNotExplorable(subject);
+  if (problem !== undefined) throw refuse(problem);
+  if (faultKinds(nemesis).length > 0 || check.some(({ checker }) => checker !== "trials"))
+    throw refuse("a workload with `trials` has no faults, and only the checker `trials`");
+  const names = pairsIn(subject).map((pair) => pair.name);
   for (const wanted of trials?.only ?? [])
-    if (pairsOf({ customOperations, explorable }, [wanted]).length === 0)
+    if (pairsIn(subject, [wanted]).length === 0)
       throw refuse(
         `expected a write or a pair (${firstFew(names)}), got ${wanted}${didYouMean(wanted, names)}`,
       );

@@ -46,29 +46,30 @@ export function repeatCommand(options: {
   if (flags.subject !== undefined) words.push("--system", flags.subject);
   for (const flag of valueFlags) {
     const value = flags[flag];
-    if (value !== undefined)
+    if (value !== undefined && !(trials && flag === "base"))
       words.push(trials && flag === "duration" ? "--budget" : `--${flag}`, String(value));
   }
   if (trials?.only) words.push("--only", trials.only.join(","));
   if (trials?.serial) words.push("--serial");
-  if (flags.skipUnsupported === true) words.push("--skip-unsupported");
-  if (flags.keepGoing === true) words.push("--keep-going");
+  // A campaign passes its flags to all runs, but `explore` lacks those about faults.
+  if (flags.skipUnsupported && !trials) words.push("--skip-unsupported");
+  if (flags.keepGoing && !trials) words.push("--keep-going");
   words.push("--seed", String(options.seed));
   return assignments(options.environment) + shellCommand([...start, ...words]);
 }
 
-/** An exploration also gets the command for one of its pairs. */
+/** An exploration also gets the command for some of its pairs. */
 export function repeatCommands(options: Parameters<typeof repeatCommand>[0]): {
   repeat: string;
-  repeatPair?: (name: string) => string;
+  repeatPairs?: (only: readonly string[]) => string;
 } {
   const { flags } = options;
-  const repeatPair = (name: string) =>
+  const repeatPairs = (only: readonly string[]) =>
     repeatCommand({
       ...options,
-      flags: { ...flags, duration: undefined, trials: { ...flags.trials, only: [name] } },
+      flags: { ...flags, duration: undefined, trials: { ...flags.trials, only } },
     });
-  return { repeat: repeatCommand(options), ...(flags.trials && { repeatPair }) };
+  return { repeat: repeatCommand(options), ...(flags.trials && { repeatPairs }) };
 }
 
 /** The command that repeats a run from its folder alone. It suits a run whose workload no other file has. */

@@ -8,6 +8,7 @@ import { invariantOf } from "../../explanation/raft/broken-invariant.ts";
 import { namingCheck, worstAnomaly, worstCheck } from "../../explanation/ranking.ts";
 import type { AssertionResult, ClusterAccess, RunResult } from "../../result.ts";
 import { checkName, phaseOf } from "../../wording/check-name.ts";
+import { printable } from "../../wording/describe.ts";
 import { type CoverageCount, coverageOf, type RoleTurns } from "../coverage.ts";
 import type { EventCoverage } from "../event-coverage.ts";
 import { type Symptom, withoutAnomaly } from "../findings/name-finding.ts";
@@ -103,8 +104,15 @@ export function symptomsOf({ checks }: Pick<RunResult, "checks">): Symptom[] {
     const phase = phaseOf(check);
     const inPhase = phase === null ? null : `phase ${phase}`;
     if (anomaly === null || found === null) return [{ ...withoutAnomaly(checker), rule: inPhase }];
-    const ofPairs = check.anomalies.flatMap(({ class: own = found, detail }) =>
-      detail?.kind === "trial" ? detail.pairs.map((rule) => ({ checker, class: own, rule })) : [],
+    const ofPairs = check.anomalies.flatMap(({ class: own = found, detail }, at) =>
+      detail?.kind === "trial"
+        ? detail.pairs.map((rule) => ({
+            checker,
+            class: own,
+            rule,
+            ...(at > 0 && { further: `${printable(detail.headline)}.` }),
+          }))
+        : [],
     );
     if (ofPairs.length > 0) return ofPairs;
     // Each logged error and each assertion is a finding of its own.

@@ -111,11 +111,17 @@ function isAssertionDigest(value: unknown): value is AssertionDigest {
 /** Files from the first version call symptoms signatures, and may have only the checker's own `kind`. */
 function parseSymptom(value: unknown): Symptom | null {
   if (!isRecord(value)) return null;
-  const { checker, kind, rule } = value;
+  const { checker, kind, rule, further } = value;
   const name = value["class"] ?? kind;
   if (!isText(checker) || !isText(name)) return null;
   const known = isAnomalyClass(name)
     ? name
     : classOfKind(name as Parameters<typeof classOfKind>[0]);
-  return isAnomalyClass(known) ? { checker, class: known, rule: isText(rule) ? rule : null } : null;
+  if (!isAnomalyClass(known)) return null;
+  return {
+    checker,
+    class: known,
+    rule: isText(rule) ? rule : null,
+    ...(isText(further) && { further }),
+  };
 }

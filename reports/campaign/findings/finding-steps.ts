@@ -1,3 +1,4 @@
+import { isOfTrials } from "../../explanation/by-checker/trial-view.ts";
 import { type NextStep, type NextTarget, nextSteps } from "../../wording/next-steps.ts";
 import type { CampaignFinding } from "./campaign-findings.ts";
 
@@ -17,10 +18,15 @@ export function findingSteps(
   { launcher, folder }: CampaignPlace,
 ): NextStep[] {
   const { base, run } = finding.last;
+  // These commands would diagnose the worst finding of the exploration instead.
+  if (run.symptoms[0]?.further) return [];
   const shrunk = shrunkPath(finding, folder);
   const runDir = shrunk ?? pathOf(folder, base, run.runDir);
   const isMinimal = finding.shrink?.shrunk?.isMinimal === true;
-  const done = shrunk === null ? {} : { repro: true, shrink: isMinimal };
+  const done =
+    shrunk === null
+      ? { shrink: run.symptoms.some(isOfTrials) }
+      : { repro: true, shrink: isMinimal };
   const hasImage = run.hasImage === true;
   return runDir === null ? [] : nextSteps({ launcher, runDir, hasImage, done, access: run.access });
 }

@@ -1,5 +1,5 @@
-import { isOfTrials } from "../../explanation/by-checker/trial-view.ts";
 import { type AnomalyClass, classes, classNamed } from "../../explanation/anomaly-classes.ts";
+import { isOfTrials } from "../../explanation/by-checker/trial-view.ts";
 import { isOfExits, isOfOutput } from "../../explanation/nodes/node-checks.ts";
 import { printable } from "../../wording/describe.ts";
 
@@ -10,6 +10,8 @@ export type Symptom = {
   readonly class: AnomalyClass;
   /** The violated invariant, the message of an assertion, the signature of a logged error, a pair of writes, the phase of the check, or null. */
   readonly rule: string | null;
+  /** Describes a further cause that an exploration found. The summary of the run has only the worst. */
+  readonly further?: string;
 };
 
 /** The symptom of a check that failed without an anomaly, which means that the cluster never came up. */

@@ -1,5 +1,5 @@
-import { trialFindings } from "../../../../reports/explanation/by-checker/trial-view.ts";
 import { leftOutClaim } from "../../../../reports/claims/claim.ts";
+import { trialFindings } from "../../../../reports/explanation/by-checker/trial-view.ts";
 import { validSentence } from "../../../../reports/explanation/run-sentence.ts";
 import type { RunResult } from "../../../../reports/result.ts";
 import { maskResult } from "../../../interfaces/secrets/mask-data.ts";
@@ -20,7 +20,8 @@ type Plan = Pick<
   | "seed"
   | "bug"
   | "repeat"
-  | "repeatPair"
+  | "repeatPairs"
+  | "repeatsAllFindings"
   | "faults"
   | "skippedFaults"
   | "skipReasons"
@@ -42,7 +43,8 @@ export async function resultOf(
   const { roles, zones } = labelsOf(plan.terms.topology);
   const variant = subject.source?.variant;
   const { vacuousCodes: _, ...judged } = maskResult(of.judged);
-  const pair = trialFindings(judged.checks)[0]?.pairs[0];
+  const broken = [...new Set(trialFindings(judged.checks).flatMap(({ pairs }) => pairs))];
+  const repeated = plan.repeatsAllFindings ? broken : broken.slice(0, 1);
   return {
     whitewater: 1,
     run: plan.run,
@@ -66,7 +68,7 @@ export async function resultOf(
     seed: plan.seed,
     bug: plan.bug?.id ?? null,
     startedAt: of.startedAt.toISOString(),
-    repeat: (pair && plan.repeatPair?.(pair)) ?? plan.repeat,
+    repeat: (repeated[0] && plan.repeatPairs?.(repeated)) ?? plan.repeat,
     skippedFaults: plan.skippedFaults,
     interrupted: of.interrupted,
     ...(errorNs > 0 && { clockErrorNs: errorNs }),

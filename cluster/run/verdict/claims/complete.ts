@@ -14,7 +14,7 @@ export const completeClaims: Family = {
       settle(run) {
         const end = earlyEnd(run);
         const gaps = end === null ? [...notHealed(run), ...nothingChecked(run)] : [end];
-        const shown = "the run reached its end, and every fault was healed";
+        const shown = `the run reached its end${workload.trials ? "" : ", and every fault was healed"}`;
         return { witnesses: run.load.ops.length, shown, lacking: "the history is empty", gaps };
       },
     },

@@ -84,7 +84,7 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
     claims,
     vacuous: gaps.map(({ text }) => text),
     vacuousCodes: gaps.map(({ code }) => code),
-    ...leftOut(evaluation),
+    ...(!run.workload.trials && leftOut(evaluation)),
     operations: countOutcomes(ops),
     ...countArrivals(load),
     ...overloadOf(evaluation),
