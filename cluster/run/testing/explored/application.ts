@@ -23,6 +23,8 @@ export const choices = {
   times: ["iso", "seconds", "milliseconds", "ago"],
   list: ["unordered", "paged", "latest", "oldest", "by id", "only ids"],
   work: ["at once", "at once", "background", "background with drained"],
+  /** How a document shows its payments. All but the first put them next to something that varies. */
+  payments: ["count", "receipts", "attribute", "page", "row"],
   hasCache: [false, false, true],
 } as const;
 export type Shape = { readonly [Name in keyof typeof choices]: (typeof choices)[Name][number] };
@@ -183,6 +185,7 @@ export class ExploredApplication {
         ...doc,
         ...noise,
         isBroken: undefined,
+        payments: this.#payments(doc, stored),
         id: stored.id,
         url: `/docs/${stored.id}`,
         changed: this.#time(stored),
@@ -203,6 +206,16 @@ export class ExploredApplication {
     if (list === "only ids") return all.map(({ id, stars }) => ({ id, stars }));
     if (list === "unordered") return this.#rng.shuffle(all);
     return list === "latest" ? all.slice(-pageSize) : all.slice(0, pageSize);
+  }
+
+  #payments({ payments: count }: Doc, { token }: Stored): unknown {
+    return {
+      count,
+      receipts: Array.from({ length: count }, (_, at) => `${token}-${at}`),
+      attribute: [{ value: count }, { value: `0${token}` }],
+      page: [`<input value="0${token}">`, `<p>${count} payments</p>`],
+      row: [[this.#requests, count]],
+    }[this.#shape.payments];
   }
 
   #visible({ doc, cached }: Stored): Doc | null {

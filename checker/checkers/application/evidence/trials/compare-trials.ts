@@ -1,6 +1,6 @@
 import { groupBy } from "../../../../base/group-by.ts";
 import { type Learned, legalControls, type Observed, type Order, ordersFor } from "./controls.ts";
-import { byDamage, damageOf } from "./damage.ts";
+import { byDamage, damageOf, mayBeHarmless } from "./damage.ts";
 import type { PlannedPair } from "./lines.ts";
 import { type Difference, differences, fieldOf, idText } from "./states.ts";
 
@@ -26,7 +26,7 @@ export type Comparison = {
   readonly recurring: readonly (readonly [Deviation, ...Deviation[]])[];
 };
 
-export type IsIgnored = (place: Pick<Difference, "read" | "path">) => boolean;
+export type IsIgnored = (difference: Difference) => boolean;
 
 /** Compares each trial of a pair with the legal states. */
 export function compareTrials(
@@ -51,7 +51,10 @@ export function compareTrials(
     else for (const order of unlearned) lacking.add(order);
   }
   const recurring = [
-    ...groupBy(deviations, (one) => damageOf(one.differences[0])).values(),
+    ...groupBy(
+      deviations.filter((one) => !one.differences.every(mayBeHarmless)),
+      (one) => damageOf(one.differences[0]),
+    ).values(),
   ].flatMap((alike) => recurrenceIn(alike, learned));
   return { ...given, passed, deviations, lacking: [...lacking], recurring };
 }

@@ -1,3 +1,4 @@
+import { aspectsOf, shape } from "./variation.ts";
 import { groupBy } from "../../../../base/group-by.ts";
 import type { PlannedPair, Trial } from "./lines.ts";
 import { anyTime, differences, fieldOf, placesIn, type State } from "./states.ts";
@@ -11,15 +12,15 @@ export type Order = "" | "0" | "1" | "01" | "10";
 export type Learned = {
   /** Each order that has at least two controls with the same outcomes. */
   readonly orders: ReadonlyMap<Order, readonly [Observed, ...Observed[]]>;
-  /** The fields that differ among the controls of an order. True if only a plain value does, such as a random token. */
-  readonly varying: ReadonlyMap<string, boolean>;
+  /** The fields that differ among the controls of an order. Each has its aspects that do. */
+  readonly varying: ReadonlyMap<string, ReadonlySet<string>>;
   /** All fields, and whether each has a time. */
   readonly fields: ReadonlyMap<string, boolean>;
 };
 
 export function learn(controls: readonly Observed[]): Learned {
   const orders = new Map<Order, [Observed, ...Observed[]]>();
-  const varying = new Map<string, boolean>();
+  const varying = new Map<string, Set<string>>();
   const fields = new Map<string, boolean>();
   const orderOf = ({ calls }: Trial) => calls.map(({ slot }) => slot).join("") as Order;
   for (const [order, all] of groupBy(controls, orderOf)) {
@@ -30,8 +31,8 @@ export function learn(controls: readonly Observed[]): Learned {
     if (first === undefined || others.length === 0) continue;
     orders.set(order, [first, ...others]);
     for (const one of others.flatMap(({ state }) => differences(first.state, state))) {
-      const isPlain = one.path.length > 1 && one.expected.length === one.observed.length;
-      varying.set(fieldOf(one), isPlain);
+      const aspects = one.path.length === 0 ? [shape] : aspectsOf(one);
+      varying.set(fieldOf(one), new Set([...(varying.get(fieldOf(one)) ?? []), ...aspects]));
     }
     for (const place of placesIn(first.state))
       fields.set(fieldOf(place), place.values.join().includes(anyTime));

@@ -1,4 +1,5 @@
 // What an exploration has tested. A pair counts only if a race between its calls could have shown.
+import { mayBeHarmless } from "./damage.ts";
 import { groupBy } from "../../../../base/group-by.ts";
 import { plural } from "../../../../base/plural.ts";
 import type { Op } from "../../../../history/history.ts";
@@ -8,7 +9,7 @@ import type { ExploredLine, PlannedPair, Trial } from "./lines.ts";
 import { type Difference, fieldOf } from "./states.ts";
 import { describeDifference } from "./trial-anomalies.ts";
 
-export type PairResult = PlannedPair & {
+type PairResult = PlannedPair & {
   readonly status: "held" | "broken" | "undecided" | "untested";
   /** For the last two: a clause that says why. */
   readonly reason?: string;
@@ -92,7 +93,10 @@ function statusOf(
   if (lost !== undefined) return { status: "undecided", reason: lost };
   const share = (count: number) => `${count} of ${plural(tests.length, "trial")}`;
   if (deviations[0]) {
-    const reason = `${describeDifference(deviations[0].differences[0])} in ${share(deviations.length)}, but that did not recur after new controls`;
+    const doubt = deviations[0].differences.every(mayBeHarmless)
+      ? "a correct application may do that too. If it is harmless, add the field to `explore.ignore`"
+      : "that did not recur after new controls";
+    const reason = `${describeDifference(deviations[0].differences[0])} in ${share(deviations.length)}, but ${doubt}`;
     return { status: "undecided", reason };
   }
   if (run.end && passed.length < tests.length) {

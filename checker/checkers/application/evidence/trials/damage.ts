@@ -52,11 +52,21 @@ export function damageOf(difference: Difference): Damage {
   return isNumeric ? "wrong-number" : "impossible-state";
 }
 
+/** A correct application may record that a call waited or was retried, and a retry may skip an id. */
+export function mayBeHarmless(difference: Difference): boolean {
+  const name = difference.path.at(-1) ?? "";
+  const isMeasure =
+    /[a-z](Ms|_ms)$/.test(name) ||
+    /^\.id$|duration|elapsed|latency|took|attempt|retries/i.test(name);
+  return isMeasure && damageOf(difference) === "wrong-number";
+}
+
 /** The worst comes first. A field of the object says more than the same damage in a list. */
 export function byDamage(one: Difference, other: Difference): number {
   const rankOf = (of: Difference) => Object.keys(damageClasses).indexOf(damageOf(of));
   return (
     rankOf(one) - rankOf(other) ||
+    Number(mayBeHarmless(one)) - Number(mayBeHarmless(other)) ||
     Number(isItem(one)) - Number(isItem(other)) ||
     one.path.length - other.path.length
   );

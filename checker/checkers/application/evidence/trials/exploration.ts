@@ -1,3 +1,4 @@
+import { isVariation, shape } from "./variation.ts";
 import type { Op } from "../../../../history/history.ts";
 import { checkedLines } from "../../../../history/nemesis-lines.ts";
 import { type Comparison, compareTrials, type IsIgnored } from "./compare-trials.ts";
@@ -76,16 +77,18 @@ export class Exploration {
   ignoredIn(pair: PlannedPair): IsIgnored {
     const varyingIn = (one: PlannedPair) => this.#varying.get(one.name) ?? this.#learn(one).varying;
     const [own, all] = [varyingIn(pair), this.plan.pairs.map(varyingIn)];
-    const varies = (field: string) =>
-      own.has(field) || all.filter((fields) => fields.get(field)).length >= witnessPairs;
-    // A list of other objects can have one of the trial's ids by chance.
-    const isChance: IsIgnored = (place) =>
-      place.path.at(-1)?.startsWith("[id ") === true && !this.#fields.has(fieldOf(place));
-    return ({ read, path }) =>
-      isChance({ read, path }) ||
-      [...path.keys(), path.length].some((end) =>
-        varies(fieldOf({ read, path: path.slice(0, end) })),
-      );
+    return (difference) => {
+      const { read, path } = difference;
+      const field = fieldOf(difference);
+      // A list of other objects can have one of the trial's ids by chance.
+      if (path.at(-1)?.startsWith("[id ") && !this.#fields.has(field)) return true;
+      const outer = path.map((_, end) => fieldOf({ read, path: path.slice(0, end) }));
+      const varies = (aspect: string) =>
+        own.get(field)?.has(aspect) ||
+        (aspect !== shape &&
+          all.filter((one) => one.get(field)?.has(aspect)).length >= witnessPairs);
+      return outer.some((one) => own.get(one)?.has(shape)) || isVariation(difference, varies);
+    };
   }
 
   /** What the last call of each order changes, with its operation, as far as the pair has the controls for that. */

@@ -69,7 +69,10 @@ export function stateOf(
     const fields = values.filter(isObject).flatMap((one) => Object.entries(one));
     for (const [name, same] of groupBy(fields, ([name]) => name))
       parts.set(`.${name}`, placeOf(same.map(([, value]) => value)));
-    for (const [key, items] of groupBy(values.filter(Array.isArray).flat(), keyOf)) {
+    for (const [key, items] of groupBy(
+      values.filter(Array.isArray).flat().map(withColumns),
+      keyOf,
+    )) {
       parts.set(`[${key}]`, placeOf(items));
       for (const [name, id] of key === "" ? Object.entries(ids) : []) {
         const own = withId(items, name, id);
@@ -98,6 +101,12 @@ function without(ignore: readonly string[], value: unknown, path = ""): unknown 
   );
 }
 
+/** A list of plain values in a list is the row of a table, so its order counts. */
+function withColumns(item: unknown): unknown {
+  if (!Array.isArray(item) || item.some(isObject)) return item;
+  return Object.fromEntries(item.map((value, at) => [`column${at + 1}`, value]));
+}
+
 /** The lists inside an item have their own keys. */
 function keyOf(item: unknown): string {
   const text = JSON.stringify(item, (name, part) => (name && Array.isArray(part) ? 0 : part));
@@ -108,16 +117,32 @@ function keyOf(item: unknown): string {
 export function differences(expected: State, observed: State): Difference[] {
   const found: Difference[] = [];
   function compare(read: string, path: string[], one?: Place, other?: Place): void {
-    if (one && other && one.values.join() === other.values.join()) {
-      if (one.parts === other.parts) return;
-      const parts = withChangedItem(one.parts, other.parts);
-      for (const key of new Set([...one.parts.keys(), ...parts.keys()]))
-        compare(read, [...path, key], one.parts.get(key), parts.get(key));
-    } else found.push({ read, path, expected: one?.values ?? [], observed: other?.values ?? [] });
+    const [due = [], seen = []] = [one?.values, other?.values];
+    if (due.join() !== seen.join()) {
+      found.push({ read, path, expected: due, observed: seen });
+      if (path.length === 0 || !isSameShape(due, seen)) return;
+    }
+    if (!one || !other || one.parts === other.parts) return;
+    const parts = withChangedItem(one.parts, other.parts);
+    for (const key of new Set([...one.parts.keys(), ...parts.keys()]))
+      compare(read, [...path, key], one.parts.get(key), parts.get(key));
   }
   for (const [read, place] of expected)
     if (observed.has(read)) compare(read, [], place, observed.get(read));
   return found;
+}
+
+/** Whether two places have equally many values, and among them equally many objects, lists and empty ones. */
+export function isSameShape(one: Place["values"], other: Place["values"]): boolean {
+  const marks = (values: Place["values"]) =>
+    values.filter((text) => /^(null|""|.….)$/.test(text)).join();
+  return one.length === other.length && marks(one) === marks(other);
+}
+
+/** The values of one place that another does not have as often. */
+export function lacking(one: Place["values"], other: Place["values"]): string[] {
+  const left = groupBy(other, (text) => text);
+  return one.filter((text) => left.get(text)?.pop() === undefined);
 }
 
 /** If one item is missing and one is new, they are one item with another value. This gives the new one the expected key. */

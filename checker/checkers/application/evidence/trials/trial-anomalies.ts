@@ -6,7 +6,7 @@ import type { Op } from "../../../../history/history.ts";
 import type { Comparison, Deviation } from "./compare-trials.ts";
 import { byDamage, damageOf, isItem } from "./damage.ts";
 import type { PlannedPair, Trial } from "./lines.ts";
-import { type Difference, fieldOf, pathText } from "./states.ts";
+import { type Difference, fieldOf, lacking, pathText } from "./states.ts";
 
 type Found = { readonly of: Comparison; readonly example: Deviation; readonly count: number };
 
@@ -83,7 +83,12 @@ function inWords(
     return text.length > valueCharsMax ? `${text.slice(0, valueCharsMax)}…` : text;
   };
   const field = path.length === 0 ? `the status of ${read}` : pathText(path);
-  return { read, field, expected: textOf(expected), observed: textOf(observed) };
+  return {
+    read,
+    field,
+    expected: textOf(lacking(expected, observed)),
+    observed: textOf(lacking(observed, expected)),
+  };
 }
 
 export function describeDifference(difference: Difference): string {

@@ -118,12 +118,8 @@ export function* explore(options: ExploreOptions): Routine {
   }).run();
 }
 
-/** Columns get names, because the order of a list does not count. */
 function observationOf({ output, error }: CommandRecord): Observation {
-  if (output === undefined) return { problem: `the command ${error}` };
-  const named = (row: unknown[]) =>
-    Object.fromEntries(row.map((one, at) => [`column${at + 1}`, one]));
-  return { body: rowsIn(output).map((row) => (Array.isArray(row) ? named(row) : row)) };
+  return output === undefined ? { problem: `the command ${error}` } : { body: rowsIn(output) };
 }
 
 /** Lists each effect once for each time that it happened. Without `atMostOnce`, a repeat does no harm. */

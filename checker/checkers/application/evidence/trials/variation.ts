@@ -1,0 +1,31 @@
+// Ignores no more than varies. A list of random ids still has its length, and a page with a random token still has its counts.
+import { type Difference, isSameShape, lacking } from "./states.ts";
+
+/** Whether the field is there, whether it is empty, and how many values it has. */
+export const shape = "(shape)";
+const anyValue = "(any value)";
+
+/** What differs between two controls: the shape, any value, or the values of some forms. */
+export function aspectsOf({ expected, observed }: Difference): string[] {
+  if (!isSameShape(expected, observed)) return [shape];
+  const forms = formsOf(lacking(expected, observed));
+  const keepsForms = forms.join() === formsOf(lacking(observed, expected)).join();
+  return expected.length > 1 && keepsForms ? forms : [anyValue];
+}
+
+/** Whether the aspects that vary in its field explain a difference. */
+export function isVariation(
+  { expected, observed }: Difference,
+  varies: (aspect: string) => boolean,
+): boolean {
+  if (varies(shape)) return true;
+  if (!isSameShape(expected, observed)) return false;
+  return varies(anyValue) || formsOf(lacking(expected, observed)).every(varies);
+}
+
+/** `<p>3 likes</p>` has the form `<p># likes</p>`. */
+function formsOf(values: readonly string[]): string[] {
+  return values
+    .map((text) => text.replace(/[\w+/=.-]+/g, (word) => (/\d/.test(word) ? "#" : word)))
+    .sort();
+}
