@@ -56,11 +56,11 @@ export class TrialSender {
   /** Returns a clause if the objects could not be prepared. */
   *send(pair: PlannedPair, steps: readonly string[], action: Action): Routine<SentTrial | string> {
     const objects = new TrialObjects(++this.#trialCount, pair, this.#options);
-    const setup: number[] = [];
+    const setup: TrialCall[] = [];
     for (const f of steps) {
       const { call, problem } = yield* this.#call(objects.add(f), 0);
       if (problem !== undefined) return problem;
-      setup.push(call.index);
+      setup.push(call);
     }
     const one = objects.add(pair.operations[0]);
     const other = pair.kind === "retry" ? one : objects.add(pair.operations[1]);

@@ -32,8 +32,8 @@ export type TrialLine = {
   readonly pair: string;
   /** A control sends some of the calls, one after the other. */
   readonly isControl: boolean;
-  /** The invocations that prepared its objects. */
-  readonly setup: readonly number[];
+  /** The calls that prepared its objects. */
+  readonly setup: readonly TrialCall[];
   /** In the order of their starts. */
   readonly calls: readonly TrialCall[];
   /** The results of its calls, by names such as `newIssue.number`. */

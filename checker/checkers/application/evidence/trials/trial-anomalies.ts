@@ -1,11 +1,11 @@
 import { groupBy } from "../../../../base/group-by.ts";
 import { plural } from "../../../../base/plural.ts";
 import type { Anomaly } from "../../../../contracts/anomaly.ts";
-import { storyOf } from "../../../../contracts/story.ts";
+import { type StoryEvent, storyOf } from "../../../../contracts/story.ts";
 import type { Op } from "../../../../history/history.ts";
 import type { Comparison, Deviation } from "./compare-trials.ts";
 import { byDamage, damageOf, isItem } from "./damage.ts";
-import type { PlannedPair, Trial } from "./lines.ts";
+import type { PlannedPair, Trial, TrialCall } from "./lines.ts";
 import { type Difference, fieldOf, lacking, pathText } from "./states.ts";
 
 type Found = { readonly of: Comparison; readonly example: Deviation; readonly count: number };
@@ -32,14 +32,19 @@ function anomalyOf(same: readonly Found[], ops: readonly Op[]): Anomaly {
   const [lead] = differences;
   const damage = damageOf(lead);
   const headline = `${describeDifference(lead)} when ${describePair(of.pair)} (${count} of ${plural(of.tests.length, "trial")})`;
-  const timeOf = (index: number) => ops[index]?.time ?? 0;
-  const callText = (index: number) =>
-    `${ops[index]?.f} ${JSON.stringify(ops[index]?.value) ?? ""}`.trim();
+  const eventOf = ({ index, request, status, outcome }: TrialCall): StoryEvent => {
+    const { time, process, f, value = {} } = ops[index] as Op;
+    return {
+      time,
+      who: `client ${process}`,
+      text: `${f}: ${request ?? JSON.stringify(value)} → ${status ?? outcome}`,
+    };
+  };
   const [operation = 0, ...related] = trial.calls.map(({ index }) => index);
   return {
     kind: damage === "lost-effect" || damage === "unreadable-data" ? "lost-write" : "custom",
     class: damage,
-    time: timeOf(operation),
+    time: ops[operation]?.time ?? 0,
     operation,
     related,
     reason: headline.includes(lead.read) ? headline : `${headline}, in ${lead.read}`,
@@ -54,17 +59,8 @@ function anomalyOf(same: readonly Found[], ops: readonly Op[]): Anomaly {
       more: Math.max(0, differences.length - differencesMax),
     },
     story: storyOf(`The requests of trial ${trial.id}`, [
-      ...trial.setup.map((index) => ({
-        time: timeOf(index),
-        who: `client ${ops[index]?.process}`,
-        text: callText(index),
-      })),
-      ...trial.calls.map(({ index, slot, request, status, outcome }) => ({
-        time: timeOf(index),
-        who: `client ${ops[index]?.process}`,
-        text: `${request ? `${of.pair.operations[slot]}: ${request}` : callText(index)} → ${status ?? outcome}`,
-        mark: "wrong" as const,
-      })),
+      ...trial.setup.map(eventOf),
+      ...trial.calls.map((call): StoryEvent => ({ ...eventOf(call), mark: "wrong" })),
     ]),
   };
 }
