@@ -93,7 +93,7 @@ t.test("0 for a missing register is only a note", async (t) => {
 t.test("hundreds of different malformed responses can be checked", async (t) => {
   const { stdout } = await test(
     "unique-ids",
-    "memory extra-field --node-count 1 --rate 150 --seed 1",
+    "memory extra-field --node-count 1 --rate 150 --seed 1 --strict",
   );
   t.match(stdout, 'does not allow the field "extra"');
   t.match(stdout, /\d{3} responses had the wrong shape/);
