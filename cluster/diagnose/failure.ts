@@ -1,10 +1,10 @@
-import { trialFindings } from "../../reports/explanation/by-checker/trial-view.ts";
 import { existsSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import type { Anomaly } from "porcupine-ts";
 import { namesIn } from "../../reports/campaign/cells.ts";
 import { symptomsOf } from "../../reports/campaign/files/digest.ts";
+import { trialFindings } from "../../reports/explanation/by-checker/trial-view.ts";
 import { leadingAnomaly } from "../../reports/explanation/classify.ts";
 import { readNemesisLines } from "../../reports/nodes/read-recordings.ts";
 import { readTable } from "../../reports/operations/read-table.ts";

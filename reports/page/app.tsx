@@ -1,11 +1,11 @@
-import { explorationIn } from "../explanation/by-checker/trial-view.ts";
-import { Pairs } from "./application/exploration.tsx";
 import type { VNode } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
+import { explorationIn } from "../explanation/by-checker/trial-view.ts";
 import type { Phase } from "../operations/load-structure.ts";
 import { followAddress } from "./address/address.ts";
 import { stateOfHash } from "./address/hash.ts";
 import { AffectedCalls } from "./application/affected-calls.tsx";
+import { Pairs } from "./application/exploration.tsx";
 import { Services } from "./application/service-graph.tsx";
 import { AnomalySection } from "./core/anomaly.tsx";
 import { Inconclusive, Levels, Reading, UndrawnCore } from "./history/history-sections.tsx";

@@ -1,8 +1,8 @@
-import { isOfTrials } from "../explanation/by-checker/trial-view.ts";
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { driverTraits } from "../drivers.ts";
+import { isOfTrials } from "../explanation/by-checker/trial-view.ts";
 import type { RunResult } from "../result.ts";
 import { plural } from "../wording/describe.ts";
 import type { Diagnosis } from "../wording/next-steps.ts";

@@ -25,7 +25,7 @@ export const checker: Checker = {
   options: {},
   required: [],
   examinesCustom: true,
-  advice: "`whitewater try` shows the responses",
+  advice: "The report lists each pair, and the fields that were ignored",
   anomalyClasses: damageClasses,
   parts: () => parts,
   check: (ops) => withParts(check(ops), parts),

@@ -1,10 +1,10 @@
-import { isOfTrials, trialFindings } from "../../../reports/explanation/by-checker/trial-view.ts";
 import { join } from "node:path";
 import { claimsOf } from "../../../reports/claims/claims-of.ts";
 import { type ClaimLine, wordClaims } from "../../../reports/claims/word-claims.ts";
 import { endOf, fromNode } from "../../../reports/explanation/anomaly-analysis.ts";
 import { headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
 import type { Focus } from "../../../reports/explanation/anomaly-view.ts";
+import { isOfTrials, trialFindings } from "../../../reports/explanation/by-checker/trial-view.ts";
 import { describeCounts } from "../../../reports/explanation/class-counts.ts";
 import type { Side } from "../../../reports/explanation/core/comparison.ts";
 import { lastWords } from "../../../reports/explanation/nodes/last-output.ts";

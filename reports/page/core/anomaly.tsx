@@ -1,4 +1,3 @@
-import { DiffTable } from "../application/exploration.tsx";
 import type { VNode } from "preact";
 import { inShards } from "../../explanation/anomaly-classes.ts";
 import type { Focus } from "../../explanation/anomaly-view.ts";
@@ -9,6 +8,7 @@ import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { NodeLane } from "../../nodes/node-lanes.ts";
 import { asSentence, formatKey, formatMoment, plural } from "../../wording/describe.ts";
 import { clientName } from "../../wording/notation.ts";
+import { DiffTable } from "../application/exploration.tsx";
 import { FailedCalls, Suspect } from "../application/suspect.tsx";
 import { LogExcerpt } from "../sections/log-excerpt.tsx";
 import { prose } from "../shared/prose.tsx";

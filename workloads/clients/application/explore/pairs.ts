@@ -72,8 +72,7 @@ export function setupsOf({ operations: pair }: PlannedPair, application: Applica
   const needed = neededBy(pair, application);
   const earlier = [...pair, ...needed].flatMap(stepsBefore);
   const isRelated = (f: string) =>
-    !isNeeded(f, application) &&
-    neededBy([f], application).every((one) => needed.includes(one));
+    !isNeeded(f, application) && neededBy([f], application).every((one) => needed.includes(one));
   const choices = [
     earlier.filter((f) => isRelated(f) && !pair.includes(f)),
     stepsBefore(pair[0]).filter(isRelated),

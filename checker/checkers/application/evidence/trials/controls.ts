@@ -1,7 +1,7 @@
-import { aspectsOf, shape } from "./variation.ts";
 import { groupBy } from "../../../../base/group-by.ts";
 import type { PlannedPair, Trial } from "./lines.ts";
 import { anyTime, differences, fieldOf, placesIn, type State } from "./states.ts";
+import { aspectsOf, shape } from "./variation.ts";
 
 export type Observed = Trial & { readonly state: State };
 

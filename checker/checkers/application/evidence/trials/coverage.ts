@@ -1,9 +1,10 @@
 // What an exploration has tested. A pair counts only if a race between its calls could have shown.
-import { mayBeHarmless } from "./damage.ts";
+
 import { groupBy } from "../../../../base/group-by.ts";
 import { plural } from "../../../../base/plural.ts";
 import type { Op } from "../../../../history/history.ts";
 import type { Comparison } from "./compare-trials.ts";
+import { mayBeHarmless } from "./damage.ts";
 import type { Exploration } from "./exploration.ts";
 import type { ExploredLine, PlannedPair, Trial } from "./lines.ts";
 import { type Difference, fieldOf } from "./states.ts";
@@ -106,6 +107,14 @@ function statusOf(
         : "had a read without a usable response";
     return { status: "undecided", reason: `${share(tests.length - passed.length)} ${lack}` };
   }
+  const unanswered = tests.filter(({ calls }) =>
+    calls.some(({ outcome, status }) => outcome === "error" && status === undefined),
+  );
+  if (unanswered.length > 1)
+    return {
+      status: "undecided",
+      reason: `a call got no response in ${share(unanswered.length)}, so the two may deadlock. If they are only slow, raise \`timeouts.operation\``,
+    };
   const ended = run.end ? "the budget ended first" : "the run ended first";
   const reason =
     passed.length === 0
@@ -131,7 +140,7 @@ function whyBlind(
   const unseen = pair.operations.find((f) => !effects.get(f)?.some(shows));
   if (unseen !== undefined)
     return effects.has(unseen)
-      ? `no read shows an effect of ${unseen}. Add one to \`explore.reads\``
+      ? `no read shows a lasting effect of ${unseen} in a field that is compared. Add one to \`explore.reads\``
       : `${unseen} was not tried on its own`;
   const overlaps = ({ calls: [first, second] }: Trial) =>
     first && second && second.index < (run.completions.get(first.index)?.index ?? Infinity);

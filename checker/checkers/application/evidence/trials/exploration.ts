@@ -1,10 +1,10 @@
-import { isVariation, shape } from "./variation.ts";
 import type { Op } from "../../../../history/history.ts";
 import { checkedLines } from "../../../../history/nemesis-lines.ts";
 import { type Comparison, compareTrials, type IsIgnored } from "./compare-trials.ts";
 import { type Learned, learn, type Observed, type Order } from "./controls.ts";
 import { type ExplorationLine, hasFailed, type PlannedPair, type Trial } from "./lines.ts";
 import { type Difference, differences, fieldOf, type Place, stateOf } from "./states.ts";
+import { isVariation, shape } from "./variation.ts";
 
 /** A value that varies among the controls of this many pairs is ignored in all. Two controls can agree by chance. */
 const witnessPairs = 2;

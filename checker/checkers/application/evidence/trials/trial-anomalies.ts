@@ -98,6 +98,8 @@ function describePair({ kind, operations: [one, other] }: PlannedPair): string {
 }
 
 function describeOrder({ calls }: Trial, { operations }: PlannedPair): string {
-  const names = calls.map(({ slot }) => operations[slot]);
+  const names = calls.map(({ slot }) =>
+    slot === 1 && operations[0] === operations[1] ? `${operations[1]}#2` : operations[slot],
+  );
   return names.length === 1 ? `${names[0]} alone` : names.join(", then ") || "neither call";
 }

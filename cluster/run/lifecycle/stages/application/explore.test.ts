@@ -98,6 +98,13 @@ t.test(
             ),
         }),
       })).result;
+    const hangs = { type: "info", error: "timeout", exchange: undefined };
+    const isRace = (trial: number, end: object) =>
+      trial > 4 && trial < 9 && Object(end).exchange?.request === "edit";
+    t.match(
+      altered((trial, end) => (isRace(trial, end) ? hangs : {})),
+      { verdict: "unknown", summary: /may deadlock/ },
+    );
     const gone = { value: { values: { status: 404 } } };
 
     t.match(

@@ -1,4 +1,3 @@
-import { secretKey } from "../../../../system-files/archive/redact.ts";
 import assert from "node:assert/strict";
 import type { Observation } from "porcupine-ts";
 import { type Routine, resultOf, sleep } from "../../../../../nemesis/actor/interpreter.ts";
@@ -11,6 +10,7 @@ import type { ClientEnv } from "../../../../interfaces/node-env.ts";
 import { drainDefaultMs } from "../../../../interfaces/timeouts.ts";
 import { Deadline } from "../../../../interfaces/utilities/deadline.ts";
 import { rowsIn } from "../../../../system-files/application/find.ts";
+import { secretKey } from "../../../../system-files/archive/redact.ts";
 import type { RunRequest } from "../../../run-request.ts";
 import { describeCommand, holds } from "../../../verdict/checks/check-commands.ts";
 import type { StagesOptions, TrialAccess } from "../stages-options.ts";
