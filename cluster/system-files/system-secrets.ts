@@ -17,7 +17,7 @@ export function isSecretName(name: string): boolean {
 }
 
 /** Narrower than `secretName`, because in a response a name such as `order_key` is usually an id. */
-const tokenName = /(token|secret|password|jwt|csrf|api[-_]?key)$/i;
+export const tokenName: RegExp = /(token|secret|password|jwt|csrf|api[-_]?key)$/i;
 
 export function isCredentialHeader(name: string): boolean {
   return tokenName.test(name) || /(authorization|cookie)$/i.test(name);

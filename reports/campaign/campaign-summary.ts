@@ -41,7 +41,7 @@ export type CampaignSummary = {
     readonly counts: OutcomeCounts;
     /** Absent in files of earlier versions. */
     readonly medians?: Medians;
-    /** Only in files of earlier versions: the interrupted runs that they count as valid. */
+    /** The valid explorations that did not reach all pairs. Earlier versions also count interrupted runs as valid. */
     readonly shortened?: number;
   }[];
   readonly sightings: readonly Occurrence[];
@@ -79,7 +79,10 @@ export function summaryOf(result: CampaignResult, base: string): CampaignSummary
     verdict: campaignVerdict(result),
     counts: countOutcomes(runs),
     cells: cellsOf(runs).map(({ name, counts, runs: own }) => {
-      return { name, counts, medians: mediansOf(own) };
+      const shortened = own.filter(
+        (run) => outcomeOf(run) === "valid" && run.digest?.isShortened,
+      ).length;
+      return { name, counts, medians: mediansOf(own), ...(shortened > 0 && { shortened }) };
     }),
     sightings: occurrencesOf(runs),
     held: heldClaims(result),

@@ -22,5 +22,5 @@ export function awaitsMasking(runDir: string): boolean {
 }
 
 export function unmaskedAdvice(runDir: string): string {
-  return `The history is in ${join(runDir, "history.jsonl")}. It is not masked, so do not publish it. For a masked report, free some space, keep the run's secret variables set, and run \`whitewater check\` on that folder with --report FILE.`;
+  return `The history is in ${join(runDir, "history.jsonl")}. It is not masked, so do not publish it. For a masked report, free some space, keep the run's secret variables set, and run \`whitewater check\` on that folder with --report FILE. Review that report before you share it, because it can still have the tokens of logins.`;
 }

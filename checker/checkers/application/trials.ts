@@ -39,17 +39,17 @@ function check(ops: readonly Op[]): ShownResult {
   const end = checkedLines.named(ops, "explored").at(-1)?.value;
   const stats = coverageOf({ exploration, comparisons, end, completions });
   const anomalies = trialAnomalies(comparisons, ops);
-  const result = { anomalies, stats };
   const [held, broken, undecided] = ["held", "broken", "undecided"].map((status) =>
     stats.pairs.filter((one) => one.status === status),
   );
+  const doubt =
+    end?.doubts[0] ?? (undecided?.[0] && `${undecided[0].name}: ${undecided[0].reason}`);
+  const result = { anomalies, stats: { ...stats, ...(doubt && { doubt }) } };
   const total = plural(stats.pairs.length, "pair");
   if (anomalies[0]) {
     const summary = `${broken?.length} of ${total} did damage: ${anomalies[0].reason}`;
     return { ...result, verdict: "invalid", summary };
   }
-  const doubt =
-    end?.doubts[0] ?? (undecided?.[0] && `${undecided[0].name}: ${undecided[0].reason}`);
   if (doubt !== undefined) return { ...result, verdict: "unknown", summary: doubt };
   if (!held?.length) {
     const why = stats.pairs[0]?.reason ?? "the history has no trials";

@@ -25,8 +25,9 @@ export function withoutOtherValues(chart: string, paths: readonly string[]): rea
 }
 
 /** A literal pattern decides. Of a name that the template computes, only parts are known. */
-function mayRead(template: string, name: string): boolean {
-  const literal = /\.Files\.Glob\s+"([^"]*)"/g;
+function mayRead(text: string, name: string): boolean {
+  const template = text.replaceAll(/\{\{-? ?\/\*[\s\S]*?\*\/ ?-?\}\}/g, "");
+  const literal = /\.Files\.(?:Glob|Get)\s+"([^"]*)"/g;
   const globs = [...template.matchAll(literal)].flatMap(([, glob = ""]) => expandBraces(glob));
   const others = template.replace(literal, "").match(/\.Files\b.*(values|Glob|printf).*/g) ?? [];
   return (

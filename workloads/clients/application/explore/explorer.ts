@@ -228,6 +228,7 @@ export class Explorer {
     while (open.length > 0 && !isOver()) {
       this.#isDrained = yield* drain(true);
       if (this.#isDrained === false) return;
+      this.#snapshots.retryAll();
       onProgress(
         this.#isDrained
           ? "observing the trials again"

@@ -41,6 +41,8 @@ type Sent = {
 
 /** These statuses promise that a write had no effect, even if the system file has no `rejected`. */
 const conflicts = [409, 412];
+/** Just below the shortest timeout of a trial's call. */
+const hangsAfterMs = 9000;
 
 /** Sends the calls of trials. Each slot keeps its connection, because a new one would delay its call. */
 export class TrialSender {
@@ -97,9 +99,11 @@ export class TrialSender {
     // The two copies of a retry are one call.
     if (own.outcome !== "ok") own.outcome = outcome;
     if (type === "ok") own.result ??= value;
+    const tookMs = (clock.now() - startNs) / 1e6;
+    const isUnanswered = outcome === "error" && tookMs > hangsAfterMs && !exchange?.status;
     return {
-      call: { slot, index, outcome, ...exchange },
-      tookMs: (clock.now() - startNs) / 1e6,
+      call: { slot, index, outcome, ...exchange, ...(isUnanswered && { isUnanswered }) },
+      tookMs,
       problem: type === "ok" ? undefined : `${own.invocation.f} failed without a race: ${error}`,
     };
   }

@@ -65,6 +65,11 @@ export class Snapshots {
     return Object.fromEntries(reduced);
   }
 
+  /** Tries the reads again that have hung. */
+  retryAll(): void {
+    this.#wastedMs.clear();
+  }
+
   close(): void {
     for (const client of this.#clients.values()) client.close();
   }

@@ -35,12 +35,6 @@ export class TrialValues {
     return this.reduce(text, 0) !== hideSecrets(text);
   }
 
-  /** A response can have a secret that no request has sent. A value of the trial is none. */
-  #masked(name: string, value: unknown): unknown {
-    const isText = typeof value === "string" && value !== "" && placeholdersIn(value).length === 0;
-    return isText && this.#isSecretField(name) ? "***" : value;
-  }
-
   /** Replaces the trial's values by placeholders, removes the list items of other trials, and masks secrets. */
   reduce(value: unknown, trial: number, seen: Mentions = { own: 0, foreign: 0 }): unknown {
     if (Array.isArray(value))
@@ -55,7 +49,9 @@ export class TrialValues {
       return Object.fromEntries(
         fieldsOf(value).map(([name, field]) => [
           hideSecrets(name),
-          this.#masked(name, this.reduce(field, trial, seen)),
+          this.#isSecretField(name)
+            ? masked(this.reduce(field, trial, seen))
+            : this.reduce(field, trial, seen),
         ]),
       );
     if (typeof value !== "string" && !this.#owners.has(String(value))) return value;
@@ -76,4 +72,11 @@ function fieldsOf(object: object): [string, unknown][] {
   return entries.length === 0
     ? all
     : [...all.filter(([key]) => !entryPattern.test(key)), ["*", entries]];
+}
+
+/** A response can have a secret that no request has sent. A value of the trial is none. */
+function masked(value: unknown): unknown {
+  return JSON.parse(JSON.stringify(value), (_, part) =>
+    typeof part === "string" && part !== "" && placeholdersIn(part).length === 0 ? "***" : part,
+  );
 }

@@ -1,7 +1,7 @@
 import { groupBy } from "../../../../base/group-by.ts";
 import { type Learned, legalControls, type Observed, type Order, ordersFor } from "./controls.ts";
 import { byDamage, damageOf, mayBeHarmless } from "./damage.ts";
-import type { PlannedPair } from "./lines.ts";
+import { hasFailed, type PlannedPair } from "./lines.ts";
 import { type Difference, differences, fieldOf, idText } from "./states.ts";
 
 /** A trial that ended in no legal state. */
@@ -38,13 +38,14 @@ export function compareTrials(
   const deviations: Deviation[] = [];
   const lacking = new Set<Order>();
   for (const trial of tests) {
-    const [best] = legalControls(trial, pair, learned)
+    const compared = legalControls(trial, pair, learned)
       .map((nearest) => ({ nearest, all: wrongIn(trial, nearest, learned, isIgnored) }))
       .sort((a, b) => a.all.length - b.all.length);
+    const [best] = compared;
     const [worst, ...rest] = best?.all ?? [];
     const unlearned = ordersFor(trial, pair).filter((order) => !learned.orders.has(order));
     if (best && worst === undefined) {
-      if (![...best.nearest.state.keys()].some((read) => trial.reads[read]?.problem))
+      if (compared.some(({ nearest, all }) => all.length === 0 && failsAlike(trial, nearest)))
         passed.push(trial);
     } else if (best && worst && unlearned.length === 0)
       deviations.push({ trial, nearest: best.nearest, differences: [worst, ...rest] });
@@ -57,6 +58,13 @@ export function compareTrials(
     ).values(),
   ].flatMap((alike) => recurrenceIn(alike, learned));
   return { ...given, passed, deviations, lacking: [...lacking], recurring };
+}
+
+/** A read that fails on only one side was not compared, so it may hide a difference. */
+function failsAlike(trial: Observed, { reads }: Observed): boolean {
+  return Object.entries(trial.reads).every(
+    ([read, seen]) => hasFailed(seen) === hasFailed(reads[read] ?? seen),
+  );
 }
 
 function wrongIn(

@@ -27,6 +27,10 @@ export type ExplorationStats = {
   readonly controls: number;
   readonly operations: Readonly<Record<string, "observed" | "unobserved" | "untested">>;
   readonly pairs: readonly PairResult[];
+  /** Whether the budget ended before the first trial of some pair. */
+  readonly isShortened: boolean;
+  /** The first thing that is undecided, also next to a finding. */
+  readonly doubt?: string;
   /** By reason: the fields and reads that were not compared. */
   readonly ignored: Readonly<
     Record<"varying" | "times" | "declared" | "unread", readonly string[]>
@@ -60,6 +64,9 @@ export function coverageOf(run: Run): ExplorationStats {
   return {
     trials: trials.length - controls,
     controls,
+    isShortened: comparisons.some(
+      ({ pair, tests }) => tests.length === 0 && !run.end?.skipped[pair.name],
+    ),
     operations: Object.fromEntries(
       comparisons.flatMap(({ pair }) => pair.operations).map((f) => [f, standingOf(f)]),
     ),
@@ -104,12 +111,10 @@ function statusOf(
     const lack =
       comparison.lacking.length > 0
         ? "had outcomes that no two controls cover"
-        : "had a read without a usable response";
+        : "had a read that failed, either there or in the controls";
     return { status: "undecided", reason: `${share(tests.length - passed.length)} ${lack}` };
   }
-  const unanswered = tests.filter(({ calls }) =>
-    calls.some(({ outcome, status }) => outcome === "error" && status === undefined),
-  );
+  const unanswered = tests.filter(({ calls }) => calls.some(({ isUnanswered }) => isUnanswered));
   if (unanswered.length > 1)
     return {
       status: "undecided",

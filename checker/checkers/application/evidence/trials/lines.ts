@@ -22,6 +22,8 @@ export type TrialCall = {
   /** The index of its invocation. */
   readonly index: number;
   readonly outcome: "ok" | "rejected" | "error";
+  /** The client waited for its whole timeout. */
+  readonly isUnanswered?: true;
   readonly request?: string | undefined;
   readonly status?: number | undefined;
 };

@@ -132,10 +132,11 @@ export function differences(expected: State, observed: State): Difference[] {
   return found;
 }
 
-/** Whether two places have equally many values, and among them equally many objects, lists and empty ones. */
+/** Whether two places have equally many values, and among them equally many objects, lists, empty ones and placeholders. */
 export function isSameShape(one: Place["values"], other: Place["values"]): boolean {
   const marks = (values: Place["values"]) =>
-    values.filter((text) => /^(null|""|.….)$/.test(text)).join();
+    values.filter((text) => /^(null|""|.….)$/.test(text)).join() +
+    placeholdersIn(values.join()).sort();
   return one.length === other.length && marks(one) === marks(other);
 }
 

@@ -20,12 +20,15 @@ export function isVariation(
 ): boolean {
   if (varies(shape)) return true;
   if (!isSameShape(expected, observed)) return false;
-  return varies(anyValue) || formsOf(lacking(expected, observed)).every(varies);
+  return (
+    varies(anyValue) ||
+    formsOf([...lacking(expected, observed), ...lacking(observed, expected)]).every(varies)
+  );
 }
 
-/** `<p>3 likes</p>` has the form `<p># likes</p>`. */
+/** `<p>3 likes</p>` has the form `<p># likes</p>`. A long word may be a token that has no digit by chance. */
 function formsOf(values: readonly string[]): string[] {
   return values
-    .map((text) => text.replace(/[\w+/=.-]+/g, (word) => (/\d/.test(word) ? "#" : word)))
+    .map((text) => text.replace(/[\w+/=.-]+/g, (word) => (/\d|^.{16}/.test(word) ? "#" : word)))
     .sort();
 }

@@ -82,20 +82,22 @@ t.test("the budget ends the trials, and the rest is listed", async (t) => {
   }));
 
   t.ok(Number(ops.at(-1)?.time) < 15e9);
+  t.equal(result.stats?.["isShortened"], true);
   t.match(result, { verdict: "valid", summary: /pairs not tested, .* the budget ended first/ });
 });
 
 t.test(
   "a difference that does not recur, or an application that breaks, is undecided",
   async (t) => {
-    const altered = (change: (trial: number, end: object) => object) =>
-      run("edit+edit", {}, ({ openClient }) => ({
+    const altered = (change: (trial: number, end: object) => { error?: string; value?: unknown }) =>
+      run("edit+edit", {}, ({ openClient, clock }) => ({
         openClient: (...place) => ({
           close: () => undefined,
           invoke: (call, done) =>
-            openClient(...place).invoke(call, (end) =>
-              done({ ...end, ...change((call.lookup ?? call).journey?.id ?? 0, end) }),
-            ),
+            openClient(...place).invoke(call, (end) => {
+              const changed = { ...end, ...change((call.lookup ?? call).journey?.id ?? 0, end) };
+              clock.setTimer(changed.error ? 10_000 : 0, () => done(changed));
+            }),
         }),
       })).result;
     const hangs = { type: "info", error: "timeout", exchange: undefined };

@@ -11,6 +11,7 @@ import { drainDefaultMs } from "../../../../interfaces/timeouts.ts";
 import { Deadline } from "../../../../interfaces/utilities/deadline.ts";
 import { rowsIn } from "../../../../system-files/application/find.ts";
 import { secretKey } from "../../../../system-files/archive/redact.ts";
+import { tokenName } from "../../../../system-files/system-secrets.ts";
 import type { RunRequest } from "../../../run-request.ts";
 import { describeCommand, holds } from "../../../verdict/checks/check-commands.ts";
 import type { StagesOptions, TrialAccess } from "../stages-options.ts";
@@ -59,7 +60,7 @@ export function* explore(options: ExploreOptions): Routine {
   const { drained = [], invariants = [] } = commandChecks ?? {};
   const drainMs = timeouts?.drainMs ?? drainDefaultMs;
   const commands = explorable.commands.map((one) => ({ ...one, place: one.name, expect: "" }));
-  const values = new TrialValues((name) => secretKey.test(name));
+  const values = new TrialValues((name) => secretKey.test(name) || tokenName.test(name));
   let busy: CommandRecord | undefined;
   let checked: CommandRecord[] = [];
 
