@@ -127,7 +127,7 @@ export type { CheckedLog } from "./checkers/logs.ts";
 /** @internal `onlyLooks` is the former name. */
 export { isReadOnly, isReadOnly as onlyLooks } from "./checkers.ts";
 /** @internal */
-export { part, withParts } from "./contracts/parts.ts";
+export { caveatsOf, part, withParts } from "./contracts/parts.ts";
 /** @internal */
 export { countedAs, severities, severityOf } from "./contracts/ranking.ts";
 /** @internal */
