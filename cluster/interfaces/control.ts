@@ -8,6 +8,7 @@ import type { ProcessExit } from "./exits.ts";
 import type { KubernetesAccess } from "./kubernetes.ts";
 import type { LinkShape } from "./link-shape.ts";
 import type { MemberControl } from "./members.ts";
+import type { CallProxy } from "./named-calls.ts";
 import type { Address, ClientLauncher, NodeName, ProbeProcess, Requester } from "./node-env.ts";
 import type { NodeStart } from "./node-start.ts";
 import type { PodControl } from "./pods.ts";
@@ -134,6 +135,8 @@ export type CallControl = {
     trap: Trap | Failure,
     done: (error: Error | null, state: TrapState) => void,
   ): void;
+  /** Present if the boot has the proxy. */
+  readonly proxy?: CallProxy | undefined;
   readonly readLedger?: (
     standIn: NodeName,
     done: (error: Error | null, ledger: Ledger) => void,

@@ -1,0 +1,85 @@
+// A proxy next to each caller reads the calls between services, and can fail one of them.
+import type { Edge } from "./calls.ts";
+import type { NodeName } from "./node-env.ts";
+
+/** A fault `before` a call keeps the request from the callee. A fault `after` it keeps the whole response from the caller. */
+export const callFaults = [
+  "reset-before",
+  "reset-after",
+  // Some libraries repeat a call after a FIN, but not after an RST.
+  "close-after",
+  // Status 503, in place of the call.
+  "unavailable",
+  // A deadlock or serialization error, with a real rollback.
+  "conflict",
+  // These two last until the aim is disarmed. The call then goes on unchanged.
+  "hold-before",
+  "hold-after",
+] as const;
+export type CallFault = (typeof callFaults)[number];
+
+/** The number in each unique value of a trial. It is the only part of a parameter that leaves the proxy. */
+export const markPattern: RegExp = /73\d{5}(?!\d)/g;
+
+/** What a protocol knows about a request. No field has a value or a password. */
+export type NamedCall = {
+  /** Short, the same in every run, and without a comma: `UPDATE user 3fa2`, `COMMIT 91bc` or `POST /charges/{id}`. */
+  readonly name: string;
+  /** For people, in at most 200 characters: `UPDATE "user" SET name = ? WHERE id = ?`. */
+  readonly text: string;
+  /**
+   * A `write` may change data for good: the commit of a transaction that wrote, or a write outside a transaction. A `step` is
+   * a write inside a transaction. `BEGIN`, `ROLLBACK` and other commits are a `boundary`. `SET`, `PING` and `AUTH` are `upkeep`.
+   */
+  readonly kind: "write" | "step" | "read" | "boundary" | "upkeep";
+  /** The error that the callee could really return to this call. */
+  readonly error?: "unavailable" | "conflict";
+};
+
+/** A call is listed once: when its response is complete, when a fault hits it, or when its connection ends. */
+export type SeenCall = Edge &
+  NamedCall & {
+    /** The caller's replica. */
+    readonly node: NodeName;
+    /** Unique within that node. */
+    readonly connection: number;
+    /** When the request arrived, on the machine's wall clock, with a fraction. */
+    readonly atMs: number;
+    /** The matches of `markPattern` in the request, and in the earlier requests and responses of its transaction. At most the last 16. */
+    readonly marks: readonly string[];
+    readonly responseMarks: readonly string[];
+    /** The response has no rows, changed none, or is null, as for a poll that found no work. A commit is empty if all its writes were. */
+    readonly isEmpty: boolean;
+    /** `aborted` is for the other calls in flight on a connection that a fault ended. */
+    readonly hit?: CallFault | "aborted";
+  };
+
+/** A fault that waits for its call. Each replica of the caller counts on its own, and fires at most once. */
+export type Aim = Edge & {
+  readonly name: string;
+  readonly fault: CallFault;
+  /** Which matching call is hit, counting from 1 since the aim was armed. */
+  readonly occurrence: number;
+  /** Only a call with one of these matches. For a fault after the call, its `responseMarks` count too. */
+  readonly marks?: readonly string[];
+  /** For a fault after the call: an empty call does not match. */
+  readonly skipsEmpty?: boolean;
+};
+
+/** Traffic that the proxy passes without reading it. `reason` is a clause, such as `it uses TLS`. */
+export type OpaqueEdge = Edge & { readonly reason: string };
+
+export type CallLog = {
+  /** Since the previous log, in the order of `atMs`. */
+  readonly calls: readonly SeenCall[];
+  /** How many older calls a full buffer has dropped since then. It never drops one with `hit`. */
+  readonly dropped: number;
+  /** Since the boot. */
+  readonly opaque: readonly OpaqueEdge[];
+};
+
+/** An edge has at most one aim. All methods also work while a caller is dead. */
+export type CallProxy = {
+  takeLog(done: (error: Error | null, log: CallLog) => void): void;
+  setAim(aim: Aim, isArmed: boolean, done: (error: Error | null) => void): void;
+};
