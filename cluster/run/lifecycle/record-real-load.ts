@@ -9,8 +9,10 @@ import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import { type Load, type LoadOptions, loadOf } from "../run-request.ts";
 import { type ClassifiedExit, classifyExit } from "../verdict/exits/classify-exit.ts";
 import { RecentResponses } from "../verdict/explain/kept-responses.ts";
+import type { Boots } from "./boots.ts";
 import { openJournalFile } from "./saved/journal-file.ts";
 import { finishMasking, requireMasking } from "./saved/masked-history.ts";
+import { runTrials } from "./stages/application/run-trials.ts";
 import { type ClientsAndNemesis, createClientsAndNemesis } from "./stages/clients-and-nemesis.ts";
 import type { Extension } from "./stages/extend-load.ts";
 import { readLoad, runUntilEnd, type Session } from "./stages/run-until-end.ts";
@@ -27,7 +29,7 @@ const statusTimeoutMs = scaled(500);
  * Ends early, through the same steps, when a signal is aborted or writing the history fails. A write error is thrown after all
  * faults are healed.
  */
-export async function recordRealLoad(options: LoadOptions): Promise<Load> {
+export async function recordRealLoad(options: LoadOptions, boots: Boots): Promise<Load> {
   const { request, cluster, header } = options;
   // A system file may reveal its first secret during the load, as in a login.
   if (request.subject.source !== null || knowsSecrets()) requireMasking(request.runDir);
@@ -43,18 +45,19 @@ export async function recordRealLoad(options: LoadOptions): Promise<Load> {
     env: { ...options.env, onResponse: responses.add },
     journal: live.journal,
   });
-  const watch = watchHost(cluster.pids, (stall) =>
-    actors.recorder.record(nemesisLine("stall", stall)),
-  );
-  const roles = recordRoles(options, actors, cluster.control.nodes);
-  let extension: Extension;
+  const pids = () => boots.current?.cluster.pids() ?? new Map();
+  const watch = watchHost(pids, (stall) => actors.recorder.record(nemesisLine("stall", stall)));
+  const { trials } = request.workload;
+  const roles = trials ? undefined : recordRoles(options, actors, cluster.control.nodes);
+  let extension: Extension = {};
   let host: Pick<Load, "machine" | "shortage">;
   const exits: ClassifiedExit[] = [];
   try {
-    extension = await runUntilEnd(options, actors, exits, { ...watch, ...stopper });
+    if (trials) await runTrials(options, boots, actors, exits);
+    else extension = await runUntilEnd(options, actors, exits, { ...watch, ...stopper });
   } finally {
     await new Promise<void>((resolve) => actors.nemesis.stop(resolve));
-    roles.stop();
+    roles?.stop();
     actors.events.stop();
     actors.interpreter.close();
     host = { shortage: watch.shortage(), machine: watch.stop() };
@@ -75,7 +78,7 @@ export async function recordRealLoad(options: LoadOptions): Promise<Load> {
     schedule: actors.nemesis.schedule(),
     shortened: actors.nemesis.shortened(),
     droppedArrivals: actors.interpreter.counts().droppedArrivals,
-    exits: [...exits, ...takeExits(options, actors.nemesis)],
+    exits: trials ? exits : [...exits, ...takeExits(options, actors.nemesis)],
     hasLiveAnomaly: stopper.hasAnomaly(),
     logTemplates: actors.logTemplates?.list(),
     responses: responses.list(),

@@ -11,7 +11,6 @@ import { Deadline } from "../../../interfaces/utilities/deadline.ts";
 import { owesService, whatIsUnhealed } from "../../verdict/checks/availability.ts";
 import { failedRestarts } from "../../verdict/checks/failed-restarts.ts";
 import { drainAndCheck } from "./application/drain.ts";
-import { explore } from "./application/explore.ts";
 import { resumesWork } from "./application/resumed-work.ts";
 import { warmUp } from "./application/warm-up.ts";
 import { withTimestamps } from "./clients-and-nemesis.ts";
@@ -44,10 +43,6 @@ export function runStages(given: StagesOptions, done: () => void): Stages {
   let current: Stages = { end: actors.interpreter.stop, endLoad: () => undefined };
 
   function* run(): Routine {
-    if (options.trials) {
-      yield* explore({ ...options, ...options.trials });
-      return done();
-    }
     const { fitsRate, hasWarmUp } = options.terms;
     if (fitsRate && !hasWarmUp) yield* fitRate(options);
     const probe = hasWarmUp ? yield* warmUp(options) : undefined;

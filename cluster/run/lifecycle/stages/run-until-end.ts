@@ -15,7 +15,6 @@ import { checkHistory } from "../saved/saved-evidence.ts";
 import { findExited } from "../watch/gone-nodes.ts";
 import { exitLine, takeExits } from "../watch/watch-exits.ts";
 import type { HostWatch } from "../watch/watch-host.ts";
-import { trialAccess } from "./application/explore.ts";
 import { type ClientsAndNemesis, withTimestamps } from "./clients-and-nemesis.ts";
 import { demandLiveness, livenessTerms } from "./demand-liveness.ts";
 import { type Extension, extendIfStarved, mustBackOff } from "./extend-load.ts";
@@ -42,7 +41,7 @@ export async function runUntilEnd(
   const mustEnd = (): boolean =>
     isOver() || failedRestarts({ records: actors.nemesis.records(), exits }).length > 0;
   const tickMs = process.stderr.isTTY === true ? 500 : 10_000;
-  const ticker = setInterval(() => workload.trials ?? printOutcomes(options, actors), tickMs);
+  const ticker = setInterval(() => printOutcomes(options, actors), tickMs);
   let end = (): void => undefined;
   let endLoad = end;
   let exited: readonly NodeName[] = [];
@@ -79,7 +78,6 @@ export async function runUntilEnd(
     isOver,
     onProgress: request.onProgress,
     runCheck: cluster.runCheck,
-    trials: workload.trials && trialAccess(request, env, cluster.control),
     isGone: (node) => exited.includes(node),
     checkWarmUp: (done) => passesSoFar(options, exits).then(done),
     demandLiveness: (done) => demandOfIntactNodes({ request, env }, actors, isOver, done),

@@ -1,9 +1,11 @@
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
 import type { Workload } from "../../../../workloads/workload.ts";
+import type { Edge } from "../../../interfaces/calls.ts";
 import type { RunCheck } from "../../../interfaces/command-checks.ts";
-import type { CallControl } from "../../../interfaces/control.ts";
+import type { CallControl, Control } from "../../../interfaces/control.ts";
 import type { Clock, NodeName } from "../../../interfaces/node-env.ts";
 import type { Client, Subject } from "../../../interfaces/subject.ts";
+import type { ClassifiedExit } from "../../verdict/exits/classify-exit.ts";
 import type { PlanTerms } from "../../verdict/run-terms.ts";
 import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
 
@@ -17,16 +19,21 @@ export type ServiceProbe = {
   recover(unhealed: string | undefined): Routine<boolean>;
 };
 
-/** How an exploration reaches its application. */
+/** How an exploration reaches its application. Everything, including an open client, applies to the current boot. */
 export type TrialAccess = {
   readonly seed: number;
   readonly openClient: (replica: number, process: number) => Client;
   readonly readLedger: CallControl["readLedger"];
+  control(): Control;
+  /** Replaces the cluster by a healthy one with empty data. Returns why that failed. Calls then fail until a boot succeeds. */
+  bootAgain(): Routine<string | undefined>;
+  /** The exits of all boots so far, on the clock of the history. */
+  exits(): readonly ClassifiedExit[];
+  /** Call before and after each fault. `killed` are the nodes that it will kill, and the fault lasts until they have started. */
+  duringFault(edge: Edge, isActive: boolean, killed?: readonly NodeName[]): void;
 };
 
 export type StagesOptions = {
-  /** Present if the workload has `trials`. */
-  readonly trials?: TrialAccess | undefined;
   readonly actors: ClientsAndNemesis;
   readonly workload: Workload;
   readonly subject: Subject;

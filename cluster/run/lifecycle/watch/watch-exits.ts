@@ -1,15 +1,15 @@
-import type { Nemesis } from "../../../../nemesis/actor/nemesis.ts";
 import type { LoadOptions } from "../../run-request.ts";
 import { type ClassifiedExit, classifyExit } from "../../verdict/exits/classify-exit.ts";
+import type { RunSoFar } from "../../verdict/exits/lacked-dependency.ts";
 
 const repeatsShown = 3;
 
 /** The exits since the last call, classified. Drivers count from the boot, so this moves each exit to the clock of the history. */
 export function takeExits(
   { request, cluster, loadNs }: LoadOptions,
-  nemesis: Nemesis,
+  faults: { records(): RunSoFar["records"]; readonly calls?: Pick<RunSoFar, "edges"> | undefined },
 ): ClassifiedExit[] {
-  const run = { ...request.terms, records: nemesis.records(), edges: nemesis.calls?.edges };
+  const run = { ...request.terms, records: faults.records(), edges: faults.calls?.edges };
   return cluster
     .unexpectedExits()
     .map((exit) => classifyExit({ ...exit, atNs: exit.atNs - loadNs }, run));

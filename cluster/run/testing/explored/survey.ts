@@ -1,6 +1,6 @@
 import { type CheckResult, checkers, type Op } from "porcupine-ts";
 import type { Test } from "tap";
-import { Interpreter } from "../../../../nemesis/actor/interpreter.ts";
+import { Interpreter, resultOf } from "../../../../nemesis/actor/interpreter.ts";
 import { createVirtualClock } from "../../../../nemesis/testing/virtual-clock.ts";
 import { createRecorder } from "../../../../workloads/clients/recorder.ts";
 import { runLines } from "../../../../workloads/clients/run-lines.ts";
@@ -61,6 +61,10 @@ export function exploreGenerated(
     isOver: () => false,
     onProgress: null,
     readLedger: undefined,
+    control: () => ({}) as ReturnType<ExploreOptions["control"]>,
+    bootAgain: () => resultOf((done) => done("it cannot boot again")),
+    exits: () => [],
+    duringFault: () => undefined,
     runCheck: (_node, _run, done) => done({ output: `${application.jobs}` }),
     openClient: (replica) => ({
       invoke: (invocation, done) => application.serve(invocation, replica, done),

@@ -4,9 +4,14 @@ import type { Exit } from "../../../interfaces/exits.ts";
 import { labelOf } from "../../../interfaces/topology.ts";
 import type { PlanTerms } from "../run-terms.ts";
 
+export type FaultSoFar = Pick<
+  FaultRecord,
+  "fault" | "effect" | "situation" | "injectedAt" | "healBeganAt" | "healedAt" | "healed"
+>;
+
 /** What a run knows at the time of an exit. */
 export type RunSoFar = Pick<PlanTerms, "topology" | "recoveryMs"> & {
-  readonly records: readonly FaultRecord[];
+  readonly records: readonly FaultSoFar[];
   /** The calls between the services of an application. */
   readonly edges?: readonly Edge[] | undefined;
 };
@@ -44,7 +49,7 @@ export function lackedDependency(
     const down = [...(effect.down ?? []), ...(effect.paused ?? [])].filter((one) => one !== node);
     if (excused === undefined || (injectedAt ?? Infinity) > atNs || healed === false) return false;
     // The next fault may give the node another reason to exit.
-    const isNext = (one: FaultRecord): boolean =>
+    const isNext = (one: FaultSoFar): boolean =>
       Number(one.injectedAt) > Number(healedAt) && Number(one.injectedAt) <= atNs;
     if (healed && (atNs > Number(healedAt) + afterHealNs || records.some(isNext))) return false;
     // Faults that are healed together, such as its own kill, do not count.

@@ -5,14 +5,11 @@ import { Explorer } from "../../../../../workloads/clients/application/explore/e
 import type { Snapshot } from "../../../../../workloads/clients/application/explore/snapshots.ts";
 import { TrialValues } from "../../../../../workloads/clients/application/explore/trial-values.ts";
 import type { CommandRecord } from "../../../../../workloads/clients/run-lines.ts";
-import type { Control } from "../../../../interfaces/control.ts";
-import type { ClientEnv } from "../../../../interfaces/node-env.ts";
 import { drainDefaultMs } from "../../../../interfaces/timeouts.ts";
 import { Deadline } from "../../../../interfaces/utilities/deadline.ts";
 import { rowsIn } from "../../../../system-files/application/find.ts";
 import { secretKey } from "../../../../system-files/archive/redact.ts";
 import { tokenName } from "../../../../system-files/system-secrets.ts";
-import type { RunRequest } from "../../../run-request.ts";
 import { describeCommand, holds } from "../../../verdict/checks/check-commands.ts";
 import type { StagesOptions, TrialAccess } from "../stages-options.ts";
 import { type DrainOptions, runAll } from "./drain.ts";
@@ -24,33 +21,6 @@ export type ExploreOptions = DrainOptions &
   };
 
 const pollMs = 100;
-/** A call may have to sign up and log in first, and a timeout would only leave its trial undecided. */
-const timeoutMinMs = 10_000;
-
-/** Trials use the replicas of the first entry service, because another service may not know its objects. */
-export function trialAccess(
-  { subject, model, seed, workload, terms }: RunRequest,
-  env: ClientEnv,
-  control: Control,
-): TrialAccess {
-  const { entry = control.nodes, roles = {} } = terms.topology;
-  const nodes = Object.values(roles).find((all) => all.includes(entry[0] ?? "")) ?? entry;
-  const timeoutMs = Math.max(workload.timeoutMs, timeoutMinMs);
-  return {
-    seed,
-    openClient: (thread, process) =>
-      subject.openClient(model, {
-        env,
-        nodes,
-        thread,
-        process,
-        timeoutMs,
-        route: "pinned",
-        seed: "",
-      }),
-    readLedger: control.calls?.readLedger,
-  };
-}
 
 /** The only stage of an exploration. It replaces the warm-up, the load and the final checks. */
 export function* explore(options: ExploreOptions): Routine {

@@ -1,0 +1,149 @@
+import { join } from "node:path";
+import { messageOf } from "porcupine-ts";
+import { pinnedNodes } from "../../../workloads/groups-and-phases.ts";
+import type { BootOptions, Cluster, Driver } from "../../interfaces/control.ts";
+import type { ClientEnv } from "../../interfaces/node-env.ts";
+import { nodeNames } from "../../interfaces/topology.ts";
+import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
+import { followsLogs } from "../planning/triggers.ts";
+import type { RunRequest } from "../run-request.ts";
+import type { ClassifiedExit } from "../verdict/exits/classify-exit.ts";
+import { appendFiles } from "./saved/append-files.ts";
+import { saveStarts } from "./saved/saved-starts.ts";
+import { untilHealthy } from "./stages/await-health.ts";
+import { whileAllLive } from "./stages/ended-early.ts";
+
+export type Boot = { readonly cluster: Cluster; readonly env: ClientEnv };
+
+/** The clusters of a run, one at a time. Only an exploration boots more than once. All their clocks count from the first boot. */
+export class Boots {
+  readonly originNs: number = Number(process.hrtime.bigint());
+  /** Undefined while no cluster exists. */
+  current: Boot | undefined;
+  readonly #request: RunRequest;
+  readonly #driver: Driver;
+  readonly #problems = new Set<string>();
+  #count = 0;
+
+  constructor(request: RunRequest, driver: Driver) {
+    this.#request = request;
+    this.#driver = driver;
+  }
+
+  /** Replaces the current cluster by one with empty data. */
+  async boot(changes: Partial<BootOptions> = {}): Promise<Boot> {
+    const [request, { originNs }] = [this.#request, this];
+    const { subject, workload } = request;
+    await this.collect();
+    await this.#remove();
+    this.#count += 1;
+    const cluster = await this.#savingFiles((runDir) =>
+      this.#driver.boot({
+        run: request.run,
+        subject: subject.name,
+        nodes: nodeNames(workload.nodes, subject),
+        deployment: subject.deployment,
+        timeouts: subject.timeouts,
+        ready: subject.ready,
+        options: workload.options,
+        // Client bugs are planted where the client is opened.
+        ...(request.bug?.openClient === null && { bug: request.bug }),
+        runDir,
+        needs: request.needs,
+        zoning: request.terms.topology,
+        followsLogs: followsLogs(workload),
+        originNs,
+        seed: request.seed,
+        onProgress: this.#onProgress,
+        signal: request.drainSignal,
+        ...changes,
+      }),
+    );
+    const logFolder = join(request.runDir, "logs");
+    const env = { ...accessOf(cluster), clock: createHostClock(originNs), logFolder };
+    this.current = { cluster, env };
+    return this.current;
+  }
+
+  /** Waits for health, runs the preflight check and starts the clients. Resolves with the crashes of a built-in subject. */
+  async prepare({ cluster, env }: Boot): Promise<readonly ClassifiedExit[]> {
+    const { subject, workload, drainSignal: signal } = this.#request;
+    const [{ runPreflight, leaderFrom }, { nodes }] = [subject, cluster.control];
+    this.#onProgress(`waiting for all nodes to respond${leaderFrom ? " and for a leader" : ""}`);
+    const exits = await untilHealthy({ cluster, subject, env, signal });
+    if (exits.length === 0 && runPreflight !== undefined) {
+      this.#onProgress("preflight check: running each operation once");
+      await whileAllLive(cluster, signal, (live) => runPreflight(env, nodes, live));
+      await whileAllLive(cluster, signal, async (live) => {
+        // Ending the clients also ends the wait for a program that starts slowly.
+        const end = (): void => subject.endClients?.(env);
+        live.addEventListener("abort", end, { once: true });
+        try {
+          await subject.startClients?.(env, nodes, workload.clients, pinnedNodes(workload));
+        } finally {
+          live.removeEventListener("abort", end);
+        }
+      });
+    }
+    await cluster.syncDisks?.();
+    return exits;
+  }
+
+  /** Ends the clients of the current cluster, and saves its files. */
+  async collect(): Promise<void> {
+    if (this.current === undefined) return;
+    const [{ cluster, env }, { runDir, subject }] = [this.current, this.#request];
+    subject.endClients?.(env);
+    this.#onProgress("collecting logs and traces");
+    await this.#savingFiles((folder) => cluster.collect(folder));
+    // A full disk must not keep the cluster from being removed.
+    await saveStarts(runDir, cluster.starts ?? [], subject.source?.variables).catch(
+      () => undefined,
+    );
+  }
+
+  /** Removes the current cluster, or leaves it running if requested. The errors of all boots are returned, never thrown. */
+  async end(isFound: boolean): Promise<string[]> {
+    const { keep, abortSignal, onKept } = this.#request;
+    const isKept = keep === "always" || (keep === "failed" && isFound);
+    if (isKept && !abortSignal.aborted && this.current !== undefined) {
+      try {
+        onKept?.(await this.current.cluster.keep());
+        return [...this.#problems];
+      } catch (error) {
+        this.#problems.add(`the cluster could not be left running: ${messageOf(error)}`);
+      }
+    }
+    await this.#remove();
+    return [...this.#problems];
+  }
+
+  async #remove(): Promise<void> {
+    if (this.current === undefined) return;
+    const { cluster } = this.current;
+    this.current = undefined;
+    this.#onProgress("removing the cluster");
+    await cluster
+      .down()
+      .catch((error) => this.#problems.add(`cleanup failed: ${messageOf(error)}`));
+  }
+
+  /** A driver overwrites its files, so a later boot writes to a folder of its own. */
+  #savingFiles<Result>(save: (folder: string) => Promise<Result>): Promise<Result> {
+    const { runDir } = this.#request;
+    if (this.#count === 1) return save(runDir);
+    const folder = join(runDir, `boot-${this.#count}`);
+    return save(folder).finally(() => appendFiles(folder, runDir, this.#count));
+  }
+
+  /** The steps of later boots would only repeat those of the first. */
+  readonly #onProgress = (line: string): void => {
+    if (this.#count === 1) this.#request.onProgress(line);
+  };
+}
+
+function accessOf(cluster: Cluster): Omit<ClientEnv, "clock"> {
+  const { requester, addresses, clientLauncher, programEnv, probeProcess, hasLeaderLabels } =
+    cluster;
+  return { requester, addresses, clientLauncher, programEnv, probeProcess, hasLeaderLabels };
+}
