@@ -1,0 +1,32 @@
+import { createHash } from "node:crypto";
+
+export function shortHash(source: string | Buffer): string {
+  return createHash("sha1").update(source).digest("hex").slice(0, 4);
+}
+
+export function clip(text: string, lengthMax = 200): string {
+  // The copy lets go of the long string, which a slice would keep alive in the log.
+  return Buffer.from(
+    text.length > lengthMax ? `${text.slice(0, lengthMax - 1)}…` : text,
+  ).toString();
+}
+
+/** A long name ends in a hash, so that it stays distinct. */
+export function shortName(name: string): string {
+  return name.length > 80 ? `${clip(name, 75)} ${shortHash(name)}` : name;
+}
+
+/** Keeps the segments of a path or a key that a programmer probably wrote, and replaces the others by `{id}`. */
+export function shapeOf(path: string): string {
+  return path.slice(0, 1000).replace(/[^/:|{}]+/g, (segment, at: number) => {
+    const isLast = at + segment.length === path.length;
+    if (!isLast && /^(v\d((alpha|beta)\d?)?|oauth2)$/.test(segment)) return segment;
+    // A random token can have word-like pieces, so one odd piece replaces the whole segment.
+    return segment.split(/[-_.]/).every(isWord) ? segment : "{id}";
+  });
+}
+
+function isWord(piece: string): boolean {
+  if (piece.length > 30 || /^[a-f]{6,}$|[a-z]{19}|[^aeiouyA-Z]{7}/.test(piece)) return false;
+  return /^(([a-z]|[A-Z][a-z])[a-z]+([A-Z][a-z]{2,}|By|Id|In|Of|To|Up)*|[a-z]?)$/.test(piece);
+}

@@ -1,0 +1,101 @@
+import { clip, shortHash } from "./shapes.ts";
+import { type Dialect, templatesOf } from "./sql-template.ts";
+
+type Role = "begin" | "commit" | "rollback" | "savepoint" | "upkeep" | "read" | "write" | "schema";
+
+export type Statement = {
+  /** The verb and the table, such as `UPDATE user`. */
+  readonly label: string;
+  readonly name: string;
+  readonly text: string;
+  readonly role: Role;
+  /** Which rows it locks until the end of its transaction. */
+  readonly locks?: "new" | "existing" | undefined;
+  /** It gives up or moves on at a locked row, so it cannot deadlock. */
+  readonly neverWaits?: boolean;
+};
+
+/** Stands for a prepared statement whose text the proxy did not see. */
+export const unknownStatement: Statement = {
+  label: "EXECUTE",
+  name: "EXECUTE",
+  text: "EXECUTE ?",
+  role: "write",
+};
+
+/** The first match wins. */
+const roles: readonly (readonly [RegExp, Role])[] = [
+  [/^(savepoint|release|rollback (\w+ )?to)\b/i, "savepoint"],
+  [/^(begin(?! not atomic)|start transaction|xa (start|begin))\b/i, "begin"],
+  [/^(commit(?! prepared)|end|xa commit)\b/i, "commit"],
+  [/^(rollback|abort|xa rollback)\b/i, "rollback"],
+  [
+    /^(set(?! statement )|reset|discard|deallocate|prepare|close|use|(un)?listen|show|unlock)\b/i,
+    "upkeep",
+  ],
+  [/^(create|alter|drop|truncate|rename|grant|revoke)\b/i, "schema"],
+  [/^(explain|desc|describe|declare|fetch|move|lock|copy .* to stdout)\b/i, "read"],
+];
+
+const identifier = '([\\p{L}\\w$?."`-]+)';
+const modifiers = "(?:(?:only|ignore|low_priority|high_priority|delayed|quick) )*";
+const change = new RegExp(
+  `(?:^|[()] ?)(insert|replace|merge|update|delete) ${modifiers}(?:into |from )?${modifiers}${identifier}`,
+  "iu",
+);
+const source = new RegExp(`\\bfrom (?:only )?${identifier}(\\()?`, "iu");
+const target = new RegExp(
+  `\\b(?:tables?|index|view|sequence|schema|database|type|function|trigger|extension|call|copy|execute|truncate(?! table)) (?:concurrently )?(?:if (?:not )?exists )?${identifier}`,
+  "iu",
+);
+const harmlessFunction =
+  /^(pg_(?!notify)\w+|current_\w+|jsonb?_\w+|to_\w+|\w+_lock|version|now|database|schema|user|found_rows|last_insert_id|connection_id|(last|curr|next)val|set_config|clock_timestamp|generate_series|unnest|count|min|max|sum|coalesce|concat|convert_tz|cast|extract|exists|array|any|in|as|select|values|sleep)$/i;
+
+export function statementsOf(sql: string, dialect: Dialect): Statement[] {
+  const templates = templatesOf(sql, dialect);
+  // The semicolons in the body of a routine separate no statements.
+  const isRoutine = /^(create\b.*\bbegin|begin not atomic)\b/i.test(templates[0] ?? "");
+  return (isRoutine ? [templates.join("; ")] : templates).map(describe);
+}
+
+function describe(template: string): Statement {
+  const { role, verb, table = "", locks } = classify(template);
+  const shortTable = table.replace(/["`]/g, "").split(".").at(-1);
+  const label = clip(`${verb.toUpperCase()} ${shortTable}`.trim(), 70);
+  const isBoundary = role === "begin" || role === "commit" || role === "rollback";
+  return {
+    label,
+    name: isBoundary ? role.toUpperCase() : `${label} ${shortHash(template)}`,
+    text: clip(template),
+    role,
+    locks,
+    neverWaits: /\b(skip locked|nowait)\b/i.test(template),
+  };
+}
+
+function classify(
+  template: string,
+): Pick<Statement, "role" | "locks"> & { verb: string; table?: string | undefined } {
+  const verb = /[a-z]+/i.exec(template)?.[0] ?? "SQL";
+  const role = roles.find(([pattern]) => pattern.test(template))?.[1];
+  if (role !== undefined)
+    return { role, verb, table: role === "upkeep" ? undefined : target.exec(template)?.[1] };
+  const [, changeVerb, changed] = change.exec(template) ?? [];
+  if (changeVerb !== undefined) {
+    const isNew = /^insert$/i.test(changeVerb) && !/ on (conflict|duplicate)\b/i.test(template);
+    return { role: "write", verb: changeVerb, table: changed, locks: isNew ? "new" : "existing" };
+  }
+  if (!/^(select|with|values|table)$/i.test(verb))
+    return { role: "write", verb, table: target.exec(template)?.[1] };
+  const [, table, parenthesis] =
+    source.exec(template.replace(/\bextract ?\(\w+ from/gi, "(")) ?? [];
+  if (table !== undefined && parenthesis === undefined) {
+    const isLocking = /\b(for (no key |key )?(update|share)|lock in share mode)\b/i.test(template);
+    return { role: "read", verb: "SELECT", table, locks: isLocking ? "existing" : undefined };
+  }
+  // A query that only calls a function of the application may write.
+  const called = [...template.matchAll(/\b(\w+)["`]?\(/g)].map(([, name = ""]) => name);
+  const custom = called.find((name) => !harmlessFunction.test(name));
+  if (custom !== undefined) return { role: "write", verb: "SELECT", table: custom };
+  return { role: called.length > 0 ? "read" : "upkeep", verb: "SELECT", table: called[0] };
+}

@@ -1,0 +1,28 @@
+/** What the connections to one destination have shown about its need for TLS. */
+export type TlsPolicy = { isRequired: boolean; toleratedFailures: number };
+
+/** A client that prefers TLS sends the same bytes as one that requires it. Only declining tells them apart. */
+export class TlsAttempt {
+  readonly #policy: TlsPolicy;
+  #isPending = false;
+
+  constructor(policy: TlsPolicy) {
+    this.#policy = policy;
+  }
+
+  /** Returns false if TLS must pass instead. */
+  decline(): boolean {
+    this.#isPending = !this.#policy.isRequired;
+    return this.#isPending;
+  }
+
+  /** Reports how the peers took plain text. Only the first report after `decline` counts. */
+  settle(plainText: "accepted" | "refused" | "unknown"): void {
+    if (!this.#isPending) return;
+    this.#isPending = false;
+    // Once plain text has worked, a single failure is more likely a caller that was killed during its login.
+    if (plainText === "accepted") this.#policy.toleratedFailures = 1;
+    if (plainText === "refused" && this.#policy.toleratedFailures-- <= 0)
+      this.#policy.isRequired = true;
+  }
+}
