@@ -10,6 +10,7 @@ import type { Subject } from "../interfaces/subject.ts";
 import { nodeNames } from "../interfaces/topology.ts";
 import { loadRegistries } from "../registry/registry.ts";
 import type { Registries } from "../run/planning/plan-run.ts";
+import { trialNeeds } from "../interfaces/exploration.ts";
 import { capabilitiesOf } from "../run/planning/supported-faults.ts";
 import type { RunWatcher, Testbed } from "../run/prepare/prepare-run.ts";
 import type { AnyDriver } from "../run/run-request.ts";
@@ -226,22 +227,26 @@ const ofBuiltInSearch = [
  */
 export async function onThisMachine(
   driver: AnyDriver,
-  workloads: readonly Pick<Workload, "nemesis" | "subject" | "search">[],
+  workloads: readonly Pick<Workload, "nemesis" | "subject" | "search" | "trials">[],
   options: Pick<Registries, "faults" | "subjects"> &
     Parameters<NonNullable<Driver["onThisMachine"]>>[1],
 ): Promise<AnyDriver> {
   if (!("onThisMachine" in driver)) return driver;
   const { faults, subjects } = options;
-  const needs = [...new Set(workloads)].flatMap(({ nemesis, subject, search }): MachineNeed[] => {
-    const own = capabilitiesOf(nemesis, { driver, faults });
-    const system = subjects.get(subject);
-    // The workload of a built-in system's search is an example for the simulator.
-    if (search && system?.search) for (const need of ofBuiltInSearch) own.add(need);
-    if (system?.topology(nodeNames(system.nodesDefault), {}).zoneLatencyMs) own.add("shape-links");
-    // Planning adds needs for searches and applications, so the agent's admission is always checked.
-    if (system?.deployment.kind === "kubernetes") own.add("kill");
-    const isForeign = system?.deployment.kind === "containers";
-    return [...own, ...(isForeign && own.has("clock") ? (["foreign-clock"] as const) : [])];
-  });
+  const needs = [...new Set(workloads)].flatMap(
+    ({ nemesis, subject, search, trials }): MachineNeed[] => {
+      const own = capabilitiesOf(nemesis, { driver, faults });
+      for (const need of trialNeeds(trials)) own.add(need);
+      const system = subjects.get(subject);
+      // The workload of a built-in system's search is an example for the simulator.
+      if (search && system?.search) for (const need of ofBuiltInSearch) own.add(need);
+      if (system?.topology(nodeNames(system.nodesDefault), {}).zoneLatencyMs)
+        own.add("shape-links");
+      // Planning adds needs for searches and applications, so the agent's admission is always checked.
+      if (system?.deployment.kind === "kubernetes") own.add("kill");
+      const isForeign = system?.deployment.kind === "containers";
+      return [...own, ...(isForeign && own.has("clock") ? (["foreign-clock"] as const) : [])];
+    },
+  );
   return { ...(await driver.onThisMachine(new Set(needs), options)), access: driver.access };
 }

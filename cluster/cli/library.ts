@@ -106,14 +106,20 @@ export type ExploreOptions = Omit<
   readonly only?: readonly string[];
   /** Sends each race in sequence, so that any finding is a false alarm. */
   readonly serial?: boolean;
+  /** False: tries only races, without a proxy that reads and fails the calls between services. */
+  readonly calls?: boolean;
 };
 
 /** Looks for races in the application of a system file, and writes a report. Its result and its errors are those of `run`. */
 export function explore(
   system: string,
-  { budget, only, serial, ...options }: ExploreOptions = {},
+  { budget, only, serial, calls, ...options }: ExploreOptions = {},
 ): Promise<RunOutcome> {
-  const trials = { ...(only && { only }), ...(serial && { serial }) };
+  const trials = {
+    ...(only && { only }),
+    ...(serial && { serial }),
+    ...(calls === false && { calls }),
+  };
   const flags = { ...options, trials, ...(budget !== undefined && { duration: budget }) };
   return run(system, flags);
 }

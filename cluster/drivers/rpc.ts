@@ -7,6 +7,8 @@ export type RpcRequest<Command> = { readonly id: number; readonly command: Comma
 export type Answer = { readonly id: number; readonly value?: unknown; readonly error?: string };
 
 const answerWithinMs = scaled(20_000);
+/** The longest delay of a timer, for a command that waits for an event. */
+export const unlimitedMs: number = 2 ** 31 - 1;
 
 export type RpcClient<Command> = {
   /** Rejects if the command fails, the other process is gone, or it does not respond in time (default: 20 s). */

@@ -59,6 +59,8 @@ const realCapabilities = [
   "exec",
   // Observing the calls between services, and faults on them.
   "calls",
+  // Reading those calls in a proxy, and failing one of them.
+  "named-calls",
   // Deleting or evicting a pod.
   "replace-pod",
   // Cutting a pod off from the Kubernetes API server.
@@ -303,6 +305,9 @@ export type Cluster = {
   down(): Promise<void>;
 };
 
+/** Acts on an application while it boots. `kill` and `start` also accept the name of a job. */
+export type EarlyControl = Pick<Control, "kill" | "start"> & { readonly proxy: CallProxy };
+
 export type BootOptions = {
   readonly deployment: RealDeployment;
   /** The bug that is planted in a program. */
@@ -331,6 +336,8 @@ export type BootOptions = {
   /** The limits of the system file; absent: the defaults. */
   readonly timeouts?: Timeouts | undefined;
   readonly ready?: ReadyProbes | undefined;
+  /** Docker awaits this before any program starts, and then reads the calls of jobs too. It needs `named-calls`. */
+  readonly beforeStart?: ((early: EarlyControl) => Promise<void>) | undefined;
   /** Aborted on Ctrl-C: boot stops and cleans up. */
   readonly signal: AbortSignal;
 };

@@ -32,4 +32,11 @@ export type ExploreSpec = {
   readonly only?: readonly string[] | undefined;
   /** Sends the calls of each race one after the other, so that any finding is a false alarm. */
   readonly serial?: boolean | undefined;
+  /** False: no proxy reads the calls between services, so no trial has a fault. */
+  readonly calls?: boolean | undefined;
 };
+
+/** The capabilities that trials use if the driver has them. */
+export function trialNeeds(trials: ExploreSpec | null | undefined): ("named-calls" | "kill")[] {
+  return !trials || trials.serial || trials.calls === false ? [] : ["named-calls", "kill"];
+}

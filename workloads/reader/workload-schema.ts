@@ -46,12 +46,17 @@ export const afterKeys: KeySchemas = {
   ),
 };
 
-const trialsSchema = mapping("a mapping with only or serial", {
+const trialsSchema = mapping("a mapping with only, serial or calls", {
   only: key(
     { title: "a list of names", type: "array", items: { type: "string" } },
     "The pairs to try, or operations whose pairs to try. Default: all.",
   ),
   serial: key(boolean, "Whether the calls of each race are sent one after the other.", false),
+  calls: key(
+    boolean,
+    "Whether a proxy reads the calls between services, so that trials can fail them.",
+    true,
+  ),
 });
 
 const isSearch = { required: ["search"], properties: { search: { const: true } } };

@@ -36,6 +36,7 @@ const faults: Readonly<Partial<Record<MachineNeed, readonly [name: string, advic
   pause: ["pause", "Docker needs the cgroup freezer. Check that `docker pause` works."],
   cut: ["cut links", "The Docker host's kernel needs iptables or nftables."],
   "shape-links": ["slow, lossy links", "The Docker host's kernel needs iptables with NFQUEUE."],
+  "named-calls": ["named calls", "The Docker host's kernel needs iptables with NFQUEUE and DNAT."],
   clock: ["clock", clockAdvice],
   "foreign-clock": ["clock of a system file", clockAdvice],
   "lose-messages": [

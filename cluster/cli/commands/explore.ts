@@ -10,7 +10,12 @@ import { addOutputFlags, type OutputFlags } from "../terminal/output.ts";
 import { runCommand } from "./run.ts";
 
 type ExploreFlags = RunFlags &
-  OutputFlags & { readonly budget?: string; readonly only?: string; readonly serial?: true };
+  OutputFlags & {
+    readonly budget?: string;
+    readonly only?: string;
+    readonly serial?: true;
+    readonly calls: boolean;
+  };
 
 export function declareExplore(command: Command): void {
   command
@@ -22,6 +27,10 @@ export function declareExplore(command: Command): void {
     )
     .option("--serial", "send each race in sequence, so that any finding is a false alarm")
     .option(
+      "--no-calls",
+      "try only races, without a proxy that reads and fails the calls between services",
+    )
+    .option(
       "--seed <number>",
       "the seed for the order of the pairs, the arguments and the offsets (default: random)",
     )
@@ -31,12 +40,13 @@ export function declareExplore(command: Command): void {
     .option("--out <folder>", `the output folder (default: ${runsFolder()}/RUN)`)
     .option("--keep", "leave the application running; `whitewater clean RUN` removes it")
     .addHelpText("after", "\nExample:\n  whitewater explore system.yaml --budget 3m")
-    .action(async (system: string, { budget, only, serial, ...flags }: ExploreFlags) => {
+    .action(async (system: string, { budget, only, serial, calls, ...flags }: ExploreFlags) => {
       if (budget !== undefined && !durationIn(budget))
         throw new InputError(`--budget: expected a time such as 90s or 10m, got ${budget}`);
       const trials = {
         ...(only !== undefined && { only: only.split(",") }),
         ...(serial && { serial }),
+        ...(!calls && { calls }),
       };
       process.exitCode = await runCommand(system, { ...flags, duration: budget, trials });
     });

@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { createTurns } from "../in-turn.ts";
 import { readTail } from "../read-tail.ts";
-import { serveLines } from "../rpc.ts";
+import { serveLines, unlimitedMs } from "../rpc.ts";
 import { type AgentCalls, type AgentCommand, agentPort, podFiles } from "./agent-protocol.ts";
 import { askStandIn } from "./ask-stand-in.ts";
 import { listenForBeacons, reach, receiveBeacons, sendBeacons } from "./beacons.ts";
@@ -15,6 +15,7 @@ import { countCalls, watchCalls } from "./count-calls.ts";
 import { requireFirewall, setDropped, setMuted, setSevered } from "./drop-packets.ts";
 import { isolate } from "./isolate.ts";
 import { pinNeighbours } from "./pin-neighbours.ts";
+import { askProxy, runProxy } from "./redirect/proxy-child.ts";
 import {
   countsOf,
   requireShaping,
@@ -68,6 +69,12 @@ const calls: AgentCalls = {
     ),
   trapped: ({ sources, trap }) =>
     "status" in trap ? askStandIn("probe", { sources }) : probeTrap(sources, trap),
+  runProxy,
+  openProxy: askProxy("openProxy"),
+  addCallees: askProxy("addCallees"),
+  firstCall: askProxy("firstCall", unlimitedMs),
+  takeLog: askProxy("takeLog"),
+  aim: askProxy("aim"),
   ledger: () => askStandIn("ledger"),
   beacon: sendBeacons,
   hear: receiveBeacons,

@@ -1,11 +1,25 @@
 import type { Failure, Trap, TrapState } from "../../interfaces/calls.ts";
 import type { Counters } from "../../interfaces/counters.ts";
 import type { LinkShape } from "../../interfaces/link-shape.ts";
+import type { Aim, CallLog } from "../../interfaces/named-calls.ts";
 import type { Address } from "../../interfaces/node-env.ts";
 import type { Ledger } from "../../interfaces/stand-ins.ts";
 
+/** The calls that an agent passes to its call proxy, after `runProxy`. */
+export type ProxyCalls = {
+  openProxy(args: Readonly<Record<string, never>>): Promise<void>;
+  /** Redirects new connections to any port of these services. */
+  addCallees(args: { readonly byAddress: Readonly<Record<string, string>> }): Promise<void>;
+  /** Resolves when the pod first connects to a callee. */
+  firstCall(args: Readonly<Record<string, never>>): Promise<void>;
+  takeLog(args: Readonly<Record<string, never>>): Promise<CallLog>;
+  aim(args: { readonly aim: Aim; readonly isArmed: boolean }): Promise<void>;
+};
+
+export type ProxyCommand = { readonly kind: keyof ProxyCalls; readonly args: unknown };
+
 /** The calls that a pod's agent supports. */
-export type AgentCalls = {
+export type AgentCalls = ProxyCalls & {
   /** Resolves once the agent is ready. Rejects if dropping or delaying packets is required but does not work. */
   hello(args: {
     readonly wantsFirewall: boolean;
@@ -44,6 +58,8 @@ export type AgentCalls = {
   calls(args: Readonly<Record<string, never>>): Promise<Record<string, number>>;
   trap(args: TrapArgs & { readonly isSet: boolean }): Promise<void>;
   trapped(args: TrapArgs): Promise<TrapState>;
+  /** Starts the call proxy from its bundled code. Resolves only if it exits, with a clause that says how. */
+  runProxy(args: Readonly<Record<"code" | "caller" | "node", string>>): Promise<string>;
   /** What the stand-in of this pod has done. */
   ledger(args: Readonly<Record<string, never>>): Promise<Ledger>;
   /** Sends beacons to these addresses repeatedly for `forMs`. */

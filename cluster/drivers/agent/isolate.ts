@@ -8,11 +8,13 @@ import { iptables } from "./drop-packets.ts";
 const chain = "INTERNAL";
 /** Some stores find their peers by multicast or broadcast, which the host does not forward. */
 const linkLocal = "224.0.0.0/4,255.255.255.255";
+/** A packet for the call proxy still has its original interface here. */
+const redirected = "127.0.0.1";
 
 export const isolate: AgentCalls["isolate"] = async ({ subnet }) => {
   await iptables(["-N", chain]);
   // Not ACCEPT, because later rules count the calls.
-  await iptables(["-A", chain, "-d", `${subnet},${linkLocal}`, "-j", "RETURN"]);
+  await iptables(["-A", chain, "-d", `${subnet},${linkLocal},${redirected}`, "-j", "RETURN"]);
   await iptables(["-A", chain, "-m", "conntrack", "--ctdir", "REPLY", "-j", "RETURN"]);
   await iptables(["-A", chain, "-j", "REJECT", "--reject-with", "icmp-net-unreachable"]);
   await iptables(["-I", "OUTPUT", "!", "-o", "lo", "-j", chain]);

@@ -33,6 +33,7 @@ import { createNodeContainer } from "./pod/node-container.ts";
 import { type Holder, introducePeers, type Pod, type PodPlan, startHolder } from "./pod/pod.ts";
 import { createPodCalls, watchCalls } from "./pod/pod-calls.ts";
 import { createPodLinks, delayZones } from "./pod/pod-links.ts";
+import { type PodProxies, startProxies } from "./pod/pod-proxies.ts";
 import { shellOf } from "./pod/pod-shell.ts";
 import type { PodSoftware } from "./pod/pod-software.ts";
 import { programSoftware } from "./pod/program-software.ts";
@@ -46,6 +47,7 @@ const capabilities = [
   ...engineCapabilities,
   "reset-links",
   "calls",
+  "named-calls",
 ] as const;
 
 /**
@@ -170,7 +172,7 @@ async function createContainers(
   signal.throwIfAborted();
 
   const parts = { boot, pods, software, images, creation };
-  const { containers, clients, others, told } = await startPods(engine, plan, parts);
+  const { containers, clients, others, told, proxies } = await startPods(engine, plan, parts);
   const clientContainer = await startClientContainer(engine, plan, { boot, holders, images });
   const { runReady } = software;
   const podOf = new Map(pods.map((pod) => [pod.node, pod]));
@@ -179,7 +181,7 @@ async function createContainers(
     nodes: containers,
     sidecars: others,
     clockErrorNs: clock.errorNs,
-    links: linksOf(podOf, boot),
+    links: linksOf(podOf, boot, proxies),
     runCheck: (node, run, done) => runCheck(shellOf(memberOf(podOf, node)), run, signal).then(done),
     runOrder: (node, order) => software.runOrder(memberOf(podOf, node), order),
     clients: clients.addresses,
@@ -209,8 +211,13 @@ async function createContainers(
   return withMemberCommands(disks.addTo(extended, containers), boot, podOf, containers);
 }
 
-function linksOf(pods: ReadonlyMap<string, Pod>, { needs }: BootOptions): RealCluster["links"] {
-  return { ...createPodLinks(pods), ...(needs.has("calls") && { calls: createPodCalls(pods) }) };
+function linksOf(
+  pods: ReadonlyMap<string, Pod>,
+  { needs }: BootOptions,
+  proxies?: PodProxies,
+): RealCluster["links"] {
+  const calls = { ...createPodCalls(pods), ...(proxies && { proxy: proxies.control }) };
+  return { ...createPodLinks(pods), ...(needs.has("calls") && { calls }) };
 }
 
 function trackLeftOut(onProgress: BootOptions["onProgress"]) {
@@ -251,6 +258,8 @@ async function startPods(
   await delayZones(pods, boot);
   await introducePeers(pods);
   await watchCalls(pods, boot);
+  const proxies = await startProxies(pods, boot, creation);
+  const { beforeStart } = boot;
   const isRestarted = containersOf(boot)?.isRestarted === true;
   let hasEnded = false;
   const onExit = (exit: ProcessExit): void => {
@@ -272,10 +281,11 @@ async function startPods(
       images,
       limits,
       creation,
+      early: proxies && beforeStart && { proxies, beforeStart },
     }),
   ]);
   const setup = { ...boot, ...limits, clients: clients.addresses, hasNodeEnded: () => hasEnded };
-  return { containers, clients, others, told: await software.settle(pods, setup) };
+  return { containers, clients, others, proxies, told: await software.settle(pods, setup) };
 }
 
 async function softwareOf(

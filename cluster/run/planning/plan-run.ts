@@ -15,6 +15,7 @@ import { checkExploration } from "./plan-exploration.ts";
 import { type PlanFlags, repeatCommands } from "./repeat-command.ts";
 import { healsMajority, termsOf } from "./resolve-terms.ts";
 import { runId } from "./run-id.ts";
+import { trialNeeds } from "../../interfaces/exploration.ts";
 import { splitFaults, whyUnsupported } from "./supported-faults.ts";
 import { checkTriggers } from "./triggers.ts";
 import { withImage } from "./with-image.ts";
@@ -78,7 +79,10 @@ export function planRun(options: {
     checkZoneLatency(subject, driver);
     needs.add("shape-links");
   }
-  if (terms.topology.application) needs.add("calls");
+  if (terms.topology.application) {
+    const ofTrials = trialNeeds(workload.trials).filter((need) => driver.capabilities.has(need));
+    for (const need of ["calls", ...ofTrials] as const) needs.add(need);
+  }
   // The default faults of a system file and the episodes of a search were not requested by the user.
   const isChosen = registries.systemFiles?.has(resolve(file)) || workload.episodeCount;
   const isRequested = flags.nemesis !== undefined || !isChosen;

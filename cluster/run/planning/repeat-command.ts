@@ -51,6 +51,7 @@ export function repeatCommand(options: {
   }
   if (trials?.only) words.push("--only", trials.only.join(","));
   if (trials?.serial) words.push("--serial");
+  if (trials?.calls === false) words.push("--no-calls");
   // A campaign passes its flags to all runs, but `explore` lacks those about faults.
   if (flags.skipUnsupported && !trials) words.push("--skip-unsupported");
   if (flags.keepGoing && !trials) words.push("--keep-going");

@@ -38,11 +38,18 @@ const diskNeeds =
 const trials: readonly Trial[] = [
   {
     name: "slow-links",
-    covers: ["shape-links", "reset-links", "calls"],
+    covers: ["shape-links", "reset-links", "calls", "named-calls"],
     question: "whether packet delay and loss work",
     needs:
       "the Docker host's kernel needs iptables with NFQUEUE (modules xt_NFQUEUE and nfnetlink_queue), and the node image needs perl",
     run: runModule("./agent/try-shaping", ["NET_ADMIN"]),
+  },
+  {
+    name: "redirects",
+    covers: ["named-calls"],
+    question: "whether calls can be redirected to a proxy",
+    needs: "the Docker host's kernel needs iptables with NFQUEUE, DNAT and connection tracking",
+    run: runModule("./agent/redirect/trial-main", ["NET_ADMIN"]),
   },
   {
     name: "clocks",

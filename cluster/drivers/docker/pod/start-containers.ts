@@ -1,7 +1,8 @@
 import type Docker from "dockerode";
+import type { EarlyControl } from "../../../interfaces/control.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { Creation, Sidecar } from "../../real-cluster.ts";
-import { memberOf } from "../../real-control.ts";
+import { finish, memberOf } from "../../real-control.ts";
 import { nodeLabel } from "../../run-labels.ts";
 import { summarizeLog } from "../engine/container-log.ts";
 import type { Engine } from "../engine/engine.ts";
@@ -11,8 +12,11 @@ import { createDescribed } from "./create-described.ts";
 import { followContainer } from "./follow-container.ts";
 import type { NodeContainer } from "./node-container.ts";
 import { type Pod, type PodPlan, startHolder } from "./pod.ts";
+import type { PodProxies } from "./pod-proxies.ts";
 import { readLogs } from "./read-logs.ts";
 import { type Startable, type StartLimits, startInOrder, untilReached } from "./start-in-order.ts";
+
+type Early = { readonly proxies: PodProxies; beforeStart(early: EarlyControl): Promise<void> };
 
 /** Starts the nodes and the side containers in dependency order. Returns the side containers. */
 export async function startContainers(
@@ -24,15 +28,17 @@ export async function startContainers(
     images,
     limits,
     creation,
+    early,
   }: {
     readonly pods: readonly Pod[];
     readonly nodes: ReadonlyMap<NodeName, NodeContainer>;
     readonly images: SystemImages;
     readonly limits: StartLimits;
     readonly creation: Creation;
+    readonly early?: Early | undefined;
   },
 ): Promise<ReadonlyMap<string, Sidecar>> {
-  const others = await createSidecars(engine, plan, images, creation);
+  const others = await createSidecars(engine, plan, images, creation, early?.proxies);
   const own = pods.map(({ node, container }) => {
     const { start, hasCrashed, whyUnhealthy } = memberOf(nodes, node);
     return [node, { container, start, hasCrashed, whyUnhealthy }] as const;
@@ -44,6 +50,11 @@ export async function startContainers(
     return [name, { read, findFailure: () => findFailure(container) }] as const;
   });
   for (const [name, source] of [...nodes, ...sidecars]) creation.sources.set(name, source);
+  await early?.beforeStart({
+    proxy: early.proxies.control,
+    kill: (name, done) => finish(nodes.get(name)?.kill() ?? killJob(memberOf(others, name)), done),
+    start: (name, done) => finish(memberOf(all, name).start(), done),
+  });
   await startInOrder(all, plan.topology.startsAfter, { ...limits, onLeftOut: plan.onLeftOut });
   // The side services of an application are jobs, such as a migration.
   for (const [name, job] of plan.topology.services ? others : []) {
@@ -52,6 +63,14 @@ export async function startContainers(
     await untilReached(job, { ...limits, name, until: "ended", waiting: "the run" });
   }
   return new Map(sidecars);
+}
+
+/** The engine does not apply a restart policy after its own kill. */
+async function killJob({ container }: Startable): Promise<void> {
+  await container.kill().catch(async (error: unknown) => {
+    if ((await container.inspect()).State.Running) throw error;
+  });
+  await container.wait();
 }
 
 async function findFailure(container: Startable["container"]): Promise<string | null> {
@@ -75,15 +94,18 @@ async function createSidecars(
   plan: PodPlan,
   images: SystemImages,
   { watchOutput, detachers }: Creation,
+  proxies: PodProxies | undefined,
 ): Promise<ReadonlyMap<string, Startable>> {
   const { sidecars, places } = plan.topology;
   const created = sidecars.map(async ({ name, container: described, restarts }) => {
-    const isInternal = places[name]?.isInternal === true;
-    const network = isInternal ? await inHolder(engine, plan, name) : inNetwork(plan, name);
+    const hasHolder = places[name]?.isInternal === true || proxies !== undefined;
+    const network = hasHolder
+      ? await inHolder(engine, plan, name, { proxies, detachers })
+      : inNetwork(plan, name);
     const container = await createDescribed(engine, plan, {
       name: `beside-${name}`,
       // The label has it removed before its holder.
-      labels: isInternal ? { [nodeLabel]: "" } : {},
+      labels: hasHolder ? { [nodeLabel]: "" } : {},
       image: memberOf(images, name).id,
       platform: memberOf(images, name).platform,
       described: withAssertions(plan, name, described),
@@ -119,9 +141,16 @@ async function inHolder(
   engine: Engine,
   plan: PodPlan,
   name: string,
+  {
+    proxies,
+    detachers,
+  }: Pick<Creation, "detachers"> & { readonly proxies: PodProxies | undefined },
 ): Promise<Docker.ContainerCreateOptions> {
   const plain = { ...plan, publishOn: null, wantsShaping: false, turnsClocks: false };
-  const { agent, containerId } = await startHolder(engine, plain, name);
-  await agent.ask("stay", {}).finally(agent.close);
+  const holder = await startHolder(engine, plain, name);
+  const { agent, containerId } = holder;
+  detachers.push(agent.close);
+  await agent.ask("stay", {});
+  await proxies?.add(holder);
   return { HostConfig: { NetworkMode: `container:${containerId}` } };
 }

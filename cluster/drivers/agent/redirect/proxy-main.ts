@@ -1,0 +1,85 @@
+import { EventEmitter, once } from "node:events";
+import { connect } from "node:net";
+import type { OpaqueEdge } from "../../../interfaces/named-calls.ts";
+import type { Address } from "../../../interfaces/node-env.ts";
+import { createTurns } from "../../in-turn.ts";
+import { answerTo, type RpcRequest } from "../../rpc.ts";
+import type { ProxyCalls, ProxyCommand } from "../agent-protocol.ts";
+import { ProxyCore } from "../call-proxy/proxy-core.ts";
+import { openPacketQueue } from "../packet-queue.ts";
+import {
+  aliasPorts,
+  prepareRules,
+  queueNumber,
+  type Route,
+  setAlias,
+  setQueued,
+  setRedirect,
+} from "./nat-rules.ts";
+
+// The process of the call proxy. Node cannot read the original destination of a redirected connection, so each destination has
+// its own listener. Files rarely declare all ports, so the first packet to a new destination waits until its listener exists.
+// Any error ends this process, and with it the run.
+
+const [caller = "", node = ""] = process.argv.slice(2);
+const inTurn = createTurns();
+const events = new EventEmitter();
+const firstCall = once(events, "call");
+/** The service at each address. */
+const callees = new Map<string, string>();
+const routes = new Map<string, Route>();
+const aliases = new Map<string, number>();
+const unread = new Map<string, OpaqueEdge>();
+
+const keyOf = ({ host, port }: Address): string => `${host}:${port}`;
+const routesTo = (host: string): Route[] => [...routes.values()].filter((one) => one.host === host);
+
+const core = new ProxyCore({
+  caller,
+  node,
+  connect: (to) => connect(aliases.get(keyOf(to)) ?? to.port, to.host),
+});
+
+async function addRoute(to: Address): Promise<void> {
+  const callee = callees.get(to.host);
+  if (callee === undefined || routes.has(keyOf(to))) return;
+  events.emit("call");
+  const aliasPort = aliasPorts.first + routesTo(to.host).length;
+  if (aliasPort > aliasPorts.last) {
+    unread.set(callee, { caller, callee, reason: "it uses too many ports" });
+    return;
+  }
+  await setAlias({ ...to, aliasPort }, true);
+  aliases.set(keyOf(to), aliasPort);
+  const route = { ...to, aliasPort, listenerPort: await core.listen({ ...to, callee }) };
+  await setRedirect(route, true);
+  routes.set(keyOf(to), route);
+}
+
+const calls: ProxyCalls = {
+  async openProxy() {
+    const queue = await openPacketQueue(queueNumber, async ({ id, head }) => {
+      const to = { host: head.subarray(16, 20).join("."), port: head.readUInt16BE(22) };
+      await inTurn(() => addRoute(to));
+      queue.decide(id, true);
+    });
+    await prepareRules();
+  },
+  addCallees: ({ byAddress }) =>
+    inTurn(async () => {
+      const added = Object.keys(byAddress).filter((host) => !callees.has(host));
+      for (const [host, callee] of Object.entries(byAddress)) callees.set(host, callee);
+      await setQueued(added, true);
+    }),
+  firstCall: async () => void (await firstCall),
+  async takeLog() {
+    const log = core.takeLog();
+    return { ...log, opaque: [...log.opaque, ...unread.values()] };
+  },
+  aim: async ({ aim, isArmed }) => core.setAim(aim, isArmed),
+};
+
+process.on("message", async (request: RpcRequest<ProxyCommand>) => {
+  process.send?.(await answerTo(request, ({ kind, args }) => calls[kind](args as never)));
+});
+process.on("disconnect", () => process.exit(0));
