@@ -102,11 +102,18 @@ export type { ExplorationStats } from "./checkers/application/evidence/trials/co
 export { Exploration } from "./checkers/application/evidence/trials/exploration.ts";
 /** @internal */
 export {
+  causeOf,
+  type FaultMethod,
+  type FollowUp,
   hasFailed,
   type Observation,
+  type OutageLine,
+  type PlannedFault,
   type PlannedPair,
   placeholder,
   placeholdersIn,
+  resultRead,
+  type TracedCall,
   type TrialCall,
   type TrialLine,
 } from "./checkers/application/evidence/trials/lines.ts";

@@ -169,11 +169,19 @@ export type AnomalyDetail =
       readonly kind: "trial";
       readonly headline: string;
       readonly trial: number;
-      /** The pairs that do this damage to `field`. The trial belongs to the first. */
+      /** The pairs or faults that do this damage to `field`. The trial belongs to the first. */
       readonly pairs: readonly string[];
       readonly field: string;
-      /** The calls that leave the nearest legal state, such as "edit, then rename". */
-      readonly nearest: string;
+      /** The calls that leave the nearest legal state, such as "edit, then rename". An outage has no state. */
+      readonly nearest?: string;
+      /** The calls between services around a fault or a hold. `note` marks the call that it hit. */
+      readonly calls?: readonly {
+        readonly who: string;
+        readonly text: string;
+        readonly note?: string;
+      }[];
+      /** The parameters with which a schedule repeats the fault. */
+      readonly fault?: Readonly<Record<string, string | number>>;
       /** The worst differences from that state, and the number of the others. */
       readonly differences: readonly {
         readonly read: string;

@@ -3,7 +3,9 @@ import type { LookupsLine } from "../checkers/application/evidence/lookups.ts";
 import type {
   ExplorationLine,
   ExploredLine,
+  OutageLine,
   SnapshotLine,
+  SweepLine,
   TrialLine,
 } from "../checkers/application/evidence/trials/lines.ts";
 import type { Op } from "./history.ts";
@@ -32,6 +34,8 @@ export type CheckedValues = {
   readonly exploration: ExplorationLine;
   readonly trial: TrialLine;
   readonly snapshot: SnapshotLine;
+  readonly sweep: SweepLine;
+  readonly outage: OutageLine;
   readonly explored: ExploredLine;
   readonly round: Partial<Round>;
   readonly "last-round": EndOfRounds;

@@ -102,21 +102,24 @@ export type ExploreOptions = Omit<
 > & {
   /** The time for the trials, e.g. `3m`; default: `10m`. */
   readonly budget?: string;
-  /** Pairs such as `edit+rename`, or writes whose pairs to try; default: all. */
+  /** Writes, pairs such as `edit+rename`, or faults such as `pay@calls`; default: all. */
   readonly only?: readonly string[];
+  /** Fails only the calls on this edge, such as `api:db`, and sends no races. */
+  readonly edge?: string;
   /** Sends each race in sequence, so that any finding is a false alarm. */
   readonly serial?: boolean;
   /** False: tries only races, without a proxy that reads and fails the calls between services. */
   readonly calls?: boolean;
 };
 
-/** Looks for races in the application of a system file, and writes a report. Its result and its errors are those of `run`. */
+/** Sends races and fails calls in the application of a system file, and writes a report. Its result and its errors are those of `run`. */
 export function explore(
   system: string,
-  { budget, only, serial, calls, ...options }: ExploreOptions = {},
+  { budget, only, edge, serial, calls, ...options }: ExploreOptions = {},
 ): Promise<RunOutcome> {
   const trials = {
     ...(only && { only }),
+    ...(edge && { edge }),
     ...(serial && { serial }),
     ...(calls === false && { calls }),
   };

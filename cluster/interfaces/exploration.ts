@@ -11,6 +11,7 @@ export type SnapshotRead = {
   /** The operations whose results it uses, and `key`. */
   readonly needs: readonly string[];
   readonly isPaged?: boolean;
+  readonly isRequired?: boolean;
 };
 
 /** What `explore` needs to know about a system file. */
@@ -20,16 +21,29 @@ export type Explorable = {
   /** The operations that return a result. The others pass on their arguments. */
   readonly withResult: ReadonlySet<string>;
   readonly reads: readonly SnapshotRead[];
-  readonly commands: readonly Pick<CommandCheck, "name" | "nodes" | "run">[];
+  readonly commands: readonly (Pick<CommandCheck, "name" | "nodes" | "run"> & {
+    readonly isRequired: boolean;
+  })[];
   readonly ignore: readonly string[];
+  readonly accept: readonly string[];
+  /** Whether Whitewater itself logs the users in. */
+  readonly hasSessions: boolean;
   /** Whether each trial can have an account of its own. */
   readonly hasFreshUsers: boolean;
 };
 
 /** The key `trials` of a workload. */
 export type ExploreSpec = {
-  /** Names of pairs or operations. Default: all pairs. */
+  /** Names of pairs, operations or faults. Default: all. */
   readonly only?: readonly string[] | undefined;
+  /** `CALLER:CALLEE`. Only its calls get faults, and no races are sent. */
+  readonly edge?: string | undefined;
+  /** The faults that held in earlier runs, the oldest first. They go last. */
+  readonly tested?: readonly string[] | undefined;
+  /** The faults that earlier runs planned. Any others go first. */
+  readonly known?: readonly string[] | undefined;
+  /** This run's part of the pairs and operations. `index` counts from 1. */
+  readonly shard?: { readonly index: number; readonly count: number } | undefined;
   /** Sends the calls of each race one after the other, so that any finding is a false alarm. */
   readonly serial?: boolean | undefined;
   /** False: no proxy reads the calls between services, so no trial has a fault. */

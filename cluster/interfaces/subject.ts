@@ -31,6 +31,8 @@ export type Invocation = Omit<CustomFields, "rejected"> & {
   readonly isProbe?: boolean | undefined;
   /** For a lookup: sends this read of a snapshot instead. A server error is then a response too. */
   readonly observes?: Exclude<SnapshotRead["request"], "call">;
+  /** Makes an HTTP client only open the session of `user`, and return the name of that user. */
+  readonly onlyLogsIn?: boolean;
   /** Asks an HTTP client for `Completion.exchange`. */
   readonly isQuoted?: boolean;
 };

@@ -190,6 +190,11 @@ const read = mapping("a request such as GET /orders, or a mapping with http, or 
     "Instead of a request: the service in which `run` prints one line for each object.",
   ),
   run: runKey,
+  required: key(
+    boolean,
+    "Whether an entry that is missing from this list after a fault is a finding.",
+    false,
+  ),
 });
 
 export const explore: Schema = mapping("a mapping with reads or ignore", {
@@ -200,6 +205,10 @@ export const explore: Schema = mapping("a mapping with reads or ignore", {
   ignore: key(
     { title: "a list of fields", type: "array", items: text },
     "The fields that snapshots leave out, such as `version` or `owner.lastLogin`.",
+  ),
+  accept: key(
+    { title: "a list of fields", type: "array", items: text },
+    "What the application may record after a fault, such as `state=failed`, or `attempts` for any value.",
   ),
 });
 

@@ -48,7 +48,7 @@ export type EventuallyConfig = RequestConfig & {
 };
 
 export type ReadConfig = Omit<RequestConfig, "tcp"> &
-  Partial<Pick<CommandCheckConfig, "in" | "run">>;
+  Partial<Pick<CommandCheckConfig, "in" | "run">> & { readonly required?: boolean };
 export type FindConfig = ReadConfig &
   Readonly<Partial<Record<"items" | "where" | "result" | "next", string>>>;
 
@@ -177,6 +177,7 @@ export type SystemConfig = MembershipConfig & {
   readonly explore?: {
     readonly reads?: readonly (string | ReadConfig)[];
     readonly ignore?: readonly string[];
+    readonly accept?: readonly string[];
   };
   readonly standIns?: StandIns;
   readonly drained?: CommandCheckConfig | readonly CommandCheckConfig[];

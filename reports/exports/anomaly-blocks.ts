@@ -3,6 +3,7 @@ import type { Dependency } from "porcupine-ts";
 import { inShards } from "../explanation/anomaly-classes.ts";
 import type { Focus, FocusOperation } from "../explanation/anomaly-view.ts";
 import type { Argument } from "../explanation/by-checker/isolation-argument.ts";
+import { callLines } from "../explanation/by-checker/trial-view.ts";
 import type { Side } from "../explanation/core/comparison.ts";
 import { letterOf } from "../explanation/core/core-orders.ts";
 import { aboutLoggedError } from "../explanation/nodes/logged-error.ts";
@@ -77,8 +78,10 @@ export function anomalyBlocks(focus: Focus, { bands, headline, again }: Context)
 function diffBlocks({ diff }: Focus): Block[] {
   if (diff === undefined) return [];
   return [
-    paragraph(text(diff.caption)),
-    table([diff.head, ...diff.rows].map((row) => row.map(text))),
+    ...(diff.calls[0] ? [verbatim(callLines(diff.calls).join("\n"))] : []),
+    ...(diff.caption ? [paragraph(text(diff.caption))] : []),
+    ...(diff.rows[0] ? [table([diff.head, ...diff.rows].map((row) => row.map(text)))] : []),
+    ...(diff.schedule ? [paragraph(text("In a schedule: "), code(diff.schedule))] : []),
   ];
 }
 

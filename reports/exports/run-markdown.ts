@@ -1,7 +1,7 @@
 import type { PhrasingContent } from "mdast";
 import { claimMarks, type WordedClaims } from "../claims/word-claims.ts";
 import type { Focus } from "../explanation/anomaly-view.ts";
-import { explorationIn } from "../explanation/by-checker/trial-view.ts";
+import { explorationIn, tallyOf } from "../explanation/by-checker/trial-view.ts";
 import type { Evidence } from "../explanation/missing-evidence.ts";
 import { type LastWords, lastWords } from "../explanation/nodes/last-output.ts";
 import { groupBy } from "../group-by.ts";
@@ -230,11 +230,21 @@ function phaseTable(phases: ViewModel["phases"]): Block[] {
 
 /** Undefined unless the run is an exploration. */
 function pairs({ checks }: RunResult): Block[] | undefined {
-  const rows = explorationIn(checks)?.pairs.map(({ name, status, trials, differing, reason }) =>
+  const { pairs, faults = [] } = explorationIn(checks) ?? {};
+  const rows = pairs?.map(({ name, status, trials, differing, reason }) =>
     [name, status, trials, differing, reason ?? ""].map((cell) => text(short(`${cell}`))),
   );
   const head = ["pair", "status", "trials", "differing", "reason"].map(text);
-  return rows && [heading(2, text("Pairs")), table([head, ...rows])];
+  const tallies = groupBy(faults, ({ operation }) => operation).map((own) => [
+    code(own[0].operation),
+    text(`: ${tallyOf(own)}`),
+  ]);
+  return (
+    rows && [
+      ...(rows[0] ? [heading(2, text("Pairs")), table([head, ...rows])] : []),
+      ...(tallies[0] ? [heading(2, text("Faults at calls")), list(tallies)] : []),
+    ]
+  );
 }
 
 function faults(result: RunResult): Block[] {

@@ -5,6 +5,7 @@ import type { Phase } from "../operations/load-structure.ts";
 import { followAddress } from "./address/address.ts";
 import { stateOfHash } from "./address/hash.ts";
 import { AffectedCalls } from "./application/affected-calls.tsx";
+import { CallCoverage } from "./application/call-coverage.tsx";
 import { Pairs } from "./application/exploration.tsx";
 import { Services } from "./application/service-graph.tsx";
 import { AnomalySection } from "./core/anomaly.tsx";
@@ -89,6 +90,7 @@ export function App({ data }: { data: PageData }): VNode {
       {view.diagnosis && <DiagnosisResults diagnosis={view.diagnosis} />}
       <Claims view={view} />
       {view.hasTraffic && <TrafficSection view={view} focus={view.focuses[position]} />}
+      {explored?.faults && <CallCoverage stats={explored} />}
       {explored ? <Pairs stats={explored} /> : <Services result={result} />}
       {!explored && <Exercised result={result} />}
       <Timeline timeline={timeline} moves={moves} />

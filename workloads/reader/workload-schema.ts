@@ -49,7 +49,11 @@ export const afterKeys: KeySchemas = {
 const trialsSchema = mapping("a mapping with only, serial or calls", {
   only: key(
     { title: "a list of names", type: "array", items: { type: "string" } },
-    "The pairs to try, or operations whose pairs to try. Default: all.",
+    "The writes, pairs or faults to try. Default: all.",
+  ),
+  edge: key(
+    { title: "CALLER:CALLEE", type: "string" },
+    "Fails only the calls on this edge, and sends no races.",
   ),
   serial: key(boolean, "Whether the calls of each race are sent one after the other.", false),
   calls: key(

@@ -2,6 +2,7 @@
 // the state of some serial order, which has each acknowledged call, no rejected call, and any call with an error.
 //
 // For example, `star, unstar` leaves 0 stars and `unstar, star` leaves 1. Both at once may leave 0 or 1, but not -1.
+// The same holds for one operation with a fault at one of its calls, with the allowances in `judge-fault.ts`.
 import { plural } from "../../base/plural.ts";
 import type { Checker } from "../../contracts/checker.ts";
 import { part, type ShownResult, withParts } from "../../contracts/parts.ts";
@@ -11,21 +12,23 @@ import { checkedLines } from "../../history/nemesis-lines.ts";
 import { coverageOf, type ExplorationStats } from "./evidence/trials/coverage.ts";
 import { damageClasses } from "./evidence/trials/damage.ts";
 import { Exploration } from "./evidence/trials/exploration.ts";
+import type { Standing } from "./evidence/trials/standing.ts";
 import { trialAnomalies } from "./evidence/trials/trial-anomalies.ts";
 
 const parts = [
   part("all-operations", "the effect of every write"),
   part("all-pairs", "every pair of writes"),
+  part("all-calls", "every fault at every call"),
   part("all-reads", "every read"),
 ];
 
 export const checker: Checker = {
   name: "trials",
-  summary: "two calls at once leave a state that they also leave one at a time",
+  summary: "races and failed calls leave a state that the operations also leave one at a time",
   options: {},
   required: [],
   examinesCustom: true,
-  advice: "The report lists each pair, and the fields that were ignored",
+  advice: "The report lists each pair and each call, and the fields that were ignored",
   anomalyClasses: damageClasses,
   parts: () => parts,
   check: (ops) => withParts(check(ops), parts),
@@ -38,40 +41,66 @@ function check(ops: readonly Op[]): ShownResult {
   const comparisons = exploration.plan.pairs.map((pair) => exploration.compare(pair));
   const end = checkedLines.named(ops, "explored").at(-1)?.value;
   const stats = coverageOf({ exploration, comparisons, end, completions });
-  const anomalies = trialAnomalies(comparisons, ops);
-  const [held, broken, undecided] = ["held", "broken", "undecided"].map((status) =>
-    stats.pairs.filter((one) => one.status === status),
-  );
+  const anomalies = trialAnomalies(exploration, comparisons, ops);
+  const { pairs, faults = [], leftOut = [] } = stats;
+  const all = [...pairs, ...faults];
+  const undecided = all.find(({ status }) => status === "undecided");
   const doubt =
-    end?.doubts[0] ?? (undecided?.[0] && `${undecided[0].name}: ${undecided[0].reason}`);
+    end?.doubts[0] ??
+    exploration.outages.doubt() ??
+    (undecided && `${undecided.name}: ${undecided.reason}`);
   const result = { anomalies, stats: { ...stats, ...(doubt && { doubt }) } };
-  const total = plural(stats.pairs.length, "pair");
+  const shareOf = (wanted: Standing["status"]) =>
+    Object.entries({ pair: pairs, fault: faults })
+      .filter(([, some]) => some.length > 0)
+      .map(
+        ([noun, some]) =>
+          `${some.filter(({ status }) => status === wanted).length} of ${plural(some.length, noun)}`,
+      )
+      .join(" and ");
   if (anomalies[0]) {
-    const summary = `${broken?.length} of ${total} did damage: ${anomalies[0].reason}`;
+    const summary = `${shareOf("broken")} did damage: ${anomalies[0].reason}`;
     return { ...result, verdict: "invalid", summary };
   }
   if (doubt !== undefined) return { ...result, verdict: "unknown", summary: doubt };
-  if (!held?.length) {
-    const why = stats.pairs[0]?.reason ?? "the history has no trials";
-    return { ...result, verdict: "vacuous", summary: `no pair was tested, because ${why}` };
+  if (!all.some(({ status }) => status === "held")) {
+    const why = all[0]?.reason ?? leftOut[0] ?? "the history has no trials";
+    return { ...result, verdict: "vacuous", summary: `nothing was tested, because ${why}` };
   }
   if (end === undefined)
     return { ...result, verdict: "unknown", summary: "the run ended before its last snapshots" };
-  const summary = `${held.length} of ${total} held in ${plural(stats.trials, "trial")} with ${plural(stats.controls, "control")}`;
+  const summary = `${shareOf("held")} held in ${plural(stats.trials, "trial")} with ${plural(stats.controls, "control")}`;
   return { ...result, verdict: "valid", summary, shown: witnessesIn(stats) };
 }
 
-function witnessesIn({ operations, pairs, ignored, trials }: ExplorationStats) {
+function witnessesIn({
+  operations,
+  pairs,
+  faults = [],
+  leftOut = [],
+  ignored,
+  trials,
+}: ExplorationStats) {
   const names = Object.keys(operations);
   const unseen = names.filter((f) => operations[f] !== "observed");
-  const untested = pairs.filter(({ status }) => status === "untested");
   return {
     "all-operations": unseen[0]
       ? `no snapshot showed an effect of ${unseen.join(", ")}`
       : names.length,
-    "all-pairs": untested[0]
-      ? `${plural(untested.length, "pair")} not tested, such as ${untested[0].name}, because ${untested[0].reason}`
-      : pairs.length,
+    "all-pairs": whatIsUntested(pairs, "pair") ?? (pairs.length || "no race was planned"),
+    "all-calls":
+      whatIsUntested(faults, "fault") ?? leftOut[0] ?? (faults.length || "no fault was planned"),
     "all-reads": ignored.unread[0] ?? trials,
   };
+}
+
+function whatIsUntested(
+  all: readonly (Standing & { name: string })[],
+  noun: string,
+): string | undefined {
+  const untested = all.filter(({ status }) => status === "untested");
+  return (
+    untested[0] &&
+    `${plural(untested.length, noun)} not tested, such as ${untested[0].name}, because ${untested[0].reason}`
+  );
 }

@@ -13,6 +13,7 @@ type ExploreFlags = RunFlags &
   OutputFlags & {
     readonly budget?: string;
     readonly only?: string;
+    readonly edge?: string;
     readonly serial?: true;
     readonly calls: boolean;
   };
@@ -23,8 +24,9 @@ export function declareExplore(command: Command): void {
     .option("--budget <time>", "the time for the trials, without the boot (default: 10m)")
     .option(
       "--only <names>",
-      "try only these pairs, or the pairs of these writes, such as edit+rename,star",
+      "try only these writes, pairs or faults, such as star,edit+rename,pay@calls",
     )
+    .option("--edge <caller:callee>", "fail only the calls on this edge, and send no races")
     .option("--serial", "send each race in sequence, so that any finding is a false alarm")
     .option(
       "--no-calls",
@@ -40,16 +42,19 @@ export function declareExplore(command: Command): void {
     .option("--out <folder>", `the output folder (default: ${runsFolder()}/RUN)`)
     .option("--keep", "leave the application running; `whitewater clean RUN` removes it")
     .addHelpText("after", "\nExample:\n  whitewater explore system.yaml --budget 3m")
-    .action(async (system: string, { budget, only, serial, calls, ...flags }: ExploreFlags) => {
-      if (budget !== undefined && !durationIn(budget))
-        throw new InputError(`--budget: expected a time such as 90s or 10m, got ${budget}`);
-      const trials = {
-        ...(only !== undefined && { only: only.split(",") }),
-        ...(serial && { serial }),
-        ...(!calls && { calls }),
-      };
-      process.exitCode = await runCommand(system, { ...flags, duration: budget, trials });
-    });
+    .action(
+      async (system: string, { budget, only, edge, serial, calls, ...flags }: ExploreFlags) => {
+        if (budget !== undefined && !durationIn(budget))
+          throw new InputError(`--budget: expected a time such as 90s or 10m, got ${budget}`);
+        const trials = {
+          ...(only !== undefined && { only: only.split(",") }),
+          ...(edge !== undefined && { edge }),
+          ...(serial && { serial }),
+          ...(!calls && { calls }),
+        };
+        process.exitCode = await runCommand(system, { ...flags, duration: budget, trials });
+      },
+    );
   addAccessFlags(command);
   addOutputFlags(command);
 }

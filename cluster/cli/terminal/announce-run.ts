@@ -4,7 +4,11 @@ import { type ClaimLine, wordClaims } from "../../../reports/claims/word-claims.
 import { endOf, fromNode } from "../../../reports/explanation/anomaly-analysis.ts";
 import { headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
 import type { Focus } from "../../../reports/explanation/anomaly-view.ts";
-import { isOfTrials, trialFindings } from "../../../reports/explanation/by-checker/trial-view.ts";
+import {
+  callLines,
+  isOfTrials,
+  trialFindings,
+} from "../../../reports/explanation/by-checker/trial-view.ts";
 import { describeCounts } from "../../../reports/explanation/class-counts.ts";
 import type { Side } from "../../../reports/explanation/core/comparison.ts";
 import { lastWords } from "../../../reports/explanation/nodes/last-output.ts";
@@ -158,6 +162,8 @@ function printAnomaly(output: Output, focus: Focus, checks: readonly CheckerResu
   const certainty = rule?.certainty === "proven" ? "Violated" : "Likely violated";
   if (comparison !== null && rule !== null) lines.push(`${certainty} rule: ${rule.text}.`);
   for (const line of lines.filter(Boolean)) output.paragraph(line, "    ");
+  if (focus.diff?.calls[0]) output.say(["", ...callLines(focus.diff.calls)].join("\n    "));
+  if (focus.diff?.schedule) output.say(`\n    In a schedule: ${focus.diff.schedule}`);
   if (focus.details !== null) output.say(`    Details: ${truncated(focus.details, 500)}`);
   if (focus.logged !== null) output.say(["", ...logExcerpt(focus.logged)].join("\n    "));
   if (focus.suspect !== undefined) printSuspect(output, focus.suspect);

@@ -41,10 +41,16 @@ export function plainSteps(
 function trialSteps({ checks }: RunFiles["result"]): string[] {
   const [found] = trialFindings(checks);
   if (found === undefined) return ["Send each two writes that use the same object at once."];
+  const hit = found.calls?.find(({ note }) => note);
+  const read = found.differences[0]?.read;
   const how = found.pairs[0]?.startsWith("retry:") ? "as a call and its retry" : "at once";
   return [
-    `Send the requests of trial ${found.trial}, which are listed below. Send the last two ${how}.`,
-    `Wait for any background work, and read \`${found.differences[0]?.read}\`.`,
+    `Send the requests of trial ${found.trial}, which are listed below.`,
+    ...(found.fault ? [] : [`Send the last two ${how}.`]),
+    ...(hit
+      ? [`Use a proxy to do the same to the marked call below (${hit.who}). It ${hit.note}.`]
+      : []),
+    `Wait for any background work, and ${read ? `check \`${read}\`` : "check that the application still works"}.`,
     "If the result is correct, try again with fresh objects.",
   ];
 }

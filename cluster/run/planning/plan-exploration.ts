@@ -8,6 +8,7 @@ import { type Mapping, mappingIn, parseYamlSource } from "../../../workloads/yam
 import { InputError } from "../../interfaces/errors.ts";
 import type { ExploreSpec } from "../../interfaces/exploration.ts";
 import type { Subject } from "../../interfaces/subject.ts";
+import { nodeNames } from "../../interfaces/topology.ts";
 
 /** The workload that explores a system file. `text` is the file's default workload. */
 export function explorationOf(
@@ -58,12 +59,21 @@ function pairsIn({ explorable, customOperations, openSuite }: Subject, only?: re
 }
 
 /** Throws an `InputError` unless the trials of a workload can test something. */
-export function checkExploration({ trials, nemesis, check }: Workload, subject: Subject): void {
+export function checkExploration(
+  { trials, nemesis, check, nodes, options }: Workload,
+  subject: Subject,
+): void {
   const refuse = (problem: string) => new InputError(`cannot explore ${subject.name}: ${problem}`);
   const problem = whyNotExplorable(subject);
   if (problem !== undefined) throw refuse(problem);
   if (faultKinds(nemesis).length > 0 || check.some(({ checker }) => checker !== "trials"))
     throw refuse("a workload with `trials` has no faults, and only the checker `trials`");
+  const services = Object.keys(subject.topology(nodeNames(nodes, subject), options).roles ?? {});
+  const ends = trials?.edge?.split(":");
+  if (ends && (ends.length !== 2 || !ends.every((end) => services.includes(end))))
+    throw refuse(
+      `expected an edge CALLER:CALLEE between two services (${firstFew(services)}), got ${trials?.edge}`,
+    );
   const names = pairsIn(subject).map((pair) => pair.name);
   for (const wanted of trials?.only ?? [])
     if (pairsIn(subject, [wanted]).length === 0)

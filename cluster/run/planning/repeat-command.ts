@@ -50,6 +50,7 @@ export function repeatCommand(options: {
       words.push(trials && flag === "duration" ? "--budget" : `--${flag}`, String(value));
   }
   if (trials?.only) words.push("--only", trials.only.join(","));
+  if (trials?.edge) words.push("--edge", trials.edge);
   if (trials?.serial) words.push("--serial");
   if (trials?.calls === false) words.push("--no-calls");
   // A campaign passes its flags to all runs, but `explore` lacks those about faults.

@@ -44,29 +44,33 @@ export function convertExplorable(written: SystemConfig, context: Context): Expl
     const ofLookup = [...namesIn(parts), ...(variablesIn(parts).includes("result") ? [f] : [])];
     reads.push({ f, needs: ofLookup, request: "lookup", source: sourceOf(parts) });
   }
-  const commands = writtenReads(written).flatMap(({ in: service, run, ...request }, at) => {
-    const path = ["explore", "reads", at];
-    if (service !== undefined && run !== undefined && request.http === undefined)
-      return {
-        name: [run].flat().join(" "),
-        run,
-        nodes: commandNodes(service, path, context).slice(0, 1),
-      };
-    if (isProgram || request.http === undefined || (service ?? run) !== undefined)
-      context.report({
-        path,
-        message: `reads: expected ${isProgram ? "" : "either `http`, or "}both \`in\` and \`run\``,
+  const commands = writtenReads(written).flatMap(
+    ({ in: service, run, required: isRequired = false, ...request }, at) => {
+      const path = ["explore", "reads", at];
+      if (service !== undefined && run !== undefined && request.http === undefined)
+        return {
+          name: [run].flat().join(" "),
+          run,
+          isRequired,
+          nodes: commandNodes(service, path, context).slice(0, 1),
+        };
+      if (isProgram || request.http === undefined || (service ?? run) !== undefined)
+        context.report({
+          path,
+          message: `reads: expected ${isProgram ? "" : "either `http`, or "}both \`in\` and \`run\``,
+        });
+      const isPaged = variablesIn(request).some((name) => name === "page" || name === "offset");
+      reads.push({
+        f: "",
+        request: at,
+        needs: namesIn(request),
+        isPaged,
+        isRequired,
+        source: sourceOf(partsOf(request)),
       });
-    const isPaged = variablesIn(request).some((name) => name === "page" || name === "offset");
-    reads.push({
-      f: "",
-      request: at,
-      needs: namesIn(request),
-      isPaged,
-      source: sourceOf(partsOf(request)),
-    });
-    return [];
-  });
+      return [];
+    },
+  );
   const hasFreshUsers = written.users !== undefined && written.users.accounts === undefined;
   return {
     needs,
@@ -74,6 +78,8 @@ export function convertExplorable(written: SystemConfig, context: Context): Expl
     reads,
     commands,
     hasFreshUsers,
+    hasSessions: written.users !== undefined && !isProgram,
+    accept: written.explore?.accept ?? [],
     ignore: written.explore?.ignore ?? [],
   };
 }

@@ -128,6 +128,8 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
       if (route === "random") home = rng.pick(nodes);
       const askWith = (f: string, values: Values) =>
         ask({ ...invocation, f }, { ...journey?.results, key, ...values }, untilMs);
+      if (invocation.onlyLogsIn)
+        return void logIn(senderOf(invocation, home, {}, untilMs)).then(done);
       const completed = lookup
         ? (invocation.isProbe ? probe : lookUp)(
             spec.operations[invocation.f],
@@ -148,6 +150,15 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
       connections.close();
     },
   };
+}
+
+async function logIn(sender: Sender): Promise<Completion> {
+  try {
+    const session = await sender.sessions?.of(sender.user, sender);
+    return { type: "ok", value: Object(session?.values["user"]).name };
+  } catch (error) {
+    return { type: "fail", error: hideSecrets((error as Error).message) };
+  }
 }
 
 /** A token shows by its name, or by the header in which another step sends it. `values` has the result of the step `f`. */

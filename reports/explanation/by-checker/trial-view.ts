@@ -1,12 +1,15 @@
 import type { Anomaly, ExplorationStats } from "porcupine-ts";
 import type { CheckerResult } from "../../result.ts";
-import { plural, printable } from "../../wording/describe.ts";
+import { firstFew, plural, printable, truncated } from "../../wording/describe.ts";
 
 export type TrialDetail = Extract<Anomaly["detail"], { readonly kind: "trial" }>;
 
 /** The fields in which a trial differs from the nearest legal state. */
 export type TrialDiff = {
   readonly caption: string;
+  readonly calls: NonNullable<TrialDetail["calls"]>;
+  /** The entry of a schedule that repeats the fault. */
+  readonly schedule: string | undefined;
   readonly head: readonly string[];
   readonly rows: readonly (readonly [
     field: string,
@@ -37,15 +40,19 @@ export function trialDiff({
   nearest,
   differences,
   more,
+  calls = [],
+  fault,
   pairs: [, ...others],
 }: TrialDetail): TrialDiff {
   const sentences = [
-    `The nearest legal state is that of ${nearest}.`,
+    nearest && `The nearest legal state is that of ${nearest}.`,
     more > 0 && `It differs in ${plural(more, "more field")}.`,
-    others.length > 0 && `The same damage also follows ${others.join(", ")}.`,
+    others.length > 0 && `The same damage also follows ${firstFew(others)}.`,
   ];
   return {
     caption: printable(sentences.filter(Boolean).join(" ")),
+    calls: calls.map((call) => ({ ...call, text: printable(call.text) })),
+    schedule: fault && printable(scheduleEntry(fault)),
     head: ["Field", "Observed", "Expected", "Read"],
     rows: differences.map(({ field, observed, expected, read }) => [
       printable(field),
@@ -54,4 +61,34 @@ export function trialDiff({
       printable(read),
     ]),
   };
+}
+
+function scheduleEntry(fault: NonNullable<TrialDetail["fault"]>): string {
+  const keys = Object.entries(fault).map(
+    ([name, value]) =>
+      `${name}: ${/^[a-z][\w-]*$/.test(`${value}`) ? value : JSON.stringify(value)}`,
+  );
+  return `{ fault: fail-call, ${keys.join(", ")} }`;
+}
+
+/** The calls as plain text. The one that Whitewater hit has a mark, and its note on the next line. */
+export function callLines(calls: TrialDiff["calls"]): string[] {
+  const width = Math.max(0, ...calls.map(({ who }) => who.length));
+  return calls.flatMap(({ who, text, note }, at) => {
+    const label = (who === calls[at - 1]?.who ? "" : who).padEnd(width);
+    const line = `${label} ${note ? "✗" : " "} ${truncated(text, 80)}`;
+    return note ? [line, `${" ".repeat(width + 5)}${note}`] : line;
+  });
+}
+
+export type Fault = NonNullable<ExplorationStats["faults"]>[number];
+
+/** Such as "2 broken, 30 held". */
+export function tallyOf(faults: readonly Fault[]): string {
+  return ["broken", "undecided", "held", "untested"]
+    .flatMap((wanted) => {
+      const count = faults.filter(({ status }) => status === wanted).length;
+      return count > 0 ? `${count} ${wanted}` : [];
+    })
+    .join(", ");
 }

@@ -6,7 +6,7 @@ import { prose } from "../shared/prose.tsx";
 import { numeric, Section, Table } from "../shared/table.tsx";
 
 /** In the order of the table. */
-const tones = {
+export const tones = {
   broken: "invalid",
   undecided: "unknown",
   untested: "vacuous",
@@ -15,12 +15,45 @@ const tones = {
 
 const whyIgnored = [
   ["unread", "Reads without a usable response"],
-  ["varying", "Fields that vary without a race"],
+  ["varying", "Fields that vary among the controls"],
   ["times", "Fields whose times were masked"],
   ["declared", "Fields in `explore.ignore`"],
 ] as const;
 
-export function DiffTable({ diff: { caption, head, rows } }: { readonly diff: TrialDiff }): VNode {
+export function TrialEvidence({ diff }: { readonly diff: TrialDiff }): VNode {
+  const { calls, schedule, rows, caption } = diff;
+  const columns = [...new Set(calls.map(({ who }) => who))];
+  return (
+    <>
+      {calls[0] && (
+        <Table
+          class="records"
+          caption="The calls between services, without most reads"
+          head={columns}
+        >
+          {calls.map(({ who, text, note }, at) => (
+            <tr key={at}>
+              {columns.map((column) => (
+                <td key={column}>
+                  {column === who && <code>{text}</code>}{" "}
+                  {column === who && note && <mark>{note}</mark>}
+                </td>
+              ))}
+            </tr>
+          ))}
+        </Table>
+      )}
+      {rows[0] ? <DiffTable diff={diff} /> : caption && <p>{caption}</p>}
+      {schedule && (
+        <p>
+          In a schedule: <code>{schedule}</code>
+        </p>
+      )}
+    </>
+  );
+}
+
+function DiffTable({ diff: { caption, head, rows } }: { readonly diff: TrialDiff }): VNode {
   return (
     <Table class="records" caption={caption} head={head}>
       {rows.map(([field, observed, expected, read], at) => (
@@ -52,29 +85,42 @@ export function Pairs({
       title="Pairs"
       note={`${plural(trials, "trial")} and ${plural(controls, "control")}`}
     >
-      <Table head={["Status", "Pair", numeric("Trials"), numeric("Differing"), "Notes"]}>
-        {rows.map(({ status, name, trials, differing, reason, notes }) => (
-          <tr key={name}>
-            <td>
-              <span class={`chip ${tones[status]}`}>{status}</span>
-            </td>
-            <td>
-              <code>{name}</code>
-            </td>
-            <td class="number">{trials}</td>
-            <td class="number">{differing}</td>
-            <td>{prose([reason ?? [], notes].flat().join("; "))}</td>
-          </tr>
-        ))}
-      </Table>
-      {whyIgnored
-        .filter(([kind]) => ignored[kind].length > 0)
-        .map(([kind, title]) => (
-          <details key={kind} class="response">
-            <summary>{prose(`${title} (${ignored[kind].length})`)}</summary>
-            <pre>{ignored[kind].join("\n")}</pre>
-          </details>
-        ))}
+      {rows[0] && (
+        <Table head={["Status", "Pair", numeric("Trials"), numeric("Differing"), "Notes"]}>
+          {rows.map(({ status, name, trials, differing, reason, notes }) => (
+            <tr key={name}>
+              <td>
+                <span class={`chip ${tones[status]}`}>{status}</span>
+              </td>
+              <td>
+                <code class="nowrap">{name}</code>
+              </td>
+              <td class="number">{trials}</td>
+              <td class="number">{differing}</td>
+              <td>{prose([reason ?? [], notes].flat().join("; "))}</td>
+            </tr>
+          ))}
+        </Table>
+      )}
+      {whyIgnored.map(([kind, title]) => (
+        <FoldedList key={kind} title={title} lines={ignored[kind]} />
+      ))}
     </Section>
+  );
+}
+
+export function FoldedList({
+  title,
+  lines,
+}: {
+  readonly title: string;
+  readonly lines: readonly string[];
+}): VNode | null {
+  if (lines.length === 0) return null;
+  return (
+    <details class="response">
+      <summary>{prose(`${title} (${lines.length})`)}</summary>
+      <pre>{lines.join("\n")}</pre>
+    </details>
   );
 }

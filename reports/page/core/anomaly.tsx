@@ -8,7 +8,7 @@ import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { NodeLane } from "../../nodes/node-lanes.ts";
 import { asSentence, formatKey, formatMoment, plural } from "../../wording/describe.ts";
 import { clientName } from "../../wording/notation.ts";
-import { DiffTable } from "../application/exploration.tsx";
+import { TrialEvidence } from "../application/exploration.tsx";
 import { FailedCalls, Suspect } from "../application/suspect.tsx";
 import { LogExcerpt } from "../sections/log-excerpt.tsx";
 import { prose } from "../shared/prose.tsx";
@@ -63,7 +63,7 @@ export function AnomalySection(props: Props): VNode | null {
         </p>
       )}
       {!isDescribedByRule(focus) && <Against focus={focus} />}
-      {focus.diff && <DiffTable diff={focus.diff} />}
+      {focus.diff && <TrialEvidence diff={focus.diff} />}
       {focus.suspect && (
         <Suspect suspect={focus.suspect} fault={bands.find(({ id }) => id === focus.fault)} />
       )}

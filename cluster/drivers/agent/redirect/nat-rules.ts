@@ -7,7 +7,10 @@ import { queueTarget } from "../packet-queue.ts";
 // therefore connects to an alias port of the callee, which a second rule translates back.
 
 /** Above the ephemeral ports, and no common service uses them. */
-export const aliasPorts = { first: agentPort + 1, last: agentPort + 256 } as const;
+export const aliasPorts: Readonly<Record<"first" | "last", number>> = {
+  first: agentPort + 1,
+  last: agentPort + 256,
+};
 export const queueNumber = 3;
 
 export type Route = Address & { readonly listenerPort: number; readonly aliasPort: number };

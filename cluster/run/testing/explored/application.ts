@@ -26,6 +26,8 @@ export const choices = {
   /** How a document shows its payments. All but the first put them next to something that varies. */
   payments: ["count", "receipts", "attribute", "page", "row"],
   hasCache: [false, false, true],
+  /** Soon after each write, a job logs the document as it is then. The last kind skips a state that it has logged. */
+  index: ["", "", "", "", "", "each", "changes"],
 } as const;
 export type Shape = { readonly [Name in keyof typeof choices]: (typeof choices)[Name][number] };
 
@@ -37,6 +39,7 @@ type Stored = {
   doc: Doc | null;
   changedMs: number;
   views: number;
+  readonly index: object[];
   cached?: { readonly doc: Doc | null; readonly untilMs: number };
 };
 
@@ -52,6 +55,7 @@ export class ExploredApplication {
   readonly #clock: Clock;
   readonly #rng: Rng;
   readonly #commentIds = new Map<string, unknown>();
+  #ofEarlierBoots = 0;
   #requests = 0;
   #queueEndMs = 0;
 
@@ -59,6 +63,14 @@ export class ExploredApplication {
     this.#shape = shape;
     this.#clock = clock;
     this.#rng = rng;
+  }
+
+  boot(): void {
+    this.#ofEarlierBoots = this.stored.size;
+  }
+
+  #current(): Stored[] {
+    return [...this.stored.values()].slice(this.#ofEarlierBoots);
   }
 
   serve(invocation: Invocation, replica: number, done: (end: Completion) => void): void {
@@ -83,7 +95,7 @@ export class ExploredApplication {
         commentCount: 0,
         payments: 0,
       };
-      const id = this.#newId(this.stored.size);
+      const id = this.#newId(this.#current().length);
       this.stored.set(journey?.id ?? 0, {
         id,
         doc,
@@ -91,6 +103,7 @@ export class ExploredApplication {
         before: [],
         changedMs: this.#clock.wallMs(),
         views: 0,
+        index: [],
       });
       this.#clock.setTimer(this.#rng.int(5, 200), () => respond(200, id));
     } else
@@ -118,6 +131,7 @@ export class ExploredApplication {
       );
       stored.changedMs = this.#clock.wallMs();
       if (work !== "at once") this.#showLater(stored, old);
+      if (this.#shape.index && write.f !== "pay") this.#job(8, () => this.#index(stored));
       if (hasConflict && bug.startsWith("breaks"))
         this.#job(bug === "breaks late" ? 3000 : 0, () => {
           stored.doc &&= { ...stored.doc, isBroken: true };
@@ -131,6 +145,12 @@ export class ExploredApplication {
           this.#commentIds.get(write.value),
         );
     });
+  }
+
+  #index({ doc, index }: Stored): void {
+    const entry = { title: doc?.title, text: doc?.text, stars: doc?.stars };
+    if (this.#shape.index === "each" || JSON.stringify(entry) !== JSON.stringify(index.at(-1)))
+      index.push(entry);
   }
 
   /** Readers get the old state until a worker has updated their view. */
@@ -155,10 +175,13 @@ export class ExploredApplication {
     replica: number,
   ): { status: number; body?: unknown } {
     const isOnlyList = this.#shape.bug === "breaks the list";
-    if (observes === 1 && isOnlyList && [...this.stored.values()].some(({ doc }) => doc?.isBroken))
+    if (observes === 1 && isOnlyList && this.#current().some(({ doc }) => doc?.isBroken))
       return { status: 500 };
     if (observes === 1)
-      return { status: 200, body: { total: this.stored.size, items: this.#list(page?.page ?? 1) } };
+      return {
+        status: 200,
+        body: { total: this.#current().length, items: this.#list(page?.page ?? 1) },
+      };
     const stored = this.stored.get(lookup?.journey?.id ?? 0) as Stored;
     const doc = this.#visible(stored);
     if (this.#shape.hasCache && Number(stored.cached?.untilMs ?? 0) <= this.#clock.wallMs())
@@ -190,12 +213,13 @@ export class ExploredApplication {
         url: `/docs/${stored.id}`,
         changed: this.#time(stored),
         comments,
+        index: [...stored.index],
       },
     };
   }
 
   #list(page: number): unknown {
-    const all = [...this.stored.values()].flatMap((one) => {
+    const all = this.#current().flatMap((one) => {
       const doc = this.#visible(one);
       return doc ? { id: one.id, title: doc.title, stars: doc.stars } : [];
     });

@@ -44,35 +44,29 @@ export function exploreGenerated(
   given: Partial<Shape> & { readonly only?: string[] } = {},
   amend: (options: ExploreOptions) => Partial<ExploreOptions> = () => ({}),
 ): Explored {
-  const [rng, clock, ops] = [createRng(seed), createVirtualClock(), [] as Op[]];
+  const [rng, clock] = [createRng(seed), createVirtualClock()];
   const shape = { ...(mapValues(choices, (all) => rng.pick<unknown>(all)) as Shape), ...given };
   const { only = [rng.chance(1, 10) ? "retry:pay" : `${rng.pick(writes)}+${rng.pick(writes)}`] } =
     given;
   const application = new ExploredApplication(shape, clock, rng);
-  const journal = { append: (op: Op) => ops.push(JSON.parse(JSON.stringify(op))) };
-  const recorder = createRecorder({ clock, originNs: 0, journal, onFailure: () => undefined });
-  const options: ExploreOptions = {
-    subject:
-      shape.work === "background with drained" ? subject : { ...subject, commandChecks: undefined },
-    workload: { trials: { only }, durationMs: 600_000 },
-    actors: { recorder, recoveryMs: 10_000 } as ExploreOptions["actors"],
-    clock,
-    seed,
-    isOver: () => false,
-    onProgress: null,
-    readLedger: undefined,
-    control: () => ({}) as ReturnType<ExploreOptions["control"]>,
-    bootAgain: () => resultOf((done) => done("it cannot boot again")),
-    exits: () => [],
-    duringFault: () => undefined,
-    runCheck: (_node, _run, done) => done({ output: `${application.jobs}` }),
-    openClient: (replica) => ({
-      invoke: (invocation, done) => application.serve(invocation, replica, done),
-      close: () => undefined,
-    }),
-  };
-  new Interpreter(clock).spawn(explore({ ...options, ...amend(options) }));
-  clock.run();
+  const { ops, result } = exploreVirtually(clock, (defaults) => {
+    const options: ExploreOptions = {
+      ...defaults,
+      subject:
+        shape.work === "background with drained"
+          ? subject
+          : { ...subject, commandChecks: undefined },
+      workload: { trials: { only }, durationMs: 600_000 },
+      seed,
+      bootAgain: () => resultOf((done) => done(void application.boot())),
+      runCheck: (_node, _run, done) => done({ output: `${application.jobs}` }),
+      openClient: (replica) => ({
+        invoke: (invocation, done) => application.serve(invocation, replica, done),
+        close: () => undefined,
+      }),
+    };
+    return { ...options, ...amend(options) };
+  });
   const isExposed = runLines.named(ops, "trial").some(({ value: { id, calls } }) => {
     const { before = [], doc = null } = application.stored.get(id) ?? {};
     const sent = calls.map(({ index, outcome }) => ({
@@ -82,12 +76,30 @@ export function exploreGenerated(
     }));
     return sent.length > 0 && !isLegal(before.at(-sent.length) ?? null, sent, doc);
   });
-  return {
-    shape,
-    ops,
-    isExposed,
-    result: checkers["trials"]?.check(ops, {}, budget) as CheckResult,
-  };
+  return { shape, ops, isExposed, result };
+}
+
+/** Runs the stage in virtual time, and checks its history. */
+export function exploreVirtually(
+  clock: ReturnType<typeof createVirtualClock>,
+  optionsOf: (defaults: ExploreOptions) => Partial<ExploreOptions>,
+  onEnd?: () => void,
+): Pick<Explored, "ops" | "result"> {
+  const ops: Op[] = [];
+  const journal = { append: (op: Op) => ops.push(JSON.parse(JSON.stringify(op))) };
+  const recorder = createRecorder({ clock, originNs: 0, journal, onFailure: () => undefined });
+  const defaults = {
+    actors: { recorder, recoveryMs: 10_000 },
+    clock,
+    seed: 1,
+    isOver: () => false,
+    control: () => ({}),
+    exits: () => [],
+    duringFault: () => undefined,
+  } as unknown as ExploreOptions;
+  new Interpreter(clock).spawn(explore({ ...defaults, ...optionsOf(defaults) }), onEnd);
+  clock.run();
+  return { ops, result: checkers["trials"]?.check(ops, {}, budget) as CheckResult };
 }
 
 /** The seeds of each outcome, such as `legal: valid`. */

@@ -1,14 +1,38 @@
 // Which writes can meet at one object, and which calls prepare that object.
 import type { PlannedPair } from "porcupine-ts";
 import type { CustomOperations } from "../../../../cluster/interfaces/custom-operations.ts";
-import type { Explorable } from "../../../../cluster/interfaces/exploration.ts";
+import type { Explorable, ExploreSpec } from "../../../../cluster/interfaces/exploration.ts";
 
 export type Application = {
   readonly customOperations: CustomOperations;
   readonly explorable: Explorable;
 };
 
-/** Each write with itself, each two writes that share an object, and the retry of each idempotent write. */
+/** The part of the pairs that one exploration tries. */
+export function plannedPairs(
+  application: Application,
+  { only, edge, shard }: ExploreSpec,
+): PlannedPair[] {
+  const all = pairsOf(application, only).filter(
+    ({ kind }) => edge === undefined || kind === "sweep",
+  );
+  // The two sweeps of an operation stay together, because both need its calls.
+  const unitOf = ({ name }: PlannedPair) => name.split("@")[0];
+  const units = [...new Set(all.map(unitOf))];
+  return all.filter(
+    (pair) => !shard || units.indexOf(unitOf(pair)) % shard.count === shard.index - 1,
+  );
+}
+
+export function serialOrders({ kind }: PlannedPair): string[] {
+  return kind === "race" ? ["01", "10"] : ["0"];
+}
+
+export function isKillSweep({ name }: PlannedPair): boolean {
+  return name.endsWith("@kills");
+}
+
+/** Each write with itself, each two writes that share an object, the retry of each idempotent write, and two sweeps of each write. */
 export function pairsOf(application: Application, only: readonly string[] = []): PlannedPair[] {
   const { customOperations: operations } = application;
   const writes = [...operations].flatMap(([f, { isReadOnly }]) => (isReadOnly ? [] : f));
@@ -31,13 +55,22 @@ export function pairsOf(application: Application, only: readonly string[] = []):
   const retries = writes
     .filter((f) => operations.get(f)?.isIdempotent)
     .map((f): PlannedPair => ({ name: `retry:${f}`, kind: "retry", operations: [f, f] }));
+  const sweeps = writes.flatMap((f) =>
+    ["calls", "kills"].map(
+      (part): PlannedPair => ({ name: `${f}@${part}`, kind: "sweep", operations: [f, f] }),
+    ),
+  );
+  // The name of a fault stands for its sweep.
+  const wanted = only.map((name) =>
+    name.replace(/@.*:kill-after$/, "@kills").replace(/@.*:.*/, "@calls"),
+  );
   const namesOf = ({ name, operations: both }: PlannedPair) => [
     name,
     name.split("+").reverse().join("+"),
     ...both,
   ];
-  return [...races, ...retries].filter(
-    (pair) => only.length === 0 || namesOf(pair).some((name) => only.includes(name)),
+  return [...races, ...retries, ...sweeps].filter(
+    (pair) => only.length === 0 || namesOf(pair).some((name) => wanted.includes(name)),
   );
 }
 

@@ -1,4 +1,4 @@
-import type { PlannedPair, TrialCall, TrialLine } from "porcupine-ts";
+import type { PlannedPair, TracedCall, TrialCall, TrialLine } from "porcupine-ts";
 import type { Clock } from "../../../../cluster/interfaces/node-env.ts";
 import type { Client, Completion, Invocation } from "../../../../cluster/interfaces/subject.ts";
 import {
@@ -23,7 +23,15 @@ export type Action = {
   readonly order: string;
   readonly isControl: boolean;
   readonly offsetMs?: number;
+  readonly fault?: string;
+  readonly conduct?: Conduct;
 };
+
+/** Sends the calls of a prepared trial in its own way. `marks` are the numbers in the trial's values. */
+export type Conduct = (
+  send: (slot: number, replica?: number) => Routine<Sent>,
+  marks: readonly string[],
+) => Routine<{ readonly sent: readonly Sent[]; readonly trace?: readonly TracedCall[] }>;
 
 export type SentTrial = {
   readonly objects: TrialObjects;
@@ -33,7 +41,7 @@ export type SentTrial = {
   readonly first: Pick<Sent, "tookMs" | "problem"> | undefined;
 };
 
-type Sent = {
+export type Sent = {
   readonly call: TrialCall;
   readonly tookMs: number;
   readonly problem: string | undefined;
@@ -41,14 +49,17 @@ type Sent = {
 
 /** These statuses promise that a write had no effect, even if the system file has no `rejected`. */
 const conflicts = [409, 412];
-/** Just below the shortest timeout of a trial's call. */
-const hangsAfterMs = 9000;
+/** A timeout would only leave its trial undecided, so a call gets at least this long. */
+export const timeoutMinMs = 10_000;
 
 /** Sends the calls of trials. Each slot keeps its connection, because a new one would delay its call. */
 export class TrialSender {
+  /** What each trial did, in the order of their numbers. */
+  readonly actions: Action[] = [];
+  /** By operation: the shortest time that it took as the first call of a control. */
+  readonly fastestMs: Map<string, number> = new Map();
   readonly #options: SenderOptions;
-  readonly #clients = new Map<number, { readonly client: Client; readonly process: number }>();
-  #trialCount = 0;
+  readonly #clients = new Map<string, { readonly client: Client; readonly process: number }>();
   #processCount = 0;
 
   constructor(options: SenderOptions) {
@@ -57,22 +68,26 @@ export class TrialSender {
 
   /** Returns a clause if the objects could not be prepared. */
   *send(pair: PlannedPair, steps: readonly string[], action: Action): Routine<SentTrial | string> {
-    const objects = new TrialObjects(++this.#trialCount, pair, this.#options);
+    const objects = new TrialObjects(this.actions.push(action), pair, this.#options);
+    const refusal = yield* this.#logIn(objects);
+    if (refusal !== undefined) return refusal;
     const setup: TrialCall[] = [];
     for (const f of steps) {
-      const { call, problem } = yield* this.#call(objects.add(f), 0);
+      const { call, problem } = yield* this.#call(objects.add(f), pair, 0);
       if (problem !== undefined) return problem;
       setup.push(call);
     }
     const one = objects.add(pair.operations[0]);
-    const other = pair.kind === "retry" ? one : objects.add(pair.operations[1]);
-    const { order, offsetMs, isControl } = action;
-    const calls = [...order].map((slot, at) =>
-      this.#call(slot === "0" ? one : other, Number(slot), at * (offsetMs ?? 0)),
+    const other = pair.kind === "race" ? objects.add(pair.operations[1]) : one;
+    const { isControl, fault, conduct = plainly(action) } = action;
+    const { sent, trace } = yield* conduct(
+      (slot, replica) => this.#call(slot === 0 ? one : other, pair, slot, replica),
+      this.#options.values.marksOf(objects.id),
     );
-    const sent: Sent[] = [];
-    if (offsetMs === undefined) for (const call of calls) sent.push(yield* call);
-    else sent.push(...(yield* inParallel(calls)));
+    if (isControl && sent[0]?.call.outcome === "ok") {
+      const { f } = (sent[0].call.slot === 0 ? one : other).invocation;
+      this.fastestMs.set(f, Math.min(sent[0].tookMs, this.fastestMs.get(f) ?? Infinity));
+    }
     objects.endNs = this.#options.clock.now();
     const line = {
       id: objects.id,
@@ -81,6 +96,8 @@ export class TrialSender {
       setup,
       calls: sent.map(({ call }) => call),
       ids: objects.ids(),
+      ...(fault !== undefined && { fault }),
+      ...(trace && { trace }),
     };
     return { objects, action, line, first: sent[0] };
   }
@@ -89,31 +106,50 @@ export class TrialSender {
     for (const { client } of this.#clients.values()) client.close();
   }
 
-  *#call(own: OwnCall, slot: number, delayMs = 0): Routine<Sent> {
+  /** The calls of a sign-up must not count as those of the first operation. */
+  *#logIn({ id, user, pair }: TrialObjects): Routine<string | undefined> {
+    const { explorable, values } = this.#options;
+    if (!explorable.hasSessions) return undefined;
+    const { type, value, error } = yield* resultOf<Completion>((done) =>
+      this.#clientOf(0, 0).client.invoke({ f: pair.operations[0], user, onlyLogsIn: true }, done),
+    );
+    if (type !== "ok") return `the login failed: ${error}`;
+    if (explorable.hasFreshUsers) values.addUser(String(value), id);
+    return undefined;
+  }
+
+  *#call(own: OwnCall, { kind }: PlannedPair, slot: number, replica?: number): Routine<Sent> {
     const { clock, recorder } = this.#options;
-    if (delayMs > 0) yield* sleep(delayMs);
     const [index, startNs] = [recorder.count(), clock.now()];
-    const { type, value, error, exchange } = yield* this.#invoke(own.invocation, slot);
-    const isRejected = type === "fail" || conflicts.includes(exchange?.status ?? 0);
+    const { type, value, error, exchange } = yield* this.invoke(own.invocation, slot, replica);
+    // An application that retries a lost commit may conflict with itself.
+    const isRejected =
+      type === "fail" || (kind !== "sweep" && conflicts.includes(exchange?.status ?? 0));
     const outcome = type === "ok" ? "ok" : isRejected ? "rejected" : "error";
     // The two copies of a retry are one call.
     if (own.outcome !== "ok") own.outcome = outcome;
     if (type === "ok") own.result ??= value;
     const tookMs = (clock.now() - startNs) / 1e6;
-    const isUnanswered = outcome === "error" && tookMs > hangsAfterMs && !exchange?.status;
+    const isUnanswered = outcome === "error" && tookMs > 0.9 * timeoutMinMs && !exchange?.status;
     return {
       call: { slot, index, outcome, ...exchange, ...(isUnanswered && { isUnanswered }) },
       tookMs,
-      problem: type === "ok" ? undefined : `${own.invocation.f} failed without a race: ${error}`,
+      problem: type === "ok" ? undefined : `${own.invocation.f} failed on its own: ${error}`,
     };
   }
 
-  *#invoke(invocation: Invocation, slot: number): Routine<Completion> {
-    const { recorder, openClient } = this.#options;
+  #clientOf(slot: number, replica: number) {
+    const known = this.#clients.get(`${slot} ${replica}`);
+    const process = known?.process ?? this.#processCount++;
+    const entry = known ?? { process, client: this.#options.openClient(replica, process) };
+    this.#clients.set(`${slot} ${replica}`, entry);
+    return entry;
+  }
+
+  *invoke(invocation: Invocation, slot: number, replica: number = slot): Routine<Completion> {
+    const { recorder } = this.#options;
     const { f, key, custom = "write", user } = invocation;
-    const process = this.#clients.get(slot)?.process ?? this.#processCount++;
-    const client = this.#clients.get(slot)?.client ?? openClient(slot, process);
-    this.#clients.set(slot, { client, process });
+    const { client, process } = this.#clientOf(slot, replica);
     recorder.record(newLine(process, "invoke", f, key, invocation));
     const end = yield* resultOf<Completion>((done) =>
       client.invoke({ ...invocation, isQuoted: true }, done),
@@ -121,8 +157,21 @@ export class TrialSender {
     recorder.record(newLine(process, end.type, f, key, { ...end, custom, user }));
     if (end.type === "info") {
       client.close();
-      this.#clients.delete(slot);
+      this.#clients.delete(`${slot} ${replica}`);
     }
     return end;
   }
+}
+
+function plainly({ order, offsetMs }: Action): Conduct {
+  return function* (send) {
+    const calls = [...order].map(function* (slot, at) {
+      if (at > 0 && offsetMs) yield* sleep(offsetMs);
+      return yield* send(Number(slot));
+    });
+    if (offsetMs !== undefined) return { sent: yield* inParallel(calls) };
+    const sent: Sent[] = [];
+    for (const call of calls) sent.push(yield* call);
+    return { sent };
+  };
 }

@@ -1,4 +1,4 @@
-import { hasFailed, type Observation } from "porcupine-ts";
+import { hasFailed, type Observation, resultRead } from "porcupine-ts";
 import type { LookupResponse } from "../../../../cluster/interfaces/custom-operations.ts";
 import type { Client, Completion, Invocation } from "../../../../cluster/interfaces/subject.ts";
 import {
@@ -39,8 +39,31 @@ export class Snapshots {
     this.#options = options;
   }
 
-  /** `shared` has what commands and stand-ins show of all trials. */
-  *take(sent: SentTrial, replica: number, shared: Snapshot): Routine<Snapshot> {
+  /** Observes the trials of one pair from this position on. `shared` has what commands and stand-ins show of all trials. */
+  *takeAll(
+    trials: readonly SentTrial[],
+    from: number,
+    shared: Snapshot,
+    mustStop: () => boolean,
+  ): Routine<Map<SentTrial, Snapshot>> {
+    const taken = new Map<SentTrial, Snapshot>();
+    const models = trials.flatMap(({ action, objects }) =>
+      action.isControl && action.order === "0" ? objects : [],
+    );
+    for (const trial of trials.slice(from)) {
+      if (mustStop()) break;
+      const { order, isControl } = trial.action;
+      // The controls of one order take turns, so that the name of a replica is seen to vary.
+      const alike = trials.filter(
+        ({ action }) => action.order === order && action.isControl === isControl,
+      );
+      if (trial.objects.pair.kind === "sweep") trial.objects.predictResult(models);
+      taken.set(trial, yield* this.#take(trial, alike.indexOf(trial) % 2, shared));
+    }
+    return taken;
+  }
+
+  *#take(sent: SentTrial, replica: number, shared: Snapshot): Routine<Snapshot> {
     const trial = sent.objects;
     const common = this.#common.get(shared) ?? {};
     this.#common.set(shared, common);
@@ -52,11 +75,18 @@ export class Snapshots {
         for (const [name, one] of own) {
           const place = `${replica} ${name}`;
           const got = common[place] ?? (yield* read(name, one, sent, [replica, thread]));
-          seen[name] = got;
+          seen[name] = one.isRequired ? { ...got, isRequired: true } : got;
           if (one.isCommon && !hasFailed(got)) common[place] = got;
         }
       }),
     );
+    const { outcome, result, invocation } = trial.calls.at(-1) as OwnCall;
+    if (
+      trial.pair.kind === "sweep" &&
+      outcome === "ok" &&
+      this.#options.explorable.withResult.has(invocation.f)
+    )
+      seen[resultRead] = { body: result };
     const reduced = Object.entries({ ...seen, ...shared }).map(([name, one]) => {
       const body = this.#options.values.reduce(one.body ?? null, trial.id);
       const problem = `the response has more than ${readCharsMax / 1000} kB. Ask for less`;
@@ -99,10 +129,11 @@ export class Snapshots {
       this.#ask({ ...invocation, ...(isPaged && { page: { page, offset, cursor: null } }) }, via);
     const response = yield* ask(1, 0);
     if (typeof response === "string") return { problem: response };
-    const { status, body, user } = Object(response.values);
-    if (this.#options.explorable.hasFreshUsers && user)
-      this.#options.values.addUser(user.name, trial.id);
-    const seen = { status: Number(status) || undefined, ...this.#declared(lookupOf, response) };
+    const { status, body } = Object(response.values);
+    const seen = {
+      status: Number(status) || undefined,
+      ...this.#declared(lookupOf, response, trial.pair.kind === "sweep"),
+    };
     if (status >= 400) return seen;
     // One varying token must not hide the rest of a page.
     if (typeof body === "string") return { ...seen, body: body.split(/\n|(?=<\w)/) };
@@ -127,6 +158,7 @@ export class Snapshots {
   #declared(
     calls: readonly OwnCall[],
     response: LookupResponse,
+    hasFault: boolean,
   ): Pick<Observation, "checks" | "isAbsent"> {
     const checks: Record<string, boolean> = {};
     let isAbsent = false;
@@ -135,7 +167,11 @@ export class Snapshots {
       const call = { ...invocation, result };
       if (eventually && outcome === "ok")
         checks[label] = evaluate(() => eventually.holds(call, response)) === true;
-      else if (eventually && outcome === "rejected" && eventually.declaresAbsent)
+      else if (
+        eventually &&
+        (outcome === "rejected" || (hasFault && outcome)) &&
+        eventually.declaresAbsent
+      )
         isAbsent ||= evaluate(() => eventually.isAbsent(call, response)) === true;
     }
     return { ...(calls.length > 0 && { checks }), ...(isAbsent && { isAbsent }) };

@@ -89,6 +89,16 @@ export class TrialObjects {
     return this.#context.explorable.withResult.has(f) ? (result ?? undefined) : value;
   }
 
+  /** A failed creation returns nothing. If the results of the `models` consist of their names, its object can still be read. */
+  predictResult(models: readonly TrialObjects[]): void {
+    const { values } = this.#context;
+    const texts = models.map(({ calls }) => JSON.stringify(calls.at(-1)?.result ?? null));
+    const [own, ...others] = new Set(texts.map((text) => values.translate(text, this.id)));
+    const call = this.calls.at(-1);
+    if (own && call && call.outcome !== "ok" && others.length === 0 && new Set(texts).size > 1)
+      call.result = JSON.parse(own);
+  }
+
   /** The parts of the results that may be ids. Of a whole object, only the fields with such a name count. */
   ids(): Record<string, string> {
     const ids = this.calls

@@ -6,6 +6,7 @@ import type { OwnCall, TrialObjects } from "./trial-objects.ts";
 export type TrialRead = {
   readonly invocation: Invocation;
   readonly isPaged: boolean;
+  isRequired?: boolean;
   /** All trials send the same request, as the same user. */
   readonly isCommon: boolean;
   /** The calls whose lookup it is. */
@@ -37,6 +38,7 @@ export function readsOf(trial: TrialObjects, application: Application): Map<stri
       const name = nameOf(read, (one) => callOf(one)?.label ?? one);
       const isCommon = f === "" && needs.length === 0 && !explorable.hasFreshUsers;
       const entry: TrialRead = reads.get(name) ?? { invocation, isPaged, isCommon, lookupOf: [] };
+      entry.isRequired ||= read.isRequired ?? request === "lookup";
       reads.set(name, entry);
       if (own && !entry.lookupOf.includes(own)) entry.lookupOf.push(own);
     }

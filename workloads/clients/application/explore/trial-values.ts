@@ -14,6 +14,8 @@ type Mentions = { own: number; foreign: number };
 /** Issues the unique values of all trials, and recognizes them in responses. */
 export class TrialValues {
   readonly #owners = new Map<string, Owner>();
+  /** By trial and name: the keys of `#owners`. */
+  readonly #owned = new Map<number, Record<string, string>>();
   readonly #isSecretField: (name: string) => boolean;
   #next = firstNumber;
 
@@ -23,12 +25,29 @@ export class TrialValues {
 
   /** `name` is the same in all trials of a pair, such as `rename.title`. */
   issue(prefix: "v" | "k", owner: Owner): string {
-    this.#owners.set(String(this.#next), owner);
+    this.#add(String(this.#next), owner);
     return `${prefix}${this.#next++}`;
   }
 
   addUser(name: string, trial: number): void {
-    this.#owners.set(name, { trial, name: "user" });
+    this.#add(name, { trial, name: "user" });
+  }
+
+  marksOf(trial: number): string[] {
+    return Object.values(this.#owned.get(trial) ?? {}).filter(Number);
+  }
+
+  /** Replaces the values of any trial by those with the same names in this one. */
+  translate(text: string, trial: number): string {
+    return text.replace(valuePattern, (whole, number: string = whole) => {
+      const { name = "" } = this.#owners.get(number) ?? {};
+      return whole.replace(number, this.#owned.get(trial)?.[name] ?? number);
+    });
+  }
+
+  #add(text: string, owner: Owner): void {
+    this.#owners.set(text, owner);
+    this.#owned.set(owner.trial, { ...this.#owned.get(owner.trial), [owner.name]: text });
   }
 
   mentionsAny(text: string): boolean {

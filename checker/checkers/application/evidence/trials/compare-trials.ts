@@ -1,7 +1,16 @@
 import { groupBy } from "../../../../base/group-by.ts";
-import { type Learned, legalControls, type Observed, type Order, ordersFor } from "./controls.ts";
-import { byDamage, damageOf, mayBeHarmless } from "./damage.ts";
-import { hasFailed, type PlannedPair } from "./lines.ts";
+import {
+  type Learned,
+  legalControls,
+  type Observed,
+  type Order,
+  orderOf,
+  ordersFor,
+} from "./controls.ts";
+import { byDamage, damageOf, type Judgement } from "./damage.ts";
+import { failedFollowUp, faultJudge } from "./faults/judge-fault.ts";
+import { raceJudge } from "./judge-race.ts";
+import { causeOf, hasFailed, type PlannedPair } from "./lines.ts";
 import { type Difference, differences, fieldOf, idText } from "./states.ts";
 
 /** A trial that ended in no legal state. */
@@ -11,18 +20,22 @@ export type Deviation = {
   readonly nearest: Observed;
   /** The worst comes first. */
   readonly differences: readonly [Difference, ...Difference[]];
+  readonly doubt?: string | undefined;
 };
+
+/** A trial that ended in the state of `order`, apart from the `excused` differences. */
+type Passed = Observed & { readonly order: Order; readonly excused: readonly Difference[] };
 
 export type Comparison = {
   readonly pair: PlannedPair;
   readonly learned: Learned;
   readonly tests: readonly Observed[];
   /** The others are `deviations`, or lack a control or a response. */
-  readonly passed: readonly Observed[];
+  readonly passed: readonly Passed[];
   readonly deviations: readonly Deviation[];
   /** The orders whose controls some trial still needs. */
   readonly lacking: readonly Order[];
-  /** For each class of damage, the deviations that share a field, if it recurred between new controls. */
+  /** For each class of damage and each fault, the deviations that share a field, if it recurred between new controls. */
   readonly recurring: readonly (readonly [Deviation, ...Deviation[]])[];
 };
 
@@ -32,32 +45,54 @@ export type IsIgnored = (difference: Difference) => boolean;
 export function compareTrials(
   given: Pick<Comparison, "pair" | "learned" | "tests">,
   isIgnored: IsIgnored,
+  accept: readonly string[],
 ): Comparison {
   const { pair, learned, tests } = given;
-  const passed: Observed[] = [];
+  const judge = pair.kind === "sweep" ? faultJudge(pair, learned, accept) : raceJudge(learned);
+  const passed: Passed[] = [];
   const deviations: Deviation[] = [];
   const lacking = new Set<Order>();
   for (const trial of tests) {
     const compared = legalControls(trial, pair, learned)
-      .map((nearest) => ({ nearest, all: wrongIn(trial, nearest, learned, isIgnored) }))
-      .sort((a, b) => a.all.length - b.all.length);
+      .map((nearest) => ({
+        nearest,
+        ...judge(trial, nearest, wrongIn(trial, nearest, learned, isIgnored)),
+      }))
+      .sort((a, b) => gradeOf(a) - gradeOf(b) || distanceOf(a) - distanceOf(b));
     const [best] = compared;
-    const [worst, ...rest] = best?.all ?? [];
+    const [worst, ...rest] = best?.wrong ?? [];
     const unlearned = ordersFor(trial, pair).filter((order) => !learned.orders.has(order));
     if (best && worst === undefined) {
-      if (compared.some(({ nearest, all }) => all.length === 0 && failsAlike(trial, nearest)))
-        passed.push(trial);
-    } else if (best && worst && unlearned.length === 0)
-      deviations.push({ trial, nearest: best.nearest, differences: [worst, ...rest] });
-    else for (const order of unlearned) lacking.add(order);
+      const same = compared.find((one) => !one.wrong[0] && failsAlike(trial, one.nearest));
+      const failed = same && failedFollowUp(trial, orderOf(same.nearest), learned);
+      if (failed) deviations.push({ trial, nearest: same.nearest, ...failed });
+      else if (same)
+        passed.push({ ...trial, order: orderOf(same.nearest), excused: same.excused ?? [] });
+    } else if (best && worst && unlearned.length === 0) {
+      const { nearest, doubt } = best;
+      deviations.push({ trial, nearest, doubt, differences: [worst, ...rest] });
+    } else for (const order of unlearned) lacking.add(order);
   }
   const recurring = [
     ...groupBy(
-      deviations.filter((one) => !one.differences.every(mayBeHarmless)),
-      (one) => damageOf(one.differences[0]),
+      deviations.filter(({ doubt }) => doubt === undefined),
+      (one) => `${damageOf(one.differences[0])} ${causeOf(one.trial)}`,
     ).values(),
   ].flatMap((alike) => recurrenceIn(alike, learned));
   return { ...given, passed, deviations, lacking: [...lacking], recurring };
+}
+
+/** The most favourable reading of a trial counts. */
+function gradeOf({ wrong, doubt, excused = [] }: Judgement): number {
+  if (wrong.length === 0) return excused.length === 0 ? 0 : 1;
+  return doubt === undefined ? 3 : 2;
+}
+
+/** A half-made object is one difference from the state without it, but the whole object shows what it lacks. */
+function distanceOf({ wrong, nearest }: Judgement & Pick<Deviation, "nearest">): number {
+  const isMade =
+    nearest.calls.length === 0 && wrong.some((one) => damageOf(one) === "extra-effect");
+  return isMade ? Number.MAX_SAFE_INTEGER : wrong.length;
 }
 
 /** A read that fails on only one side was not compared, so it may hide a difference. */
@@ -85,12 +120,13 @@ function wrongIn(
   const found = differences(control.state, trial.state)
     .filter((one) => !isIgnored(one) && !needsUnknownId(one))
     .filter((one) => !(mayLeaveTraces && isTrace(one)));
-  return found.length > 0 ? found.sort(byDamage) : failedChecks(trial, learned);
+  return [...found.sort(byDamage), ...failedChecks(trial, learned)];
 }
 
 /** The `expect` expressions that are false, although they held in every control that sent the whole pair. */
-function failedChecks({ reads, calls }: Observed, { orders }: Learned): Difference[] {
-  const controls = (["01", "10"] as const).flatMap((order) => orders.get(order) ?? []);
+function failedChecks({ reads, calls, fault }: Observed, { orders }: Learned): Difference[] {
+  const whole: Order[] = fault === undefined ? ["01", "10"] : ["0"];
+  const controls = whole.flatMap((order) => orders.get(order) ?? []);
   if (controls.length === 0 || calls.some(({ outcome }) => outcome !== "ok")) return [];
   return Object.entries(reads).flatMap(([read, { checks = {} }]) =>
     Object.keys(checks)

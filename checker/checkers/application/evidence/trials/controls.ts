@@ -18,11 +18,14 @@ export type Learned = {
   readonly fields: ReadonlyMap<string, boolean>;
 };
 
+export function orderOf({ calls }: Trial): Order {
+  return calls.map(({ slot }) => slot).join("") as Order;
+}
+
 export function learn(controls: readonly Observed[]): Learned {
   const orders = new Map<Order, [Observed, ...Observed[]]>();
   const varying = new Map<string, Set<string>>();
   const fields = new Map<string, boolean>();
-  const orderOf = ({ calls }: Trial) => calls.map(({ slot }) => slot).join("") as Order;
   for (const [order, all] of groupBy(controls, orderOf)) {
     // A control in which a call failed by chance would make the loss of that call legal.
     const alike = groupBy(all, ({ calls }) => calls.map(({ outcome }) => outcome).join());
@@ -42,7 +45,7 @@ export function learn(controls: readonly Observed[]): Learned {
 
 /** The orders that send every acknowledged call of a trial, and no rejected one. */
 export function ordersFor({ calls }: Pick<Trial, "calls">, { kind }: PlannedPair): Order[] {
-  if (kind === "retry") {
+  if (kind !== "race") {
     if (calls.some(({ outcome }) => outcome === "ok")) return ["0"];
     return calls.some(({ outcome }) => outcome === "error") ? ["0", ""] : [""];
   }

@@ -2,27 +2,23 @@
 
 import { groupBy } from "../../../../base/group-by.ts";
 import { plural } from "../../../../base/plural.ts";
-import type { Op } from "../../../../history/history.ts";
 import type { Comparison } from "./compare-trials.ts";
-import { mayBeHarmless } from "./damage.ts";
-import type { Exploration } from "./exploration.ts";
-import type { ExploredLine, PlannedPair, Trial } from "./lines.ts";
+import { type FaultCoverage, faultCoverage } from "./faults/fault-coverage.ts";
+import type { PlannedPair, Trial } from "./lines.ts";
+import { harmOf, type Run, type Standing, whyUntried } from "./standing.ts";
 import { type Difference, fieldOf } from "./states.ts";
-import { describeDifference } from "./trial-anomalies.ts";
 
-type PairResult = PlannedPair & {
-  readonly status: "held" | "broken" | "undecided" | "untested";
-  /** For the last two: a clause that says why. */
-  readonly reason?: string;
-  /** Without the controls. */
-  readonly trials: number;
-  readonly differing: number;
-  /** The responses that no control got. */
-  readonly notes: readonly string[];
-};
+type PairResult = PlannedPair &
+  Standing & {
+    /** Without the controls. */
+    readonly trials: number;
+    readonly differing: number;
+    /** The responses that no control got. */
+    readonly notes: readonly string[];
+  };
 
 /** The `stats` of the check. */
-export type ExplorationStats = {
+export type ExplorationStats = Partial<FaultCoverage> & {
   readonly trials: number;
   readonly controls: number;
   readonly operations: Readonly<Record<string, "observed" | "unobserved" | "untested">>;
@@ -35,14 +31,6 @@ export type ExplorationStats = {
   readonly ignored: Readonly<
     Record<"varying" | "times" | "declared" | "unread", readonly string[]>
   >;
-};
-
-type Run = {
-  readonly exploration: Exploration;
-  readonly comparisons: readonly Comparison[];
-  readonly end: ExploredLine | undefined;
-  /** The completion of each invocation, by its index. */
-  readonly completions: ReadonlyMap<number, Op | null>;
 };
 
 /** By operation: what it changes in the controls. */
@@ -59,18 +47,20 @@ export function coverageOf(run: Run): ExplorationStats {
   const trials = [...exploration.trials.values()];
   const controls = trials.filter(({ isControl }) => isControl).length;
   const listed = (texts: readonly string[]) => [...new Set(texts)].sort();
+  const races = comparisons.filter(({ pair }) => pair.kind !== "sweep");
   const learned = comparisons.map((one) => one.learned);
   const reads = trials.flatMap((one) => Object.entries(one.reads));
   return {
     trials: trials.length - controls,
     controls,
-    isShortened: comparisons.some(
+    isShortened: races.some(
       ({ pair, tests }) => tests.length === 0 && !run.end?.skipped[pair.name],
     ),
     operations: Object.fromEntries(
       comparisons.flatMap(({ pair }) => pair.operations).map((f) => [f, standingOf(f)]),
     ),
-    pairs: comparisons.map((one) => ({
+    ...faultCoverage(run),
+    pairs: races.map((one) => ({
       ...one.pair,
       ...statusOf(one, effects, run),
       trials: one.tests.length,
@@ -90,41 +80,17 @@ export function coverageOf(run: Run): ExplorationStats {
   };
 }
 
-function statusOf(
-  comparison: Comparison,
-  effects: Effects,
-  run: Run,
-): Pick<PairResult, "status" | "reason"> {
-  const { pair, tests, passed, deviations, recurring } = comparison;
-  if (recurring.length > 0) return { status: "broken" };
-  const lost = run.exploration.lostRead(pair);
-  if (lost !== undefined) return { status: "undecided", reason: lost };
-  const share = (count: number) => `${count} of ${plural(tests.length, "trial")}`;
-  if (deviations[0]) {
-    const doubt = deviations[0].differences.every(mayBeHarmless)
-      ? "a correct application may do that too. If it is harmless, add the field to `explore.ignore`"
-      : "that did not recur after new controls";
-    const reason = `${describeDifference(deviations[0].differences[0])} in ${share(deviations.length)}, but ${doubt}`;
-    return { status: "undecided", reason };
-  }
-  if (run.end && passed.length < tests.length) {
-    const lack =
-      comparison.lacking.length > 0
-        ? "had outcomes that no two controls cover"
-        : "had a read that failed, either there or in the controls";
-    return { status: "undecided", reason: `${share(tests.length - passed.length)} ${lack}` };
-  }
+function statusOf(comparison: Comparison, effects: Effects, run: Run): Standing {
+  const { pair, tests, passed } = comparison;
+  const harm = harmOf(pair.name, comparison, run);
+  if (harm) return harm;
   const unanswered = tests.filter(({ calls }) => calls.some(({ isUnanswered }) => isUnanswered));
   if (unanswered.length > 1)
     return {
       status: "undecided",
-      reason: `a call got no response in ${share(unanswered.length)}, so the two may deadlock. If they are only slow, raise \`timeouts.operation\``,
+      reason: `a call got no response in ${unanswered.length} of ${plural(tests.length, "trial")}, so the two may deadlock. If they are only slow, raise \`timeouts.operation\``,
     };
-  const ended = run.end ? "the budget ended first" : "the run ended first";
-  const reason =
-    passed.length === 0
-      ? (run.end?.skipped[pair.name] ?? ended)
-      : whyBlind(comparison, effects, run);
+  const reason = passed.length === 0 ? whyUntried(pair, run) : whyBlind(comparison, effects, run);
   return reason === undefined ? { status: "held" } : { status: "untested", reason };
 }
 

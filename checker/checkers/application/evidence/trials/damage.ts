@@ -1,9 +1,11 @@
 import type { AnomalyClassText } from "../../../../contracts/checker.ts";
-import { placeholdersIn } from "./lines.ts";
+import type { Observed } from "./controls.ts";
+import { type OutageLine, placeholdersIn } from "./lines.ts";
 import type { Difference } from "./states.ts";
 
 export type Damage =
-  | "unreadable-data"
+  | OutageLine["kind"]
+  | "blocked-name"
   | "lost-effect"
   | "extra-effect"
   | "impossible-state"
@@ -13,11 +15,25 @@ export type Damage =
 export const damageClasses: Readonly<Record<Damage, AnomalyClassText>> = {
   "unreadable-data": {
     title: "Unreadable data",
-    meaning: "A read fails with a server error. It works if the calls run one at a time.",
+    meaning:
+      "A read fails with a server error. It works in the controls, which have no race and no fault.",
   },
   "lost-effect": {
     title: "Lost effect",
-    meaning: "A value or an object is missing. It is there if the calls run one at a time.",
+    meaning:
+      "A value or an object is missing. It is there in the controls, which have no race and no fault.",
+  },
+  "crashed-service": {
+    title: "Crashed service",
+    meaning: "A service exits after this trial, also in a fresh boot.",
+  },
+  "stopped-working": {
+    title: "Outage",
+    meaning: "Requests for fresh objects keep failing after this trial, also in a fresh boot.",
+  },
+  "unfinished-work": {
+    title: "Unfinished work",
+    meaning: "Background work stays pending after this trial, also in a fresh boot.",
   },
   "extra-effect": {
     title: "Extra effect",
@@ -25,11 +41,15 @@ export const damageClasses: Readonly<Record<Damage, AnomalyClassText>> = {
   },
   "impossible-state": {
     title: "Impossible state",
-    meaning: "The calls left a state that they never leave if they run one at a time.",
+    meaning: "The calls left a state that they never leave without a race or a fault.",
+  },
+  "blocked-name": {
+    title: "Blocked name",
+    meaning: "An object is gone, but its name cannot be used again. In the controls, it can.",
   },
   "wrong-number": {
     title: "Wrong number",
-    meaning: "A count or a sum differs from what the calls leave if they run one at a time.",
+    meaning: "A count or a sum differs from what the calls leave without a race or a fault.",
   },
 };
 
@@ -40,6 +60,7 @@ export function isItem({ path }: Difference): boolean {
 export function damageOf(difference: Difference): Damage {
   const { path, expected, observed } = difference;
   const [due, seen] = [expected.join(), observed.join()];
+  if (path[0] === ".outcome") return "blocked-name";
   if (path.length === 0) {
     if (Number(seen) >= 500) return "unreadable-data";
     if (Number(seen) >= 400) return Number(due) < 400 ? "lost-effect" : "impossible-state";
@@ -63,11 +84,25 @@ export function mayBeHarmless(difference: Difference): boolean {
 
 /** The worst comes first. A field of the object says more than the same damage in a list. */
 export function byDamage(one: Difference, other: Difference): number {
-  const rankOf = (of: Difference) => Object.keys(damageClasses).indexOf(damageOf(of));
   return (
-    rankOf(one) - rankOf(other) ||
+    rankOf(damageOf(one)) - rankOf(damageOf(other)) ||
     Number(mayBeHarmless(one)) - Number(mayBeHarmless(other)) ||
     Number(isItem(one)) - Number(isItem(other)) ||
     one.path.length - other.path.length
   );
 }
+
+export function rankOf(damage: Damage): number {
+  return Object.keys(damageClasses).indexOf(damage);
+}
+
+/** What the differences from one legal state mean. With none in `wrong`, the trial ended in that state. */
+export type Judgement = {
+  readonly wrong: readonly Difference[];
+  /** Why a correct application may cause them too, as a clause. */
+  readonly doubt?: string | undefined;
+  /** The differences that a fault excuses. */
+  readonly excused?: readonly Difference[];
+};
+
+export type Judge = (trial: Observed, nearest: Observed, all: readonly Difference[]) => Judgement;

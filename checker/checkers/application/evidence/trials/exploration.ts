@@ -2,7 +2,15 @@ import type { Op } from "../../../../history/history.ts";
 import { checkedLines } from "../../../../history/nemesis-lines.ts";
 import { type Comparison, compareTrials, type IsIgnored } from "./compare-trials.ts";
 import { type Learned, learn, type Observed, type Order } from "./controls.ts";
-import { type ExplorationLine, hasFailed, type PlannedPair, type Trial } from "./lines.ts";
+import {
+  type ExplorationLine,
+  hasFailed,
+  type PlannedPair,
+  resultRead,
+  type SweepLine,
+  type Trial,
+} from "./lines.ts";
+import { Outages } from "./outages.ts";
 import { type Difference, differences, fieldOf, type Place, stateOf } from "./states.ts";
 import { isVariation, shape } from "./variation.ts";
 
@@ -13,9 +21,14 @@ const witnessPairs = 2;
 export class Exploration {
   plan: ExplorationLine = { pairs: [], ignore: [] };
   readonly trials: Map<number, Trial> = new Map();
+  /** By pair. */
+  readonly sweeps: Map<string, SweepLine> = new Map();
+  readonly outages: Outages = new Outages(this.trials);
   readonly #needsSettled: boolean;
   /** By pair. The states themselves are large, so they are built again for each comparison. */
   readonly #varying = new Map<string, Learned["varying"]>();
+  /** The trials that have a snapshot from the current boot. */
+  readonly #provisional = new Set<number>();
   /** By kind of id. */
   readonly #highest = new Map<string, number>();
   /** The fields that some control has. */
@@ -30,16 +43,23 @@ export class Exploration {
   push(op: Pick<Op, "process" | "f" | "value">): void {
     const line = checkedLines.read(op);
     if (line?.f === "exploration") this.plan = line.value;
-    else if (line?.f === "trial") {
+    else if (line?.f === "sweep") this.sweeps.set(line.value.pair, line.value);
+    else if (line?.f === "outage") {
+      this.outages.add(line.value);
+      this.#provisional.clear();
+      this.#varying.clear();
+    } else if (line?.f === "trial") {
       this.trials.set(line.value.id, { ...line.value, reads: {}, isSettled: false });
       for (const [name, id] of Object.entries(line.value.ids))
         this.#highest.set(kindOf(name), Math.max(Number(id), this.#highest.get(kindOf(name)) ?? 0));
     } else if (line?.f === "snapshot") {
-      const { trial: id, isSettled, reads } = line.value;
+      const { trial: id, reads, ...rest } = line.value;
       const trial = this.trials.get(id);
       if (trial === undefined) return;
       const usable = trial.isControl ? this.#withoutErrors(trial.pair, reads) : reads;
-      this.trials.set(id, { ...trial, isSettled, reads: { ...trial.reads, ...usable } });
+      this.trials.set(id, { ...trial, ...rest, reads: { ...trial.reads, ...usable } });
+      this.#provisional.add(id);
+      this.outages.noteWorking(id);
       this.#varying.delete(trial.pair);
     }
   }
@@ -70,7 +90,7 @@ export class Exploration {
   compare(pair: PlannedPair): Comparison {
     const learned = this.#learn(pair);
     const tests = this.#observed(pair, false);
-    return compareTrials({ pair, learned, tests }, this.ignoredIn(pair));
+    return compareTrials({ pair, learned, tests }, this.ignoredIn(pair), this.plan.accept ?? []);
   }
 
   /** Whether a place, or one around it, varies without any race. */
@@ -105,7 +125,7 @@ export class Exploration {
     // The lookup of a new object needs its id, so there is nothing to compare it with.
     const absent: Place = { values: ["404"], parts: new Map() };
     const created = [...after.state].filter(
-      ([read, { parts }]) => !before.reads[read] && parts.size > 0,
+      ([read, { parts }]) => read !== resultRead && !before.reads[read] && parts.size > 0,
     );
     const state = new Map([...before.state, ...created.map(([read]) => [read, absent] as const)]);
     const isIgnored = this.ignoredIn(pair);
@@ -122,7 +142,7 @@ export class Exploration {
   #observed({ name }: PlannedPair, isControl: boolean): Observed[] {
     return [...this.trials.values()]
       .filter((one) => one.pair === name && one.isControl === isControl)
-      .filter((one) => (this.#needsSettled ? one.isSettled : Object.keys(one.reads).length > 0))
+      .filter((one) => one.isSettled || (!this.#needsSettled && this.#provisional.has(one.id)))
       .map((trial) => ({
         ...trial,
         state: stateOf(

@@ -5,13 +5,18 @@ export type ExplorationLine = {
   readonly pairs: readonly PlannedPair[];
   /** The fields that the system file excludes, each as a name or as the end of a dotted path. */
   readonly ignore: readonly string[];
+  /** What an application may record after a fault: `FIELD` for any value, or `FIELD=WORD`. */
+  readonly accept?: readonly string[];
 };
 
-/** Two calls on one object. In a `retry`, the second is a copy of the first. */
+/**
+ * The trials that share their controls. A `race` has two calls on one object. In a `retry`, the second is a copy of the first. A
+ * `sweep` pairs one operation with a fault at each of the calls that it causes between services.
+ */
 export type PlannedPair = {
-  /** Such as `edit+rename` or `retry:pay`. */
+  /** Such as `edit+rename`, `retry:pay` or `pay@calls`. */
   readonly name: string;
-  readonly kind: "race" | "retry";
+  readonly kind: "race" | "retry" | "sweep";
   readonly operations: readonly [string, string];
 };
 
@@ -40,7 +45,55 @@ export type TrialLine = {
   readonly calls: readonly TrialCall[];
   /** The results of its calls, by names such as `newIssue.number`. */
   readonly ids: Readonly<Record<string, string>>;
+  /** The name of the `PlannedFault` that was armed. */
+  readonly fault?: string;
+  /** Present if a fault or a hold has hit its call: the calls between services around that one. */
+  readonly trace?: readonly TracedCall[];
 };
+
+/** `who` is the edge, or in a race the operation. `note` says what Whitewater did to the call. */
+export type TracedCall = { readonly who: string; readonly text: string; readonly note?: string };
+
+export type FaultMethod =
+  | "reset-before"
+  | "reset-after"
+  | "close-after"
+  | "unavailable"
+  | "conflict"
+  | "kill-after";
+
+export type PlannedFault = {
+  /** Such as `pay@api:db:COMMIT 91bc:1:reset-after`. */
+  readonly name: string;
+  readonly caller: string;
+  readonly callee: string;
+  readonly call: string;
+  readonly occurrence: number;
+  readonly text: string;
+  readonly how: FaultMethod;
+};
+
+/** The line `sweep`, which follows the controls in which Whitewater learned the calls of an operation. */
+export type SweepLine = {
+  readonly pair: string;
+  /** In the order of their calls. */
+  readonly faults: readonly PlannedFault[];
+  /** The calls that get no faults, each as a clause. */
+  readonly leftOut: readonly string[];
+};
+
+/** The line `outage`. Whitewater then boots again, so the trials without a settled snapshot never get one. */
+export type OutageLine = {
+  readonly kind: "crashed-service" | "stopped-working" | "unfinished-work" | "unreadable-data";
+  readonly reason: string;
+  /** The latest trial of each fault or pair that may have caused it. */
+  readonly suspects: readonly number[];
+  /** The number of the last trial that was started. */
+  readonly lastTrial: number;
+};
+
+/** A last request to a trial's objects: its own call again if that had no effect, or else the creation of the name that it freed. */
+export type FollowUp = { readonly f: string; readonly problem?: string | undefined };
 
 /** The response to one read. It has a placeholder such as `‹edit.title›` for each value of the trial, and no items of other trials. */
 export type Observation = {
@@ -52,6 +105,10 @@ export type Observation = {
   readonly isAbsent?: true;
   /** It is an invariant or the effects at a stand-in, so no `absent` applies to it. */
   readonly isStrict?: true;
+  /** A fault does not excuse a missing entry in it. */
+  readonly isRequired?: true;
+  /** For the effects at a stand-in: the operations that declare one. */
+  readonly promisedBy?: readonly string[];
   /** Why there is no usable response. */
   readonly problem?: string;
 };
@@ -62,6 +119,7 @@ export type SnapshotLine = {
   /** Whether `drained` held after the trial, or `timeouts.drain` has passed. */
   readonly isSettled: boolean;
   readonly reads: Readonly<Record<string, Observation>>;
+  readonly followUp?: FollowUp;
 };
 
 /** The line `explored`, which comes last. */
@@ -70,10 +128,20 @@ export type ExploredLine = {
   readonly skipped: Readonly<Record<string, string>>;
   /** Signs of damage that no trial accounts for, each as a clause. */
   readonly doubts: readonly string[];
+  /** The edges that got no faults, each as a clause. */
+  readonly leftOut?: readonly string[];
 };
 
 /** A trial with its latest snapshot. */
 export type Trial = TrialLine & Omit<SnapshotLine, "trial">;
+
+/** The read that stands for what the acknowledged call of a sweep returned. */
+export const resultRead = "the result";
+
+/** What a trial tests. `--only` accepts this name. */
+export function causeOf({ fault, pair }: TrialLine): string {
+  return fault ?? pair;
+}
 
 export function placeholder(name: string): string {
   return `‹${name}›`;

@@ -10,6 +10,7 @@ const plain = {
   payments: "count",
   work: "at once",
   hasCache: false,
+  index: "",
 } as const;
 const run = (only: string, shape = {}, amend?: Parameters<typeof exploreGenerated>[3]) =>
   exploreGenerated(subject, 1, { ...plain, only: only.split(" "), ...shape }, amend);
@@ -17,7 +18,7 @@ const run = (only: string, shape = {}, amend?: Parameters<typeof exploreGenerate
 t.test("generated applications get no wrong verdict", async (t) => {
   t.same(
     Object.keys(survey(subject, 41, 65))
-      .filter((one) => one !== "exposed: unknown")
+      .filter((one) => !one.endsWith("unknown"))
       .sort(),
     ["exposed: invalid", "legal: valid"],
   );
@@ -120,18 +121,21 @@ t.test(
   },
 );
 
-t.test("a shared list that breaks, or work that never ends, is undecided", async (t) => {
-  const busy = run("pay+pay", { bug: "decides early", work: "background with drained" }, () => ({
-    runCheck: (_node, _run, done) => done({ output: "1" }),
-  }));
+t.test(
+  "a broken shared list needs a second boot, and work that never ends is undecided",
+  async (t) => {
+    const busy = run("pay+pay", { bug: "decides early", work: "background with drained" }, () => ({
+      runCheck: (_node, _run, done) => done({ output: "1" }),
+    }));
 
-  t.match(run("edit+edit", { bug: "breaks the list" }).result, {
-    verdict: "unknown",
-    summary: /worked at first/,
-  });
-  t.match(busy.result, { verdict: "unknown", summary: /did not drain/ });
-  t.notMatch(JSON.stringify(busy.ops), "hidden-", "a field with the name of a secret is masked");
-});
+    t.match(run("edit+edit", { bug: "breaks the list" }).result, {
+      verdict: "invalid",
+      summary: /kept failing for all trials .* \(2 of 2 boots\)/,
+    });
+    t.match(busy.result, { verdict: "unknown", summary: /did not drain/ });
+    t.notMatch(JSON.stringify(busy.ops), "hidden-", "a field with the name of a secret is masked");
+  },
+);
 
 t.test("a value that varies hides neither its neighbours nor their number", async (t) => {
   for (const payments of ["receipts", "attribute", "page", "row"])
@@ -150,4 +154,32 @@ t.test("a field that only measures the contention is undecided", async (t) => {
   }));
 
   t.match(result, { verdict: "unknown", summary: /queuedMs was 2 .* `explore.ignore`/ });
+});
+
+t.test("a job that sees only the later of two atomic writes is undecided", async (t) => {
+  for (const [pair, index] of [
+    ["edit+edit", "each"],
+    ["rename+edit", "changes"],
+    ["star+unstar", "changes"],
+  ] as const)
+    t.match(run(pair, { index }).result, { verdict: "unknown", summary: /background job/ }, pair);
+});
+
+t.test("a quota that ends every boot is blamed on no race", async (t) => {
+  let used = 0;
+  const { result } = run("edit+edit", {}, ({ openClient, bootAgain }) => ({
+    bootAgain() {
+      used = 0;
+      return bootAgain();
+    },
+    openClient: (...place) => ({
+      close: () => undefined,
+      invoke: (call, done) =>
+        call.f === "create" && ++used > 5
+          ? done({ type: "info", error: "quota" })
+          : openClient(...place).invoke(call, done),
+    }),
+  }));
+
+  t.match(result, { verdict: "unknown", summary: /without any race or fault, .*quota/ });
 });

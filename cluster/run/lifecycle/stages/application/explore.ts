@@ -5,17 +5,18 @@ import { Explorer } from "../../../../../workloads/clients/application/explore/e
 import type { Snapshot } from "../../../../../workloads/clients/application/explore/snapshots.ts";
 import { TrialValues } from "../../../../../workloads/clients/application/explore/trial-values.ts";
 import type { CommandRecord } from "../../../../../workloads/clients/run-lines.ts";
-import { drainDefaultMs } from "../../../../interfaces/timeouts.ts";
+import { backlogLimits, drainDefaultMs } from "../../../../interfaces/timeouts.ts";
 import { Deadline } from "../../../../interfaces/utilities/deadline.ts";
 import { rowsIn } from "../../../../system-files/application/find.ts";
 import { secretKey } from "../../../../system-files/archive/redact.ts";
 import { tokenName } from "../../../../system-files/system-secrets.ts";
 import { describeCommand, holds } from "../../../verdict/checks/check-commands.ts";
 import type { StagesOptions, TrialAccess } from "../stages-options.ts";
+import { callAccess } from "./call-access.ts";
 import { type DrainOptions, runAll } from "./drain.ts";
 
 export type ExploreOptions = DrainOptions &
-  Pick<StagesOptions, "subject"> &
+  Pick<StagesOptions, "subject" | "terms"> &
   TrialAccess & {
     readonly workload: Pick<StagesOptions["workload"], "trials" | "durationMs">;
   };
@@ -24,69 +25,91 @@ const pollMs = 100;
 
 /** The only stage of an exploration. It replaces the warm-up, the load and the final checks. */
 export function* explore(options: ExploreOptions): Routine {
-  const { subject, workload, actors, clock, isOver } = options;
+  const { subject, workload, actors } = options;
   const { explorable, customOperations, commandChecks, timeouts } = subject;
   assert(explorable !== undefined, "planning accepts only a system file");
   const { drained = [], invariants = [] } = commandChecks ?? {};
-  const drainMs = timeouts?.drainMs ?? drainDefaultMs;
+  const { drainMs = drainDefaultMs, restartMs = 0 } = timeouts ?? {};
   const commands = explorable.commands.map((one) => ({ ...one, place: one.name, expect: "" }));
   const values = new TrialValues((name) => secretKey.test(name) || tokenName.test(name));
-  let busy: CommandRecord | undefined;
   let checked: CommandRecord[] = [];
-
-  function* drain(isLast = false): Routine<boolean | null> {
-    if (drained.length === 0) return null;
-    // A job that is stuck for good must not cost every batch the whole limit.
-    const deadline = new Deadline(clock, busy && !isLast ? 0 : drainMs);
-    for (;;) {
-      busy = (yield* runAll(options, drained)).find((one) => !holds(one));
-      if (!busy || deadline.isDue()) return !busy;
-      yield* sleep(pollMs);
-    }
-  }
+  /** Of earlier boots. */
+  let exitCount = 0;
 
   function* readShared(): Routine<Snapshot> {
     checked = yield* runAll(options, invariants);
-    const records = [...(yield* runAll(options, commands)), ...checked];
-    const outputs = records.map((one) => [
+    const outputs = [...(yield* runAll(options, commands)), ...checked].map((one, at) => [
       `the output of "${one.name}" in ${one.node}`,
-      { ...observationOf(one), ...(checked.includes(one) && { isStrict: true }) },
+      {
+        ...observationOf(one),
+        ...(checked.includes(one) && { isStrict: true }),
+        ...(commands[at]?.isRequired && { isRequired: true }),
+      },
     ]);
     return { ...Object.fromEntries(outputs), ...(yield* readEffects(options)) };
   }
 
-  function doubts(): string[] {
-    const isUnowned = (one: CommandRecord) =>
-      !holds(one) && !one.output?.split("\n").every((line) => values.mentionsAny(line));
-    return [
-      ...(busy ? [`the application did not drain: ${describeCommand(busy)}`] : []),
-      ...checked
+  const isUnowned = (one: CommandRecord) =>
+    !holds(one) && !one.output?.split("\n").every((line) => values.mentionsAny(line));
+
+  yield* new Explorer({
+    ...options,
+    explorable,
+    customOperations,
+    values,
+    spec: workload.trials ?? {},
+    budgetMs: workload.durationMs,
+    drainMs,
+    restartMs,
+    recoveryMs: actors.recoveryMs,
+    recorder: actors.recorder,
+    calls: callAccess(options, restartMs),
+    drain: drained[0] && (() => drain(options, drainMs, () => crashSince(options, exitCount))),
+    readShared,
+    doubts: () =>
+      checked
         .filter(isUnowned)
         .map(
           (one) =>
             `"${one.name}" does not hold, but its output names no trial: ${describeCommand(one)}. Make it print a unique value of each wrong object`,
         ),
-    ];
-  }
-
-  yield* new Explorer({
-    explorable,
-    customOperations,
-    values,
-    clock,
-    seed: options.seed,
-    spec: workload.trials ?? {},
-    budgetMs: workload.durationMs,
-    drainMs,
-    recoveryMs: actors.recoveryMs,
-    recorder: actors.recorder,
-    openClient: options.openClient,
-    drain,
-    readShared,
-    doubts,
-    isOver,
+    crash: () => crashSince(options, exitCount),
+    bootAgain() {
+      exitCount = options.exits().length;
+      return options.bootAgain();
+    },
     onProgress: (line) => options.onProgress?.(line),
   }).run();
+}
+
+function crashSince({ exits }: ExploreOptions, count: number): string | undefined {
+  const exit = exits()
+    .slice(count)
+    .find(({ blame }) => blame === "system");
+  return exit && `${exit.node} exited (${exit.reason.split("\n")[0]})`;
+}
+
+/** Describes a `drained` command that does not hold. A new output is progress, so it starts the limit again. */
+function* drain(
+  options: ExploreOptions,
+  drainMs: number,
+  crash: () => unknown,
+): Routine<string | undefined> {
+  const { subject, clock } = options;
+  const longest = new Deadline(clock, backlogLimits.periods * drainMs);
+  const outputs = new Set<string>();
+  let deadline = longest;
+  for (;;) {
+    const isLast = deadline.isDue() || longest.isDue() || crash();
+    const busy = (yield* runAll(options, subject.commandChecks?.drained ?? [])).find(
+      (one) => !holds(one),
+    );
+    const text = busy && describeCommand(busy);
+    if (text === undefined || isLast) return text;
+    if (!outputs.has(text)) deadline = new Deadline(clock, drainMs);
+    outputs.add(text);
+    yield* sleep(pollMs);
+  }
 }
 
 function observationOf({ output, error }: CommandRecord): Observation {
@@ -97,14 +120,18 @@ function observationOf({ output, error }: CommandRecord): Observation {
 function* readEffects({ subject, readLedger }: ExploreOptions): Routine<Snapshot> {
   const snapshot: Snapshot = {};
   if (readLedger === undefined) return snapshot;
-  for (const { name, standIn, isAtMostOnce } of subject.effectRoutes ?? [])
+  for (const { name, standIn, isAtMostOnce, declaredBy } of subject.effectRoutes ?? [])
     snapshot[`the ${name} effects at ${standIn}`] = yield* resultOf<Observation>((done) =>
       readLedger(standIn, (error, ledger) => {
         const problem = error?.message ?? ledger?.problem;
         const body = (ledger?.effects[name] ?? []).flatMap(([value, count]) =>
           Array(isAtMostOnce ? count : 1).fill(value),
         );
-        done(problem === undefined ? { body, isStrict: true } : { problem });
+        done(
+          problem === undefined
+            ? { body, isStrict: true, promisedBy: [...declaredBy.keys()] }
+            : { problem },
+        );
       }),
     );
   return snapshot;

@@ -1,4 +1,5 @@
 import { type Routine, resultOf } from "../../../../../nemesis/actor/interpreter.ts";
+import { timeoutMinMs } from "../../../../../workloads/clients/application/explore/send-trials.ts";
 import type { RunCheck } from "../../../../interfaces/command-checks.ts";
 import { ClusterError, InputError } from "../../../../interfaces/errors.ts";
 import type { Client } from "../../../../interfaces/subject.ts";
@@ -7,8 +8,6 @@ import type { Boot, Boots } from "../../boots.ts";
 import type { TrialExits } from "../../watch/trial-exits.ts";
 import type { TrialAccess } from "../stages-options.ts";
 
-/** A call may have to sign up and log in first, and a timeout would only leave its trial undecided. */
-const timeoutMinMs = 10_000;
 const notRunning = "the application is not running";
 
 /** `onError` gets an internal error. The routine that waits for the boot then never resumes. */

@@ -1,0 +1,144 @@
+// After a fault, an acknowledged operation must leave the state of its controls. One with an error may also leave the state before it.
+//
+// Two kinds of difference are no finding. An entry that is only missing from a secondary list, such as a feed, is excused. A value
+// that no control has, such as `state: failed`, may be how the application handles the fault, so it leaves the trial undecided.
+import type { Learned, Observed, Order } from "../controls.ts";
+import { damageOf, isItem, type Judge, mayBeHarmless } from "../damage.ts";
+import type { PlannedPair } from "../lines.ts";
+import { type Difference, fieldOf, lacking, pathText, placesIn } from "../states.ts";
+import { bestEffortIn, type Sides, sidesOf } from "./best-effort.ts";
+
+const word = /^"[a-z][a-z_ -]{0,30}"$/i;
+const errorName = /error|reason|failure|exception/i;
+
+/** `accept` is that of the `ExplorationLine`. */
+export function faultJudge(
+  { operations: [f] }: PlannedPair,
+  learned: Learned,
+  accept: readonly string[],
+): Judge {
+  const sides = sidesOf(learned);
+  const isAccepted = (one: Difference) =>
+    accept.some((rule) => [nameOf(one), ruleFor(one)].includes(rule));
+  return (trial, nearest, all) => {
+    if (all.length === 0) return { wrong: [] };
+    const excused = bestEffortIn(all, { f, trial, nearest, sides });
+    const states = newStates(trial, sides, learned);
+    const open = all.filter((one) => !excused.includes(one));
+    // An order that says that it failed may well lack its tickets.
+    const certain = open.filter(
+      (one) =>
+        isNeverIntended(one, trial, sides, states) || (states.length === 0 && !isNew(one, sides)),
+    );
+    if (certain.length > 0) return { wrong: [...new Set([...certain, ...open])] };
+    const wrong = (states[0] && open[0] ? states : open).filter((one) => !isAccepted(one));
+    const rules = JSON.stringify([...new Set(wrong.map(ruleFor))]);
+    const doubt = `no control has that value, so it may be intended. To accept it, add \`explore: { accept: ${rules} }\``;
+    return { wrong, excused, doubt };
+  };
+}
+
+/** The words and error messages that no control has in their fields. */
+function newStates(
+  { state }: Observed,
+  { before, after }: Sides,
+  { varying }: Learned,
+): Difference[] {
+  return [...placesIn(state)].flatMap(({ read, path, values }) => {
+    const [field, name = "["] = [fieldOf({ read, path }), path.at(-1)];
+    const isRead = [before, after].some((side) => side.has(fieldOf({ read, path: [] })));
+    if (name.startsWith("[") || varying.has(field) || !isRead) return [];
+    const expected = after.get(field) ?? [];
+    return values
+      .filter(
+        (text) => word.test(text) || (errorName.test(name) && /^"./.test(text) && text !== '""'),
+      )
+      .filter((text) => !expected.includes(text) && !before.get(field)?.includes(text))
+      .map((text) => ({ read, path, expected, observed: [text] }));
+  });
+}
+
+/** Whether the trial has a value here that is neither empty nor that of a control. */
+function isNew(difference: Difference, { before, after }: Sides): boolean {
+  const { path, expected, observed } = difference;
+  if (path[0] !== ".body" || damageOf(difference) === "lost-effect") return false;
+  const known = [before, after].flatMap((side) => side.get(fieldOf(difference)) ?? []);
+  const added = lacking(observed, expected);
+  // One id in a list has replaced another, as when a post has the wrong category.
+  if (isItem(difference) && added.length === observed.length && expected.length > 0) return false;
+  return (
+    isCounter(difference) ||
+    (added.length > 0 && added.every((text) => ![...known, "null", '""'].includes(text)))
+  );
+}
+
+/** A correct retry may raise it. */
+function isCounter(difference: Difference): boolean {
+  return (
+    mayBeHarmless(difference) ||
+    (/version|revision/i.test(nameOf(difference)) && damageOf(difference) === "wrong-number")
+  );
+}
+
+/** Unreadable data, a broken promise, the loss of something that the operation does not touch, or a duplicate. */
+function isNeverIntended(
+  difference: Difference,
+  { reads }: Observed,
+  { before, after }: Sides,
+  states: readonly Difference[],
+): boolean {
+  const { read, path, expected, observed } = difference;
+  const damage = damageOf(difference);
+  if (damage === "unreadable-data" || path[0]?.startsWith(".expect")) return true;
+  const [old = [], due = []] = [before, after].map((side) => side.get(fieldOf(difference)));
+  if (damage === "lost-effect") return old.join() === due.join() && !isItem(difference);
+  if (damage === "extra-effect")
+    return (
+      reads[read]?.isStrict === true ||
+      // An audit log may have a further entry about the failure.
+      (isItem(difference) &&
+        expected.length > 0 &&
+        observed.length > due.length &&
+        !states.some(
+          (one) =>
+            fieldOf({ read: one.read, path: one.path.slice(0, path.length) }) ===
+            fieldOf(difference),
+        ))
+    );
+  const [from = 0, to = 0, seen = 0] = [old, due, observed].map((one) =>
+    Number(one.join().replaceAll('"', "")),
+  );
+  return (
+    damage === "wrong-number" &&
+    !isCounter(difference) &&
+    old.length === 1 &&
+    from !== to &&
+    seen - to === to - from
+  );
+}
+
+function nameOf({ path }: Difference): string {
+  return pathText(path.filter((key) => key.startsWith(".")).slice(-1));
+}
+
+function ruleFor(difference: Difference): string {
+  const [name, text] = [nameOf(difference), difference.observed.join()];
+  return word.test(text) && !errorName.test(name) ? `${name}=${JSON.parse(text)}` : name;
+}
+
+/** Undefined unless the trial's follow-up kept failing, although it worked for all controls that are in the state of `order`. */
+export function failedFollowUp(
+  { followUp }: Observed,
+  order: Order,
+  { orders }: Learned,
+): { differences: [Difference]; doubt?: string } | undefined {
+  const controls = orders.get(order)?.flatMap((one) => one.followUp ?? []) ?? [];
+  if (!followUp?.problem || controls.length < 2 || controls.some(({ problem }) => problem))
+    return undefined;
+  const read = order === "" ? `a retry of ${followUp.f}` : `${followUp.f} with the freed name`;
+  const doubt = "a lock may expire later. If so, raise `timeouts.recovery`";
+  return {
+    differences: [{ read, path: [".outcome"], expected: ["ok"], observed: [followUp.problem] }],
+    ...(order === "" && { doubt }),
+  };
+}

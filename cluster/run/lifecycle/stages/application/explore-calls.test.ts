@@ -1,0 +1,82 @@
+import type { CheckResult, ExplorationStats } from "porcupine-ts";
+import t from "tap";
+import { exploreWallets, walletStore } from "../../../testing/explored/explore-wallets.ts";
+import type { WalletShape } from "../../../testing/explored/wallets.ts";
+
+const subject = walletStore(t);
+const plain = { bug: "", onError: "gives up", feed: "envelope", hasDrained: true } as const;
+const run = (only: string, shape: Partial<WalletShape> = {}, of = subject) =>
+  exploreWallets(of, { ...plain, ...shape }, { only: only.split(",") });
+const faultsOf = ({ stats }: CheckResult) => (stats as ExplorationStats).faults ?? [];
+
+t.test("a correct application holds every fault, and its feed is a note", async (t) => {
+  const result = run("buy@calls,buy@kills,open@calls", { onError: "records it" });
+
+  t.match(result, { verdict: "valid", summary: /^25 of 25 faults held/ });
+  t.match(result.stats?.["bestEffort"], [/feed was out of step after 4 faults in buy/]);
+});
+
+t.test("each defect is found at its call", async (t) => {
+  for (const [bug, damage, fault] of [
+    ["no transaction", "wrong-number", "buy@api:db:INSERT orders:1:reset-after"],
+    ["repeats after a close", "extra-effect", "buy@api:db:COMMIT:1:close-after"],
+    ["hides the error", "lost-effect", "buy@api:db:COMMIT:1:reset-before"],
+    ["undoes a commit", "unreadable-data", "buy@api:db:COMMIT:1:reset-after"],
+    ["returns nothing", "lost-effect", "buy@api:db:SELECT orders:1:reset-after"],
+    ["loses the job", "unfinished-work", "buy@worker:db:UPDATE jobs:1:reset-after"],
+    ["crashes", "crashed-service", "buy@api:db:INSERT orders:1:conflict"],
+    ["leaks the pool", "stopped-working", "buy@api:db:INSERT orders:1:conflict"],
+    ["keeps the name", "blocked-name", "close@api:db:DELETE wallets:1:reset-after"],
+  ] as const) {
+    const found = [{ class: damage, detail: { pairs: [fault] } }];
+    t.match(run(`${fault.split("@")[0]}@calls`, { bug }).anomalies, found, bug);
+    t.match(run(fault, { bug }).anomalies, found, "its name repeats it");
+  }
+});
+
+t.test("after an outage, the other faults are still tested", async (t) => {
+  const faults = faultsOf(run("buy@calls", { bug: "crashes", hasDrained: false }));
+
+  t.same(
+    faults.flatMap(({ status, how }) => (status === "held" ? [] : `${how} ${status}`)),
+    ["conflict broken"],
+  );
+});
+
+t.test("the file decides about new values and missing entries", async (t) => {
+  t.match(run("buy@calls", { onError: "records it" }, walletStore(t, { accept: [] })), {
+    verdict: "unknown",
+    summary: 'accept: ["state=failed"]',
+  });
+  t.equal(run("buy@calls", {}, walletStore(t, { required: true })).verdict, "invalid");
+});
+
+t.test("a spared service and a call that is gone prove nothing", async (t) => {
+  const spared = { excluded: ["worker"], unkillable: ["api"] };
+  const result = exploreWallets(subject, plain, { only: ["buy@calls", "buy@kills"] }, spared);
+
+  t.notMatch(
+    faultsOf(result)
+      .map(({ name }) => name)
+      .join(),
+    /worker|kill/,
+  );
+  t.match(result.summary, "`faults: false` spares worker → db");
+  t.match(run("buy@api:db:MERGE:1:reset-after"), {
+    verdict: "vacuous",
+    summary: /did not make the named call/,
+  });
+});
+
+t.test("a hold shows how two operations interleave", async (t) => {
+  t.match(run("buy+buy", { bug: "no transaction" }).anomalies[0]?.detail, {
+    headline: /balance was 90 instead of 80/,
+    calls: [
+      { who: "buy#2", text: "INSERT orders" },
+      { who: "buy#2", text: "UPDATE wallets" },
+      { who: "buy#2", text: "INSERT feed" },
+      { who: "buy", text: "INSERT orders", note: "was held until buy#2 had finished" },
+    ],
+  });
+  t.equal(run("buy+buy").verdict, "valid");
+});

@@ -1,0 +1,73 @@
+import type { ExplorationStats } from "porcupine-ts";
+import type { VNode } from "preact";
+import { type Fault, tallyOf } from "../../explanation/by-checker/trial-view.ts";
+import { groupBy } from "../../group-by.ts";
+import { prose } from "../shared/prose.tsx";
+import { Section, Table } from "../shared/table.tsx";
+import { FoldedList, tones } from "./exploration.tsx";
+
+/** Each operation's calls, and what each fault at them did. */
+export function CallCoverage({
+  stats: { faults = [], leftOut = [], bestEffort = [] },
+}: {
+  readonly stats: ExplorationStats;
+}): VNode {
+  return (
+    <Section id="calls" title="Faults at calls" note={tallyOf(faults)}>
+      {groupBy(faults, ({ operation }) => operation).map((own) => (
+        <details key={own[0].operation} class="response" open={own.some(isHarmful)}>
+          <summary>
+            <code>{own[0].operation}</code>: {tallyOf(own)}
+          </summary>
+          <CallTable faults={own} />
+        </details>
+      ))}
+      <FoldedList title="Best-effort reads" lines={bestEffort} />
+      <FoldedList title="Without faults" lines={leftOut} />
+    </Section>
+  );
+}
+
+function isHarmful({ status }: Fault): boolean {
+  return status === "broken" || status === "undecided";
+}
+
+function CallTable({ faults }: { readonly faults: readonly Fault[] }): VNode {
+  const methods = [...new Set(faults.map(({ how }) => how))];
+  const calls = groupBy(faults, (one) => [one.caller, one.callee, one.call, one.occurrence].join());
+  const reasons = [
+    ...new Set(faults.flatMap(({ status, reason }) => (reason ? `${status}: ${reason}` : []))),
+  ];
+  return (
+    <>
+      <Table head={["Edge", "Call", ...methods]}>
+        {calls.map((own, key) => {
+          const { caller, callee, call, occurrence, text } = own[0];
+          return (
+            <tr key={key}>
+              <td class="nowrap">
+                {caller} → {callee}
+              </td>
+              <td title={text}>
+                <code>{call}</code> {occurrence > 1 && `(occurrence ${occurrence})`}
+              </td>
+              {methods.map((method) => {
+                const { status, reason } = own.find(({ how }) => how === method) ?? {};
+                return (
+                  <td key={method} title={reason}>
+                    {status && <span class={`chip ${tones[status]}`}>{status}</span>}
+                  </td>
+                );
+              })}
+            </tr>
+          );
+        })}
+      </Table>
+      <ul>
+        {reasons.map((reason) => (
+          <li key={reason}>{prose(reason)}</li>
+        ))}
+      </ul>
+    </>
+  );
+}

@@ -1,0 +1,90 @@
+import type { FaultMethod, PlannedFault } from "porcupine-ts";
+import { edgeName } from "../../../../../cluster/interfaces/calls.ts";
+import type { ExploreSpec } from "../../../../../cluster/interfaces/exploration.ts";
+import type { CallAccess } from "../explorer-options.ts";
+import type { Group } from "../trial-runner.ts";
+import type { Learned, LearnedCall } from "./call-watch.ts";
+
+export type Target = {
+  readonly planned: PlannedFault;
+  readonly call: LearnedCall;
+  readonly how: FaultMethod;
+  readonly rank: number;
+};
+
+/** The order of the faults. Most defects are at commits and single writes. Each other call first gets one fault. */
+export const ranks = {
+  newCall: 0,
+  write: 1,
+  firstFault: 2,
+  other: 3,
+  kill: 4,
+  tested: 5,
+  testedKill: 6,
+} as const;
+
+/** The faults of one sweep, and the calls that get none. */
+export function planFaults(
+  { pair, isKilling }: Group,
+  { calls, rare }: Learned,
+  spec: ExploreSpec,
+  { mayFail, mayKill }: CallAccess,
+): { targets: Target[]; leftOut: string[] } {
+  const [f] = pair.operations;
+  const { only = [], edge } = spec;
+  const isOnEdge = ({ caller, callee }: LearnedCall) =>
+    edge === undefined || edge === `${caller}:${callee}`;
+  const isWhole = only.length === 0 || only.includes(f) || only.includes(pair.name);
+  const all = calls
+    .filter((call) => isOnEdge(call) && mayFail(call))
+    .flatMap((call) => {
+      const { caller, callee, occurrence, text } = call;
+      const kills = call.kind === "write" && mayKill(caller) ? (["kill-after"] as const) : [];
+      return (isKilling ? kills : methodsFor(call)).map((how): Target => {
+        const name = `${f}@${[caller, callee, call.name, occurrence, how].join(":")}`;
+        const planned = { name, caller, callee, call: call.name, occurrence, text, how };
+        return { planned, call, how, rank: rankOf(planned, call, spec) };
+      });
+    });
+  const targets = all.filter(({ planned }) => isWhole || only.includes(planned.name));
+  if (!isWhole)
+    return {
+      targets,
+      leftOut: targets[0]
+        ? []
+        : [`${f} did not make the named call. To fail all its calls, use \`--only ${pair.name}\``],
+    };
+  const leftOut = [
+    ...(calls.some(isOnEdge)
+      ? []
+      : [`${f} made no call that Whitewater could read${edge ? ` on ${edge}` : ""}`]),
+    ...calls
+      .filter((call) => isOnEdge(call) && !mayFail(call))
+      .map((call) => `\`faults: false\` spares ${edgeName(call)}`),
+    ...rare
+      .filter(isOnEdge)
+      .map((call) => `${call.name} (${edgeName(call)}) was in only one of three runs of ${f}`),
+  ];
+  return { targets, leftOut: [...new Set(leftOut)] };
+}
+
+function methodsFor({ differsBy = "request", error }: LearnedCall): FaultMethod[] {
+  const after = ["reset-after", "close-after"] as const;
+  // Until its response, the poll that finds the trial's job looks like any other.
+  return differsBy === "request"
+    ? ["reset-before", ...after, ...(error ? [error] : [])]
+    : [...after];
+}
+
+function rankOf(
+  { name, how }: PlannedFault,
+  { kind }: LearnedCall,
+  { tested = [], known = [] }: ExploreSpec,
+): number {
+  const age = tested.indexOf(name) / tested.length;
+  if (how === "kill-after") return age >= 0 ? ranks.testedKill + age : ranks.kill;
+  if (age >= 0) return ranks.tested + age;
+  const rank =
+    kind === "write" ? ranks.write : how === "reset-after" ? ranks.firstFault : ranks.other;
+  return known.length > 0 && !known.includes(name) ? ranks.newCall + rank / ranks.kill : rank;
+}
