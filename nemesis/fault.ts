@@ -160,6 +160,10 @@ export type FaultTraits = {
   readonly isExclusive?: boolean;
   /** Set if it takes a `caller` and a `callee` instead of nodes. */
   readonly onEdge?: "traps" | "kills-caller";
+  /** Set if it takes `call` and `how`. Each such entry must take effect. */
+  readonly onNamedCall?: true;
+  /** Makes `for` optional in its entries. */
+  readonly defaultFor?: string;
   /** Set if its callee must be a stand-in. */
   readonly onStandIn?: true;
   /** Set if it only affects client requests that pass through Whitewater's proxy. */

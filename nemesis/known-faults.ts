@@ -10,6 +10,7 @@ import { fault as deletePod } from "./faults/delete-pod.ts";
 import { fault as disk } from "./faults/disk.ts";
 import { fault as dropRequests } from "./faults/drop-requests.ts";
 import { fault as evictPod } from "./faults/evict-pod.ts";
+import { fault as failCall } from "./faults/fail-call.ts";
 import { fault as failRequests } from "./faults/fail-requests.ts";
 import { fault as kill } from "./faults/kill.ts";
 import { fault as killCaller } from "./faults/kill-caller.ts";
@@ -45,6 +46,7 @@ const builtIn: readonly Fault[] = [
   disk,
   dropRequests,
   evictPod,
+  failCall,
   failRequests,
   kill,
   killCaller,

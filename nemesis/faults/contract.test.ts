@@ -23,6 +23,8 @@ const view: ClusterView = {
 /** Parameters that give an effect to the faults that have no defaults. */
 const parameters: Observation = {
   order: "promote",
+  call: "COMMIT 91bc",
+  how: "kill-after",
   step: "after-decision",
   nodes: ["leader", "minority", "all"],
   shape: [

@@ -1,11 +1,13 @@
-import type { Trap } from "../../cluster/interfaces/calls.ts";
+import { edgeName, type Trap } from "../../cluster/interfaces/calls.ts";
 import {
   type CallControl,
   type Done,
   type Link,
   linkKey,
 } from "../../cluster/interfaces/control.ts";
+import type { Aim, SeenCall } from "../../cluster/interfaces/named-calls.ts";
 import type { Clock } from "../../cluster/interfaces/node-env.ts";
+import { linksOf } from "../targets/edges.ts";
 
 export const fiveServices: Readonly<Record<string, readonly string[]>> = {
   api: ["n1", "n2"],
@@ -17,8 +19,29 @@ export const fiveServices: Readonly<Record<string, readonly string[]>> = {
 export type FakeCalls = CallControl & {
   /** The links that carry one message per millisecond. */
   readonly busy: Set<string>;
+  /** The calls that each aimed edge makes between two logs. */
+  readonly made: Pick<SeenCall, "name" | "isEmpty">[];
   isWhole(): boolean;
 };
+
+function meet(
+  armed: { readonly aim: Aim; count: number },
+  call: FakeCalls["made"][number],
+): SeenCall {
+  const { caller, callee, name, fault, occurrence, skipsEmpty } = armed.aim;
+  const isHit = call.name === name && !(skipsEmpty && call.isEmpty) && ++armed.count === occurrence;
+  const place = { caller, callee, node: fiveServices[caller]?.[0] ?? "", connection: 1, atMs: 0 };
+  const text = call.name.toLowerCase();
+  return {
+    ...call,
+    ...place,
+    text,
+    kind: "write",
+    marks: [],
+    responseMarks: [],
+    ...(isHit && { hit: fault }),
+  };
+}
 
 export function createFakeCalls(
   call: (text: string, done: Done, effect: () => void) => void,
@@ -29,9 +52,23 @@ export function createFakeCalls(
   const counts: Record<string, number> = {};
   const nameOf = (links: readonly Link[], { side }: Pick<Trap, "side">) =>
     `${links.map(linkKey)} ${side}`;
+  const made = [{ name: "COMMIT 91bc", isEmpty: false }];
+  const aims = new Map<string, { readonly aim: Aim; count: number }>();
   return {
     busy,
-    isWhole: () => traps.size === 0,
+    made,
+    isWhole: () => traps.size + aims.size === 0,
+    proxy: {
+      setAim(aim, isArmed, done) {
+        call(`setAim ${linksOf(aim, fiveServices).map(linkKey)}`, done, () =>
+          isArmed ? aims.set(edgeName(aim), { aim, count: 0 }) : aims.delete(edgeName(aim)),
+        );
+      },
+      takeLog(done) {
+        const calls = [...aims.values()].flatMap((armed) => made.map((one) => meet(armed, one)));
+        done(null, { calls, dropped: 0, opaque: [] });
+      },
+    },
     count(done) {
       for (const link of busy) counts[link] = Math.floor(clock.now() / 1e6);
       done(null, { ...counts });

@@ -141,7 +141,7 @@ function* checkFault(
   others: readonly string[] = [],
 ): Generator<Diagnostic> {
   for (const [key, value] of Object.entries(fault)) {
-    if (typeof value !== "string" || !value.includes("..")) continue;
+    if (typeof value !== "string" || !value.includes("..") || key === "call") continue;
     const { from, to } = parseDurationRange(value);
     if (from > to) {
       yield unexpected([...path, key], "a range with the smaller value first", value);

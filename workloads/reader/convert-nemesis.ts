@@ -2,7 +2,7 @@ import { Ajv } from "ajv";
 import type { Json } from "../../cluster/interfaces/node-env.ts";
 import { mapValues } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Observation } from "../../nemesis/fault.ts";
-import { faultNamed } from "../../nemesis/known-faults.ts";
+import { faultNamed, traitsOf } from "../../nemesis/known-faults.ts";
 import type { FaultSpec, NemesisSpec, ScriptStep, Step } from "../../nemesis/plan/nemesis-spec.ts";
 import { rangeIn } from "../../nemesis/targets/draw-numbers.ts";
 import {
@@ -91,7 +91,7 @@ function parseStep({ until, after = "0s", fault, heal, id, outage, ...written }:
 
 function parseFault({ fault, at, every, when, after, until, ...written }: WrittenFault): FaultSpec {
   const {
-    for: lasting,
+    for: lasting = traitsOf(fault).defaultFor,
     unless,
     situation,
     shuffle,

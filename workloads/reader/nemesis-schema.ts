@@ -154,10 +154,10 @@ function scriptListSchema(faults: Registries["faults"]): Schema {
 }
 
 /** One entry of `faults`. */
-export function faultSchema({ name, parameters, required }: Fault): Schema {
+export function faultSchema({ name, parameters, required, defaultFor }: Fault): Schema {
   return {
     additionalProperties: false,
-    required: ["for", ...required],
+    required: defaultFor ? required : ["for", ...required],
     properties: {
       fault: key({ const: currentName("faults", name) }, "The name of the fault."),
       ...parameters,
@@ -167,6 +167,7 @@ export function faultSchema({ name, parameters, required }: Fault): Schema {
       for: key(
         withAlias(aliases.keys.for, durationRange),
         "How long each injection lasts, such as the time until a killed node restarts. It may be longer than the run.",
+        defaultFor,
       ),
     },
   };

@@ -72,6 +72,20 @@ const cases = [
     "required",
     runOf({}, {}, withFault(onEdge)),
   ],
+  [
+    "a named call without a fault",
+    "fault/fail-call/call:conflict at COMMIT 91bc on a → b",
+    "required",
+    runOf(
+      {},
+      {},
+      withFault({
+        ...onEdge,
+        fault: "fail-call",
+        parameters: { ...onEdge.parameters, call: "COMMIT 91bc", how: "conflict" },
+      }),
+    ),
+  ],
   ["an interruption", "complete", "required", runOf({}, {}, () => ({ isInterrupted: true }))],
   [
     "an unmeasured recovery",

@@ -20,6 +20,8 @@ type Run = Pick<RunRequest, "driver" | "subject" | "faults">;
 /** Keyed by the name of a fault, or of a variant such as `disk (kind: rot)`. */
 type Unsupported = Map<string, { readonly reason: string; readonly need: string }>;
 
+const callNeeds = ["calls", "named-calls"];
+
 /** Why the driver or the subject does not support a kind of fault; null if both do. */
 export function whyNot(
   fault: Pick<Fault, "needs" | "usesMemberCommands"> | undefined,
@@ -57,7 +59,7 @@ export function whyNot(
       return `${subject.name} has no \`versions\` in its system file`;
   }
   if (
-    need === "calls" &&
+    callNeeds.includes(need ?? "") &&
     !subject.topology(nodeNames(subject.nodesDefault, subject), {}).application
   )
     return `${subject.name} is not an application, whose system file has \`entry: SERVICE:PORT\``;
@@ -156,7 +158,7 @@ export function whyUnsupported(
   const instead = new Set<string>();
   for (const [name, { reason, need }] of unsupported) {
     namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), currentName("faults", name)]);
-    if (["orders", "written-orders", "crash-step", "calls", ...podNeeds].includes(need))
+    if (["orders", "written-orders", "crash-step", ...callNeeds, ...podNeeds].includes(need))
       instead.add("another system");
     else if (need !== "limits" && subject.source === null)
       instead.add(need === "upgrade" ? "another system" : "another driver");

@@ -42,7 +42,7 @@ t.test("an entry repeats for each matching edge", async (t) => {
 t.test("every fault on edges takes effect and is fully healed at the end", async (t) => {
   const names = [...known.values()].filter(({ onEdge }) => onEdge).map(({ name }) => name);
   const run = begin(
-    names.map((name) => [name, { callee: "queue" }]),
+    names.map((name) => [name, { callee: "queue", call: "COMMIT 91bc", how: "reset-after" }]),
     { standIns: ["queue"] },
   );
   t.same(

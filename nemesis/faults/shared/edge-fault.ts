@@ -7,15 +7,16 @@ import {
 } from "../../../cluster/interfaces/calls.ts";
 import { type Link, linkKey } from "../../../cluster/interfaces/control.ts";
 import { mapValues } from "../../../cluster/interfaces/utilities/callbacks.ts";
+import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { type Effect, marked } from "../../effect.ts";
-import type { ClusterView, Fault, Observation } from "../../fault.ts";
+import type { ClusterView, Fault, FaultTraits, Observation } from "../../fault.ts";
 import { linksOf, matchingEdges } from "../../targets/edges.ts";
 import { partOf } from "./engine-states.ts";
 
 /** More than the statements of a typical transaction, so that its `COMMIT` is as likely to be hit as its `BEGIN`. */
 export const passMax = 7;
 
-const service = { title: "the name of a service", type: "string" };
+export const service = { title: "the name of a service", type: "string" };
 
 type EdgeFault = Pick<Fault, "name" | "summary" | "examples" | "onEdge" | "onStandIn"> & {
   /** Further parameters. An instance gets a random value for each one that is not set. */
@@ -34,8 +35,6 @@ export function edgeFault({
   ...named
 }: EdgeFault): Fault {
   const trapOf = (detail: Observation) => (typeof trap === "function" ? trap(detail) : trap);
-  const effectOn = (degraded: readonly Link[]): Effect =>
-    onEdge === "traps" ? { degraded } : { degraded, down: callersOf(degraded) };
   return {
     ...named,
     onEdge,
@@ -46,27 +45,12 @@ export function edgeFault({
       ...choices,
     },
     required: [],
-
-    resolve(view, parameters, rng) {
-      const edges = matchingEdges(view, parameters, { ...named, onEdge });
-      if (edges.length === 0) return "no matching services called each other in the warm-up";
-      const free = edges.filter((edge) => areFree(linksOf(edge, view.topology.roles), view));
-      if (free.length === 0) return "another fault was active on the edge";
-      const edge = rng.pick(free);
-      const links = linksOf(edge, view.topology.roles);
-      const chosen = mapValues(choices, (one, name) => parameters[name] ?? rng.pick(one.enum));
-      return { targets: callersOf(links), detail: { ...edge, ...chosen }, effect: effectOn(links) };
-    },
-
+    ...edgeTargets({
+      traits: { ...named, onEdge },
+      kills: () => onEdge === "kills-caller",
+      choose: (given, rng) => mapValues(choices, (one, name) => given[name] ?? rng.pick(one.enum)),
+    }),
     detail: () => ({ caller: service, callee: service, ...choices }),
-
-    effectOf({ targets, detail }, { topology }) {
-      const all = linksOf(detail as Edge, topology?.roles);
-      const links = all.filter(({ from }) => targets.includes(from));
-      return links.length > 0
-        ? effectOn(links)
-        : "caller and callee must be two services, and the targets must be nodes of the caller";
-    },
 
     inject: ({ control }, { detail, effect: { degraded = [] } }, done) =>
       partOf(control, "calls").setTrap(degraded, trapOf(detail), true, done),
@@ -88,6 +72,43 @@ export function edgeFault({
         healed: after["isSet"] === false,
         evidence: () => (caught > 0 ? evidence(connections, state) : missed),
       };
+    },
+  };
+}
+
+type Targeting = {
+  readonly traits?: FaultTraits;
+  kills(detail: Observation): boolean;
+  /** The detail of an instance, apart from its edge. */
+  choose(parameters: Observation, rng: Rng): Observation;
+};
+
+/** Chooses a free edge. The targets are the replicas of its caller. */
+export function edgeTargets({
+  traits = {},
+  kills,
+  choose,
+}: Targeting): Pick<Fault, "resolve" | "effectOf"> {
+  const effectOn = (degraded: readonly Link[], detail: Observation): Effect =>
+    kills(detail) ? { degraded, down: callersOf(degraded) } : { degraded };
+  return {
+    resolve(view, parameters, rng) {
+      const edges = matchingEdges(view, parameters, traits);
+      if (edges.length === 0) return "no matching services called each other in the warm-up";
+      const free = edges.filter((edge) => areFree(linksOf(edge, view.topology.roles), view));
+      if (free.length === 0) return "another fault was active on the edge";
+      const edge = rng.pick(free);
+      const links = linksOf(edge, view.topology.roles);
+      const detail = { ...edge, ...choose(parameters, rng) };
+      return { targets: callersOf(links), detail, effect: effectOn(links, detail) };
+    },
+
+    effectOf({ targets, detail }, { topology }) {
+      const all = linksOf(detail as Edge, topology?.roles);
+      const links = all.filter(({ from }) => targets.includes(from));
+      return links.length > 0
+        ? effectOn(links, detail)
+        : "caller and callee must be two services, and the targets must be nodes of the caller";
     },
   };
 }

@@ -48,6 +48,7 @@ const faultHues = new Map([
   ["fail-requests", 4],
   ["kill-caller", 8],
   ["lose-responses", 9],
+  ["fail-call", 9],
 ]);
 
 /** Reads the current colours, which depend on the colour scheme. */

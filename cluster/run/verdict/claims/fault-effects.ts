@@ -28,10 +28,11 @@ export function neverHappened(records: readonly FaultRecord[]): Gap[] {
 export function whyNoEffect(kind: string, own: readonly FaultRecord[]): Gap {
   const idle = own.find(({ missed }) => missed !== undefined);
   if (idle !== undefined) {
-    const advice =
+    const usual =
       linksIn(idle.effect) === null
         ? "Target nodes that the clients use. A client program must connect to `ADDRESS` or `ADDRESSES`, not to nodes that its driver discovers"
         : "Target services that call each other";
+    const advice = traitsOf(kind).adviceIfIneffective?.(idle) ?? usual;
     return noEffect(kind, `${kind} had no effect: ${idle.missed}. ${advice}`);
   }
   const failed = own.find(({ failure }) => failure !== undefined);

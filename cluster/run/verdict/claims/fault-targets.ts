@@ -1,5 +1,7 @@
 import { hitsOnlyClients } from "../../../../nemesis/effect.ts";
+import type { Observation } from "../../../../nemesis/fault.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
+import { entriesOf } from "../../../../nemesis/plan/fault-kinds.ts";
 import type { FaultSpec } from "../../../../nemesis/plan/nemesis-spec.ts";
 import { isRelative, isSubset, subsetName } from "../../../../nemesis/targets/subsets.ts";
 import { type FaultRecord, whyExcluded } from "../../../../nemesis/verdict/fault-records.ts";
@@ -17,6 +19,7 @@ import {
   type Gap,
   requiredIf,
 } from "./family.ts";
+import { whyNoEffect } from "./fault-effects.ts";
 
 /** One claim for each role, zone and edge that the schedule names. A fault on one does not stand in for the same fault on another. */
 export const targetClaims: Family = {
@@ -30,6 +33,7 @@ export const targetClaims: Family = {
       ...faults
         .filter(({ situation, optional }) => !(situation ?? optional))
         .flatMap((entry) => [...subsetEntries(entry, plan), ...edgeEntries(entry, plan)]),
+      ...callEntries(plan),
       ...(topology.application ? [] : Object.entries(topology.roles ?? {}).map(roleEntry)),
     ];
   },
@@ -116,7 +120,7 @@ function subsetEntries({ fault, unless, parameters }: FaultSpec, plan: ClaimPlan
 /** In a sequential schedule, an entry without a caller and a callee names every edge that had traffic in the warm-up. */
 function edgeEntries({ fault, parameters }: FaultSpec, plan: ClaimPlan): Entry[] {
   const { workload, topology, beforeFaults } = plan;
-  if (!traitsOf(fault).onEdge || workload.nemesis.swarm) return [];
+  if (!traitsOf(fault).onEdge || traitsOf(fault).onNamedCall || workload.nemesis.swarm) return [];
   const { caller, callee } = parameters as Partial<Edge>;
   const entryOn = (edge: Partial<Edge>, kind: string | null): Entry => {
     const name = edgeName({
@@ -147,6 +151,35 @@ function edgeEntries({ fault, parameters }: FaultSpec, plan: ClaimPlan): Entry[]
       edge.perSecond > 0 && !excluded.includes(edge.caller) && !excluded.includes(edge.callee),
   );
   return [entryOn(parameters, fault), ...busy.map((edge) => entryOn(edge, null))];
+}
+
+/** A regression test must not pass because another entry hit another call. */
+function callEntries({ workload: { nemesis } }: ClaimPlan): Entry[] {
+  const nameOf = ({ how, call, occurrence, ...edge }: Observation): string =>
+    printable(
+      `${how} at ${call}${occurrence ? ` #${occurrence}` : ""} on ${edgeName(edge as Edge)}`,
+    );
+  const aimed = entriesOf(nemesis).filter(({ fault }) => traitsOf(fault).onNamedCall);
+  return aimed.map(({ fault, given, optional }) => ({
+    id: `fault/${fault}/call:${nameOf(given)}`,
+    text: nameOf(given),
+    need: requiredIf(!optional && !nemesis.swarm),
+    source: "`nemesis`",
+    settle({ records, isWhole }) {
+      const own = records.filter(
+        (one) => one.fault === fault && nameOf(one.detail) === nameOf(given),
+      );
+      const witnesses = own.filter(({ effective }) => effective).length;
+      const gap = whyNoEffect(fault, own);
+      const gaps = witnesses === 0 && isWhole && !optional && !nemesis.swarm ? [gap] : [];
+      return {
+        witnesses,
+        shown: `${plural(witnesses, "fault")} took effect`,
+        lacking: gap.text,
+        gaps,
+      };
+    },
+  }));
 }
 
 /** A sequential schedule promises each of its entries, unless a `duration` cuts it short. */
