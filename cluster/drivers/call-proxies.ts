@@ -7,7 +7,18 @@ import { bundleModule } from "./bundle-program.ts";
 import { deliver, finish } from "./real-control.ts";
 import { unlimitedMs } from "./rpc.ts";
 
-type Caller = { readonly node: NodeName; readonly service: string; readonly ask: AskAgent };
+type Caller = {
+  readonly node: NodeName;
+  readonly service: string;
+  readonly ask: AskAgent;
+  /** The program's command and environment, in any JSON form. */
+  readonly settings: unknown;
+  /** For a pod that can be replaced. Resolves with null if the call failed for that reason. */
+  readonly unlessGone?: <Result>(call: Promise<Result>) => Promise<Result | null>;
+};
+
+/** Otherwise the proxy learns that TLS is required from a failed connection, which may end the program's start. */
+const requiredTls = /ssl[_-]?mode\W+(value\W+)?(require|verify)|(ssl|tls)\W+(value\W+)?true/i;
 
 /** The proxies of all pods of a boot. */
 export class CallProxies {
@@ -16,6 +27,8 @@ export class CallProxies {
   /** Logs are taken often, and most pods call nobody. */
   readonly #active = new Set<Caller>();
   readonly #opaque = new Map<string, OpaqueEdge>();
+  /** The replacement of a pod gets these too. */
+  readonly #aims = new Map<string, Aim>();
   readonly #onLost: (error: Error, node: NodeName) => void;
   #failure: Error | null = null;
 
@@ -38,14 +51,31 @@ export class CallProxies {
       this.#failure = new ClusterError("E_AGENT", `the call proxy of ${node} ${ending}`, { node });
       this.#onLost(this.#failure, node);
     }, ignore);
-    await ask("openProxy", {});
+    await ask("openProxy", { requiresTls: requiredTls.test(JSON.stringify([caller.settings])) });
     ask("firstCall", {}, unlimitedMs).then(() => this.#active.add(caller), ignore);
     this.#callers.add(caller);
+    const aims = [...this.#aims.values()].filter((aim) => aim.caller === service);
+    await Promise.all(aims.map((aim) => ask("aim", { aim, isArmed: true })));
+  }
+
+  async #askEach<Result>(
+    callers: readonly Caller[],
+    call: (ask: AskAgent) => Promise<Result>,
+  ): Promise<Result[]> {
+    if (this.#failure) throw this.#failure;
+    const asked = callers.map(async (caller) => {
+      const pending = call(caller.ask);
+      const result = await (caller.unlessGone?.(pending) ?? pending);
+      if (result !== null) return [result];
+      this.#callers.delete(caller);
+      this.#active.delete(caller);
+      return [];
+    });
+    return (await Promise.all(asked)).flat();
   }
 
   async #takeLog(): Promise<CallLog> {
-    if (this.#failure) throw this.#failure;
-    const logs = await Promise.all([...this.#active].map(({ ask }) => ask("takeLog", {})));
+    const logs = await this.#askEach([...this.#active], (ask) => ask("takeLog", {}));
     for (const edge of logs.flatMap(({ opaque }) => opaque)) this.#opaque.set(edgeName(edge), edge);
     return {
       calls: logs.flatMap(({ calls }) => calls).sort((one, other) => one.atMs - other.atMs),
@@ -55,8 +85,9 @@ export class CallProxies {
   }
 
   async #setAim(aim: Aim, isArmed: boolean): Promise<void> {
-    if (this.#failure) throw this.#failure;
+    if (isArmed) this.#aims.set(edgeName(aim), aim);
+    else this.#aims.delete(edgeName(aim));
     const replicas = [...this.#callers].filter(({ service }) => service === aim.caller);
-    await Promise.all(replicas.map(({ ask }) => ask("aim", { aim, isArmed })));
+    await this.#askEach(replicas, (ask) => ask("aim", { aim, isArmed }));
   }
 }

@@ -71,7 +71,7 @@ const calls: AgentCalls = {
     "status" in trap ? askStandIn("probe", { sources }) : probeTrap(sources, trap),
   runProxy,
   openProxy: askProxy("openProxy"),
-  addCallees: askProxy("addCallees"),
+  setCallees: askProxy("setCallees"),
   firstCall: askProxy("firstCall", unlimitedMs),
   takeLog: askProxy("takeLog"),
   aim: askProxy("aim"),

@@ -7,9 +7,9 @@ import type { Ledger } from "../../interfaces/stand-ins.ts";
 
 /** The calls that an agent passes to its call proxy, after `runProxy`. */
 export type ProxyCalls = {
-  openProxy(args: Readonly<Record<string, never>>): Promise<void>;
-  /** Redirects new connections to any port of these services. */
-  addCallees(args: { readonly byAddress: Readonly<Record<string, string>> }): Promise<void>;
+  openProxy(args: { readonly requiresTls: boolean }): Promise<void>;
+  /** Redirects new connections to any port of these services, and to no others. */
+  setCallees(args: { readonly byAddress: Readonly<Record<string, string>> }): Promise<void>;
   /** Resolves when the pod first connects to a callee. */
   firstCall(args: Readonly<Record<string, never>>): Promise<void>;
   takeLog(args: Readonly<Record<string, never>>): Promise<CallLog>;
@@ -114,6 +114,8 @@ export type AgentCommand = { readonly kind: AgentKind; readonly args: unknown };
  * beacons. Over TCP it sends the boot's name on each connection.
  */
 export const agentPort = 61_702;
+/** Opens on loopback once the call proxy redirects the calls of its pod. */
+export const proxyReadyPort = 61_710;
 
 /** The capabilities needed to skew the clocks of other users' programs: stopping them and writing to their memory. */
 export const clockCapabilities = ["SYS_PTRACE", "DAC_OVERRIDE", "KILL"] as const;

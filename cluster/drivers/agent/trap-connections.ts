@@ -4,6 +4,7 @@ import { type Direction, matchesOf } from "./call-direction.ts";
 import { ConnectionTrap } from "./connection-trap.ts";
 import { iptables } from "./drop-packets.ts";
 import { openPacketQueue, type Packet, type PacketQueue, queueTarget } from "./packet-queue.ts";
+import { establishedSockets } from "./sockets.ts";
 import { asReset, readSegment } from "./tcp-segment.ts";
 
 type Placed = {
@@ -103,10 +104,7 @@ async function countResets(): Promise<number> {
   return Number(values[names.indexOf("EstabResets")]);
 }
 
-/** The ports of the established connections. A Java program lists its IPv4 connections under IPv6. */
+/** The ports of the established connections. */
 async function openConnections(): Promise<Set<string>> {
-  const read = (file: string) => readFile(file, "utf8").catch(() => "");
-  const table = (await read("/proc/net/tcp")) + (await read("/proc/net/tcp6"));
-  const rows = [...table.matchAll(/:(\w{4}) \w+:(\w{4}) 01 /g)];
-  return new Set(rows.map(([, own, other]) => `${Number(`0x${own}`)}:${Number(`0x${other}`)}`));
+  return new Set((await establishedSockets()).map(({ ownPort, port }) => `${ownPort}:${port}`));
 }

@@ -17,6 +17,8 @@ import { createApiCuts } from "./links/cut-api.ts";
 import { createPodCalls } from "./links/pod-calls.ts";
 import { createPodLinks } from "./links/pod-links.ts";
 import { PodNetworks } from "./links/pod-networks.ts";
+import { createPodProxies } from "./links/pod-proxies.ts";
+import { withGate } from "./links/proxy-gate.ts";
 import { viewNamespace } from "./namespace-view.ts";
 import { awaitStart, startLimitMs } from "./nodes/await-start.ts";
 import { NodePods } from "./nodes/node-pods.ts";
@@ -119,7 +121,9 @@ async function createNamespaces(boot: BootOptions, settings: Settings, { cleanUp
     findLeftovers(context),
   ]);
   const admitted = admitObjects(manifests, { namespace, allow, scopes });
-  const objects = [...relayObjects(image), ...(await standInObjects(plan, image)), ...admitted];
+  const objects = [...relayObjects(image), ...(await standInObjects(plan, image)), ...admitted].map(
+    (one) => (boot.needs.has("named-calls") ? withGate(one, plan.roles, image) : one),
+  );
   await removeAbandoned(leftovers, onProgress);
   signal.throwIfAborted();
   onProgress(`creating the namespace ${namespace} in the context ${context}`);
@@ -173,7 +177,12 @@ async function openFaults(run: Run, { kubectl }: OwnNamespace, image: string, cr
   const networks = new PodNetworks(run, agents);
   const links = {
     ...createPodLinks(networks),
-    ...(needs.has("calls") && { calls: createPodCalls(networks, pods.nodes) }),
+    ...(needs.has("calls") && {
+      calls: {
+        ...createPodCalls(networks, pods.nodes),
+        ...(needs.has("named-calls") && { proxy: createPodProxies(networks, run) }),
+      },
+    }),
   };
   const api = needs.has("cut-api") ? await createApiCuts(run.kubectl, networks) : undefined;
   async function check(): Promise<void> {

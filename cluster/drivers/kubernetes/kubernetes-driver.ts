@@ -21,6 +21,7 @@ const ofAgents: readonly Capability[] = [
   "shape-links",
   "reset-links",
   "calls",
+  "named-calls",
 ];
 
 const notAllowed =

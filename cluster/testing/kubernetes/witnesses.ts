@@ -39,7 +39,7 @@ function witnessObjects(image: string): KubernetesObject[] {
   return [...services, ...deployments];
 }
 
-/** Runs the witnesses as a system under test, with every capability. */
+/** Runs the witnesses as a system under test, with every capability except the call proxy. */
 export async function bootWitnesses(
   access: TestAccess,
   given: Partial<BootOptions> = {},
@@ -72,7 +72,7 @@ export async function bootWitnesses(
     run: "witnesses",
     subject: "witnesses",
     nodes,
-    needs: driver.capabilities,
+    needs: new Set([...driver.capabilities].filter((need) => need !== "named-calls")),
     originNs: Number(process.hrtime.bigint()),
     seed: 1,
     ...progress,

@@ -1,5 +1,5 @@
 import type { Address } from "../../../interfaces/node-env.ts";
-import { agentPort } from "../agent-protocol.ts";
+import { agentPort, proxyReadyPort } from "../agent-protocol.ts";
 import { iptables } from "../drop-packets.ts";
 import { queueTarget } from "../packet-queue.ts";
 
@@ -8,8 +8,8 @@ import { queueTarget } from "../packet-queue.ts";
 
 /** Above the ephemeral ports, and no common service uses them. */
 export const aliasPorts: Readonly<Record<"first" | "last", number>> = {
-  first: agentPort + 1,
-  last: agentPort + 256,
+  first: proxyReadyPort + 1,
+  last: proxyReadyPort + 256,
 };
 export const queueNumber = 3;
 

@@ -1,12 +1,13 @@
 import { EventEmitter, once } from "node:events";
-import { connect } from "node:net";
+import { connect, createServer } from "node:net";
 import type { OpaqueEdge } from "../../../interfaces/named-calls.ts";
 import type { Address } from "../../../interfaces/node-env.ts";
 import { createTurns } from "../../in-turn.ts";
 import { answerTo, type RpcRequest } from "../../rpc.ts";
-import type { ProxyCalls, ProxyCommand } from "../agent-protocol.ts";
+import { type ProxyCalls, type ProxyCommand, proxyReadyPort } from "../agent-protocol.ts";
 import { ProxyCore } from "../call-proxy/proxy-core.ts";
 import { openPacketQueue } from "../packet-queue.ts";
+import { establishedSockets } from "../sockets.ts";
 import {
   aliasPorts,
   prepareRules,
@@ -30,6 +31,8 @@ const callees = new Map<string, string>();
 const routes = new Map<string, Route>();
 const aliases = new Map<string, number>();
 const unread = new Map<string, OpaqueEdge>();
+const ready = createServer((socket) => socket.destroy());
+let requiresTls = false;
 
 const keyOf = ({ host, port }: Address): string => `${host}:${port}`;
 const routesTo = (host: string): Route[] => [...routes.values()].filter((one) => one.host === host);
@@ -51,13 +54,49 @@ async function addRoute(to: Address): Promise<void> {
   }
   await setAlias({ ...to, aliasPort }, true);
   aliases.set(keyOf(to), aliasPort);
-  const route = { ...to, aliasPort, listenerPort: await core.listen({ ...to, callee }) };
+  const route = {
+    ...to,
+    aliasPort,
+    listenerPort: await core.listen({ ...to, callee, requiresTls }),
+  };
   await setRedirect(route, true);
   routes.set(keyOf(to), route);
 }
 
+async function setCallees(byAddress: Readonly<Record<string, string>>): Promise<void> {
+  for (const [host, callee] of callees) if (byAddress[host] !== callee) await removeCallee(host);
+  const added = Object.keys(byAddress).filter((host) => !callees.has(host));
+  for (const [host, callee] of Object.entries(byAddress)) callees.set(host, callee);
+  await setQueued(added, true);
+  for (const { ownPort, host, port } of await establishedSockets()) {
+    const callee = callees.get(host);
+    // By default, Linux gives the caller the higher port.
+    if (callee === undefined || !added.includes(host) || ownPort < port) continue;
+    unread.set(callee, {
+      caller,
+      callee,
+      reason: "it has connections that are older than the proxy",
+    });
+    events.emit("call");
+  }
+  if (!ready.listening) await once(ready.listen(proxyReadyPort, "127.0.0.1"), "listening");
+}
+
+/** The address of a deleted pod may pass to one that is no part of the run. */
+async function removeCallee(host: string): Promise<void> {
+  callees.delete(host);
+  core.forget(host);
+  await setQueued([host], false);
+  for (const route of routesTo(host)) {
+    routes.delete(keyOf(route));
+    await setRedirect(route, false);
+    await setAlias(route, false);
+  }
+}
+
 const calls: ProxyCalls = {
-  async openProxy() {
+  async openProxy(settings) {
+    ({ requiresTls } = settings);
     const queue = await openPacketQueue(queueNumber, async ({ id, head }) => {
       const to = { host: head.subarray(16, 20).join("."), port: head.readUInt16BE(22) };
       await inTurn(() => addRoute(to));
@@ -65,12 +104,7 @@ const calls: ProxyCalls = {
     });
     await prepareRules();
   },
-  addCallees: ({ byAddress }) =>
-    inTurn(async () => {
-      const added = Object.keys(byAddress).filter((host) => !callees.has(host));
-      for (const [host, callee] of Object.entries(byAddress)) callees.set(host, callee);
-      await setQueued(added, true);
-    }),
+  setCallees: ({ byAddress }) => inTurn(() => setCallees(byAddress)),
   firstCall: async () => void (await firstCall),
   async takeLog() {
     const log = core.takeLog();

@@ -1,4 +1,5 @@
 import type { BootOptions } from "../../../interfaces/control.ts";
+import { containersOf } from "../../../interfaces/deployment.ts";
 import type { CallProxy } from "../../../interfaces/named-calls.ts";
 import { allSettled } from "../../all-settled.ts";
 import { CallProxies } from "../../call-proxies.ts";
@@ -14,24 +15,31 @@ export type PodProxies = {
 /** Redirects the calls of each service to the others. Undefined if the boot does not need that. */
 export async function startProxies(
   pods: readonly Holder[],
-  { needs, originNs }: BootOptions,
+  boot: BootOptions,
   { onExit }: Creation,
 ): Promise<PodProxies | undefined> {
-  if (!needs.has("named-calls") || !pods.some(({ service }) => service)) return undefined;
+  if (!boot.needs.has("named-calls") || !pods.some(({ service }) => service)) return undefined;
   const proxies = new CallProxies(({ message: reason }, node) => {
-    const atNs = Number(process.hrtime.bigint()) - originNs;
+    const atNs = Number(process.hrtime.bigint()) - boot.originNs;
     onExit({ node, reason, atNs, isFatal: false, lastLines: [], lost: "runtime" });
   });
   const serviceOf = ({ service, node }: Holder): string => service?.name ?? node;
 
   async function add(holder: Holder): Promise<void> {
     const [{ node, agent }, service] = [holder, serviceOf(holder)];
-    await proxies.add({ node, service, ask: agent.ask });
+    await proxies.add({ node, service, ask: agent.ask, settings: settingsOf(holder, boot) });
     const others = pods.filter((pod) => serviceOf(pod) !== service);
     const byAddress = Object.fromEntries(others.map((pod) => [pod.address, serviceOf(pod)]));
-    await agent.ask("addCallees", { byAddress });
+    await agent.ask("setCallees", { byAddress });
   }
 
   await allSettled(pods.map(add));
   return { control: proxies.control, add };
+}
+
+function settingsOf({ node, address: ip }: Holder, boot: BootOptions): unknown {
+  const plan = containersOf(boot);
+  const job = plan?.topology?.sidecars.find(({ name }) => name === node);
+  const container = job?.container ?? plan?.containerOf({ node, nodes: boot.nodes, ip });
+  return [container?.command, container?.env];
 }

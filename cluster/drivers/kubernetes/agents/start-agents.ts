@@ -129,7 +129,11 @@ function podAgentOf(machine: Promise<Machine>, uid: string): PodAgent {
   return {
     ask: (kind, args, withinMs) =>
       machine.then(({ ask }) =>
-        ask("forward", { uid, command: { kind, args }, withinMs }, unhurriedMs),
+        ask(
+          "forward",
+          { uid, command: { kind, args }, withinMs },
+          Math.max(unhurriedMs, withinMs ?? 0),
+        ),
       ) as ReturnType<AgentCalls[typeof kind]>,
   };
 }

@@ -1,9 +1,12 @@
 import { promisify } from "node:util";
 import t from "tap";
+import { NodePods } from "../nodes/node-pods.ts";
 import { fakeRun, podOf } from "../testing/fake-namespace.mjs";
 import { createPodCalls } from "./pod-calls.ts";
 import { createPodLinks } from "./pod-links.ts";
 import { PodNetworks } from "./pod-networks.ts";
+import { createPodProxies } from "./pod-proxies.ts";
+import { withGate } from "./proxy-gate.ts";
 
 /** Three pods with the addresses a, b and c. The Service `all` has them all, and `one` has only a. */
 function setUp(replies = {}) {
@@ -60,5 +63,64 @@ t.test(
     addPod(1, "d");
     await count();
     t.match(await count(), { "n2>n1": 9, "n2>n3": 1 });
+  },
+);
+
+const roles = ["api", "db"].map((name) => ({
+  name,
+  nodes: [name],
+  pods: { app: name },
+  container: null,
+}));
+
+t.test("proxies follow replaced pods, and keep their Services and aims", async (t) => {
+  const [run, told, listeners] = [fakeRun(), {}, []];
+  run.pods = new NodePods(roles, run.view);
+  const networks = new PodNetworks(run, { onPodNetwork: (listener) => listeners.push(listener) });
+  const proxy = createPodProxies(networks, run);
+  function addPod(app, ip, env) {
+    run.put(podOf(ip, { ip, metadata: { labels: { app } }, spec: { containers: [{ env }] } }));
+    async function ask(kind, args) {
+      if (run.pods.of(app)?.uid !== ip) throw new Error("the pod is gone");
+      told[`${ip} ${kind}`] = args;
+      if (kind === "runProxy" || (kind === "firstCall" && app === "db"))
+        await new Promise(() => {});
+      return { calls: [{ ip }], dropped: 0, opaque: [] };
+    }
+    return listeners[0](app, { uid: ip, ip, agent: { ask } });
+  }
+  run.put(
+    { metadata: { uid: "s" }, spec: { clusterIP: "s", selector: { app: "db" } } },
+    "services",
+  );
+  await Promise.all([addPod("api", "a"), addPod("db", "b")]);
+  t.same(told["a setCallees"].byAddress, { s: "db", b: "db" });
+  t.same(told["b setCallees"].byAddress, { a: "api" });
+
+  const aim = { caller: "api", callee: "db" };
+  await promisify(proxy.setAim)(aim, true);
+  run.drop("a");
+  await addPod("api", "c", [{ name: "PGSSLMODE", value: "require" }]);
+  t.same([told["b aim"], told["c aim"]], [undefined, { aim, isArmed: true }]);
+  t.same([told["a openProxy"].requiresTls, told["c openProxy"].requiresTls], [false, true]);
+  t.same((await promisify(proxy.takeLog)()).calls, [{ ip: "c" }], "only live callers are asked");
+  run.drop("b");
+  await networks.apply();
+  t.same(told["c setCallees"].byAddress, { s: "db" });
+});
+
+t.test(
+  "only the pods of a role wait for their proxy, before their own init containers",
+  async (t) => {
+    const initOf = (apiVersion, app) => {
+      const template = {
+        metadata: { labels: { app } },
+        spec: { initContainers: [{ name: "own" }] },
+      };
+      const { spec } = withGate({ apiVersion, spec: { template } }, roles, "node");
+      return spec.template.spec.initContainers.map(({ name }) => name);
+    };
+    t.same(initOf("apps/v1", "api"), ["whitewater-proxy-gate", "own"]);
+    t.same([initOf("apps/v1", "other"), initOf("batch/v1", "api")], [["own"], ["own"]]);
   },
 );

@@ -22,6 +22,7 @@ export type RuleKind<Setting> = {
     addresses: readonly string[],
     setting: Setting,
     isSet: boolean,
+    end: PodEnd,
   ): Promise<unknown>;
 };
 
@@ -154,10 +155,8 @@ export class PodNetworks {
   }
 }
 
-async function applyKind(
-  { node, agent, applied }: Network,
-  kind: RuleKind<unknown>,
-): Promise<void> {
+async function applyKind(network: Network, kind: RuleKind<unknown>): Promise<void> {
+  const { node, agent, applied } = network;
   const wanted = kind.wanted(node);
   const known = applied.get(kind) ?? new Map<string, unknown>();
   applied.set(kind, known);
@@ -167,7 +166,7 @@ async function applyKind(
   const removed = [...known].filter(([address]) => !wanted.has(address));
   for (const rules of [added, removed]) {
     for (const [setting, addresses] of bySetting(rules)) {
-      await kind.change(agent.ask, addresses, setting, rules === added);
+      await kind.change(agent.ask, addresses, setting, rules === added, network);
       for (const address of addresses) {
         if (rules === added) known.set(address, setting);
         else known.delete(address);

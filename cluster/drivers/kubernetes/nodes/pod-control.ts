@@ -2,6 +2,7 @@ import type { Control, Done } from "../../../interfaces/control.ts";
 import type { PodControl } from "../../../interfaces/pods.ts";
 import { deliver, finish } from "../../real-control.ts";
 import { isLeaving, isReady, ownerOf } from "../api/pod-status.ts";
+import { withoutGate } from "../links/proxy-gate.ts";
 import type { Run } from "../run.ts";
 import type { Restarts } from "./restarts.ts";
 import { volatileData } from "./volatile-data.ts";
@@ -48,7 +49,7 @@ export function withPodControl(
         // An init container that runs is waiting for the system, and not for Kubernetes.
         const isInInit =
           pod.status.phase === "Pending" &&
-          pod.status.initContainerStatuses?.some((one) => one.state?.running);
+          withoutGate(pod.status.initContainerStatuses).some((one) => one.state?.running);
         return {
           name: pod.metadata.name,
           uid: pod.metadata.uid,

@@ -4,6 +4,7 @@ import type { Agents } from "../agents/agents.ts";
 import { kubernetesError } from "../api/kubectl.ts";
 import type { Pod } from "../api/objects.ts";
 import { isLeaving, isReady, ownerOf, whyNotReady } from "../api/pod-status.ts";
+import { withoutGate } from "../links/proxy-gate.ts";
 import type { Run } from "../run.ts";
 import { graceMsOf, runPreStop } from "./graceful-stop.ts";
 import { watchProbeKills } from "./probe-kills.ts";
@@ -99,7 +100,8 @@ export class Restarts {
       // An operator or an ordered StatefulSet may create a pod only while the others are ready.
       if (status === undefined) return !this.#areOthersReady(node);
       return (
-        status.phase === "Pending" && status.initContainerStatuses?.[0]?.containerID !== undefined
+        status.phase === "Pending" &&
+        withoutGate(status.initContainerStatuses)[0]?.containerID !== undefined
       );
     };
     for (const endMs = performance.now() + this.delayMaxMs; performance.now() < endMs; ) {
@@ -175,7 +177,7 @@ export class Restarts {
     if (!pod || !owner || volatileData(pod, pods.roleOf(node)) !== null) return false;
     // A new pod could cure a crash loop that the kubelet never would, such as one caused by a stale lock file.
     const startsAfresh =
-      pod.spec.initContainers ||
+      withoutGate(pod.spec.initContainers).length > 0 ||
       pod.spec.volumes?.some((one) => "emptyDir" in one || "ephemeral" in one);
     if (startsAfresh && !this.#held.has(node)) return false;
     if (this.#areOthersReady(node)) return true;

@@ -4,10 +4,8 @@ export const relayName = "whitewater-relay";
 /** The relay's only port. It tells a caller the address from which the connection arrived, and forwards nothing. */
 export const mirrorPort = 61_703;
 
-/** The strictest level of Pod Security admits this pod. */
-export function relayObjects(image: string): KubernetesObject[] {
-  const labels = { "whitewater.part": "relay" };
-  const common = { apiVersion: "v1", metadata: { name: relayName, labels } };
+/** The strictest level of Pod Security admits this container. */
+export function unprivileged(name: string, image: string): object {
   const securityContext = {
     runAsNonRoot: true,
     runAsUser: 65_534,
@@ -15,16 +13,20 @@ export function relayObjects(image: string): KubernetesObject[] {
     capabilities: { drop: ["ALL"] },
     seccompProfile: { type: "RuntimeDefault" },
   };
-  const container = { name: "relay", image, imagePullPolicy: "IfNotPresent", securityContext };
+  // Without a request, a busy node would give it almost no CPU.
+  const resources = { requests: { cpu: "100m" } };
+  return { name, image, imagePullPolicy: "IfNotPresent", securityContext, resources };
+}
+
+export function relayObjects(image: string): KubernetesObject[] {
+  const labels = { "whitewater.part": "relay" };
+  const common = { apiVersion: "v1", metadata: { name: relayName, labels } };
   const spec = {
     // A new namespace gets its default account a little later.
     serviceAccountName: relayName,
     automountServiceAccountToken: false,
     terminationGracePeriodSeconds: 1,
-    // Without a request, a busy node would give it almost no CPU.
-    containers: [
-      { ...container, command: ["sleep", "infinity"], resources: { requests: { cpu: "100m" } } },
-    ],
+    containers: [{ ...unprivileged("relay", image), command: ["sleep", "infinity"] }],
   };
   return [
     { ...common, kind: "ServiceAccount" },
