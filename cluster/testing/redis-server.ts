@@ -33,7 +33,7 @@ export async function startRedis(t: Test): Promise<number> {
   throw new Error(`redis-server has ended:\n${output}`);
 }
 
-async function findFreePort(): Promise<number> {
+export async function findFreePort(): Promise<number> {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
   const address = server.address();

@@ -38,8 +38,8 @@ export class Listener {
     this.#server.on("error", () => {});
   }
 
-  async start(isKnownUp: boolean): Promise<number> {
-    const isDown = !isKnownUp && (await this.#isRefused(firstProbeMs));
+  async start(): Promise<number> {
+    const isDown = await this.#isRefused(firstProbeMs);
     while (this.#port === 0) {
       await this.#bind();
       const { port } = this.#server.address() as AddressInfo;

@@ -10,8 +10,6 @@ export type Destination = {
   readonly callee: string;
   readonly host: string;
   readonly port: number;
-  /** Skips the first probe. */
-  readonly isUp?: boolean;
   /** TLS is never declined, so no connection has to fail to show that it is required. */
   readonly requiresTls?: boolean;
 };
@@ -38,7 +36,7 @@ export class ProxyCore {
   /** Returns the port on 127.0.0.1 that leads to the destination. */
   listen(destination: Destination): Promise<number> {
     const { caller, node } = this.#options;
-    const { callee, host, port, isUp = false, requiresTls = false } = destination;
+    const { callee, host, port, requiresTls = false } = destination;
     const tls = { isRequired: requiresTls, toleratedFailures: 0 };
     const listener = new Listener(
       (isProbe) => this.#options.connect?.(destination, isProbe) ?? connect(port, host),
@@ -52,7 +50,7 @@ export class ProxyCore {
         }),
     );
     this.#hosts.set(listener, host);
-    return listener.start(isUp);
+    return listener.start();
   }
 
   takeLog(): CallLog {

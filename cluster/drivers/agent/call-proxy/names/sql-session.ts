@@ -15,6 +15,7 @@ type OpenTransaction = Transaction & {
   readonly writes: Set<string>;
   isolation: string;
   holdsLocks: boolean;
+  hasRead: boolean;
   hasFailed: boolean;
 };
 
@@ -79,6 +80,7 @@ export class SqlSession {
       writes: new Set(),
       isolation: this.#isolation,
       holdsLocks: false,
+      hasRead: false,
       hasFailed: false,
     };
     return this.#transaction;
@@ -96,6 +98,7 @@ export class SqlSession {
     else if (!this.isAutocommit) this.#begin();
     const open = this.#transaction;
     if (open !== undefined && locks !== undefined) open.holdsLocks = true;
+    if (open !== undefined && (role === "read" || locks === "existing")) open.hasRead = true;
     if (role === "read") return { name, text, kind: "read" };
     if (open !== undefined && open.writes.size < writesMax) open.writes.add(label);
     return { name, text, kind: open === undefined ? "write" : "step" };
@@ -124,14 +127,11 @@ export class SqlSession {
     // InnoDB enforces every level with locks, so its only conflict is a deadlock.
     const isolation = this.dialect.isMysql ? "" : open.isolation;
     if (isolation !== "" && locks === "existing") return "concurrent-update";
-    if (isolation === "serializable" && locks === "new") return "dependencies";
-    if (
-      isolation === "serializable" &&
-      role === "commit" &&
-      open.holdsLocks &&
-      open.writes.size > 0
-    )
-      return "commit";
+    // A transaction that has read nothing depends on no other.
+    if (isolation === "serializable" && open.hasRead) {
+      if (locks === "new") return "dependencies";
+      if (role === "commit" && open.writes.size > 0) return "commit";
+    }
     // The victim of a deadlock holds one lock and waits for another.
     return open.holdsLocks && locks !== undefined && !neverWaits ? "deadlock" : undefined;
   }

@@ -1,0 +1,106 @@
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import t, { type Test } from "tap";
+import { startProxy } from "./testing/start-proxy.ts";
+
+const host = "127.0.0.1";
+const read = async (socket: Socket) => (await once(socket, "data"))[0].toString("latin1");
+
+async function start(t: Test) {
+  const server = createServer({ allowHalfOpen: true }, (socket) =>
+    t.teardown(() => socket.destroy()),
+  ).listen(0, host);
+  t.teardown(() => server.close());
+  await once(server, "listening");
+  const serverPort = (server.address() as AddressInfo).port;
+  const upstreams: Socket[] = [];
+  const [proxy] = await Promise.all([
+    startProxy(t, serverPort, (socket) => upstreams.push(socket)),
+    once(server, "connection"),
+  ]);
+  function dial(): Socket {
+    const caller = connect({ port: proxy.port, host, allowHalfOpen: true });
+    t.teardown(() => caller.destroy());
+    return caller.on("error", () => {});
+  }
+  async function open(): Promise<[caller: Socket, callee: Socket]> {
+    return [dial(), (await once(server, "connection"))[0].on("error", () => {})];
+  }
+  return { proxy, server, serverPort, upstreams, dial, open };
+}
+
+t.test("a half-close waits for a held call, and leaves the other direction open", async (t) => {
+  const { proxy, open } = await start(t);
+  const [caller, callee] = await open();
+  const disarm = proxy.arm("PING", "hold-before");
+  caller.end("PING\r\n");
+  await proxy.awaitHit();
+  disarm();
+  t.same(await Promise.all([read(callee), once(callee, "end")]), ["PING\r\n", []]);
+  callee.end("+PONG\r\n");
+  t.equal(await read(caller), "+PONG\r\n");
+});
+
+t.test("a reset is an RST, and a close is a FIN", async (t) => {
+  const { proxy, open } = await start(t);
+  for (const [fault, ending] of [
+    ["reset-after", "ECONNRESET"],
+    ["close-after", "FIN"],
+  ] as const) {
+    const [caller, callee] = await open();
+    proxy.arm("PING", fault);
+    caller.write("PING\r\n");
+    await read(callee);
+    callee.write("+PONG\r\n");
+    t.equal(
+      await once(caller.resume(), "end").then(
+        () => "FIN",
+        ({ code }) => code,
+      ),
+      ending,
+    );
+    t.equal(caller.bytesRead, 0);
+  }
+});
+
+t.test("a caller that does not read slows the callee down", async (t) => {
+  const { open, upstreams } = await start(t);
+  const [caller, callee] = await open();
+  const megabyte = Buffer.alloc(1_000_000);
+  const isPaused = () => upstreams[0]?.isPaused();
+  while (!isPaused() && callee.bytesWritten < 200e6) {
+    if (!callee.writableNeedDrain) callee.write(megabyte);
+    await sleep(1);
+  }
+  t.ok(isPaused());
+  callee.end();
+  await once(caller.resume(), "end");
+  t.equal(caller.bytesRead, callee.bytesWritten);
+});
+
+t.test("the port refuses connections while the callee is down", async (t) => {
+  const { server, serverPort, dial } = await start(t);
+  server.close();
+  await t.rejects(read(dial()), { code: "ECONNRESET" });
+  await t.rejects(read(dial()), { code: "ECONNREFUSED" });
+  const late = await startProxy(t, serverPort);
+  await t.rejects(read(connect(late.port, host)), { code: "ECONNREFUSED" }, "also at first");
+  server.listen(serverPort, host);
+  while (!(await once(dial(), "connect").catch(() => false))) await sleep(10);
+});
+
+t.test("TLS is declined until a client hangs up for that", async (t) => {
+  const { proxy, open } = await start(t);
+  const sslRequest = Buffer.from("0000000804d2162f", "hex");
+  const [first, firstCallee] = await open();
+  first.write(sslRequest);
+  t.equal(await read(first), "N");
+  first.end();
+  await once(firstCallee.resume(), "end");
+  const [second, callee] = await open();
+  second.write(sslRequest);
+  callee.once("data", () => callee.write("S"));
+  t.equal(await read(second), "S");
+  t.match(proxy.core.takeLog().opaque, [{ reason: "it uses TLS" }]);
+});
