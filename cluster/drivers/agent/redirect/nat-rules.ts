@@ -51,6 +51,10 @@ export async function setRedirect(
 ): Promise<void> {
   const rule = translation(host, port, { host: "127.0.0.1", port: listenerPort });
   await iptables(["-t", "nat", changeOf(isSet), "OUTPUT", ...rule]);
+}
+
+/** Spares the later connections of a route the queue. */
+export async function setKnown({ host, port }: Address, isSet: boolean): Promise<void> {
   const known = [chain, ...matchOf(host, port), "-j", "RETURN"];
   await iptables(["-t", "mangle", changeOf(isSet, "-I"), ...known]);
 }

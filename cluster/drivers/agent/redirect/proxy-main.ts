@@ -14,6 +14,7 @@ import {
   queueNumber,
   type Route,
   setAlias,
+  setKnown,
   setQueued,
   setRedirect,
 } from "./nat-rules.ts";
@@ -43,14 +44,15 @@ const core = new ProxyCore({
   connect: (to) => connect(aliases.get(keyOf(to)) ?? to.port, to.host),
 });
 
-async function addRoute(to: Address): Promise<void> {
+/** Returns whether the route is new. */
+async function addRoute(to: Address): Promise<boolean> {
   const callee = callees.get(to.host);
-  if (callee === undefined || routes.has(keyOf(to))) return;
+  if (callee === undefined || routes.has(keyOf(to))) return false;
   events.emit("call");
   const aliasPort = aliasPorts.first + routesTo(to.host).length;
   if (aliasPort > aliasPorts.last) {
     unread.set(callee, { caller, callee, reason: "it uses too many ports" });
-    return;
+    return false;
   }
   await setAlias({ ...to, aliasPort }, true);
   aliases.set(keyOf(to), aliasPort);
@@ -61,6 +63,7 @@ async function addRoute(to: Address): Promise<void> {
   };
   await setRedirect(route, true);
   routes.set(keyOf(to), route);
+  return true;
 }
 
 async function setCallees(byAddress: Readonly<Record<string, string>>): Promise<void> {
@@ -89,6 +92,7 @@ async function removeCallee(host: string): Promise<void> {
   await setQueued([host], false);
   for (const route of routesTo(host)) {
     routes.delete(keyOf(route));
+    await setKnown(route, false);
     await setRedirect(route, false);
     await setAlias(route, false);
   }
@@ -99,8 +103,11 @@ const calls: ProxyCalls = {
     ({ requiresTls } = settings);
     const queue = await openPacketQueue(queueNumber, async ({ id, head }) => {
       const to = { host: head.subarray(16, 20).join("."), port: head.readUInt16BE(22) };
-      await inTurn(() => addRoute(to));
-      queue.decide(id, true);
+      await inTurn(async () => {
+        const isNew = await addRoute(to);
+        queue.decide(id, true);
+        if (isNew) await setKnown(to, true);
+      });
     });
     await prepareRules();
   },
