@@ -1,5 +1,6 @@
 import { checker as answers } from "./checkers/answers.ts";
 import { checker as eventually } from "./checkers/application/eventually.ts";
+import { checker as starts } from "./checkers/application/starts.ts";
 import { checker as trials } from "./checkers/application/trials.ts";
 import { checker as counter } from "./checkers/collections/counter.ts";
 import { checker as partitionedLog } from "./checkers/collections/partitioned-log.ts";
@@ -53,6 +54,7 @@ const list: readonly Checker[] = [
   staleness,
   createStats(isReadOnly),
   transactions,
+  starts,
   trials,
   uniqueIds,
   znodes,

@@ -97,6 +97,12 @@ export {
   type RecordedCall,
 } from "./checkers/application/evidence/lookups.ts";
 /** @internal */
+export {
+  type StartLine,
+  type StartWrite,
+  type StartWritesLine,
+  standingOfStart,
+} from "./checkers/application/evidence/start-lines.ts";
 export type { ExplorationStats } from "./checkers/application/evidence/trials/coverage.ts";
 /** @internal */
 export { Exploration } from "./checkers/application/evidence/trials/exploration.ts";

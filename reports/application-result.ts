@@ -42,6 +42,8 @@ export type FailedCall = {
   /** When it was sent, in nanoseconds. */
   readonly at: number;
   readonly text: string;
+  /** The name of its operation. Older files lack it. */
+  readonly f?: string;
   /** The id of the fault at that time. Null if there was none. */
   readonly fault: string | null;
   /** The first log lines of each node that mention a unique value of the call. */
@@ -86,4 +88,6 @@ export type Attribution = {
   readonly faultsByCall?: Readonly<Record<string, string>>;
   /** Up to five kinds of errors that services logged during the failed calls. Without calls, during the suspect's fault. */
   readonly errors?: readonly ServiceError[];
+  /** The command that fails each call of the affected operation on the suspect edge. */
+  readonly explore?: string;
 };

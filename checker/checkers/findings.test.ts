@@ -82,6 +82,7 @@ const byKey = [
 /** These stop at their first anomaly, or list all that they find. */
 const withoutLimit = [
   "trials",
+  "starts",
   "causal",
   "linearizable",
   "liveness",

@@ -1,5 +1,6 @@
 import { isObject } from "../base/json.ts";
 import type { LookupsLine } from "../checkers/application/evidence/lookups.ts";
+import type { StartLine, StartWritesLine } from "../checkers/application/evidence/start-lines.ts";
 import type {
   ExplorationLine,
   ExploredLine,
@@ -37,6 +38,8 @@ export type CheckedValues = {
   readonly sweep: SweepLine;
   readonly outage: OutageLine;
   readonly explored: ExploredLine;
+  readonly "start-writes": StartWritesLine;
+  readonly "start-trial": StartLine;
   readonly round: Partial<Round>;
   readonly "last-round": EndOfRounds;
   readonly drain: {

@@ -11,6 +11,7 @@ import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.t
 import { effectiveVariant } from "../interfaces/variants.ts";
 import { codeOf } from "../run/execute/error-kind.ts";
 import { isOfService } from "../run/verdict/checks/availability.ts";
+import { exploredAfter } from "./explored-calls.ts";
 
 /** The campaign's record of a run that has a result. */
 export function finishedRun(cell: Cell, driver: string, result: RunResult): CampaignRun {
@@ -26,6 +27,7 @@ export function finishedRun(cell: Cell, driver: string, result: RunResult): Camp
     operations,
     startedAt,
     claims: claimDigest(claims),
+    ...(cell.isExploration && { explored: exploredAfter(cell, result) }),
     ...(runOutcome(result) !== "valid" && { reasonCode: reasonCodeOf(result, claims) }),
     ...(environment.length === 0 ? {} : { environment: environment.join("; ") }),
     ...(durabilityNotTested !== undefined && { durabilityNotTested }),

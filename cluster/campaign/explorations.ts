@@ -1,16 +1,19 @@
-// With `explore: true`, each application gets one more run, which comes first. It is an ordinary cell, so shards, workers and
-// `--resume` need no rules for it.
+// With `explore: true`, each application gets an exploration, which comes first. Each of its parts is an ordinary cell, so shards,
+// workers and `--resume` need no rules for it.
+
 import { relative } from "node:path";
 import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
 import { loadWorkload } from "../../workloads/reader/load-workload.ts";
 import { sampleVariants } from "../../workloads/reader/sample-variants.ts";
 import type { OnWarning } from "../../workloads/yaml/workload-error.ts";
+import type { ExploreSpec } from "../interfaces/exploration.ts";
 import type { Subject } from "../interfaces/subject.ts";
 import type { Variant } from "../interfaces/variants.ts";
 import { findByName } from "../run/planning/find-by-name.ts";
-import { explorationOf, whyNotExplorable } from "../run/planning/plan-exploration.ts";
+import { explorationOf, pairsIn, whyNotExplorable } from "../run/planning/plan-exploration.ts";
 import { addSystem, type WithSystems } from "../run/prepare/with-system.ts";
+import { onlyCounts } from "../run/verdict/claims/unchecked.ts";
 
 /** A system or one of its variants. `text` is its default workload. */
 type Choice = { readonly subject: Subject; readonly text: string; readonly variant?: Variant };
@@ -21,11 +24,12 @@ export function withExplorations(
   campaign: Campaign,
   registries: WithSystems,
   variants: readonly Choice[],
-  onWarning?: OnWarning,
+  { onWarning, shardCount = 1 }: { readonly onWarning?: OnWarning; readonly shardCount?: number },
 ): Campaign {
-  const { runs, withSeed } = campaign;
+  const { runs, withSeed, exploreParts = shardCount } = campaign;
   if (!campaign.explore) return campaign;
   const [first, others]: [Unseeded[], Unseeded[]] = [[], []];
+  const unchecked = new Set<Cell>();
   for (const name of new Set(runs.map(({ workload }) => workload.subject))) {
     const subject = findByName("system", name, registries.subjects);
     const [file] = [...(registries.systemFiles ?? [])].find(([, one]) => one === name) ?? [];
@@ -39,29 +43,62 @@ export function withExplorations(
     );
     const choices = own.length > 0 ? own : [{ subject, text: addSystem(file, registries).text }];
     const ofSystem = runs.filter(({ workload }) => workload.subject === name);
+    const blind = ofSystem.filter((run) =>
+      choices.every((one) => isUncheckedSearch(run, one.subject)),
+    );
+    for (const run of blind) unchecked.add(run);
+    if (blind.length > 0)
+      onWarning?.(
+        `note: the campaign does not search ${name}, because no check would examine its results. Add \`eventually\` to a write`,
+      );
     for (const image of new Map(ofSystem.map(({ image }) => [image?.source, image])).values())
       for (const [at, choice] of choices.entries())
-        (at === 0 ? first : others).push({
-          ...cellOf(file, choice, registries),
-          ...(image && { image }),
-        });
+        for (const part of partsOf(choices, exploreParts))
+          (at === 0 ? first : others).push({
+            ...cellOf(file, choice, registries, part),
+            ...(image && { image }),
+          });
   }
   const sampler = sampleVariants(first, others, () => undefined);
   return {
     ...campaign,
-    runs: [...first.map((cell) => sampler.withSeed(cell, runs[0]?.seed ?? 1)), ...runs],
+    runs: [
+      ...first.map((cell) => sampler.withSeed(cell, runs[0]?.seed ?? 1)),
+      ...runs.filter((run) => !unchecked.has(run)),
+    ],
     ...(withSeed && {
       withSeed: (cell, seed) => (cell.isExploration ? sampler.withSeed : withSeed)(cell, seed),
     }),
   };
 }
 
-function cellOf(file: string, { subject, text, variant }: Choice, all: WithSystems): Unseeded {
+/** A part without a pair would be vacuous. */
+function partsOf(choices: readonly Choice[], wanted: number): ExploreSpec["shard"][] {
+  const races = choices.map(({ subject }) =>
+    pairsIn(subject).filter(({ kind }) => kind !== "sweep"),
+  );
+  const count = Math.min(wanted, ...races.map(({ length }) => length));
+  if (count <= 1) return [undefined];
+  return Array.from({ length: count }, (_, at) => ({ index: at + 1, count }));
+}
+
+/** Such a search is vacuous whatever it does, and would fail the campaign every night. */
+function isUncheckedSearch({ workload }: Cell, { commandChecks, effectRoutes }: Subject): boolean {
+  const hasInvariants = Boolean(commandChecks?.invariants[0] ?? effectRoutes?.[0]);
+  return workload.search !== undefined && !hasInvariants && onlyCounts(workload);
+}
+
+function cellOf(
+  file: string,
+  { subject, text, variant }: Choice,
+  all: WithSystems,
+  shard: ExploreSpec["shard"],
+): Unseeded {
   const registries = { ...all, subjects: new Map([...all.subjects, [subject.name, subject]]) };
-  const value = explorationOf({ file, text }, registries, {});
+  const value = explorationOf({ file, text }, registries, shard ? { shard } : {});
   return {
     name: "explore",
-    schedule: "none",
+    schedule: shard ? `part-${shard.index}-of-${shard.count}` : "none",
     source: relative(".", file),
     workload: loadWorkload({ file, text, value, registries }),
     overrides: {},
@@ -71,15 +108,17 @@ function cellOf(file: string, { subject, text, variant }: Choice, all: WithSyste
   };
 }
 
-/** The explorations among `runs` share a third of the budget. A resumed campaign may have less than that left. */
+/** The explorations among `runs` share a third of the budget, or all of it if nothing else runs. A resumed campaign may have less than that left. */
 export function withTimeShare(
   cell: Cell,
   runs: readonly Cell[],
-  budgetMs: number,
+  { budgetMs, jobs }: { readonly budgetMs: number; readonly jobs: number },
   spentMs = 0,
 ): Cell {
   if (!cell.isExploration || !Number.isFinite(budgetMs)) return cell;
-  const shareMs = budgetMs / 3 / runs.filter((one) => one.isExploration).length;
+  const { length: count } = runs.filter((one) => one.isExploration);
+  const atOnce = Math.min(jobs, count, cell.workload.trials?.shard?.count ?? 1);
+  const shareMs = budgetMs / (count < runs.length ? 3 : 1) / Math.ceil(count / atOnce);
   const seconds = Math.max(1, Math.floor(Math.min(shareMs, budgetMs - spentMs) / 1000));
   const workload = { ...cell.workload, durationMs: seconds * 1000 };
   return { ...cell, workload, overrides: { duration: `${seconds}s` } };

@@ -69,7 +69,7 @@ export function planCampaign(
   const canariesMs = first.reduce((sum, { run }) => sum + estimateMs(run, means), 0);
   const endsMs = Array.from({ length: means.jobs }, () => canariesMs);
   let played = 0;
-  for (const run of runs.map((one) => withTimeShare(one, runs, means.budgetMs))) {
+  for (const run of runs.map((one) => withTimeShare(one, runs, means))) {
     const name = cellNameOf(run);
     const key = cellKey(name);
     const cell = cells.get(key) ?? { ...name, ...previewRun(run, means), runs: 0 };
@@ -123,6 +123,7 @@ export function isOpenEnded({ runs, freshSeeds }: Campaign, means: CampaignRunOp
   return (
     freshSeeds !== undefined &&
     Number.isFinite(means.budgetMs) &&
+    runs.some((cell) => !cell.isExploration) &&
     runs.every((cell) => cell.isExploration || isBoot(cell, means))
   );
 }

@@ -16,6 +16,7 @@ import { runMany, stopReason } from "../run/execute/run-many.ts";
 import { cellNameOf, isDisturbed, runFolders, runLabel, skippedRun } from "./campaign-records.ts";
 import { earlyStops } from "./early-stops.ts";
 import { withTimeShare } from "./explorations.ts";
+import { continuing } from "./explored-calls.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 import { type CampaignRecord, openRecord } from "./open-record.ts";
 import { type CampaignRunOptions, driverOf, isOpenEnded } from "./plan-campaign.ts";
@@ -205,10 +206,11 @@ function jobRunner(request: CampaignRequest, record: CampaignRecord, track: Trac
       ...how,
       shouldStop: "boot" in driver && reason === null ? stopFor(cell) : undefined,
     };
+    const timed = withTimeShare(cell, request.campaign.runs, request, record.spentMs());
     const executed =
       reason === null
         ? await track(
-            withTimeShare(cell, request.campaign.runs, budgetMs, record.spentMs()),
+            await continuing(timed, folder, record.earlierCampaigns),
             (own) => elsewhere?.execute(cellRequest, own) ?? runJob(cellRequest, own),
           )
         : { run: skippedRun(cell, driver.name, reason) };

@@ -30,7 +30,9 @@ export type ReadCampaign = {
 export async function readCampaign(
   given: NamedFile,
   builtIn: FullRegistries,
-  asked: Pick<Parameters<typeof loadCampaign>[0], "onWarning" | "overrides">,
+  asked: Pick<Parameters<typeof loadCampaign>[0], "onWarning" | "overrides"> & {
+    shardCount?: number;
+  },
 ): Promise<ReadCampaign> {
   const named = isSystemFile(given) ? searchCampaignOf(given) : given;
   const workloads = readWorkloads(join(projectRoot, "workloads"));
@@ -53,7 +55,7 @@ export async function readCampaign(
   const read = { ...context, registries, workloads: texts, systems, variants };
   const matrix = loadCampaign({ ...named, ...read, ...asked });
   rejectUnknownBugs(matrix, registries);
-  const campaign = withExplorations(matrix, registries, variants, asked.onWarning);
+  const campaign = withExplorations(matrix, registries, variants, asked);
   return { campaign, registries: { ...registries, variants } };
 }
 

@@ -13,19 +13,27 @@ import { readCampaign } from "./read-campaign.ts";
 import { blogFiles } from "./testing/racy-blog.ts";
 
 const builtIn = await loadRegistries();
-const blog = blogFiles(false)["system.yaml"].replace(/^(env|local):.*\n/gm, "");
+const unchecked = blogFiles(false)["system.yaml"].replace(/^(env|local):.*\n/gm, "");
+const blog = unchecked.replace(
+  '/like"',
+  `/like", eventually: { http: GET /, expect: "\${status === 200}" }`,
+);
 const files = {
+  "unchecked.yaml": unchecked,
   "system.yaml": blog,
   "sized.yaml": `${blog.replace("blog", "sized")}variants: { size: { one: { nodes: 1 }, two: { nodes: 2 } } }`,
-  "blind.yaml": blog.replace("blog", "blind").replace(/^explore:.*/m, ""),
+  "blind.yaml": unchecked.replace("blog", "blind").replace(/^explore:.*/m, ""),
 };
 
-async function read(t: Test, keys: string) {
+async function read(t: Test, keys: string, shardCount = 1) {
   const notes: string[] = [];
   const file = join(t.testdir(files), "night.yaml");
   const text = `{ name: night, workloads: [search], seeds: { count: 4 }, ${keys} }`;
   const onWarning = (note: string) => notes.push(note);
-  const { campaign, registries } = await readCampaign({ file, text }, builtIn, { onWarning });
+  const { campaign, registries } = await readCampaign({ file, text }, builtIn, {
+    onWarning,
+    shardCount,
+  });
   const flags = { keepGoing: true, skipUnsupported: true };
   const means = { driver: dockerDriver(), registries, flags, jobs: 1, budgetMs: 600_000 };
   return { campaign, means, notes: notes.join("\n") };
@@ -51,7 +59,7 @@ t.test("the images of the explorable systems share a third of the budget", async
     shardOf(campaign, shard).runs.filter((run) => run.isExploration),
   );
   t.same(second, []);
-  const resumed = first.map((run) => planCell(withTimeShare(run, first, 600_000, 570_000), means));
+  const resumed = first.map((run) => planCell(withTimeShare(run, first, means, 570_000), means));
   t.match(
     resumed[1]?.repeat,
     / explore \S*system.yaml --driver docker --budget 30s --image new --seed 1$/,
@@ -76,4 +84,37 @@ t.test("`init campaign` sets the key only for an application", async (t) => {
     unattendedTemplates.get("campaign")?.fill?.(text, join(folder, name, "campaign.yaml"));
   t.match(written("blog"), /^explore: true/m);
   t.notMatch(written("store"), "explore");
+});
+
+t.test("shards and parallel jobs divide an exploration", async (t) => {
+  const keys = "explore: true, systems: [system.yaml]";
+  const { campaign, means } = await read(t, keys, 2);
+  for (const index of [1, 2])
+    t.match(shardOf(campaign, `${index}/2`).runs, [
+      { workload: { trials: { shard: { index, count: 2 } } } },
+      { name: "search" },
+    ]);
+  const loadMsOf = (jobs: number) => planCampaign(campaign, { ...means, jobs }).cells[0]?.loadMs;
+  t.same([1, 2, 200].map(loadMsOf), [100_000, 200_000, 200_000]);
+});
+
+t.test("a search without any check leaves its time to the exploration", async (t) => {
+  const { campaign, means, notes } = await read(t, "explore: true, systems: [unchecked.yaml]");
+  t.match(notes, "does not search blog");
+  t.match(planCampaign(campaign, means), { planned: 1, cells: [{ loadMs: 600_000 }] });
+});
+
+t.test("a finding of another run leads to the exploration of its write and its edge", async (t) => {
+  const { campaign, means } = await read(t, "systems: [system.yaml, blind.yaml]");
+  const [plan, blind] = campaign.runs.slice(0, 2).map((run) => planCell(run, means));
+  const commandOf = (suspect: object, f: string) =>
+    plan?.exploreCommand?.({ suspect, calls: [{ f }] } as never);
+  const edge = { caller: "api", callee: "db" };
+  t.match(
+    commandOf(edge, "like"),
+    /explore \S*system.yaml --driver docker --only like --edge api:db/,
+  );
+  t.match(commandOf(edge, "read"), "docker --edge api:db");
+  t.equal(commandOf({ service: "db" }, "read"), undefined);
+  t.equal(blind?.exploreCommand, undefined);
 });

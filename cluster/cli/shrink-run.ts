@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { driverTraits } from "../../reports/drivers.ts";
 import { readRate, readShrunk } from "../../reports/store/diagnosis.ts";
 import { writeReport } from "../../reports/store/run-folder.ts";
-import { type Failure, openFailure } from "../diagnose/failure.ts";
+import { type Failure, isExploration, openFailure } from "../diagnose/failure.ts";
 import { memoryTrial, storedTrial } from "../diagnose/run-candidate.ts";
 import { dockerPolicy } from "../diagnose/shrink/docker-policy.ts";
 import { journaled } from "../diagnose/shrink/journal.ts";
@@ -27,9 +27,9 @@ export async function shrinkRun(
     readonly access?: KubernetesAccess | undefined;
   } = {},
 ): Promise<ShrinkRecord> {
-  if ("trials" in failure.workload)
+  if (isExploration(failure.workload))
     throw new InputError(
-      "an exploration cannot be shrunk, because each trial already has only two calls and no faults. To try one pair alone, pass it to `whitewater explore` with --only",
+      "an exploration cannot be shrunk, because each trial already has only one race or one fault. To try one alone, pass its name to `whitewater explore` with --only",
     );
   const { drainSignal: signal, abortSignal } = watcher;
   const folder = join(failure.runDir, "shrunk");

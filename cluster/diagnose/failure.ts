@@ -77,10 +77,21 @@ export async function openFailure(run: string): Promise<Failure> {
   };
 }
 
+/** `workload` is the value of a run's `workload.yaml`. */
+export function isExploration(workload: Mapping): boolean {
+  return "trials" in workload;
+}
+
 /** The pairs of an exploration are independent, so one is enough to repeat its finding. */
 function withWorstPair(workload: Mapping, { checks }: RunResult): Mapping {
   const only = trialFindings(checks)[0]?.pairs.slice(0, 1);
-  return only ? { ...workload, trials: { ...mappingIn(workload["trials"]), only } } : workload;
+  const {
+    shard: _shard,
+    tested: _tested,
+    known: _known,
+    ...trials
+  } = mappingIn(workload["trials"]);
+  return only ? { ...workload, trials: { ...trials, only } } : workload;
 }
 
 /** The anomaly may have needed the rounds that were added to a starved run. */

@@ -32,6 +32,8 @@ export type InferredOperations = {
   readonly advice: readonly string[];
 };
 
+const readsAdvice = "# List the requests that show your data in `explore.reads`.";
+
 /** The system file for the application in a Compose file. Throws an `InputError` or a `WorkloadError`. */
 export function applicationTemplate(compose: string, inferred?: InferredOperations): Template {
   const overrides = [findOverride(compose) ?? []]
@@ -84,7 +86,8 @@ export function applicationTemplate(compose: string, inferred?: InferredOperatio
       ...(ignore.length > 0 ? [`# Check that it works without: ${ignore.join(", ")}.`] : []),
       ...problemsOf(file).map((problem) => `# Fix ${problem}`),
       typedCommand("try", file),
-      typedCommand("run", file),
+      ...(inferred?.operations ? [] : [readsAdvice]),
+      typedCommand("explore", file),
     ],
   };
 }

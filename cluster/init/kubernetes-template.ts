@@ -90,7 +90,7 @@ export function kubernetesTemplate(
       ...[...advice, ...problemsOf(file).map((problem) => `Fix ${problem}`)].map(
         (line) => `# ${line}`,
       ),
-      ...commandsInContext(file),
+      ...commandsInContext(file, inferred?.operations ? "explore" : "run"),
     ],
   };
 }
@@ -106,13 +106,13 @@ function preview(chart: string, values: readonly string[]): Manifest[] {
   }
 }
 
-export function commandsInContext(file: string): string[] {
+export function commandsInContext(file: string, command = "run"): string[] {
   return [
     "# Replace CONTEXT with the kubectl context of a test cluster.",
     typedCommand("try", file, "--context", "CONTEXT"),
     "# Most faults need the agent, which is root on the cluster's nodes. To permit it, add --allow agent.",
     `# If the cluster cannot pull ${defaultAgentImage}, name another image with --agent-image.`,
-    typedCommand("run", file, "--context", "CONTEXT"),
+    typedCommand(command, file, "--context", "CONTEXT"),
   ];
 }
 

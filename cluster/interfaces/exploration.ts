@@ -24,6 +24,8 @@ export type Explorable = {
   readonly commands: readonly (Pick<CommandCheck, "name" | "nodes" | "run"> & {
     readonly isRequired: boolean;
   })[];
+  /** The services and jobs whose first start is interrupted. */
+  readonly starts?: readonly string[] | undefined;
   readonly ignore: readonly string[];
   readonly accept: readonly string[];
   /** Whether Whitewater itself logs the users in. */

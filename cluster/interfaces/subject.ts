@@ -320,6 +320,8 @@ export type Subject = NamedNodes & {
     env: ClientEnv,
     nodes: readonly NodeName[],
     signal: AbortSignal,
+    /** With this, the check also sends the custom writes, as `try` does. */
+    afterCall?: (invocation: Invocation, completion: Completion) => Promise<void>,
   ) => Promise<void>;
   /** Sends an admin command to a node, or is null if the subject has none. Calls `done` as `status` does. */
   readonly order: GiveOrder | null;

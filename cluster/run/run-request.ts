@@ -2,6 +2,7 @@ import type { HistoryHeader, Op } from "porcupine-ts";
 import type { Shortened } from "../../nemesis/actor/injector.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { type FaultRecord, faultRecords } from "../../nemesis/verdict/fault-records.ts";
+import type { Attribution } from "../../reports/application-result.ts";
 import type { CheckerResult, CpuShortage } from "../../reports/result.ts";
 import type { Generator } from "../../workloads/clients/generator.ts";
 import type { Workload } from "../../workloads/workload.ts";
@@ -32,6 +33,8 @@ export type RunRequest = {
   readonly repeat: string;
   /** For `explore`: the command that tries these pairs again. */
   readonly repeatPairs?: (names: readonly string[]) => string;
+  /** For any other run of a file that `explore` accepts: the command that looks for the call behind a finding. */
+  readonly exploreCommand?: ((found: Attribution) => string | undefined) | undefined;
   /** A campaign shows one command for all findings of a run, so it must try more than the worst pair. */
   readonly repeatsAllFindings?: boolean;
   /** Whether the load keeps its length on an overloaded machine. */

@@ -202,6 +202,10 @@ export const explore: Schema = mapping("a mapping with reads or ignore", {
     { title: "a list of reads", type: "array", items: when({ type: "string" }, request, read) },
     "The reads of a snapshot, besides the lookups and the read-only operations. Each can use the results of operations under their names.",
   ),
+  starts: key(
+    { title: "a list of services", type: "array", items: text },
+    "The services and jobs to kill after each write of their first start. Each must then start again.",
+  ),
   ignore: key(
     { title: "a list of fields", type: "array", items: text },
     "The fields that snapshots leave out, such as `version` or `owner.lastLogin`.",

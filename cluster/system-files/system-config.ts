@@ -176,6 +176,7 @@ export type SystemConfig = MembershipConfig & {
   readonly load?: { readonly run: string };
   readonly explore?: {
     readonly reads?: readonly (string | ReadConfig)[];
+    readonly starts?: readonly string[];
     readonly ignore?: readonly string[];
     readonly accept?: readonly string[];
   };

@@ -85,8 +85,8 @@ export function systemSubject(
       runs.get(env.addresses)?.end();
       runs.delete(env.addresses);
     },
-    runPreflight: (env, nodes, signal) =>
-      checkSystem({ system, env, nodes, signal, clients: clientsOf(env) }),
+    runPreflight: (env, nodes, signal, afterCall) =>
+      checkSystem({ system, env, nodes, signal, clients: clientsOf(env), ...asTry(afterCall) }),
     status: (env, node, timeoutMs, done) => {
       clientsOf(env)
         .status(node, timeoutMs)
@@ -94,6 +94,12 @@ export function systemSubject(
     },
     order: null,
   };
+}
+
+function asTry(afterCall: Parameters<Required<Subject>["runPreflight"]>[3]) {
+  const onStep: FirstCheck["onStep"] = (_question, _node, invocation, { completion }) =>
+    afterCall?.(invocation, completion);
+  return afterCall && { sendsCustomWrites: true, onStep };
 }
 
 function clientPlaceOf(system: System, context: ClientContext): ClientPlace {

@@ -97,6 +97,8 @@ export type CampaignRun = {
   readonly disturbedBefore?: string;
   /** That attempt was `unknown`, because the system missed a time limit during a stall. */
   readonly missedLimitBefore?: true;
+  /** For an exploration: the faults that have held in this campaign or an earlier one, oldest first, and the other known faults. */
+  readonly explored?: { readonly held: readonly string[]; readonly open: readonly string[] };
   /** Set if an overloaded machine explains why the run is vacuous or unknown. */
   readonly overload?: true;
   /** Equal for runs that lack a verdict for the same reasons. Absent in files of earlier versions. */

@@ -147,3 +147,9 @@ t.test("vacuous runs are grouped by code, and those of earlier versions by text"
     ["3 No kill worked", "2 Only 3 writes", "1 No kill worked"],
   );
 });
+
+t.test("the parts of a check with a finding are not called untested", async (t) => {
+  const check = { ...claimOf(""), id: "check/trials", status: "violated", reason: "" } as const;
+  const part = { ...untested("pair", "optional"), id: "check/trials/all-pairs" };
+  t.match(noticesOf(night(5, runOf("a", check, part), runOf("b", part))).join(), "faults in b (");
+});

@@ -52,9 +52,18 @@ export function claimsInWords(result: WithRuns): string | null {
   return tallies.length === 0 ? null : `${tested} of ${plural(tallies.length, "claim")} tested`;
 }
 
-/** The optional claims that no run of their system tested. */
+/** The optional claims that no run of their system tested. A check that found an anomaly does not count its parts. */
 export function untestedClaims(result: WithRuns): ClaimTally[] {
-  return tallyClaims(result).filter((tally) => tally.runs.optional && testedRuns(tally) === 0);
+  const tallies = tallyClaims(result);
+  const failed = tallies.filter(({ runs }) => runs.violated && !runs.held);
+  const isUncounted = ({ subject, id }: ClaimTally) =>
+    failed.some((check) => check.subject === subject && isPartOf(check.id, id));
+  return tallies.filter((one) => one.runs.optional && testedRuns(one) === 0 && !isUncounted(one));
+}
+
+/** An assertion has a colon in its id, and has its own evidence even if another assertion fails. */
+function isPartOf(check: string, id: string): boolean {
+  return check.startsWith("check/") && id.startsWith(`${check}/`) && !id.includes(":");
 }
 
 /** The cells that lack a required claim in every run. Their findings hide that, because `invalid` outranks `vacuous`. */

@@ -108,9 +108,12 @@ export function validSentence(pieces: ResultPieces): string {
   const { ok, fail, info } = pieces.operations;
   const seconds = `${((pieces.loadMs ?? pieces.durationMs) / 1000).toFixed(0)} s`;
   const outcomes = `${formatCount(ok)} ok, ${formatCount(fail)} failed, ${formatCount(info)} unknown`;
-  const explored = pieces.checks.find(isOfTrials);
+  const explored = pieces.checks
+    .filter(isOfTrials)
+    .map(({ summary }) => summary)
+    .join(". ");
   const figures = explored
-    ? [`No anomalies: ${explored.summary}`]
+    ? [`No anomalies: ${explored}`]
     : [
         `No anomalies in ${plural(ok + fail + info, "operation")} over ${seconds} (${outcomes})`,
         faultFigures(pieces.faults),

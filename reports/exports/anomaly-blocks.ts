@@ -87,13 +87,14 @@ function diffBlocks({ diff }: Focus): Block[] {
 
 function suspectBlocks({ suspect }: Focus): Block[] {
   if (suspect === undefined) return [];
-  const { title, lines } = suspect.errors;
+  const [{ title, lines }, { next }] = [suspect.errors, suspect];
   return [
     paragraph(strong(`${suspect.title}.`), ...prose(` ${suspect.reason}`)),
     ...suspect.calls
       .slice(0, 1)
       .map((one) => verbatim([one.text, one.fault, ...one.logs].join("\n"))),
     ...(lines.length === 0 ? [] : [paragraph(text(`${title}:`)), verbatim(lines.join("\n"))]),
+    ...(next ? [paragraph(text(`${next.title}:`)), verbatim(next.command)] : []),
   ];
 }
 

@@ -1,7 +1,7 @@
 import type { PhrasingContent } from "mdast";
 import { claimMarks, type WordedClaims } from "../claims/word-claims.ts";
 import type { Focus } from "../explanation/anomaly-view.ts";
-import { explorationIn, tallyOf } from "../explanation/by-checker/trial-view.ts";
+import { explorationIn, startsIn, tallyOf } from "../explanation/by-checker/trial-view.ts";
 import type { Evidence } from "../explanation/missing-evidence.ts";
 import { type LastWords, lastWords } from "../explanation/nodes/last-output.ts";
 import { groupBy } from "../group-by.ts";
@@ -230,6 +230,10 @@ function phaseTable(phases: ViewModel["phases"]): Block[] {
 
 /** Undefined unless the run is an exploration. */
 function pairs({ checks }: RunResult): Block[] | undefined {
+  const starts = startsIn(checks)?.faults?.map(({ name, status }) => [
+    code(name),
+    text(`: ${status}`),
+  ]);
   const { pairs, faults = [] } = explorationIn(checks) ?? {};
   const rows = pairs?.map(({ name, status, trials, differing, reason }) =>
     [name, status, trials, differing, reason ?? ""].map((cell) => text(short(`${cell}`))),
@@ -240,9 +244,10 @@ function pairs({ checks }: RunResult): Block[] | undefined {
     text(`: ${tallyOf(own)}`),
   ]);
   return (
-    rows && [
-      ...(rows[0] ? [heading(2, text("Pairs")), table([head, ...rows])] : []),
+    (rows ?? starts) && [
+      ...(rows?.[0] ? [heading(2, text("Pairs")), table([head, ...rows])] : []),
       ...(tallies[0] ? [heading(2, text("Faults at calls")), list(tallies)] : []),
+      ...(starts?.[0] ? [heading(2, text("Interrupted starts")), list(starts)] : []),
     ]
   );
 }

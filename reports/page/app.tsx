@@ -1,6 +1,6 @@
 import type { VNode } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
-import { explorationIn } from "../explanation/by-checker/trial-view.ts";
+import { explorationIn, isOfTrials } from "../explanation/by-checker/trial-view.ts";
 import type { Phase } from "../operations/load-structure.ts";
 import { followAddress } from "./address/address.ts";
 import { stateOfHash } from "./address/hash.ts";
@@ -8,6 +8,7 @@ import { AffectedCalls } from "./application/affected-calls.tsx";
 import { CallCoverage } from "./application/call-coverage.tsx";
 import { Pairs } from "./application/exploration.tsx";
 import { Services } from "./application/service-graph.tsx";
+import { Starts } from "./application/starts.tsx";
 import { AnomalySection } from "./core/anomaly.tsx";
 import { Inconclusive, Levels, Reading, UndrawnCore } from "./history/history-sections.tsx";
 import { LinearizationSection } from "./orders/linearization.tsx";
@@ -65,6 +66,7 @@ export function App({ data }: { data: PageData }): VNode {
     />
   );
   const [{ history }, explored] = [view, explorationIn(result.checks)];
+  const hasLoad = !result.checks.some(isOfTrials);
   if (history !== undefined) {
     const isDrawn = view.laneCount > 0;
     return (
@@ -91,11 +93,12 @@ export function App({ data }: { data: PageData }): VNode {
       <Claims view={view} />
       {view.hasTraffic && <TrafficSection view={view} focus={view.focuses[position]} />}
       {explored?.faults && <CallCoverage stats={explored} />}
-      {explored ? <Pairs stats={explored} /> : <Services result={result} />}
-      {!explored && <Exercised result={result} />}
+      {explored && <Pairs stats={explored} />}
+      {hasLoad ? <Services result={result} /> : <Starts checks={result.checks} />}
+      {hasLoad && <Exercised result={result} />}
       <Timeline timeline={timeline} moves={moves} />
       <Phases phases={view.phases} onShow={(phase) => showPhase(phase, moves)} />
-      {!explored && <Faults view={view} />}
+      {hasLoad && <Faults view={view} />}
       <Repeat repeat={result.repeat} diagnosis={view.diagnosis} />
       <Logs view={view} inside={data.inside} />
       <Plots timeline={timeline} moves={moves} />

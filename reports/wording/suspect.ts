@@ -56,17 +56,21 @@ export function suspectClause(
 export type SuspectView = {
   readonly title: string;
   readonly reason: string;
+  readonly next?: { readonly title: string; readonly command: string };
   readonly errors: { readonly title: string; readonly lines: readonly string[] };
   readonly calls: readonly { index: number; text: string; fault: string; logs: string[] }[];
 };
 
 export function suspectView(attribution: Attribution, bands: readonly FaultBand[]): SuspectView {
-  const { suspect, calls, failed, errors = [] } = attribution;
+  const { suspect, calls, failed, errors = [], explore } = attribution;
   const kind = capitalized(suspectKind(attribution));
   return {
     title:
       suspect === null ? "No suspect" : `${kind}: ${printable(suspectName(attribution, bands))}`,
     reason: printable(reasonOf(attribution, bands.length > 0)),
+    ...(explore && {
+      next: { title: "To look for the call that causes it", command: printable(explore) },
+    }),
     errors: {
       title: `Errors logged during the ${failed > 0 ? "affected calls" : "fault and its recovery"}`,
       lines: errors.map(({ node, at, text, count }) =>

@@ -76,7 +76,12 @@ const shrink: Schema = {
 
 const explore = key(
   { title: "true or false", type: "boolean" },
-  "Looks for races in each application before the other runs, as `whitewater explore` does. The explorations share up to a third of `budget`. Without a budget, each gets up to 10 minutes. Default: `false`.",
+  "Explores each application before the other runs, as `whitewater explore` does. The explorations share up to a third of `budget`. Without a budget, each gets up to 10 minutes. Default: `false`.",
+);
+
+const exploreParts = key(
+  integer(1, 256),
+  "The number of runs that divide the trials of each exploration, for parallel jobs or workers. Default: one for each shard.",
 );
 
 const maxVacuous: Schema = {
@@ -134,6 +139,7 @@ export function campaignSchema(registries: Registries): Schema {
       title: "a duration such as 8h or 30m",
     },
     explore,
+    exploreParts,
     shrink,
     maxVacuous,
     expect: {

@@ -20,6 +20,7 @@ export type RawCampaign = {
   readonly duration?: string;
   readonly budget?: string;
   readonly explore?: boolean;
+  readonly exploreParts?: number;
   readonly shrink?: string | false;
   /** The keys are entries of the lists above. */
   readonly expect?: Readonly<Record<string, "invalid">>;

@@ -13,7 +13,7 @@ const kinds = {
     command: "whitewater run FILE",
   },
   campaign: {
-    keys: "workloads subjects systems images schedules bugs seeds budget maxVacuous keep expect ping notify shrink reportUrl",
+    keys: "workloads subjects systems images schedules bugs seeds budget exploreParts maxVacuous keep expect ping notify shrink reportUrl",
     needs: "name, workloads and seeds",
     command: "whitewater campaign FILE",
   },

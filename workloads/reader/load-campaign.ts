@@ -57,6 +57,7 @@ export type Campaign = {
   readonly budgetMs?: number;
   /** Whether each application is explored first. `withExplorations` adds those runs. */
   readonly explore?: true;
+  readonly exploreParts?: number | undefined;
   /** The time for shrinking findings: a share of the budget, or a fixed time. Absent if the file does not set it. */
   readonly shrink?: { readonly percent: number } | { readonly durationMs: number };
   /** If absent, nothing from earlier campaigns is deleted. */
@@ -128,7 +129,7 @@ export function loadCampaign(
     name: raw.name,
     summary: raw.summary ?? "",
     ...(raw.budget === undefined ? {} : { budgetMs: parseDurationMs(raw.budget) }),
-    ...(raw.explore && { explore: true }),
+    ...(raw.explore && { explore: true, exploreParts: raw.exploreParts }),
     ...(raw.shrink !== undefined && { shrink: shrinkTime(raw.shrink) }),
     ...(raw.keep === undefined ? {} : { keep: convertKeep(raw.keep) }),
     ...(freshSeeds !== null && { freshSeeds }),

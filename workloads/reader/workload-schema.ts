@@ -46,14 +46,26 @@ export const afterKeys: KeySchemas = {
   ),
 };
 
+const trialNames = { title: "a list of names", type: "array", items: { type: "string" } };
 const trialsSchema = mapping("a mapping with only, serial or calls", {
-  only: key(
-    { title: "a list of names", type: "array", items: { type: "string" } },
-    "The writes, pairs or faults to try. Default: all.",
-  ),
+  only: key(trialNames, "The writes, pairs or faults to try. Default: all."),
   edge: key(
     { title: "CALLER:CALLEE", type: "string" },
     "Fails only the calls on this edge, and sends no races.",
+  ),
+  tested: key(trialNames, "The faults that held in earlier campaigns, oldest first. They go last."),
+  known: key(trialNames, "The faults that earlier campaigns planned. Any others go first."),
+  shard: key(
+    mapping(
+      "a mapping with index and count",
+      {
+        index: key(integer(1, 9999), "The number of this part."),
+        count: key(integer(1, 9999), "The number of parts."),
+      },
+      "index",
+      "count",
+    ),
+    "The part of the trials to run. Default: all.",
   ),
   serial: key(boolean, "Whether the calls of each race are sent one after the other.", false),
   calls: key(

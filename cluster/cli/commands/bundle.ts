@@ -5,7 +5,7 @@ import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { accessWords } from "../../../reports/wording/access.ts";
 import { formatCount } from "../../../reports/wording/describe.ts";
 import { type Bundle, writeBundle } from "../../diagnose/bundle/write-bundle.ts";
-import { openFailure } from "../../diagnose/failure.ts";
+import { isExploration, openFailure } from "../../diagnose/failure.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { shareRun } from "../../system-files/archive/share-run.ts";
@@ -61,7 +61,7 @@ async function bundleCommand(run: string, flags: BundleFlags): Promise<void> {
     const bundle = await writeBundle(run, options);
     const { runDir, result, workload } = await openFailure(run);
     const target = [run, ...accessWords(await shownAccess(runDir, result))];
-    announce(output, target, { ...bundle, isShrunk: bundle.isShrunk || "trials" in workload });
+    announce(output, target, { ...bundle, isShrunk: bundle.isShrunk || isExploration(workload) });
     const [archive, bugReport] = [relative(".", bundle.archive), relative(".", bundle.bugReport)];
     output.json({ ...bundle, archive, bugReport });
   } catch (error) {

@@ -154,6 +154,7 @@ async function campaignCommand(
   const { campaign: whole, registries } = await readCampaign(named, builtIn, {
     onWarning: output.note,
     overrides,
+    shardCount: Number(flags.shard?.split("/")[1]) || 1,
   });
   const campaign = shardOf(whole, flags.shard);
   const budgetMs = budgetOf(flags.budget) ?? campaign.budgetMs ?? Number.POSITIVE_INFINITY;

@@ -17,7 +17,8 @@ const files = blogFiles(true);
 const sources = t.testdir({
   ...files,
   "blind.yaml": files["system.yaml"].replace(/^explore:.*/m, ""),
-  "night.yaml": "{ name: night, workloads: [system.yaml], seeds: [1], explore: true, shrink: 5m }",
+  "night.yaml":
+    "{ name: night, workloads: [system.yaml], seeds: [1], explore: true, exploreParts: 1, shrink: 5m }",
   empty: {},
 });
 // Inside the checkout, `repro` would leave its run in reports/runs.

@@ -17,12 +17,15 @@ import type { Subject } from "../../interfaces/subject.ts";
 import type { Topology } from "../../interfaces/topology.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { findSavedLogs, withSavedLogs } from "../../run/lifecycle/saved/saved-logs.ts";
+import { createTrialChecks } from "../../run/lifecycle/stages/application/try-checks.ts";
+import { gistOf } from "../../run/lifecycle/stages/application/try-responses.ts";
 import { untilHealthy } from "../../run/lifecycle/stages/await-health.ts";
 import { whileAllLive } from "../../run/lifecycle/stages/ended-early.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
 import { commandErrors } from "../../run/verdict/checks/check-commands.ts";
 import type { RunClients } from "../../system-files/clients/run-clients.ts";
+import { operationLimitMs } from "../../system-files/preflight/run-preflight.ts";
 import { readSystem } from "../../system-files/read-system.ts";
 import type { System } from "../../system-files/system.ts";
 import { checkSystem, systemSubject } from "../../system-files/system-subject.ts";
@@ -36,9 +39,7 @@ import { watchInterrupts } from "../terminal/interrupt.ts";
 import type { Row } from "../terminal/layout.ts";
 import { createOutput, type Output, verboseFlag } from "../terminal/output.ts";
 import { RequestLog } from "../terminal/request-log.ts";
-import { createTrialChecks } from "./try-checks.ts";
 import { type Booted, bootSystem, type Trial } from "./try-cluster.ts";
-import { gistOf } from "./try-responses.ts";
 import { trySuite } from "./try-suite.ts";
 import { watchSystem } from "./try-watch.ts";
 
@@ -230,7 +231,8 @@ async function trySystem(
     output.rows(serviceRows(system.topology(control.nodes)));
     await whileAllLive(cluster, signal, async (live) => {
       const trial = { system, subject, cluster, env, output, signal: live };
-      const { afterCall, finish } = createTrialChecks(trial);
+      const client = { model: system.model, timeoutMs: operationLimitMs(system) };
+      const { afterCall, finish } = createTrialChecks({ ...trial, ...client });
       await checkSystem({
         ...trial,
         nodes: control.nodes,

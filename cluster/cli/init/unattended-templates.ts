@@ -14,7 +14,7 @@ const searchOfSystem = `# The search composes new sequences of faults every nigh
 workloads: [search]
 systems: [system.yaml]`;
 const exploreFirst =
-  "\nexplore: true # first look for races between the application's writes, for up to a third of the budget";
+  "\nexplore: true # first race the application's writes and fail their calls, for up to a third of the budget";
 const installedCommand = "node_modules/.bin/whitewater";
 
 /** Templates for a campaign, and for running it unattended every night. */

@@ -182,13 +182,14 @@ function explanationOf({ comparison, sentence, cause = "", notes, diff }: Focus)
 }
 
 /** The report shows more calls and errors. */
-function printSuspect(output: Output, { title, reason, calls, errors }: SuspectView): void {
+function printSuspect(output: Output, { title, reason, calls, errors, next }: SuspectView): void {
   output.say(`\n  ${title}`);
   output.paragraph(reason, "    ");
   for (const { text, fault, logs } of calls.slice(0, 1))
     output.say([`    For example, at ${text}`, fault, ...logs].join("\n      "));
   if (errors.lines.length > 0)
     output.say([`    ${errors.title}`, ...errors.lines.slice(0, 3)].join("\n      "));
+  if (next) output.say(`    ${next.title}:\n      ${next.command}`);
 }
 
 /** The report shows more lines. */

@@ -10,6 +10,8 @@ import type { ViewModel } from "../../../reports/view-model.ts";
 import { formatMoment, plural } from "../../../reports/wording/describe.ts";
 import { withVariantName } from "../../../reports/wording/variant.ts";
 import { listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
+import { isStartName } from "../../run/planning/plan-starts.ts";
+import { isExploration } from "../failure.ts";
 import { clientsIn } from "../shrink/failing-run.ts";
 
 export type FaultSummaries = ReadonlyMap<string, { readonly summary: string }>;
@@ -29,7 +31,7 @@ export function plainSteps(
   const { where, borrowsNodes } = driverTraits(driver);
   const { readEveryKey } = mappingIn(workload["after"]);
   const start = `${borrowsNodes ? "Connect to" : "Start"} ${plural(nodes.length, "node")} of ${system}${where} (${provenance["nodes"] ?? nodes.join(", ")}), with the configuration below.`;
-  if ("trials" in workload) return [start, ...trialSteps(result)];
+  if (isExploration(workload)) return [start, ...trialSteps(result)];
   return [
     start,
     loadStep(workload),
@@ -42,6 +44,11 @@ function trialSteps({ checks }: RunFiles["result"]): string[] {
   const [found] = trialFindings(checks);
   if (found === undefined) return ["Send each two writes that use the same object at once."];
   const hit = found.calls?.find(({ note }) => note);
+  if (found.pairs.some(isStartName))
+    return [
+      `During that first start, kill ${found.field} as soon as the marked call below has taken effect.`,
+      `Start ${found.field} again, and send each operation once.`,
+    ];
   const read = found.differences[0]?.read;
   const how = found.pairs[0]?.startsWith("retry:") ? "as a call and its retry" : "at once";
   return [

@@ -25,7 +25,7 @@ import { InputError } from "../../interfaces/errors.ts";
 import type { SharedRun, ShareOptions } from "../../interfaces/shared-run.ts";
 import { readStarts } from "../../run/lifecycle/saved/saved-starts.ts";
 import { assignments } from "../../run/planning/repeat-command.ts";
-import { type Failure, openFailure, openOriginal } from "../failure.ts";
+import { type Failure, isExploration, openFailure, openOriginal } from "../failure.ts";
 import { formatBugReport } from "./bug-report.ts";
 import { baseImageNeeds, imageNeeds } from "./image-needs.ts";
 import { type FaultSummaries, faultSteps, plainSteps } from "./plain-steps.ts";
@@ -74,7 +74,7 @@ export async function writeBundle(run: string, options: BundleOptions): Promise<
     // Everything below reads only the copy, so no secret can reach the reports.
     const { result, workload } = await openFailure(copy);
     // The recipient needs only the pair that the report describes.
-    if ("trials" in workload) await writeFile(join(copy, "workload.yaml"), stringify(workload));
+    if (isExploration(workload)) await writeFile(join(copy, "workload.yaml"), stringify(workload));
     const unknown = Object.fromEntries(shared.variables.map((one) => [one, null]));
     const variables = assignments(unknown, "");
     const access = sharedAccess(result.access);

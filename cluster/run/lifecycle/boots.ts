@@ -20,10 +20,10 @@ export class Boots {
   readonly originNs: number = Number(process.hrtime.bigint());
   /** Undefined while no cluster exists. */
   current: Boot | undefined;
+  count = 0;
   readonly #request: RunRequest;
   readonly #driver: Driver;
   readonly #problems = new Set<string>();
-  #count = 0;
 
   constructor(request: RunRequest, driver: Driver) {
     this.#request = request;
@@ -36,7 +36,7 @@ export class Boots {
     const { subject, workload } = request;
     await this.collect();
     await this.#remove();
-    this.#count += 1;
+    this.count += 1;
     const cluster = await this.#savingFiles((runDir) =>
       this.#driver.boot({
         run: request.run,
@@ -131,14 +131,14 @@ export class Boots {
   /** A driver overwrites its files, so a later boot writes to a folder of its own. */
   #savingFiles<Result>(save: (folder: string) => Promise<Result>): Promise<Result> {
     const { runDir } = this.#request;
-    if (this.#count === 1) return save(runDir);
-    const folder = join(runDir, `boot-${this.#count}`);
-    return save(folder).finally(() => appendFiles(folder, runDir, this.#count));
+    if (this.count === 1) return save(runDir);
+    const folder = join(runDir, `boot-${this.count}`);
+    return save(folder).finally(() => appendFiles(folder, runDir, this.count));
   }
 
   /** The steps of later boots would only repeat those of the first. */
   readonly #onProgress = (line: string): void => {
-    if (this.#count === 1) this.#request.onProgress(line);
+    if (this.count === 1) this.#request.onProgress(line);
   };
 }
 

@@ -1,5 +1,7 @@
 import { resolve } from "node:path";
+import type { PlannedPair } from "porcupine-ts";
 import { faultKinds } from "../../../nemesis/plan/fault-kinds.ts";
+import { isOfTrials } from "../../../reports/explanation/by-checker/trial-view.ts";
 import { firstFew } from "../../../reports/wording/describe.ts";
 import { pairsOf } from "../../../workloads/clients/application/explore/pairs.ts";
 import type { Workload } from "../../../workloads/workload.ts";
@@ -9,6 +11,7 @@ import { InputError } from "../../interfaces/errors.ts";
 import type { ExploreSpec } from "../../interfaces/exploration.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
+import { withoutStarts } from "./plan-starts.ts";
 
 /** The workload that explores a system file. `text` is the file's default workload. */
 export function explorationOf(
@@ -54,7 +57,10 @@ export function whyNotExplorable(subject: Subject): string | undefined {
       - GET /orders?page=\${page}`;
 }
 
-function pairsIn({ explorable, customOperations, openSuite }: Subject, only?: readonly string[]) {
+export function pairsIn(
+  { explorable, customOperations, openSuite }: Subject,
+  only?: readonly string[],
+): PlannedPair[] {
   return explorable && !openSuite ? pairsOf({ customOperations, explorable }, only) : [];
 }
 
@@ -64,10 +70,13 @@ export function checkExploration(
   subject: Subject,
 ): void {
   const refuse = (problem: string) => new InputError(`cannot explore ${subject.name}: ${problem}`);
-  const problem = whyNotExplorable(subject);
+  const others = withoutStarts(trials ?? {});
+  const problem = others && whyNotExplorable(subject);
   if (problem !== undefined) throw refuse(problem);
-  if (faultKinds(nemesis).length > 0 || check.some(({ checker }) => checker !== "trials"))
-    throw refuse("a workload with `trials` has no faults, and only the checker `trials`");
+  if (faultKinds(nemesis).length > 0 || !check.every(isOfTrials))
+    throw refuse(
+      "a workload with `trials` has no faults, and only the checkers `trials` and `starts`",
+    );
   const services = Object.keys(subject.topology(nodeNames(nodes, subject), options).roles ?? {});
   const ends = trials?.edge?.split(":");
   if (ends && (ends.length !== 2 || !ends.every((end) => services.includes(end))))
@@ -75,7 +84,7 @@ export function checkExploration(
       `expected an edge CALLER:CALLEE between two services (${firstFew(services)}), got ${trials?.edge}`,
     );
   const names = pairsIn(subject).map((pair) => pair.name);
-  for (const wanted of trials?.only ?? [])
+  for (const wanted of others?.only ?? [])
     if (pairsIn(subject, [wanted]).length === 0)
       throw refuse(
         `expected a write or a pair (${firstFew(names)}), got ${wanted}${didYouMean(wanted, names)}`,

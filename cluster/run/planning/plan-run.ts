@@ -11,8 +11,10 @@ import { trialNeeds } from "../../interfaces/exploration.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import type { Variant } from "../../interfaces/variants.ts";
 import type { AnyDriver, RunRequest } from "../run-request.ts";
+import { exploreCommandOf } from "./explore-command.ts";
 import { findBug, findByName } from "./find-by-name.ts";
 import { checkExploration } from "./plan-exploration.ts";
+import { explorationChecks } from "./plan-starts.ts";
 import { type PlanFlags, repeatCommands } from "./repeat-command.ts";
 import { healsMajority, termsOf } from "./resolve-terms.ts";
 import { runId } from "./run-id.ts";
@@ -73,7 +75,8 @@ export function planRun(options: {
     subject,
     faults,
   });
-  const resolved = { ...workload, nemesis };
+  const check = workload.trials ? explorationChecks(workload.trials, subject) : workload.check;
+  const resolved = { ...workload, nemesis, check };
   const terms = termsOf({ subject, driver, workload: resolved });
   if (terms.topology.zoneLatencyMs) {
     checkZoneLatency(subject, driver);
@@ -94,6 +97,8 @@ export function planRun(options: {
   if (healsMajority(workload)) checkMajorityHeal(subject, driver, source);
   const mayStop = !isRequested || options.repeatsEarlyStop === true;
   const keepGoing = mayStop && flags.keepGoing === true;
+  const { environment } = subject.source ?? {};
+  const command = { source, flags: { ...flags, keepGoing }, driver, seed, environment };
   return {
     run: runId(driver.name, { workload: resolved, bug: bug?.id ?? null, seed }),
     workload: resolved,
@@ -106,13 +111,8 @@ export function planRun(options: {
     seed,
     bug,
     ...(mayStop && !keepGoing && { shouldStop: () => true }),
-    ...repeatCommands({
-      source,
-      flags: { ...flags, keepGoing },
-      driver,
-      seed,
-      environment: subject.source?.environment,
-    }),
+    ...repeatCommands(command),
+    exploreCommand: exploreCommandOf(subject, registries.systemFiles, command),
     isDurationFixed: flags.duration !== undefined,
     skippedFaults: [...unsupported.keys()],
     skipReasons: Object.fromEntries([...unsupported].map(([name, { reason }]) => [name, reason])),

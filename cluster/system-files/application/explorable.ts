@@ -80,6 +80,7 @@ export function convertExplorable(written: SystemConfig, context: Context): Expl
     hasFreshUsers,
     hasSessions: written.users !== undefined && !isProgram,
     accept: written.explore?.accept ?? [],
+    starts: written.explore?.starts,
     ignore: written.explore?.ignore ?? [],
   };
 }

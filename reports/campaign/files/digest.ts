@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { Verdict } from "porcupine-ts";
 import type { AnomalyClass } from "../../explanation/anomaly-classes.ts";
 import { classOfIsolation } from "../../explanation/by-checker/isolation-class.ts";
-import { explorationIn } from "../../explanation/by-checker/trial-view.ts";
+import { trialStats } from "../../explanation/by-checker/trial-view.ts";
 import { classOf, leadingAnomaly, worstClass } from "../../explanation/classify.ts";
 import { loggedErrorOf } from "../../explanation/nodes/logged-error.ts";
 import { invariantOf } from "../../explanation/raft/broken-invariant.ts";
@@ -29,7 +29,7 @@ export type RunDigest = HistoryFigures & {
   readonly faults: Readonly<Record<string, FaultCounts>>;
   /** Only for `--json`: the kinds of fault that were still to come when an anomaly stopped the run. */
   readonly faultsNotTested?: readonly string[];
-  /** An exploration that did not reach all its pairs, apart from those that cannot be tried. */
+  /** An exploration that did not reach all its trials, apart from those that cannot be tried. */
   readonly isShortened?: true;
   readonly coverage: readonly CoverageCount[];
   /** Present only for simulated runs. */
@@ -75,7 +75,7 @@ export function digestOf(of: {
   const { stoppedEarly } = result.exercised ?? {};
   return {
     ...figures,
-    ...(explorationIn(result.checks)?.isShortened && { isShortened: true }),
+    ...(trialStats(result.checks).some((one) => one.isShortened) && { isShortened: true }),
     ...(stoppedEarly && { faultsNotTested: stoppedEarly.notTested }),
     ...(assertions.length > 0 && { assertions: assertionDigest(assertions) }),
     ...(key !== undefined && { key }),

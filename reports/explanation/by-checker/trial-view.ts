@@ -20,7 +20,20 @@ export type TrialDiff = {
 };
 
 export function isOfTrials({ checker }: { readonly checker: string }): boolean {
-  return checker === "trials";
+  return checker === "trials" || checker === "starts";
+}
+
+/** The figures that both checks of an exploration have. */
+type TrialStats = Partial<Pick<ExplorationStats, "doubt" | "isShortened" | "leftOut">> & {
+  readonly faults?: readonly Pick<Fault, "name" | "text" | "status" | "reason">[];
+};
+
+export function trialStats(checks: readonly CheckerResult[]): TrialStats[] {
+  return checks.filter(isOfTrials).map(({ stats = {} }) => stats);
+}
+
+export function startsIn(checks: readonly CheckerResult[]): TrialStats | undefined {
+  return checks.find(({ checker }) => checker === "starts")?.stats;
 }
 
 /** Undefined unless the run is an exploration whose check has finished. */

@@ -7,7 +7,7 @@ import { prose } from "../shared/prose.tsx";
 type Props = { readonly suspect: SuspectView; readonly fault: FaultBand | undefined };
 
 /** The suspect of a check, the fault behind the anomaly that is shown, and the services' errors. */
-export function Suspect({ suspect: { title, reason, errors }, fault }: Props): VNode {
+export function Suspect({ suspect: { title, reason, errors, next }, fault }: Props): VNode {
   return (
     <>
       <p class="rule">
@@ -16,6 +16,11 @@ export function Suspect({ suspect: { title, reason, errors }, fault }: Props): V
         {fault && (
           <small>
             The fault in this case: {fault.label}, {formatTimes(fault)} ({fault.id}).
+          </small>
+        )}
+        {next && (
+          <small>
+            {next.title}: <code>{next.command}</code>
           </small>
         )}
       </p>

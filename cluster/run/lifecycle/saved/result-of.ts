@@ -21,6 +21,7 @@ type Plan = Pick<
   | "bug"
   | "repeat"
   | "repeatPairs"
+  | "exploreCommand"
   | "repeatsAllFindings"
   | "faults"
   | "skippedFaults"
@@ -51,6 +52,7 @@ export async function resultOf(
     ...withPlannedSkips(
       {
         ...judged,
+        checks: judged.checks.map((check) => withExploreCommand(check, plan)),
         durationMs: of.durationMs,
         ...(of.loadMs !== undefined && { loadMs: of.loadMs }),
       },
@@ -81,6 +83,12 @@ export async function resultOf(
       "reads the wall clock": wallClockWords(subject.readsWallClock),
     },
   };
+}
+
+function withExploreCommand(check: RunResult["checks"][number], { exploreCommand }: Plan) {
+  const { attribution } = check;
+  const explore = attribution && exploreCommand?.(attribution);
+  return explore ? { ...check, attribution: { ...attribution, explore } } : check;
 }
 
 /** Adds what was left out before the boot. Those claims are excluded, so the verdict stays. */

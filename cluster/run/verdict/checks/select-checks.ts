@@ -1,6 +1,6 @@
 import { checkers } from "porcupine-ts";
 import { staysImpaired } from "../../../../nemesis/verdict/survivable.ts";
-import { explorationIn } from "../../../../reports/explanation/by-checker/trial-view.ts";
+import { trialStats } from "../../../../reports/explanation/by-checker/trial-view.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import type { CheckSpec } from "../../../../workloads/workload.ts";
 import { classifyExit } from "../exits/classify-exit.ts";
@@ -39,7 +39,8 @@ const table: readonly Entry[] = [
   entry(["checkHistory"], (run) => run.checkHistory(workloadChecks(run), run.ops)),
   // A finding that a baseline accepts must not hide what else an exploration left open.
   entry(["ops"], (_, earlier) => {
-    const summary = explorationIn(earlier.filter(({ verdict }) => verdict === "invalid"))?.doubt;
+    const failed = trialStats(earlier.filter(({ verdict }) => verdict === "invalid"));
+    const summary = failed.find(({ doubt }) => doubt)?.doubt;
     return summary
       ? [{ checker: "other-trials", verdict: "unknown", summary, anomalies: [], tookMs: 0 }]
       : [];

@@ -29,9 +29,7 @@ export function uncheckedClaims(plan: ClaimPlan): Entry[] {
   const text = plan.hasSuite
     ? "no check examined the data, because a suite may fail during faults. Add an invariant to `check`"
     : "no check examined the results of the operations. Add `eventually` to a write, or add a custom model, checker or program to `check`";
-  const hasNone =
-    modelOf(workload) === customModel &&
-    workload.check.every((one) => checkers[one.checker]?.onlyCounts);
+  const hasNone = onlyCounts(workload);
   const gaps = hasNone ? [{ code: "no-check", text }] : [];
   return [
     {
@@ -43,6 +41,14 @@ export function uncheckedClaims(plan: ClaimPlan): Entry[] {
     },
     ...ofSuite,
   ];
+}
+
+/** Whether the workload has only custom operations, and its checks only count their responses. */
+export function onlyCounts(workload: Workload): boolean {
+  return (
+    modelOf(workload) === customModel &&
+    workload.check.every((one) => checkers[one.checker]?.onlyCounts)
+  );
 }
 
 /** What no check of the workload examines, or null. */

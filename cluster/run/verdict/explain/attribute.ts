@@ -269,6 +269,7 @@ function example(
   return {
     index: call.op.index,
     at: call.from,
+    f: call.op.f,
     text: (journey ? `journey ${journey.name}: ` : "") + texts.join("; "),
     fault: window?.id ?? null,
     ...logsOf(call),

@@ -1,10 +1,13 @@
 import { Interpreter } from "../../../../../nemesis/actor/interpreter.ts";
+import { wantedStarts, withoutStarts } from "../../../planning/plan-starts.ts";
 import type { LoadOptions } from "../../../run-request.ts";
 import type { ClassifiedExit } from "../../../verdict/exits/classify-exit.ts";
 import type { Boots } from "../../boots.ts";
 import { TrialExits } from "../../watch/trial-exits.ts";
 import { type ClientsAndNemesis, withTimestamps } from "../clients-and-nemesis.ts";
 import { explore } from "./explore.ts";
+import { bootAndTry } from "./starts/boot-and-try.ts";
+import { interruptStarts } from "./starts/interrupt-starts.ts";
 import { trialAccess } from "./trial-access.ts";
 
 /** Runs an exploration in real time, and adds node exits to `exits`. A crash does not end it, because it can boot again. */
@@ -14,23 +17,37 @@ export async function runTrials(
   actors: ClientsAndNemesis,
   exits: ClassifiedExit[],
 ): Promise<void> {
-  const { workload, subject, terms, drainSignal } = options.request;
+  const { workload, subject, terms, seed, drainSignal } = options.request;
   const { clock } = options.env;
   const onProgress = withTimestamps(clock, options.request.onProgress);
   const isOver = (): boolean =>
     drainSignal.aborted ||
     actors.failure.error !== null ||
     exits.some(({ blame }) => blame === "host");
-  const stage = { actors, workload, subject, terms, clock, isOver, onProgress };
+  const { trials: spec = {}, durationMs: budgetMs } = workload;
+  const [trials, wanted] = [withoutStarts(spec), wantedStarts(spec, subject)];
+  const shareMs = wanted.length > 0 ? budgetMs / 3 : 0;
+  const rest = trials && { trials, durationMs: budgetMs - shareMs };
+  const stage = rest && { actors, workload: rest, subject, terms, clock, isOver, onProgress };
   const watched = new TrialExits(options, exits);
   const watcher = setInterval(() => watched.update(), 500);
-  try {
-    await new Promise((resolve, reject) => {
-      const access = trialAccess(options, boots, watched, reject);
-      new Interpreter(clock).spawn(explore({ ...stage, ...access }), resolve);
-    });
-  } finally {
-    clearInterval(watcher);
-    watched.follow(undefined);
-  }
+  await new Promise((resolve, reject) => {
+    if (stage === undefined) return resolve(undefined);
+    const access = trialAccess(options, boots, watched, reject);
+    new Interpreter(clock).spawn(explore({ ...stage, ...access }), resolve);
+  }).finally(() => clearInterval(watcher));
+  watched.follow(undefined);
+  if (wanted.length === 0 || isOver()) return;
+  // The starts keep their share if the other trials are late, and get the time that those leave.
+  const endNs = Math.max(clock.now() + shareMs * 1e6, budgetMs * 1e6);
+  await interruptStarts({
+    ...spec,
+    wanted,
+    seed,
+    boot: (write) => bootAndTry(options.request, boots, write),
+    record: actors.recorder.record,
+    hasTime: () => clock.now() < endNs,
+    isOver,
+    onProgress,
+  });
 }

@@ -1,5 +1,5 @@
-import { printable } from "../../../reports/wording/describe.ts";
-import { plainText } from "../../interfaces/utilities/plain-text.ts";
+import { printable } from "../../../../../reports/wording/describe.ts";
+import { plainText } from "../../../../interfaces/utilities/plain-text.ts";
 
 /** A response without its ids and times, which differ in each repeat. A leading status remains. */
 export function gistOf(response: string): string {

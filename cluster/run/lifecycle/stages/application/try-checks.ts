@@ -1,35 +1,33 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { checkers, type Op } from "porcupine-ts";
-import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
-import type { CheckerResult } from "../../../reports/result.ts";
-import { truncated } from "../../../reports/wording/describe.ts";
-import { requestOf } from "../../../workloads/clients/application/called-objects.ts";
-import { followEffects } from "../../../workloads/clients/application/effects.ts";
-import { Lookups } from "../../../workloads/clients/application/lookups.ts";
-import { createRecorder, newLine } from "../../../workloads/clients/recorder.ts";
-import { runLines } from "../../../workloads/clients/run-lines.ts";
-import type { Cluster } from "../../interfaces/control.ts";
-import type { Call, LookupResponse } from "../../interfaces/custom-operations.ts";
-import type { ClientEnv } from "../../interfaces/node-env.ts";
-import { maskResult } from "../../interfaces/secrets/mask-data.ts";
-import type { Client, Completion, Invocation, Subject } from "../../interfaces/subject.ts";
-import { createRng } from "../../interfaces/utilities/rng.ts";
-import { type DrainOptions, drainAndCheck } from "../../run/lifecycle/stages/application/drain.ts";
-import { untilProven } from "../../run/lifecycle/stages/application/prove-inferences.ts";
-import { checkCommands } from "../../run/verdict/checks/check-commands.ts";
-import { checkEffects } from "../../run/verdict/checks/check-effects.ts";
-import { operationLimitMs } from "../../system-files/preflight/run-preflight.ts";
-import type { System } from "../../system-files/system.ts";
-import type { Output } from "../terminal/output.ts";
+import { Interpreter } from "../../../../../nemesis/actor/interpreter.ts";
+import type { CheckerResult } from "../../../../../reports/result.ts";
+import { truncated } from "../../../../../reports/wording/describe.ts";
+import { requestOf } from "../../../../../workloads/clients/application/called-objects.ts";
+import { followEffects } from "../../../../../workloads/clients/application/effects.ts";
+import { Lookups } from "../../../../../workloads/clients/application/lookups.ts";
+import { createRecorder, newLine } from "../../../../../workloads/clients/recorder.ts";
+import { runLines } from "../../../../../workloads/clients/run-lines.ts";
+import type { Cluster } from "../../../../interfaces/control.ts";
+import type { Call, LookupResponse } from "../../../../interfaces/custom-operations.ts";
+import type { ClientEnv } from "../../../../interfaces/node-env.ts";
+import { maskResult } from "../../../../interfaces/secrets/mask-data.ts";
+import type { Client, Completion, Invocation, Subject } from "../../../../interfaces/subject.ts";
+import { createRng } from "../../../../interfaces/utilities/rng.ts";
+import { checkCommands } from "../../../verdict/checks/check-commands.ts";
+import { checkEffects } from "../../../verdict/checks/check-effects.ts";
+import { type DrainOptions, drainAndCheck } from "./drain.ts";
+import { untilProven } from "./prove-inferences.ts";
 import { createLookupLog } from "./try-responses.ts";
 
 type Trial = {
-  system: System;
   subject: Subject;
+  model: string;
+  timeoutMs: number;
   cluster: Cluster;
   env: ClientEnv;
-  output: Output;
+  output: Record<"say" | "progress", (line: string) => void>;
   signal: AbortSignal;
 };
 
@@ -50,15 +48,9 @@ const listLagMs = 3000;
 const listPollMs = 300;
 
 /** Applies `eventually`, `effects`, `drained` and the invariants to the requests of `try`, as a warm-up does. */
-export function createTrialChecks({
-  system,
-  subject,
-  cluster,
-  env,
-  output,
-  signal,
-}: Trial): TrialChecks {
-  const { customOperations: operations, timeouts } = system;
+export function createTrialChecks(trial: Trial): TrialChecks {
+  const { subject, cluster, env, output, signal } = trial;
+  const { customOperations: operations } = subject;
   const ops: Op[] = [];
   const responses = new Map<string | null, string | undefined>();
   const log = createLookupLog(output.say);
@@ -68,9 +60,7 @@ export function createTrialChecks({
     return eventually ? requestOf(eventually, call) : null;
   };
 
-  const openClient = clientOpener({ system, subject, cluster, env }, (call, response) =>
-    responses.set(lookupOf(call), response),
-  );
+  const openClient = clientOpener(trial, (call, text) => responses.set(lookupOf(call), text));
   const effects = followEffects(subject.effectRoutes, cluster.control.calls);
   const append = (op: Op): void => {
     ops.push(op);
@@ -93,7 +83,7 @@ export function createTrialChecks({
       onProgress: output.progress,
       isOver: () => signal.aborted,
       actors: { ...followers, recorder, recoveryMs: 0 },
-      subject: { timeouts, ...part },
+      subject: { ...subject, commandChecks: part.commandChecks },
     };
     function* run() {
       if (f !== undefined) yield* untilProven(options, f);
@@ -124,7 +114,7 @@ export function createTrialChecks({
       await drain({}, { lookups }, f).finally(() => clearInterval(timer));
       const ifSettled = lookups.isUnproven(f) ? dropped : "holds";
       print(isSettled ? ifSettled : "does not hold");
-      if (isSettled) await showFind(f, { ops, lookups, log, system, signal });
+      if (isSettled) await showFind(f, { ops, lookups, log, subject, signal });
     },
     async finish() {
       const checker = "eventually";
@@ -135,7 +125,7 @@ export function createTrialChecks({
       const failed = found?.stats === undefined ? [] : [{ ...found, checker, tookMs: 0 }];
       return maskResult([
         ...failed,
-        ...(isSettled ? checkFinds(ops, system) : []),
+        ...(isSettled ? checkFinds(ops, subject) : []),
         ...checkCommands(ops, "warm-up"),
         ...checkEffects(ops, "warm-up"),
       ]);
@@ -145,13 +135,13 @@ export function createTrialChecks({
 
 /** `onLookup` gets the response to each lookup of one object. */
 function clientOpener(
-  { system, subject, cluster, env }: Omit<Trial, "output" | "signal">,
+  { subject, model, timeoutMs, cluster, env }: Trial,
   onLookup: (call: Call, response: string) => void,
 ): (thread: number) => Client {
-  const { entry: nodes = cluster.control.nodes } = system.topology(cluster.control.nodes);
+  const { entry: nodes = cluster.control.nodes } = subject.topology(cluster.control.nodes, {});
   return (thread) => {
-    const place = { env, nodes, thread, process: 0, timeoutMs: operationLimitMs(system), seed: "" };
-    const client = subject.openClient(system.model, { ...place, route: "pinned" });
+    const place = { env, nodes, thread, process: 0, timeoutMs, seed: "" };
+    const client = subject.openClient(model, { ...place, route: "pinned" });
     const invoke: Client["invoke"] = (sent, done) =>
       client.invoke(sent, (end) => {
         if (!sent.page)
@@ -174,7 +164,7 @@ function searchOf(ops: readonly Op[], f: string) {
   return runLines.named(ops, "lookups").at(-1)?.value.rules[f]?.search;
 }
 
-type FindOptions = Pick<Trial, "system" | "signal"> & {
+type FindOptions = Pick<Trial, "subject" | "signal"> & {
   ops: readonly Op[];
   lookups: Lookups;
   log: ReturnType<typeof createLookupLog>;
@@ -183,9 +173,9 @@ type FindOptions = Pick<Trial, "system" | "signal"> & {
 /** Prints whether `find` lists the object of the latest call. */
 async function showFind(
   f: string,
-  { ops, lookups, log, system, signal }: FindOptions,
+  { ops, lookups, log, subject, signal }: FindOptions,
 ): Promise<void> {
-  const untilMs = performance.now() + Math.min(listLagMs, system.timeouts.drainMs ?? Infinity);
+  const untilMs = performance.now() + Math.min(listLagMs, subject.timeouts?.drainMs ?? Infinity);
   for (let search = searchOf(ops, f); search !== undefined; search = searchOf(ops, f)) {
     log(f, `find ${search.problem ?? "lists the object"}`);
     if (search.problem === undefined || performance.now() > untilMs) return;
@@ -195,7 +185,7 @@ async function showFind(
 }
 
 /** A result for each `find` that does not work. One that is inferred may be wrong, like the rest of its `eventually`. */
-function checkFinds(ops: readonly Op[], { customOperations }: System): CheckerResult[] {
+function checkFinds(ops: readonly Op[], { customOperations }: Subject): CheckerResult[] {
   return [...customOperations].flatMap(([f, { eventually }]) => {
     const problem = searchOf(ops, f)?.problem;
     if (problem === undefined || !eventually || eventually.isInferred) return [];

@@ -1,0 +1,82 @@
+import { messageOf, type StartLine, type StartWrite } from "porcupine-ts";
+import { truncated } from "../../../../../../reports/wording/describe.ts";
+import type { Cluster } from "../../../../../interfaces/control.ts";
+import { ClusterError, InputError } from "../../../../../interfaces/errors.ts";
+import type { CallLog } from "../../../../../interfaces/named-calls.ts";
+import { hideSecrets } from "../../../../../interfaces/secrets/secrets.ts";
+import { scaled } from "../../../../../interfaces/utilities/timeout-scale.ts";
+import { redactFile } from "../../../../../system-files/archive/redact.ts";
+import type { RunRequest } from "../../../../run-request.ts";
+import { classifyExit } from "../../../../verdict/exits/classify-exit.ts";
+import type { Boot, Boots } from "../../../boots.ts";
+import { untilHealthy } from "../../await-health.ts";
+import { whileAllLive } from "../../ended-early.ts";
+import { createTrialChecks } from "../try-checks.ts";
+import { StartWatch } from "./watch-start.ts";
+
+/** A service without a health check may write a little later than it did in the control. */
+const lateWriteMs = scaled(3000);
+const problemCharsMax = 1000;
+/** Other errors come from the driver. `try` reports an operation that fails as an error of the input. */
+const ofApplication = ["E_NODE_EXITED", "E_NODE_UNHEALTHY", "E_INPUT"];
+
+/** Boots with empty data and a kill after `write`, and then does what `try` does. */
+export async function bootAndTry(
+  request: RunRequest,
+  boots: Boots,
+  write: StartWrite | undefined,
+): Promise<{ readonly line: StartLine; readonly log: CallLog }> {
+  const { subject, drainSignal: signal } = request;
+  const watch = new StartWatch(write);
+  let problem: string | undefined;
+  let isOfHost = false;
+
+  /** Another service may exit because the killed one is missing, so it starts again. */
+  const exitsOf = ({ unexpectedExits, control }: Cluster) =>
+    unexpectedExits().filter((exit) => {
+      const { blame } = classifyExit(exit);
+      isOfHost ||= blame === "host";
+      if (blame !== "system" || [undefined, exit.node].includes(watch.killed)) return true;
+      control.start(exit.node, () => undefined);
+      return false;
+    });
+
+  try {
+    const { cluster: booted, env } = await boots.boot({
+      needs: new Set([...request.needs, "named-calls"]),
+      beforeStart: (early) => watch.begin(early),
+    });
+    const cluster = { ...booted, unexpectedExits: () => exitsOf(booted) };
+    await untilHealthy({ cluster, subject, env, signal });
+    await watch.end(write ? lateWriteMs : 0);
+    if (watch.killed) await untilHealthy({ cluster, subject, env, signal });
+    problem = watch.error ? messageOf(watch.error) : await whyTryFails(request, { cluster, env });
+  } catch (error) {
+    if (!(error instanceof ClusterError || error instanceof InputError)) throw error;
+    problem = error.message;
+    isOfHost ||= !ofApplication.includes(error.code);
+  } finally {
+    await watch.end(0);
+  }
+  const failure = problem !== undefined && {
+    problem: truncated(redactFile("", hideSecrets(problem)).replace(/\s+/g, " "), problemCharsMax),
+    isOfHost: isOfHost || watch.error !== undefined,
+  };
+  const isKilled = watch.killed !== undefined;
+  const line = { boot: boots.count, ...(write && { write: write.name }), isKilled, ...failure };
+  return { line, log: watch.log };
+}
+
+async function whyTryFails(request: RunRequest, boot: Boot): Promise<string | undefined> {
+  const { subject, model, workload, drainSignal } = request;
+  const output = { say: () => undefined, progress: () => undefined };
+  let problem: string | undefined;
+  await whileAllLive(boot.cluster, drainSignal, async (signal) => {
+    const { timeoutMs } = workload;
+    const checks = createTrialChecks({ ...boot, subject, model, timeoutMs, output, signal });
+    await subject.runPreflight?.(boot.env, boot.cluster.control.nodes, signal, checks.afterCall);
+    const failed = (await checks.finish()).find(({ verdict }) => verdict !== "valid");
+    problem = failed && `${failed.checker}: ${failed.summary}`;
+  });
+  return problem;
+}
