@@ -26,8 +26,8 @@ export type ExplorerOptions = SenderOptions & {
   readonly drain: (() => Routine<string | undefined>) | undefined;
   /** What the commands and the stand-ins show now. */
   readShared(): Routine<Snapshot>;
-  /** Signs of damage that the last of those show, and that belong to no trial. */
-  doubts(): string[];
+  /** The commands in `check` that failed in the last of those, with the lines of their output. */
+  failedChecks(): { readonly text: string; readonly lines: readonly string[] }[];
   /** Describes an exit in the current boot for which the application is to blame. */
   crash(): string | undefined;
   bootAgain(): Routine<string | undefined>;

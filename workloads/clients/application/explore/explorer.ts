@@ -24,6 +24,7 @@ export class Explorer {
   #leadNs = 0;
   #handledOutages = 0;
   #isKilling = false;
+  readonly #failedChecks: ReturnType<ExplorerOptions["failedChecks"]> = [];
   /** By fault or pair: how many batches have tried to repeat its outage. */
   readonly #repeats = new Map<string, number>();
 
@@ -48,7 +49,7 @@ export class Explorer {
 
   *run(): Routine {
     const runner = this.#runner;
-    const { explorable, isOver, doubts } = runner.options;
+    const { explorable, isOver } = runner.options;
     const { ignore, accept } = explorable;
     const pairs = this.#testers.map(({ group }) => group.pair);
     runner.record(nemesisLine("exploration", { pairs, ignore, accept }));
@@ -60,7 +61,8 @@ export class Explorer {
     yield* this.#conclude();
     const end = {
       skipped: runner.skipped,
-      doubts: [runner.problem ?? [], doubts()].flat(),
+      doubts: [runner.problem ?? [], this.#unexplainedChecks()].flat(),
+      isCutShort: runner.problem !== undefined,
       leftOut: this.#watch?.leftOut() ?? ["this run could not read the calls between services"],
     };
     if (!isOver()) runner.record(nemesisLine("explored", end));
@@ -102,10 +104,33 @@ export class Explorer {
     while (!this.#runner.hasEnded()) {
       const open = this.#testers.filter(({ group }) => group.open.length > 0);
       if (open.length === 0) return;
-      yield* followUp(yield* this.#runner.settle(), this.#runner);
+      yield* this.#settle();
       for (const tester of open) yield* tester.pursue();
       yield* this.#pursueOutages();
     }
+  }
+
+  *#settle(): Routine {
+    const settled = yield* this.#runner.settle();
+    if (!this.#runner.mustStop()) this.#failedChecks.push(...this.#runner.options.failedChecks());
+    yield* followUp(settled, this.#runner);
+  }
+
+  /** The failed checks with a line that belongs to no trial with a difference. */
+  #unexplainedChecks(): string[] {
+    const { seen, options } = this.#runner;
+    if (this.#failedChecks.length === 0) return [];
+    const differing = seen.plan.pairs.flatMap((pair) =>
+      seen.compare(pair).deviations.map(({ trial }) => trial.id),
+    );
+    const isExplained = (line: string) =>
+      options.values.trialsIn(line).some((id) => differing.includes(id));
+    return this.#failedChecks
+      .filter(({ lines }) => !lines.every(isExplained))
+      .map(
+        ({ text }) =>
+          `${text}. No race or fault accounts for that. Make the command print a unique value of each wrong object`,
+      );
   }
 
   /** Repeats each suspect of an outage alone in a fresh boot, and then runs the control that `Outages` needs. */
@@ -125,7 +150,7 @@ export class Explorer {
       if (trial === undefined || repeatsOf(trial) === repeatsMax) break;
       this.#repeats.set(causeOf(trial), repeatsOf(trial) + 1);
       yield* testerOf(trial.pair).repeat(trial.id);
-      yield* followUp(yield* runner.settle(), runner);
+      yield* this.#settle();
     }
     for (const { trial, length } of outages.recurring())
       if (!outages.proven().some((one) => one.trial.id === trial.id)) {

@@ -46,8 +46,10 @@ export class Race implements Tester {
     const orders = serialOrders(this.group.pair);
     if (!(yield* this.#shared.runner.prepare(this.group, orders))) return;
     const holds = this.#round === 1 ? yield* this.#holds() : [];
-    const alone = this.#round++ === 0 ? this.#ordersAlone() : [];
+    const alone = this.#round === 0 ? this.#ordersAlone() : [];
     yield* this.#batch([...alone, ...orders], holds[0] ? holds : this.#races());
+    if (!this.#shared.runner.isDamaged) this.#round += 1;
+    else this.#hasHeld = false;
   }
 
   *pursue(): Routine {
@@ -88,7 +90,7 @@ export class Race implements Tester {
     const { pair } = this.group;
     if (runner.seen.outages.recurring().some(({ trial }) => trial.pair === pair.name))
       this.#round = rounds;
-    else if (this.#round > 0 && runner.seen.compare(pair).learned.orders.size === 0) {
+    else if (this.#round > 0 && runner.seen.compare(pair).tests.length === 0) {
       [this.#round, this.#repeats, this.#hasHeld] = [0, 0, false];
       hasEffect.clear();
     }

@@ -1,6 +1,7 @@
 import { hasFailed, type Observation, resultRead } from "porcupine-ts";
 import type { LookupResponse } from "../../../../cluster/interfaces/custom-operations.ts";
 import type { Client, Completion, Invocation } from "../../../../cluster/interfaces/subject.ts";
+import { Deadline } from "../../../../cluster/interfaces/utilities/deadline.ts";
 import {
   inParallel,
   type Routine,
@@ -9,7 +10,7 @@ import {
 } from "../../../../nemesis/actor/interpreter.ts";
 import { evaluate } from "../examine-object.ts";
 import { dealt } from "../lookup-sender.ts";
-import type { SenderOptions, SentTrial } from "./send-trials.ts";
+import { type SenderOptions, type SentTrial, timeoutMinMs } from "./send-trials.ts";
 import type { OwnCall, TrialObjects } from "./trial-objects.ts";
 import { readsOf, type TrialRead } from "./trial-reads.ts";
 
@@ -179,6 +180,7 @@ export class Snapshots {
 
   /** A string says why there is no response. A server error counts as a response once it has persisted. */
   *#ask(invocation: Invocation, via: Via): Routine<LookupResponse | string> {
+    const deadline = new Deadline(this.#options.clock, timeoutMinMs / 2);
     for (let attempt = 1; ; attempt++) {
       const client =
         this.#clients.get(`${via}`) ??
@@ -195,7 +197,7 @@ export class Snapshots {
         return { summary: "", values: { body: rejected ? { rejected: error } : value } };
       const response = type === "ok" ? (value as LookupResponse) : (error ?? type);
       const isError = typeof response === "string" || Object(response.values).status >= 500;
-      if (!isError || attempt === attemptsMax) return response;
+      if (!isError || attempt === attemptsMax || deadline.isDue()) return response;
       yield* sleep((attempt - 1) * retryMs);
     }
   }

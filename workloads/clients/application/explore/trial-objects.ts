@@ -107,6 +107,7 @@ export class TrialObjects {
           ({ path }) => path === label || /(id|key|ref|number|slug)$/i.test(path),
         ),
       )
+      .filter(({ path }) => !this.#context.values.isSecretField(path.replace(/.*\./, "")))
       .map(({ path, leaf }) => [path, String(leaf)] as const)
       .filter(([, id]) => /\d/.test(id) && this.#context.values.reduce(id, this.id) === id);
     return Object.fromEntries(ids);

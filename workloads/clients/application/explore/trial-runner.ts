@@ -44,6 +44,8 @@ export class TrialRunner {
   readonly skipped: Record<string, string> = {};
   /** Why the exploration cannot go on. */
   problem: string | undefined;
+  /** The trials that an outage has cost their last snapshot. */
+  readonly abandoned: Set<number> = new Set();
   outageCount = 0;
   /** Whether the current boot has had an outage. */
   isDamaged = false;
@@ -116,6 +118,7 @@ export class TrialRunner {
     const known = group.open.flatMap(({ action }) => (action.isControl ? action.order : []));
     for (const order of orders.filter((one) => !known.includes(one)))
       this.#keep(group, yield* this.send(group, { order, isControl: true }));
+    if (group.pair.kind === "sweep" && group.open.length > count) yield* this.drain();
     const suspects: TrialLine[] = [];
     for (const action of tests) {
       const sent = yield* this.send(group, action);
@@ -181,6 +184,12 @@ export class TrialRunner {
     }
     this.#reservedNs = 0;
     return groups.flatMap(({ open }) => open.splice(0));
+  }
+
+  /** Call after a later request to a trial's objects, so that a crash is blamed on that trial. */
+  *hasSurvived(trial: TrialLine): Routine<boolean> {
+    if (!trial.isControl) this.#suspects = [trial];
+    return yield* this.#isAlive();
   }
 
   record(line: JournalLine): void {
@@ -262,7 +271,8 @@ export class TrialRunner {
     );
     this.options.onProgress(reason);
     if (suspects.length === 0) this.problem = this.seen.outages.doubt();
-    for (const group of this.#groups) group.open = [];
+    for (const { open } of this.#groups)
+      for (const { line } of open.splice(0)) this.abandoned.add(line.id);
     this.#suspects = [];
     this.#reservedNs = 0;
     this.outageCount += 1;

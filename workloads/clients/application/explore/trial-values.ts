@@ -16,11 +16,11 @@ export class TrialValues {
   readonly #owners = new Map<string, Owner>();
   /** By trial and name: the keys of `#owners`. */
   readonly #owned = new Map<number, Record<string, string>>();
-  readonly #isSecretField: (name: string) => boolean;
+  readonly isSecretField: (name: string) => boolean;
   #next = firstNumber;
 
   constructor(isSecretField: (name: string) => boolean) {
-    this.#isSecretField = isSecretField;
+    this.isSecretField = isSecretField;
   }
 
   /** `name` is the same in all trials of a pair, such as `rename.title`. */
@@ -50,8 +50,10 @@ export class TrialValues {
     this.#owned.set(owner.trial, { ...this.#owned.get(owner.trial), [owner.name]: text });
   }
 
-  mentionsAny(text: string): boolean {
-    return this.reduce(text, 0) !== hideSecrets(text);
+  trialsIn(text: string): number[] {
+    return [...text.matchAll(valuePattern)].flatMap(
+      ([whole, number]) => this.#owners.get(number ?? whole.toLowerCase())?.trial ?? [],
+    );
   }
 
   /** Replaces the trial's values by placeholders, removes the list items of other trials, and masks secrets. */
@@ -68,7 +70,7 @@ export class TrialValues {
       return Object.fromEntries(
         fieldsOf(value).map(([name, field]) => [
           hideSecrets(name),
-          this.#isSecretField(name)
+          this.isSecretField(name)
             ? masked(this.reduce(field, trial, seen))
             : this.reduce(field, trial, seen),
         ]),

@@ -115,8 +115,15 @@ function wrongIn(
       (name) => path.includes(`[id ${name}]`) || expected.join().includes(idText(name)),
     );
   const mayLeaveTraces = Object.values(trial.reads).some(({ isAbsent }) => isAbsent);
+  // After a fault, an order may be absent although its price has left the wallet.
+  const isOwn = ({ read, expected }: Difference) =>
+    trial.fault === undefined ||
+    trial.reads[read]?.isAbsent ||
+    ["", "404"].includes(expected.join());
   const isTrace = (one: Difference) =>
-    !trial.reads[one.read]?.isStrict && !["unreadable-data", "lost-effect"].includes(damageOf(one));
+    isOwn(one) &&
+    !trial.reads[one.read]?.isStrict &&
+    !["unreadable-data", "lost-effect"].includes(damageOf(one));
   const found = differences(control.state, trial.state)
     .filter((one) => !isIgnored(one) && !needsUnknownId(one))
     .filter((one) => !(mayLeaveTraces && isTrace(one)));

@@ -49,6 +49,7 @@ export function coverageOf(run: Run): ExplorationStats {
   const listed = (texts: readonly string[]) => [...new Set(texts)].sort();
   const races = comparisons.filter(({ pair }) => pair.kind !== "sweep");
   const learned = comparisons.map((one) => one.learned);
+  const varying = listed(learned.flatMap((one) => [...one.varying.keys()]));
   const reads = trials.flatMap((one) => Object.entries(one.reads));
   return {
     trials: trials.length - controls,
@@ -68,14 +69,17 @@ export function coverageOf(run: Run): ExplorationStats {
       notes: notesOn(one),
     })),
     ignored: {
-      varying: listed(learned.flatMap(({ varying }) => [...varying.keys()])),
+      varying,
       times: listed(
         learned.flatMap(({ fields }) => [...fields.keys()].filter((one) => fields.get(one))),
       ),
       declared: exploration.plan.ignore,
-      unread: listed(
-        reads.flatMap(([read, { problem }]) => (problem ? `${read}: ${problem}` : [])),
-      ),
+      unread: listed([
+        ...reads.flatMap(([read, { problem }]) => (problem ? `${read}: ${problem}` : [])),
+        ...varying.flatMap((field) =>
+          field.startsWith("status in ") ? `the ${field} varies among the controls` : [],
+        ),
+      ]),
     },
   };
 }

@@ -128,6 +128,8 @@ export type ExploredLine = {
   readonly skipped: Readonly<Record<string, string>>;
   /** Signs of damage that no trial accounts for, each as a clause. */
   readonly doubts: readonly string[];
+  /** Whether the first doubt ended the exploration. */
+  readonly isCutShort?: boolean;
   /** The edges that got no faults, each as a clause. */
   readonly leftOut?: readonly string[];
 };

@@ -49,5 +49,5 @@ export function harmOf(
 }
 
 export function whyUntried({ name }: PlannedPair, { end }: Run): string {
-  return end ? (end.skipped[name] ?? "the budget ended first") : "the run ended first";
+  return end?.skipped[name] ?? `the ${end && !end.isCutShort ? "budget" : "run"} ended first`;
 }

@@ -49,9 +49,6 @@ export function* explore(options: ExploreOptions): Routine {
     return { ...Object.fromEntries(outputs), ...(yield* readEffects(options)) };
   }
 
-  const isUnowned = (one: CommandRecord) =>
-    !holds(one) && !one.output?.split("\n").every((line) => values.mentionsAny(line));
-
   yield* new Explorer({
     ...options,
     explorable,
@@ -66,13 +63,13 @@ export function* explore(options: ExploreOptions): Routine {
     calls: callAccess(options, restartMs),
     drain: drained[0] && (() => drain(options, drainMs, () => crashSince(options, exitCount))),
     readShared,
-    doubts: () =>
+    failedChecks: () =>
       checked
-        .filter(isUnowned)
-        .map(
-          (one) =>
-            `"${one.name}" does not hold, but its output names no trial: ${describeCommand(one)}. Make it print a unique value of each wrong object`,
-        ),
+        .filter((one) => !holds(one))
+        .map((one) => ({
+          text: `"${one.name}" does not hold: ${describeCommand(one)}`,
+          lines: (one.output ?? "").split("\n"),
+        })),
     crash: () => crashSince(options, exitCount),
     bootAgain() {
       exitCount = options.exits().length;

@@ -8,6 +8,8 @@ import type { Group, TrialRunner } from "../trial-runner.ts";
 
 export type LearnedCall = SeenCall & {
   readonly occurrence: number;
+  /** Whether its request has a value of the trial. */
+  readonly isMarked: boolean;
   /** How long after the operation's response it was seen. 0 if it came first. */
   readonly lateMs: number;
   /** For a call that is also idle traffic: where it has the trial's values. Otherwise only its rows tell it from a poll. */
@@ -34,7 +36,7 @@ export class CallWatch {
   /** By operation. */
   readonly learned: Map<string, Learned> = new Map();
   readonly #edges = new Set<string>();
-  /** The calls that have come after a response, so that one trial's fault could hit the work of another. */
+  /** The calls that may still come when an operation starts, so that its fault could hit the work of another. */
   readonly #late = new Set<string>();
   /** By call: whether it was always empty. */
   #idle: Map<string, boolean> | undefined;
@@ -82,7 +84,7 @@ export class CallWatch {
     );
   }
 
-  mayComeLate(call: SeenCall): boolean {
+  mayBeLeftOver(call: SeenCall): boolean {
     return this.#late.has(keyOf(call));
   }
 
@@ -100,7 +102,6 @@ export class CallWatch {
       for (const call of yield* this.take())
         if (!this.isIdle(call, marks)) found.push([call, sinceMs()]);
     } while (!this.mustStop() && sinceMs() < Math.min(endMs, (found.at(-1)?.[1] ?? 0) + forMs));
-    for (const [call] of found) this.#late.add(keyOf(call));
     return found;
   }
 
@@ -151,15 +152,24 @@ export class CallWatch {
     ...[send, marks]: Parameters<Conduct>
   ): ReturnType<Conduct> {
     yield* this.take();
-    yield* this.untilQuiet(marks);
+    const ofSetup = yield* this.untilQuiet(marks);
     const sent = yield* send(slot);
     const early = (yield* this.take()).filter((call) => !this.isIdle(call, marks));
     const late = yield* this.untilQuiet(marks);
+    // With `drained`, each trial waits for its own work.
+    for (const [call] of this.#runner.options.drain ? ofSetup : [...ofSetup, ...late])
+      this.#late.add(keyOf(call));
     run.length = 0;
     for (const [call, lateMs] of [...early.map((one) => [one, 0] as const), ...late]) {
       const occurrence = run.filter((one) => keyOf(one) === keyOf(call)).length + 1;
       const differsBy = this.#idle?.has(keyOf(call)) ? markedIn(call, marks) : undefined;
-      run.push({ ...call, occurrence, lateMs, differsBy });
+      run.push({
+        ...call,
+        occurrence,
+        lateMs,
+        differsBy,
+        isMarked: markedIn(call, marks) === "request",
+      });
     }
     return { sent: [sent] };
   }
@@ -181,7 +191,7 @@ function keyOf(call: SeenCall): string {
   return `${edgeName(call)} ${call.name}`;
 }
 
-function markedIn(call: SeenCall, marks: readonly string[]): LearnedCall["differsBy"] {
+export function markedIn(call: SeenCall, marks: readonly string[]): LearnedCall["differsBy"] {
   if (call.marks.some((one) => marks.includes(one))) return "request";
   return call.responseMarks.some((one) => marks.includes(one)) ? "response" : "rows";
 }

@@ -4,7 +4,7 @@ import type { SeenCall } from "../../../../../cluster/interfaces/named-calls.ts"
 import type { Clock } from "../../../../../cluster/interfaces/node-env.ts";
 import { inParallel, type Routine, sleep } from "../../../../../nemesis/actor/interpreter.ts";
 import type { Conduct, Sent } from "../send-trials.ts";
-import { aimAt, type CallWatch, type LearnedCall, pollMs } from "./call-watch.ts";
+import { aimAt, type CallWatch, type LearnedCall, markedIn, pollMs } from "./call-watch.ts";
 
 const notes: Record<FaultMethod, string> = {
   "reset-before": "never arrived, because the connection was reset",
@@ -28,7 +28,7 @@ export function failCall(
 ): Conduct {
   return function* (send, marks) {
     const aim = aimAt(call, how === "kill-after" ? "hold-after" : how, marks);
-    const mayBeLate = isCareful || watch.mayComeLate(call);
+    const mayBeLate = isCareful || call.lateMs > 0;
     const [seen, sent] = [[] as SeenCall[], [] as Sent[]];
     const hit = () => seen.find((one) => one.hit === aim.fault);
     let untilNs = Infinity;
@@ -48,14 +48,21 @@ export function failCall(
     }
 
     yield* watch.take();
-    if (mayBeLate) yield* watch.untilQuiet(marks);
+    // A kill would also end the background work of the previous control.
+    if (isCareful || how === "kill-after" || watch.mayBeLeftOver(call))
+      yield* watch.untilQuiet(marks);
     yield* watch.setAim(aim, true);
     yield* inParallel([operate(), untilHit()]);
     // A hold that was seen only now has killed nothing.
     if (how !== "kill-after") seen.push(...(yield* watch.take()));
     const found = hit();
     const own = seen.filter((one) => !watch.isIdle(one, marks));
-    return { sent, ...(found && { trace: traceOf(own, found, how) }) };
+    // The fault may have hit a slow poll, or the retry of another trial.
+    const isOwn =
+      found &&
+      (!call.isMarked || markedIn(found, marks) === "request") &&
+      (call.isEmpty || !found.isEmpty);
+    return { sent, ...(isOwn && { trace: traceOf(own, found, how) }) };
   };
 }
 

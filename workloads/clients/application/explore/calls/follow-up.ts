@@ -29,7 +29,7 @@ export function* followUp(settled: readonly SentTrial[], runner: TrialRunner): R
       for (const trial of tests[0] ? [...controls.slice(0, 2), ...tests] : []) {
         const invocation =
           order === "" ? retryOf(trial, pair, runner) : creationOf(trial, pair, runner);
-        const hasWorked = invocation && (yield* send(trial, invocation, order === "", runner));
+        const hasWorked = invocation && (yield* send(trial, invocation, runner));
         if (!hasWorked && trial.action.isControl) break;
       }
     }
@@ -59,17 +59,17 @@ function creationOf(
 }
 
 function* send(
-  { objects, action }: SentTrial,
+  { objects, action, line }: SentTrial,
   invocation: Invocation,
-  mayBeRejected: boolean,
   runner: TrialRunner,
 ): Routine<boolean> {
   const { clock, recoveryMs } = runner.options;
   const deadline = new Deadline(clock, action.isControl ? 0 : recoveryMs, objects.endNs);
   for (let attempt = 1; !runner.mustStop(); attempt++) {
     const isLast = attempt > 1 && deadline.isDue();
-    const { type, rejected, exchange, error } = yield* runner.sender.invoke(invocation, 0);
-    const hasWorked = type === "ok" || (mayBeRejected && rejected === true);
+    const { type, exchange, error } = yield* runner.sender.invoke(invocation, 0);
+    if (type !== "ok" && !(yield* runner.hasSurvived(line))) return false;
+    const hasWorked = type === "ok";
     if (hasWorked || isLast) {
       const problem = exchange?.status ? `status ${exchange.status}` : (error ?? type);
       const last = { f: invocation.f, ...(!hasWorked && { problem }) };

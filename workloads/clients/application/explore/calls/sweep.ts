@@ -97,15 +97,24 @@ export class Sweep implements Tester {
   }
 
   replan(): void {
-    const { seen } = this.#runner;
+    const { seen, abandoned } = this.#runner;
     const fatal = seen.outages.recurring().map(({ trial }) => trial.fault);
-    const judged = seen.compare(this.group.pair).tests.map(({ fault }) => fault);
+    const complete = seen.compare(this.group.pair).tests.filter(({ id }) => !abandoned.has(id));
+    const others = [
+      ...complete.map(({ fault }) => fault),
+      ...this.#queue.map(({ planned }) => planned.name),
+    ];
     const lost = [...(this.#targets?.values() ?? [])].filter(
-      (one) => !judged.includes(one.planned.name) && !this.#queue.includes(one),
+      ({ planned }) => !others.includes(planned.name),
     );
-    for (const { planned } of lost) this.#repeats.delete(planned.name);
-    // They come after the new faults of their rank, which may cause more outages.
-    this.#queue = [...this.#queue, ...lost]
+    // A fault that showed a difference comes first. The rest wait for the untried faults, which may cause more outages.
+    const again = lost.map((one) => ({
+      ...one,
+      rank: this.#repeats.delete(one.planned.name)
+        ? Math.floor(one.rank) - 0.1
+        : Math.max(one.rank, ranks.other + 0.5),
+    }));
+    this.#queue = [...this.#queue, ...again]
       .filter(({ planned }) => !fatal.includes(planned.name))
       .sort((a, b) => a.rank - b.rank);
   }

@@ -35,10 +35,12 @@ export function bestEffortIn(all: readonly Difference[], context: Context): Diff
   const unpromised = all.filter((one) => isUnpromisedEffect(one, context));
   const isIntact = (read: string) => !all.some((one) => one.read === read && isItem(one));
   const isCreated = (read: string) => !sides.before.has(fieldOf({ read, path: [] }));
+  const stored = [...trial.state.keys()].filter(
+    (read) => read !== resultRead && !trial.reads[read]?.isStrict,
+  );
   // A list is secondary only if another read shows that the operation happened.
-  const primary = [...trial.state.keys()].filter(
+  const primary = stored.filter(
     (read) =>
-      read !== resultRead &&
       isIntact(read) &&
       (isCreated(read) ||
         sides.effect.some(
@@ -46,7 +48,7 @@ export function bestEffortIn(all: readonly Difference[], context: Context): Diff
         )),
   );
   if (nearest.calls.length === 0 || primary.length === 0) return unpromised;
-  const kept = JSON.stringify({ ...trial.reads, [resultRead]: null });
+  const kept = JSON.stringify(stored.map((read) => trial.reads[read]));
   const missing = all.filter(
     (one) =>
       isNewEntry(one, context) &&

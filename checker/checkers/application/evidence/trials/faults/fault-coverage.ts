@@ -2,6 +2,7 @@
 import { groupBy } from "../../../../../base/group-by.ts";
 import { plural } from "../../../../../base/plural.ts";
 import type { Comparison } from "../compare-trials.ts";
+import type { Observed } from "../controls.ts";
 import type { PlannedFault } from "../lines.ts";
 import { harmOf, type Run, type Standing, whyUntried } from "../standing.ts";
 
@@ -49,7 +50,12 @@ function resultsOf(comparison: Comparison, run: Run): FaultResult[] {
     const own = passed.filter(({ fault }) => fault === name);
     if (own.length === 0)
       return armed.has(name) && !hasFired ? "the fault never fired" : whyUntried(pair, run);
-    if (own.some(({ state }) => effect.some(({ read }) => state.has(read)))) return undefined;
+    // After an error, an effect at a stand-in may be there or not.
+    const shows = ({ state, reads, calls }: Observed) =>
+      effect.some(
+        ({ read }) => state.has(read) && (calls[0]?.outcome === "ok" || !reads[read]?.promisedBy),
+      );
+    if (own.some(shows)) return undefined;
     return effect.length === 0
       ? `no read shows a lasting effect of ${operation}. Add one to \`explore.reads\``
       : `${operation} returned no result, and every read of its object needs one. Add a list to \`explore.reads\``;

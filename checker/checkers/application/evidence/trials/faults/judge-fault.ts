@@ -2,13 +2,14 @@
 //
 // Two kinds of difference are no finding. An entry that is only missing from a secondary list, such as a feed, is excused. A value
 // that no control has, such as `state: failed`, may be how the application handles the fault, so it leaves the trial undecided.
+import { groupBy } from "../../../../../base/group-by.ts";
 import type { Learned, Observed, Order } from "../controls.ts";
 import { damageOf, isItem, type Judge, mayBeHarmless } from "../damage.ts";
 import type { PlannedPair } from "../lines.ts";
 import { type Difference, fieldOf, lacking, pathText, placesIn } from "../states.ts";
 import { bestEffortIn, type Sides, sidesOf } from "./best-effort.ts";
 
-const word = /^"[a-z][a-z_ -]{0,30}"$/i;
+const word = /^"[a-z][\w .:-]{0,30}"$/i;
 const errorName = /error|reason|failure|exception/i;
 
 /** `accept` is that of the `ExplorationLine`. */
@@ -31,7 +32,10 @@ export function faultJudge(
         isNeverIntended(one, trial, sides, states) || (states.length === 0 && !isNew(one, sides)),
     );
     if (certain.length > 0) return { wrong: [...new Set([...certain, ...open])] };
-    const wrong = (states[0] && open[0] ? states : open).filter((one) => !isAccepted(one));
+    const numbers = open.filter((one) => damageOf(one) === "wrong-number" && isNew(one, sides));
+    const wrong = (states[0] && open[0] ? [...states, ...numbers] : open).filter(
+      (one) => !isAccepted(one),
+    );
     const rules = JSON.stringify([...new Set(wrong.map(ruleFor))]);
     const doubt = `no control has that value, so it may be intended. To accept it, add \`explore: { accept: ${rules} }\``;
     return { wrong, excused, doubt };
@@ -84,27 +88,37 @@ function isCounter(difference: Difference): boolean {
 function isNeverIntended(
   difference: Difference,
   { reads }: Observed,
-  { before, after }: Sides,
+  { before, after, effect }: Sides,
   states: readonly Difference[],
 ): boolean {
   const { read, path, expected, observed } = difference;
   const damage = damageOf(difference);
   if (damage === "unreadable-data" || path[0]?.startsWith(".expect")) return true;
   const [old = [], due = []] = [before, after].map((side) => side.get(fieldOf(difference)));
-  if (damage === "lost-effect") return old.join() === due.join() && !isItem(difference);
-  if (damage === "extra-effect")
-    return (
-      reads[read]?.isStrict === true ||
-      // An audit log may have a further entry about the failure.
-      (isItem(difference) &&
-        expected.length > 0 &&
-        observed.length > due.length &&
-        !states.some(
-          (one) =>
-            fieldOf({ read: one.read, path: one.path.slice(0, path.length) }) ===
-            fieldOf(difference),
-        ))
+  if (damage === "lost-effect") {
+    const isTouched = effect.some(
+      (one) => one.read === read && one.path.every((key, at) => key === path[at]),
     );
+    return isItem(difference)
+      ? old.length > 0 && !isTouched
+      : expected.every((text) => old.includes(text) && due.includes(text));
+  }
+  if (damage === "extra-effect") {
+    // An audit log may have a further entry about the failure.
+    const marked = states.filter(
+      (one) => one.read === read && path.every((key, at) => key === one.path[at]),
+    );
+    const markedCount = Math.max(
+      0,
+      ...[...groupBy(marked, fieldOf).values()].map((same) => same.length),
+    );
+    const dueCount =
+      effect.find((one) => one.read === read && one.path.join() === path.join())?.observed.length ??
+      0;
+    const mostCount = Math.max(expected.length, dueCount);
+    const isRepeated = mostCount > 0 && observed.length - markedCount > mostCount;
+    return reads[read]?.isStrict === true || (isItem(difference) && isRepeated);
+  }
   const [from = 0, to = 0, seen = 0] = [old, due, observed].map((one) =>
     Number(one.join().replaceAll('"', "")),
   );
