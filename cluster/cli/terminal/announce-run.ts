@@ -31,6 +31,7 @@ import {
 import { describeBottleneck, describeOverload } from "../../../reports/wording/exercised.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
 import { overloadFirst } from "../../../reports/wording/overload.ts";
+import { shellWord } from "../../../reports/wording/pasteable.ts";
 import type { SuspectView } from "../../../reports/wording/suspect.ts";
 import { uncheckedAside, uncheckedReason } from "../../../reports/wording/unchecked.ts";
 import { withVariantName } from "../../../reports/wording/variant.ts";
@@ -68,7 +69,10 @@ export async function announceRun(
   else if (result.verdict === "invalid") output.paragraph(`\n${result.sentence}`, "  ");
   const [, ...further] = trialFindings(checks);
   if (further.length > 0) output.say("\n  Further findings");
-  for (const { headline } of further) output.paragraph(printable(headline), "    ");
+  for (const { headline, pairs } of further) {
+    output.paragraph(printable(headline), "    ");
+    output.say(`      --only ${shellWord(printable(pairs[0] ?? ""))}`);
+  }
   for (const { node, lines } of lastWords(checks).slice(0, 1)) {
     output.say([`\n  Last log lines of ${node}`, ...lines].join("\n    "));
   }

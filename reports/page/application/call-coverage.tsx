@@ -19,7 +19,7 @@ export function CallCoverage({
           <summary>
             <code>{own[0].operation}</code>: {tallyOf(own)}
           </summary>
-          <CallTable faults={own} />
+          <OperationCalls faults={own} />
         </details>
       ))}
       <FoldedList title="Best-effort reads" lines={bestEffort} />
@@ -32,9 +32,30 @@ function isHarmful({ status }: Fault): boolean {
   return status === "broken" || status === "undecided";
 }
 
+function callOf({ caller, callee, call, occurrence }: Fault): string {
+  return [caller, callee, call, occurrence].join();
+}
+
+/** A hundred reads that the budget did not reach would bury the results. */
+function OperationCalls({ faults }: { readonly faults: readonly Fault[] }): VNode {
+  const hit = new Set(faults.filter(({ hasFired }) => hasFired).map(callOf));
+  const rest = faults.filter((one) => !hit.has(callOf(one)));
+  return (
+    <>
+      {hit.size > 0 && <CallTable faults={faults.filter((one) => hit.has(callOf(one)))} />}
+      {rest[0] && (
+        <details class="response" open={hit.size === 0}>
+          <summary>Untested calls ({new Set(rest.map(callOf)).size})</summary>
+          <CallTable faults={rest} />
+        </details>
+      )}
+    </>
+  );
+}
+
 function CallTable({ faults }: { readonly faults: readonly Fault[] }): VNode {
   const methods = [...new Set(faults.map(({ how }) => how))];
-  const calls = groupBy(faults, (one) => [one.caller, one.callee, one.call, one.occurrence].join());
+  const calls = groupBy(faults, callOf);
   const reasons = [
     ...new Set(faults.flatMap(({ status, reason }) => (reason ? `${status}: ${reason}` : []))),
   ];

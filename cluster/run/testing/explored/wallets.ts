@@ -7,9 +7,6 @@ import { type CallEnd, FakeProxy } from "./fake-proxy.ts";
 export const walletChoices = {
   bug: [
     "",
-    "",
-    "",
-    "",
     "no transaction",
     "repeats after a close",
     "hides the error",

@@ -197,7 +197,7 @@ export class Snapshots {
         return { summary: "", values: { body: rejected ? { rejected: error } : value } };
       const response = type === "ok" ? (value as LookupResponse) : (error ?? type);
       const isError = typeof response === "string" || Object(response.values).status >= 500;
-      if (!isError || attempt === attemptsMax || deadline.isDue()) return response;
+      if (!isError || attempt === attemptsMax || (attempt > 1 && deadline.isDue())) return response;
       yield* sleep((attempt - 1) * retryMs);
     }
   }

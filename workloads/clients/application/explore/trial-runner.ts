@@ -53,6 +53,7 @@ export class TrialRunner {
   readonly #groups = new Set<Group>();
   /** The reads that have worked for the controls of a pair. */
   readonly #worked = new Set<string>();
+  readonly #start: Deadline;
   readonly #endNs: number;
   /** The time that the last snapshots will take. */
   #reservedNs = 0;
@@ -63,6 +64,7 @@ export class TrialRunner {
     this.options = options;
     this.sender = new TrialSender(options);
     this.#snapshots = new Snapshots(options);
+    this.#start = new Deadline(options.clock, options.recoveryMs);
     this.#endNs = options.clock.now() + options.budgetMs * 1e6;
   }
 
@@ -86,29 +88,42 @@ export class TrialRunner {
   *prepare(group: Group, orders: readonly string[]): Routine<boolean> {
     yield* this.#bootIfDamaged();
     if (group.setup || this.mustStop()) return !this.mustStop();
+    for (let isLast = false; ; ) {
+      const problem = yield* this.#open(group, orders);
+      if (problem === undefined || this.mustStop()) return !this.mustStop();
+      if (isLast) {
+        this.skipped[group.pair.name] = problem;
+        return false;
+      }
+      // This pair may be impossible. But the application may also still be starting, or recovering from an earlier trial.
+      const [known] = this.#groups;
+      yield* known ? this.#probe(known) : sleep(pollMs);
+      isLast = known !== undefined || this.#start.isDue();
+    }
+  }
+
+  /** Sends the first controls with each setup in turn. Returns why none worked. */
+  *#open(group: Group, orders: readonly string[]): Routine<string | undefined> {
     let problem: string | undefined;
     for (const setup of setupsOf(group.pair, this.options)) {
       const opening: SentTrial[] = [];
       for (const order of orders) {
+        if (!(yield* this.#isAlive())) return undefined;
         const sent = yield* this.sender.send(group.pair, setup, { order, isControl: true });
         const own = typeof sent === "string" ? sent : sent.first?.problem;
         problem ??= own;
-        if (typeof sent === "string" || own !== undefined || this.mustStop()) break;
+        if (typeof sent === "string" || own !== undefined) break;
         opening.push(sent);
       }
-      if (this.mustStop()) return false;
       if (opening.length < orders.length) continue;
       group.setup = setup;
       this.#groups.add(group);
       for (const sent of opening) this.#keep(group, sent);
       // The reads may never work again after the first test.
       yield* this.#observeNew(group, 0);
-      return !this.mustStop();
+      return undefined;
     }
-    // This pair may be impossible, or an earlier trial may have broken the application.
-    for (const known of [...this.#groups].slice(0, 1)) yield* this.#probe(known);
-    if (!this.mustStop()) this.skipped[group.pair.name] = String(problem);
-    return false;
+    return problem;
   }
 
   /** Sends the tests between controls in these orders. The controls that ended the previous batch also begin this one. */

@@ -91,7 +91,8 @@ function gradeOf({ wrong, doubt, excused = [] }: Judgement): number {
 /** A half-made object is one difference from the state without it, but the whole object shows what it lacks. */
 function distanceOf({ wrong, nearest }: Judgement & Pick<Deviation, "nearest">): number {
   const isMade =
-    nearest.calls.length === 0 && wrong.some((one) => damageOf(one) === "extra-effect");
+    nearest.calls.length === 0 &&
+    wrong.some((one) => damageOf(one) === "extra-effect" || one.expected[0] === "404");
   return isMade ? Number.MAX_SAFE_INTEGER : wrong.length;
 }
 

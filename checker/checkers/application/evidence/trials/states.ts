@@ -157,6 +157,10 @@ function withChangedItem(expected: Place["parts"], observed: Place["parts"]): Pl
   );
 }
 
+export function placeAt(state: State, read: string, path: readonly string[]): Place | undefined {
+  return path.reduce((place, key) => place?.parts.get(key), state.get(read));
+}
+
 export function* placesIn(state: State): Generator<Pick<Difference, "read" | "path"> & Place> {
   for (const [read, root] of state) {
     const open: [string[], Place][] = [[[], root]];

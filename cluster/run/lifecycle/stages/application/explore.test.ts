@@ -183,3 +183,17 @@ t.test("a quota that ends every boot is blamed on no race", async (t) => {
 
   t.match(result, { verdict: "unknown", summary: /without any race or fault, .*quota/ });
 });
+
+t.test("an application that is still starting loses no pair", async (t) => {
+  const { result } = run("edit+edit", {}, ({ openClient, clock }) => ({
+    openClient: (...place) => ({
+      close: () => undefined,
+      invoke: (call, done) =>
+        clock.now() < 3e9
+          ? done({ type: "info", error: "500" })
+          : openClient(...place).invoke(call, done),
+    }),
+  }));
+
+  t.equal(result.verdict, "valid");
+});

@@ -12,13 +12,13 @@ export type Target = {
   readonly rank: number;
 };
 
-/** The order of the faults. Most defects are at commits and single writes. Each other call first gets one fault. */
+/** The order of the faults. Most defects are at commits and single writes. Next, each call after a write gets one fault. */
 export const ranks = {
   newCall: 0,
   write: 1,
   firstFault: 2,
-  other: 3,
-  kill: 4,
+  kill: 3,
+  other: 4,
   tested: 5,
   testedKill: 6,
 } as const;
@@ -43,7 +43,7 @@ export function planFaults(
       return (isKilling ? kills : methodsFor(call)).map((how): Target => {
         const name = `${f}@${[caller, callee, call.name, occurrence, how].join(":")}`;
         const planned = { name, caller, callee, call: call.name, occurrence, text, how };
-        return { planned, call, how, rank: rankOf(planned, call, spec) };
+        return { planned, call, how, rank: rankOf(planned, usualRank(how, call, calls), spec) };
       });
     });
   const targets = all.filter(({ planned }) => isWhole || only.includes(planned.name));
@@ -76,15 +76,22 @@ function methodsFor({ differsBy = "request", error }: LearnedCall): FaultMethod[
     : [...after];
 }
 
+/** Before the first write, an error has little to leave behind. */
+function usualRank(how: FaultMethod, call: LearnedCall, calls: readonly LearnedCall[]): number {
+  if (call.kind === "write") return ranks.write;
+  if (how !== "reset-after") return ranks.other + 0.1;
+  return calls.slice(0, calls.indexOf(call)).some(({ kind }) => kind === "write")
+    ? ranks.firstFault
+    : ranks.other;
+}
+
 function rankOf(
   { name, how }: PlannedFault,
-  { kind }: LearnedCall,
+  rank: number,
   { tested = [], known = [] }: ExploreSpec,
 ): number {
   const age = tested.indexOf(name) / tested.length;
   if (how === "kill-after") return age >= 0 ? ranks.testedKill + age : ranks.kill;
   if (age >= 0) return ranks.tested + age;
-  const rank =
-    kind === "write" ? ranks.write : how === "reset-after" ? ranks.firstFault : ranks.other;
-  return known.length > 0 && !known.includes(name) ? ranks.newCall + rank / ranks.kill : rank;
+  return known.length > 0 && !known.includes(name) ? ranks.newCall + rank / ranks.tested : rank;
 }

@@ -2,10 +2,11 @@
 import type { Learned, Observed, Order } from "../controls.ts";
 import { damageOf, isItem } from "../damage.ts";
 import { placeholdersIn, resultRead } from "../lines.ts";
-import { type Difference, differences, fieldOf, placesIn } from "../states.ts";
+import { type Difference, differences, fieldOf, placeAt, placesIn, type State } from "../states.ts";
 
 /** The values that the controls have in each field, without the operation and with it. */
 export type Sides = Readonly<Record<"before" | "after", ReadonlyMap<string, readonly string[]>>> & {
+  readonly start: State;
   /** The fields that the operation changes. */
   readonly effect: readonly Difference[];
 };
@@ -19,7 +20,7 @@ export function sidesOf({ orders, varying }: Learned): Sides {
     return values;
   };
   const effect = differences(stateOf(""), stateOf("0")).filter((one) => !varying.has(fieldOf(one)));
-  return { before: valuesIn(""), after: valuesIn("0"), effect };
+  return { before: valuesIn(""), after: valuesIn("0"), start: stateOf(""), effect };
 }
 
 type Context = {
@@ -31,7 +32,7 @@ type Context = {
 
 /** The differences from a legal state that only lack something which the application does not promise. */
 export function bestEffortIn(all: readonly Difference[], context: Context): Difference[] {
-  const { trial, nearest, sides } = context;
+  const { f, trial, nearest, sides } = context;
   const unpromised = all.filter((one) => isUnpromisedEffect(one, context));
   const isIntact = (read: string) => !all.some((one) => one.read === read && isItem(one));
   const isCreated = (read: string) => !sides.before.has(fieldOf({ read, path: [] }));
@@ -52,7 +53,9 @@ export function bestEffortIn(all: readonly Difference[], context: Context): Diff
   const missing = all.filter(
     (one) =>
       isNewEntry(one, context) &&
-      placeholdersIn(one.path.join()).every((value) => kept.includes(value)),
+      placeholdersIn(one.path.join()).every(
+        (value) => !value.startsWith(`‹${f}`) || kept.includes(value),
+      ),
   );
   const totals = all.filter(
     (one) =>
@@ -85,6 +88,11 @@ function isNewEntry(difference: Difference, { trial, nearest, sides }: Context):
       if (name === ".id" || (name.startsWith(".") && placeholdersIn(values.join())[0]))
         return false;
   }
-  const added = sides.effect.find((one) => one.read === read && one.path.join() === path.join());
-  return added ? observed.length >= added.expected.length : !sides.before.has(fieldOf(difference));
+  // An old entry may embed the object, and so get another key when that is renamed.
+  const sizeIn = (state: State) =>
+    [...(placeAt(state, read, path.slice(0, -1))?.parts ?? [])].flatMap(([key, { values }]) =>
+      key.startsWith("[‹") ? values : [],
+    ).length;
+  const oldCount = placeAt(sides.start, read, path)?.values.length ?? 0;
+  return observed.length >= oldCount && sizeIn(trial.state) >= sizeIn(sides.start);
 }

@@ -18,7 +18,9 @@ export type FaultCoverage = {
 };
 
 export function faultCoverage(run: Run): FaultCoverage {
-  const sweeps = run.comparisons.filter(({ pair }) => pair.kind === "sweep");
+  const sweeps = run.comparisons
+    .filter(({ pair }) => pair.kind === "sweep")
+    .sort((a, b) => (a.pair.name < b.pair.name ? -1 : 1));
   const leftOut = sweeps.flatMap(
     ({ pair }) =>
       run.exploration.sweeps.get(pair.name)?.leftOut ??

@@ -5,12 +5,22 @@ import { Exploration } from "../exploration.ts";
 const pair = { name: "pay@calls", kind: "sweep", operations: ["pay", "pay"] } as const;
 const order = (state: string) => ({ item: "‹pay.item›", state });
 const old = { item: "‹add.item›", state: "paid" };
-const before = { wallet: { id: 1, balance: 100, tags: [] }, orders: [old], log: [], charges: [] };
+const before = {
+  wallet: { id: 1, balance: 100, tags: [] },
+  orders: [old],
+  log: [],
+  charges: [],
+  feed: [{ by: "‹key›" }],
+};
 const after = {
   wallet: { id: 1, balance: 90, tags: [2] },
   orders: [old, order("paid")],
   log: [{ event: "pay" }],
   charges: ["‹pay.item›"],
+  feed: [
+    { of: "‹pay.item›", by: "‹key›" },
+    { of: "‹pay.item›", by: "‹user›" },
+  ],
 };
 
 /** `marks` has further fields for the observations of the trial. */
@@ -52,7 +62,12 @@ t.test("a secondary list may lack its new entry, and nothing else", async (t) =>
   t.equal(judge("ok", { ...after, log: [] }), "legal");
   t.equal(judge("ok", { ...after, ...wallet({ tags: [] }) }), "wrong");
   t.equal(judge("ok", { ...after, orders: [order("paid")] }), "wrong");
-  t.equal(judge("ok", { ...after, orders: [old] }), "wrong");
+  t.equal(judge("ok", { ...after, orders: [old] }, { orders: { isRequired: true } }), "wrong");
+});
+
+t.test("an entry may be the only one with a value that the operation did not bring", async (t) => {
+  t.equal(judge("ok", { ...after, feed: [{ of: "‹pay.item›", by: "‹key›" }] }), "legal");
+  t.equal(judge("ok", { ...after, feed: [] }), "wrong");
 });
 
 t.test("a new value is undecided, unless it is the effect twice", async (t) => {
