@@ -9,6 +9,8 @@ type Example = {
   readonly file: string;
   /** Replaces parts of the file's `kubernetes`. */
   readonly kubernetes?: object;
+  /** Replaces the default faults. */
+  readonly nemesis?: string;
   readonly verdict: RunResult["verdict"];
   readonly runs: number;
 };
@@ -33,6 +35,11 @@ const examples: Readonly<Record<string, Example>> = {
   patroni: { file: "patroni-kubernetes/system", verdict: "valid", runs: 1 },
   "patroni-asynchronous": { file: "patroni-kubernetes/asynchronous", verdict: "invalid", runs: 5 },
   shop: { ...shop, verdict: "valid" },
+  "shop-named-calls": {
+    ...shop,
+    nemesis: resolve("cluster/testing/kubernetes/named-calls.yaml"),
+    verdict: "valid",
+  },
   "shop-early-ack": shopWith("early-ack"),
   "shop-unsafe-retry": shopWith("unsafe-retry"),
 };
@@ -48,7 +55,7 @@ export const kubernetesChecks: Checks = [
 ];
 
 async function checkExample(
-  { file, kubernetes, verdict, runs }: Example,
+  { file, kubernetes, nemesis, verdict, runs }: Example,
   folder: string,
   { context, agentImage }: TestAccess,
 ): Promise<void> {
@@ -56,6 +63,7 @@ async function checkExample(
   await mkdir(folder, { recursive: true });
   await writeFile(system, JSON.stringify({ extends: exampleOf(`${file}.yaml`), kubernetes }));
   const flags = ["--context", context, "--allow", "agent", "--agent-image", agentImage];
+  if (nemesis !== undefined) flags.push("--nemesis", nemesis);
   let count = 0;
   for (let seed = 1; seed <= runs; seed += 1) {
     const own = ["--seed", String(seed), "--out", join(folder, String(seed))];

@@ -170,7 +170,8 @@ function callEntries({ workload: { nemesis } }: ClaimPlan): Entry[] {
         (one) => one.fault === fault && nameOf(one.detail) === nameOf(given),
       );
       const witnesses = own.filter(({ effective }) => effective).length;
-      const gap = whyNoEffect(fault, own);
+      const unused = { code: `no-effect:${fault}`, text: `${nameOf(given)} was never injected` };
+      const gap = own.length === 0 ? unused : whyNoEffect(fault, own);
       const gaps = witnesses === 0 && isWhole && !optional && !nemesis.swarm ? [gap] : [];
       return {
         witnesses,
