@@ -168,6 +168,8 @@ export type AnomalyDetail =
   | {
       readonly kind: "trial";
       readonly headline: string;
+      /** For `starts`: how the boot failed. */
+      readonly failure?: string;
       readonly trial: number;
       /** The pairs or faults that do this damage to `field`. The trial belongs to the first. */
       readonly pairs: readonly string[];

@@ -120,6 +120,8 @@ type CheckerTraits = {
   readonly soundOnPrefix?: true;
   /** Set if it only counts responses, so that it cannot be a run's only check of custom operations. */
   readonly onlyCounts?: true;
+  /** Set if it reads only nemesis lines, so that a history without operations can have a verdict. */
+  readonly ignoresOperations?: true;
   /** Set if it examines the effects of custom operations, whatever their names. */
   readonly examinesCustom?: true;
   /** Set if it decides linearizability for its option `model`. That model may be a custom one, and a stream can check it. */

@@ -276,7 +276,7 @@ async function loadJournal(checker: Checker): Promise<Loaded> {
     ignoredCount: countIgnored(ops),
     operations: null,
     check: (options, budget) =>
-      ops.every(({ process }) => process === "nemesis")
+      !checker.ignoresOperations && ops.every(({ process }) => process === "nemesis")
         ? nothingToCheck
         : checker.check(ops, options, budget),
   };

@@ -318,3 +318,11 @@ t.test("a certain invalid verdict survives a timeout during the explanation", as
   }
   t.fail("no limit ended the explanation alone");
 });
+
+t.test("a checker of nemesis lines needs no operation", async (t) => {
+  const value = { boot: 2, isKilled: false, problem: "api exited" };
+  const line = { index: 0, time: 0, process: "nemesis", type: "info", f: "start-trial", value };
+  const file = join(t.testdir({ boots: `${JSON.stringify(line)}\n` }), "boots");
+  const { result } = await checkFile({ ...input, file, checker: "starts", options: {} });
+  t.match(result, { verdict: "unknown", summary: "api exited" });
+});

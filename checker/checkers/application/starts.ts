@@ -20,6 +20,7 @@ export const checker: Checker = {
   options: {},
   required: [],
   examinesCustom: true,
+  ignoresOperations: true,
   advice: "Check the services in `explore.starts`",
   anomalyClasses: {
     "broken-start": {
@@ -79,16 +80,18 @@ function anomalyOf(
   const failed = killed.filter(({ problem, isOfHost }) => problem !== undefined && !isOfHost);
   const { boot = 0, time = 0, problem } = failed[0] ?? {};
   const headline = `${caller} does not recover if its first start is killed after ${call} (${failed.length} of ${plural(killed.length, "boot")})`;
+  const failure = `In boot ${boot}: ${problem?.replace(/\.$/, "")}`;
   const note = `took effect, and ${caller} was then killed`;
   return {
     kind: "custom",
     class: "broken-start",
     time,
     related: [],
-    reason: `${headline}. In boot ${boot}: ${problem}`,
+    reason: `${headline}. ${failure}`,
     detail: {
       kind: "trial",
       headline,
+      failure,
       trial: boot,
       pairs: broken.map((one) => one.name),
       field: caller,

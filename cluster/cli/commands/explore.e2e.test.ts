@@ -41,7 +41,7 @@ async function command(code: number, ...args: string[]) {
 t.test("a campaign explores, and a baseline accepts one pair at a time", async (t) => {
   // The first shard has only the exploration.
   const campaign = ["campaign", "night.yaml", ...local, "--shard", "1/2", "--out", "out/night"];
-  const { stdout, stderr } = await command(1, ...campaign, "--budget", "45m");
+  const { stdout, stderr } = await command(1, ...campaign, "--budget", "15m");
   t.match(stdout, "2 new findings");
   t.match(read(run, "workload.yaml"), "duration: 900s");
   t.notMatch(stdout + stderr, /shrink/);

@@ -90,7 +90,7 @@ export function formatBugReport(facts: BugFacts): string {
     ],
     section(
       "Steps to reproduce",
-      say(focus?.diff ? "The failure needs no fault and no other load." : minimal),
+      say(focus?.diff ? "The failure needs no other load." : minimal),
       numbered,
       ...(bands.length > 0 ? [say(aboutTimes)] : []),
     ),
@@ -114,6 +114,7 @@ export function formatBugReport(facts: BugFacts): string {
 }
 
 function expectedResult({ focuses: [focus] }: ViewModel): string {
+  if (focus?.diff?.rows.length === 0) return "The application works afterwards.";
   if (focus?.diff)
     return "The calls leave a state that they also leave one at a time. Below, ‹call.name› stands for the argument of that call.";
   return checkers[focus?.checker ?? ""]?.linearizes

@@ -1,6 +1,6 @@
 import type { Anomaly, ExplorationStats } from "porcupine-ts";
 import type { CheckerResult } from "../../result.ts";
-import { firstFew, plural, printable, truncated } from "../../wording/describe.ts";
+import { asSentence, firstFew, plural, printable, truncated } from "../../wording/describe.ts";
 
 export type TrialDetail = Extract<Anomaly["detail"], { readonly kind: "trial" }>;
 
@@ -50,6 +50,7 @@ export function trialFindings(checks: readonly CheckerResult[]): TrialDetail[] {
 }
 
 export function trialDiff({
+  failure,
   nearest,
   differences,
   more,
@@ -58,6 +59,7 @@ export function trialDiff({
   pairs: [, ...others],
 }: TrialDetail): TrialDiff {
   const sentences = [
+    failure && asSentence(failure),
     nearest && `The nearest legal state is that of ${nearest}.`,
     more > 0 && `It differs in ${plural(more, "more field")}.`,
     others.length > 0 && `The same damage also follows ${firstFew(others)}.`,

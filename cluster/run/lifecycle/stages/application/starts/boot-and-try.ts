@@ -59,7 +59,10 @@ export async function bootAndTry(
     await watch.end(0);
   }
   const failure = problem !== undefined && {
-    problem: truncated(redactFile("", hideSecrets(problem)).replace(/\s+/g, " "), problemCharsMax),
+    problem: truncated(
+      redactFile("", hideSecrets(problem)).replace(/\s*\n\s*/g, " | "),
+      problemCharsMax,
+    ),
     isOfHost: isOfHost || watch.error !== undefined,
   };
   const isKilled = watch.killed !== undefined;
