@@ -42,3 +42,12 @@ t.test("an exploration that its budget ended is no evidence against a finding", 
   });
   t.same(counts, [1, 0]);
 });
+
+t.test("a new number of parts keeps the records of the same image", async (t) => {
+  const runs = [{ schedule: "a" }, { schedule: "b" }, { schedule: "none", image: "other" }].flatMap(
+    (run) => nightOf({ ...run, explored: { held: [run.schedule], open: [] } }).runs,
+  );
+  const folder = t.testdir({ "campaign.json": JSON.stringify({ ...sample, runs }) });
+  const earlier = [summaryOf({ ...sample, runs } as never, "./")];
+  t.same((await continuing(cellOf(), folder, earlier)).workload.trials?.tested, ["a", "b"]);
+});

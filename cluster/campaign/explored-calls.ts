@@ -1,13 +1,13 @@
-// The record of an exploration includes what earlier campaigns had tested. The next campaign therefore reads only one record,
-// whether it comes from a worker or from merged shards.
+// The record of an exploration includes what earlier campaigns had tested. The next campaign therefore reads only the latest records,
+// whether they come from a worker or from merged shards.
 import { join } from "node:path";
-import type { CampaignRun } from "../../reports/campaign/campaign.ts";
+import type { CampaignRun, CellName } from "../../reports/campaign/campaign.ts";
 import type { CampaignSummary } from "../../reports/campaign/campaign-summary.ts";
 import { cellName } from "../../reports/campaign/cells.ts";
 import { readCampaign } from "../../reports/campaign/files/read-campaign.ts";
 import { trialStats } from "../../reports/explanation/by-checker/trial-view.ts";
 import type { RunResult } from "../../reports/result.ts";
-import { fieldsOf, isListOf, isText } from "../../reports/schema/shapes.ts";
+import { fieldsOf, isText } from "../../reports/schema/shapes.ts";
 import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
 
 /** A short run does not learn all calls, so a name that it lacks expires only by this limit. */
@@ -29,24 +29,33 @@ export function exploredAfter(
   return { held: [...held].slice(-namesMax), open: [...open].slice(-namesMax) };
 }
 
-/** Continues where the latest campaign left this exploration. The image does not count, because its name may change every night. */
+/** Continues where the latest campaign left this exploration. A new image or a new part starts from the records of the others. */
 export async function continuing(
   cell: Cell,
   folder: string,
   earlier: readonly CampaignSummary[],
 ): Promise<Cell> {
   const { workload } = cell;
-  const isSame = (name: ReturnType<typeof cellName>) =>
-    name.workload === cell.name &&
-    name.subject === workload.subject &&
-    name.schedule === cell.schedule;
-  for (const { base, cells } of cell.isExploration ? earlier.toReversed() : []) {
-    if (base === null || !cells.some(({ name }) => isSame(name))) continue;
+  const likeness = (name: CellName) =>
+    name.workload === cell.name && name.subject === workload.subject
+      ? 1 + Number(name.schedule === cell.schedule) + 2 * Number(name.image === cell.image?.name)
+      : 0;
+  const ranked = (cell.isExploration ? earlier.toReversed() : [])
+    .map(({ base, cells }) => ({
+      base,
+      best: Math.max(...cells.map(({ name }) => likeness(name))),
+    }))
+    .filter(({ best }) => best > 0);
+  for (const { base, best } of ranked.sort((a, b) => b.best - a.best)) {
+    if (base === null) continue;
     const { runs = [] } = (await readCampaign(join(folder, decodeURIComponent(base)))) ?? {};
-    const last = runs.findLast((run) => run.explored && isSame(cellName(run)));
-    const { held, open } = fieldsOf(last?.explored);
-    if (!isListOf(held, isText) || !isListOf(open, isText)) continue;
-    const trials = { ...workload.trials, tested: held, known: [...open, ...held] };
+    const nearest = runs.filter((run) => likeness(cellName(run)) === best);
+    const names = (key: string) =>
+      nearest.flatMap((run) => fieldsOf(run.explored)[key]).filter(isText);
+    const open = new Set(names("open"));
+    const tested = [...new Set(names("held"))].filter((name) => !open.has(name));
+    if (open.size + tested.length === 0) continue;
+    const trials = { ...workload.trials, tested, known: [...open, ...tested] };
     return { ...cell, workload: { ...workload, trials } };
   }
   return cell;

@@ -1,7 +1,8 @@
 import { edgeName } from "../interfaces/calls.ts";
 import { ClusterError } from "../interfaces/errors.ts";
-import type { Aim, CallLog, CallProxy, OpaqueEdge } from "../interfaces/named-calls.ts";
+import type { Aim, CallLog, CallProxy, OpaqueEdge, SeenCall } from "../interfaces/named-calls.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
+import { hideSecrets } from "../interfaces/secrets/secrets.ts";
 import type { AskAgent } from "./agent/agent-protocol.ts";
 import { bundleModule } from "./bundle-program.ts";
 import { deliver, finish } from "./real-control.ts";
@@ -18,7 +19,17 @@ type Caller = {
 };
 
 /** Otherwise the proxy learns that TLS is required from a failed connection, which may end the program's start. */
-const requiredTls = /ssl[_-]?mode\W+(value\W+)?(require|verify)|(ssl|tls)\W+(value\W+)?true/i;
+const requiredTls =
+  /(ssl[ _-]?mode|(\b|\buse|\brequire|(db|database|sql|pg|postgres|orm)\w{0,30})(ssl|tls)(_?enabled?|_?required?)?)\W+(value\W+)?(require|verify|(true|yes|on|1)\b)/i;
+
+/** The proxies know no secrets, so an aim needs the name from before its masking. An earlier boot may have seen that name. */
+const unmasked = new Map<string, string>();
+
+function masked(call: SeenCall): SeenCall {
+  const name = hideSecrets(call.name);
+  if (name !== call.name) unmasked.set(name, call.name);
+  return { ...call, name, text: hideSecrets(call.text) };
+}
 
 /** The proxies of all pods of a boot. */
 export class CallProxies {
@@ -78,13 +89,14 @@ export class CallProxies {
     const logs = await this.#askEach([...this.#active], (ask) => ask("takeLog", {}));
     for (const edge of logs.flatMap(({ opaque }) => opaque)) this.#opaque.set(edgeName(edge), edge);
     return {
-      calls: logs.flatMap(({ calls }) => calls).sort((one, other) => one.atMs - other.atMs),
+      calls: logs.flatMap(({ calls }) => calls.map(masked)).sort((a, b) => a.atMs - b.atMs),
       dropped: logs.reduce((sum, { dropped }) => sum + dropped, 0),
       opaque: [...this.#opaque.values()],
     };
   }
 
-  async #setAim(aim: Aim, isArmed: boolean): Promise<void> {
+  async #setAim({ name, ...rest }: Aim, isArmed: boolean): Promise<void> {
+    const aim = { ...rest, name: unmasked.get(name) ?? name };
     if (isArmed) this.#aims.set(edgeName(aim), aim);
     else this.#aims.delete(edgeName(aim));
     const replicas = [...this.#callers].filter(({ service }) => service === aim.caller);

@@ -338,6 +338,8 @@ export type BootOptions = {
   readonly ready?: ReadyProbes | undefined;
   /** Docker awaits this before any program starts, and then reads the calls of jobs too. It needs `named-calls`. */
   readonly beforeStart?: ((early: EarlyControl) => Promise<void>) | undefined;
+  /** Docker offers each exit to this first, also during the boot. It does not report an exit for which this returns true. */
+  readonly claimsExit?: (exit: ProcessExit) => boolean;
   /** Aborted on Ctrl-C: boot stops and cleans up. */
   readonly signal: AbortSignal;
 };

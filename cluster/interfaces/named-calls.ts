@@ -50,6 +50,8 @@ export type SeenCall = Edge &
     readonly responseMarks: readonly string[];
     /** The response has no rows, changed none, or is null, as for a poll that found no work. A commit is empty if all its writes were. */
     readonly isEmpty: boolean;
+    /** The response is an error. Such a call is also empty. */
+    readonly hasFailed?: boolean;
     /** `aborted` is for the other calls in flight on a connection that a fault ended. */
     readonly hit?: CallFault | "aborted";
   };

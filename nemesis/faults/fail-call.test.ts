@@ -47,10 +47,12 @@ t.test("a poll is hit when it finds work", async (t) => {
   t.has(run.finish(), [{ effective: true, healed: true }]);
 });
 
-t.test("a call that is always empty is hit too", async (t) => {
-  const run = begin({ call: "DEL cache" });
-  run.made.push({ name: "DEL cache", isEmpty: true });
-  t.has(run.finish(), [{ effective: true }]);
+t.test("a call that is always empty is hit only on request", async (t) => {
+  for (const evenIfEmpty of [true, false]) {
+    const run = begin({ call: "DEL cache", evenIfEmpty });
+    run.made.push({ name: "DEL cache", isEmpty: true });
+    t.match(run.finish(), [evenIfEmpty ? { effective: true } : { missed: /evenIfEmpty/ }]);
+  }
 });
 
 t.test("a call that is never made kills nobody, and the nearest call is named", async (t) => {

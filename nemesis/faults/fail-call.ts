@@ -29,15 +29,19 @@ const parameters = {
     minimum: 1,
     description: "Which such call of each replica fails, counted from the injection. Default: `1`.",
   },
+  evenIfEmpty: {
+    type: "boolean",
+    description: "Also fail a call after an empty response or an error. Default: `false`.",
+  },
 };
 
 const kills = (detail: Observation): boolean => detail["how"] === "kill-after";
 
-function aimOf(detail: Observation, skipsEmpty = true): Aim {
+function aimOf(detail: Observation): Aim {
   const { caller, callee } = detail as Edge;
   const fault = kills(detail) ? "hold-after" : (detail["how"] as CallFault);
   const [name, occurrence] = [String(detail["call"]), Number(detail["occurrence"] ?? 1)];
-  return { caller, callee, name, fault, occurrence, skipsEmpty };
+  return { caller, callee, name, fault, occurrence, skipsEmpty: !detail["evenIfEmpty"] };
 }
 
 /** Repeats a finding of `explore` under an ordinary load. */
@@ -58,28 +62,23 @@ export const fault: Fault = {
   adviceIfIneffective: () => "Correct the entry, or add an operation that causes the call",
   ...edgeTargets({
     kills,
-    choose: ({ call = null, how = null, occurrence }) => ({
+    choose: ({ call = null, how = null, occurrence, evenIfEmpty }) => ({
       call,
       how,
       ...(occurrence ? { occurrence } : {}),
+      ...(evenIfEmpty ? { evenIfEmpty } : {}),
     }),
   }),
 
   inject(context, instance, done) {
     const [watch, aim] = [CallWatch.of(context.control), aimOf(instance.detail)];
-    const isHit = (): boolean => watch.on(aim).hits.length > 0;
     inTurn(
       [
         (next) => watch.update(next),
         (next) => armAndWait(context, aim, next),
-        // A poll is worth failing only when it finds work, but some calls never return anything.
-        (next) =>
-          !isHit() && watch.on(aim).calls.get(aim.name)?.isEmpty
-            ? armAndWait(context, aimOf(instance.detail, false), next)
-            : next(null),
         (next) => {
           if (!kills(instance.detail)) next(null);
-          else if (isHit()) kill.inject(context, instance, next);
+          else if (watch.on(aim).hits.length > 0) kill.inject(context, instance, next);
           else watch.setAim(aim, false, next);
         },
       ],

@@ -3,13 +3,14 @@ import type { Control, Done } from "../../cluster/interfaces/control.ts";
 import type { Aim, CallProxy, OpaqueEdge, SeenCall } from "../../cluster/interfaces/named-calls.ts";
 
 type EdgeState = {
-  /** One call of each name since the boot. It is empty only if all were. */
+  /** One call of each recent name. It is empty only if all were. */
   readonly calls: Map<string, SeenCall>;
   /** Since the latest aim was armed. */
   hits: SeenCall[];
   isArmed: boolean;
 };
 
+const namesMax = 5000;
 const watches = new WeakMap<CallProxy, CallWatch>();
 
 /** What the proxies have seen. All faults of a run share it, because each call is in only one log. */
@@ -43,6 +44,7 @@ export class CallWatch {
         const { calls: known, hits } = this.on(call);
         if (call.hit === "aborted") continue;
         if (known.get(call.name)?.isEmpty !== false) known.set(call.name, call);
+        if (known.size > namesMax) known.delete(known.keys().next().value as string);
         if (call.hit !== undefined) hits.push(call);
       }
       done(null);
@@ -63,6 +65,8 @@ export class CallWatch {
     const same = calls.get(name);
     if (same && (fault === "unavailable" || fault === "conflict") && same.error !== fault)
       return `\`${name}\` on ${edge} cannot get the error \`${fault}\``;
+    if (same?.isEmpty && aim.skipsEmpty && fault.endsWith("-after"))
+      return `\`${name}\` on ${edge} got only empty responses or errors. To fail it anyway, add \`evenIfEmpty: true\``;
     if (same)
       return `${edge} made the call \`${name}\`, but not ${occurrence > 1 ? `${occurrence} times ` : ""}during the fault`;
     const [nearest] = [...calls.values()].sort((a, b) => likeness(b, name) - likeness(a, name));

@@ -258,14 +258,17 @@ async function startPods(
   await delayZones(pods, boot);
   await introducePeers(pods);
   await watchCalls(pods, boot);
-  const proxies = await startProxies(pods, boot, creation);
-  const { beforeStart } = boot;
+  let { beforeStart, claimsExit } = boot;
+  // The removal of a failed boot would look like a kill by the host.
+  creation.cleanUps.push(() => (claimsExit = undefined));
   const isRestarted = containersOf(boot)?.isRestarted === true;
   let hasEnded = false;
   const onExit = (exit: ProcessExit): void => {
+    if (claimsExit?.(exit)) return;
     hasEnded ||= exit.isRestarted !== true;
     creation.onExit(exit);
   };
+  const proxies = await startProxies(pods, boot, { ...creation, onExit });
   const containers = new Map(
     pods.map((pod) => [pod.node, createNodeContainer(pod, { ...creation, onExit, isRestarted })]),
   );

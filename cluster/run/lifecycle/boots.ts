@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { messageOf } from "porcupine-ts";
 import { pinnedNodes } from "../../../workloads/groups-and-phases.ts";
 import type { BootOptions, Cluster, Driver } from "../../interfaces/control.ts";
+import { ClusterError } from "../../interfaces/errors.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
@@ -34,7 +35,7 @@ export class Boots {
   async boot(changes: Partial<BootOptions> = {}): Promise<Boot> {
     const [request, { originNs }] = [this.#request, this];
     const { subject, workload } = request;
-    await this.collect();
+    await this.collect({ isQuiet: true });
     await this.#remove();
     this.count += 1;
     const cluster = await this.#savingFiles((runDir) =>
@@ -58,7 +59,12 @@ export class Boots {
         signal: request.drainSignal,
         ...changes,
       }),
-    );
+    ).catch((error: unknown) => {
+      if (this.count === 1 || !(error instanceof AggregateError)) throw error;
+      // The boot and its cleanup both failed. The run must still report its earlier trials.
+      this.#problems.add(messageOf(error.errors.at(-1)));
+      throw new ClusterError("E_DOCKER", messageOf(error.errors[0]));
+    });
     const logFolder = join(request.runDir, "logs");
     const env = { ...accessOf(cluster), clock: createHostClock(originNs), logFolder };
     this.current = { cluster, env };
@@ -90,11 +96,11 @@ export class Boots {
   }
 
   /** Ends the clients of the current cluster, and saves its files. */
-  async collect(): Promise<void> {
+  async collect({ isQuiet }: { readonly isQuiet?: boolean } = {}): Promise<void> {
     if (this.current === undefined) return;
     const [{ cluster, env }, { runDir, subject }] = [this.current, this.#request];
     subject.endClients?.(env);
-    this.#onProgress("collecting logs and traces");
+    if (!isQuiet) this.#request.onProgress("collecting logs and traces");
     await this.#savingFiles((folder) => cluster.collect(folder));
     // A full disk must not keep the cluster from being removed.
     await saveStarts(runDir, cluster.starts ?? [], subject.source?.variables).catch(
@@ -114,6 +120,7 @@ export class Boots {
         this.#problems.add(`the cluster could not be left running: ${messageOf(error)}`);
       }
     }
+    if (this.current !== undefined) this.#request.onProgress("removing the cluster");
     await this.#remove();
     return [...this.#problems];
   }
@@ -122,7 +129,6 @@ export class Boots {
     if (this.current === undefined) return;
     const { cluster } = this.current;
     this.current = undefined;
-    this.#onProgress("removing the cluster");
     await cluster
       .down()
       .catch((error) => this.#problems.add(`cleanup failed: ${messageOf(error)}`));

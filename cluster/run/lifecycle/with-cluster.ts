@@ -12,9 +12,15 @@ import { countFromLoad } from "./saved/count-from-load.ts";
 export async function withCluster(request: RunRequest, driver: Driver): Promise<DriverResult> {
   const boots = new Boots(request, driver);
   const failingSidecars = async () => (await boots.current?.cluster.failingSidecars?.()) ?? [];
-  const { cluster, env } = await boots.boot();
+  const mentionProxy = (error: Error & { readonly code?: string }): never => {
+    if (request.needs.has("named-calls") && /^E_(NODE_|INPUT|AGENT)/.test(error.code ?? ""))
+      error.message +=
+        "\n  This boot had the call proxy, which declines optional TLS. To rule it out, use `try` or `explore --no-calls`.";
+    throw error;
+  };
+  const { cluster, env } = await boots.boot().catch(mentionProxy);
   try {
-    const exits = await boots.prepare({ cluster, env });
+    const exits = await boots.prepare({ cluster, env }).catch(mentionProxy);
     // The load is time 0 in all output and charts, because building an image may have taken minutes before it.
     const isUp = exits.length === 0;
     const loadNs = isUp ? env.clock.now() : 0;

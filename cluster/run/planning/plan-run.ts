@@ -75,7 +75,9 @@ export function planRun(options: {
     subject,
     faults,
   });
-  const check = workload.trials ? explorationChecks(workload.trials, subject) : workload.check;
+  const check = workload.trials
+    ? explorationChecks(workload.trials, subject, driver.missing?.get("named-calls"))
+    : workload.check;
   const resolved = { ...workload, nemesis, check };
   const terms = termsOf({ subject, driver, workload: resolved });
   if (terms.topology.zoneLatencyMs) {

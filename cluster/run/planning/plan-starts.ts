@@ -29,8 +29,18 @@ export function withoutStarts(spec: ExploreSpec): ExploreSpec | undefined {
 }
 
 /** The checks for the trials that an exploration selects. Throws an `InputError` for a start that it cannot interrupt. */
-export function explorationChecks(spec: ExploreSpec, subject: Subject): Workload["check"] {
+export function explorationChecks(
+  spec: ExploreSpec,
+  subject: Subject,
+  whyNoProxy?: string,
+): Workload["check"] {
   const starts = wantedStarts(spec, subject);
+  const obstacle =
+    spec.serial || spec.calls === false
+      ? "--no-calls and --serial turn off"
+      : whyNoProxy && `this machine cannot run (${whyNoProxy}). --no-calls leaves them out`;
+  if (starts.length > 0 && obstacle)
+    throw new InputError(`interrupted starts need the call proxy, which ${obstacle}`);
   for (const name of starts) checkService(name.split(":")[1] ?? "", subject);
   const names = [withoutStarts(spec) ? "trials" : [], starts.length > 0 ? "starts" : []].flat();
   return names.map((checker) => ({ checker, options: {} }));

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import t from "tap";
 import { Replay } from "./testing/replay.ts";
+import { TlsAttempt } from "./tls-policy.ts";
 
 const namesOf = (replay: Replay) => replay.takeLog().calls.map(({ name }) => name);
 const array = (...words: string[]) =>
@@ -202,4 +203,28 @@ t.test("HTTP: a 503 keeps its place in a pipeline", async (t) => {
   );
   t.equal(passed.requests, first);
   t.match(passed.responses, /^HTTP\/1.1 204.*HTTP\/1.1 503/s);
+});
+
+t.test("HTTP: an aim lets another call stream, and a rejected write is empty", async (t) => {
+  const start = "POST /a HTTP/1.1\r\nContent-Length: 2\r\n\r\nx";
+  const replay = new Replay({ name: "POST /b", fault: "reset-before" }).turns(start);
+  t.equal(replay.passed.requests, start);
+  replay.turns("x", "HTTP/1.1 409 Conflict\r\n\r\n").end();
+  t.match(replay.takeLog().calls, [{ hasFailed: true, isEmpty: true }]);
+});
+
+t.test("PostgreSQL: a deadlock needs an earlier statement that found rows", async (t) => {
+  for (const rows of [0, 1]) {
+    const replay = loggedIn().turns(pg("Q", "BEGIN; DELETE FROM a\0"), done(`DELETE ${rows}`, "T"));
+    const { calls } = replay.turns(pg("Q", "DELETE FROM b\0")).end().takeLog();
+    t.equal(calls[1]?.error, rows ? "conflict" : undefined);
+  }
+});
+
+t.test("one check of a port does not make TLS required", async (t) => {
+  const attempt = new TlsAttempt({ isRequired: false, toleratedFailures: 0 });
+  for (const isDeclined of [true, true, false]) {
+    t.equal(attempt.decline(1), isDeclined);
+    attempt.settle("hung-up");
+  }
 });

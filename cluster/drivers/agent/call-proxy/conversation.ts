@@ -66,7 +66,7 @@ export class Conversation implements Wire {
 
   end(side: Side): void {
     if (this.#opening !== undefined) this.losePatience();
-    this.tls.settle(side === "requests" ? "refused" : "unknown");
+    this.tls.settle(side === "requests" ? "hung-up" : "unknown");
     this[side].end();
   }
 
@@ -111,6 +111,8 @@ export class Conversation implements Wire {
 
   open(call: Call): void {
     this.#inFlight.set(call, this.#context.nowMs());
+    // The body of another call may be a stream.
+    if (this.#context.aim()?.aim.name !== call.named.name) this.requests.release();
     if (call.transaction !== undefined)
       addMarks(call.marks, addMarks(call.transaction.marks, call.marks.splice(0)));
   }
@@ -130,10 +132,12 @@ export class Conversation implements Wire {
 
   *complete(call: Call, outcome: Outcome): Reading {
     const { transaction, named } = call;
+    if (outcome.hasFailed) outcome.isEmpty = true;
     if (transaction !== undefined) {
       addMarks(transaction.marks, outcome.marks);
       if (named.kind === "step" && !outcome.isEmpty) transaction.hasChangedData = true;
-      if (named.kind === "write" && transaction.hasChangedData) outcome.isEmpty = false;
+      if (named.kind === "write" && transaction.hasChangedData && !outcome.hasFailed)
+        outcome.isEmpty = false;
     }
     const armed = this.#aimAt("responses", call, outcome);
     if (armed === undefined) this.#list(call, outcome);
@@ -177,6 +181,7 @@ export class Conversation implements Wire {
       marks: call.marks,
       responseMarks: outcome?.marks ?? [],
       isEmpty: outcome?.isEmpty ?? false,
+      ...(outcome?.hasFailed && { hasFailed: true }),
       ...this.#context.origin,
       ...call.named,
       ...(hit !== undefined && { hit }),

@@ -83,6 +83,9 @@ t.test("a conflict is offered only where the database could return it", async (t
   for (const [script, cause] of Object.entries({
     "DELETE FROM a; DELETE FROM b": undefined,
     "BEGIN; DELETE FROM a": undefined,
+    "BEGIN; SELECT b FROM a FOR UPDATE; UPDATE a SET b = 1": undefined,
+    "BEGIN; SELECT b FROM a FOR UPDATE; UPDATE c SET b = 1": "deadlock",
+    [`${serializable}; SELECT now(); INSERT INTO a VALUES (1)`]: undefined,
     "BEGIN; DELETE FROM a; DELETE FROM b": "deadlock",
     "BEGIN; DELETE FROM a; SELECT a FROM b": undefined,
     "BEGIN; DELETE FROM a; SELECT a FROM b FOR UPDATE SKIP LOCKED": undefined,
@@ -114,6 +117,8 @@ t.test("a path or a key keeps only its words", async (t) => {
   );
   for (const [command, name] of Object.entries({
     "HSET bull:{mail}:17 to secret": "HSET bull:{mail}:{id}",
+    "GET wp_user_1": "GET wp_user_{id}",
+    "GET wp_post_3fa2-91bc": "GET wp_post_{id}",
     "AUTH secret": "AUTH",
     "HELLO 3 AUTH me secret": "HELLO",
     "CUSTOM.LOGIN secret": "CUSTOM.LOGIN",

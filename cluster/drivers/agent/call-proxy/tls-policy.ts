@@ -5,24 +5,27 @@ export type TlsPolicy = { isRequired: boolean; toleratedFailures: number };
 export class TlsAttempt {
   readonly #policy: TlsPolicy;
   #isPending = false;
+  #spareHangUps = 0;
 
   constructor(policy: TlsPolicy) {
     this.#policy = policy;
   }
 
   /** Returns false if TLS must pass instead. */
-  decline(): boolean {
+  decline(spareHangUps = 0): boolean {
+    this.#spareHangUps = spareHangUps;
     this.#isPending = !this.#policy.isRequired;
     return this.#isPending;
   }
 
   /** Reports how the peers took plain text. Only the first report after `decline` counts. */
-  settle(plainText: "accepted" | "refused" | "unknown"): void {
+  settle(plainText: "accepted" | "refused" | "hung-up" | "unknown"): void {
     if (!this.#isPending) return;
     this.#isPending = false;
+    const spare = plainText === "hung-up" ? this.#spareHangUps : 0;
     // Once plain text has worked, a single failure is more likely a caller that was killed during its login.
     if (plainText === "accepted") this.#policy.toleratedFailures = 1;
-    if (plainText === "refused" && this.#policy.toleratedFailures-- <= 0)
+    else if (plainText !== "unknown" && this.#policy.toleratedFailures-- + spare <= 0)
       this.#policy.isRequired = true;
   }
 }

@@ -50,17 +50,24 @@ export async function startContainers(
     return [name, { read, findFailure: () => findFailure(container) }] as const;
   });
   for (const [name, source] of [...nodes, ...sidecars]) creation.sources.set(name, source);
+  let hasKilled = false;
+  const patience = { ...limits, onLeftOut: plan.onLeftOut, isInterrupted: () => hasKilled };
   await early?.beforeStart({
     proxy: early.proxies.control,
-    kill: (name, done) => finish(nodes.get(name)?.kill() ?? killJob(memberOf(others, name)), done),
+    kill(name, done) {
+      hasKilled = true;
+      finish(nodes.get(name)?.kill() ?? killJob(memberOf(others, name)), done);
+    },
     start: (name, done) => finish(memberOf(all, name).start(), done),
   });
-  await startInOrder(all, plan.topology.startsAfter, { ...limits, onLeftOut: plan.onLeftOut });
+  await startInOrder(all, plan.topology.startsAfter, patience);
   // The side services of an application are jobs, such as a migration.
   for (const [name, job] of plan.topology.services ? others : []) {
     const waits = Object.values(plan.topology.startsAfter).flat();
-    if (waits.some((wait) => wait.name === name && wait.until === "ended")) continue;
-    await untilReached(job, { ...limits, name, until: "ended", waiting: "the run" });
+    // A job that a service requires has succeeded by now.
+    const isOptional = waits.some((wait) => wait.name === name && wait.until === "ended");
+    if (isOptional && !hasKilled) continue;
+    await untilReached(job, { ...patience, name, isOptional, until: "ended", waiting: "the run" });
   }
   return new Map(sidecars);
 }

@@ -66,3 +66,15 @@ t.test("a container starts without an optional dependency that fails", async (t)
   t.same(started, ["metrics", "n1"]);
   t.match(warnings, [/^n1 starts without its optional dependency metrics/]);
 });
+
+t.test("a kill by Whitewater does not end the wait for an optional job", async (t) => {
+  const codes = [137, 0];
+  const inspect = async () => ({ State: { Status: "exited", ExitCode: codes.shift() } });
+  const one = { container: { inspect } as never, hasCrashed: () => true, start: async () => 0 };
+  await startInOrder(
+    new Map(Object.entries({ job: one, n1: one })),
+    { n1: [{ name: "job", until: "ended", isOptional: true }] },
+    { startMs: 60_000, signal, isInterrupted: () => true },
+  );
+  t.same(codes, []);
+});

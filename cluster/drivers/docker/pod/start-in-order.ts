@@ -22,6 +22,8 @@ export type StartLimits = {
   readonly signal: AbortSignal;
   /** Reports an optional dependency that failed. */
   readonly onLeftOut?: (message: string) => void;
+  /** After a kill by Whitewater, a container that fails may start again, so only the time limit ends a wait. */
+  readonly isInterrupted?: () => boolean;
 };
 
 const pauseMs = 250;
@@ -63,6 +65,7 @@ export async function untilReached(
     startMs,
     isOptional = false,
     onLeftOut,
+    isInterrupted = () => false,
   }: StartsAfter & StartLimits & { readonly waiting: string },
 ): Promise<void> {
   if (until === "started") return;
@@ -79,20 +82,21 @@ export async function untilReached(
         ? state.Status === "exited" && state.ExitCode === 0
         : state.Running && isHealthy;
     if (isReached) return;
-    const hasEnded = state.Status === "exited" && hasCrashed?.() === true;
+    const hasEnded = state.Status === "exited" && hasCrashed?.() === true && !isInterrupted();
     const isLate = performance.now() > endMs;
     const hasFailed = state.ExitCode !== 0 || state.Health?.Status === "unhealthy";
-    if (isOptional && (hasEnded || hasFailed || isLate)) {
-      const failure = until === "ended" ? "did not exit with code 0" : "did not become healthy";
+    const failure = until === "ended" ? "did not exit with code 0" : "did not become healthy";
+    if (isInterrupted() && state.OOMKilled)
+      throw new ClusterError("E_DOCKER", `${name} ran out of memory`);
+    if (isOptional && (hasEnded || isLate || (hasFailed && !isInterrupted()))) {
       onLeftOut?.(`${waiting} starts without its optional dependency ${name}, which ${failure}`);
       return;
     }
     if (hasEnded || isLate) {
       const log = await summarizeLog(container);
-      const aim = until === "ended" ? "did not exit with code 0" : "did not become healthy";
       const how = hasEnded
         ? `exited with code ${state.ExitCode}`
-        : `${aim} within ${durationText(startMs)}`;
+        : `${failure} within ${durationText(startMs)}`;
       const advice = hasEnded ? "" : `\n  If it needs longer, ${raiseTimeout("start", startMs)}.`;
       const message = `${name} ${how}, and ${waiting} depends on it. Its log ends with: ${log}${advice}`;
       throw new ClusterError("E_NODE_UNHEALTHY", message, { node: name });

@@ -85,7 +85,7 @@ t.test("proxies follow replaced pods, and keep their Services and aims", async (
       told[`${ip} ${kind}`] = args;
       if (kind === "runProxy" || (kind === "firstCall" && app === "db"))
         await new Promise(() => {});
-      return { calls: [{ ip }], dropped: 0, opaque: [] };
+      return { calls: [{ ip, name: "", text: "" }], dropped: 0, opaque: [] };
     }
     return listeners[0](app, { uid: ip, ip, agent: { ask } });
   }
@@ -103,7 +103,11 @@ t.test("proxies follow replaced pods, and keep their Services and aims", async (
   await addPod("api", "c", [{ name: "PGSSLMODE", value: "require" }]);
   t.same([told["b aim"], told["c aim"]], [undefined, { aim, isArmed: true }]);
   t.same([told["a openProxy"].requiresTls, told["c openProxy"].requiresTls], [false, true]);
-  t.same((await promisify(proxy.takeLog)()).calls, [{ ip: "c" }], "only live callers are asked");
+  t.same(
+    (await promisify(proxy.takeLog)()).calls.map(({ ip }) => ip),
+    ["c"],
+    "only live callers are asked",
+  );
   run.drop("b");
   await networks.apply();
   t.same(told["c setCallees"].byAddress, { s: "db" });

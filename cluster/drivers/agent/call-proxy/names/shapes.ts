@@ -21,8 +21,10 @@ export function shapeOf(path: string): string {
   return path.slice(0, 1000).replace(/[^/:|{}]+/g, (segment, at: number) => {
     const isLast = at + segment.length === path.length;
     if (!isLast && /^(v\d((alpha|beta)\d?)?|oauth2)$/.test(segment)) return segment;
-    // A random token can have word-like pieces, so one odd piece replaces the whole segment.
-    return segment.split(/[-_.]/).every(isWord) ? segment : "{id}";
+    if (segment.split(/[-_.]/).every(isWord)) return segment;
+    // A random token can have word-like pieces, so a prefix stays only before a number or a UUID.
+    const [, prefix = ""] = /^([a-z][a-z_]+_)[\da-f-]+$/.exec(segment) ?? [];
+    return prefix.split("_").every(isWord) ? `${prefix}{id}` : "{id}";
   });
 }
 

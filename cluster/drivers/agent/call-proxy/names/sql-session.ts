@@ -9,12 +9,15 @@ export type Conflict = "deadlock" | "concurrent-update" | "dependencies" | "comm
 export type SqlCall = Call & {
   /** The first statement of the call that the database could fail, and how. */
   readonly conflict: { readonly index: number; readonly cause: Conflict } | undefined;
+  /** For a call that found no rows. That does not apply to InnoDB, which locks gaps too. */
+  forgetLocks(): void;
 };
 
 type OpenTransaction = Transaction & {
   readonly writes: Set<string>;
   isolation: string;
-  holdsLocks: boolean;
+  /** The labels of the statements that hold locks. */
+  readonly locks: string[];
   hasRead: boolean;
   hasFailed: boolean;
 };
@@ -44,6 +47,7 @@ export class SqlSession {
   callOf(statements: readonly Statement[], marks: string[], failable: number): SqlCall | undefined {
     let transaction = this.#transaction;
     let conflict: SqlCall["conflict"];
+    const lockCount = transaction?.locks.length ?? 0;
     const parts = statements.map((statement, index) => {
       const cause = index < failable ? this.#conflictOf(statement) : undefined;
       if (cause !== undefined) conflict ??= { index, cause };
@@ -70,6 +74,7 @@ export class SqlSession {
       marks,
       transaction,
       conflict,
+      forgetLocks: () => transaction?.locks.splice(lockCount),
     };
   }
 
@@ -79,14 +84,14 @@ export class SqlSession {
       hasChangedData: false,
       writes: new Set(),
       isolation: this.#isolation,
-      holdsLocks: false,
+      locks: [],
       hasRead: false,
       hasFailed: false,
     };
     return this.#transaction;
   }
 
-  #apply({ name, text, label, role, locks }: Statement): NamedCall {
+  #apply({ name, text, label, role, locks, readsTable }: Statement): NamedCall {
     if (role === "commit" || role === "rollback") return this.#end(name, text, role === "commit");
     if (role === "begin" || role === "upkeep" || role === "savepoint") {
       if (role === "begin") this.#begin();
@@ -97,8 +102,8 @@ export class SqlSession {
     if (role === "schema" && this.dialect.isMysql) this.#transaction = undefined;
     else if (!this.isAutocommit) this.#begin();
     const open = this.#transaction;
-    if (open !== undefined && locks !== undefined) open.holdsLocks = true;
-    if (open !== undefined && (role === "read" || locks === "existing")) open.hasRead = true;
+    if (open !== undefined && locks && open.locks.length < writesMax) open.locks.push(label);
+    if (open !== undefined && (readsTable || locks === "existing")) open.hasRead = true;
     if (role === "read") return { name, text, kind: "read" };
     if (open !== undefined && open.writes.size < writesMax) open.writes.add(label);
     return { name, text, kind: open === undefined ? "write" : "step" };
@@ -121,9 +126,12 @@ export class SqlSession {
     else if (this.#transaction !== undefined) this.#transaction.isolation = level;
   }
 
-  #conflictOf({ role, locks, neverWaits }: Statement): Conflict | undefined {
+  #conflictOf({ label, role, locks, neverWaits }: Statement): Conflict | undefined {
     const open = this.#transaction;
     if (open === undefined || open.hasFailed) return undefined;
+    // After a locking read of its table, a change probably has its rows already.
+    const [, table] = /^(?:UPDATE|DELETE) (.*)/.exec(label) ?? [];
+    if (table && open.locks.includes(`SELECT ${table}`)) return undefined;
     // InnoDB enforces every level with locks, so its only conflict is a deadlock.
     const isolation = this.dialect.isMysql ? "" : open.isolation;
     if (isolation !== "" && locks === "existing") return "concurrent-update";
@@ -133,6 +141,6 @@ export class SqlSession {
       if (role === "commit" && open.writes.size > 0) return "commit";
     }
     // The victim of a deadlock holds one lock and waits for another.
-    return open.holdsLocks && locks !== undefined && !neverWaits ? "deadlock" : undefined;
+    return open.locks.length > 0 && locks !== undefined && !neverWaits ? "deadlock" : undefined;
   }
 }

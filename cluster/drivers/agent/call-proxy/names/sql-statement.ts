@@ -11,6 +11,7 @@ export type Statement = {
   readonly role: Role;
   /** Which rows it locks until the end of its transaction. */
   readonly locks?: "new" | "existing" | undefined;
+  readonly readsTable?: boolean;
   /** It gives up or moves on at a locked row, so it cannot deadlock. */
   readonly neverWaits?: boolean;
 };
@@ -59,7 +60,7 @@ export function statementsOf(sql: string, dialect: Dialect): Statement[] {
 }
 
 function describe(template: string): Statement {
-  const { role, verb, table = "", locks } = classify(template);
+  const { role, verb, table = "", ...access } = classify(template);
   const shortTable = table.replace(/["`]/g, "").split(".").at(-1);
   const label = clip(`${verb.toUpperCase()} ${shortTable}`.trim(), 70);
   const isBoundary = role === "begin" || role === "commit" || role === "rollback";
@@ -68,14 +69,14 @@ function describe(template: string): Statement {
     name: isBoundary ? role.toUpperCase() : `${label} ${shortHash(template)}`,
     text: clip(template),
     role,
-    locks,
+    ...access,
     neverWaits: /\b(skip locked|nowait)\b/i.test(template),
   };
 }
 
 function classify(
   template: string,
-): Pick<Statement, "role" | "locks"> & { verb: string; table?: string | undefined } {
+): Pick<Statement, "role" | "locks" | "readsTable"> & { verb: string; table?: string | undefined } {
   const verb = /[a-z]+/i.exec(template)?.[0] ?? "SQL";
   const role = roles.find(([pattern]) => pattern.test(template))?.[1];
   if (role !== undefined)
@@ -91,7 +92,8 @@ function classify(
     source.exec(template.replace(/\bextract ?\(\w+ from/gi, "(")) ?? [];
   if (table !== undefined && parenthesis === undefined) {
     const isLocking = /\b(for (no key |key )?(update|share)|lock in share mode)\b/i.test(template);
-    return { role: "read", verb: "SELECT", table, locks: isLocking ? "existing" : undefined };
+    const locks = isLocking ? "existing" : undefined;
+    return { role: "read", verb: "SELECT", table, locks, readsTable: true };
   }
   // A query that only calls a function of the application may write.
   const called = [...template.matchAll(/\b(\w+)["`]?\(/g)].map(([, name = ""]) => name);

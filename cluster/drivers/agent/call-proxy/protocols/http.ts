@@ -94,10 +94,9 @@ function* readResponse(wire: Wire, awaited: Request[]): Reading {
   // Some servers send a 408 before they close an idle connection.
   if (call === undefined) return responses.release();
   // A write that returns nothing has still happened.
-  const isEmpty =
-    call.named.kind === "read" &&
-    (status === 404 || ["", "[]", "{}", "null"].includes(body.trim()));
-  yield* wire.complete(call, { marks: scanMarks(marksOf(headers), body), isEmpty });
+  const isEmpty = call.named.kind === "read" && ["", "[]", "{}", "null"].includes(body.trim());
+  const marks = scanMarks(marksOf(headers), body);
+  yield* wire.complete(call, { marks, isEmpty, hasFailed: status >= 400 });
   awaited.shift();
   refuseIfDue(wire, awaited);
 }

@@ -156,9 +156,9 @@ class MysqlReader {
     // The version is followed by the connection's id, 8 bytes of the challenge and a filler.
     const at = body.indexOf(0) + 14;
     this.#capabilities = body.readUInt16LE(at) | (body.readUInt16LE(at + 5) << 16);
-    // A check of the port has hung up by now, and says nothing about TLS.
+    // A check of the port says nothing about TLS. If it hangs up later, it looks like a client that requires TLS.
     const mayDecline = responses.isWithholding && !requests.hasEnded;
-    if (this.#capabilities & capability.tls && mayDecline && tls.decline()) {
+    if (this.#capabilities & capability.tls && mayDecline && tls.decline(1)) {
       const greeting = responses.remove();
       greeting.writeUInt16LE(body.readUInt16LE(at) & ~capability.tls, 4 + at);
       responses.insert(greeting);
@@ -236,6 +236,7 @@ class MysqlReader {
   #noteEnd(body: Buffer, outcome: Outcome): number {
     const isLatest = this.#awaited.length <= 1;
     if (body[0] === header.error) {
+      outcome.hasFailed = true;
       if (isLatest && body.readUInt16LE(1) === deadlockCode) this.#session.observe("idle");
       return 0;
     }

@@ -173,7 +173,7 @@ class PostgresReader {
     if (type === "R") this.#wire.tls.settle("accepted");
     if (type === "E") {
       this.#wire.tls.settle(/SSL|TLS|pg_hba/.test(body.toString()) ? "refused" : "unknown");
-      outcome.isEmpty = true;
+      outcome.hasFailed = true;
     }
     if (type === "S" && stringsOf(body)[0] === "standard_conforming_strings")
       this.#session.dialect.hasEscapes = stringsOf(body)[1] === "off";
@@ -189,6 +189,7 @@ class PostgresReader {
 
   *#finish(state: string, outcome: Outcome): Reading {
     const call = this.#awaited.shift()?.call;
+    if (outcome.isEmpty) call?.forgetLocks();
     if (this.#awaited.length === 0)
       this.#session.observe(state === "I" ? "idle" : state === "T" ? "open" : "failed");
     if (call === undefined) this.#wire.responses.release();

@@ -85,6 +85,7 @@ class RedisReader {
         yield* this.#wire.complete(call, {
           marks: call.named.kind === "upkeep" ? [] : marks,
           isEmpty,
+          hasFailed: "-!".includes(type),
         });
     }
   }

@@ -3,7 +3,6 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import { Interpreter } from "../../../../../nemesis/actor/interpreter.ts";
-import { ClusterError } from "../../../../interfaces/errors.ts";
 import { Boots } from "../../boots.ts";
 import { TrialExits } from "../../watch/trial-exits.ts";
 import { trialAccess } from "./trial-access.ts";
@@ -23,7 +22,7 @@ async function explored(t: Test, failing = 0) {
     };
     if (id === failing) {
       await collect(options.runDir);
-      throw new ClusterError("E_NODE_UNHEALTHY", "api is unhealthy");
+      throw new AggregateError([new Error("api is unhealthy"), new Error("cleanup failed")]);
     }
     const calls = { count: (done: Reply) => done(null, { "web>api": 1 }) };
     return {
@@ -47,7 +46,7 @@ async function explored(t: Test, failing = 0) {
     ...{ runDir, subject, drainSignal: signal, abortSignal: signal, keep: "always" },
     workload: { nodes: 1, nemesis: { faults: [] } },
     terms: { topology: { roles, application: {} }, recoveryMs: 60_000 },
-    onProgress: () => undefined,
+    onProgress: (line: string) => /^(collecting|removing)/.test(line) && events.push(line),
     onKept: () => undefined,
   };
   const boots = new Boots(request as never, { boot } as never);
@@ -77,8 +76,8 @@ t.test("clients and --keep follow the boots, and the logs and exits of each stay
   crash("db");
   t.match(access.exits(), [{ node: "api" }, { node: "db" }]);
   await boots.collect();
-  await boots.end(false);
-  t.same(events, ["down 1", "keep 3"]);
+  t.same(await boots.end(false), ["cleanup failed"]);
+  t.same(events, ["down 1", "collecting logs and traces", "keep 3"]);
   t.match(readFileSync(join(runDir, "logs/api.log"), "utf8"), /^log 1\n.*2.*\nlog 2\n.*\nlog 3\n$/);
   t.same(readdirSync(runDir), ["logs", "nodes.json"]);
 });

@@ -1,13 +1,11 @@
 import { messageOf, type StartLine, type StartWrite } from "porcupine-ts";
 import { truncated } from "../../../../../../reports/wording/describe.ts";
-import type { Cluster } from "../../../../../interfaces/control.ts";
 import { ClusterError, InputError } from "../../../../../interfaces/errors.ts";
 import type { CallLog } from "../../../../../interfaces/named-calls.ts";
 import { hideSecrets } from "../../../../../interfaces/secrets/secrets.ts";
 import { scaled } from "../../../../../interfaces/utilities/timeout-scale.ts";
 import { redactFile } from "../../../../../system-files/archive/redact.ts";
 import type { RunRequest } from "../../../../run-request.ts";
-import { classifyExit } from "../../../../verdict/exits/classify-exit.ts";
 import type { Boot, Boots } from "../../../boots.ts";
 import { untilHealthy } from "../../await-health.ts";
 import { whileAllLive } from "../../ended-early.ts";
@@ -31,22 +29,11 @@ export async function bootAndTry(
   let problem: string | undefined;
   let isOfHost = false;
 
-  /** Another service may exit because the killed one is missing, so it starts again. */
-  const exitsOf = ({ unexpectedExits, control }: Cluster) =>
-    unexpectedExits().filter((exit) => {
-      const { blame } = classifyExit(exit);
-      isOfHost ||= blame === "host";
-      if (blame !== "system" || [undefined, exit.node].includes(watch.killed)) return true;
-      control.start(exit.node, () => undefined);
-      return false;
-    });
-
   try {
-    const { cluster: booted, env } = await boots.boot({
-      needs: new Set([...request.needs, "named-calls"]),
+    const { cluster, env } = await boots.boot({
       beforeStart: (early) => watch.begin(early),
+      claimsExit: (exit) => watch.claimsExit(exit),
     });
-    const cluster = { ...booted, unexpectedExits: () => exitsOf(booted) };
     await untilHealthy({ cluster, subject, env, signal });
     await watch.end(write ? lateWriteMs : 0);
     if (watch.killed) await untilHealthy({ cluster, subject, env, signal });
@@ -54,10 +41,11 @@ export async function bootAndTry(
   } catch (error) {
     if (!(error instanceof ClusterError || error instanceof InputError)) throw error;
     problem = error.message;
-    isOfHost ||= !ofApplication.includes(error.code);
+    isOfHost = !ofApplication.includes(error.code);
   } finally {
     await watch.end(0);
   }
+  if (watch.hostProblem) [problem, isOfHost] = [watch.hostProblem, true];
   const failure = problem !== undefined && {
     problem: truncated(
       redactFile("", hideSecrets(problem)).replace(/\s*\n\s*/g, " | "),

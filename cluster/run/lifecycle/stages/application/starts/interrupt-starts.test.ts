@@ -1,12 +1,24 @@
 import { checkers, type Op, type StartLine } from "porcupine-ts";
 import t from "tap";
+import { explorationChecks } from "../../../../planning/plan-starts.ts";
 import { selectChecks } from "../../../../verdict/checks/select-checks.ts";
 import { interruptStarts, type StartOptions } from "./interrupt-starts.ts";
+import { StartWatch } from "./watch-start.ts";
 
-const calls = ["CREATE write", "INSERT step", "SELECT read", "INSERT write"].map((words) => {
-  const [name, kind] = words.split(" ");
-  return { node: "job", caller: "job", callee: "db", name, kind, text: name };
-});
+const calls = ["CREATE write", "INSERT step", "SELECT read", "INSERT write", "DROP write"].map(
+  (words) => {
+    const [name, kind] = words.split(" ");
+    return {
+      node: "job",
+      caller: "job",
+      callee: "db",
+      name,
+      kind,
+      text: name,
+      hasFailed: name === "DROP",
+    };
+  },
+);
 const [create, insert] = ["start:job:db:CREATE", "start:job:db:INSERT#2"];
 const outcomes: Record<string, Partial<StartLine>> = {
   x: { problem: "the table exists" },
@@ -62,7 +74,7 @@ t.test("a short budget goes to the write that has waited longest", async (t) => 
     });
 });
 
-t.test("a write that no longer exists is no pass", async (t) => {
+t.test("a write that fails or no longer exists is no pass", async (t) => {
   t.match(await explored("", { wanted: ["start:job:db:DROP"] }), { verdict: "vacuous" });
 });
 
@@ -74,4 +86,20 @@ t.test("a finding, which a baseline may accept, hides no undecided trial", async
       { checker: "other-trials", verdict: "unknown", summary: insert },
     ]);
   t.same(others?.([await explored(".x.x")] as never), []);
+});
+
+t.test("after the kill, other services start again, and the host keeps its blame", async (t) => {
+  const [watch, started] = [new StartWatch(undefined), [] as string[]];
+  const takeLog = (done: (...results: unknown[]) => void) => done(null, { calls: [] });
+  await watch.begin({ proxy: { takeLog }, start: (node: string) => started.push(node) } as never);
+  await watch.end(0);
+  watch.killed = "api";
+  const exits = [{ node: "api" }, { node: "web" }, { node: "db", lost: "runtime", reason: "gone" }];
+  const claimed = exits.map((exit) => watch.claimsExit(exit as never));
+  t.same([claimed, started, watch.hostProblem], [[false, true, false], ["web"], "db: gone"]);
+});
+
+t.test("starts are refused without the proxy", async (t) => {
+  t.throws(() => explorationChecks({ only: [create], calls: false }, {} as never), /turn off/);
+  t.throws(() => explorationChecks({ only: [create] }, {} as never, "no NFQUEUE"), /NFQUEUE/);
 });

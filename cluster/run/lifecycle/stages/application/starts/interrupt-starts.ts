@@ -61,13 +61,14 @@ export async function interruptStarts(options: StartOptions): Promise<void> {
 function writesIn({ calls, opaque, dropped }: CallLog, wanted: readonly string[]): StartWritesLine {
   const counts = new Map<string, number>();
   const all = new Map<string, StartWrite>();
-  for (const { node, caller, callee, name: call, kind, text } of calls) {
+  for (const { node, caller, callee, name: call, kind, text, hasFailed } of calls) {
     // An aim counts in each replica, and also counts the same statement inside a transaction.
     const key = `${node}:${callee}:${call}`;
     const occurrence = (counts.get(key) ?? 0) + 1;
     counts.set(key, occurrence);
     const name = `start:${caller}:${callee}:${call}${occurrence > 1 ? `#${occurrence}` : ""}`;
-    if (kind === "write") all.set(name, { name, caller, callee, call, occurrence, text });
+    if (kind === "write" && !hasFailed)
+      all.set(name, { name, caller, callee, call, occurrence, text });
   }
   const matching = (one: string) =>
     [...all.values()].filter(({ name, caller }) => one === name || one === `start:${caller}`);

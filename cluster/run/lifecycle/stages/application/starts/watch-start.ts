@@ -2,17 +2,21 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import type { StartWrite } from "porcupine-ts";
 import type { EarlyControl } from "../../../../../interfaces/control.ts";
-import type { Aim, CallLog } from "../../../../../interfaces/named-calls.ts";
+import type { ProcessExit } from "../../../../../interfaces/exits.ts";
+import type { Aim, CallLog, SeenCall } from "../../../../../interfaces/named-calls.ts";
 import type { NodeName } from "../../../../../interfaces/node-env.ts";
+import { classifyExit } from "../../../../verdict/exits/classify-exit.ts";
 
 const pollMs = 50;
 
-/** Records the calls of a boot. With a write, it holds the response to that write, kills the caller and starts it again. */
+/** Records the writes of a boot. With a write, it holds the response to that write, kills the caller and starts it again. */
 export class StartWatch {
-  log: CallLog = { calls: [], dropped: 0, opaque: [] };
+  log: CallLog & { calls: SeenCall[] } = { calls: [], dropped: 0, opaque: [] };
   killed: NodeName | undefined;
   /** Why the calls could not be read, or the caller could not be restarted. */
   error: unknown;
+  hostProblem: string | undefined;
+  #early: EarlyControl | undefined;
   readonly #aim: Aim | undefined;
   #watching: Promise<void> | undefined;
   #untilMs = Number.POSITIVE_INFINITY;
@@ -24,10 +28,20 @@ export class StartWatch {
   }
 
   async begin(early: EarlyControl): Promise<void> {
+    this.#early = early;
     await this.#setAim(early, true);
     this.#watching = this.#watch(early).catch((error: unknown) => {
       this.error = error;
     });
+  }
+
+  /** Another service may exit because the killed one is missing, so it starts again. */
+  claimsExit(exit: ProcessExit): boolean {
+    const { blame, node, reason } = classifyExit(exit);
+    if (blame === "host") this.hostProblem ??= `${node}: ${reason}`;
+    if (blame !== "system" || [undefined, node].includes(this.killed)) return false;
+    this.#early?.start(node, (error) => (this.error ??= error ?? undefined));
+    return true;
   }
 
   /** Resolves after the restart, or when the write has not come within this time. */
@@ -40,15 +54,13 @@ export class StartWatch {
     for (let isLast = false; !isLast; await sleep(pollMs)) {
       isLast = performance.now() >= this.#untilMs;
       const { calls, dropped, opaque } = await promisify(early.proxy.takeLog).call(early.proxy);
-      this.log = {
-        calls: [...this.log.calls, ...calls],
-        dropped: this.log.dropped + dropped,
-        opaque,
-      };
-      const node = calls.find(({ hit }) => hit === "hold-after")?.node;
+      this.log = { ...this.log, dropped: this.log.dropped + dropped, opaque };
+      this.log.calls.push(...calls.filter(({ kind }) => kind === "write" || kind === "step"));
+      const { node, hasFailed } = calls.find(({ hit }) => hit === "hold-after") ?? {};
       if (node === undefined) continue;
-      await promisify(early.kill)(node);
+      if (hasFailed) break;
       this.killed = node;
+      await promisify(early.kill)(node);
       await this.#setAim(early, false);
       return promisify(early.start)(node);
     }
