@@ -153,10 +153,10 @@ function recurrenceIn(alike: readonly Deviation[], { orders }: Learned): Compari
   const controls = [...orders.values()].flat().map(({ id }) => id);
   for (const [at, first] of alike.entries()) {
     const field = fieldOf(first.differences[0]);
-    const recurs = ({ trial, differences }: Deviation) =>
+    const recurs = ({ trial, nearest, differences }: Deviation) =>
       differences.some((one) => fieldOf(one) === field) &&
       controls.some((id) => first.trial.id < id && id < trial.id) &&
-      controls.some((id) => trial.id < id);
+      orders.get(orderOf(nearest))?.some(({ id }) => trial.id < id);
     if (alike.some(recurs)) return [[first, ...alike.toSpliced(at, 1)]];
   }
   return [];

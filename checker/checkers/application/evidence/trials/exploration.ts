@@ -31,7 +31,7 @@ export class Exploration {
   readonly #provisional = new Set<number>();
   /** By kind of id. */
   readonly #highest = new Map<string, number>();
-  /** The fields that some control has. */
+  /** The fields that all controls of some order have. */
   readonly #fields = new Set<string>();
   /** By pair: the reads that some snapshot of a control had. */
   readonly #worked = new Map<string, Set<string>>();
@@ -135,7 +135,8 @@ export class Exploration {
   #learn(pair: PlannedPair): Learned {
     const learned = learn(this.#observed(pair, true));
     this.#varying.set(pair.name, learned.varying);
-    for (const field of learned.fields.keys()) this.#fields.add(field);
+    for (const field of learned.fields.keys())
+      if (!learned.varying.get(field)?.has(shape)) this.#fields.add(field);
     return learned;
   }
 
