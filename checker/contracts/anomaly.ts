@@ -183,7 +183,7 @@ export type AnomalyDetail =
         readonly note?: string;
       }[];
       /** The parameters with which a schedule repeats the fault. */
-      readonly fault?: Readonly<Record<string, string | number>>;
+      readonly fault?: Readonly<Record<string, string | number | boolean>>;
       /** The worst differences from that state, and the number of the others. */
       readonly differences: readonly {
         readonly read: string;

@@ -234,7 +234,7 @@ function pairs({ checks }: RunResult): Block[] | undefined {
     code(name),
     text(`: ${status}`),
   ]);
-  const { pairs, faults = [] } = explorationIn(checks) ?? {};
+  const { pairs, faults = [], ignored } = explorationIn(checks) ?? {};
   const rows = pairs?.map(({ name, status, trials, differing, reason }) =>
     [name, status, trials, differing, reason ?? ""].map((cell) => text(short(`${cell}`))),
   );
@@ -247,6 +247,9 @@ function pairs({ checks }: RunResult): Block[] | undefined {
     (rows ?? starts) && [
       ...(rows?.[0] ? [heading(2, text("Pairs")), table([head, ...rows])] : []),
       ...(tallies[0] ? [heading(2, text("Faults at calls")), list(tallies)] : []),
+      ...(ignored?.varying[0]
+        ? [paragraph(text(`Not compared, because they vary: ${short(ignored.varying.join(", "))}`))]
+        : []),
       ...(starts?.[0] ? [heading(2, text("Interrupted starts")), list(starts)] : []),
     ]
   );

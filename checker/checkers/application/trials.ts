@@ -69,7 +69,9 @@ function check(ops: readonly Op[]): ShownResult {
   }
   if (end === undefined)
     return { ...result, verdict: "unknown", summary: "the run ended before its last snapshots" };
-  const summary = `${shareOf("held")} held in ${plural(stats.trials, "trial")} with ${plural(stats.controls, "control")}`;
+  const count = stats.ignored.varying.length;
+  const ignored = count > 0 ? `, apart from ${plural(count, "varying field")}` : "";
+  const summary = `${shareOf("held")} held in ${plural(stats.trials, "trial")} with ${plural(stats.controls, "control")}${ignored}`;
   return { ...result, verdict: "valid", summary, shown: witnessesIn(stats) };
 }
 

@@ -55,7 +55,9 @@ function trialSteps({ checks }: RunFiles["result"]): string[] {
     `Send the requests of trial ${found.trial}, which are listed below.`,
     ...(found.fault ? [] : [`Send the last two ${how}.`]),
     ...(hit
-      ? [`Use a proxy to do the same to the marked call below (${hit.who}). It ${hit.note}.`]
+      ? [
+          `Use a proxy to interrupt the marked call below (${hit.who}). In the trial, it ${hit.note}.`,
+        ]
       : []),
     `Wait for any background work, and ${read ? `check \`${read}\`` : "check that the application still works"}.`,
     "If the result is correct, try again with fresh objects.",

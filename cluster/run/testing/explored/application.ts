@@ -131,7 +131,9 @@ export class ExploredApplication {
       );
       stored.changedMs = this.#clock.wallMs();
       if (work !== "at once") this.#showLater(stored, old);
-      if (this.#shape.index && write.f !== "pay") this.#job(8, () => this.#index(stored));
+      // The reference knows no index, so it could not tell that a retry or a rejected call has left an entry.
+      if (this.#shape.index && write.f !== "pay" && bug !== "rejects but applies")
+        this.#job(8, () => this.#index(stored));
       if (hasConflict && bug.startsWith("breaks"))
         this.#job(bug === "breaks late" ? 3000 : 0, () => {
           stored.doc &&= { ...stored.doc, isBroken: true };

@@ -69,7 +69,7 @@ export class Explorer {
     runner.close();
   }
 
-  /** Races and sweeps get equal time. Kills wait for the last race. */
+  /** Races and sweeps take turns. Kills wait for the last race. */
   #next(): Tester | undefined {
     const open = this.#open().sort((a, b) => a.rank() - b.rank());
     const [race, sweep] = [open.find((one) => !isSweep(one)), open.find(isSweep)];
@@ -91,12 +91,14 @@ export class Explorer {
     const done = [...seen.trials.values()].filter(({ isControl }) => !isControl).length;
     const left = this.#open().reduce((sum, one) => sum + one.trialsLeft(), 0);
     options.onProgress(`${pair.name}: ${done} trials done, ${left} more planned`);
+    // The first batch of a pair finds most races, so its time counts less.
+    const weight = isSweep(tester) ? 1 : tester.rank() === 0 ? -1 / 3 : -2;
     const startNs = options.clock.now();
     yield* tester.step();
     yield* tester.pursue();
     yield* this.#pursueOutages();
     for (const one of this.#testers) if (one instanceof Sweep) one.plan();
-    this.#leadNs += (isSweep(tester) ? 1 : -1) * (options.clock.now() - startNs);
+    this.#leadNs += weight * (options.clock.now() - startNs);
   }
 
   /** Settles all trials. A late difference gets its new trials, and their wait, afterwards. */

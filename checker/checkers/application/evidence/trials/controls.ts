@@ -1,6 +1,6 @@
 import { groupBy } from "../../../../base/group-by.ts";
-import type { PlannedPair, Trial } from "./lines.ts";
-import { anyTime, differences, fieldOf, placesIn, type State } from "./states.ts";
+import { type PlannedPair, placeholdersIn, type Trial } from "./lines.ts";
+import { anyTime, differences, fieldOf, type Place, placesIn, type State } from "./states.ts";
 import { aspectsOf, shape } from "./variation.ts";
 
 export type Observed = Trial & { readonly state: State };
@@ -14,6 +14,8 @@ export type Learned = {
   readonly orders: ReadonlyMap<Order, readonly [Observed, ...Observed[]]>;
   /** The fields that differ among the controls of an order. Each has its aspects that do. */
   readonly varying: ReadonlyMap<string, ReadonlySet<string>>;
+  /** Describes damage to the controls themselves. */
+  readonly loss: string | undefined;
   /** All fields, and whether each has a time. */
   readonly fields: ReadonlyMap<string, boolean>;
 };
@@ -40,7 +42,26 @@ export function learn(controls: readonly Observed[]): Learned {
     for (const place of placesIn(first.state))
       fields.set(fieldOf(place), place.values.join().includes(anyTime));
   }
-  return { orders, varying, fields };
+  return { orders, varying, fields, loss: lostInControls(orders) };
+}
+
+/** Describes a unique value that only some controls of an order still have. Its field would otherwise just count as varying. */
+function lostInControls(orders: Learned["orders"]): string | undefined {
+  for (const controls of orders.values()) {
+    // A list of all objects may have only the latest ones.
+    const ownReads = [...controls[0].state.keys()].filter((read) =>
+      /\{(?!page|offset|user)/.test(read),
+    );
+    for (const read of ownReads) {
+      const texts = controls.flatMap(({ state }) => state.get(read) ?? []).map(valuesIn);
+      const lost = [...new Set(placeholdersIn(texts.join()))].find((value) =>
+        texts.some((text) => !text.includes(value)),
+      );
+      if (lost)
+        return `${read} has ${lost} in only some of the controls, so a race or a fault may have damaged other objects than its own`;
+    }
+  }
+  return undefined;
 }
 
 /** The orders that send every acknowledged call of a trial, and no rejected one. */
@@ -64,4 +85,8 @@ export function legalControls(trial: Trial, pair: PlannedPair, { orders }: Learn
   return [...orders].flatMap(([order, [one]]) =>
     own.includes(order) || failsAlike(one) ? one : [],
   );
+}
+
+function valuesIn({ values, parts }: Place): string {
+  return [...values, ...[...parts.values()].map(valuesIn)].join();
 }

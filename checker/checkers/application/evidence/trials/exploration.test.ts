@@ -26,3 +26,44 @@ t.test("an id that equals a constant in one control identifies no item", async (
     [48],
   );
 });
+
+/** The last body is that of a test, and the others are those of its controls. */
+function compare(...bodies: object[]) {
+  const exploration = new Exploration("settled");
+  const push = (f: string, value: object) =>
+    exploration.push({ process: "nemesis", f, value } as Op);
+  const pair = { name: "a", kind: "retry", operations: ["a", "a"] } as const;
+  const line = {
+    pair: "a",
+    calls: [{ slot: 0, outcome: "ok" }],
+    ids: {},
+    atMs: Date.UTC(2027, 0, 1, 9),
+  };
+  for (const [id, body] of bodies.entries()) {
+    push("trial", { ...line, id, isControl: id < bodies.length - 1 });
+    push("snapshot", { trial: id, isSettled: true, reads: { "GET /{a}": { body } } });
+  }
+  return exploration.compare(pair);
+}
+
+t.test("a control that has lost its value is no mere variation", async (t) => {
+  t.match(compare([], ["‹a.text›"], []).learned.loss, "has ‹a.text› in only some");
+});
+
+t.test("neither a time nor a varying field accepts just any value", async (t) => {
+  for (const [field, count, ...values] of [
+    ["changed", 0, "2027-01-01T09:00:01Z", "2027-01-01T09:00:01Z", "2027-01-01 11:00:09+02"],
+    ["paidUntil", 0, "2027-01-31T09:00:01Z", "2027-01-31T09:00:01Z", "2027-01-31T09:01:07Z"],
+    ["paidUntil", 1, "2027-01-31", "2027-01-31", "2027-03-02"],
+    ["expires", 0, 1_830_000_000, 1_830_000_000, 1_830_000_001],
+    ["usedBytes", 1, 1_830_000_000, 1_830_000_000, 1_830_000_001],
+    ["url", 0, "/files/1", "/files/2", "/files/3"],
+    ["url", 1, "/files/1", "/files/2", "/files/undefined"],
+    ["invoiceId", 1, 7, 8, 0],
+  ] as const)
+    t.equal(
+      compare(...values.map((value) => ({ [field]: value }))).deviations.length,
+      count,
+      `${values}`,
+    );
+});

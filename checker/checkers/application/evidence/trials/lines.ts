@@ -37,6 +37,8 @@ export type TrialCall = {
 export type TrialLine = {
   readonly id: number;
   readonly pair: string;
+  /** When it ended, on the wall clock. */
+  readonly atMs?: number;
   /** A control sends some of the calls, one after the other. */
   readonly isControl: boolean;
   /** The calls that prepared its objects. */
@@ -71,6 +73,8 @@ export type PlannedFault = {
   readonly occurrence: number;
   readonly text: string;
   readonly how: FaultMethod;
+  /** The call has no rows in the controls either. */
+  readonly evenIfEmpty?: true;
 };
 
 /** The line `sweep`, which follows the controls in which Whitewater learned the calls of an operation. */

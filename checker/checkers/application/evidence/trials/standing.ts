@@ -30,7 +30,9 @@ export function harmOf(
   const found = [...of.recurring.flat(), ...exploration.outages.proven()];
   if (found.some(({ trial }) => isOwn(trial))) return { status: "broken" };
   const total = of.tests.filter(isOwn).length;
-  const lost = exploration.outages.doubt(cause) ?? (total > 0 && exploration.lostRead(of.pair));
+  const lost =
+    exploration.outages.doubt(cause) ??
+    (total > 0 && (exploration.lostRead(of.pair) ?? of.learned.loss));
   if (lost) return { status: "undecided", reason: lost };
   const share = (count: number) => `${count} of ${plural(total, "trial")}`;
   const deviations = of.deviations.filter(({ trial }) => isOwn(trial));

@@ -24,7 +24,9 @@ export type Difference = {
 
 const noParts: Place["parts"] = new Map();
 
-export const anyTime = "(a time)";
+export const anyTime = "(a time";
+const timeName = /time|date|stamp|expir|until|since|At$|_at$/i;
+const dayMs = 86_400_000;
 const timePattern =
   /\b20\d\d-\d\d-\d\d([T ]\d\d:\d\d(:\d\d([.,]\d+)?)? ?(Z|[+-]\d\d(:?\d\d)?)?)?|\b\d\d? [A-Z][a-z]{2} 20\d\d \d\d:\d\d:\d\d|^(1[5-9]|2[0-4])\d{8}(\d{3}){0,3}(\.\d+)?$/g;
 /** A shorter id can equal a count, or the id of another kind of object. It only identifies a list item. */
@@ -36,19 +38,19 @@ export function idText(name: string): string {
 
 /** `ignore` is that of the `ExplorationLine`. `highestOf` gives the highest number that any trial got for an id. */
 export function stateOf(
-  { reads, ids }: Trial,
+  { reads, ids, atMs }: Trial,
   ignore: readonly string[],
   highestOf: (name: string) => number,
 ): State {
   const longIds = Object.entries(ids).filter(([, id]) => id.length >= longIdCharsMin);
 
-  function textOf(value: unknown): string {
+  function textOf(value: unknown, field: string): string {
     if (typeof value === "object" && value !== null) return Array.isArray(value) ? "[…]" : "{…}";
     const text = longIds.reduce(
       (rest, [name, id]) => rest.replaceAll(id, idText(name)),
-      String(value).replace(timePattern, anyTime),
+      String(value).replace(timePattern, (time) => timeText(time, field, atMs)),
     );
-    return typeof value === "string" && text !== anyTime ? JSON.stringify(text) : text;
+    return typeof value === "string" && !text.startsWith(anyTime) ? JSON.stringify(text) : text;
   }
 
   function withId(items: readonly unknown[], name: string, id: string): unknown[] {
@@ -62,13 +64,19 @@ export function stateOf(
     return items.filter((_, at) => all[at] === id || numbers[at] === Number(id));
   }
 
-  function placeOf(values: readonly unknown[]): Place {
-    const texts = values.map(textOf).sort();
+  function placeOf(values: readonly unknown[], field = ""): Place {
+    const texts = values.map((one) => textOf(one, field)).sort();
     if (!values.some((one) => typeof one === "object")) return { values: texts, parts: noParts };
     const parts = new Map<string, Place>();
     const fields = values.filter(isObject).flatMap((one) => Object.entries(one));
     for (const [name, same] of groupBy(fields, ([name]) => name))
-      parts.set(`.${name}`, placeOf(same.map(([, value]) => value)));
+      parts.set(
+        `.${name}`,
+        placeOf(
+          same.map(([, value]) => value),
+          name,
+        ),
+      );
     for (const [key, items] of groupBy(
       values.filter(Array.isArray).flat().map(withColumns),
       keyOf,
@@ -89,6 +97,23 @@ export function stateOf(
   });
   const usable = Object.entries(reads).filter(([, { problem }]) => problem === undefined);
   return new Map(usable.map(([read, seen]) => [read, rootOf(seen)]));
+}
+
+/** Times near the trial are equal. Others keep their distance, so that a subscription which is extended twice still differs. */
+function timeText(time: string, field: string, atMs: number | undefined): string {
+  const isNumber = /^[\d.]+$/.test(time);
+  const ms = isNumber
+    ? Number(time.slice(0, 10)) * 1000
+    : Date.parse(
+        time.match(/^\d{4}-..-..(.\d\d:\d\d)?/)?.[0].replace(/.(\d\d:\d\d)/, "T$1Z") ??
+          `${time} GMT`,
+      );
+  // No usual period or time zone is near this rounding point.
+  const days = Math.floor((ms - (atMs ?? ms)) / dayMs + 0.43) || 0;
+  if (Math.abs(days) <= 2) return `${anyTime})`;
+  return isNumber && !timeName.test(field)
+    ? time
+    : `${anyTime} ${Math.abs(days)} days ${days > 0 ? "ahead" : "ago"})`;
 }
 
 function without(ignore: readonly string[], value: unknown, path = ""): unknown {
@@ -132,11 +157,12 @@ export function differences(expected: State, observed: State): Difference[] {
   return found;
 }
 
-/** Whether two places have equally many values, and among them equally many objects, lists, empty ones and placeholders. */
+/** Whether two places have equally many values, and among them equally many objects, lists, empty ones, placeholders and texts such as `/files/undefined`. */
 export function isSameShape(one: Place["values"], other: Place["values"]): boolean {
   const marks = (values: Place["values"]) =>
     values.filter((text) => /^(null|""|.….)$/.test(text)).join() +
-    placeholdersIn(values.join()).sort();
+    placeholdersIn(values.join()).sort() +
+    (values.join().match(/\b(undefined|NaN|null|None|object Object)\b/g) ?? []).sort();
   return one.length === other.length && marks(one) === marks(other);
 }
 

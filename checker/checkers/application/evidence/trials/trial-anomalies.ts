@@ -129,8 +129,15 @@ function anomalyOf(
   };
 }
 
-function parametersOf({ caller, callee, call, occurrence, how }: PlannedFault) {
-  return { caller, callee, call, how, ...(occurrence > 1 && { occurrence }) };
+function parametersOf({ caller, callee, call, occurrence, how, evenIfEmpty }: PlannedFault) {
+  return {
+    caller,
+    callee,
+    call,
+    how,
+    ...(occurrence > 1 && { occurrence }),
+    ...(evenIfEmpty && { evenIfEmpty }),
+  };
 }
 
 function requestsOf({ id, setup, calls }: Trial, ops: readonly Op[]): Story {

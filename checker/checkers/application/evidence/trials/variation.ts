@@ -15,11 +15,13 @@ export function aspectsOf({ expected, observed }: Difference): string[] {
 
 /** Whether the aspects that vary in its field explain a difference. */
 export function isVariation(
-  { expected, observed }: Difference,
+  { path, expected, observed }: Difference,
   varies: (aspect: string) => boolean,
 ): boolean {
   if (varies(shape)) return true;
   if (!isSameShape(expected, observed)) return false;
+  if (/(\.id|_id|Id)$/.test(path.at(-1) ?? "") && lacking(observed, expected).includes("0"))
+    return false;
   return (
     varies(anyValue) ||
     formsOf([...lacking(expected, observed), ...lacking(observed, expected)]).every(varies)

@@ -42,7 +42,16 @@ export function planFaults(
       const kills = call.kind === "write" && mayKill(caller) ? (["kill-after"] as const) : [];
       return (isKilling ? kills : methodsFor(call)).map((how): Target => {
         const name = `${f}@${[caller, callee, call.name, occurrence, how].join(":")}`;
-        const planned = { name, caller, callee, call: call.name, occurrence, text, how };
+        const planned = {
+          name,
+          caller,
+          callee,
+          call: call.name,
+          occurrence,
+          text,
+          how,
+          ...(call.isEmpty && how.endsWith("after") && { evenIfEmpty: true as const }),
+        };
         return { planned, call, how, rank: rankOf(planned, usualRank(how, call, calls), spec) };
       });
     });

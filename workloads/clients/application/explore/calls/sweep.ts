@@ -42,9 +42,11 @@ export class Sweep implements Tester {
     if (this.#targets || !learned) return;
     const { targets, leftOut } = planFaults(this.group, learned, spec, this.#watch.access);
     this.#targets = new Map(targets.map((one) => [one.planned.name, one]));
-    this.#queue = targets
-      .flatMap((one) => Array(spec.only?.includes(one.planned.name) ? namedCount : 1).fill(one))
-      .sort((a, b) => a.rank - b.rank);
+    const named = targets.filter(({ planned }) => spec.only?.includes(planned.name));
+    const copies = named.flatMap((one) =>
+      Array<Target>(namedCount - 1).fill({ ...one, rank: ranks.other }),
+    );
+    this.#queue = [...targets, ...copies].sort((a, b) => a.rank - b.rank);
     const faults = targets.map(({ planned }) => planned);
     this.#runner.record(nemesisLine("sweep", { pair: pair.name, faults, leftOut }));
   }

@@ -15,7 +15,7 @@ const before = {
 const after = {
   wallet: { id: 1, balance: 90, tags: [2] },
   orders: [old, order("paid")],
-  log: [{ event: "pay" }],
+  log: [{ event: "pay", amount: -10 }],
   charges: ["‹pay.item›"],
   feed: [
     { of: "‹pay.item›", by: "‹key›" },
@@ -75,6 +75,14 @@ t.test("a new value is undecided, unless it is the effect twice", async (t) => {
   t.equal(judge("ok", { ...after, log: [...after.log, ...after.log] }), "wrong");
   t.equal(judge("ok", { ...after, ...wallet({ balance: 89 }) }), "undecided");
   t.equal(judge("ok", { ...after, ...wallet({ balance: 80 }) }), "wrong");
+});
+
+t.test("a fallback or a refund may be intended", async (t) => {
+  t.equal(judge("ok", { ...after, log: [{ event: null, amount: -10 }] }), "undecided");
+  t.equal(
+    judge("error", { ...before, log: [...after.log, { event: "pay", amount: 10 }] }),
+    "undecided",
+  );
 });
 
 t.test("`accept` and `absent` excuse no other damage", async (t) => {

@@ -5,7 +5,7 @@
 import { groupBy } from "../../../../../base/group-by.ts";
 import type { Learned, Observed, Order } from "../controls.ts";
 import { damageOf, isItem, type Judge, mayBeHarmless } from "../damage.ts";
-import type { PlannedPair } from "../lines.ts";
+import { type PlannedPair, resultRead } from "../lines.ts";
 import { type Difference, fieldOf, lacking, pathText, placesIn } from "../states.ts";
 import { bestEffortIn, type Sides, sidesOf } from "./best-effort.ts";
 
@@ -29,7 +29,8 @@ export function faultJudge(
     // An order that says that it failed may well lack its tickets.
     const certain = open.filter(
       (one) =>
-        isNeverIntended(one, trial, sides, states) || (states.length === 0 && !isNew(one, sides)),
+        isNeverIntended(one, trial, sides, states) ||
+        (states.length === 0 && !isNew(one, sides) && !isAccepted(one)),
     );
     if (certain.length > 0) return { wrong: [...new Set([...certain, ...open])] };
     const numbers = open.filter((one) => damageOf(one) === "wrong-number" && isNew(one, sides));
@@ -42,7 +43,7 @@ export function faultJudge(
   };
 }
 
-/** The words and error messages that no control has in their fields. */
+/** The words, error messages and refunds that no control has in their fields. A refund is an entry with the opposite amount. */
 function newStates(
   { state }: Observed,
   { before, after }: Sides,
@@ -53,26 +54,31 @@ function newStates(
     const isRead = [before, after].some((side) => side.has(fieldOf({ read, path: [] })));
     if (name.startsWith("[") || varying.has(field) || !isRead) return [];
     const expected = after.get(field) ?? [];
+    const reverses = (text: string) =>
+      expected.some((one) => values.includes(one) && numberIn(one) === -numberIn(text));
     return values
       .filter(
-        (text) => word.test(text) || (errorName.test(name) && /^"./.test(text) && text !== '""'),
+        (text) =>
+          word.test(text) ||
+          reverses(text) ||
+          (errorName.test(name) && /^"./.test(text) && text !== '""'),
       )
       .filter((text) => !expected.includes(text) && !before.get(field)?.includes(text))
       .map((text) => ({ read, path, expected, observed: [text] }));
   });
 }
 
-/** Whether the trial has a value here that is neither empty nor that of a control. */
+/** Whether the trial has a value here that no control has, such as a fallback. */
 function isNew(difference: Difference, { before, after }: Sides): boolean {
-  const { path, expected, observed } = difference;
-  if (path[0] !== ".body" || damageOf(difference) === "lost-effect") return false;
+  const { read, path, expected, observed } = difference;
+  const isEmptyResult = read === resultRead && /^(0|null|"")$/.test(observed.join());
+  if (path[0] !== ".body" || isEmptyResult || damageOf(difference) === "lost-effect") return false;
   const known = [before, after].flatMap((side) => side.get(fieldOf(difference)) ?? []);
   const added = lacking(observed, expected);
   // One id in a list has replaced another, as when a post has the wrong category.
   if (isItem(difference) && added.length === observed.length && expected.length > 0) return false;
   return (
-    isCounter(difference) ||
-    (added.length > 0 && added.every((text) => ![...known, "null", '""'].includes(text)))
+    isCounter(difference) || (added.length > 0 && added.every((text) => !known.includes(text)))
   );
 }
 
@@ -119,9 +125,7 @@ function isNeverIntended(
     const isRepeated = mostCount > 0 && observed.length - markedCount > mostCount;
     return reads[read]?.isStrict === true || (isItem(difference) && isRepeated);
   }
-  const [from = 0, to = 0, seen = 0] = [old, due, observed].map((one) =>
-    Number(one.join().replaceAll('"', "")),
-  );
+  const [from = 0, to = 0, seen = 0] = [old, due, observed].map((one) => numberIn(one.join()));
   return (
     damage === "wrong-number" &&
     !isCounter(difference) &&
@@ -129,6 +133,10 @@ function isNeverIntended(
     from !== to &&
     seen - to === to - from
   );
+}
+
+function numberIn(text: string): number {
+  return Number(text.replaceAll('"', ""));
 }
 
 function nameOf({ path }: Difference): string {
