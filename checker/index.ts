@@ -103,6 +103,7 @@ export {
   type StartWritesLine,
   standingOfStart,
 } from "./checkers/application/evidence/start-lines.ts";
+/** @internal */
 export type { ExplorationStats } from "./checkers/application/evidence/trials/coverage.ts";
 /** @internal */
 export { Exploration } from "./checkers/application/evidence/trials/exploration.ts";

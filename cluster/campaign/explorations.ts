@@ -82,7 +82,7 @@ function partsOf(choices: readonly Choice[], wanted: number): ExploreSpec["shard
   return Array.from({ length: count }, (_, at) => ({ index: at + 1, count }));
 }
 
-/** Such a search is vacuous whatever it does, and would fail the campaign every night. */
+/** Such a search can never be valid, so it would fail the campaign every night. */
 function isUncheckedSearch({ workload }: Cell, { commandChecks, effectRoutes }: Subject): boolean {
   const hasInvariants = Boolean(commandChecks?.invariants[0] ?? effectRoutes?.[0]);
   return workload.search !== undefined && !hasInvariants && onlyCounts(workload);

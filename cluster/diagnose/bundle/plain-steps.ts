@@ -46,7 +46,7 @@ function trialSteps({ checks }: RunFiles["result"]): string[] {
   const hit = found.calls?.find(({ note }) => note);
   if (found.pairs.some(isStartName))
     return [
-      `During that first start, kill ${found.field} as soon as the marked call below has taken effect.`,
+      `During that first start, with empty data, kill ${found.field} as soon as the marked call below has taken effect.`,
       `Start ${found.field} again, and send each operation once.`,
     ];
   const read = found.differences[0]?.read;

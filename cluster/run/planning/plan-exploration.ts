@@ -8,7 +8,7 @@ import type { Workload } from "../../../workloads/workload.ts";
 import { didYouMean } from "../../../workloads/yaml/diagnostic.ts";
 import { type Mapping, mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import type { ExploreSpec } from "../../interfaces/exploration.ts";
+import { type ExploreSpec, trialNeeds } from "../../interfaces/exploration.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import { withoutStarts } from "./plan-starts.ts";
@@ -89,4 +89,10 @@ export function checkExploration(
       throw refuse(
         `expected a write or a pair (${firstFew(names)}), got ${wanted}${didYouMean(wanted, names)}`,
       );
+  const isPossible = ({ kind }: PlannedPair) =>
+    kind === "sweep" ? trialNeeds(trials).length > 0 : !ends;
+  if (others && !pairsIn(subject, others.only).some(isPossible))
+    throw refuse(
+      "no trial is left. `--edge` excludes races, and `--serial` and `--no-calls` exclude faults",
+    );
 }

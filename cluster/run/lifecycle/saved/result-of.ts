@@ -1,5 +1,8 @@
 import { leftOutClaim } from "../../../../reports/claims/claim.ts";
-import { trialFindings } from "../../../../reports/explanation/by-checker/trial-view.ts";
+import {
+  explorationIn,
+  trialFindings,
+} from "../../../../reports/explanation/by-checker/trial-view.ts";
 import { validSentence } from "../../../../reports/explanation/run-sentence.ts";
 import type { RunResult } from "../../../../reports/result.ts";
 import { maskResult } from "../../../interfaces/secrets/mask-data.ts";
@@ -45,7 +48,13 @@ export async function resultOf(
   const variant = subject.source?.variant;
   const { vacuousCodes: _, ...judged } = maskResult(of.judged);
   const broken = [...new Set(trialFindings(judged.checks).flatMap(({ pairs }) => pairs))];
-  const repeated = plan.repeatsAllFindings ? broken : broken.slice(0, 1);
+  const { pairs = [], faults = [] } = explorationIn(judged.checks) ?? {};
+  const undecided = [...pairs, ...faults].flatMap(({ name, status }) =>
+    status === "undecided" ? name : [],
+  );
+  // The command cannot name a campaign's part or its order, so it might never reach the undecided trial.
+  const ofCampaign = broken[0] ? broken : undecided.slice(0, 1);
+  const repeated = plan.repeatsAllFindings ? ofCampaign : broken.slice(0, 1);
   return {
     whitewater: 1,
     run: plan.run,

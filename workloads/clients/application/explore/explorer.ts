@@ -49,10 +49,12 @@ export class Explorer {
 
   *run(): Routine {
     const runner = this.#runner;
-    const { explorable, isOver } = runner.options;
+    const { explorable, isOver, clock } = runner.options;
     const { ignore, accept } = explorable;
     const pairs = this.#testers.map(({ group }) => group.pair);
-    runner.record(nemesisLine("exploration", { pairs, ignore, accept }));
+    runner.record(
+      nemesisLine("exploration", { pairs, ignore, accept, atMs: Math.round(clock.wallMs()) }),
+    );
     const next = () => (runner.hasTime() ? this.#next() : undefined);
     for (let tester = this.#next(); tester; tester = next()) {
       yield* this.#step(tester);
@@ -92,7 +94,7 @@ export class Explorer {
     const left = this.#open().reduce((sum, one) => sum + one.trialsLeft(), 0);
     options.onProgress(`${pair.name}: ${done} trials done, ${left} more planned`);
     // The first batch of a pair finds most races, so its time counts less.
-    const weight = isSweep(tester) ? 1 : tester.rank() === 0 ? -1 / 3 : -2;
+    const weight = isSweep(tester) ? 1 : tester.rank() <= 0 ? -1 / 3 : -2;
     const startNs = options.clock.now();
     yield* tester.step();
     yield* tester.pursue();

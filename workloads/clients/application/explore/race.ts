@@ -28,6 +28,7 @@ export class Race implements Tester {
   #round = 0;
   #repeats = 0;
   #hasHeld = false;
+  #hasRecurred = false;
 
   constructor(pair: PlannedPair, shared: Shared) {
     this.group = { pair, open: [] };
@@ -35,6 +36,8 @@ export class Race implements Tester {
   }
 
   rank(): number {
+    // A difference that an outage has erased comes first.
+    if (this.#round === 0 && this.#hasRecurred) return -1;
     return this.#round < rounds ? this.#round : Infinity;
   }
 
@@ -103,6 +106,7 @@ export class Race implements Tester {
     if (this.#round < rounds)
       runner.options.onProgress(`${pair.name}: a difference recurs, and is a finding if it lasts`);
     this.#round = rounds;
+    this.#hasRecurred = true;
     const holds = runner.hasTime() ? yield* this.#holds() : [];
     if (holds[0]) yield* this.#batch(serialOrders(pair), holds);
   }

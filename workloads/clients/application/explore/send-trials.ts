@@ -92,7 +92,6 @@ export class TrialSender {
     const line = {
       id: objects.id,
       pair: pair.name,
-      atMs: Math.round(this.#options.clock.wallMs()),
       isControl,
       setup,
       calls: sent.map(({ call }) => call),

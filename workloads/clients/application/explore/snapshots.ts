@@ -76,7 +76,11 @@ export class Snapshots {
         for (const [name, one] of own) {
           const place = `${replica} ${name}`;
           const got = common[place] ?? (yield* read(name, one, sent, [replica, thread]));
-          seen[name] = one.isRequired ? { ...got, isRequired: true } : got;
+          seen[name] = {
+            ...got,
+            ...(one.isRequired && { isRequired: true }),
+            ...(one.isOwn && { isOwn: true }),
+          };
           if (one.isCommon && !hasFailed(got)) common[place] = got;
         }
       }),

@@ -7,6 +7,7 @@ export type TrialRead = {
   readonly invocation: Invocation;
   readonly isPaged: boolean;
   isRequired?: boolean;
+  isOwn?: boolean;
   /** All trials send the same request, as the same user. */
   readonly isCommon: boolean;
   /** The calls whose lookup it is. */
@@ -22,6 +23,7 @@ export function readsOf(trial: TrialObjects, application: Application): Map<stri
   );
   // Each further call of an operation may have created or renamed an object, so it gets the same reads.
   const further = calls.filter(({ label, invocation }) => label !== invocation.f);
+  const ownName = explorable.hasFreshUsers ? /\$\{[^}]*\b(value|user)\b/ : /\$\{[^}]*\bvalue\b/;
   const reads = new Map<string, TrialRead>();
   for (const sources of [calls, ...further.map((call) => [call, ...calls])]) {
     const callOf = (f: string) => sources.find(({ invocation }) => invocation.f === f);
@@ -39,6 +41,7 @@ export function readsOf(trial: TrialObjects, application: Application): Map<stri
       const isCommon = f === "" && needs.length === 0 && !explorable.hasFreshUsers;
       const entry: TrialRead = reads.get(name) ?? { invocation, isPaged, isCommon, lookupOf: [] };
       entry.isRequired ||= read.isRequired ?? request === "lookup";
+      entry.isOwn = needs.length > 0 || ownName.test(read.source);
       reads.set(name, entry);
       if (own && !entry.lookupOf.includes(own)) entry.lookupOf.push(own);
     }

@@ -243,10 +243,10 @@ export class TrialRunner {
     }
   }
 
-  /** A read that has worked, and now gets a server error for all controls, as when a trial has broken a shared list. */
+  /** A shared read that has worked, and now gets a server error for all controls. The read of a deleted object may always get one. */
   #lostRead({ pair }: Group, taken: ReadonlyMap<SentTrial, Snapshot>): string | undefined {
     const reads = [...taken].flatMap(([{ action }, one]) =>
-      action.isControl ? Object.entries(one) : [],
+      action.isControl ? Object.entries(one).filter(([, { isOwn }]) => !isOwn) : [],
     );
     for (const [read, seen] of reads)
       if (!hasFailed(seen)) this.#worked.add(`${pair.name} ${read}`);

@@ -49,8 +49,8 @@ export function learn(controls: readonly Observed[]): Learned {
 function lostInControls(orders: Learned["orders"]): string | undefined {
   for (const controls of orders.values()) {
     // A list of all objects may have only the latest ones.
-    const ownReads = [...controls[0].state.keys()].filter((read) =>
-      /\{(?!page|offset|user)/.test(read),
+    const ownReads = Object.entries(controls[0].reads).flatMap(([read, { isOwn }]) =>
+      isOwn ? read : [],
     );
     for (const read of ownReads) {
       const texts = controls.flatMap(({ state }) => state.get(read) ?? []).map(valuesIn);

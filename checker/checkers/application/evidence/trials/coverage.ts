@@ -23,7 +23,7 @@ export type ExplorationStats = Partial<FaultCoverage> & {
   readonly controls: number;
   readonly operations: Readonly<Record<string, "observed" | "unobserved" | "untested">>;
   readonly pairs: readonly PairResult[];
-  /** Whether the budget ended before the first trial of some pair. */
+  /** Whether the budget ended before the first trial of some pair or fault. */
   readonly isShortened: boolean;
   /** The first thing that is undecided, also next to a finding. */
   readonly doubt?: string;
@@ -47,6 +47,8 @@ export function coverageOf(run: Run): ExplorationStats {
   const trials = [...exploration.trials.values()];
   const controls = trials.filter(({ isControl }) => isControl).length;
   const listed = (texts: readonly string[]) => [...new Set(texts)].sort();
+  const faults = [...exploration.sweeps.values()].flatMap((one) => one.faults);
+  const armed = new Set(trials.map(({ fault }) => fault));
   const races = comparisons.filter(({ pair }) => pair.kind !== "sweep");
   const learned = comparisons.map((one) => one.learned);
   const varying = listed(learned.flatMap((one) => [...one.varying.keys()]));
@@ -54,9 +56,12 @@ export function coverageOf(run: Run): ExplorationStats {
   return {
     trials: trials.length - controls,
     controls,
-    isShortened: races.some(
-      ({ pair, tests }) => tests.length === 0 && !run.end?.skipped[pair.name],
-    ),
+    isShortened:
+      faults.some(({ name }) => !armed.has(name)) ||
+      comparisons.some(
+        ({ pair, tests }) =>
+          tests.length === 0 && !exploration.sweeps.has(pair.name) && !run.end?.skipped[pair.name],
+      ),
     operations: Object.fromEntries(
       comparisons.flatMap(({ pair }) => pair.operations).map((f) => [f, standingOf(f)]),
     ),

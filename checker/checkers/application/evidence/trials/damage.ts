@@ -78,7 +78,7 @@ export function mayBeHarmless(difference: Difference): boolean {
   const name = difference.path.at(-1) ?? "";
   const isMeasure =
     /[a-z](Ms|_ms)$/.test(name) ||
-    /^\.id$|duration|elapsed|latency|took|attempt|retries/i.test(name);
+    /^\.id$|(partition|shard|worker)_?id|duration|elapsed|latency|took|attempt|retries/i.test(name);
   return isMeasure && damageOf(difference) === "wrong-number";
 }
 

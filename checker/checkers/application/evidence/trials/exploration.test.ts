@@ -37,11 +37,11 @@ function compare(...bodies: object[]) {
     pair: "a",
     calls: [{ slot: 0, outcome: "ok" }],
     ids: {},
-    atMs: Date.UTC(2027, 0, 1, 9),
   };
+  push("exploration", { pairs: [pair], ignore: [], atMs: Date.UTC(2027, 0, 1, 9) });
   for (const [id, body] of bodies.entries()) {
     push("trial", { ...line, id, isControl: id < bodies.length - 1 });
-    push("snapshot", { trial: id, isSettled: true, reads: { "GET /{a}": { body } } });
+    push("snapshot", { trial: id, isSettled: true, reads: { "GET /{a}": { body, isOwn: true } } });
   }
   return exploration.compare(pair);
 }
@@ -60,6 +60,7 @@ t.test("neither a time nor a varying field accepts just any value", async (t) =>
     ["url", 0, "/files/1", "/files/2", "/files/3"],
     ["url", 1, "/files/1", "/files/2", "/files/undefined"],
     ["invoiceId", 1, 7, 8, 0],
+    ["slotId", 0, 2, 0, 0],
   ] as const)
     t.equal(
       compare(...values.map((value) => ({ [field]: value }))).deviations.length,

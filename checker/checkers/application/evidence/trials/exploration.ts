@@ -146,11 +146,7 @@ export class Exploration {
       .filter((one) => one.isSettled || (!this.#needsSettled && this.#provisional.has(one.id)))
       .map((trial) => ({
         ...trial,
-        state: stateOf(
-          trial,
-          this.plan.ignore,
-          (name) => this.#highest.get(kindOf(name)) ?? Infinity,
-        ),
+        state: stateOf(trial, this.plan, (name) => this.#highest.get(kindOf(name)) ?? Infinity),
       }));
   }
 }

@@ -5,6 +5,8 @@ export type ExplorationLine = {
   readonly pairs: readonly PlannedPair[];
   /** The fields that the system file excludes, each as a name or as the end of a dotted path. */
   readonly ignore: readonly string[];
+  /** The start, on the wall clock. */
+  readonly atMs?: number;
   /** What an application may record after a fault: `FIELD` for any value, or `FIELD=WORD`. */
   readonly accept?: readonly string[];
 };
@@ -37,8 +39,6 @@ export type TrialCall = {
 export type TrialLine = {
   readonly id: number;
   readonly pair: string;
-  /** When it ended, on the wall clock. */
-  readonly atMs?: number;
   /** A control sends some of the calls, one after the other. */
   readonly isControl: boolean;
   /** The calls that prepared its objects. */
@@ -109,6 +109,8 @@ export type Observation = {
   readonly isAbsent?: true;
   /** It is an invariant or the effects at a stand-in, so no `absent` applies to it. */
   readonly isStrict?: true;
+  /** The request names an object or the fresh user of the trial. */
+  readonly isOwn?: true;
   /** A fault does not excuse a missing entry in it. */
   readonly isRequired?: true;
   /** For the effects at a stand-in: the operations that declare one. */

@@ -1,7 +1,7 @@
 // A state is a snapshot in a form that does not depend on the time, on generated ids or on the order of lists.
 import { groupBy } from "../../../../base/group-by.ts";
 import { isObject } from "../../../../base/json.ts";
-import { type Observation, placeholdersIn, type Trial } from "./lines.ts";
+import { type ExplorationLine, type Observation, placeholdersIn, type Trial } from "./lines.ts";
 
 /** One place in a response. List items with the same placeholders share a place, which then has several `values`. */
 export type Place = {
@@ -36,10 +36,10 @@ export function idText(name: string): string {
   return `(the id ${name})`;
 }
 
-/** `ignore` is that of the `ExplorationLine`. `highestOf` gives the highest number that any trial got for an id. */
+/** `highestOf` gives the highest number that any trial got for an id. */
 export function stateOf(
-  { reads, ids, atMs }: Trial,
-  ignore: readonly string[],
+  { reads, ids }: Trial,
+  { ignore, atMs }: ExplorationLine,
   highestOf: (name: string) => number,
 ): State {
   const longIds = Object.entries(ids).filter(([, id]) => id.length >= longIdCharsMin);
@@ -99,7 +99,7 @@ export function stateOf(
   return new Map(usable.map(([read, seen]) => [read, rootOf(seen)]));
 }
 
-/** Times near the trial are equal. Others keep their distance, so that a subscription which is extended twice still differs. */
+/** Times near the run are equal. Others keep their distance, so that a subscription which is extended twice still differs. */
 function timeText(time: string, field: string, atMs: number | undefined): string {
   const isNumber = /^[\d.]+$/.test(time);
   const ms = isNumber

@@ -4,13 +4,15 @@ import { type Difference, isSameShape, lacking } from "./states.ts";
 /** Whether the field is there, whether it is empty, and how many values it has. */
 export const shape = "(shape)";
 const anyValue = "(any value)";
+const zero = "(zero)";
 
 /** What differs between two controls: the shape, any value, or the values of some forms. */
 export function aspectsOf({ expected, observed }: Difference): string[] {
   if (!isSameShape(expected, observed)) return [shape];
   const forms = formsOf(lacking(expected, observed));
+  const zeros = [...expected, ...observed].includes("0") ? [zero] : [];
   const keepsForms = forms.join() === formsOf(lacking(observed, expected)).join();
-  return expected.length > 1 && keepsForms ? forms : [anyValue];
+  return expected.length > 1 && keepsForms ? [...forms, ...zeros] : [anyValue, ...zeros];
 }
 
 /** Whether the aspects that vary in its field explain a difference. */
@@ -21,7 +23,7 @@ export function isVariation(
   if (varies(shape)) return true;
   if (!isSameShape(expected, observed)) return false;
   if (/(\.id|_id|Id)$/.test(path.at(-1) ?? "") && lacking(observed, expected).includes("0"))
-    return false;
+    return varies(zero);
   return (
     varies(anyValue) ||
     formsOf([...lacking(expected, observed), ...lacking(observed, expected)]).every(varies)

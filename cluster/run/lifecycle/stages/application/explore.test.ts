@@ -204,3 +204,17 @@ t.test("a list that fills up needs a later control of the same order", async (t)
     result: { verdict: "valid" },
   });
 });
+
+t.test("a server error that every deleted object gets is no outage", async (t) => {
+  const { result } = run("remove+remove", {}, ({ openClient }) => ({
+    openClient: (...place) => ({
+      close: () => undefined,
+      invoke: (call, done) =>
+        openClient(...place).invoke(call, (end) =>
+          done(JSON.parse(JSON.stringify(end).replace(":404,", ":500,"))),
+        ),
+    }),
+  }));
+
+  t.equal(result.verdict, "valid");
+});

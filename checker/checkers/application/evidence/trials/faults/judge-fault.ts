@@ -145,6 +145,8 @@ function nameOf({ path }: Difference): string {
 
 function ruleFor(difference: Difference): string {
   const [name, text] = [nameOf(difference), difference.observed.join()];
+  if (difference.expected.some((one) => numberIn(one) === -numberIn(text)))
+    return `${name}=reversed`;
   return word.test(text) && !errorName.test(name) ? `${name}=${JSON.parse(text)}` : name;
 }
 

@@ -1,4 +1,5 @@
 import { messageOf, type StartLine, type StartWrite } from "porcupine-ts";
+import type { CheckerResult } from "../../../../../../reports/result.ts";
 import { truncated } from "../../../../../../reports/wording/describe.ts";
 import { ClusterError, InputError } from "../../../../../interfaces/errors.ts";
 import type { CallLog } from "../../../../../interfaces/named-calls.ts";
@@ -37,7 +38,13 @@ export async function bootAndTry(
     await untilHealthy({ cluster, subject, env, signal });
     await watch.end(write ? lateWriteMs : 0);
     if (watch.killed) await untilHealthy({ cluster, subject, env, signal });
-    problem = watch.error ? messageOf(watch.error) : await whyTryFails(request, { cluster, env });
+    watch.hasRecovered = true;
+    const failed = watch.error ? undefined : await failedCheck(request, { cluster, env });
+    problem = watch.error
+      ? messageOf(watch.error)
+      : failed && `${failed.checker}: ${failed.summary}`;
+    // A check that cannot tell accuses nobody.
+    isOfHost = failed?.verdict !== "invalid";
   } catch (error) {
     if (!(error instanceof ClusterError || error instanceof InputError)) throw error;
     problem = error.message;
@@ -58,16 +65,15 @@ export async function bootAndTry(
   return { line, log: watch.log };
 }
 
-async function whyTryFails(request: RunRequest, boot: Boot): Promise<string | undefined> {
+async function failedCheck(request: RunRequest, boot: Boot): Promise<CheckerResult | undefined> {
   const { subject, model, workload, drainSignal } = request;
   const output = { say: () => undefined, progress: () => undefined };
-  let problem: string | undefined;
+  let failed: CheckerResult[] = [];
   await whileAllLive(boot.cluster, drainSignal, async (signal) => {
     const { timeoutMs } = workload;
     const checks = createTrialChecks({ ...boot, subject, model, timeoutMs, output, signal });
     await subject.runPreflight?.(boot.env, boot.cluster.control.nodes, signal, checks.afterCall);
-    const failed = (await checks.finish()).find(({ verdict }) => verdict !== "valid");
-    problem = failed && `${failed.checker}: ${failed.summary}`;
+    failed = (await checks.finish()).filter(({ verdict }) => verdict !== "valid");
   });
-  return problem;
+  return failed.find(({ verdict }) => verdict === "invalid") ?? failed[0];
 }

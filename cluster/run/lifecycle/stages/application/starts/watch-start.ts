@@ -15,6 +15,8 @@ export class StartWatch {
   killed: NodeName | undefined;
   /** Why the calls could not be read, or the caller could not be restarted. */
   error: unknown;
+  /** All services have been healthy since the kill. */
+  hasRecovered = false;
   hostProblem: string | undefined;
   #early: EarlyControl | undefined;
   readonly #aim: Aim | undefined;
@@ -39,7 +41,8 @@ export class StartWatch {
   claimsExit(exit: ProcessExit): boolean {
     const { blame, node, reason } = classifyExit(exit);
     if (blame === "host") this.hostProblem ??= `${node}: ${reason}`;
-    if (blame !== "system" || [undefined, node].includes(this.killed)) return false;
+    if (blame !== "system" || this.hasRecovered || [undefined, node].includes(this.killed))
+      return false;
     this.#early?.start(node, (error) => (this.error ??= error ?? undefined));
     return true;
   }
