@@ -94,7 +94,7 @@ export class Explorer {
     const left = this.#open().reduce((sum, one) => sum + one.trialsLeft(), 0);
     options.onProgress(`${pair.name}: ${done} trials done, ${left} more planned`);
     // The first batch of a pair finds most races, so its time counts less.
-    const weight = isSweep(tester) ? 1 : tester.rank() <= 0 ? -1 / 3 : -2;
+    const weight = isSweep(tester) ? 1 : tester.rank() < 1 ? -1 / 3 : -2;
     const startNs = options.clock.now();
     yield* tester.step();
     yield* tester.pursue();

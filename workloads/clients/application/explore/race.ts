@@ -27,7 +27,6 @@ export class Race implements Tester {
   readonly #shared: Shared;
   #round = 0;
   #repeats = 0;
-  #hasHeld = false;
   #hasRecurred = false;
 
   constructor(pair: PlannedPair, shared: Shared) {
@@ -38,7 +37,10 @@ export class Race implements Tester {
   rank(): number {
     // A difference that an outage has erased comes first.
     if (this.#round === 0 && this.#hasRecurred) return -1;
-    return this.#round < rounds ? this.#round : Infinity;
+    // Two changes of one object conflict more often than two creations, which return results.
+    const { withResult } = this.#shared.runner.options.explorable;
+    const creations = this.group.pair.operations.filter((f) => withResult.has(f)).length;
+    return this.#round < rounds ? this.#round + creations / 3 : Infinity;
   }
 
   trialsLeft(): number {
@@ -50,9 +52,9 @@ export class Race implements Tester {
     if (!(yield* this.#shared.runner.prepare(this.group, orders))) return;
     const holds = this.#round === 1 ? yield* this.#holds() : [];
     const alone = this.#round === 0 ? this.#ordersAlone() : [];
-    yield* this.#batch([...alone, ...orders], holds[0] ? holds : this.#races());
+    if (holds[0] || !this.#hasRecurred || this.#round === 0)
+      yield* this.#batch([...alone, ...orders], holds[0] ? holds : this.#races());
     if (!this.#shared.runner.isDamaged) this.#round += 1;
-    else this.#hasHeld = false;
   }
 
   *pursue(): Routine {
@@ -63,7 +65,7 @@ export class Race implements Tester {
       const { deviations, lacking, recurring, learned } = comparison;
       for (const [f, effect] of runner.seen.effectsIn(comparison))
         hasEffect.set(f, hasEffect.get(f) || effect.length > 0);
-      if (recurring.length > 0) return yield* this.#conclude();
+      if (recurring.length > 0) return this.#conclude();
       if (deviations.length + lacking.length === 0 || this.#repeats === repeatsMax) return;
       // A difference gets one chance to recur even after the budget, because it would otherwise leave the run undecided.
       if (this.#repeats > 0 && !runner.hasTime()) return;
@@ -94,28 +96,23 @@ export class Race implements Tester {
     if (runner.seen.outages.recurring().some(({ trial }) => trial.pair === pair.name))
       this.#round = rounds;
     else if (this.#round > 0 && runner.seen.compare(pair).tests.length === 0) {
-      [this.#round, this.#repeats, this.#hasHeld] = [0, 0, false];
+      [this.#round, this.#repeats] = [0, 0];
       hasEffect.clear();
     }
   }
 
-  /** A hold shows which interleaving does the damage. */
-  *#conclude(): Routine {
-    const { runner } = this.#shared;
-    const { pair } = this.group;
-    if (this.#round < rounds)
-      runner.options.onProgress(`${pair.name}: a difference recurs, and is a finding if it lasts`);
-    this.#round = rounds;
+  /** Only the holds are left, which show the interleaving that does the damage. */
+  #conclude(): void {
+    const { onProgress } = this.#shared.runner.options;
+    if (!this.#hasRecurred)
+      onProgress(`${this.group.pair.name}: a difference recurs, and is a finding if it lasts`);
     this.#hasRecurred = true;
-    const holds = runner.hasTime() ? yield* this.#holds() : [];
-    if (holds[0]) yield* this.#batch(serialOrders(pair), holds);
+    if (this.#round > 1) this.#round = rounds;
   }
 
   *#holds(): Routine<Action[]> {
     const { watch, runner } = this.#shared;
-    if (watch === undefined || this.#hasHeld) return [];
-    this.#hasHeld = true;
-    return yield* holdsOf(this.group, watch, runner.options.clock);
+    return watch ? yield* holdsOf(this.group, watch, runner.options.clock) : [];
   }
 
   *#batch(orders: readonly string[], tests: readonly Action[]): Routine {
