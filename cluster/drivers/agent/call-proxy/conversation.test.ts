@@ -228,3 +228,21 @@ t.test("one check of a port does not make TLS required", async (t) => {
     attempt.settle("hung-up");
   }
 });
+
+t.test("a Flush waits a moment for its Sync, so that the call can still be hit", async (t) => {
+  const request = execute("DELETE FROM jobs") + pg("H");
+  const [name = ""] = namesOf(loggedIn().turns(request + pg("S"), done("DELETE 1", "I")));
+  const flushed = () =>
+    new Replay({ name, fault: "reset-before" }).turns(
+      pg("", "\0\x03\0\0user\0app\0\0"),
+      pg("Z", "I"),
+      request,
+    );
+  const [synced, waiting] = [flushed().turns(pg("S")), flushed()];
+
+  t.equal(synced.cut, "reset");
+  t.notMatch(synced.passed.requests, "DELETE");
+  t.equal(waiting.conversation.patienceMs, 20);
+  waiting.conversation.losePatience();
+  t.ok(waiting.passed.requests.endsWith(request));
+});

@@ -73,6 +73,7 @@ export class Conversation implements Wire {
   /** How long incomplete bytes may wait for their rest. The sender may itself be waiting for a reply to them. */
   get patienceMs(): number | undefined {
     if (this.#opening !== undefined) return 100;
+    if (this.#waitingPipes().some((pipe) => pipe.mayAwaitReply)) return 20;
     return this.#waitingPipes().length > 0 ? 2000 : undefined;
   }
 

@@ -27,6 +27,8 @@ export class Pipe {
   withheldBytes = 0;
   hasEnded = false;
   isHeld = false;
+  /** The sender may be waiting for a reply to the withheld bytes. */
+  mayAwaitReply = false;
 
   constructor(sink: Sink, onError: (error: unknown) => void) {
     this.#sink = sink;
@@ -103,6 +105,7 @@ export class Pipe {
   release(): void {
     this.pass();
     this.#mode = "pass";
+    this.mayAwaitReply = false;
   }
 
   /** Drops the bytes that are read from now until `release`. */

@@ -13,6 +13,7 @@ export function relay(caller: Socket, callee: Socket, context: Context): void {
     cut,
     resume: regulate,
   });
+  let runningMs: number | undefined;
   let patience: NodeJS.Timeout | undefined;
 
   function cut(how: "reset" | "close"): void {
@@ -29,13 +30,14 @@ export function relay(caller: Socket, callee: Socket, context: Context): void {
       else from.resume();
     }
     const { patienceMs } = conversation;
-    if (patienceMs === undefined) {
-      clearTimeout(patience);
-      patience = undefined;
-    } else patience ??= setTimeout(losePatience, patienceMs).unref();
+    if (patienceMs === runningMs) return;
+    runningMs = patienceMs;
+    clearTimeout(patience);
+    if (patienceMs !== undefined) patience = setTimeout(losePatience, patienceMs).unref();
   }
 
   function losePatience(): void {
+    runningMs = undefined;
     conversation.losePatience();
     regulate();
   }

@@ -57,7 +57,7 @@ export class FakeProxy implements CallProxy {
       ...named,
       marks: [],
       responseMarks: [],
-      isEmpty: isEmpty || hit === "reset-before",
+      isEmpty,
       ...(hit && { hit }),
     });
     if (hit === undefined || hit.endsWith("after")) effect?.();

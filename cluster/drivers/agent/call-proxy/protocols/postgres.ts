@@ -107,6 +107,8 @@ class PostgresReader {
         return yield* this.#send(this.#session.callOf(statements, marks, exactStatementsMax), type);
       if ("PBEC".includes(type)) this.#noteExtended(type, body, statements, marks);
       else if ("cf".includes(type) && this.#wasExtended) endsCopy = true;
+      // Some versions of node-postgres send a Flush just before each Sync.
+      else if (type === "H" && statements.length > 0) requests.mayAwaitReply = true;
       else if (type !== "D") {
         // The client may wait for a reply now. What it has executed can no longer be kept from the server.
         requests.release();

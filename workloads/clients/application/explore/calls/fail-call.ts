@@ -61,7 +61,7 @@ export function failCall(
     const isOwn =
       found &&
       (!call.isMarked || markedIn(found, marks) === "request") &&
-      (call.isEmpty || !found.isEmpty || !how.endsWith("after"));
+      (call.isEmpty || !found.isEmpty);
     return { sent, ...(isOwn && { trace: traceOf(own, found, how) }) };
   };
 }
