@@ -43,7 +43,7 @@ t.test("a campaign explores, and a baseline accepts one pair at a time", async (
   const campaign = ["campaign", "night.yaml", ...local, "--shard", "1/2", "--out", "out/night"];
   const { stdout, stderr } = await command(1, ...campaign, "--budget", "15m");
   t.match(stdout, "2 new findings");
-  t.match(read(run, "workload.yaml"), "duration: 900s");
+  t.match(read(run, "workload.yaml"), /duration: (8\d\d|900)s/, "it gets the rest of the budget");
   t.notMatch(stdout + stderr, /shrink/);
   t.match(stdout, "explore system.yaml --driver process --only retitle+tag,like+like --seed 1\n");
 
