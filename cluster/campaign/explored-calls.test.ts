@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import t from "tap";
+import { vacuousRuns } from "../../reports/campaign/campaign.ts";
 import { cleanRuns, summaryOf } from "../../reports/campaign/campaign-summary.ts";
 import { digestOf } from "../../reports/campaign/files/digest.ts";
 import { syntheticCampaign } from "../../reports/testing/synthetic-campaign.ts";
@@ -29,7 +30,7 @@ t.test("a campaign continues after the last exploration that has a record", asyn
   const earlier = nights.map((night, at) => summaryOf(night as never, `../${at}/`));
   t.same((await continuing(cellOf(), folder, earlier)).workload.trials, {
     tested: [..."bda"],
-    known: [..."cebda"],
+    known: [..."ebda"],
   });
 });
 
@@ -50,4 +51,29 @@ t.test("a new number of parts keeps the records of the same image", async (t) =>
   const folder = t.testdir({ "campaign.json": JSON.stringify({ ...sample, runs }) });
   const earlier = [summaryOf({ ...sample, runs } as never, "./")];
   t.same((await continuing(cellOf(), folder, earlier)).workload.trials?.tested, ["a", "b"]);
+});
+
+t.test("a shortened exploration is evidence if all that was broken has held", async (t) => {
+  const cell = { ...Object(cellOf({ known: ["f@a:b:OLD"] })), brokenBefore: ["f@a:b:BAD"] };
+  for (const [statuses, count] of [
+    [{ "f@a:b:BAD": "held", "f@a:b:OLD": "untested" }, 1],
+    [{ "f@a:b:BAD": "untested", "f@a:b:OLD": "held" }, 0],
+    [{ "f@a:b:NEW": "held", "f@a:b:OLD": "untested" }, 1],
+    [{ "f@a:b:NEW": "untested", "f@a:b:OLD": "held" }, 0],
+    [{ "g@a:b:NEW": "held" }, 0],
+  ] as const) {
+    const faults = Object.entries(statuses).map(([name, status]) => ({ name, status }));
+    const explored = exploredAfter(cell, { checks: checksOf({ faults }) as never });
+    const night = nightOf({ explored, digest: { ...sample.runs[0]?.digest, isShortened: true } });
+    t.same(summaryOf(night as never, "").cells.map(cleanRuns), [count]);
+    t.same(explored.broken, ["f@a:b:BAD"]);
+  }
+});
+
+t.test("the parts of an exploration are vacuous only together", async (t) => {
+  const runs = ["vacuous", "valid"].flatMap(
+    (verdict, at) => nightOf({ verdict, schedule: `part-${at}`, explored: {} }).runs,
+  );
+  t.same(vacuousRuns({ runs } as never).cells, []);
+  t.equal(vacuousRuns({ runs: runs.slice(0, 1) } as never).cells.length, 1);
 });

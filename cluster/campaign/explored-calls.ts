@@ -5,7 +5,7 @@ import type { CampaignRun, CellName } from "../../reports/campaign/campaign.ts";
 import type { CampaignSummary } from "../../reports/campaign/campaign-summary.ts";
 import { cellName } from "../../reports/campaign/cells.ts";
 import { readCampaign } from "../../reports/campaign/files/read-campaign.ts";
-import { trialStats } from "../../reports/explanation/by-checker/trial-view.ts";
+import { explorationIn, trialStats } from "../../reports/explanation/by-checker/trial-view.ts";
 import type { RunResult } from "../../reports/result.ts";
 import { fieldsOf, isText } from "../../reports/schema/shapes.ts";
 import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
@@ -14,19 +14,40 @@ import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.t
 const namesMax = 5000;
 
 export function exploredAfter(
-  { workload }: Cell,
+  { workload, brokenBefore = [] }: Cell,
   { checks }: Pick<RunResult, "checks">,
 ): NonNullable<CampaignRun["explored"]> {
   const { tested = [], known = [] } = workload.trials ?? {};
   const held = new Set(tested);
   const open = new Set(known.filter((name) => !held.has(name)));
-  for (const { name, status } of trialStats(checks).flatMap(({ faults = [] }) => faults)) {
+  const faults = trialStats(checks).flatMap((one) => one.faults ?? []);
+  for (const { name, status } of faults) {
     if (status === "untested" && held.has(name)) continue;
     held.delete(name);
     open.delete(name);
     (status === "held" ? held : open).add(name);
   }
-  return { held: [...held].slice(-namesMax), open: [...open].slice(-namesMax) };
+  const all = [...faults, ...(explorationIn(checks)?.pairs ?? [])];
+  const found = all.flatMap(({ name, status }) => (status === "broken" ? name : []));
+  const holds = (name: string) => hasHeld(name, all, known);
+  return {
+    held: [...held].slice(-namesMax),
+    open: [...open].slice(-namesMax),
+    broken: [...new Set([...brokenBefore, ...found])].slice(-namesMax),
+    ...(brokenBefore.length > 0 && brokenBefore.every(holds) && { hasRetested: true }),
+  };
+}
+
+/** A fix often changes the name of its call. The new calls of the same operation and edge then take its place. */
+function hasHeld(
+  name: string,
+  all: readonly { readonly name: string; readonly status: string }[],
+  known: readonly string[],
+): boolean {
+  const same = all.find((one) => one.name === name);
+  if (same) return same.status === "held";
+  const near = all.filter((one) => one.name.startsWith(`${name.split(":", 2).join(":")}:`));
+  return near.length > 0 && near.every((one) => one.status === "held" || known.includes(one.name));
 }
 
 /** Continues where the latest campaign left this exploration. A new image or a new part starts from the records of the others. */
@@ -52,11 +73,14 @@ export async function continuing(
     const nearest = runs.filter((run) => likeness(cellName(run)) === best);
     const names = (key: string) =>
       nearest.flatMap((run) => fieldsOf(run.explored)[key]).filter(isText);
-    const open = new Set(names("open"));
-    const tested = [...new Set(names("held"))].filter((name) => !open.has(name));
-    if (open.size + tested.length === 0) continue;
+    const brokenBefore = [...new Set(names("broken"))];
+    // What once did damage counts as new, so that every campaign tries it first.
+    const isSound = (name: string) => !brokenBefore.includes(name);
+    const open = new Set(names("open").filter(isSound));
+    const tested = [...new Set(names("held"))].filter((name) => isSound(name) && !open.has(name));
+    if (open.size + tested.length + brokenBefore.length === 0) continue;
     const trials = { ...workload.trials, tested, known: [...open, ...tested] };
-    return { ...cell, workload: { ...workload, trials } };
+    return { ...cell, brokenBefore, workload: { ...workload, trials } };
   }
   return cell;
 }

@@ -80,7 +80,8 @@ export function summaryOf(result: CampaignResult, base: string): CampaignSummary
     counts: countOutcomes(runs),
     cells: cellsOf(runs).map(({ name, counts, runs: own }) => {
       const shortened = own.filter(
-        (run) => outcomeOf(run) === "valid" && run.digest?.isShortened,
+        (run) =>
+          outcomeOf(run) === "valid" && run.digest?.isShortened && !run.explored?.hasRetested,
       ).length;
       return { name, counts, medians: mediansOf(own), ...(shortened > 0 && { shortened }) };
     }),

@@ -98,7 +98,14 @@ export type CampaignRun = {
   /** That attempt was `unknown`, because the system missed a time limit during a stall. */
   readonly missedLimitBefore?: true;
   /** For an exploration: the faults that have held in this campaign or an earlier one, oldest first, and the other known faults. */
-  readonly explored?: { readonly held: readonly string[]; readonly open: readonly string[] };
+  readonly explored?: {
+    readonly held: readonly string[];
+    readonly open: readonly string[];
+    /** The pairs and faults that have ever done damage. */
+    readonly broken?: readonly string[];
+    /** All of those held in this run. */
+    readonly hasRetested?: true;
+  };
   /** Set if an overloaded machine explains why the run is vacuous or unknown. */
   readonly overload?: true;
   /** Equal for runs that lack a verdict for the same reasons. Absent in files of earlier versions. */
@@ -205,8 +212,9 @@ export function vacuousRuns(
   const { maxVacuousPercent: maxPercent = defaultMaxVacuousPercent } = result;
   const done = result.runs.filter((run) => run.skipped === undefined);
   const runs = done.filter((run) => outcomeOf(run) === "vacuous");
-  const keyOf = ({ workload, schedule, subject, bug, image }: CampaignRun): string =>
-    JSON.stringify([workload, schedule, subject, bug, image]);
+  // The parts of an exploration are one test, and one of them may get only trials that are impossible.
+  const keyOf = ({ workload, schedule, subject, bug, image, explored }: CampaignRun): string =>
+    JSON.stringify([workload, explored ? null : schedule, subject, bug, image]);
   const seen = new Set(done.filter((run) => outcomeOf(run) !== "vacuous").map(keyOf));
   const cells = runs.filter((run) => !seen.has(keyOf(run)) && seen.add(keyOf(run)));
   const isOverShare = isOverVacuousShare({ vacuous: runs.length, total: done.length }, maxPercent);

@@ -47,6 +47,8 @@ export type CampaignRun = Setup & {
   readonly variant?: Variant;
   /** The key `explore` added this run. Its `source` is the argument for `whitewater explore`. */
   readonly isExploration?: true;
+  /** For an exploration: the pairs and faults that did damage in earlier campaigns. */
+  readonly brokenBefore?: readonly string[];
   readonly seed: number;
 };
 
