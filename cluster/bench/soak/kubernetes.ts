@@ -3,6 +3,7 @@ import { join, resolve } from "node:path";
 import type { RunResult } from "../../../reports/result.ts";
 import { type TestAccess, withTestCluster } from "../../testing/kubernetes/test-cluster.ts";
 import { checkIsolation, checkKilledRun } from "./kubernetes-safety.ts";
+import { checkStarts } from "./kubernetes-starts.ts";
 import { type Checks, check, runAndPrint } from "./requirements.ts";
 
 type Example = {
@@ -48,6 +49,7 @@ const examples: Readonly<Record<string, Example>> = {
 export const kubernetesChecks: Checks = [
   ["kubernetes/isolation", () => withTestCluster(checkIsolation)],
   ["kubernetes/killed-run", () => withTestCluster(checkKilledRun)],
+  ["kubernetes/starts", (folder) => withTestCluster((access) => checkStarts(folder, access))],
   ...Object.entries(examples).map(([name, example]): Checks[number] => [
     `kubernetes/${name}`,
     (folder) => withTestCluster((access) => checkExample(example, folder, access)),

@@ -21,6 +21,7 @@ import { createPodProxies } from "./links/pod-proxies.ts";
 import { withGate } from "./links/proxy-gate.ts";
 import { viewNamespace } from "./namespace-view.ts";
 import { awaitStart, startLimitMs } from "./nodes/await-start.ts";
+import { createEarlyControl } from "./nodes/early-control.ts";
 import { NodePods } from "./nodes/node-pods.ts";
 import { createPodCommands } from "./nodes/pod-commands.ts";
 import { withPodControl } from "./nodes/pod-control.ts";
@@ -66,6 +67,9 @@ export async function bootPods(
   const save = recordTimeline(run);
   const faults = ofAgents && (await openFaults(run, ofAgents, settings.image, creation));
   const agents = faults?.agents ?? null;
+  const restarts = new Restarts(run, agents);
+  const proxy = faults?.links.calls?.proxy;
+  if (agents && proxy) await boot.beforeStart?.(createEarlyControl(run, agents, restarts, proxy));
   await createObjects(own, objects, { signal: boot.signal, withinMs: startLimitMs(run) });
   const { clients, ready, checkPorts } = await openRelay(run, creation);
   await awaitStart(run, logs, "running");
@@ -74,7 +78,6 @@ export async function bootPods(
   await awaitStart(run, logs, "ready");
   requireServices(run);
   await faults?.check();
-  const restarts = new Restarts(run, agents);
   reportLives(run, { restarts, logs }, creation);
   const means = { agents, restarts, checkPorts };
   return {

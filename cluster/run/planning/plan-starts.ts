@@ -53,10 +53,16 @@ function checkService(service: string, subject: Subject): void {
     nodeNames(subject.nodesDefault, subject),
     {},
   );
-  const jobs = containersOf(subject)?.topology?.sidecars;
+  // On Kubernetes, only the pods of a service have a proxy.
+  const jobs =
+    subject.deployment.kind === "kubernetes" ? [] : containersOf(subject)?.topology?.sidecars;
   if (!application || !jobs || subject.openSuite)
-    throw refuse("that needs an application with `compose`, `entry` and its own operations");
+    throw refuse(
+      "that needs an application with `compose` or `kubernetes`, `entry` and its own operations",
+    );
   const names = [...Object.keys(roles), ...jobs.map(({ name }) => name)];
   if (!names.includes(service))
-    throw refuse(`expected a service or a job (${names.join(", ")})${didYouMean(service, names)}`);
+    throw refuse(
+      `expected a service or a Compose job (${names.join(", ")})${didYouMean(service, names)}`,
+    );
 }

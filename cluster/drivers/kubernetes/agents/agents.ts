@@ -13,6 +13,8 @@ export type Agents = {
    */
   hold(node: NodeName, graceMs?: number): Promise<void>;
   release(node: NodeName): Promise<void>;
+  /** Kills an init container of the node's pod. Resolves with false if it had already exited. */
+  killInit(node: NodeName, containerId: string): Promise<boolean>;
   /** Affects only the current container, because a liveness probe may rightly replace it. */
   setFrozen(node: NodeName, isFrozen: boolean): Promise<void>;
   /** The setting also applies to the node's later containers and pods. */

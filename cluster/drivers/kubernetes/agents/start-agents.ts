@@ -60,6 +60,15 @@ export async function startAgents(options: Options): Promise<Agents> {
   return {
     hold: (node, graceMs) => faultsOf(node).hold(graceMs),
     release: (node) => faultsOf(node).release(),
+    async killInit(node, containerId) {
+      const placement = placements.of(node);
+      if (placement === null) return false;
+      const [{ ask }, id] = [await watch(node, placement), { uid: placement.uid, containerId }];
+      const isRunning = (await ask("state", id)) === "running";
+      await ask("hold", { ...id, graceMs: 0 }, unhurriedMs);
+      await ask("forget", id, unhurriedMs);
+      return isRunning;
+    },
     setFrozen: (node, isFrozen) => faultsOf(node).setFrozen(isFrozen),
     setClock: (node, setting) => faultsOf(node).setClock(setting),
     readClock: (node) => faultsOf(node).readClock(),

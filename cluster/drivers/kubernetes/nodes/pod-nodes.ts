@@ -72,12 +72,13 @@ export function reportLives(
       const log = logs.lastLines(node, linesRead);
       const seen = processExit({ node, atNs: now(), ending, isOutOfMemory, log });
       const hasFailedProbe = restarts.probeKills.has(exit.containerID);
-      onExit({
-        ...seen,
-        reason: hasFailedProbe ? `it failed a probe: ${seen.reason}` : seen.reason,
-        isRestarted: run.plan.isRestarted,
-        pod: { hasFailedProbe, hasLostApi: restarts.hasLostApi(node) },
-      });
+      if (!run.boot.claimsExit?.(seen))
+        onExit({
+          ...seen,
+          reason: hasFailedProbe ? `it failed a probe: ${seen.reason}` : seen.reason,
+          isRestarted: run.plan.isRestarted,
+          pod: { hasFailedProbe, hasLostApi: restarts.hasLostApi(node) },
+        });
     }
     if (id === undefined || started.has(id) || restarts.wasStopped(pod, id)) return;
     started.add(id);

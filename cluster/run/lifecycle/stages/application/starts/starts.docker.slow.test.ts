@@ -5,44 +5,7 @@ import { requireEngine } from "../../../../../drivers/docker/engine/engine.ts";
 import { ensureNodeImage } from "../../../../../drivers/docker/engine/node-image.ts";
 import { requireDocker } from "../../../../../drivers/docker/testing/require-docker.ts";
 import { startCli } from "../../../../../testing/cli.ts";
-
-/** A migration that is not idempotent cannot run again, and one that is marked too early does not. */
-const program = (bug: string) => `import { createServer } from "node:http";
-const [bug, roles, stored] = ["${bug}", process.argv.slice(2), new Set()];
-const ask = async (method, path) => (await fetch("http://db" + path, { method })).ok;
-if (roles.includes("db"))
-  createServer(({ method, url }, response) => {
-    response.writeHead(stored.has(url) === (method === "GET") ? 200 : 404).end();
-    if (method === "POST") stored.add(url);
-  }).listen(80);
-if (roles.includes("migrate") && !(await ask("GET", "/version"))) {
-  if (bug === "marked-early") await ask("POST", "/version");
-  if (!(await ask("POST", "/table")) && bug === "not-idempotent") {
-    console.log("the table exists");
-    process.exit(1);
-  }
-  if (bug !== "marked-early") await ask("POST", "/version");
-}
-if (roles.includes("api")) {
-  const hasTable = await ask("GET", "/table");
-  createServer(({ method, url }, response) => {
-    if (method === "PUT" && hasTable) stored.add(url);
-    response.end(JSON.stringify([...stored]));
-  }).listen(80);
-}
-`;
-
-const system = `system: notes
-compose: ./compose.yaml
-entry: api:80
-operations:
-  add:
-    args: { id: unique }
-    http: PUT /\${value.id}
-    eventually: { http: GET /, expect: "\${body.includes('/' + value.id)}" }
-timeouts: { start: 20s, drain: 1s }
-explore: { starts: [migrate] }
-`;
+import { migratingProgram, migratingSystem } from "../../../../../testing/migrating-application.ts";
 
 async function application(t: Test, bug: string, hasJob = true) {
   const progress = { signal: new AbortController().signal, onProgress: () => undefined };
@@ -62,8 +25,10 @@ async function application(t: Test, bug: string, hasJob = true) {
     api: hasJob ? running("api", afterJob) : running("migrate api", afterDb),
   };
   const folder = t.testdir({
-    "main.mjs": program(bug),
-    "system.yaml": system,
+    "main.mjs": migratingProgram(bug),
+    "system.yaml": `${migratingSystem}compose: ./compose.yaml
+timeouts: { start: 20s, drain: 1s }
+explore: { starts: [migrate] }`,
     "compose.yaml": JSON.stringify({ services }),
   });
   return async (out: string, ...args: string[]) => {
