@@ -10,9 +10,11 @@ export const callFaults = [
   "close-after",
   // Status 503, in place of the call.
   "unavailable",
+  // Status 500, in place of the response.
+  "error-after",
   // A deadlock or serialization error, with a real rollback.
   "conflict",
-  // These two last until the aim is disarmed. The call then goes on unchanged.
+  // These two last until the aim is disarmed. The call then continues unchanged.
   "hold-before",
   "hold-after",
 ] as const;
@@ -35,6 +37,11 @@ export type NamedCall = {
   /** The error that the callee could really return to this call. */
   readonly error?: "unavailable" | "conflict";
 };
+
+export function canHit(fault: CallFault, { error }: NamedCall): boolean {
+  if (fault === "conflict") return error === "conflict";
+  return error === "unavailable" || (fault !== "unavailable" && fault !== "error-after");
+}
 
 /** A call is listed once: when its response is complete, when a fault hits it, or when its connection ends. */
 export type SeenCall = Edge &

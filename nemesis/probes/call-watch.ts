@@ -1,6 +1,12 @@
 import { type Edge, edgeName } from "../../cluster/interfaces/calls.ts";
 import type { Control, Done } from "../../cluster/interfaces/control.ts";
-import type { Aim, CallProxy, OpaqueEdge, SeenCall } from "../../cluster/interfaces/named-calls.ts";
+import {
+  type Aim,
+  type CallProxy,
+  canHit,
+  type OpaqueEdge,
+  type SeenCall,
+} from "../../cluster/interfaces/named-calls.ts";
 
 type EdgeState = {
   /** One call of each recent name. It is empty only if all were. */
@@ -63,7 +69,7 @@ export class CallWatch {
   whyMissed(aim: Aim): string {
     const [{ name, fault, occurrence }, { calls }, edge] = [aim, this.on(aim), edgeName(aim)];
     const same = calls.get(name);
-    if (same && (fault === "unavailable" || fault === "conflict") && same.error !== fault)
+    if (same && !canHit(fault, same))
       return `\`${name}\` on ${edge} cannot get the error \`${fault}\``;
     if (same?.isEmpty && aim.skipsEmpty && fault.endsWith("-after"))
       return `\`${name}\` on ${edge} got only empty responses or errors. To fail it anyway, add \`evenIfEmpty: true\``;

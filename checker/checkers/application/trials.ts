@@ -12,8 +12,10 @@ import { checkedLines } from "../../history/nemesis-lines.ts";
 import { coverageOf, type ExplorationStats } from "./evidence/trials/coverage.ts";
 import { damageClasses } from "./evidence/trials/damage.ts";
 import { Exploration } from "./evidence/trials/exploration.ts";
+import { causeOf } from "./evidence/trials/lines.ts";
 import type { Standing } from "./evidence/trials/standing.ts";
 import { trialAnomalies } from "./evidence/trials/trial-anomalies.ts";
+import { describeDifference } from "./evidence/trials/trial-words.ts";
 
 const parts = [
   part("all-operations", "the effect of every write"),
@@ -48,10 +50,11 @@ function check(ops: readonly Op[]): ShownResult {
   const doubt =
     end?.doubts[0] ??
     exploration.outages.doubt() ??
-    (undecided && `${undecided.name}: ${undecided.reason}`);
+    (undecided && `${undecided.name}: ${undecided.reason}`) ??
+    (end ? undefined : unsettledDifference(ops, all));
   const result = { anomalies, stats: { ...stats, ...(doubt && { doubt }) } };
-  const shareOf = (wanted: Standing["status"]) =>
-    Object.entries({ pair: pairs, fault: faults })
+  const shareOf = (wanted: Standing["status"], groups: Record<string, readonly Standing[]>) =>
+    Object.entries(groups)
       .filter(([, some]) => some.length > 0)
       .map(
         ([noun, some]) =>
@@ -59,7 +62,12 @@ function check(ops: readonly Op[]): ShownResult {
       )
       .join(" and ");
   if (anomalies[0]) {
-    const summary = `${shareOf("broken")} did damage: ${anomalies[0].reason}`;
+    const isTested = ({ status }: Standing) => status !== "untested";
+    const tested = {
+      "tested pair": pairs.filter(isTested),
+      "tested fault": faults.filter(isTested),
+    };
+    const summary = `${shareOf("broken", tested)} did damage: ${anomalies[0].reason}`;
     return { ...result, verdict: "invalid", summary };
   }
   if (doubt !== undefined) return { ...result, verdict: "unknown", summary: doubt };
@@ -71,8 +79,26 @@ function check(ops: readonly Op[]): ShownResult {
     return { ...result, verdict: "unknown", summary: "the run ended before its last snapshots" };
   const count = stats.ignored.varying.length;
   const ignored = count > 0 ? `, apart from ${plural(count, "varying field")}` : "";
-  const summary = `${shareOf("held")} held in ${plural(stats.trials, "trial")} with ${plural(stats.controls, "control")}${ignored}`;
+  const summary = `${shareOf("held", { pair: pairs, fault: faults })} held in ${plural(stats.trials, "trial")} with ${plural(stats.controls, "control")}${ignored}`;
   return { ...result, verdict: "valid", summary, shown: witnessesIn(stats) };
+}
+
+/** After Ctrl-C, the user should still learn what the progress lines have announced. */
+function unsettledDifference(
+  ops: readonly Op[],
+  all: readonly (Standing & { name: string })[],
+): string | undefined {
+  const early = new Exploration("all");
+  for (const op of ops) early.push(op);
+  const broken = all.filter(({ status }) => status === "broken").map(({ name }) => name);
+  const open = early.plan.pairs
+    .flatMap((pair) => early.compare(pair).recurring.map(([first]) => first))
+    .filter(({ trial }) => !broken.includes(causeOf(trial)));
+  const names = [...new Set(open.map(({ trial }) => causeOf(trial)))].join();
+  return (
+    open[0] &&
+    `${describeDifference(open[0].differences[0])}, but the run ended before it could see whether that lasts. Try it again with \`--only '${names}'\``
+  );
 }
 
 function witnessesIn({

@@ -205,6 +205,16 @@ t.test("HTTP: a 503 keeps its place in a pipeline", async (t) => {
   t.match(passed.responses, /^HTTP\/1.1 204.*HTTP\/1.1 503/s);
 });
 
+t.test("HTTP: a 500 replaces the response to a call that has arrived", async (t) => {
+  const request = "POST /b HTTP/1.1\r\n\r\n";
+  const { passed } = new Replay({ name: "POST /b", fault: "error-after" }).turns(
+    request,
+    noContent,
+  );
+  t.equal(passed.requests, request);
+  t.same(passed.responses.match(/HTTP\/1.1 \d+/g), ["HTTP/1.1 500"]);
+});
+
 t.test("HTTP: an aim lets another call stream, and a rejected write is empty", async (t) => {
   const start = "POST /a HTTP/1.1\r\nContent-Length: 2\r\n\r\nx";
   const replay = new Replay({ name: "POST /b", fault: "reset-before" }).turns(start);

@@ -1,4 +1,4 @@
-import type { SeenCall } from "../../../interfaces/named-calls.ts";
+import { canHit, type SeenCall } from "../../../interfaces/named-calls.ts";
 import type { ArmedAim } from "./armed-aim.ts";
 import type { CallBuffer } from "./call-buffer.ts";
 import { knownProtocols } from "./known-protocols.ts";
@@ -120,18 +120,12 @@ export class Conversation implements Wire {
 
   *send(call: Call): Reading<boolean> {
     const armed = this.#aimAt("requests", call);
-    const fault = armed?.aim.fault;
-    if (fault === "conflict" || fault === "unavailable") {
-      if (fault === call.named.error) {
-        this.#list(call, undefined, fault);
-        return true;
-      }
-    } else if (armed !== undefined) yield* this.#hit(armed, this.requests, call);
+    if (armed !== undefined && (yield* this.#hit(armed, this.requests, call))) return true;
     this.requests.release();
     return false;
   }
 
-  *complete(call: Call, outcome: Outcome): Reading {
+  *complete(call: Call, outcome: Outcome): Reading<boolean> {
     const { transaction, named } = call;
     if (outcome.hasFailed) outcome.isEmpty = true;
     if (transaction !== undefined) {
@@ -142,8 +136,9 @@ export class Conversation implements Wire {
     }
     const armed = this.#aimAt("responses", call, outcome);
     if (armed === undefined) this.#list(call, outcome);
-    else yield* this.#hit(armed, this.responses, call, outcome);
+    else if (yield* this.#hit(armed, this.responses, call, outcome)) return true;
     this.responses.release();
+    return false;
   }
 
   forget(call: Call): void {
@@ -156,14 +151,22 @@ export class Conversation implements Wire {
   #aimAt(side: Side, call: Call, outcome?: Outcome): ArmedAim | undefined {
     const armed = this.#context.aim();
     if (!armed?.watches(side) || !this.#inFlight.has(call)) return undefined;
-    return armed.count(call, outcome) && this[side].isWithholding ? armed : undefined;
+    const isDue = armed.count(call, outcome) && this[side].isWithholding;
+    return isDue && canHit(armed.aim.fault, call.named) ? armed : undefined;
   }
 
-  *#hit(armed: ArmedAim, pipe: Pipe, call: Call, outcome?: Outcome): Reading {
+  /** Returns whether the fault is an error, which only the protocol can cause. */
+  *#hit(armed: ArmedAim, pipe: Pipe, call: Call, outcome?: Outcome): Reading<boolean> {
     const { fault } = armed.aim;
     this.#list(call, outcome, fault);
-    if (fault !== "hold-before" && fault !== "hold-after")
-      return this.cut(fault === "close-after" ? "close" : "reset");
+    if (fault.startsWith("hold")) yield* this.#hold(armed, pipe);
+    else if (fault.startsWith("reset")) this.cut("reset");
+    else if (fault === "close-after") this.cut("close");
+    else return true;
+    return false;
+  }
+
+  *#hold(armed: ArmedAim, pipe: Pipe): Reading {
     armed.onDisarm = () => {
       pipe.advance();
       this.#transport.resume();

@@ -127,3 +127,8 @@ t.test("a path or a key keeps only its words", async (t) => {
   }))
     t.equal(nameCommand(command.split(" ")).name, name);
 });
+
+t.test("the text of a query with many columns shows its table", async (t) => {
+  const [query] = statementsOf(`SELECT ${'"column", '.repeat(40)}id FROM t WHERE a = 1`, postgres);
+  t.equal(query?.text, "SELECT … FROM t WHERE a = ?");
+});

@@ -95,7 +95,7 @@ export class Pipe {
     this.#mode = "withhold";
   }
 
-  /** Passes the bytes that were withheld so far, and goes on withholding. */
+  /** Passes the bytes that were withheld so far, and keeps withholding. */
   pass(): void {
     if (this.#mode === "pass") return;
     const withheld = this.remove();

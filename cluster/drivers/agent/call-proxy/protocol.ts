@@ -36,8 +36,8 @@ export type Wire = Readonly<Record<Side, Pipe>> & {
   open(call: Call): void;
   /** The request is complete. If this returns true, it is still withheld, and the protocol must cause the call's `error`. */
   send(call: Call): Reading<boolean>;
-  /** The response is complete. */
-  complete(call: Call, outcome: Outcome): Reading;
+  /** The response is complete. If this returns true, it is still withheld, and the protocol must replace it by a server error. */
+  complete(call: Call, outcome: Outcome): Reading<boolean>;
   /** The callee asked for the call in another form, so this attempt is neither listed nor counted. */
   forget(call: Call): void;
   /** Ends the connection on both sides. */

@@ -257,12 +257,14 @@ for (const [protocol, suite] of Object.entries(suites))
           "reset-after",
           "close-after",
           "unavailable",
+          "error-after",
         ] as const) {
-          if (fault === "unavailable" && protocol !== "http") continue;
+          const status = { unavailable: /503/, "error-after": /500/ }[fault as string];
+          if (status && protocol !== "http") continue;
           const key = freshKey();
           proxy.arm(suite.names[0] ?? "", fault);
           const { error } = await startClient(t, library, proxy.port)(...suite.write(key, "a"));
-          t.match(error ?? "", fault === "unavailable" ? /503/ : /./, fault);
+          t.match(error ?? "", status ?? /./, fault);
           t.equal(await stored(key), fault.endsWith("-after") ? "a" : null);
         }
         t.same(proxy.core.takeLog().opaque, []);

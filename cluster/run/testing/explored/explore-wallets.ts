@@ -1,4 +1,4 @@
-import type { CheckResult } from "porcupine-ts";
+import type { CheckResult, Op } from "porcupine-ts";
 import type { Test } from "tap";
 import { Interpreter, resultOf } from "../../../../nemesis/actor/interpreter.ts";
 import { createVirtualClock } from "../../../../nemesis/testing/virtual-clock.ts";
@@ -30,7 +30,7 @@ export function exploreWallets(
   shape: WalletShape,
   trials: ExploreSpec,
   spared: object = {},
-): CheckResult {
+): CheckResult & { readonly ops: readonly Op[] } {
   const clock = createVirtualClock();
   const wallets = new Wallets(shape, clock);
   const { proxy } = wallets;
@@ -43,7 +43,7 @@ export function exploreWallets(
     },
     start: (_node: string, done: Done) => done(null),
   };
-  return exploreVirtually(
+  const { result, ops } = exploreVirtually(
     clock,
     () => ({
       subject: shape.hasDrained ? subject : { ...subject, commandChecks: undefined },
@@ -62,5 +62,6 @@ export function exploreWallets(
     () => {
       wallets.isRunning = false;
     },
-  ).result;
+  );
+  return { ...result, ops };
 }

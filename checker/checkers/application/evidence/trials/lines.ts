@@ -61,6 +61,7 @@ export type FaultMethod =
   | "reset-after"
   | "close-after"
   | "unavailable"
+  | "error-after"
   | "conflict"
   | "kill-after";
 

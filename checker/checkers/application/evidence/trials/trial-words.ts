@@ -63,6 +63,7 @@ export function describeFault(fault: PlannedFault, { operations: [f] }: PlannedP
     "reset-after": `the response to ${call} was lost`,
     "close-after": `the connection closed without a response to ${call}`,
     unavailable: `${call} got status 503`,
+    "error-after": `${call} got status 500 after it took effect`,
     conflict: `${call} failed with a conflict`,
     "kill-after": `${caller} was killed after ${call}`,
   };

@@ -67,7 +67,8 @@ function describe(template: string): Statement {
   return {
     label,
     name: isBoundary ? role.toUpperCase() : `${label} ${shortHash(template)}`,
-    text: clip(template),
+    // The columns that an ORM lists would hide the table and the conditions.
+    text: clip(template.replace(/^(select) ((?! from )[^(]){60,}(?= from )/i, "$1 …")),
     role,
     ...access,
     neverWaits: /\b(skip locked|nowait)\b/i.test(template),

@@ -32,9 +32,6 @@ type Headers = ReadonlyMap<string, string>;
 
 const headersMax = 500;
 const safeMethods = ["GET", "HEAD", "OPTIONS", "PROPFIND", "QUERY"];
-const unavailable = Buffer.from(
-  "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\nConnection: close\r\n\r\n",
-);
 
 function* readRequest(wire: Wire, awaited: Request[]): Reading {
   const { requests } = wire;
@@ -75,8 +72,12 @@ function* readRequest(wire: Wire, awaited: Request[]): Reading {
 
 /** In a pipeline, the 503 follows the responses to earlier requests. */
 function refuseIfDue(wire: Wire, [next]: readonly Request[]): void {
-  if (!next?.isRefused) return;
-  wire.responses.insert(unavailable);
+  if (next?.isRefused) respondAndClose(wire, "503 Service Unavailable");
+}
+
+function respondAndClose(wire: Wire, status: string): void {
+  const head = `HTTP/1.1 ${status}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n`;
+  wire.responses.insert(Buffer.from(head));
   wire.cut("close");
 }
 
@@ -96,7 +97,10 @@ function* readResponse(wire: Wire, awaited: Request[]): Reading {
   // A write that returns nothing has still happened.
   const isEmpty = call.named.kind === "read" && ["", "[]", "{}", "null"].includes(body.trim());
   const marks = scanMarks(marksOf(headers), body);
-  yield* wire.complete(call, { marks, isEmpty, hasFailed: status >= 400 });
+  if (yield* wire.complete(call, { marks, isEmpty, hasFailed: status >= 400 })) {
+    responses.remove();
+    respondAndClose(wire, "500 Internal Server Error");
+  }
   awaited.shift();
   refuseIfDue(wire, awaited);
 }

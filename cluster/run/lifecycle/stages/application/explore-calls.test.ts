@@ -1,4 +1,4 @@
-import type { CheckResult, ExplorationStats } from "porcupine-ts";
+import { type CheckResult, checkers, type ExplorationStats } from "porcupine-ts";
 import t from "tap";
 import { exploreWallets, walletStore } from "../../../testing/explored/explore-wallets.ts";
 import type { WalletShape } from "../../../testing/explored/wallets.ts";
@@ -79,4 +79,17 @@ t.test("a hold shows how two operations interleave", async (t) => {
     ],
   });
   t.equal(run("buy+buy").verdict, "valid");
+});
+
+t.test("an interrupted run names the difference that it could not confirm", async (t) => {
+  const { ops } = run("buy@calls", { bug: "repeats after a close", hasDrained: false });
+  const early = ops.slice(
+    0,
+    ops.findIndex(({ value }) => Object(value).isSettled),
+  );
+
+  t.match(checkers["trials"]?.check(early, {}, undefined as never), {
+    verdict: "unknown",
+    summary: "--only 'buy@api:db:COMMIT:1:close-after'",
+  });
 });

@@ -11,6 +11,7 @@ const notes: Record<FaultMethod, string> = {
   "reset-after": "took effect, and the connection was then reset",
   "close-after": "took effect, and the connection was then closed",
   unavailable: "got status 503, and had no effect",
+  "error-after": "took effect, and then got status 500",
   conflict: "failed with a conflict, and was rolled back",
   "kill-after": "took effect, and the caller was then killed",
 };

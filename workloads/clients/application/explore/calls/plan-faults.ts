@@ -1,6 +1,7 @@
 import type { FaultMethod, PlannedFault } from "porcupine-ts";
 import { edgeName } from "../../../../../cluster/interfaces/calls.ts";
 import type { ExploreSpec } from "../../../../../cluster/interfaces/exploration.ts";
+import { canHit } from "../../../../../cluster/interfaces/named-calls.ts";
 import type { CallAccess } from "../explorer-options.ts";
 import type { Group } from "../trial-runner.ts";
 import type { Learned, LearnedCall } from "./call-watch.ts";
@@ -77,12 +78,14 @@ export function planFaults(
   return { targets, leftOut: [...new Set(leftOut)] };
 }
 
-function methodsFor({ differsBy = "request", error }: LearnedCall): FaultMethod[] {
+function methodsFor(call: LearnedCall): FaultMethod[] {
+  const { differsBy = "request", kind } = call;
   const after = ["reset-after", "close-after"] as const;
   // Until its response, the poll that finds the trial's job looks like any other.
-  return differsBy === "request"
-    ? ["reset-before", ...after, ...(error ? [error] : [])]
-    : [...after];
+  if (differsBy !== "request") return [...after];
+  return (["reset-before", ...after, "unavailable", "error-after", "conflict"] as const).filter(
+    (how) => canHit(how, call) && (how !== "error-after" || kind === "write"),
+  );
 }
 
 /** Before the first write, an error has little to leave behind. */
