@@ -58,17 +58,19 @@ function endpointOf(root: Mapping, item: Mapping, at: { method: string; path: st
   const status = Object.keys(responses).find((one) => one.startsWith("2")) ?? "default";
   const response = mappingIn(responses[status]);
   const body = contentOf(written["requestBody"]) ?? swaggerBody(parameters, inherited("consumes"));
+  const shape = path.replace(pathParameter, "{}").replace(/\/$|\.json$/, "");
+  const [noun, example] = [nounOf({ shape }), contentOf(response)?.example];
   return {
     method: at.method.toUpperCase(),
     path,
-    shape: path.replace(pathParameter, "{}").replace(/\/$|\.json$/, ""),
+    shape,
     base: baseOf(mappingIn(inherited("servers")[0] ?? { url: root["basePath"] })),
     written,
     parameters,
     body,
     response,
-    sent: fieldsOf(body?.schema, "request"),
-    returned: fieldsOf(responseSchemaOf(response), "response"),
+    sent: fieldsOf(body?.schema, "request", [], { noun, example: body?.example }),
+    returned: fieldsOf(responseSchemaOf(response), "response", [], { noun, example }),
     schemes: inherited("security").flatMap((one) => Object.keys(mappingIn(one))),
   };
 }

@@ -1,7 +1,16 @@
 import { type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
+import { member } from "../quote.ts";
 import { type Endpoint, nounOf, parametersIn } from "./endpoints.ts";
-import { member } from "./quote.ts";
-import { type Field, fieldsOf, findField, flatten, plainName, textIn } from "./schema.ts";
+import { unescapePointer } from "./resolve-refs.ts";
+import {
+  type Field,
+  fieldsOf,
+  findField,
+  flatten,
+  isResourceName,
+  plainName,
+  textIn,
+} from "./schema.ts";
 import { uniqueExpression } from "./unique-value.ts";
 
 /** The source of one parameter in the path of a created object. */
@@ -33,7 +42,7 @@ export function findIds(pair: Pair): Id[] | undefined {
     return (
       linkedId(name, create, textIn(link[name] ?? link[`path.${name}`])) ??
       namedId(name, pair, isLast ? aliasesOf(name, read, schema.type) : []) ??
-      (isLast ? locationId(name, create) : undefined)
+      (isLast ? (locationId(name, create) ?? guessedId(name, pair)) : undefined)
     );
   });
   const isComplete = ids.every((id) => id !== undefined);
@@ -66,22 +75,18 @@ function linkedId(name: string, create: Endpoint, expression: string): Id | unde
   }
 }
 
-export function unescapePointer(step: string): string {
-  return step.replaceAll("~1", "/").replaceAll("~0", "~");
-}
-
 /** Other names for the field behind a parameter: `id` for `{petId}`, and `name` for `{repo}`. */
-function aliasesOf(name: string, read: Endpoint, type: string): string[] {
+export function aliasesOf(name: string, read: Endpoint, type: string): string[] {
   const noun = plainName(nounOf(read));
   const ending = /(uuid|[gsu]?id|name|slug|key|number|code)$/.exec(
     plainName(name).replace(noun, ""),
   );
   if (ending !== null)
-    return [noun + ending[0], ending[0], ...(/id$/.test(ending[0]) ? ["id", "uuid"] : [])];
+    return [noun + ending[0], ending[0], ...(/id$/.test(ending[0]) ? ["id", "uuid", "pk"] : [])];
   if (name === "index") return ["number", "id"];
   return name === "pk" || findField(read.returned, ["id"])?.schema.type === type
     ? ["id"]
-    : [...naturalKeys, "id"];
+    : [...naturalKeys, "id", "pk"];
 }
 
 function namedId(name: string, { create, read }: Pair, aliases: readonly string[]): Id | undefined {
@@ -101,9 +106,20 @@ function namedId(name: string, { create, read }: Pair, aliases: readonly string[
       outer?.schema.type === "object"
         ? findField(fieldsOf(outer.schema, "response", outer.path), [...naturalKeys, "id"])
         : outer;
-    if (field) return { name, kind: "returned", expression: member("body", field.path), field };
+    if (field)
+      return { name, kind: "returned", expression: idIn(member("body", field.path), field), field };
   }
   return undefined;
+}
+
+/** The expression for the part of a field that goes into a path. */
+export function idIn(expression: string, field: Field): string {
+  return isResourceName(field) ? `${expression}?.split('/').at(-1)` : expression;
+}
+
+function guessedId(name: string, { create, read }: Pair): Id | undefined {
+  const isUndescribed = create.returned.length === 0 && read.returned.length === 0;
+  return isUndescribed ? { name, kind: "returned", expression: "body.id" } : undefined;
 }
 
 function locationId(name: string, create: Endpoint): Id | undefined {

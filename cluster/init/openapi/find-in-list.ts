@@ -1,10 +1,11 @@
 // Writes `eventually.find` from the GET of a collection. A wrong guess only leaves calls unchecked, and `try` shows it.
 
 import type { Mapping } from "../../../workloads/yaml/yaml-source.ts";
-import { buildRequest, type Request, type RequestValues } from "./build-request.ts";
+import { embed, member, urlText } from "../quote.ts";
+import type { Request } from "../steps.ts";
+import { buildRequest, type RequestValues } from "./build-request.ts";
 import { type Endpoint, nounOf, responseSchemaOf } from "./endpoints.ts";
-import type { Id } from "./find-ids.ts";
-import { embed, member, urlText } from "./quote.ts";
+import { type Id, idIn } from "./find-ids.ts";
 import type { Resource } from "./resources.ts";
 import { type Field, fieldsOf, findField, flatten, plainName, textIn } from "./schema.ts";
 import { numberIn } from "./unique-value.ts";
@@ -55,7 +56,8 @@ export function idInItem(
 ): string | undefined {
   if (field === undefined) return inItem(list, [name, "id"]);
   const { path } = field;
-  return path.map((outer, at) => inItem(list, [outer], path.slice(at + 1))).find(Boolean);
+  const found = path.map((outer, at) => inItem(list, [outer], path.slice(at + 1))).find(Boolean);
+  return found && idIn(found, field);
 }
 
 /** The keys of `find` that read all pages of the list. */

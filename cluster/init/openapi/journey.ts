@@ -1,22 +1,15 @@
 // Each journey creates its own objects, also its parents, and deletes only an extra object that nothing refers to.
 // No deletion can then cascade to a checked object, no two writes race, and no client needs another user's data.
 
-import { buildRequest, type Request } from "./build-request.ts";
+import { embed, identifier, literal, member } from "../quote.ts";
+import { freeName, type Request, type Step } from "../steps.ts";
+import { buildRequest } from "./build-request.ts";
 import { type Endpoint, labelOf } from "./endpoints.ts";
 import { idInItem, inItem, listOf, readingOf } from "./find-in-list.ts";
-import { embed, identifier, literal, member } from "./quote.ts";
 import type { KnownObject } from "./reads-around.ts";
 import { findReferenced, isIdName, parentShapeOf, type Resource } from "./resources.ts";
 import { type Field, findField, plainName } from "./schema.ts";
 import { textFields, uniqueExpression, uuidExpression } from "./unique-value.ts";
-
-export type Step = Request & {
-  readonly name: string;
-  readonly args?: object | undefined;
-  readonly readOnly?: true;
-  readonly value?: string;
-  readonly eventually?: object;
-};
 
 export type JourneyOptions = {
   readonly resources: readonly Resource[];
@@ -44,6 +37,7 @@ const objectsMax = 6;
 
 /** The steps that test one resource. There are none if its parent cannot be created. */
 export class Journey {
+  readonly name: string;
   readonly resource: Resource;
   readonly steps: Step[] = [];
   readonly objects: KnownObject[] = [];
@@ -55,6 +49,7 @@ export class Journey {
   readonly #options: JourneyOptions;
 
   constructor(resource: Resource, options: JourneyOptions) {
+    this.name = resource.noun;
     this.resource = resource;
     this.#options = options;
     const { noun, updates, remove } = resource;
@@ -311,14 +306,6 @@ class StepResult {
   read(variable: string, source: string): string {
     return this.#labels.size === 1 ? variable : `${variable}.${this.#labels.get(source)}`;
   }
-}
-
-/** Takes a name, with a number if necessary. */
-export function freeName(wanted: string, taken: Set<string>): string {
-  let name = wanted;
-  for (let count = 2; taken.has(name); count++) name = `${wanted}${count}`;
-  taken.add(name);
-  return name;
 }
 
 /** The text fields of a write that a read returns, best first. */

@@ -1,8 +1,9 @@
 import { type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
-import { buildRequest, isOwnHeader, type Request } from "./build-request.ts";
+import { embed, literal, member, urlText } from "../quote.ts";
+import type { Request } from "../steps.ts";
+import { buildRequest, isOwnHeader } from "./build-request.ts";
 import { type Endpoint, labelOf, pathOfUrl } from "./endpoints.ts";
-import { embed, literal, member, urlText } from "./quote.ts";
-import { type Field, findField, plainName, textIn } from "./schema.ts";
+import { type Field, fieldsOf, findField, plainName, textIn } from "./schema.ts";
 
 /** How clients authenticate. Secrets have fixed names, so that a description cannot choose which variable is sent. */
 export type Login = {
@@ -17,8 +18,17 @@ const loginPath = /(log[-_]?in|sign[-_]?in|sessions?|tokens?|auth|authenticate|j
 const signUpPath = /(register|registrations?|sign[-_]?up)$/i;
 const tokenNames = ["accessToken", "token", "authToken", "jwt", "idToken", "access", "key"];
 
-export function hasPassword({ sent }: Endpoint): boolean {
+export function hasPassword({ sent }: Pick<Endpoint, "sent">): boolean {
   return findField(sent, ["password", "password1", "passwd"]) !== undefined;
+}
+
+/** A body may offer several ways to log in, each in its own field. */
+function withInnerCredentials(endpoint: Endpoint): Endpoint {
+  const inner = endpoint.sent.map(({ schema, path }) => ({
+    ...endpoint,
+    sent: fieldsOf(schema, "request", path),
+  }));
+  return [endpoint, ...inner].find(hasPassword) ?? endpoint;
 }
 
 /** Prefers a login, then basic authentication, then a fixed token. Adds to `notes` what the user must supply. */
@@ -29,7 +39,12 @@ export function inferLogin(
 ): Login {
   const schemes = schemesOf(root, endpoints);
   const forms = endpoints
-    .filter((one) => one.method === "POST" && hasPassword(one) && !/\{|admin|reset/.test(one.path))
+    .filter(
+      (one) =>
+        one.method === "POST" &&
+        hasPassword(withInnerCredentials(one)) &&
+        !/\{|admin|reset/.test(one.path),
+    )
     .sort((a, b) => a.path.length - b.path.length);
   const form = forms.find(({ shape }) => loginPath.test(shape));
   const signUp =
@@ -39,13 +54,17 @@ export function inferLogin(
     signUp && findField(signUp.sent, ["email"]) && !findField(signUp.sent, ["username", "login"]);
   const userName = hasOnlyEmail ? "user.email" : "user.name";
   const requestOf = (endpoint: Endpoint): Request =>
-    buildRequest(endpoint, { fields: credentialsOf(endpoint.sent, userName), notes });
+    buildRequest(endpoint, {
+      fields: credentialsOf(withInnerCredentials(endpoint).sent, userName),
+      notes,
+    });
   const usersWith = (login?: object): Login => {
     if (signUp) return { users: { signUp: requestOf(signUp), login }, endpoints: [signUp, form] };
     notes.add(
       "No sign-up was found. Name an existing account in `users.accounts`, or write `users.signUp` instead.",
     );
-    const email = form && findField(form.sent, ["email"]) && "admin@example.com";
+    const email =
+      form && findField(withInnerCredentials(form).sent, ["email"]) && "admin@example.com";
     const accounts = [{ name: "admin", email, password: embed("secret.API_PASSWORD") }];
     return { users: { accounts, login }, endpoints: [form] };
   };

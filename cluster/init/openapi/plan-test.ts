@@ -1,8 +1,8 @@
 import { InputError } from "../../interfaces/errors.ts";
+import { identifier, shortLine } from "../quote.ts";
 import { type Endpoint, labelOf, listEndpoints, nounOf, sendableTypes } from "./endpoints.ts";
 import { Journey } from "./journey.ts";
 import { hasPassword, inferLogin, type Login } from "./login.ts";
-import { identifier, shortLine } from "./quote.ts";
 import type { Description } from "./read-description.ts";
 import { readsAround } from "./reads-around.ts";
 import { findResources } from "./resources.ts";

@@ -1,18 +1,13 @@
 import { realpathSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import {
-  dereference,
-  type FileInfo,
-  JSONParserErrorGroup,
-} from "@apidevtools/json-schema-ref-parser";
 import { CORE_SCHEMA, load, mergeTag, YAMLException } from "js-yaml";
-import { messageOf } from "porcupine-ts";
 import { WorkloadError } from "../../../workloads/yaml/workload-error.ts";
 import { type Mapping, mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { readText } from "../../system-files/read-text.ts";
-import { shortLine } from "./quote.ts";
+import { shortLine } from "../quote.ts";
+import { resolveRefs } from "./resolve-refs.ts";
 
 export type Description = {
   /** Each `$ref` is replaced with its target, so this can have cycles. It is not validated, because few real descriptions are valid. */
@@ -22,7 +17,7 @@ export type Description = {
 };
 
 /** Reads an OpenAPI 2 or 3 description without using the network. Throws an `InputError` or a `WorkloadError`. */
-export async function readDescription(file: string): Promise<Description> {
+export function readDescription(file: string): Description {
   if (/^https?:/i.test(file)) {
     throw new InputError(`--openapi: expected a file, got ${file}. Download the description first`);
   }
@@ -31,37 +26,20 @@ export async function readDescription(file: string): Promise<Description> {
   checkKind(file, text, root);
   const folders = [dirname(file), "."].map((folder) => join(realpathSync(folder), sep));
   const others: string[] = [];
-  const notes = new Set<string>();
-  const read = ({ url, reference = url }: FileInfo): object => {
-    try {
-      const target = Object(readTarget(url, folders));
-      others.push(relative(".", fileURLToPath(url)));
-      return target;
-    } catch (error) {
-      notes.add(`The $ref to ${reference} was not followed: ${messageOf(error)}.`);
-      throw error;
-    }
-  };
-  try {
-    await dereference(pathToFileURL(resolve(file)).href, root, {
-      resolve: { http: false, file: { canRead: true, read } },
-      // A broken reference seldom concerns the few operations that are chosen.
-      continueOnError: true,
-      timeoutMs: 60_000,
-    });
-  } catch (error) {
-    if (!(error instanceof JSONParserErrorGroup)) {
-      const message = `cannot resolve the $refs of ${file}: ${shortLine(messageOf(error))}. Pass a description with fewer schemas`;
-      throw new InputError(message, { cause: error });
-    }
-    for (const { code, message } of error.errors) if (code !== "ERESOLVER") notes.add(message);
-  }
+  const rootUrl = pathToFileURL(resolve(file)).href;
+  // A broken reference seldom concerns the few operations that are chosen.
+  const notes = resolveRefs(rootUrl, (url) => {
+    if (url === rootUrl) return root;
+    const target = Object(readTarget(url, folders));
+    others.push(relative(".", fileURLToPath(url)));
+    return target;
+  });
   // Examples become requests, so a description could copy a private value into a file that gets committed.
   const sources = new Set(
     others.map((one) => (dirname(one) === "." ? one : `${dirname(one)}${sep}`)),
   );
-  for (const one of sources) notes.add(`A $ref reads ${one}. Check that it has no secrets.`);
-  return { root, notes: [...notes] };
+  for (const one of sources) notes.push(`A $ref reads ${one}. Check that it has no secrets.`);
+  return { root, notes };
 }
 
 function readTarget(url: string, folders: readonly string[]): unknown {

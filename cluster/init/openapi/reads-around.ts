@@ -1,6 +1,7 @@
 // Writes `explore.reads`. A wrong guess costs only time, because it gets the same error in every trial.
 
-import { buildRequest, type Request, type RequestValues } from "./build-request.ts";
+import type { Request } from "../steps.ts";
+import { buildRequest, type RequestValues } from "./build-request.ts";
 import type { Endpoint } from "./endpoints.ts";
 import { listOf, readingOf } from "./find-in-list.ts";
 import type { Resource } from "./resources.ts";

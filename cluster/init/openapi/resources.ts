@@ -1,4 +1,5 @@
 import { mappingIn } from "../../../workloads/yaml/yaml-source.ts";
+import { identifier } from "../quote.ts";
 import {
   type Endpoint,
   exampleOf,
@@ -7,8 +8,8 @@ import {
   pathOfUrl,
   pathParameter,
 } from "./endpoints.ts";
-import { findIds, type Id, locationOf, type Pair, unescapePointer } from "./find-ids.ts";
-import { identifier } from "./quote.ts";
+import { findIds, type Id, locationOf, type Pair } from "./find-ids.ts";
+import { unescapePointer } from "./resolve-refs.ts";
 import { type Field, findField, flatten, plainName, textIn } from "./schema.ts";
 
 /** A kind of object, with the operations that create, read, update and delete one. */
@@ -40,7 +41,11 @@ export function findResources(endpoints: readonly Endpoint[]): Resource[] {
     ...posts.flatMap((create) => locatedPairs(create, reads)),
     ...pairBy(({ shape }) => at("POST", shape.replace(/(\/\{\})+$/, ""))),
     ...pairBy((read) => posts.find((create) => returnsSameObject(create, read))),
-    ...pairBy(({ shape }) => [at("POST", shape), at("PUT", shape)].find(createsInPlace)),
+    ...pairBy(({ shape }) =>
+      [at("POST", shape), at("PUT", shape)].find(
+        (one) => one && createsInPlace(one) && !endsWithParent(one, posts),
+      ),
+    ),
   ];
   const taken = new Set<Endpoint>();
   return pairs.flatMap((pair) => {
@@ -110,10 +115,20 @@ function returnsSameObject(create: Endpoint, read: Endpoint): boolean {
 }
 
 /** Without such a sign, a write to an object's path only changes an object that exists. */
-function createsInPlace(endpoint: Endpoint | undefined): boolean {
-  if (endpoint === undefined) return false;
+function createsInPlace(endpoint: Endpoint): boolean {
   return (
     "201" in mappingIn(endpoint.written["responses"]) || /create|upsert/i.test(titleOf(endpoint))
+  );
+}
+
+/** As in `POST /pond/{gardenId}`, where another operation creates gardens. */
+export function endsWithParent(endpoint: Endpoint, creations: readonly Endpoint[]): boolean {
+  const noun = plainName(parametersIn(endpoint.path).at(-1) ?? "").replace(/(uu)?id$/, "");
+  const isNamed = (one: Endpoint) => plainName(nounOf(one)) === noun;
+  return (
+    endpoint.shape.endsWith("{}") &&
+    !plainName(nounOf(endpoint)).endsWith(noun) &&
+    creations.some(isNamed)
   );
 }
 

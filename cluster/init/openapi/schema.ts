@@ -1,4 +1,5 @@
 import { isMapping, listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
+import { refNames } from "./resolve-refs.ts";
 
 /** A JSON Schema with its `allOf` and the first of its alternatives merged in. */
 export type Schema = Mapping & {
@@ -54,8 +55,12 @@ function partsOf(written: unknown, seen: Set<unknown>): Mapping[] {
     choices.find((one) => seen.has(one)) ??
     choices.find((one) => mappingIn(one)["type"] !== "null");
   const { propertyName, mapping } = mappingIn(written["discriminator"]);
-  const [tag] = Object.keys(mappingIn(mapping));
-  const tagged = tag && chosen && { properties: { [textIn(propertyName)]: { example: tag } } };
+  // Without alternatives, the subtype is the schema that includes this one.
+  const name = refNames.get(Object(chosen ?? [...seen][0]));
+  const tags = Object.entries(mappingIn(mapping));
+  const tag = tags.find(([, ref]) => textIn(ref).split("/").at(-1) === name)?.[0] ?? name;
+  const tagged = typeof propertyName === "string" &&
+    tag && { properties: { [propertyName]: { example: tag } }, required: [propertyName] };
   const inner = [...listIn(written["allOf"]), chosen, tagged];
   return [...inner.flatMap((one) => partsOf(one, seen)), written];
 }
@@ -68,20 +73,43 @@ export function fieldsOf(
   body: unknown,
   side: "request" | "response",
   path: readonly string[] = [],
+  { noun = "", example }: { readonly noun?: string; readonly example?: unknown } = {},
 ): Field[] {
-  const { properties, required } = flatten(body);
-  const fields = Object.entries(properties)
+  const { properties, required, example: own } = flatten(body);
+  const shown = mappingIn(example ?? own);
+  const listed = Object.entries(properties);
+  const guessed = Object.entries(shown).map(
+    ([name, one]) => [name, { type: Array.isArray(one) ? "array" : typeof one }] as const,
+  );
+  const fields = (listed.length > 0 ? listed : guessed)
     .map(([name, one]) => ({
       name,
       path: [...path, name],
       schema: flatten(one),
       isRequired: required.includes(name),
     }))
-    .filter(({ schema }) => schema[side === "request" ? "readOnly" : "writeOnly"] !== true);
+    .filter(({ schema }) => schema[side === "request" ? "readOnly" : "writeOnly"] !== true)
+    .filter((one) => side === "response" || one.isRequired || !isResourceName(one));
   const content = fields.filter(({ name }) => !decoration.test(name));
-  const wrapper = content.find(({ name }) => content.length === 1 || envelope.test(name));
-  const inner = wrapper && path.length < 2 ? fieldsOf(wrapper.schema, side, wrapper.path) : [];
-  return inner.length === 0 ? fields : [...content.filter((one) => one !== wrapper), ...inner];
+  const named = content.find(
+    ({ name, schema }) => schema.type === "object" && plainName(name) === plainName(noun),
+  );
+  const wrapper = named ?? content.find(({ name }) => content.length === 1 || envelope.test(name));
+  if (wrapper === undefined || path.length >= 2) return fields;
+  const inner = fieldsOf(wrapper.schema, side, wrapper.path, {
+    noun,
+    example: shown[wrapper.name],
+  });
+  const outer = content.filter((one) => one !== wrapper);
+  if (inner.length === 0) return fields;
+  return named ? [...inner, ...outer] : [...outer, ...inner];
+}
+
+/** In Google's style, the server sets `name` to the object's path, such as `shelves/{shelf}`. */
+export function isResourceName({ name, schema }: Field): boolean {
+  return (
+    name === "name" && /s\/[{*[]/.test(textIn(schema["description"]) + textIn(schema["pattern"]))
+  );
 }
 
 /** Makes `user_id` and `userId` equal. */

@@ -1,6 +1,6 @@
 import { createContext, Script } from "node:vm";
 import { compileTemplate } from "../../system-files/compile-template.ts";
-import { embed } from "./quote.ts";
+import { embed } from "../quote.ts";
 import { type Field, plainName, type Schema, textIn } from "./schema.ts";
 
 /** A short and a long value of a `unique` argument in a run, and one in `try`. */

@@ -14,9 +14,9 @@ export function urlText(text: string): string {
 }
 
 /** An expression for a nested field. It does not throw for an error response, which lacks the outer fields. */
-export function member(owner: string, path: readonly string[]): string {
+export function member(owner: string, path: readonly (string | number)[]): string {
   const steps = path.map((name, at) =>
-    /^[a-z_]\w*$/i.test(name)
+    /^[a-z_]\w*$/i.test(`${name}`)
       ? `${at > 0 ? "?" : ""}.${name}`
       : `${at > 0 ? "?." : ""}[${JSON.stringify(name)}]`,
   );
