@@ -19,6 +19,8 @@ case "$*" in
   --context=down*) echo "connection refused" >&2; exit 1;;
   --context=guest*"can-i create"*) exit 1;;
   --context=strict*--dry-run*) echo "pods is forbidden: no hostPID" >&2; exit 1;;
+  *os=linux*) echo '{"items":[{"metadata":{"name":"a"},"status":{"conditions":[{"type":"Ready","status":"True"}]}}]}'; exit;;
+  *"create --filename"*) echo "the agent did not start" >&2; exit 1;;
 esac
 echo '{"items":[],"metadata":{"uid":"1"}}'
 `;
@@ -182,7 +184,8 @@ t.test("doctor and clean ask only the named cluster", async (t) => {
   t.match(calls(), /^--context=lab .*namespaces.*\n$/);
   t.match(await cli("doctor --context lab"), { code: 0, stdout: /agent: not allowed/ });
   t.notMatch(calls(), "--filename");
-  t.match(await cli("doctor --context lab --allow agent"), { code: 0, stdout: /admits it/ });
+  t.match(await cli("doctor --context lab --allow agent"), { code: 69, stdout: /did not start/ });
+  t.match(calls(), /create --filename.*\n.*delete --raw=\S+-agents /);
   t.match(await cli("doctor --context strict --allow agent"), { code: 69, stdout: /no hostPID/ });
   t.match(await cli("doctor --context guest"), { code: 69, stdout: /may not create them/ });
   t.match(await cli("doctor --context down"), { code: 69, stdout: /connection refused/ });

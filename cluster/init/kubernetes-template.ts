@@ -4,14 +4,18 @@ import { stringify } from "yaml";
 import { listIn, mappingIn } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { defaultAgentImage, hasLabels, type Manifest } from "../interfaces/kubernetes.ts";
+import { concernsOf, isInstalled } from "../interfaces/manifests/concerns.ts";
+import { describeMove, moveNamespace } from "../interfaces/manifests/move-namespace.ts";
 import { typedCommand } from "../run/planning/repeat-command.ts";
+import { shellWord } from "../run/planning/shell-word.ts";
+import { findKustomization } from "../system-files/kubernetes/kustomize.ts";
 import {
   isChart,
   isManifest,
   manifestsIn,
   readManifests,
 } from "../system-files/kubernetes/read-manifests.ts";
-import { previewChart } from "../system-files/kubernetes/render-chart.ts";
+import { previewChart, previewNamespace } from "../system-files/kubernetes/render-chart.ts";
 import {
   behind,
   isStore,
@@ -50,12 +54,32 @@ type Proposal = {
   fill(example: string): string;
 };
 
-const internalPort = /metric|monitor|peer|raft|gossip|cluster|epmd|dist|health|admin|exporter/;
+const internalPort =
+  /metric|monitor|peer|raft|gossip|cluster|epmd|dist|health|admin|exporter|dns|serf|p2p|election|follower|transport|internal/;
+/** The usual ports of databases, queues and their proxies that do not speak HTTP. */
+const binaryPort = /^(1433|2181|3306|4222|5432|5672|6033|6379|6432|9042|9092|11211|26257|27017)$/;
+/** The client of these workloads is Kubernetes. */
+const extension = /\b(injector|webhook|operator)$/;
+const leading = /master|primary|leader|active/;
+/** Only a cluster knows all such kinds. */
+const clusterKind =
+  /^(Cluster.+|Namespace|PersistentVolume|CustomResourceDefinition|APIService)$|(Class|WebhookConfiguration)$/;
+
+const agentImage = "whitewater-agent:1";
+
+export const agentTemplate: Template = {
+  sources: ["cluster/cli/templates/agent.Dockerfile"],
+  file: "agent.Dockerfile",
+  next: (file) => [
+    `docker build -t ${agentImage} - < ${shellWord(file)}`,
+    `# Push the image, or load it into your cluster. For kind: kind load docker-image ${agentImage}`,
+    typedCommand("doctor", "--context", "CONTEXT", "--allow", "agent", "--agent-image", agentImage),
+  ],
+};
 
 export function isKubernetes(path: string): boolean {
-  return (
-    statSync(path, { throwIfNoEntry: false })?.isDirectory() || isChart(path) || isManifest(path)
-  );
+  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory();
+  return isFolder || isChart(path) || isManifest(path) || findKustomization(path) !== undefined;
 }
 
 /** The system file for a manifest, a folder of manifests or a chart. Throws an `InputError`. */
@@ -70,6 +94,9 @@ export function kubernetesTemplate(
     throw new InputError(
       `${from} has no manifests and no Chart.yaml. For Compose, pass the file to --from`,
     );
+  const overlays = paths?.filter(findKustomization).map((one) => relative(".", one)) ?? [];
+  if (overlays.length > 1)
+    throw new InputError(`${from} has several kustomizations. Choose one: ${overlays.join(", ")}`);
   const manifests = paths?.flatMap((one) => readManifests(one).manifests) ?? preview(path, values);
   const { source, advice, fill } = propose(manifests, inferred);
   const name = path
@@ -87,12 +114,33 @@ export function kubernetesTemplate(
       return stringify({ system: name ?? "app", kubernetes }) + fill(example);
     },
     next: (file) => [
-      ...[...advice, ...problemsOf(file).map((problem) => `Fix ${problem}`)].map(
-        (line) => `# ${line}`,
-      ),
+      ...[
+        ...advice,
+        ...adviceOnAccess(manifests),
+        ...problemsOf(file).map((problem) => `Fix ${problem}`),
+      ].map((line) => `# ${line}`),
       ...commandsInContext(file, inferred?.operations ? "explore" : "run"),
     ],
   };
+}
+
+/** The printed commands lack the permissions, because the user must decide to grant them. */
+function adviceOnAccess(manifests: readonly Manifest[]): string[] {
+  const moved = moveNamespace(manifests, previewNamespace);
+  const causes = new Map<string, string>();
+  for (const { object } of moved.manifests.filter(isInstalled)) {
+    const { kind, metadata } = object;
+    for (const [permission, reason] of concernsOf(
+      object,
+      previewNamespace,
+      !clusterKind.test(kind),
+    ))
+      causes.set(permission, `The ${kind} ${metadata.name} ${reason}`);
+  }
+  return [
+    ...describeMove(moved).map((sentence) => `${sentence}.`),
+    ...[...causes].map(([name, cause]) => `${cause}. To permit such objects, add --allow ${name}.`),
+  ];
 }
 
 function preview(chart: string, values: readonly string[]): Manifest[] {
@@ -111,13 +159,14 @@ export function commandsInContext(file: string, command = "run"): string[] {
     "# Replace CONTEXT with the kubectl context of a test cluster.",
     typedCommand("try", file, "--context", "CONTEXT"),
     "# Most faults need the agent, which is root on the cluster's nodes. To permit it, add --allow agent.",
-    `# If the cluster cannot pull ${defaultAgentImage}, name another image with --agent-image.`,
+    `# If the cluster cannot pull ${defaultAgentImage} or pods cannot install packages, see \`init agent\`.`,
     typedCommand(command, file, "--context", "CONTEXT"),
   ];
 }
 
 /** The folder and its subfolders, as far as they have manifests. */
 function foldersIn(folder: string): string[] {
+  if (findKustomization(folder)) return [folder];
   const own = manifestsIn(folder).length > 0 ? [folder] : [];
   const inside = readdirSync(folder, { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && !/^\.|^node_modules$|^whitewater-/.test(entry.name))
@@ -125,15 +174,19 @@ function foldersIn(folder: string): string[] {
   return [...own, ...inside.sort().flatMap(foldersIn)];
 }
 
-/** Manifests in which only data stores have a port are a cluster. Others are an application. */
+/** Manifests in which only data stores and their proxies have a port are a cluster. Others are an application. */
 function propose(manifests: readonly Manifest[], inferred?: InferredOperations): Proposal {
   const all = workloadsIn(manifests);
   const running = all.filter(({ isJob, replicas }) => !isJob && replicas);
-  const routes = routesTo(running, servicesIn(manifests));
-  const own = routes.filter(
-    ({ workload: one }) =>
-      !tool.test(one.name) && !isStore(one, one.kind === "StatefulSet" ? [] : [one]),
-  );
+  const offered = routesTo(running, servicesIn(manifests));
+  const forClients = offered.filter(({ workload }) => !extension.test(workload.name));
+  const routes = forClients.length > 0 ? forClients : offered;
+  const hasKnownStore = running.some((one) => isStore(one, [one]));
+  const own = routes.filter(({ workload: one, port, via }) => {
+    if (tool.test(one.name) || isStore(one, [one]) || isBinary(one, routes)) return false;
+    const isWeb = [port, via?.port].some((number) => webPort.test(String(number)));
+    return one.kind !== "StatefulSet" || (hasKnownStore && isWeb);
+  });
   const [entry, ...others] = (inferred && own.length === 0 ? routes : own).toSorted(
     (a, b) => rank(b) - rank(a),
   );
@@ -142,6 +195,10 @@ function propose(manifests: readonly Manifest[], inferred?: InferredOperations):
   throw new InputError(
     "the manifests have no long-running workload with a port. If an operator creates the pods, start with `--from etcd-helm`, and give each role `pods` and `nodes`",
   );
+}
+
+function isBinary(workload: Workload, routes: readonly Route[]): boolean {
+  return binaryPort.test(String(routes.find((route) => route.workload === workload)?.port));
 }
 
 /** The routes through Services come first, and ports for peers and for monitoring come last. */
@@ -225,15 +282,23 @@ function asStore(workload: Workload): Store {
 }
 
 function asCluster(routes: readonly Route[], all: readonly Workload[]): Proposal {
+  const isProxy = (one: Workload): boolean => isBinary(one, routes) && !isStore(one, []);
+  // Replicas often outnumber their primary, but accept no writes.
+  const rankAsEntry = (one: Workload): number =>
+    rankOf([
+      isProxy(one),
+      leading.test(one.name),
+      !/\b(replicas?|read|secondary|slave)$/.test(one.name),
+    ]);
   const workloads = [...new Set(routes.map(({ workload }) => workload))].sort(
-    (a, b) => Number(b.replicas) - Number(a.replicas),
+    (a, b) => rankAsEntry(b) - rankAsEntry(a) || Number(b.replicas) - Number(a.replicas),
   );
   // A Service that selects a label such as `role: master` leads to the leader.
   const leaderLabels = ({ workload, via }: Route) =>
     Object.entries(via?.service.selector ?? {}).filter(
       ([name, value]) =>
         !hasLabels(workload.labels, { [name]: value }) &&
-        /master|primary|leader|active/.test(name + value) &&
+        leading.test(name + value) &&
         value !== "false",
     );
   const toLeader = routes.find((route) => leaderLabels(route).length > 0);
@@ -243,6 +308,7 @@ function asCluster(routes: readonly Route[], all: readonly Workload[]): Proposal
       pods: ownLabels(workload, all) ?? workload.labels,
       port: (isLed ? toLeader : routes.find((route) => route.workload === workload))?.port,
       needs: Number(workload.replicas) > 2 ? "majority" : "all",
+      ...(isProxy(workload) && all.some(({ hasClaim }) => hasClaim) && { data: false }),
       ...(isLed && { leader: { label: Object.fromEntries(leaderLabels(toLeader)) } }),
     };
     return [workload.name.replace(/^(?=\d)/, "role-").replaceAll(".", "-"), role] as const;
@@ -252,7 +318,10 @@ function asCluster(routes: readonly Route[], all: readonly Workload[]): Proposal
     source: "workloads/systems/http/system.yaml",
     advice: [
       `Check the roles and the entry, ${entry}, and replace the example operations.`,
-      ...(workloads[0]?.replicas === 1
+      ...(workloads[0] && isBinary(workloads[0], routes)
+        ? ["Its port does not speak HTTP. For a client program, see `init system --from program`."]
+        : []),
+      ...(workloads.every(({ replicas }) => replicas === 1)
         ? ["Each workload has one replica. Raise the number to test replication."]
         : []),
     ],

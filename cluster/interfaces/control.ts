@@ -329,6 +329,8 @@ export type BootOptions = {
   readonly onProgress: (line: string) => void;
   /** Receives the nodes' output, setup attempts and readiness results, line by line. Absent without `--verbose`. */
   readonly onDetail?: (line: string) => void;
+  /** On Kubernetes, receives a line for each container that exits and restarts, also during the boot. */
+  readonly onRestart?: (line: string) => void;
   /** Whether `Control.listen` reports the nodes' output, which costs a stream for each node. */
   readonly followsLogs?: boolean;
   /** Where a failed boot saves the nodes' logs, as `Cluster.collect` does. Absent: they are not saved. */

@@ -50,11 +50,14 @@ export function roleWith(
   return roles.filter(({ pods }) => hasLabels(labels, pods)).sort((a, b) => size(b) - size(a))[0];
 }
 
+/** What a chart finds in `.Capabilities`. The versions look like `batch/v1` and `batch/v1/CronJob`. */
+export type ClusterApis = { readonly version: string; readonly apiVersions: readonly string[] };
+
 /** A system that runs in a namespace of its own on a Kubernetes cluster. */
 export type KubernetesPlan = Pick<ContainerPlan, "setup" | "orders" | "version"> & {
   readonly kind: "kubernetes";
   /** The objects to create, without lists and Helm's tests. Rejects with an `InputError`. */
-  render(namespace: string): Promise<readonly Manifest[]>;
+  render(namespace: string, apis?: ClusterApis): Promise<readonly Manifest[]>;
   readonly roles: readonly PodRole[];
   /** Whether the manifests have a role binding or a custom resource. */
   readonly mayUseApi?: boolean;

@@ -9,9 +9,16 @@ export type PodState = {
   readonly volatileData: string | null;
   /** Kubernetes is stopping the node's container, or has yet to start the next one. */
   readonly isDelayed: boolean;
+  /** The node has crashed repeatedly since the last fault ended, so its delays count toward time limits. */
+  readonly isCrashLooping?: boolean;
   /** Whether a controller replaces the pod. */
   readonly isManaged: boolean;
 };
+
+/** Whether the time that the node is down now is not the system's doing. */
+export function isExcused(pod: PodState | null | undefined): boolean {
+  return pod?.isDelayed === true && !pod.isCrashLooping;
+}
 
 /** The actions that only Kubernetes has. */
 export type PodControl = {

@@ -1,5 +1,6 @@
 import type { Done } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import { isExcused } from "../../cluster/interfaces/pods.ts";
 import { durationText } from "../../cluster/interfaces/timeouts.ts";
 import { inTurn } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault, FaultContext } from "../fault.ts";
@@ -86,7 +87,7 @@ function untilReady(context: FaultContext, node: NodeName, done: Done): void {
     else if (!isLate([node])) clock.setTimer(pollMs, check);
     else {
       const waitedMs = Math.round((clock.now() - startNs) / 1e6);
-      if (!pods?.describe(node)?.isDelayed)
+      if (!isExcused(pods?.describe(node)))
         stuckAt.set(context, { node, waitedMs, limitMs: restartMs });
       const limit = `timeouts.restart (${durationText(restartMs)})`;
       done(new Error(`the new pod of ${node} was not ready within ${limit}`));

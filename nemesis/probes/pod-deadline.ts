@@ -1,4 +1,5 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import { isExcused } from "../../cluster/interfaces/pods.ts";
 import { Deadline } from "../../cluster/interfaces/utilities/deadline.ts";
 import type { FaultContext } from "../fault.ts";
 
@@ -12,7 +13,7 @@ export function podDeadline(
   // Otherwise a node that exits at every start would never reach its limit.
   const latestNs = fromNs + (pods?.delayMaxMs ?? 0) * 1e6;
   return (nodes) => {
-    if (nodes.some((node) => pods?.describe(node)?.isDelayed)) fromNs += clock.now() - polledNs;
+    if (nodes.some((node) => isExcused(pods?.describe(node)))) fromNs += clock.now() - polledNs;
     polledNs = clock.now();
     return new Deadline(clock, limitMs, Math.min(fromNs, latestNs)).isDue();
   };

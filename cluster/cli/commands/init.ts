@@ -5,6 +5,7 @@ import type { Command } from "commander";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { applicationTemplate } from "../../init/application-template.ts";
 import {
+  agentTemplate,
   commandsInContext,
   isKubernetes,
   kubernetesTemplate,
@@ -18,6 +19,7 @@ import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { shellWord } from "../../run/planning/shell-word.ts";
 import { installInVenv } from "../../system-files/clients/missing-library.ts";
 import { isChart } from "../../system-files/kubernetes/read-manifests.ts";
+import { refuseRemoteChart } from "../../system-files/kubernetes/render-chart.ts";
 import { fillWorkflow, nextForGitHub } from "../init/next-for-github.ts";
 import { unattendedTemplates } from "../init/unattended-templates.ts";
 import { createOutput, visiblePath } from "../terminal/output.ts";
@@ -48,6 +50,7 @@ const templates: ReadonlyMap<string, Template> = new Map<string, Template>([
       next: nextForGitHub,
     },
   ],
+  ["agent", agentTemplate],
   ...unattendedTemplates,
 ]);
 
@@ -168,7 +171,8 @@ function systemTemplate(name: string, ...clients: readonly string[]): Template {
 }
 
 function podsTemplate(name: string, ...files: readonly string[]): Template {
-  const build = "# Build the image as the Dockerfile says, and load it into your cluster.";
+  const build =
+    "# Build the image as the Dockerfile says, and load it into your cluster. For kind: kind load docker-image NAME";
   return {
     ...systemTemplate(name, ...files),
     next: (file) => [
@@ -260,6 +264,7 @@ export async function writeTemplate(
   }
   const isPath = from !== undefined && (/\.ya?ml$|\//.test(from) || existsSync(from));
   const isApplication = what === "system" && isPath && !systems.has(from);
+  if (isApplication) refuseRemoteChart(from);
   if (flags.values && !(isApplication && isChart(from.replace(/Chart\.yaml$/, ""))))
     throw new InputError("--values needs a Helm chart, as in `init system --from ./chart`");
   const inferred = await readOpenApi(flags, isApplication);

@@ -41,6 +41,7 @@ export async function bootSystem(system: System, driver: Driver, trial: Trial): 
     needs: new Set(system.effectRoutes?.length ? ["calls"] : []),
     seed: 0,
     onProgress: output.progress,
+    onRestart: output.note,
   });
   const { requester, addresses, clientLauncher, probeProcess, hasLeaderLabels } = cluster;
   const logFolder = join(runDir, "logs");

@@ -1,6 +1,7 @@
 import { execa } from "execa";
-import { deniedNamespaceVerbs } from "../../drivers/kubernetes/diagnose.ts";
+import { deniedNamespaceVerbs, tryAgent } from "../../drivers/kubernetes/diagnose.ts";
 import type { BootOptions } from "../../interfaces/control.ts";
+import { interruptible } from "../../interfaces/errors.ts";
 import type { KubernetesAccess } from "../../interfaces/kubernetes.ts";
 import { loadKubernetesDriver } from "../choose-driver.ts";
 import { agentAdvice } from "../kubernetes-access.ts";
@@ -48,6 +49,17 @@ export async function checkKubernetes(
   const refusal = (await driver.onThisMachine?.(driver.capabilities, progress))?.missing?.get(
     "kill",
   );
-  if (refusal === undefined) return add("agent", "the cluster admits it");
-  return add("agent", refusal, "Runs on this cluster use only the faults that need no agent.");
+  if (refusal !== undefined)
+    return add("agent", refusal, "Runs on this cluster use only the faults that need no agent.");
+  const { signal, onProgress } = progress;
+  onProgress("starting an agent");
+  const failure = await interruptible(signal, "while starting an agent", () =>
+    tryAgent(access, signal),
+  );
+  if (failure === null) return add("agent", "the cluster admits it, and it starts");
+  return add(
+    "agent",
+    failure,
+    "`whitewater init agent` writes the Dockerfile of a complete image.",
+  );
 }

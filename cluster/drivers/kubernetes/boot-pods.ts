@@ -6,7 +6,7 @@ import { allSettled } from "../all-settled.ts";
 import { removeAbandoned } from "../leftover.ts";
 import type { Creation, RealCluster } from "../real-cluster.ts";
 import type { RealLinks } from "../real-control.ts";
-import { admitObjects, isCustom, kindOf, readScopes } from "./admit-objects.ts";
+import { isCustom, kindOf } from "./admit-objects.ts";
 import { startAgents } from "./agents/start-agents.ts";
 import { contextFlag, openKubectl } from "./api/kubectl.ts";
 import { containerOf } from "./api/pod-status.ts";
@@ -20,6 +20,7 @@ import { PodNetworks } from "./links/pod-networks.ts";
 import { createPodProxies } from "./links/pod-proxies.ts";
 import { withGate } from "./links/proxy-gate.ts";
 import { viewNamespace } from "./namespace-view.ts";
+import { announceRestarts } from "./nodes/announce-restarts.ts";
 import { awaitStart, startLimitMs } from "./nodes/await-start.ts";
 import { createEarlyControl } from "./nodes/early-control.ts";
 import { NodePods } from "./nodes/node-pods.ts";
@@ -28,9 +29,9 @@ import { withPodControl } from "./nodes/pod-control.ts";
 import { PodLogs } from "./nodes/pod-logs.ts";
 import { createPodNode, reportLives } from "./nodes/pod-nodes.ts";
 import { Restarts } from "./nodes/restarts.ts";
+import { planObjects } from "./plan-objects.ts";
 import { recordTimeline } from "./record-timeline.ts";
 import { openRelay, requireServices } from "./relay/open-relay.ts";
-import { relayObjects } from "./relay/relay-objects.ts";
 import type { Run } from "./run.ts";
 import {
   awaitRemoval,
@@ -40,7 +41,6 @@ import {
   openNamespace,
   removeNamespace,
 } from "./run-namespace.ts";
-import { standInObjects } from "./stand-in-objects.ts";
 
 type Settings = KubernetesAccess & {
   readonly image: string;
@@ -64,6 +64,7 @@ export async function bootPods(
   const run = watchRun({ boot, plan, kubectl: own.kubectl }, creation);
   const { pods } = run;
   const logs = new PodLogs(run, creation);
+  if (boot.onRestart) announceRestarts(run, boot.onRestart);
   const save = recordTimeline(run);
   const faults = ofAgents && (await openFaults(run, ofAgents, settings.image, creation));
   const agents = faults?.agents ?? null;
@@ -115,26 +116,20 @@ async function createNamespaces(boot: BootOptions, settings: Settings, { cleanUp
   const { deployment: plan, signal, onProgress } = boot;
   if (plan.kind !== "kubernetes")
     throw new RangeError(`${boot.subject} does not run on Kubernetes`);
-  const { context, allow, image } = settings;
+  const { context, image } = settings;
   const marks = { boot: randomBytes(4).toString("hex"), run: boot.run };
   const namespace = namespaceName(marks.boot, "system");
-  const [manifests, scopes, leftovers] = await Promise.all([
-    plan.render(namespace),
-    readScopes(openKubectl(context, namespace), signal),
+  const [{ all, outside }, leftovers] = await Promise.all([
+    planObjects(openKubectl(context, namespace), plan, settings, signal),
     findLeftovers(context),
   ]);
-  const admitted = admitObjects(manifests, { namespace, allow, scopes });
-  const objects = [...relayObjects(image), ...(await standInObjects(plan, image)), ...admitted].map(
-    (one) => (boot.needs.has("named-calls") ? withGate(one, plan.roles, image) : one),
+  const objects = all.map((one) =>
+    boot.needs.has("named-calls") ? withGate(one, plan.roles, image) : one,
   );
   await removeAbandoned(leftovers, onProgress);
   signal.throwIfAborted();
   onProgress(`creating the namespace ${namespace} in the context ${context}`);
-  const customKinds = [...new Set(admitted.filter(isCustom).map(kindOf))];
-  const outside = admitted.filter(
-    (one) =>
-      scopes.get(kindOf(one)) === false || (one.metadata.namespace || namespace) !== namespace,
-  );
+  const customKinds = [...new Set(all.filter(isCustom).map(kindOf))];
   if (leftovers.some(({ state }) => state === "gone")) await awaitRemoval(context, outside);
   const own = await openNamespace(context, "system", marks, customKinds);
   const created = [own];

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { groupBy } from "porcupine-ts";
 import type { KubernetesObject } from "../../interfaces/kubernetes.ts";
 import { isCustom } from "./admit-objects.ts";
-import { openKubectl } from "./api/kubectl.ts";
+import { type Kubectl, openKubectl } from "./api/kubectl.ts";
 import type { OwnNamespace } from "./run-namespace.ts";
 
 type Limits = {
@@ -44,17 +44,38 @@ export async function createObjects(
     for (const object of waiting)
       await create([object]).then(
         () => waiting.delete(object),
-        (error: Error) => {
-          if (!error.message.includes("failed calling webhook") || performance.now() > endMs)
-            throw error;
-        },
+        (error) => forgiveWebhook(error, endMs),
       );
   };
+  // As with Helm, webhooks follow their servers. Otherwise they would reject those, and the relay.
+  const webhooks = owned.filter(({ kind }) => kind.endsWith("WebhookConfiguration"));
+  const others = owned.filter(
+    (one) => !first.includes(one) && !webhooks.includes(one) && !isCustom(one),
+  );
   // Accounts, roles and settings have no `spec`, and must exist before the pods that use them.
-  const others = owned.filter((object) => !first.includes(object) && !isCustom(object));
   const isEarly = ({ spec, kind }: KubernetesObject): boolean => !spec || kind === "Service";
   await create(others.filter(isEarly));
-  await offerCustom();
+  if (webhooks.length === 0) await offerCustom();
   await create(others.filter((object) => !isEarly(object)));
+  await create(webhooks);
   while (waiting.size > 0) await sleep(retryEveryMs).then(offerCustom);
+}
+
+/** Creates an object, which a webhook of the system may reject until its server has started. */
+export async function createPatiently(
+  kubectl: Kubectl,
+  object: KubernetesObject,
+  { signal, withinMs, retryEveryMs = 1000 }: Limits,
+): Promise<void> {
+  for (const endMs = performance.now() + withinMs; ; await sleep(retryEveryMs)) {
+    try {
+      return await kubectl.create([object], { signal });
+    } catch (error) {
+      forgiveWebhook(error, endMs);
+    }
+  }
+}
+
+function forgiveWebhook(error: unknown, untilMs: number): void {
+  if (!String(error).includes("failed calling webhook") || performance.now() > untilMs) throw error;
 }

@@ -2,7 +2,7 @@ import type { KubernetesObject } from "../../interfaces/kubernetes.ts";
 import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import { bootLabel, ownerLabels, runLabel } from "../run-labels.ts";
 import { currentOwner } from "../run-owner.ts";
-import { readScopes } from "./admit-objects.ts";
+import { readKinds, scopesOf } from "./admit-objects.ts";
 import { contextFlag, type Kubectl, kubernetesError, openKubectl } from "./api/kubectl.ts";
 import { createNamespace, deleteNamespace } from "./api/namespace.ts";
 import type { Stored } from "./api/objects.ts";
@@ -54,7 +54,7 @@ async function finalizeResources({ kubectl, uid, customKinds = [] }: OwnNamespac
   ]);
   if (metadata.uid !== uid) return;
   // For a kind that is not namespaced, `--all` would mean the whole cluster.
-  const scopes = await readScopes(kubectl);
+  const scopes = scopesOf(await readKinds(kubectl));
   const kinds = customKinds
     .filter((kind) => scopes.get(kind) === true)
     .map((kind) => kind.split("/").reverse().join("."));

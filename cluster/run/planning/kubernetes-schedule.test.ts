@@ -243,6 +243,17 @@ t.test("a rollout stops at a pod that is not ready, which is a failed restart", 
   t.match(result.records[0]?.looks.after, { pods: { n4: { uid: "n4-0" }, n5: { uid: "n5-1" } } });
 });
 
+t.test("a rollout does not outwait a crash loop", async (t) => {
+  const state = withState({ isReady: false, isDelayed: true, isCrashLooping: true });
+  const result = run(
+    { ...state, lacksReadyProbe: true },
+    {},
+    only({ fault: "rollout", for: "1s" }),
+  );
+
+  t.match(result, { verdict: "invalid", sentence: /did not come back/ });
+});
+
 t.test("no service is owed while a pod is cut off from the API server", async (t) => {
   const hangs: Behavior["hangs"] = (_, nowMs) => nowMs > 3000 && nowMs < 60_000;
   const verdictOf = (fault: string) =>

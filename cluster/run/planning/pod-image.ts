@@ -24,8 +24,8 @@ export function withPodImage(
   topology: Topology,
   image: string,
 ): KubernetesPlan {
-  const render: KubernetesPlan["render"] = async (namespace) => {
-    const manifests = structuredClone(await plan.render(namespace));
+  const render: KubernetesPlan["render"] = async (namespace, apis) => {
+    const manifests = structuredClone(await plan.render(namespace, apis));
     const objects = manifests.map(({ object }) => object);
     const tested = [...new Set(testedImages(plan, topology, objects))];
     if (tested.length !== 1) {

@@ -39,7 +39,10 @@ const helm = mapping(
 
 export const kubernetesSchema: Schema = key(
   mapping("a mapping with manifests or helm", {
-    manifests: key(paths, "YAML or JSON files, or folders of them. Subfolders are not read."),
+    manifests: key(
+      paths,
+      "YAML or JSON files, folders of them, or Kustomize folders. Subfolders are not read.",
+    ),
     helm: key(helm, "A Helm chart, which Whitewater renders with `helm template`."),
   }),
   "The objects to create on a Kubernetes cluster, instead of `image` or `compose`: manifests, a chart or both. It needs `roles`, or the `entry` of an application.",

@@ -49,10 +49,11 @@ admin: { ping: "ping \${address}" }`,
     deployment.orders?.["ping"]?.script({ node: "n2", nodes, ip: "10.0.0.2" }),
     "ping 10.0.0.2:5432",
   );
-  t.equal((await deployment.render("run-1"))[2]?.place, "orders/templates/db.yaml");
+  const apis = { version: "v1.31.2", apiVersions: ["v1", "v1/Pod"] };
+  t.equal((await deployment.render("run-1", apis))[2]?.place, "orders/templates/db.yaml");
   t.match(
     readFileSync(join(folder, "call"), "utf8"),
-    /^\/dev\/null template --namespace=run-1 .*test.yaml.* --set=wal.size=2000000 -- orders \/.*\n.*"mode":"a,b"/,
+    /^\/dev\/null template --namespace=run-1 .*--kube-version=v1.31.2 --api-versions=v1,v1\/Pod .*test.yaml.* --set=wal.size=2000000 -- orders \/.*\n.*"mode":"a,b"/,
   );
 });
 
@@ -145,7 +146,8 @@ t.test("a mistake is reported with its line", async (t) => {
     ["entry: api:80", /a long-running workload \(patroni, pool\)/],
   ] as const)
     t.throws(() => read(t, keys), problem);
-  t.throws(() => read(t, role(""), database, { "kustomization.yaml": "" }), /kubectl kustomize/);
+  const remote = { "kustomization.yaml": "resources: [example.invalid/base]" };
+  t.throws(() => read(t, role(""), database, remote), /base is not on this machine/);
   t.throws(() => read(t, role(""), "---\n---\nkind: Pod"), /all.yaml:3: expected a Kubernetes/);
 });
 
@@ -187,4 +189,17 @@ t.test("the plan says whether the system may use the API, and whether it may cra
   }
   t.ok(read(t, `${roles}\nrestart: always`).deployment.isRestarted);
   t.ok(read(t, "entry: { service: primary }").deployment.isRestarted);
+});
+
+t.test("brackets and quotes may continue at any indentation", async (t) => {
+  const head = "---\napiVersion: v1\nkind: Pod\nmetadata: { name: a }\nspec:\n";
+  const loose = `${head}  - a: ["sh",\n    "-c", {k:\n\n1}\n]# note\n    b: "x\n    y\n\nz"\n    c: 'p\n  q'\n`;
+  const spec = [{ a: ["sh", "-c", { k: 1 }], b: "x y\nz", c: "p q" }];
+
+  t.has(parseManifests(loose + loose, String), [
+    { object: { spec }, place: "2" },
+    { object: { spec }, place: "18" },
+  ]);
+  for (const open of ["[1,", '"x'])
+    t.throws(() => parseManifests(`${head}  a: ${open}\n  b: 2\n`, String), { code: "E_INPUT" });
 });

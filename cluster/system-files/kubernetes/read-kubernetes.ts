@@ -5,6 +5,7 @@ import { type Problem, throwIfAny, WorkloadError } from "../../../workloads/yaml
 import type { YamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { KubernetesPlan, Manifest } from "../../interfaces/kubernetes.ts";
+import { describeMove, moveNamespace } from "../../interfaces/manifests/move-namespace.ts";
 import { type Context, Converter } from "../converter.ts";
 import { checkApplication, isApplication } from "../roles/application.ts";
 import { checkTopology } from "../roles/check-topology.ts";
@@ -15,7 +16,7 @@ import { secrets } from "../system-secrets.ts";
 import { problemAt } from "./kubernetes-keys.ts";
 import { type ServiceEntry, withPodRoles } from "./pod-roles.ts";
 import { readManifests } from "./read-manifests.ts";
-import { previewChart, renderChart } from "./render-chart.ts";
+import { previewChart, previewNamespace, refuseRemoteChart, renderChart } from "./render-chart.ts";
 import { checkStandInHosts, planStandIns, withoutReplaced } from "./stand-in-pods.ts";
 import { withWorkloadRoles } from "./workload-roles.ts";
 import { servicesIn, workloadsIn } from "./workloads.ts";
@@ -53,6 +54,8 @@ export function readKubernetes(
   const kept = withoutReplaced(all, standIns);
   const notes: Problem[] = [];
   const warn = (finding: Diagnostic): number => notes.push(source.locate(finding));
+  for (const text of describeMove(moveNamespace(kept, previewNamespace)))
+    warn(problemAt(["kubernetes"], text));
   const inventory = { workloads: workloadsIn(kept), services: servicesIn(kept), report, warn };
   const written = (isApplication(file) ? withWorkloadRoles : withPodRoles)(
     file,
@@ -61,8 +64,11 @@ export function readKubernetes(
   );
   throwIfAny(problems.map(source.locate));
   if (!isApplication(file)) throwIfAny([...checkTopology(written)].map(source.locate));
-  const render: Kubernetes["render"] = async (namespace) =>
-    withoutReplaced([...plain, ...(chart ? await renderChart(chart, namespace) : [])], standIns);
+  const render: Kubernetes["render"] = async (namespace, apis) =>
+    withoutReplaced(
+      [...plain, ...(chart ? await renderChart(chart, namespace, apis) : [])],
+      standIns,
+    );
   return {
     written: withAllNodes(written),
     kubernetes: { render, standIns, parts, notes, mayUseApi: kept.some(suggestsApiUse) },
@@ -109,18 +115,17 @@ function readObjects(fill: () => KubernetesConfig, source: YamlSource, { folderO
     under(["manifests", at], () => readManifests(path)),
   );
   const plain = read.flatMap((one) => one.manifests);
+  if (helm)
+    under(["helm"], () => refuseRemoteChart(helm.chart, folderOf(["kubernetes", "helm", "chart"])));
   const [folder = ""] = pathsOf(helm?.chart, "helm", "chart");
   const values = pathsOf(helm?.values, "helm", "values");
   const chart = helm && { ...helm, chart: folder, values };
   const all = [...plain, ...(chart ? under(["helm"], () => previewChart(chart)) : [])];
   under([], () => requireDistinct(all));
-  const paths = [...read.flatMap(({ files }) => files), ...values, ...(chart ? [folder] : [])];
-  return {
-    plain,
-    chart,
-    all,
-    parts: paths.map((path): SystemPart => ({ path, holds: "kubernetes" })),
-  };
+  const ofChart = (chart ? [...values, folder] : []).map(
+    (path): SystemPart => ({ path, holds: "kubernetes" }),
+  );
+  return { plain, chart, all, parts: [...read.flatMap(({ parts }) => parts), ...ofChart] };
 }
 
 /** An object that is defined twice would count its replicas twice, and could not be created. */

@@ -1,7 +1,6 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "porcupine-ts";
-import { LineCounter, parseAllDocuments, type ScalarTag } from "yaml";
 import { findDeepValue } from "../../../workloads/yaml/nesting.ts";
 import { mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
@@ -9,25 +8,20 @@ import type { KubernetesObject, Manifest } from "../../interfaces/kubernetes.ts"
 import { learnSecretObject } from "../../interfaces/secrets/secret-objects.ts";
 import { learnSecret, learnUrlPasswords } from "../../interfaces/secrets/secrets.ts";
 import { readText } from "../read-text.ts";
+import type { SystemPart } from "../system.ts";
 import { isSecretName, learnNames } from "../system-secrets.ts";
+import { parseDocuments } from "./kubectl-yaml.ts";
+import { findKustomization, kustomize } from "./kustomize.ts";
 
-function scalar(name: string, test: RegExp, resolve: (text: string) => unknown): ScalarTag {
-  return { tag: `tag:yaml.org,2002:${name}`, default: true, test, resolve };
-}
-
-/** kubectl has the booleans and the integers of YAML 1.1, but leaves dates and `12:30` as strings. */
-const kubectlTags = [
-  scalar("bool", /^([yY]|[yY]es|YES|[oO]n|ON)$/, () => true),
-  scalar("bool", /^([nN]|[nN]o|NO|[oO]ff|OFF)$/, () => false),
-  scalar("int", /^[-+]?0[0-7]+$/, (text) => Number.parseInt(text, 8)),
-  scalar("int", /^([-+]?[1-9][\d_]*|0b[01]+)$/, (text) => Number(text.replaceAll("_", ""))),
-];
-
-const kustomizeAdvice =
-  "Whitewater does not run Kustomize. Save the output of `kubectl kustomize FOLDER` in a file, and use that file";
-
-/** Reads a file, or the manifests directly in a folder. Throws an `InputError`. */
-export function readManifests(path: string): { files: string[]; manifests: Manifest[] } {
+/** Reads a file, a Kustomize folder, or the manifests directly in a folder. Throws an `InputError`. */
+export function readManifests(path: string): { parts: SystemPart[]; manifests: Manifest[] } {
+  const kustomization = findKustomization(path);
+  if (kustomization !== undefined) {
+    const { text, parts } = kustomize(kustomization);
+    // An overlay may replace a Secret of its base, whose file is stored too.
+    for (const { path } of parts) if (isManifest(path)) learnManifestSecrets(readText(path));
+    return { parts, manifests: parseManifests(text, () => kustomization) };
+  }
   const files = statSync(path, { throwIfNoEntry: false })?.isDirectory()
     ? manifestsIn(path)
     : [path];
@@ -36,7 +30,7 @@ export function readManifests(path: string): { files: string[]; manifests: Manif
   );
   if (files.length === 0)
     throw new InputError(`${path} has no manifests. Subfolders are not read, so list each of them`);
-  return { files, manifests };
+  return { parts: files.map((path) => ({ path, holds: "kubernetes" })), manifests };
 }
 
 export function isChart(path: string): boolean {
@@ -52,8 +46,6 @@ export function isManifest(file: string): boolean {
 
 export function manifestsIn(folder: string): string[] {
   const names = readdirSync(folder).sort();
-  if (names.some((name) => /^kustomization(\.ya?ml)?$/i.test(name)))
-    throw new InputError(`${folder} has a kustomization. ${kustomizeAdvice}`);
   if (isChart(folder))
     throw new InputError(`${folder} is a Helm chart. Name it in \`helm: { chart: ... }\``);
   return names.map((name) => join(folder, name)).filter(isManifest);
@@ -61,21 +53,9 @@ export function manifestsIn(folder: string): string[] {
 
 /** The objects in a YAML or JSON text. The values of its Secrets are masked from now on. Throws an `InputError`. */
 export function parseManifests(text: string, placeOf: (line: number) => string): Manifest[] {
-  const lineCounter = new LineCounter();
-  const placeAt = (offset: number): string => placeOf(lineCounter.linePos(offset).line);
-  const documents = parseAllDocuments(text.replace(/\r\n?/g, "\n"), {
-    customTags: (tags) => [...kubectlTags, ...tags],
-    lineCounter,
-    merge: true,
-    // Many charts repeat a label.
-    uniqueKeys: false,
-    // These two would print a part of the text, which may be a secret.
-    prettyErrors: false,
-    logLevel: "error",
-  });
-  const manifests = documents.flatMap((document) => {
+  const manifests = parseDocuments(text).flatMap(({ document, line }) => {
     const [error] = document.errors;
-    const place = placeAt(error?.pos[0] ?? document.contents?.range[0] ?? 0);
+    const place = placeOf(line);
     try {
       if (error) throw error;
       const deep = findDeepValue(document);
@@ -119,7 +99,7 @@ function objectsIn(value: unknown): KubernetesObject[] {
   const object = mappingIn(value);
   const { apiVersion, kind, metadata, items } = object;
   if (String(apiVersion).startsWith("kustomize.config.") || (!kind && "resources" in object))
-    throw new Error(`this is a kustomization. ${kustomizeAdvice}`);
+    throw new Error("this is a kustomization, so its file must have the name kustomization.yaml");
   if (typeof apiVersion !== "string" || typeof kind !== "string")
     throw new Error("expected a Kubernetes object with `apiVersion` and `kind`");
   if (kind.endsWith("List") && items !== undefined) {

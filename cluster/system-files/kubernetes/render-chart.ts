@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { devNull } from "node:os";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { execa, execaSync } from "execa";
 import { type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import type { Manifest } from "../../interfaces/kubernetes.ts";
+import type { ClusterApis, Manifest } from "../../interfaces/kubernetes.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { readText } from "../read-text.ts";
 import { isChart, parseManifests } from "./read-manifests.ts";
@@ -17,20 +17,38 @@ export type Chart = {
   readonly release?: string | undefined;
 };
 
+export const previewNamespace = "whitewater";
+
 /** Renders a chart before a run has a namespace. Throws an `InputError`. */
 export function previewChart(chart: Chart): Manifest[] {
-  return manifestsOf(execaSync("helm", ...callOf(chart, "whitewater")));
+  return manifestsOf(execaSync("helm", ...callOf(chart, previewNamespace)));
 }
 
-export async function renderChart(chart: Chart, namespace: string): Promise<Manifest[]> {
-  return manifestsOf(await execa("helm", ...callOf(chart, namespace)));
+export async function renderChart(
+  chart: Chart,
+  namespace: string,
+  apis?: ClusterApis,
+): Promise<Manifest[]> {
+  return manifestsOf(await execa("helm", ...callOf(chart, namespace, apis)));
 }
 
-function callOf({ chart, values = [], set = {}, release }: Chart, namespace: string) {
+/** Throws an `InputError` if `name` is no path in `folder`, and looks like a chart in a registry or a repository. */
+export function refuseRemoteChart(name: string, folder = "."): void {
+  const remote = /^(oci:\/\/[\w.:@/+-]+|https?:\/\/[\w.:/+-]+\.tgz|\w[\w-]*\/[\w-]+)$/;
+  if (!remote.test(name) || existsSync(join(folder, dirname(name)))) return;
+  const local = basename(name).replace(/[:@].*|(-v?\d+\.\d.*)?\.tgz$/, "");
+  throw new InputError(
+    `${name} is not on this machine. If it is a remote chart, run \`helm pull ${name} --untar\`, and use ./${local} instead`,
+  );
+}
+
+function callOf(
+  { chart, values = [], set = {}, release }: Chart,
+  namespace: string,
+  apis?: ClusterApis,
+) {
   if (!existsSync(chart) || !isChart(chart))
-    throw new InputError(
-      `expected a folder with a Chart.yaml or a .tgz file at ${chart}. Download a remote chart with \`helm pull --untar\``,
-    );
+    throw new InputError(`expected a folder with a Chart.yaml or a .tgz file at ${chart}`);
   // In a file of values, Helm would read 1000000 as 1e+06. Other values stay off the command line, where every user can see them.
   const integers = Object.entries(set).filter(([, value]) => Number.isSafeInteger(value));
   const input = Object.entries(set).reduce(
@@ -39,6 +57,7 @@ function callOf({ chart, values = [], set = {}, release }: Chart, namespace: str
   );
   const args = [
     ...["template", `--namespace=${namespace}`, "--include-crds", "--skip-tests"],
+    ...(apis ? [`--kube-version=${apis.version}`, `--api-versions=${apis.apiVersions}`] : []),
     // Helm reads this flag as CSV.
     ...[...values, "-"].map((file) => `--values="${file.replaceAll('"', '""')}"`),
     ...integers.map(([path, value]) => `--set=${path}=${value}`),

@@ -40,10 +40,10 @@ export function readPods(
 }
 
 /** Puts a `helm` on PATH that prints `rendered` in the folder, and notes its last call in `call`. */
-export function fakeHelm(t: Test, folder: string): void {
+export function fakeHelm(t: Test, folder: string, program = "helm"): void {
   const script = `#!/bin/sh\ncd "$(dirname "$0")"\n{ echo "$KUBECONFIG $*"; cat; } > call\ncat rendered\n`;
-  writeFileSync(join(folder, "helm"), script);
-  chmodSync(join(folder, "helm"), 0o755);
+  writeFileSync(join(folder, program), script);
+  chmodSync(join(folder, program), 0o755);
   const { PATH } = process.env;
   process.env["PATH"] = `${folder}${delimiter}${PATH}`;
   t.teardown(() => Object.assign(process.env, { PATH }));

@@ -7,6 +7,7 @@ import { type Answer, createRpcClient } from "../../rpc.ts";
 import { awaitPod } from "../api/await-pod.ts";
 import type { Kubectl } from "../api/kubectl.ts";
 import { runProgram } from "../api/run-program.ts";
+import { createPatiently } from "../create-objects.ts";
 import { agentPod } from "./agent-pod.ts";
 import { keepLease } from "./keep-lease.ts";
 import type { MachineCalls, MachineCommand, NetworkFound } from "./machine-protocol.ts";
@@ -42,7 +43,10 @@ export async function openMachine(options: MachineOptions): Promise<Machine> {
   const [podAgent, undo] = await Promise.all([
     codeOf("./agent/agent-main"),
     codeOf("./kubernetes/agents/machine/undo-main"),
-    kubectl.create([agentPod(image, { name, machine })], { signal }),
+    createPatiently(kubectl, agentPod(image, { name, machine }), {
+      signal,
+      withinMs: startWithinMs,
+    }),
   ]);
   await awaitPod(kubectl, name, signal);
   const stream = await runProgram(kubectl, name, "./kubernetes/agents/machine/machine-main");

@@ -71,7 +71,8 @@ export function openKubectl(context: string, namespace: string): Kubectl {
     run,
     json: async (args, options) => JSON.parse(await run(args, options)),
     async create(items, options) {
-      const input = JSON.stringify({ apiVersion: "v1", kind: "List", items });
+      // kubectl validates a `List` itself, and refuses objects that the server accepts.
+      const input = items.map((item) => JSON.stringify(item)).join(" ");
       if (items.length > 0) await run(["create", "--filename=-"], { ...options, input });
     },
     open: (args) => openStream([...scope, ...args]),

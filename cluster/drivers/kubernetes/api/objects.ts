@@ -17,10 +17,12 @@ export type Stored = {
 type Reason = { readonly reason?: string; readonly message?: string };
 export type Condition = Reason & { readonly type: string; readonly status: string };
 
+export type Exit = Reason & { readonly exitCode: number; readonly containerID?: string };
+
 type ContainerState = {
   readonly running?: { readonly startedAt?: string };
   readonly waiting?: Reason;
-  readonly terminated?: Reason & { readonly exitCode: number; readonly containerID?: string };
+  readonly terminated?: Exit;
 };
 
 export type ContainerStatus = {
@@ -39,6 +41,7 @@ export type Container = {
   readonly lifecycle?: {
     readonly preStop?: {
       readonly exec?: { command: readonly string[] };
+      readonly sleep?: { seconds: number };
       readonly httpGet?: { path?: string; port: number | string; scheme?: string };
     };
   };

@@ -1,7 +1,10 @@
-import { type Container, type ContainerStatus, holds, type Pod } from "./objects.ts";
+import { type Container, type ContainerStatus, type Exit, holds, type Pod } from "./objects.ts";
 
 /** Waiting does not help with these. */
-const finalReasons = ["ErrImageNeverPull", "InvalidImageName", "ImagePullBackOff"];
+const finalReasons = ["ErrImageNeverPull", "InvalidImageName"];
+/** The registry has refused the image. The kubelet's retries may cure any other failed pull. */
+const refusedPull =
+  /pull.*(not found|manifest unknown|no match for platform|denied|unauthorized|forbidden)/is;
 /** A program may exit a few times while it waits for its peers. The kubelet's delays before this many restarts add up to 150 s. */
 const restartsMax = 5;
 
@@ -34,6 +37,7 @@ export function isHopeless(pod: Pod): boolean {
   return statusesOf(pod).some(
     ({ state, restartCount }) =>
       finalReasons.includes(state?.waiting?.reason ?? "") ||
+      refusedPull.test(state?.waiting?.message ?? "") ||
       (restartCount >= restartsMax && state?.running === undefined),
   );
 }
@@ -55,11 +59,22 @@ function describeProblem(pod: Pod): string {
     const { reason = "", message = reason } = state.waiting ?? {};
     if (/Image/.test(reason)) return `cannot pull its image (${reason}): ${message}`;
     const exit = state.running ? undefined : (state.terminated ?? lastState?.terminated);
-    if (exit && (exit.exitCode !== 0 || state.waiting)) {
-      const why = [exit.reason, exit.message].filter(Boolean).join(": ");
-      return `${restartCount > 1 ? "keeps crashing" : "has crashed"}: its container ${name} exited with code ${exit.exitCode} (${why})`;
-    }
+    if (exit && (exit.exitCode !== 0 || state.waiting))
+      return `${restartCount > 1 ? "keeps crashing" : "has crashed"}: ${describeExit(name, exit)}`;
     if (state.waiting) return `has not started its container ${name}: ${message}`;
   }
   return phase === "Running" ? "has not passed its readiness probe" : "is starting";
+}
+
+export function describeExit(container: string, { exitCode, reason, message }: Exit): string {
+  const why = [reason, message].filter(Boolean).join(": ");
+  return `its container ${container} exited with code ${exitCode} (${why})`;
+}
+
+/** The latest exits of the pod's containers, except those of containers that may have finished their work. */
+export function restartingExits(pod: Pod): { name: string; exit: Exit }[] {
+  return statusesOf(pod).flatMap(({ name, state, lastState }) => {
+    const failure = state?.terminated?.exitCode ? state.terminated : undefined;
+    return [lastState?.terminated, failure].flatMap((exit) => (exit ? { name, exit } : []));
+  });
 }

@@ -1,6 +1,8 @@
 import t from "tap";
+import { isExcused } from "../../../interfaces/pods.ts";
 import { classifyExit } from "../../../run/verdict/exits/classify-exit.ts";
 import { fakeRun, podOf } from "../testing/fake-namespace.mjs";
+import { announceRestarts } from "./announce-restarts.ts";
 import { withPodControl } from "./pod-control.ts";
 import { reportLives } from "./pod-nodes.ts";
 import { Restarts } from "./restarts.ts";
@@ -62,4 +64,50 @@ t.test("a failed probe delays its node from the event until the next container",
   put({ containerID: "next", state: { running: { startedAt: "2026-01-01T00:00:02Z" } } });
   failProbe("db");
   t.notOk(isDelayed(), "a late event is not about the next container");
+});
+
+function crash(run, ...ids) {
+  for (const containerID of ids) {
+    const lastState = { terminated: { exitCode: 137, reason: "OOMKilled", containerID } };
+    run.put(podOf("db-0", { container: { containerID, state: { waiting: {} }, lastState } }));
+  }
+}
+
+t.test("a back-off is excused until a node crashes twice without a cause", async (t) => {
+  const run = fakeRun();
+  const restarts = new Restarts(run, null);
+  const control = withPodControl({ cut() {}, join() {} }, run, restarts);
+  const links = [{ from: "n1", to: "n2" }];
+  const isExcusedAfter = (...ids) => {
+    crash(run, ...ids);
+    return isExcused(control.pods.describe("n1"));
+  };
+  const restartPeer = () => {
+    run.put(podOf("db-1", { container: { state: { running: {} } } }));
+    run.put(podOf("db-1"));
+  };
+
+  control.cut(links);
+  t.ok(isExcusedAfter("a", "b", "c"), "during a fault");
+  control.join(links);
+  t.ok(isExcusedAfter("c", "d", "d"), "only one container started after the heal");
+  control.join(links);
+  t.notOk(isExcusedAfter("e"));
+  restartPeer();
+  t.ok(isExcusedAfter("e", "f"), "it may have needed its peer");
+  restartPeer();
+  t.notOk(isExcusedAfter("g"), "a peer that flaps is no excuse");
+  run.boot.signal = AbortSignal.abort();
+  await t.resolves(restarts.start("n1"), "a heal does not wait for the kubelet");
+});
+
+t.test("each restart is announced once, with its reason", async (t) => {
+  const [run, lines] = [fakeRun(), []];
+  announceRestarts(run, (line) => lines.push(line));
+  crash(run, "a", "a", "b");
+
+  t.same(
+    lines,
+    Array(2).fill("the pod db-0 restarts: its container db exited with code 137 (OOMKilled)"),
+  );
 });

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from "node:timers/promises";
 import type { Pod } from "../api/objects.ts";
 import { containerOf } from "../api/pod-status.ts";
 import type { Run } from "../run.ts";
@@ -13,9 +14,11 @@ export async function runPreStop(
   name: string | null,
 ): Promise<void> {
   const container = containerOf(pod, name);
-  const { exec, httpGet } = container?.lifecycle?.preStop ?? {};
+  const { exec, httpGet, sleep } = container?.lifecycle?.preStop ?? {};
   const options = { withinMs: graceMsOf(pod), signal: boot.signal };
   if (container === undefined || options.withinMs === 0) return;
+  if (sleep)
+    await delay(Math.min(sleep.seconds * 1000, options.withinMs), null, options).catch(() => {});
   if (exec)
     await kubectl.attempt(
       ["exec", pod.metadata.name, `--container=${container.name}`, "--", ...exec.command],

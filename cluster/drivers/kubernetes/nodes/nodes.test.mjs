@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
+import { isHopeless } from "../api/pod-status.ts";
 import { fakeRun, podOf } from "../testing/fake-namespace.mjs";
 import { awaitStart } from "./await-start.ts";
 import { reportLives } from "./pod-nodes.ts";
@@ -65,6 +66,41 @@ t.test("data is volatile unless it is known to be on a claim", async (t) => {
     null,
     null,
   ]);
+});
+
+t.test("next to a claim for data, only a volume that suggests data is volatile", async (t) => {
+  for (const [claim, temporary, isVolatile] of [
+    ["/data", "/tmp", false],
+    ["/var/lib/mysql", "/opt/app/conf", false],
+    ["/data", "/pg_wal", true],
+    ["/data", "/var/lib/redis", true],
+    ["/srv/data", "/srv", true],
+    ["/data-backup", "/tmp", true],
+    ["/plugins", "/tmp", true],
+  ]) {
+    const spec = mounting({ [claim]: "persistentVolumeClaim", [temporary]: "emptyDir" });
+    const found = volatileData(podOf("db", { spec }), { data: null, container: null });
+    t.equal(found !== null, isVolatile, `${temporary} next to ${claim}`);
+  }
+});
+
+t.test("a failed pull is final only if the registry refused it", async (t) => {
+  const isFinal = (cause) => {
+    const waiting = { reason: "ImagePullBackOff", message: `Back-off pulling image: ${cause}` };
+    return isHopeless(podOf("db", { container: { state: { waiting } } }));
+  };
+
+  t.same(["i/o timeout", "503", "db:9: not found"].map(isFinal), [false, false, true]);
+});
+
+t.test("a graceful stop waits for a hook that sleeps", async (t) => {
+  const lifecycle = { preStop: { sleep: { seconds: 30 } } };
+  const run = runOf({ spec: { containers: [{ name: "db", lifecycle }] } });
+  const interrupt = new AbortController();
+  run.boot.signal = interrupt.signal;
+
+  t.ok(await isPending(new Restarts(run, agents).stop("n1", { isGraceful: true })));
+  interrupt.abort();
 });
 
 t.test("a restart deletes the pod only if that is safe, and saves time", async (t) => {

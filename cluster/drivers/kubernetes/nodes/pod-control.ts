@@ -1,4 +1,4 @@
-import type { Control, Done } from "../../../interfaces/control.ts";
+import { type Control, type Done, linkKey } from "../../../interfaces/control.ts";
 import type { PodControl } from "../../../interfaces/pods.ts";
 import { deliver, finish } from "../../real-control.ts";
 import { isLeaving, isReady, ownerOf } from "../api/pod-status.ts";
@@ -17,28 +17,32 @@ export function withPodControl(
   const { pods } = run;
   const { probeKills } = restarts;
   const afterBackOffs =
-    (done: Done, isHeal = true): Done =>
+    (done: Done): Done =>
     (error) =>
-      error === null && isHeal ? finish(restarts.outwaitBackOffs(), done) : done(error);
+      error === null ? finish(restarts.outwaitBackOffs(), done) : done(error);
+  const noting = (fault: string, targets: readonly string[], isActive: boolean, done: Done) => {
+    for (const target of targets) restarts.noteFault(`${fault} ${target}`, isActive);
+    return isActive ? done : afterBackOffs(done);
+  };
   const { calls } = control;
   return {
     ...control,
     start: (node, done) => control.start(node, afterBackOffs(done)),
-    resume: (node, done) => control.resume(node, afterBackOffs(done)),
-    join: (links, done) => control.join(links, afterBackOffs(done)),
+    pause: (node, done) => control.pause(node, noting("pause", [node], true, done)),
+    resume: (node, done) => control.resume(node, noting("pause", [node], false, done)),
+    cut: (links, done) => control.cut(links, noting("cut", links.map(linkKey), true, done)),
+    join: (links, done) => control.join(links, noting("cut", links.map(linkKey), false, done)),
     shapeLinks: (links, shape, done) =>
-      control.shapeLinks(links, shape, afterBackOffs(done, !shape)),
-    setClock: (node, setting, done) =>
-      control.setClock(
-        node,
-        setting,
-        afterBackOffs(done, setting.offsetMs === 0 && setting.rate === 1),
-      ),
+      control.shapeLinks(links, shape, noting("shape", links.map(linkKey), Boolean(shape), done)),
+    setClock(node, setting, done) {
+      const isSkewed = setting.offsetMs !== 0 || setting.rate !== 1;
+      control.setClock(node, setting, noting("clock", [node], isSkewed, done));
+    },
     ...(calls && {
       calls: {
         ...calls,
         setTrap: (links, trap, isSet, done) =>
-          calls.setTrap(links, trap, isSet, afterBackOffs(done, !isSet)),
+          calls.setTrap(links, trap, isSet, noting(trap.side, links.map(linkKey), isSet, done)),
       },
     }),
     pods: {
@@ -56,6 +60,7 @@ export function withPodControl(
           isReady: isReady(pod),
           volatileData: volatileData(pod, pods.roleOf(node)),
           isDelayed: isLeaving(pod) || probeKills.has(containerID) || !(state?.running || isInInit),
+          isCrashLooping: restarts.isCrashLooping(node),
           isManaged: ownerOf(pod) !== undefined,
         };
       },
@@ -66,7 +71,7 @@ export function withPodControl(
           ...api,
           setCut(node, isCut, done) {
             restarts.noteApiCut(node, isCut);
-            api.setCut(node, isCut, afterBackOffs(done, !isCut));
+            api.setCut(node, isCut, noting("api", [node], isCut, done));
           },
         },
       }),

@@ -6,6 +6,7 @@ import type { Pod } from "../api/objects.ts";
 import { isLeaving, isReady, ownerOf, whyNotReady } from "../api/pod-status.ts";
 import { withoutGate } from "../links/proxy-gate.ts";
 import type { Run } from "../run.ts";
+import { CrashLoops } from "./crash-loops.ts";
 import { graceMsOf, runPreStop } from "./graceful-stop.ts";
 import { watchProbeKills } from "./probe-kills.ts";
 import { volatileData } from "./volatile-data.ts";
@@ -25,6 +26,9 @@ export class Restarts {
   readonly probeKills: ReadonlySet<string | undefined>;
   readonly #run: Run;
   readonly #agents: Agents | null;
+  readonly #loops: CrashLoops;
+  /** The active faults, other than kills. */
+  readonly #faults = new Set<string>();
   readonly #held = new Set<NodeName>();
   readonly #withoutApiUntilMs = new Map<NodeName, number>();
   /** The ids of the containers that a fault has ended. */
@@ -34,6 +38,7 @@ export class Restarts {
 
   constructor(run: Run, agents: Agents | null) {
     this.probeKills = watchProbeKills(run);
+    this.#loops = new CrashLoops(run);
     this.#run = run;
     this.#agents = agents;
     run.pods.onChange((node) => {
@@ -48,6 +53,17 @@ export class Restarts {
 
   isHeld(node: NodeName): boolean {
     return this.#held.has(node);
+  }
+
+  /** A heal may be repeated, and then changes nothing. */
+  noteFault(key: string, isActive: boolean): void {
+    if (isActive) this.#faults.add(key);
+    else if (this.#faults.delete(key)) this.#loops.reset();
+  }
+
+  /** See `PodState.isCrashLooping`. */
+  isCrashLooping(node: NodeName): boolean {
+    return this.#held.size + this.#faults.size === 0 && this.#loops.has(node);
   }
 
   noteApiCut(node: NodeName, isCut: boolean): void {
@@ -77,7 +93,7 @@ export class Restarts {
     await this.#agents?.hold(node, Math.max(endMs - performance.now(), graceMinMs));
   }
 
-  /** Resolves when the node has a container that started after its last stop or back-off. */
+  /** Resolves when the node has a container that started after its last stop or back-off, or is in a crash loop. */
   async start(node: NodeName): Promise<void> {
     const { pods, view, boot } = this.#run;
     const before = pods.statusOf(node);
@@ -87,14 +103,14 @@ export class Restarts {
       if (isDown && before?.restartCount && (await this.#mayReplace(node)))
         await this.#requestRemoval(node, "delete");
     } finally {
-      if (this.#held.delete(node)) await this.#agents?.release(node);
+      await this.#release(node);
     }
     const hasStarted = (): boolean => {
       const [pod, id] = [pods.podOf(node), pods.statusOf(node)?.containerID];
       if (!pod || !id || isLeaving(pod) || this.wasStopped(pod, id)) return false;
       return !isDown || id !== before?.containerID;
     };
-    const isOver = (): boolean => hasStarted() || this.#held.has(node);
+    const isOver = (): boolean => hasStarted() || this.#held.has(node) || this.isCrashLooping(node);
     const waitsForSystem = (): boolean => {
       const { status } = pods.podOf(node) ?? {};
       // An operator or an ordered StatefulSet may create a pod only while the others are ready.
@@ -135,11 +151,18 @@ export class Restarts {
     const refusal = await this.#requestRemoval(node, how);
     if (refusal !== null) return refusal;
     // The kubelet must see the exit of a held container.
-    if (this.#held.delete(node)) await this.#agents?.release(node);
+    await this.#release(node);
+    this.#loops.reset();
     const isGone = (): boolean =>
       boot.signal.aborted || view.all("pods").every(({ metadata }) => metadata.uid !== uid);
     if (await view.until(isGone, this.delayMaxMs)) return null;
     throw kubernetesError(`Kubernetes did not remove the pod ${name}. Check its finalizers`);
+  }
+
+  async #release(node: NodeName): Promise<void> {
+    if (!this.#held.delete(node)) return;
+    this.#loops.reset();
+    await this.#agents?.release(node);
   }
 
   async #requestRemoval(node: NodeName, how: "delete" | "evict"): Promise<string | null> {

@@ -1,13 +1,18 @@
 import { posix } from "node:path";
 import type { PodRole } from "../../../interfaces/kubernetes.ts";
-import type { Pod } from "../api/objects.ts";
+import type { Container, Pod } from "../api/objects.ts";
 import { containerOf } from "../api/pod-status.ts";
 
 /** These volumes do not follow a pod to its replacement. */
 const volatileKinds = { emptyDir: "emptyDir", ephemeral: "ephemeral volume", hostPath: "hostPath" };
 const scratchFolder = /^\/(dev\/shm|(var\/)?run(\/.*)?)\/?$/;
+const dataWord =
+  /data|stor(e|age)|persist|journal|(bin|commit|txn?|x)-?log|(\b|_)(db|wal|raft|state)\b|^\/var\/lib\//i;
+const copyWord = /backup|dump|archive|export|audit|cache|\blogs?\b/i;
 
-/** See `PodState.volatileData`. Unless the role says where its data is, any such volume may hold it. */
+type Mount = NonNullable<Container["volumeMounts"]>[number];
+
+/** See `PodState.volatileData`. Unless the role or a claim says where the data is, any such volume may hold it. */
 export function volatileData(
   pod: Pod,
   { data, container }: Pick<PodRole, "data" | "container">,
@@ -20,16 +25,37 @@ export function volatileData(
   const depths = mounts.map(({ mountPath }) =>
     data && isWithin(data, mountPath) ? mountPath.length : 0,
   );
-  const holdsData = (path: string): boolean =>
-    data === null
-      ? !scratchFolder.test(path)
-      : isWithin(path, data) || (isWithin(data, path) && path.length === Math.max(...depths));
-  for (const { name, mountPath } of mounts.filter(({ mountPath }) => holdsData(mountPath))) {
-    const volume = pod.spec.volumes?.find((one) => one.name === name) ?? {};
-    const [, kind] = Object.entries(volatileKinds).find(([key]) => key in volume) ?? [];
+  const claims = (containerOf(pod, container)?.volumeMounts ?? []).filter((one) =>
+    isDataClaim(pod, one),
+  );
+  const holdsData = (mount: Mount): boolean => {
+    const path = mount.mountPath;
+    if (data !== null)
+      return isWithin(path, data) || (isWithin(data, path) && path.length === Math.max(...depths));
+    if (scratchFolder.test(path)) return false;
+    const overlaps = ({ mountPath }: Mount) =>
+      isWithin(path, mountPath) || isWithin(mountPath, path);
+    return claims.length === 0 || claims.some(overlaps) || isCalled(dataWord, mount);
+  };
+  for (const { name, mountPath } of mounts.filter(holdsData)) {
+    const [, kind] =
+      Object.entries(volatileKinds).find(([key]) => key in volumeOf(pod, name)) ?? [];
     if (kind !== undefined) return `the ${kind} at ${mountPath}`;
   }
   return null;
+}
+
+function isDataClaim(pod: Pod, mount: Mount): boolean {
+  const isClaim = "persistentVolumeClaim" in volumeOf(pod, mount.name) && !mount.readOnly;
+  return isClaim && isCalled(dataWord, mount) && !isCalled(copyWord, mount);
+}
+
+function isCalled(word: RegExp, { name, mountPath }: Mount): boolean {
+  return word.test(name) || word.test(mountPath);
+}
+
+function volumeOf({ spec }: Pod, name: string): object {
+  return spec.volumes?.find((one) => one.name === name) ?? {};
 }
 
 function isWithin(path: string, folder: string): boolean {

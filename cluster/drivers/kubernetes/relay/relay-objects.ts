@@ -1,6 +1,7 @@
-import type { KubernetesObject } from "../../../interfaces/kubernetes.ts";
+import type { KubernetesObject, Labels } from "../../../interfaces/kubernetes.ts";
 
 export const relayName = "whitewater-relay";
+export const relayLabels: Labels = { "whitewater.part": "relay" };
 /** The relay's only port. It tells a caller the address from which the connection arrived, and forwards nothing. */
 export const mirrorPort = 61_703;
 
@@ -19,8 +20,7 @@ export function unprivileged(name: string, image: string): object {
 }
 
 export function relayObjects(image: string): KubernetesObject[] {
-  const labels = { "whitewater.part": "relay" };
-  const common = { apiVersion: "v1", metadata: { name: relayName, labels } };
+  const common = { apiVersion: "v1", metadata: { name: relayName, labels: relayLabels } };
   const spec = {
     // A new namespace gets its default account a little later.
     serviceAccountName: relayName,
@@ -31,6 +31,6 @@ export function relayObjects(image: string): KubernetesObject[] {
   return [
     { ...common, kind: "ServiceAccount" },
     { ...common, kind: "Pod", spec },
-    { ...common, kind: "Service", spec: { selector: labels, ports: [{ port: mirrorPort }] } },
+    { ...common, kind: "Service", spec: { selector: relayLabels, ports: [{ port: mirrorPort }] } },
   ];
 }

@@ -12,6 +12,8 @@ import { readText } from "./processes.ts";
 const run = promisify(execFile);
 const programs = ["iptables", "ip6tables"];
 const wrappers = `${machineFiles.folder}/bin`;
+const fallbacks = `${machineFiles.folder}/legacy`;
+const toolPath = `${fallbacks}:${process.env["PATH"]}`;
 const mark = "-m comment --comment whitewater";
 const wrapper = `#!/bin/sh
 PATH=\${PATH#*:} program=\${0##*/}
@@ -33,18 +35,34 @@ export async function installTools(): Promise<void> {
   await run("sh", ["-c", install], { env }).catch(({ stderr }) => {
     const reason = String(stderr).trim().split("\n").at(-1);
     throw new Error(
-      `its image needs iptables, perl, nsenter and setpriv, and apt-get could not install the missing ones (${reason}). Name an image that has them and Node.js with --agent-image`,
+      `its image needs iptables, perl, nsenter and setpriv, and apt-get could not install the missing ones (${reason}). \`whitewater init agent\` writes the Dockerfile of an image for --agent-image`,
     );
   });
+  await chooseBackend(fallbacks);
   mkdirSync(wrappers);
   for (const program of programs) writeFileSync(`${wrappers}/${program}`, wrapper, { mode: 0o755 });
+}
+
+/** Debian's iptables needs nftables, which some kernels lack. In that case, `folder` gets programs that call the legacy ones. */
+export async function chooseBackend(folder: string): Promise<void> {
+  const list = ["-w", "-S", "INPUT"];
+  await run("iptables", list).catch(async ({ stderr }) => {
+    await run("iptables-legacy", list).catch(() => {
+      throw new Error(`neither iptables nor iptables-legacy works: ${String(stderr).trim()}`);
+    });
+    mkdirSync(folder);
+    for (const name of programs.flatMap((one) => [one, `${one}-save`, `${one}-restore`])) {
+      const script = `#!/bin/sh\nexec ${name.replace("tables", "tables-legacy")} "$@"\n`;
+      writeFileSync(`${folder}/${name}`, script, { mode: 0o755 });
+    }
+  });
 }
 
 /** The environment of a program whose rules `removeRules` can remove. `pod` is the pod's cgroup. */
 export function markingEnvironment(pod: string): NodeJS.ProcessEnv {
   return {
     ...process.env,
-    PATH: `${wrappers}:${process.env["PATH"]}`,
+    PATH: `${wrappers}:${toolPath}`,
     WHITEWATER_CHAINS: chainsFile(pod),
   };
 }
@@ -66,12 +84,14 @@ export function closeGate(pod: string, { option }: NetworkNamespace): () => void
 export async function removeRules(pod: string): Promise<boolean> {
   const network = openNetwork(pod);
   if (network === null) return !existsSync(pod);
+  const enter = (...args: string[]) =>
+    run("nsenter", [network.option, ...args], { env: { ...process.env, PATH: toolPath } });
   try {
     for (const program of programs) {
       const chains = `${chainsFile(pod)}.${program}`;
       if (!existsSync(chains)) continue;
-      const { stdout } = await run("nsenter", [network.option, `${program}-save`]);
-      const restored = run("nsenter", [network.option, `${program}-restore`, "-w", "--noflush"]);
+      const { stdout } = await enter(`${program}-save`);
+      const restored = enter(`${program}-restore`, "-w", "--noflush");
       restored.child.stdin?.on("error", () => {}); // the exit code reports it
       restored.child.stdin?.end(formatRemoval(stdout, readText(chains).split("\n")));
       await restored;

@@ -1,0 +1,87 @@
+import type { KubernetesObject, Manifest } from "../kubernetes.ts";
+import { mapValues } from "../utilities/callbacks.ts";
+
+export type Moved = {
+  readonly manifests: readonly Manifest[];
+  /** Null if nothing moved. */
+  readonly from: string | null;
+  /** The fields that may still refer to the old namespace. Their values may be secret. */
+  readonly unmoved: readonly string[];
+};
+
+type Change = (text: string, path: string) => string;
+
+/** An application often has the name of its namespace. */
+const namingField = /\.(image|name|key|secretName|(labels|selector|podSelector)\..*)$/;
+const namespaceField = /(namespaces?|kubernetes\.io\/metadata\.name)(\.values?)?$/i;
+
+/** If the objects name only one namespace, moves them and their references to the namespace `to`. */
+export function moveNamespace(all: readonly Manifest[], to: string): Moved {
+  const [from, other] = new Set(all.flatMap(({ object }) => object.metadata.namespace || []));
+  // An object in `kube-system` works only there.
+  if (!from || other || from === to || !/^(?!kube-)[a-z\d-]+$/.test(from))
+    return { manifests: all, from: null, unmoved: [] };
+  const reference = referenceTo(from, all);
+  const suspect = new RegExp(`(\\.|namespace.*[^\\w-])${from}(?![\\w.-])| ${from}/`, "i");
+  const unmoved = new Set<string>();
+  const manifests = all
+    .filter(({ object: { kind, metadata } }) => kind !== "Namespace" || metadata.name !== from)
+    .map(({ object, place }) => {
+      const { kind, metadata } = object;
+      const move: Change = (text, path) => {
+        if (namingField.test(path) && !path.includes("namespaceSelector")) return text;
+        const moved = text === from && namespaceField.test(path) ? to : text.replace(reference, to);
+        if (suspect.test(`${/namespace/i.test(path) ? "namespace" : ""} ${moved}`))
+          unmoved.add(`${path.slice(1)} of the ${kind} ${metadata.name} (${place})`);
+        return moved;
+      };
+      const change = kind === "Secret" ? decoding(move) : move;
+      return { object: mapStrings(object, "", change) as KubernetesObject, place };
+    });
+  return { manifests, from, unmoved: [...unmoved] };
+}
+
+/** Matches the namespace in a DNS name, in the name of an account and in a flag. */
+function referenceTo(namespace: string, all: readonly Manifest[]): RegExp {
+  const services = all
+    .flatMap(({ object }) => (object.kind === "Service" && object.metadata.name) || [])
+    .filter((name) => /^[a-z\d-]+$/.test(name));
+  const forms = [
+    `(?<=\\.)${namespace}(?=\\.(svc|pod)\\b)`,
+    `(?<=system:serviceaccounts?:|-namespace[= ])${namespace}(?![\\w-])`,
+    ...services.map((name) => `(?<=(?<![\\w-])${name}\\.)${namespace}(?=:\\d|[/,"']|$)`),
+  ];
+  return new RegExp(forms.join("|"), "gm");
+}
+
+/** A database's URL is often in a Secret, and must not lead to the original database. */
+function decoding(change: Change): Change {
+  return (text, path) => {
+    if (!path.startsWith(".data.")) return change(text, path);
+    const plain = Buffer.from(text, "base64").toString("latin1");
+    const changed = change(plain, path);
+    // A binary format, such as a key store, would break if a length changed.
+    return changed === plain || plain.includes("\0") ? text : btoa(changed);
+  };
+}
+
+/** In a path, an item of a list has its name or its key, as in `.env.NAMESPACE.value`. */
+function mapStrings(value: unknown, path: string, change: Change): unknown {
+  if (typeof value === "string") return change(value, path);
+  if (typeof value !== "object" || value === null) return value;
+  if (!Array.isArray(value))
+    return mapValues({ ...value }, (one, key) => mapStrings(one, `${path}.${key}`, change));
+  return value.map((one) => {
+    const name = one?.name ?? one?.key;
+    return mapStrings(one, name ? `${path}.${name}` : path, change);
+  });
+}
+
+/** Sentences for the user. */
+export function describeMove({ from, unmoved }: Moved): string[] {
+  if (from === null) return [];
+  return [
+    `The objects move from the namespace ${from} to that of the run, unless --allow has other-namespaces`,
+    ...unmoved.map((field) => `Check ${field}, which may still refer to the namespace ${from}`),
+  ];
+}
