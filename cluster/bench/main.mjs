@@ -7,7 +7,7 @@ const real = "boot nodes throughput disk redis-cluster application suite kuberne
 
 /** The arguments of Node.js for each benchmark. */
 const benchmarks = new Map([
-  ...[...real, "start", "openapi", "explore", "call-proxy", "lab"].map((name) => [
+  ...[...real, "start", "openapi", "learn", "explore", "call-proxy", "lab"].map((name) => [
     name,
     [...source, `cluster/bench/${name}.bench.ts`],
   ]),

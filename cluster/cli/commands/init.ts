@@ -20,8 +20,10 @@ import { shellWord } from "../../run/planning/shell-word.ts";
 import { installInVenv } from "../../system-files/clients/missing-library.ts";
 import { isChart } from "../../system-files/kubernetes/read-manifests.ts";
 import { refuseRemoteChart } from "../../system-files/kubernetes/render-chart.ts";
+import type { LearnFlags } from "../init/learn-template.ts";
 import { fillWorkflow, nextForGitHub } from "../init/next-for-github.ts";
 import { unattendedTemplates } from "../init/unattended-templates.ts";
+import { addAccessFlags, parseAccess } from "../kubernetes-access.ts";
 import { createOutput, visiblePath } from "../terminal/output.ts";
 
 const templates: ReadonlyMap<string, Template> = new Map<string, Template>([
@@ -190,8 +192,7 @@ function clientSetup(file: string): string[] {
   return ["# The client runs on this machine, and needs Python 3.", ...install];
 }
 
-type OpenApiFlags = { readonly openapi?: string; readonly paths?: readonly string[] };
-type Flags = OpenApiFlags & { readonly from?: string; readonly values?: readonly string[] };
+type Flags = LearnFlags & { readonly from?: string; readonly values?: readonly string[] };
 
 export function declareInit(command: Command): void {
   const files = [...templates].map(([what, { file }]) => `${what}: ${file}`).join(", ");
@@ -209,7 +210,15 @@ export function declareInit(command: Command): void {
     )
     .option(
       "--paths <paths...>",
-      "with --openapi: test the resources at these paths. A final * matches any rest (default: up to 5 resources)",
+      "with --openapi: test the resources at these paths. A final * matches any rest (default: up to 5 resources, or all with --learn)",
+    )
+    .option(
+      "--learn",
+      "with --openapi: start the application, send each write, and keep only what works",
+    )
+    .option(
+      "--extends <file>",
+      "with --learn: a file with the keys that you write yourself, such as `entry`, `users` or `headers`",
     )
     .addHelpText(
       "after",
@@ -224,7 +233,7 @@ Examples:
   whitewater init workload && whitewater run workload.yaml
   whitewater init system --from etcd && whitewater run system.yaml
   whitewater init system --from compose.yaml && whitewater try system.yaml
-  whitewater init system --from compose.yaml --openapi openapi.yaml
+  whitewater init system --from compose.yaml --openapi openapi.yaml --learn
   whitewater init system --from ./chart --values test.yaml
   whitewater init checker --from python`,
     )
@@ -232,12 +241,16 @@ Examples:
       const output = createOutput({});
       for (const line of await writeTemplate(what, file, flags.from, flags)) output.say(line);
     });
+  addAccessFlags(command);
 }
 
-async function readOpenApi({ openapi, paths }: OpenApiFlags, isApplication: boolean) {
-  if (openapi === undefined && paths === undefined) return undefined;
+async function readOpenApi(flags: Flags, isApplication: boolean) {
+  const { openapi, paths, learn } = flags;
+  if (!learn && (flags.extends || parseAccess(flags)))
+    throw new InputError(`--${flags.extends ? "extends" : "context"} needs --learn`);
+  if (openapi === undefined && paths === undefined && !learn) return undefined;
   if (openapi === undefined)
-    throw new InputError("--paths needs a description. Add --openapi FILE");
+    throw new InputError(`--${learn ? "learn" : "paths"} needs a description. Add --openapi FILE`);
   if (!isApplication) {
     throw new InputError(
       "--openapi needs a Compose file, manifests or a chart, as in `init system --from compose.yaml --openapi FILE`",
@@ -268,16 +281,16 @@ export async function writeTemplate(
   if (flags.values && !(isApplication && isChart(from.replace(/Chart\.yaml$/, ""))))
     throw new InputError("--values needs a Helm chart, as in `init system --from ./chart`");
   const inferred = await readOpenApi(flags, isApplication);
-  const exampleOf = (name: string): Template =>
+  const exampleOf = (name: string, operations = inferred): Template =>
     isApplication
       ? (isKubernetes(name) ? kubernetesTemplate : applicationTemplate)(
           name,
-          inferred,
+          operations,
           flags.values,
         )
       : findByName("example for --from", name, examples);
   const chosen = from === undefined ? template : exampleOf(from);
-  const { sources, fill, next, file: usual } = chosen;
+  const { sources, file: usual } = chosen;
   const file = named ?? usual;
   const targets = sources.map((source, at) => {
     const inside = relative(dirname(sources[0]), source);
@@ -289,6 +302,13 @@ export async function writeTemplate(
   if (existing !== undefined) {
     throw new InputError(`${existing} already exists. Remove it, or choose another file name`);
   }
+  const learning = flags.learn ? await import("../init/learn-template.ts") : undefined;
+  const final =
+    learning && from
+      ? await learning.learnTemplate((found) => exampleOf(from, found), flags)
+      : chosen;
+  if (final === undefined) return [];
+  const { fill, next } = final;
   for (const target of targets) await mkdir(dirname(target), { recursive: true });
   for (const [at, source] of sources.entries()) {
     const text = await readFile(join(projectRoot, source), "utf8");

@@ -153,7 +153,7 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
 }
 
 /** Gives `work` a folder for the logs, and a signal that Ctrl-C aborts. Returns the exit code. */
-async function withTrial(
+export async function withTrial(
   out: string | undefined,
   output: Output,
   work: (trial: Trial) => Promise<number>,
@@ -201,7 +201,7 @@ function describeTrial(
   ].join(" ");
 }
 
-async function driverOf(
+export async function driverOf(
   { name, deployment }: Pick<Subject, "name" | "deployment">,
   given: TryFlags,
   output: Output,

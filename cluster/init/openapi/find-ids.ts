@@ -122,9 +122,10 @@ function guessedId(name: string, { create, read }: Pair): Id | undefined {
   return isUndescribed ? { name, kind: "returned", expression: "body.id" } : undefined;
 }
 
+export const locationExpression = "headers.location.split('?')[0].split('/').findLast(Boolean)";
+
 function locationId(name: string, create: Endpoint): Id | undefined {
-  const expression = "headers.location.split('?')[0].split('/').findLast(Boolean)";
-  return locationOf(create) && { name, kind: "returned", expression };
+  return locationOf(create) && { name, kind: "returned", expression: locationExpression };
 }
 
 /** The declaration of the response's `Location` header. */

@@ -142,3 +142,36 @@ t.test("the flags need each other", async (t) => {
   await t.rejects(writeTemplate("system", "a", "etcd", { openapi: "b" }), /needs a Compose file/);
   await t.rejects(writeTemplate("system", "a", "c.yaml", { paths: ["/"] }), /Add --openapi/);
 });
+
+t.test("references keep their names and required fields, however many are linked", async (t) => {
+  const to = (name: string) => ({ $ref: `kinds.json#/${name}` });
+  const ring = Array.from({ length: 3_000 }, (_, at) => [
+    `r${at}`,
+    object({ "next?": to(`r${(at + 1) % 3_000}`) }),
+  ]);
+  const kinds = {
+    Dog: object({ bark: text, "age?": text }),
+    Cat: object({ purr: text }),
+    ...Object.fromEntries(ring),
+  };
+  const pet = (mapping?: object) => ({
+    oneOf: [to("Dog"), to("Cat")],
+    discriminator: { propertyName: "tag", mapping },
+  });
+  const schema = stored({
+    title: text,
+    mapped: pet({ cat: "#/Cat", dog: "#/Dog" }),
+    named: pet(),
+    older: { ...to("Dog"), required: ["age"] },
+    ring: to("r0"),
+  });
+  const { written } = await init(t, resource("/notes/{id}", schema), {
+    "kinds.json": JSON.stringify(kinds),
+  });
+
+  t.has(parse(written).operations.newNote.body, {
+    mapped: { tag: "dog", bark: "test" },
+    named: { tag: "Dog" },
+    older: { bark: "test", age: "test" },
+  });
+});

@@ -32,7 +32,7 @@ type Creation = {
 };
 
 /** Required fields that often have a unique index. */
-const oftenUnique = /^(id|uuid)$|(name|title|slug|key|email|sku|ref|reference)$/;
+export const oftenUnique: RegExp = /^(id|uuid)$|(name|title|slug|key|email|sku|ref|reference)$/;
 const objectsMax = 6;
 
 /** The steps that test one resource. There are none if its parent cannot be created. */
@@ -71,16 +71,8 @@ export class Journey {
     });
   }
 
-  /** With a constant idempotency key, the server would replay its first response to every call. */
   #addWrite(step: Step): void {
-    const keys = Object.keys(step.headers ?? {}).filter((name) =>
-      /idempoten|request-?id/i.test(name),
-    );
-    const fresh = keys.map((name) => [name, embed(uuidExpression("value.requestKey"))]);
-    const headers = { ...step.headers, ...Object.fromEntries(fresh) };
-    this.steps.push(
-      keys.length === 0 ? step : { ...step, args: { ...step.args, requestKey: "unique" }, headers },
-    );
+    this.steps.push(withRequestKey(step));
   }
 
   #need(resource: Resource | undefined): Created | undefined {
@@ -276,6 +268,17 @@ export class Journey {
   #name(words: string): string {
     return freeName(identifier(words), this.#options.names);
   }
+}
+
+/** With a constant idempotency key, the server would replay its first response to every call. */
+export function withRequestKey<Write extends Omit<Step, "name">>(step: Write): Write {
+  const keys = Object.keys(step.headers ?? {}).filter((name) =>
+    /idempoten|request-?id/i.test(name),
+  );
+  if (keys.length === 0) return step;
+  const fresh = keys.map((name) => [name, embed(uuidExpression("value.requestKey"))]);
+  const headers = { ...step.headers, ...Object.fromEntries(fresh) };
+  return { ...step, args: { ...step.args, requestKey: "unique" }, headers };
 }
 
 /** What a step passes to later steps: one plain value, or an object of several. Add all values before you read one. */

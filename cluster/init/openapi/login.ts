@@ -113,6 +113,13 @@ function schemesOf(root: Mapping, endpoints: readonly Endpoint[]): Mapping[] {
     .sort((a, b) => rankOf(a) - rankOf(b));
 }
 
+/** Each way to send a token that the description declares. */
+export function carriersOf(root: Mapping, expression: string): Login[] {
+  return schemesOf(root, []).flatMap((one) =>
+    one["type"] === "apiKey" ? sendToken(one, expression) : [],
+  );
+}
+
 function isBasic({ type, scheme }: Mapping): boolean {
   return /^basic$/i.test(textIn(scheme ?? type));
 }

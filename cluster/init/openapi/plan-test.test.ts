@@ -220,3 +220,68 @@ t.test("each operation that is left out has its reason", async (t) => {
   t.equal(plan(paths, {}, ["/*"]).journeys.length, 8);
   t.throws(() => plan(paths, {}, ["/g"]), /--paths: expected a path .* got \/g/);
 });
+
+t.test("tuples, sets and narrow ranges get valid values", async (t) => {
+  const set = (items: object) => ({ type: "array", uniqueItems: true, minItems: 2, items });
+  const body = bodyOf({
+    point: { type: "array", prefixItems: [integer, text] },
+    words: set(text),
+    sides: set({ enum: ["a", "b"] }),
+    share: { type: "number", exclusiveMinimum: 0, exclusiveMaximum: 0.1 },
+  });
+
+  t.has(body, { point: [1, "test"], words: ["test", "test1"], sides: ["a", "b"] });
+  t.ok(body.share > 0 && body.share < 0.1);
+});
+
+t.test("parameters are sent in their style", async (t) => {
+  const parameters = [
+    { in: "query", name: "pageable", schema: object({ "page?": integer }) },
+    { in: "query", name: "q", example: "5% ${a}" },
+    { in: "query", name: "update_mask", schema: text },
+    { in: "cookie", name: "shop", schema: text },
+    { in: "header", name: "Accept", schema: text },
+  ].map((one) => ({ ...one, required: true }));
+  const paths = resource("/notes/{id}", stored(), "patch");
+  Object(paths["/notes/{id}"]).patch.parameters = parameters;
+  const { http, headers } = stepsOf(paths)[2] ?? {};
+
+  t.equal(http, "PATCH /notes/${newNote}?page=1&q=5%25%20$%7Ba%7D&update_mask=title");
+  t.strictSame(headers, { Cookie: "shop=test" });
+});
+
+t.test("the id and the text are found in each style of response", async (t) => {
+  const open = { ...object({ id: text, attributes: {} }), example: { attributes: { title: "a" } } };
+  const name = { ...text, description: "Format: notes/{note}" };
+  for (const [returned, id, title] of [
+    [undefined, "id", "title"],
+    [object({ pk: integer, title: text }), "pk", "title"],
+    [open, "id", "attributes?.title"],
+    [object({ name, title: text }), "name?.split('/').at(-1)", "title"],
+    [object({ version: text, note: stored() }), "note?.id", "note?.title"],
+  ] as const) {
+    const [step] = stepsOf({
+      "/notes": { post: operation(stored(), returned) },
+      "/notes/{note}": { get: operation(undefined, returned) },
+    });
+
+    t.has(step, {
+      value: `\${body.${id}}`,
+      eventually: { expect: `\${body.${title} === value.title}` },
+    });
+  }
+});
+
+t.test("a parent's id is not invented, and credentials may be nested", async (t) => {
+  const { journeys, login } = plan({
+    ...resource("/shops/{id}"),
+    "/notes/{shopId}": { post: operation(stored()), get: operation(undefined, stored()) },
+    "/login": { post: operation(object({ "code?": text, "local?": object({ password: text }) })) },
+  });
+
+  t.strictSame(
+    journeys.map(({ name }) => name),
+    ["shop"],
+  );
+  t.has(login.users, { login: { body: { local: { password: "${user.password}" } } } });
+});

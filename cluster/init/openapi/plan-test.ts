@@ -45,7 +45,9 @@ export function planTest({ root, notes: unresolved }: Description, paths: readon
   );
   const notes = new Set<string>();
   const login = inferLogin(root, endpoints, notes);
-  const excluded = new Map(endpoints.map((one) => [one, whyExcluded(one, login)]));
+  const excluded = new Map(
+    endpoints.map((one) => [one, whyExcluded(one, Object.keys(login).length > 0)]),
+  );
   const resources = findResources(endpoints.filter((one) => excluded.get(one) === undefined));
   const options = { resources, query: login.query ?? [] };
   const drafts = resources
@@ -95,7 +97,7 @@ export function planTest({ root, notes: unresolved }: Description, paths: readon
   };
 }
 
-function select(endpoints: readonly Endpoint[], wanted: string): Endpoint[] {
+export function select(endpoints: readonly Endpoint[], wanted: string): Endpoint[] {
   const matches = (path: string) =>
     wanted.endsWith("*")
       ? path.startsWith(wanted.slice(0, -1))
@@ -108,7 +110,7 @@ function select(endpoints: readonly Endpoint[], wanted: string): Endpoint[] {
   );
 }
 
-function whyExcluded(endpoint: Endpoint, login: Login): string | undefined {
+export function whyExcluded(endpoint: Endpoint, hasLogin: boolean): string | undefined {
   const { method, shape, body, written } = endpoint;
   if (method === "GET") return undefined;
   const words = identifier(shape).replace(/[A-Z]/g, " $&").toLowerCase();
@@ -117,8 +119,8 @@ function whyExcluded(endpoint: Endpoint, login: Login): string | undefined {
   const isAboutUser =
     /^(user|me|self|session)$/.test(noun) ||
     (noun === "account" && (hasPassword(endpoint) || shape.endsWith("/account")));
-  if (harmfulWords.test(words) || (isAboutUser && Object.keys(login).length > 0))
-    return reasons.harmful;
+  const deletesAll = method === "DELETE" && !shape.includes("{");
+  if (harmfulWords.test(words) || deletesAll || (isAboutUser && hasLogin)) return reasons.harmful;
   if (body && !sendableTypes.some((type) => type.test(body.mediaType))) return reasons.unsendable;
   return written["deprecated"] === true ? reasons.deprecated : undefined;
 }

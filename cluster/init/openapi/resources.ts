@@ -122,7 +122,7 @@ function createsInPlace(endpoint: Endpoint): boolean {
 }
 
 /** As in `POST /pond/{gardenId}`, where another operation creates gardens. */
-export function endsWithParent(endpoint: Endpoint, creations: readonly Endpoint[]): boolean {
+function endsWithParent(endpoint: Endpoint, creations: readonly Endpoint[]): boolean {
   const noun = plainName(parametersIn(endpoint.path).at(-1) ?? "").replace(/(uu)?id$/, "");
   const isNamed = (one: Endpoint) => plainName(nounOf(one)) === noun;
   return (

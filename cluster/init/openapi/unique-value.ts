@@ -44,7 +44,7 @@ export function uuidExpression(source: string): string {
 }
 
 /** The fields that can carry a unique text, best first. */
-export function textFields(fields: readonly Field[]): Field[] {
+export function textFields<One extends Field>(fields: readonly One[]): One[] {
   const rankOf = ({ name, isRequired }: Field) =>
     (freeText.test(plainName(name)) ? 4 : 0) +
     (isRequired ? 2 : 0) +

@@ -114,7 +114,7 @@ async function sendOne(
       );
     const target = outcome.headers.location?.replace(/[;?#].*/, "");
     const response =
-      summaryOf(withoutTokens(outcome), responseCharsMax) +
+      summaryOf({ ...outcome, text: withoutTokens(outcome.text) }, responseCharsMax) +
       (target ? ` (redirect to ${target})` : "");
     throw new LoginError(
       `${request.place}: the ${what} was refused: ${messageOf(error)}. The response was ${response}`,
@@ -160,10 +160,9 @@ function readValue(request: LoginRequest, seen: Values, { url, next }: Visit): u
 }
 
 /** If an expression misses the token, nothing has marked that token as a secret. */
-function withoutTokens(answer: Answer): Answer {
+export function withoutTokens(text: string): string {
   const named = /("[\w-]*(?:token|secret|key|jwt|session|access|refresh)[\w-]*"\s*:\s*")[^"]+/gi;
-  const text = answer.text
+  return text
     .replace(named, "$1***")
     .replace(/[\w.+=-]{20,}/g, (word) => (/\d/.test(word) ? "***" : word));
-  return { ...answer, text };
 }

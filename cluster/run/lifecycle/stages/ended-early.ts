@@ -10,9 +10,12 @@ const pollMs = 100;
  * The error for a third-party node that exited before any operation worked. Usually the system file is wrong, so this is never
  * a finding.
  */
-export function endedEarly({ node, reason, lastLines }: ProcessExit): ClusterError {
+export function endedEarly(
+  { node, reason, lastLines }: ProcessExit,
+  stage = "the preflight check",
+): ClusterError {
   const log = lastLines.length === 0 ? "It logged nothing." : "Its last log lines:";
-  const message = `${node} exited before the preflight check finished (${reason}). ${log}`;
+  const message = `${node} exited before ${stage} finished (${reason}). ${log}`;
   return new ClusterError("E_NODE_EXITED", [message, ...lastLines].join("\n  "), { node });
 }
 
@@ -24,20 +27,19 @@ export async function whileAllLive(
   cluster: Pick<Cluster, "unexpectedExits">,
   signal: AbortSignal,
   work: (signal: AbortSignal) => Promise<void>,
+  stage = "the preflight check",
 ): Promise<void> {
   const over = new AbortController();
   const working = work(AbortSignal.any([signal, over.signal]));
   const watching = (async (): Promise<void> => {
     while (!over.signal.aborted) {
       const exit = cluster.unexpectedExits().find((one) => classifyExit(one).blame !== "nobody");
-      if (exit !== undefined) throw endedEarly(exit);
+      if (exit !== undefined) throw endedEarly(exit, stage);
       await sleep(pollMs);
     }
   })();
   try {
-    await interruptible(signal, "during the preflight check", () =>
-      Promise.race([working, watching]),
-    );
+    await interruptible(signal, `during ${stage}`, () => Promise.race([working, watching]));
   } finally {
     over.abort();
     await Promise.allSettled([working, watching]);

@@ -1,0 +1,101 @@
+import { setMaxListeners } from "node:events";
+import { writeFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { models } from "porcupine-ts";
+import { stringify } from "yaml";
+import { mappingIn } from "../../../workloads/yaml/yaml-source.ts";
+import type { InferredOperations } from "../../init/application-template.ts";
+import { formatYaml } from "../../init/format-steps.ts";
+import type { Open } from "../../init/learn/learn-login.ts";
+import { learnOperations } from "../../init/learn/learn-operations.ts";
+import { openLiveClient } from "../../init/learn/live-client.ts";
+import type { Login } from "../../init/openapi/login.ts";
+import { readDescription } from "../../init/openapi/read-description.ts";
+import type { Template } from "../../init/template.ts";
+import { untilHealthy } from "../../run/lifecycle/stages/await-health.ts";
+import { whileAllLive } from "../../run/lifecycle/stages/ended-early.ts";
+import { readExtended, readSystem } from "../../system-files/read-system.ts";
+import { systemSubject } from "../../system-files/system-subject.ts";
+import { driverOf, withTrial } from "../commands/try.ts";
+import { bootSystem } from "../commands/try-cluster.ts";
+import type { AccessFlags } from "../kubernetes-access.ts";
+import { createOutput } from "../terminal/output.ts";
+
+export type LearnFlags = AccessFlags & {
+  readonly openapi?: string;
+  readonly paths?: readonly string[];
+  readonly learn?: boolean;
+  readonly extends?: string;
+};
+
+const ping = '\noperations:\n  ping: { readOnly: true, http: "GET /" }\n';
+
+/** Starts the application as `try` does, and returns the template with what it has learned. Undefined after Ctrl-C. */
+export async function learnTemplate(
+  templateOf: (inferred: InferredOperations) => Template,
+  flags: LearnFlags,
+): Promise<Template | undefined> {
+  const { openapi = "", paths = [], extends: base } = flags;
+  const description = readDescription(openapi);
+  const given = base === undefined ? {} : mappingIn(readExtended(base).value);
+  const output = createOutput({});
+
+  function extended(inferred: InferredOperations) {
+    const template = templateOf(inferred);
+    const fill = (text: string, file: string) => {
+      const own = template.fill?.(text, file) ?? text;
+      const head = base === undefined ? "" : stringify({ extends: relative(dirname(file), base) });
+      return head + ("entry" in given ? own.replace(/^(#.*\n)*entry:.*\n/m, "") : own);
+    };
+    return { ...template, fill };
+  }
+
+  let learned: Template | undefined;
+  process.exitCode = await withTrial(undefined, output, async (trial) => {
+    function systemWith({ users, headers }: Login) {
+      const file = join(trial.runDir, "draft.yaml");
+      const draft = {
+        login: formatYaml({ users, headers }),
+        operations: undefined,
+        leftOut: "",
+        advice: [],
+      };
+      writeFileSync(file, extended(draft).fill(ping, file));
+      return readSystem(file, new Map(Object.entries(models)));
+    }
+    const system = systemWith({});
+    const subject = systemSubject(system);
+    const { cluster, env, close } = await bootSystem(
+      system,
+      await driverOf(system, flags, output),
+      trial,
+    );
+    try {
+      output.progress("waiting for all nodes to respond");
+      await untilHealthy({ cluster, subject, env, signal: trial.signal });
+      await whileAllLive(
+        cluster,
+        trial.signal,
+        async (signal) => {
+          setMaxListeners(0, signal);
+          const open: Open = (login) => openLiveClient(systemWith(login), env, signal);
+          const options = {
+            paths,
+            given,
+            open,
+            startMs: system.timeouts.startMs,
+            onProgress: output.progress,
+          };
+          learned = extended(await learnOperations(description, options));
+        },
+        "the learning",
+      );
+    } finally {
+      subject.endClients?.(env);
+      await close();
+    }
+    output.note(`the application's logs are in ${relative(".", trial.runDir)}`);
+    return 0;
+  });
+  return learned;
+}

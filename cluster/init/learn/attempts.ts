@@ -1,0 +1,174 @@
+// The requests to try for one write. The first is the smallest that the description allows.
+
+import { listIn, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
+import { leavesOf } from "../find-value.ts";
+import { buildRequest } from "../openapi/build-request.ts";
+import { parametersIn } from "../openapi/endpoints.ts";
+import { oftenUnique, withRequestKey } from "../openapi/journey.ts";
+import { type Field, flatten, plainName } from "../openapi/schema.ts";
+import { textFields, uniqueExpression } from "../openapi/unique-value.ts";
+import { identifier } from "../quote.ts";
+import { freeName } from "../steps.ts";
+import { findReference, sourcesNamed, type Target, withNeeds } from "./bind-path.ts";
+import type { Attempt, Source, Write } from "./learned-write.ts";
+
+/** A field at any depth. For a list, `schema` is that of an item. */
+export type BodyField = Field & {
+  readonly isList: boolean;
+  readonly parent: BodyField | undefined;
+};
+
+/** One shape of a body, and the field that a read should show. Only a text gets a unique value. */
+export type Variant = {
+  readonly schema: unknown;
+  readonly fields: readonly BodyField[];
+  readonly focus: BodyField | undefined;
+  readonly isMarked: boolean;
+};
+
+const depthMax = 3;
+const choicesMax = 3;
+
+export function variantsOf(body: unknown): Variant[] {
+  const variants = Array.from({ length: choicesMax }, (_, nth) => alternative(body, nth)).flatMap(
+    (schema) => {
+      const fields = body === undefined ? [] : fieldsIn(schema);
+      const optionalParents = ({ parent }: BodyField): number =>
+        parent ? Number(!parent.isRequired) + optionalParents(parent) : 0;
+      const best = (some: BodyField[]) =>
+        some.sort((a, b) => optionalParents(a) - optionalParents(b)).slice(0, choicesMax);
+      const texts = best(textFields(fields));
+      const others = best(
+        fields.filter((one) => !texts.includes(one) && one.schema.type !== "object"),
+      );
+      return [...texts, undefined, ...others].map((focus, at) => ({
+        schema,
+        fields,
+        focus,
+        isMarked: at < texts.length,
+      }));
+    },
+  );
+  return variants.sort((a, b) => Number(b.isMarked) - Number(a.isMarked));
+}
+
+/** A schema with the nth alternative of each `oneOf`. One object comes before a list of them. */
+function alternative(written: unknown, nth: number, depth = 0): unknown {
+  if (written === undefined || depth === depthMax) return written;
+  const own = mappingIn(written);
+  const isList = (one: unknown) => Number(flatten(one).type === "array");
+  const choices = listIn(own["oneOf"] ?? own["anyOf"])
+    .filter((one) => mappingIn(one)["type"] !== "null")
+    .sort((a, b) => isList(a) - isList(b));
+  const chosen = choices.length > 1 ? { ...own, oneOf: [choices[nth % choices.length]] } : own;
+  const { oneOf: _one, anyOf: _any, allOf: _all, ...schema } = flatten(chosen);
+  const inner = (one: unknown) => alternative(one, nth, depth + 1);
+  return {
+    ...schema,
+    properties: mapValues(schema.properties, inner),
+    items: inner(schema["items"]),
+  };
+}
+
+function itemOf(written: unknown) {
+  const schema = flatten(written);
+  return schema.type === "array" ? flatten(schema["items"]) : schema;
+}
+
+function fieldsIn(written: unknown, parent?: BodyField): BodyField[] {
+  const { type, properties, required, additionalProperties } = itemOf(written);
+  if (!["object", ""].includes(type) || parent?.path.length === depthMax) return [];
+  const isOpen = Object.keys(properties).length === 0 || (additionalProperties && parent);
+  const guessed = isOpen ? { name: { type: "string" }, title: { type: "string" } } : {};
+  return Object.entries({ ...guessed, ...properties }).flatMap(([name, one]) => {
+    const { type, readOnly } = flatten(one);
+    const path = [...(parent?.path ?? []), name];
+    const field = {
+      name,
+      path,
+      parent,
+      schema: itemOf(one),
+      isList: type === "array",
+      isRequired: required.includes(name),
+    };
+    return readOnly === true ? [] : [field, ...fieldsIn(one, field)];
+  });
+}
+
+/** The outermost fields whose names occur in a rejection. */
+export function fieldsNamedIn(body: unknown, { fields }: Variant): BodyField[] {
+  const isOfError = (key: unknown) =>
+    /^(type|message|url|status|code|title|name|details?|input)$/.test(`${key}`);
+  const text = leavesOf(body)
+    .map(({ path, value }) => [isOfError(path.at(-1)) ? [] : path, value])
+    .join();
+  const words = text.match(/[\w-]+/g)?.map(plainName) ?? [];
+  const named = new Set(words.flatMap((word, at) => [word, word + words[at + 1]]));
+  return fields
+    .filter(({ name }) => named.has(plainName(name)))
+    .filter(
+      (one, _, all) =>
+        !all.some(({ name, path }) => name === one.name && path.length < one.path.length),
+    );
+}
+
+/** `added` has the optional fields to send, besides the variant's focus. */
+export function buildAttempt(
+  target: Target,
+  { schema, fields, focus, isMarked }: Variant,
+  added: readonly BodyField[],
+  { learned, query }: { readonly learned: readonly Write[]; readonly query: readonly string[] },
+): Attempt {
+  const { endpoint, variable, owner } = target;
+  const sources: Record<string, Source> = {};
+  const needs = [...target.needs];
+  const labels = new Set(["result", "requestKey"]);
+
+  function unique(field: Field): string | undefined {
+    const label = freeName(identifier(field.name), labels);
+    const expression = uniqueExpression(field, `value.${label}`);
+    if (expression) sources[label] = { name: field.name, expression, isReturned: false };
+    return expression;
+  }
+
+  const names = parametersIn(endpoint.path);
+  const ids = names.map((name, at) => {
+    const parameter = endpoint.parameters.find((one) => one["name"] === name);
+    const schema = flatten({ type: "string", ...mappingIn(parameter?.["schema"] ?? parameter) });
+    return target.ids[at] ?? unique({ name, schema, path: [], isRequired: true }) ?? "null";
+  });
+
+  function expressionOf(field: BodyField): string | undefined {
+    const { name, schema } = field;
+    if (schema.type === "object") return undefined;
+    const inPath = ids[names.map(plainName).indexOf(plainName(name))];
+    if (inPath) return inPath;
+    if (field === focus && isMarked) return unique(field);
+    if (field === focus && schema.type === "boolean") return `${schema["default"] !== true}`;
+    // An update repeats what identifies the object, such as its id, its type and its version.
+    const isKept = field !== focus && owner?.places.has(endpoint.shape);
+    const [kept] = owner && isKept ? sourcesNamed(owner, [name]) : [];
+    if (kept) return kept;
+    const reference = findReference(name, learned, needs);
+    if (reference) needs.push(reference[0]);
+    return reference?.[1] ?? (oftenUnique.test(plainName(name)) ? unique(field) : undefined);
+  }
+
+  const withParents = (one?: BodyField): BodyField[] =>
+    one ? [one, ...withParents(one.parent)] : [];
+  const wanted = [focus, ...added].flatMap(withParents);
+  const isSent = (one?: BodyField): boolean =>
+    !one || wanted.includes(one) || (one.isRequired && isSent(one.parent));
+  const given = fields.filter(isSent).map((field) => {
+    const expression = expressionOf(field) ?? "";
+    return [field, expression && field.isList ? `[${expression}]` : expression] as const;
+  });
+  const shaped = { ...endpoint, body: endpoint.body && { ...endpoint.body, schema } };
+  const built = buildRequest(shaped, { ids, query, fields: new Map(given), notes: new Set() });
+  const { args, ...request } = withRequestKey({
+    ...built,
+    args: mapValues(sources, () => "unique"),
+  });
+  return { variable, needs: withNeeds(needs), args, request, sources };
+}

@@ -1,0 +1,116 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
+import type { Values } from "../../system-files/clients/http-messages.ts";
+import { type Attempt, type Check, isShared, sourcesIn, type Write } from "./learned-write.ts";
+import { evaluate, type LiveClient, type Response } from "./live-client.ts";
+
+/** The variables of one pass through a journey, and the response that ended it early. */
+export type Pass = { readonly values: Values; readonly failure?: Response };
+
+/** Status 202 promises an effect only for later. */
+const backgroundMs = 500;
+
+/** Adds the values of a write's sources. */
+export function withSources(
+  { variable, sources }: Attempt,
+  values: Values,
+  response?: Response,
+): Values {
+  return {
+    ...values,
+    [variable]: mapValues(sources, ({ expression }) =>
+      evaluate(expression, { ...values, ...response }),
+    ),
+  };
+}
+
+export function withArguments(client: LiveClient, write: Attempt, values: Values): Values {
+  return withSources(write, { ...values, value: mapValues(write.args, client.uniqueValue) });
+}
+
+export async function sendWrite(
+  client: LiveClient,
+  write: Attempt,
+  values: Values,
+): Promise<Response> {
+  const response = await client.send(write.request, values);
+  if (response.status === 202) await sleep(backgroundMs);
+  return response;
+}
+
+/** Sends the steps that `earlier` does not have yet. */
+export async function runSteps(
+  client: LiveClient,
+  steps: readonly Attempt[],
+  earlier: Values = {},
+): Promise<Pass> {
+  let values = earlier;
+  for (const step of steps.filter(({ variable }) => !(variable in earlier))) {
+    const given = withArguments(client, step, values);
+    const response = await sendWrite(client, step, given);
+    if (!response.isOk) return { values, failure: response };
+    values = withSources(step, given, response);
+  }
+  return { values };
+}
+
+/** Undefined if a run could not decide. */
+export function holds({ expect }: Check, values: Values, response: Response): unknown {
+  return response.isConclusive ? evaluate(expect, { ...values, ...response }) : undefined;
+}
+
+/** Repeats a journey, whose check must turn from false to true. Returns the write, or why it is unfit. `first` is an earlier pass. */
+export async function confirm(
+  client: LiveClient,
+  write: Write,
+  first: Values,
+): Promise<Write | string> {
+  const { values: earlier, failure } = await runSteps(client, write.needs);
+  if (failure) return `an earlier step got ${failure.summary}`;
+  const given = withArguments(client, write, earlier);
+  const needsResult = sourcesIn(write.lookup, write).some(([, { isReturned }]) => isReturned);
+  const before = needsResult ? undefined : await client.send(write.lookup, given);
+  if (before && holds(write, given, before) !== false)
+    return "the check does not fail without the write";
+  const response = await sendWrite(client, write, given);
+  if (!response.isOk) return `a second call got ${response.summary}`;
+  const values = withSources(write, given, response);
+  const after = await client.send(write.lookup, values);
+  if (holds(write, values, after) !== true) return "the check fails for a second call";
+  // A list that grows with the load may be paged or capped.
+  if (write.by !== "state" && holds(write, first, after))
+    return "only a list that all calls share shows it";
+  return { ...write, needsAbsent: before && before.status !== 404 };
+}
+
+/** Runs all journeys, and only then their checks, as a run does. Returns the writes that fail, each with the reason. */
+export async function confirmTogether(
+  client: LiveClient,
+  writes: readonly Write[],
+): Promise<Map<Write, string>> {
+  const failed = new Map<Write, string>();
+  const passes = new Map<unknown, readonly [Write, Values, boolean]>();
+  // Background work could reach the same state without the write.
+  for (const write of writes.filter(({ by }) => by === "state"))
+    passes.set({}, [
+      write,
+      withArguments(client, write, (await runSteps(client, write.needs)).values),
+      false,
+    ]);
+  // In both orders, so that each write has the chance to undo each other one.
+  for (const order of [writes, writes.toReversed()]) {
+    for (const write of order) {
+      const { values, failure } = await runSteps(client, [...write.needs, write]);
+      if (failure) failed.set(write, `a later call got ${failure.summary}`);
+      else passes.set(isShared(write) ? write.lookup.http : {}, [write, values, true]);
+    }
+    for (const [write, values, wasSent] of passes.values()) {
+      if (holds(write, values, await client.send(write.lookup, values)) !== wasSent)
+        failed.set(
+          write,
+          wasSent ? "its effect does not last" : "its effect also appears without it",
+        );
+    }
+  }
+  return failed;
+}

@@ -1,0 +1,89 @@
+// Searches the responses of reads for the effect of a write. Each result is only a candidate until it is confirmed.
+
+import { containsSecret } from "../../interfaces/secrets/secrets.ts";
+import type { Values } from "../../system-files/clients/http-messages.ts";
+import { tokenName } from "../../system-files/system-secrets.ts";
+import { findValue, type Leaf, leavesOf } from "../find-value.ts";
+import { locationExpression } from "../openapi/find-ids.ts";
+import { identifier, member } from "../quote.ts";
+import { freeName, type Request } from "../steps.ts";
+import type { Attempt, Check } from "./learned-write.ts";
+import { evaluate, type Response } from "./live-client.ts";
+
+const sourcesMax = 80;
+
+/** Adds the values of a write's response to its sources. */
+export function withReturned(
+  attempt: Attempt,
+  values: Values,
+  { body, headers }: Response,
+): Attempt {
+  const sources = { ...attempt.sources };
+  const labels = new Set(Object.keys(sources));
+  const sent = new Map(
+    Object.values(sources).map((one) => [evaluate(one.expression, values), one]),
+  );
+  const add = (name: string, expression: string, value?: unknown) => {
+    sources[freeName(identifier(name), labels)] = {
+      expression,
+      isReturned: true,
+      ...sent.get(value),
+      name,
+    };
+  };
+  for (const { path, value } of leavesOf(body).slice(0, sourcesMax)) {
+    const [name = "id", outer] = path.filter((step) => typeof step === "string").reverse();
+    if (value === null || value === "" || tokenName.test(name)) continue;
+    const isPath = name === "name" && /^[\w-]+(\/[\w-]+)+$/.test(`${value}`);
+    add(name, member("body", path) + (isPath ? "?.split('/').at(-1)" : ""), value);
+    // As for `{owner}`, which is in `owner.login`.
+    if (outer && /^(login|name|slug|id)$/.test(name)) add(outer, member("body", path), value);
+  }
+  if (headers && "location" in headers) add("id", locationExpression);
+  return { ...attempt, sources };
+}
+
+/** The condition that a place has a value. The position in a list may change. */
+export function equalsAt(owner: string, path: Leaf["path"], expression: string): string {
+  const at = path.findIndex((step) => typeof step === "number");
+  if (at < 0) return `${member(owner, path)} === ${expression}`;
+  const inItem = equalsAt("one", path.slice(at + 1), expression);
+  return `${member(owner, path.slice(0, at))}?.some?.((one) => ${inItem}) === true`;
+}
+
+/** The places of a write's unique texts in a response, each with the expression for its text. */
+export function marksIn(
+  { body, isOk }: Response,
+  { variable, args }: Attempt,
+  values: Values,
+): [Leaf["path"], string][] {
+  return Object.keys(isOk ? args : {}).flatMap((label) => {
+    const text = evaluate(`${variable}.${label}`, values);
+    const path = typeof text === "string" && findValue(body, text);
+    return path ? [[path, `${variable}.${label}`]] : [];
+  });
+}
+
+/** The check for all unique texts that a response shows. */
+export function checkOfMarks(lookup: Request, marks: readonly [Leaf["path"], string][]): Check[] {
+  const expect = marks.map(([path, text]) => equalsAt("body", path, text)).join(" && ");
+  return expect === "" ? [] : [{ lookup, expect, by: "value" }];
+}
+
+/** For a write without a unique text: the flags, words, counts and lists that it has changed. Times and ids differ for each call. */
+export function checksOfChanges(lookup: Request, before: Response, after: Response): Check[] {
+  if (!after.isOk) return [];
+  if (!before.isOk) return [{ lookup, expect: `status === ${after.status}`, by: "state" }];
+  const isConstant = ({ path, value }: Leaf) =>
+    /^([a-z_-]{1,20}|[A-Z][a-z]{1,19}|[A-Z_]{1,20}|\d)$/.test(`${value}`) &&
+    !/id$/i.test(path.join()) &&
+    !tokenName.test(path.join()) &&
+    !containsSecret(`${value}`);
+  return leavesOf(after.body)
+    .filter((leaf) => leaf.value !== null && isConstant(leaf))
+    .map(({ path, value }) =>
+      equalsAt("body", path, typeof value === "string" ? `'${value}'` : `${value}`),
+    )
+    .filter((expect) => evaluate(expect, before) === false)
+    .map((expect) => ({ lookup, expect, by: "state" }));
+}

@@ -1,0 +1,89 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: These strings are templates of a system file.
+
+import { once, setMaxListeners } from "node:events";
+import t from "tap";
+import { parse } from "yaml";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
+import { read } from "../../system-files/testing/open-lookups.ts";
+import type { Step } from "../steps.ts";
+import type { Open } from "./learn-login.ts";
+import { learnOperations } from "./learn-operations.ts";
+import { evaluate, openLiveClient } from "./live-client.ts";
+import { loginPaths, password, program, quirkyPaths } from "./testing/quirky-files.ts";
+
+const ping = { http: "POST /", eventually: { http: "GET /", expect: "${body === 1}" } };
+
+t.test("learning from an application that differs from its description", async (t) => {
+  process.env["API_PASSWORD"] = password;
+  const { server, faults } = await import(program.href);
+  if (!server.listening) await once(server, "listening");
+  const end = new AbortController();
+  setMaxListeners(0, end.signal);
+  t.teardown(() => {
+    end.abort();
+    server.close();
+  });
+  const addresses = { n1: { host: "127.0.0.1", port: server.address().port } };
+  const open: Open = (login) => openLiveClient(read(t, { ping }, login), { addresses }, end.signal);
+  const learn = () =>
+    learnOperations(
+      { root: { paths: { ...loginPaths, ...quirkyPaths } }, notes: [] },
+      { paths: [], given: {}, startMs: 0, open, onProgress: () => undefined },
+    );
+  const learned = await learn();
+  const { operations, journeys } = parse(learned.operations ?? "");
+  const all = [
+    ...Object.values(operations).map((one) => [one]),
+    ...Object.values(journeys),
+  ] as Step[][];
+
+  t.has(parse(learned.login), {
+    users: { signUp: undefined, login: { value: "${body.outcome?.ticket}" } },
+    headers: { Authorization: "Token ${token}" },
+  });
+  t.strictSame(all.map((steps) => steps.at(-1)?.http.replace(/\$\{.*\}/, "ID")).sort(), [
+    "DELETE /notes/ID",
+    "PATCH /notes/ID",
+    "POST /notes",
+    "POST /notes/ID/close",
+    "POST /notes/ID/tags",
+    "POST /pins",
+    "POST /shapes",
+    "POST /stones",
+  ]);
+  t.has(operations.newNote.eventually.find, {
+    items: "${body.outcome}",
+    result: "${{ uid: item.uid }}",
+  });
+  for (const line of [
+    /break the test.*\n.*POST \/login\n.*POST \/users\n.*DELETE \/notes\n/,
+    /POST \/vaults: 400 .*sealed for \*\*\* and \*\*\*/,
+    /creates the object.*\n.*DELETE \/vaults/,
+    "PATCH /stones/{id}: 200",
+    "POST /events: 201",
+    "POST /latest: its effect does not last",
+    "PUT /echoes/{name}: the check does not fail without the write",
+  ])
+    t.match(learned.leftOut, line);
+  t.notMatch(JSON.stringify(learned), new RegExp(`${password}|SessionToken`));
+
+  const client = open(parse(learned.login));
+  for (const steps of all) {
+    for (const isLost of [false, true]) {
+      const values: Record<string, unknown> = {};
+      for (const { name = "only", args, value = "", eventually: _, ...request } of steps) {
+        values["value"] = mapValues({ ...args }, client.uniqueValue);
+        faults.losesNext = isLost && request.http === steps.at(-1)?.http;
+        const response = await client.send(request, values);
+        values[name] = evaluate(value.slice(2, -1), { ...values, ...response });
+        values["result"] = values[name];
+      }
+      const { http, expect } = Object(steps.at(-1)?.eventually);
+      const seen = { ...values, ...(await client.send({ http }, values)) };
+      t.equal(evaluate(expect.slice(2, -1), seen), !isLost, `${expect}, lost: ${isLost}`);
+    }
+  }
+
+  process.env["API_PASSWORD"] = "";
+  await t.rejects(learn(), /no login worked. Set API_PASSWORD.*401/s);
+});

@@ -1,0 +1,172 @@
+import type { Values } from "../../system-files/clients/http-messages.ts";
+import { nounOf } from "../openapi/endpoints.ts";
+import {
+  type BodyField,
+  buildAttempt,
+  fieldsNamedIn,
+  type Variant,
+  variantsOf,
+} from "./attempts.ts";
+import type { Target } from "./bind-path.ts";
+import { confirm, holds, runSteps, sendWrite, withArguments, withSources } from "./confirm.ts";
+import { checkOfMarks, checksOfChanges, marksIn, withReturned } from "./find-checks.ts";
+import { type Application, idsOf, learnFind, locate, nearbyReads } from "./find-reads.ts";
+import { type Attempt, type Check, isShared, type Write } from "./learned-write.ts";
+import { evaluate, type Response } from "./live-client.ts";
+
+/** Why a write is left out. */
+export type Failure = { readonly hasSucceeded: boolean; readonly detail: string };
+
+/** A write that the application has acknowledged, with the earlier responses of the nearby reads. */
+type Acknowledged = {
+  readonly attempt: Attempt;
+  readonly values: Values;
+  readonly before: readonly Response[];
+};
+
+const repairsMax = 4;
+const checksMax = 3;
+const verbs: Record<string, string> = { PUT: "replace", PATCH: "update", DELETE: "delete" };
+
+/** Tries the requests for one write, until a read shows the effect of one. */
+export class WriteLearner {
+  readonly #application: Application;
+  readonly #target: Target;
+  /** By request, because many variants are equal. */
+  readonly #responses = new Map<string, Response>();
+  /** Objects that no write has changed yet. */
+  #fresh: Values = {};
+  #failure: Failure | undefined;
+
+  constructor(application: Application, target: Target) {
+    this.#application = application;
+    this.#target = target;
+  }
+
+  /** Changes when a new attempt could have another outcome. */
+  get inputs(): string {
+    const [variant] = variantsOf(this.#target.endpoint.body?.schema);
+    const { needs } = variant ? this.#build(variant, variant.fields) : this.#target;
+    return [this.#target, ...needs].map(({ variable }) => variable).join();
+  }
+
+  async learn(): Promise<Write | Failure> {
+    for (const variant of variantsOf(this.#target.endpoint.body?.schema)) {
+      const sent = await this.#sendWithRepairs(variant);
+      const write = sent && (await this.#findCheck(sent, variant));
+      if (write) return write;
+      // No other body would help.
+      if ([...this.#responses.values()].some(({ status }) => [0, 401, 405, 501].includes(status)))
+        break;
+    }
+    return this.#failure ?? { hasSucceeded: false, detail: "" };
+  }
+
+  /** Adds the fields that each rejection names. If it names none, adds the references to other objects, and then all fields. */
+  async #sendWithRepairs(variant: Variant): Promise<Acknowledged | undefined> {
+    const outer = variant.fields.filter(({ parent }) => parent === undefined);
+    const keys = outer.filter(
+      (one) => this.#build(variant, [one]).needs.length > this.#build(variant, []).needs.length,
+    );
+    const texts = outer.filter(({ schema, isList }) => schema.type === "string" && !isList);
+    const added: BodyField[] = [];
+    for (let repairs = 0; repairs <= repairsMax; repairs++) {
+      const outcome = await this.#send(this.#build(variant, added), variant);
+      if ("attempt" in outcome) return outcome;
+      if (outcome.isOk || outcome.status === 0) break;
+      this.#failure ??= { hasSucceeded: false, detail: outcome.summary };
+      const isNew = (one: BodyField) =>
+        one !== variant.focus && !one.isRequired && !added.includes(one);
+      added.push(
+        ...([fieldsNamedIn(outcome.body, variant), keys, texts, outer].find((some) =>
+          some.some(isNew),
+        ) ?? []),
+      );
+    }
+    return undefined;
+  }
+
+  #build(variant: Variant, added: readonly BodyField[]): Attempt {
+    return buildAttempt(this.#target, variant, added, this.#application);
+  }
+
+  async #send(planned: Attempt, { isMarked }: Variant): Promise<Acknowledged | Response> {
+    const { client } = this.#application;
+    const key = JSON.stringify(planned.request);
+    const known = this.#responses.get(key) ?? this.#responses.get(key + isMarked);
+    if (known) return known;
+    const { values, failure } = await runSteps(client, planned.needs, this.#fresh);
+    if (failure) return failure;
+    const given = withArguments(client, planned, values);
+    const before = isMarked ? [] : await this.#readNearby(planned, given);
+    const response = await sendWrite(client, planned, given);
+    this.#responses.set(response.isOk ? key + isMarked : key, response);
+    this.#fresh = response.isOk ? {} : values;
+    if (!response.isOk) return response;
+    // The body of a success may hold a new credential.
+    if (!this.#failure?.hasSucceeded)
+      this.#failure = { hasSucceeded: true, detail: `${response.status}` };
+    const attempt = withReturned(planned, given, response);
+    return { attempt, values: withSources(attempt, given, response), before };
+  }
+
+  #readNearby(attempt: Attempt, values: Values): Promise<Response[]> {
+    const reads = nearbyReads(this.#application, this.#target, attempt);
+    return Promise.all(reads.map((read) => this.#application.client.send(read, values)));
+  }
+
+  /** With a unique text in the focus, only such a text counts. A later variant may still get a weaker check. */
+  async #findCheck(sent: Acknowledged, { isMarked }: Variant): Promise<Write | undefined> {
+    const { attempt, values } = sent;
+    const [application, target] = [this.#application, this.#target];
+    const { endpoint, owner } = target;
+    const { method, shape } = endpoint;
+    const mayCreate = method !== "DELETE" && method !== "PATCH" && !owner?.places.has(shape);
+    const located = mayCreate ? await locate(application, target, attempt, values) : undefined;
+    const ids = idsOf(target, attempt);
+    const places = new Map([
+      ...(mayCreate ? [[shape, ids] as const] : []),
+      ...(located?.places ?? []),
+    ]);
+    const isNew = located?.places.size || ids.length > target.ids.length;
+    const names = { verb: isNew ? "new" : (verbs[method] ?? "post"), noun: nounOf(endpoint) };
+    const all = [...(located?.checks ?? []), ...(await this.#nearbyChecks(sent))];
+    const checks = [
+      ...all.filter(({ by }) => by === "value"),
+      ...all.filter((one) => !isMarked && one.by !== "value" && !isShared(one)),
+    ];
+    for (const check of checks.slice(0, checksMax)) {
+      const write = await confirm(
+        application.client,
+        { ...attempt, ...check, ...names, places },
+        values,
+      );
+      if (typeof write !== "string")
+        return { ...write, find: await learnFind(application, target, write, values) };
+      this.#failure = { hasSucceeded: true, detail: write };
+    }
+    return undefined;
+  }
+
+  async #nearbyChecks({ attempt, values, before }: Acknowledged): Promise<Check[]> {
+    const reads = nearbyReads(this.#application, this.#target, attempt);
+    const after = await this.#readNearby(attempt, values);
+    const checks = reads.flatMap((lookup, at) => {
+      const [earlier, later] = [before[at], after[at] as Response];
+      const changes = earlier ? checksOfChanges(lookup, earlier, later) : [];
+      return [...checkOfMarks(lookup, marksIn(later, attempt, values)), ...changes];
+    });
+    const { owner } = this.#target;
+    // SQLite gives the number of a deleted row to the next row.
+    const mayReturn =
+      owner?.by === "id" && /^\d+$/.test(`${evaluate(owner.expect.replace(/.* /, ""), values)}`);
+    if (owner === undefined || mayReturn) return checks;
+    const undone: Check = { lookup: owner.lookup, expect: `!(${owner.expect})`, by: "state" };
+    const isUndone = holds(
+      undone,
+      values,
+      await this.#application.client.send(owner.lookup, values),
+    );
+    return isUndone ? [undone, ...checks] : checks;
+  }
+}

@@ -1,0 +1,111 @@
+// Each write has its own journey, which first creates all that the write needs. No other step can then undo it.
+
+import { embed, identifier } from "../quote.ts";
+import { freeName, type PlannedJourney, type Request, type Step } from "../steps.ts";
+
+/** An expression for a value that a write sends or returns, and the name of its field. */
+export type Source = {
+  readonly name: string;
+  readonly expression: string;
+  readonly isReturned: boolean;
+};
+
+/** A write to try. Expressions name the value of a source as `VARIABLE.LABEL`. */
+export type Attempt = {
+  readonly variable: string;
+  /** The earlier steps of its journey, in order. */
+  readonly needs: readonly Write[];
+  readonly args: Readonly<Record<string, string>>;
+  readonly request: Request;
+  /** By label. */
+  readonly sources: Readonly<Record<string, Source>>;
+};
+
+export type Check = {
+  readonly lookup: Request;
+  readonly expect: string;
+  /** What shows the write: its unique value, the id that it returned, or a state that other objects can have too. */
+  readonly by: "value" | "id" | "state";
+  /** Whether the lookup has another status than 404 without the write. */
+  readonly needsAbsent?: boolean | undefined;
+  readonly find?: object | undefined;
+};
+
+/** By the shape of a path: the expressions for its parameters. */
+export type Places = ReadonlyMap<string, readonly string[]>;
+
+export type Write = Attempt &
+  Check & {
+    readonly verb: string;
+    readonly noun: string;
+    /** The paths of the object that it creates. */
+    readonly places: Places;
+  };
+
+const reference = /\b(learned_\d+)\.(\w+)/g;
+
+export function variableOf(position: number): string {
+  return `learned_${position}`;
+}
+
+/** The sources of a write that some templates use, with their labels. */
+export function sourcesIn(templates: unknown, { variable, sources }: Attempt): [string, Source][] {
+  const used: string[] = JSON.stringify(templates).match(reference) ?? [];
+  return Object.entries(sources).filter(([label]) => used.includes(`${variable}.${label}`));
+}
+
+/** Whether all clients look up the same object. */
+export function isShared({ lookup }: Check): boolean {
+  return lookup.http.match(reference) === null;
+}
+
+export function objectOf(fields: readonly (readonly [string, string])[]): string {
+  return embed(`{ ${fields.map((field) => field.join(": ")).join(", ")} }`);
+}
+
+/** The journey of a write, and its lookup as an entry of `explore.reads`. */
+export function journeyOf(write: Write, taken: Set<string>): PlannedJourney & { read: unknown } {
+  const all = [...write.needs, write];
+  const title = identifier(write.verb, write.noun);
+  const nameOf = (one: Write) =>
+    freeName(one === write ? title : identifier(one.noun, "for", title), taken);
+  const names = new Map(all.map((one) => [one.variable, nameOf(one)]));
+  // An earlier write to the same object explains its state after an unknown outcome.
+  const checked = all.filter(({ lookup }) => lookup.http === write.lookup.http);
+  const inLaterStep = (variable: string, label: string) => `${names.get(variable)}.${label}`;
+
+  const steps = all.map((one): Step => {
+    const { args, request, lookup, expect, needsAbsent, find } = one;
+    const others = checked.filter((other) => other !== one).map((other) => other.expect);
+    const passed = sourcesIn([all.map((step) => step.request), write.lookup, others], one);
+    const step = {
+      name: names.get(one.variable) ?? title,
+      args: Object.keys(args).length > 0 ? args : undefined,
+      ...request,
+      value: passed[0] && objectOf(passed.map(([label, source]) => [label, source.expression])),
+      eventually: checked.includes(one) && {
+        ...lookup,
+        expect: embed(expect),
+        ...(needsAbsent && one === checked[0] && { absent: embed(`!(${expect})`) }),
+        inferred: true,
+        ...(one === write && { find }),
+      },
+    };
+    return rename(step, (variable, label) => {
+      const source = variable === one.variable ? one.sources[label] : undefined;
+      if (source === undefined) return inLaterStep(variable, label);
+      // What the client chose is known even for a call that got no response.
+      return source.isReturned ? `result.${label}` : source.expression;
+    });
+  });
+  const read = rename(write.lookup.headers ? write.lookup : write.lookup.http, inLaterStep);
+  return { name: identifier("test", title), steps, read };
+}
+
+function rename<Value>(value: Value, nameOf: (variable: string, label: string) => string): Value {
+  return JSON.parse(JSON.stringify(value), (_, part) =>
+    typeof part === "string"
+      ? part.replace(reference, (_, variable, label) => nameOf(variable, label))
+      : part,
+  );
+}

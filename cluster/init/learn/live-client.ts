@@ -1,0 +1,112 @@
+import type { ClientEnv } from "../../interfaces/node-env.ts";
+import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
+import { Connections } from "../../system-files/clients/connections.ts";
+import {
+  isTransient,
+  parseBody,
+  summaryOf,
+  type Values,
+} from "../../system-files/clients/http-messages.ts";
+import { withoutTokens } from "../../system-files/clients/login.ts";
+import { sendInSession } from "../../system-files/clients/send-in-session.ts";
+import { Sessions } from "../../system-files/clients/sessions.ts";
+import { compileTemplate, variablesIn } from "../../system-files/compile-template.ts";
+import { Converter } from "../../system-files/converter.ts";
+import { requestValues } from "../../system-files/place-values.ts";
+import type { System } from "../../system-files/system.ts";
+import type { RequestConfig } from "../../system-files/system-config.ts";
+import { embed } from "../quote.ts";
+import type { Request } from "../steps.ts";
+
+export type Response = {
+  /** 0 if there was no response. */
+  readonly status: number;
+  readonly headers?: object;
+  readonly body?: unknown;
+  readonly isOk: boolean;
+  /** Whether a run would accept it as the state of an object. */
+  readonly isConclusive: boolean;
+  /** One line without secrets. */
+  readonly summary: string;
+};
+
+export type LiveClient = {
+  send(request: Request, values?: Values): Promise<Response>;
+  uniqueValue(): string;
+};
+
+const limitMs = 10_000;
+
+/** Sends requests that are not yet in the system file, with the templates, the session and the redirects of a run. `signal` closes it. */
+export function openLiveClient(
+  system: System,
+  { addresses = {} }: Pick<ClientEnv, "addresses">,
+  signal: AbortSignal,
+): LiveClient {
+  const { client, logIn, placeOf, timeouts } = system;
+  const topology = system.topology(Object.keys(addresses));
+  const nodes = topology.entry ?? Object.keys(addresses);
+  const [node = ""] = nodes;
+  const place = requestValues(system, addresses)[node];
+  const connections = new Connections(system.tls);
+  signal.addEventListener("abort", () => connections.close());
+  const convert = new Converter({
+    topology,
+    placeOf,
+    folderOf: () => ".",
+    report: () => undefined,
+  });
+  const headers = client.kind === "http" ? client.headers : {};
+  const sender = {
+    node,
+    headers,
+    sessions: logIn && new Sessions(logIn),
+    user: 0,
+    within: undefined,
+  };
+  let count = 100;
+  return {
+    async send(request, values) {
+      signal.throwIfAborted();
+      const untilMs = performance.now() + Math.max(limitMs, timeouts.operationMs ?? 0);
+      const channel = { system, connections, addresses, nodes, untilMs };
+      const compiled = convert.request(request as RequestConfig, [], variablesIn(request));
+      // A value from a response may be unfit for a path or a header.
+      const { outcome } = await sendInSession(compiled, {
+        ...sender,
+        channel,
+        values: { ...place, ...values },
+      }).catch(({ message }: Error) => ({
+        outcome: { kind: "not-sent", error: message } as const,
+      }));
+      const text = hideSecrets(outcome.kind === "answer" ? outcome.text : outcome.error);
+      const summary = summaryOf({
+        status: null,
+        ...outcome,
+        text: withoutTokens(text.slice(0, 5_000)),
+      });
+      if (outcome.kind !== "answer")
+        return { status: 0, isOk: false, isConclusive: false, summary };
+      const status = Number(outcome.status);
+      const isConclusive = status < 300 || (status >= 400 && !isTransient(outcome));
+      return {
+        status,
+        headers: outcome.headers,
+        body: parseBody(outcome.text),
+        isOk: status < 300,
+        isConclusive,
+        summary,
+      };
+    },
+    uniqueValue: () => `v${++count}`,
+  };
+}
+
+/** Undefined if the expression throws. */
+export function evaluate(expression: string, values: Values): unknown {
+  try {
+    return compileTemplate(embed(expression), Object.keys(values))(values);
+  } catch {
+    return undefined;
+  }
+}
