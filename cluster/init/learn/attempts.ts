@@ -4,9 +4,9 @@ import { listIn, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { leavesOf } from "../find-value.ts";
 import { buildRequest } from "../openapi/build-request.ts";
-import { parametersIn } from "../openapi/endpoints.ts";
+import { nounOf, parametersIn } from "../openapi/endpoints.ts";
 import { oftenUnique, withRequestKey } from "../openapi/journey.ts";
-import { type Field, flatten, plainName } from "../openapi/schema.ts";
+import { type Field, findField, flatten, plainName } from "../openapi/schema.ts";
 import { textFields, uniqueExpression } from "../openapi/unique-value.ts";
 import { identifier } from "../quote.ts";
 import { freeName } from "../steps.ts";
@@ -15,8 +15,8 @@ import type { Attempt, Source, Write } from "./learned-write.ts";
 
 /** A field at any depth. For a list, `schema` is that of an item. */
 export type BodyField = Field & {
-  readonly isList: boolean;
-  readonly parent: BodyField | undefined;
+  readonly isList?: boolean;
+  readonly parent?: BodyField | undefined;
 };
 
 /** One shape of a body, and the field that a read should show. Only a text gets a unique value. */
@@ -29,6 +29,8 @@ export type Variant = {
 
 const depthMax = 3;
 const choicesMax = 3;
+/** The schema of a field that the description lacks. */
+const undeclared = flatten({ type: "string" });
 
 export function variantsOf(body: unknown): Variant[] {
   const variants = Array.from({ length: choicesMax }, (_, nth) => alternative(body, nth)).flatMap(
@@ -80,7 +82,7 @@ function fieldsIn(written: unknown, parent?: BodyField): BodyField[] {
   const { type, properties, required, additionalProperties } = itemOf(written);
   if (!["object", ""].includes(type) || parent?.path.length === depthMax) return [];
   const isOpen = Object.keys(properties).length === 0 || (additionalProperties && parent);
-  const guessed = isOpen ? { name: { type: "string" }, title: { type: "string" } } : {};
+  const guessed = isOpen ? { name: undeclared, title: undeclared } : {};
   return Object.entries({ ...guessed, ...properties }).flatMap(([name, one]) => {
     const { type, readOnly } = flatten(one);
     const path = [...(parent?.path ?? []), name];
@@ -96,7 +98,7 @@ function fieldsIn(written: unknown, parent?: BodyField): BodyField[] {
   });
 }
 
-/** The outermost fields whose names occur in a rejection. */
+/** The outermost fields whose names occur in a rejection, and the unknown fields that it demands. */
 export function fieldsNamedIn(body: unknown, { fields }: Variant): BodyField[] {
   const isOfError = (key: unknown) =>
     /^(type|message|url|status|code|title|name|details?|input)$/.test(`${key}`);
@@ -105,12 +107,16 @@ export function fieldsNamedIn(body: unknown, { fields }: Variant): BodyField[] {
     .join();
   const words = text.match(/[\w-]+/g)?.map(plainName) ?? [];
   const named = new Set(words.flatMap((word, at) => [word, word + words[at + 1]]));
-  return fields
-    .filter(({ name }) => named.has(plainName(name)))
-    .filter(
-      (one, _, all) =>
-        !all.some(({ name, path }) => name === one.name && path.length < one.path.length),
-    );
+  const known = fields.filter(({ name }) => named.has(plainName(name)));
+  const isOutermost = (one: Field) =>
+    !known.some(({ name, path }) => name === one.name && path.length < one.path.length);
+  const demanded = new Set(
+    text.match(/(?<=["'`])[a-z_]\w{0,30}(?=["'`][\w .]{0,20}(required|missing))/gi),
+  );
+  const unknown = [...demanded]
+    .filter((name) => !findField(known, [name]))
+    .map((name) => ({ name, path: [name], schema: undeclared, isRequired: false }));
+  return [...known.filter(isOutermost), ...unknown];
 }
 
 /** `added` has the optional fields to send, besides the variant's focus. */
@@ -150,9 +156,15 @@ export function buildAttempt(
     const isKept = field !== focus && owner?.places.has(endpoint.shape);
     const [kept] = owner && isKept ? sourcesNamed(owner, [name]) : [];
     if (kept) return kept;
-    const reference = findReference(name, learned, needs);
+    const reference = findReference(
+      /^(id|key)s$/.test(name) ? nounOf(endpoint) : name,
+      learned,
+      needs,
+    );
     if (reference) needs.push(reference[0]);
-    return reference?.[1] ?? (oftenUnique.test(plainName(name)) ? unique(field) : undefined);
+    const bare = plainName(name).replace(plainName(nounOf(endpoint)), "");
+    const isUnique = schema === undeclared || oftenUnique.test(bare || "name");
+    return reference?.[1] ?? (isUnique ? unique(field) : undefined);
   }
 
   const withParents = (one?: BodyField): BodyField[] =>
@@ -160,7 +172,7 @@ export function buildAttempt(
   const wanted = [focus, ...added].flatMap(withParents);
   const isSent = (one?: BodyField): boolean =>
     !one || wanted.includes(one) || (one.isRequired && isSent(one.parent));
-  const given = fields.filter(isSent).map((field) => {
+  const given = [...new Set([...fields, ...added])].filter(isSent).map((field) => {
     const expression = expressionOf(field) ?? "";
     return [field, expression && field.isList ? `[${expression}]` : expression] as const;
   });

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import type { Values } from "../../system-files/clients/http-messages.ts";
-import { type Attempt, type Check, isShared, sourcesIn, type Write } from "./learned-write.ts";
+import { type Attempt, type Check, sourcesIn, type Write } from "./learned-write.ts";
 import { evaluate, type LiveClient, type Response } from "./live-client.ts";
 
 /** The variables of one pass through a journey, and the response that ended it early. */
@@ -89,28 +89,24 @@ export async function confirmTogether(
   writes: readonly Write[],
 ): Promise<Map<Write, string>> {
   const failed = new Map<Write, string>();
-  const passes = new Map<unknown, readonly [Write, Values, boolean]>();
+  const passes: [write: Write, values: Values, wasSent: boolean][] = [];
   // Background work could reach the same state without the write.
-  for (const write of writes.filter(({ by }) => by === "state"))
-    passes.set({}, [
-      write,
-      withArguments(client, write, (await runSteps(client, write.needs)).values),
-      false,
-    ]);
-  // In both orders, so that each write has the chance to undo each other one.
-  for (const order of [writes, writes.toReversed()]) {
-    for (const write of order) {
-      const { values, failure } = await runSteps(client, [...write.needs, write]);
-      if (failure) failed.set(write, `a later call got ${failure.summary}`);
-      else passes.set(isShared(write) ? write.lookup.http : {}, [write, values, true]);
-    }
-    for (const [write, values, wasSent] of passes.values()) {
-      if (holds(write, values, await client.send(write.lookup, values)) !== wasSent)
-        failed.set(
-          write,
-          wasSent ? "its effect does not last" : "its effect also appears without it",
-        );
-    }
+  for (const write of writes.filter(({ by }) => by === "state")) {
+    const { values } = await runSteps(client, write.needs);
+    passes.push([write, withArguments(client, write, values), false]);
+  }
+  // Twice, so that each write has the chance to undo each other one.
+  for (const write of [...writes, ...writes]) {
+    const { values, failure } = await runSteps(client, [...write.needs, write]);
+    if (failure) failed.set(write, `a later call got ${failure.summary}`);
+    else passes.push([write, values, true]);
+  }
+  for (const [write, values, wasSent] of passes) {
+    if (holds(write, values, await client.send(write.lookup, values)) !== wasSent)
+      failed.set(
+        write,
+        wasSent ? "its effect does not last" : "its effect also appears without it",
+      );
   }
   return failed;
 }

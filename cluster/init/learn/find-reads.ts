@@ -31,6 +31,8 @@ export type Application = {
 
 const readsMax = 6;
 const guessesMax = 3;
+/** As in `/posts/by-slug/{slug}`. */
+const keyWord = /\/[\w-]*(id|name|slug)$/;
 
 function lookupOf({ query }: Application, read: Endpoint, ids: readonly string[]): Request {
   return buildRequest(read, { ids, query, notes: new Set() });
@@ -55,18 +57,17 @@ function knownPlaces(target: Target, attempt: Attempt): Places {
   return new Map([["", []], ...attempt.needs.flatMap(({ places }) => [...places]), ...own]);
 }
 
-/** The reads of the journey's objects, nearest first. Of all shared data, only an object that the write replaces can check it. */
+/** The reads of the journey's objects, nearest first. Other clients could overwrite any other data. */
 export function nearbyReads(application: Application, target: Target, attempt: Attempt): Request[] {
-  const { shape, method, path } = target.endpoint;
+  const { shape } = target.endpoint;
   const places = knownPlaces(target, attempt);
   const isAbove = (read: Endpoint) => `${shape}/`.startsWith(`${read.shape}/`);
   const words = new Set(shape.split("/"));
   const nearnessOf = (read: Endpoint) =>
     (isAbove(read) || places.has(read.shape) ? 100 : 0) +
     read.shape.split("/").reduce((sum, word) => sum + (words.has(word) ? 2 : -1), 0);
-  const replaces = method !== "POST" && !path.includes("{");
   return application.endpoints
-    .filter((one) => one.method === "GET" && (one.path.includes("{") || (replaces && isAbove(one))))
+    .filter((one) => one.method === "GET" && one.path.includes("{"))
     .flatMap((read) => {
       const ids = places.get(prefixesOf(read.shape).at(-1) ?? "");
       return ids ? { read, ids } : [];
@@ -87,7 +88,8 @@ export async function locate(
   const known = knownPlaces(target, attempt);
   const [places, checks] = [new Map<string, string[]>(), [] as Check[]];
   for (const [shape, user] of possiblePlaces(application, endpoint)) {
-    const collection = shape.replace(/(\/\{\})+$/, "");
+    const isInside = shape === `${endpoint.shape}/{}`;
+    const collection = isInside ? endpoint.shape : shape.replace(/(\/\{\})+$/, "");
     const parent = known.get(prefixesOf(collection).at(-1) ?? "");
     if (parent === undefined) continue;
     const names = parametersIn(user.path).slice(parent.length, prefixesOf(shape).length);
@@ -102,7 +104,8 @@ export async function locate(
       );
     const read = readAt(application, shape);
     // A later write will show whether this is right.
-    if (guesses[0] && collection.startsWith(endpoint.shape)) places.set(shape, guesses[0]);
+    if (guesses[0] && collection.replace(keyWord, "") === endpoint.shape)
+      places.set(shape, guesses[0]);
     for (const ids of read ? guesses : []) {
       const lookup = lookupOf(application, read ?? user, ids);
       const response = await application.client.send(lookup, values);
@@ -127,19 +130,17 @@ function possiblePlaces(
   { endpoints, resources }: Application,
   creation: Endpoint,
 ): [string, Endpoint][] {
-  const withoutWord = (shape: string) => shape.replace(/\/[^/{]+$/, "");
   const suggested = resources.find(({ create }) => create === creation)?.read.shape;
-  const outer = withoutWord(creation.shape);
+  const outer = creation.shape.replace(/\/[^/{]+$/, "");
   const rankOf = (shape: string) => {
     const collection = shape.replace(/(\/\{\})+$/, "");
     return [
       shape === suggested,
       collection === creation.shape,
-      withoutWord(collection) === creation.shape,
+      collection.replace(keyWord, "") === creation.shape,
       nounOf({ shape }) === nounOf(creation),
       // As for `POST /posts/import`.
-      collection === outer ||
-        (withoutWord(collection) === outer && /(id|name|slug)$/.test(collection)),
+      collection.replace(keyWord, "") === outer,
     ].indexOf(true);
   };
   const all = endpoints.flatMap((one) =>

@@ -25,10 +25,10 @@ t.test("learning from an application that differs from its description", async (
   });
   const addresses = { n1: { host: "127.0.0.1", port: server.address().port } };
   const open: Open = (login) => openLiveClient(read(t, { ping }, login), { addresses }, end.signal);
-  const learn = () =>
+  const learn = (...paths: string[]) =>
     learnOperations(
       { root: { paths: { ...loginPaths, ...quirkyPaths } }, notes: [] },
-      { paths: [], given: {}, startMs: 0, open, onProgress: () => undefined },
+      { paths, given: {}, startMs: 0, open, onProgress: () => undefined },
     );
   const learned = await learn();
   const { operations, journeys } = parse(learned.operations ?? "");
@@ -84,6 +84,7 @@ t.test("learning from an application that differs from its description", async (
     }
   }
 
+  t.match((await learn("/notes/{id}/tags")).advice, ["2 of the 2 writes"]);
   process.env["API_PASSWORD"] = "";
   await t.rejects(learn(), /no login worked. Set API_PASSWORD.*401/s);
 });

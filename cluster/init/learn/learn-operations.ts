@@ -7,7 +7,7 @@ import { type Endpoint, labelOf, listEndpoints } from "../openapi/endpoints.ts";
 import { inferLogin } from "../openapi/login.ts";
 import { select, whyExcluded } from "../openapi/plan-test.ts";
 import type { Description } from "../openapi/read-description.ts";
-import { findResources } from "../openapi/resources.ts";
+import { findResources, type Resource } from "../openapi/resources.ts";
 import { bindPath, prefixesOf } from "./bind-path.ts";
 import { confirmTogether } from "./confirm.ts";
 import type { Application } from "./find-reads.ts";
@@ -35,21 +35,16 @@ export async function learnOperations(
 ): Promise<InferredOperations> {
   const { paths, given, open, onProgress } = options;
   const endpoints = listEndpoints(root);
-  const selected = new Set(
-    paths.length === 0 ? endpoints : paths.flatMap((one) => select(endpoints, one)),
-  );
-  const writes = [...selected].filter(({ method }) => method !== "GET");
+  const resources = findResources(endpoints);
+  const writes = selectWrites(endpoints, resources, paths);
   const guess = inferLogin(root, endpoints, new Set());
+  const fixed = endpoints.filter((one) => !one.path.includes("{") && !whyExcluded(one, true));
+  const near = fixed.filter(({ shape }) =>
+    writes.some((one) => !whyExcluded(one, true) && one.shape.startsWith(shape)),
+  );
   const probes = [
-    ...endpoints
-      .filter(
-        ({ method, path }) =>
-          method === "GET" && !path.includes("{") && writes.some((one) => one.path === path),
-      )
-      .slice(0, probesMax),
-    ...writes
-      .filter((one) => one.method === "POST" && !one.path.includes("{") && !whyExcluded(one, true))
-      .slice(0, probesMax),
+    ...near.filter(({ method }) => method === "GET").slice(0, probesMax),
+    ...near.filter((one) => one.method === "POST" && writes.includes(one)).slice(0, probesMax),
   ];
   const probesWith = (query: readonly string[]) =>
     probes.map((one) => buildRequest(one, { query, notes: new Set() }));
@@ -64,12 +59,7 @@ export async function learnOperations(
     ["users", "auth", "headers", "query"].some((key) => key in one),
   );
   const safe = writes.filter((one) => !whyExcluded(one, hasLogin));
-  const application = {
-    client: open(login),
-    endpoints,
-    resources: findResources(endpoints),
-    query: login.query ?? [],
-  };
+  const application = { client: open(login), endpoints, resources, query: login.query ?? [] };
   const outcomes = await learnWrites(application, safe, onProgress);
   const taken = new Set<string>();
   const journeys = learnedIn(outcomes).map((write) => journeyOf(write, taken));
@@ -97,6 +87,23 @@ export async function learnOperations(
       ...groups.map(([title]) => `  ${title}`),
     ],
   };
+}
+
+/** A path also selects the writes to its items, and the creations of its parents. */
+function selectWrites(
+  endpoints: readonly Endpoint[],
+  resources: readonly Resource[],
+  paths: readonly string[],
+): Endpoint[] {
+  const chosen = paths.length === 0 ? endpoints : paths.flatMap((one) => select(endpoints, one));
+  const shapes = new Set(chosen.flatMap(({ shape }) => [shape, `${shape}/{}`]));
+  const parents = new Set(chosen.flatMap(({ shape }) => prefixesOf(shape)));
+  const creations = resources.flatMap(({ create, read }) =>
+    parents.has(read.shape) ? create : [],
+  );
+  return endpoints.filter(
+    (one) => one.method !== "GET" && (shapes.has(one.shape) || creations.includes(one)),
+  );
 }
 
 function learnedIn(outcomes: Outcomes): Write[] {

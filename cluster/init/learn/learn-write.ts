@@ -11,8 +11,8 @@ import type { Target } from "./bind-path.ts";
 import { confirm, holds, runSteps, sendWrite, withArguments, withSources } from "./confirm.ts";
 import { checkOfMarks, checksOfChanges, marksIn, withReturned } from "./find-checks.ts";
 import { type Application, idsOf, learnFind, locate, nearbyReads } from "./find-reads.ts";
-import { type Attempt, type Check, isShared, type Write } from "./learned-write.ts";
-import { evaluate, type Response } from "./live-client.ts";
+import { type Attempt, type Check, sourcesIn, type Write } from "./learned-write.ts";
+import type { Response } from "./live-client.ts";
 
 /** Why a write is left out. */
 export type Failure = { readonly hasSucceeded: boolean; readonly detail: string };
@@ -73,14 +73,18 @@ export class WriteLearner {
     for (let repairs = 0; repairs <= repairsMax; repairs++) {
       const outcome = await this.#send(this.#build(variant, added), variant);
       if ("attempt" in outcome) return outcome;
-      if (outcome.isOk || outcome.status === 0) break;
-      this.#failure ??= { hasSucceeded: false, detail: outcome.summary };
+      if (outcome.isOk) break;
       const isNew = (one: BodyField) =>
-        one !== variant.focus && !one.isRequired && !added.includes(one);
+        one !== variant.focus &&
+        !one.isRequired &&
+        !added.some(({ path }) => `${path}` === `${one.path}`);
+      const named = fieldsNamedIn(outcome.body, variant);
+      // The user needs the first rejection that could not be repaired.
+      if (!named.some(isNew) || repairs === repairsMax)
+        this.#failure ??= { hasSucceeded: false, detail: outcome.summary };
+      if (outcome.status === 0) break;
       added.push(
-        ...([fieldsNamedIn(outcome.body, variant), keys, texts, outer].find((some) =>
-          some.some(isNew),
-        ) ?? []),
+        ...([named, keys, texts, outer].find((some) => some.some(isNew)) ?? []).filter(isNew),
       );
     }
     return undefined;
@@ -121,7 +125,8 @@ export class WriteLearner {
     const [application, target] = [this.#application, this.#target];
     const { endpoint, owner } = target;
     const { method, shape } = endpoint;
-    const mayCreate = method !== "DELETE" && method !== "PATCH" && !owner?.places.has(shape);
+    const isUpdate = method === "PATCH" ? attempt.needs.length > 0 : owner?.places.has(shape);
+    const mayCreate = method !== "DELETE" && !isUpdate;
     const located = mayCreate ? await locate(application, target, attempt, values) : undefined;
     const ids = idsOf(target, attempt);
     const places = new Map([
@@ -131,10 +136,8 @@ export class WriteLearner {
     const isNew = located?.places.size || ids.length > target.ids.length;
     const names = { verb: isNew ? "new" : (verbs[method] ?? "post"), noun: nounOf(endpoint) };
     const all = [...(located?.checks ?? []), ...(await this.#nearbyChecks(sent))];
-    const checks = [
-      ...all.filter(({ by }) => by === "value"),
-      ...all.filter((one) => !isMarked && one.by !== "value" && !isShared(one)),
-    ];
+    const weaker = isMarked ? [] : all.filter(({ by }) => by !== "value");
+    const checks = [...all.filter(({ by }) => by === "value"), ...weaker];
     for (const check of checks.slice(0, checksMax)) {
       const write = await confirm(
         application.client,
@@ -157,10 +160,12 @@ export class WriteLearner {
       return [...checkOfMarks(lookup, marksIn(later, attempt, values)), ...changes];
     });
     const { owner } = this.#target;
+    if (owner === undefined) return checks;
+    const ids = sourcesIn(owner.expect, owner).map(
+      ([label]) => Object(values[owner.variable])[label],
+    );
     // SQLite gives the number of a deleted row to the next row.
-    const mayReturn =
-      owner?.by === "id" && /^\d+$/.test(`${evaluate(owner.expect.replace(/.* /, ""), values)}`);
-    if (owner === undefined || mayReturn) return checks;
+    if (owner.by === "id" && /^\d+$/.test(ids.join())) return checks;
     const undone: Check = { lookup: owner.lookup, expect: `!(${owner.expect})`, by: "state" };
     const isUndone = holds(
       undone,

@@ -54,11 +54,6 @@ export function sourcesIn(templates: unknown, { variable, sources }: Attempt): [
   return Object.entries(sources).filter(([label]) => used.includes(`${variable}.${label}`));
 }
 
-/** Whether all clients look up the same object. */
-export function isShared({ lookup }: Check): boolean {
-  return lookup.http.match(reference) === null;
-}
-
 export function objectOf(fields: readonly (readonly [string, string])[]): string {
   return embed(`{ ${fields.map((field) => field.join(": ")).join(", ")} }`);
 }

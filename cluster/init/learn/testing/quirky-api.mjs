@@ -16,6 +16,7 @@ function create(path, body, store) {
   if (path === "/pins" && !objects.has(`/notes/${body.note_uid}`))
     return [422, "note_uid is unknown"];
   if (path === "/shapes" && !body.radius) return [400, "not round"];
+  if (path === "/stones" && !body.weight) return [400, "`weight` is required"];
   if (path === "/vaults") return [400, `sealed for ${token} and ${process.env.API_PASSWORD}`];
   if (path === "/latest") for (const { uid } of listAt(path)) store.delete(`${path}/${uid}`);
   const object = { ...body, id: 1, uid: `u${++count}`, closed: false };

@@ -39,7 +39,8 @@ export const learnCommand: readonly string[] =
 
 /** The files for `learnCommand`. Needs Docker. */
 export async function quirkyFiles(paths: object, delayMs: number): Promise<Record<string, string>> {
-  const { name: image } = await ensureNodeImage(await requireEngine(), {}, () => undefined);
+  const progress = { signal: new AbortController().signal, onProgress: () => undefined };
+  const { name: image } = await ensureNodeImage(await requireEngine(), {}, progress);
   const api = {
     image,
     entrypoint: ["node", "/api.mjs"],
