@@ -96,7 +96,8 @@ t.test("a remote chart gets the command that downloads it", async (t) => {
 });
 
 t.test("a Kustomize folder is stored with its base, but without its secrets", async (t) => {
-  const overlay = "resources: [../base]\nsecretGenerator: [{ name: a, files: [pin=pin.txt] }]";
+  const overlay =
+    "resources: [../base]\nsecretGenerator: [{ name: a, files: [pin=pin.txt], literals: [code=4711] }]";
   const k8s = {
     base: { "kustomization.yaml": "resources: [db.yaml]", "db.yaml": database },
     test: { "kustomization.yaml": overlay, "pin.txt": "1234", "unused.yaml": "" },
@@ -107,8 +108,10 @@ t.test("a Kustomize folder is stored with its base, but without its secrets", as
     writeTemplate("system", join(folder, "system.yaml"), join(folder, from));
   await t.rejects(write("k8s"), /Choose one: .*base, .*test/);
   await write("k8s/test");
-  const stored = [...copySystem(readPods(folder)).entries.keys()];
+  const { entries } = copySystem(readPods(folder));
+  const stored = [...entries.keys()];
 
+  t.match(String(entries.get("k8s/test/kustomization.yaml")?.bytes), "code=***");
   t.match(readFileSync(join(folder, "call"), "utf8"), /^\/dev\/null kustomize \/.*test$/m);
   t.same(stored.filter((name) => name.startsWith("k8s/")).sort(), [
     "k8s/base/db.yaml",

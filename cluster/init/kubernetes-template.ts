@@ -102,7 +102,10 @@ export function kubernetesTemplate(
   const name = path
     .split(/[\\/]/)
     .map((part) => /[a-z][a-z\d]*(-[a-z][a-z\d]*)*/.exec(part.toLowerCase())?.[0])
-    .findLast((part) => part && !/^(k8s|kubernetes|manifests|deploy|helm|charts?)\b/.test(part));
+    .findLast(
+      (part) =>
+        part && !/^(k8s|kubernetes|manifests|deploy|helm|charts?|kustomiz\w+|base)\b/.test(part),
+    );
   return {
     sources: [source],
     file: "system.yaml",

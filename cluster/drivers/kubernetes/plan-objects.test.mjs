@@ -49,9 +49,9 @@ t.test("objects move only if they name one namespace, and may not stay there", a
 t.test("references move too, and the doubtful ones are named", async (t) => {
   const fields = (ns) => ({
     data: { url: btoa(`postgres://shop:pw@db.${ns}.svc/shop`) },
-    subjects: [{ name: "shop", namespace: ns }],
+    subjects: [{ name: "shop", namespace: ns }, { name: `system:serviceaccounts:${ns}` }],
     namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": ns, name: "shop" } },
-    image: "shop/api",
+    spec: { image: "shop/api" },
     args: [`--namespace=${ns}`, `shop-0.shop.${ns}:80`, "db.shop-2.svc", "www.shop.com"],
     env: [
       { name: "POD_NAMESPACE", value: ns },

@@ -12,7 +12,8 @@ export type Moved = {
 type Change = (text: string, path: string) => string;
 
 /** An application often has the name of its namespace. */
-const namingField = /\.(image|name|key|secretName|(labels|selector|podSelector)\..*)$/;
+const namingField =
+  /^\.(metadata|spec|roleRef)\b.*\.(image|name|key|secretName|(labels|selector|podSelector)\..*)$/;
 const namespaceField = /(namespaces?|kubernetes\.io\/metadata\.name)(\.values?)?$/i;
 
 /** If the objects name only one namespace, moves them and their references to the namespace `to`. */

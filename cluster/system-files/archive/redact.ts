@@ -231,6 +231,11 @@ function isSecretData(path: readonly unknown[]): boolean {
   return at >= 0 && /^(data|stringData) \S+$|last-applied-configuration$/.test(keys.join(" "));
 }
 
+/** A kustomization has the values of its Secrets as `KEY=VALUE`. */
+function isGeneratedSecret(path: readonly unknown[]): boolean {
+  return String(path.filter(isPair).map(({ key }) => key)) === "secretGenerator,literals";
+}
+
 /** Changes each scalar of a YAML file, and no other text. The values of Kubernetes Secrets are always masked. */
 function mapScalars(text: string, change: (key: string, value: string) => string): string {
   const changes = new Set<Scalar>();
@@ -242,7 +247,8 @@ function mapScalars(text: string, change: (key: string, value: string) => string
       const isLiteral = place !== "key" && !helmExpression.test(value);
       const isWhole =
         isLiteral && !isSwitch.test(value) && (isSecretValue(value) || isSecretData(path));
-      const changed = isWhole ? "***" : change(isLiteral ? keyOf(value, place, path) : "", value);
+      const rest = isGeneratedSecret(path) ? value.replace(/=.*/s, "=***") : value;
+      const changed = isWhole ? "***" : change(isLiteral ? keyOf(value, place, path) : "", rest);
       if (changed !== value) changes.add(Object.assign(scalar, { value: changed }));
     });
   const lastFirst = [...changes].sort((a, b) => (b.range?.[0] ?? 0) - (a.range?.[0] ?? 0));

@@ -56,11 +56,11 @@ t.test("the pod that received the leader's labels last is the leader", async (t)
 
 t.test("data is volatile unless it is known to be on a claim", async (t) => {
   const pod = podOf("db", {
-    spec: mounting({ "/run": "emptyDir", "/var": "emptyDir", "/var/db": "persistentVolumeClaim" }),
+    spec: mounting({ "/run": "emptyDir", "/var": "emptyDir", "/var/my": "persistentVolumeClaim" }),
   });
   const of = (data) => volatileData(pod, { data, container: null });
 
-  t.same([null, "/var/dbx", "/var/db/pg", false].map(of), [
+  t.same([null, "/var/myx", "/var/my/pg", false].map(of), [
     "the emptyDir at /var",
     "the emptyDir at /var",
     null,
@@ -74,7 +74,8 @@ t.test("next to a claim for data, only a volume that suggests data is volatile",
     ["/var/lib/mysql", "/opt/app/conf", false],
     ["/data", "/pg_wal", true],
     ["/data", "/var/lib/redis", true],
-    ["/srv/data", "/srv", true],
+    ["/srv/data", "/srv", false],
+    ["/data/wal", "/data", true],
     ["/data-backup", "/tmp", true],
     ["/plugins", "/tmp", true],
   ]) {

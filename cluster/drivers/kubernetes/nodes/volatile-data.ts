@@ -33,9 +33,8 @@ export function volatileData(
     if (data !== null)
       return isWithin(path, data) || (isWithin(data, path) && path.length === Math.max(...depths));
     if (scratchFolder.test(path)) return false;
-    const overlaps = ({ mountPath }: Mount) =>
-      isWithin(path, mountPath) || isWithin(mountPath, path);
-    return claims.length === 0 || claims.some(overlaps) || isCalled(dataWord, mount);
+    const isInClaim = claims.some(({ mountPath }) => isWithin(path, mountPath));
+    return claims.length === 0 || isInClaim || isCalled(dataWord, mount);
   };
   for (const { name, mountPath } of mounts.filter(holdsData)) {
     const [, kind] =

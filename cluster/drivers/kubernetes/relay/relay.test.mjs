@@ -54,6 +54,13 @@ t.test("a port refuses connections while its pod does, and follows the replaceme
   t.equal(await send("put"), "new");
 });
 
+t.test("a server's close reaches a client that sends nothing more", async (t) => {
+  const pod = await listen(t, (socket) => socket.resume().end("rejected"));
+  const { send } = await openPort(t, () => pod);
+
+  t.equal(await send("put", "write"), "rejected");
+});
+
 t.test("a reset stays a reset", async (t) => {
   const pod = await listen(t, (socket) =>
     socket.on("data", () => socket.resetAndDestroy()).on("end", () => socket.end()),
