@@ -60,6 +60,7 @@ t.test("a shortened exploration is evidence if all that was broken has held", as
     [{ "f@a:b:BAD": "untested", "f@a:b:OLD": "held" }, 0],
     [{ "f@a:b:NEW": "held", "f@a:b:OLD": "untested" }, 1],
     [{ "f@a:b:NEW": "untested", "f@a:b:OLD": "held" }, 0],
+    [{ "f@a:b:OLD": "untested" }, 0],
     [{ "g@a:b:NEW": "held" }, 0],
   ] as const) {
     const faults = Object.entries(statuses).map(([name, status]) => ({ name, status }));

@@ -29,12 +29,21 @@ export function exploredAfter(
   }
   const all = [...faults, ...(explorationIn(checks)?.pairs ?? [])];
   const found = all.flatMap(({ name, status }) => (status === "broken" ? name : []));
+  const { operations } = explorationIn(checks) ?? {};
+  const isRemoved = (f: string) => operations && !(f in operations) && !f.startsWith("start:");
+  const due = brokenBefore.filter(
+    (name) =>
+      !name
+        .replace(/^retry:|@.*/g, "")
+        .split("+")
+        .some(isRemoved),
+  );
   const holds = (name: string) => hasHeld(name, all, known);
   return {
     held: [...held].slice(-namesMax),
     open: [...open].slice(-namesMax),
-    broken: [...new Set([...brokenBefore, ...found])].slice(-namesMax),
-    ...(brokenBefore.length > 0 && brokenBefore.every(holds) && { hasRetested: true }),
+    broken: [...new Set([...due, ...found])].slice(-namesMax),
+    ...(due.length > 0 && due.every(holds) && { hasRetested: true }),
   };
 }
 
@@ -46,8 +55,10 @@ function hasHeld(
 ): boolean {
   const same = all.find((one) => one.name === name);
   if (same) return same.status === "held";
-  const near = all.filter((one) => one.name.startsWith(`${name.split(":", 2).join(":")}:`));
-  return near.length > 0 && near.every((one) => one.status === "held" || known.includes(one.name));
+  const groupOf = (one: string) => `${one.split(":", 2)} ${one.endsWith(":kill-after")}`;
+  const near = all.filter((one) => groupOf(one.name) === groupOf(name));
+  const others = near.filter(({ status }) => status !== "held");
+  return others.length < near.length && others.every((one) => known.includes(one.name));
 }
 
 /** Continues where the latest campaign left this exploration. A new image or a new part starts from the records of the others. */
@@ -73,7 +84,9 @@ export async function continuing(
     const nearest = runs.filter((run) => likeness(cellName(run)) === best);
     const names = (key: string) =>
       nearest.flatMap((run) => fieldsOf(run.explored)[key]).filter(isText);
-    const brokenBefore = [...new Set(names("broken"))];
+    // This part could never retest the findings of another.
+    const isSamePart = nearest.every(({ schedule }) => schedule === cell.schedule);
+    const brokenBefore = isSamePart ? [...new Set(names("broken"))] : [];
     // What once did damage counts as new, so that every campaign tries it first.
     const isSound = (name: string) => !brokenBefore.includes(name);
     const open = new Set(names("open").filter(isSound));

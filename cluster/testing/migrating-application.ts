@@ -8,17 +8,18 @@ if (roles.includes("db"))
     if (method === "POST") stored.add(url);
   }).listen(80);
 if (roles.includes("migrate") && !(await ask("GET", "/version"))) {
-  if (bug === "marked-early") await ask("POST", "/version");
+  if (bug.endsWith("early")) await ask("POST", "/version");
   if (!(await ask("POST", "/table")) && bug === "not-idempotent") {
     console.log("the table exists");
     process.exit(1);
   }
-  if (bug !== "marked-early") await ask("POST", "/version");
+  if (!bug.endsWith("early")) await ask("POST", "/version");
 }
 if (roles.includes("api")) {
   const hasTable = await ask("GET", "/table");
   createServer(({ method, url }, response) => {
-    if (method === "PUT" && hasTable) stored.add(url);
+    if (url === "/report" && !hasTable) response.statusCode = 500;
+    if (method === "PUT" && (hasTable || bug === "read-early")) stored.add(url);
     response.end(JSON.stringify([...stored]));
   }).listen(80);
 }

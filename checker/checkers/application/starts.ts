@@ -50,13 +50,13 @@ function check(ops: readonly Op[]): ShownResult {
     : undecided && `${undecided.name}: ${undecided.reason}`;
   const isShortened = writes.some(({ name }) => !boots.some(({ write }) => write === name));
   const result = { anomalies, stats: { faults, leftOut, isShortened, ...(doubt && { doubt }) } };
-  const shareOf = (status: string) =>
-    `${having(status).length} of ${plural(writes.length, "interrupted start")}`;
+  const shareOf = (status: string, total = writes.length) =>
+    `${having(status).length} of ${plural(total, "interrupted start")}`;
   if (anomalies[0])
     return {
       ...result,
       verdict: "invalid",
-      summary: `${shareOf("broken")} failed: ${anomalies[0].reason}`,
+      summary: `${shareOf("broken", writes.length - having("untested").length)} failed: ${anomalies[0].reason}`,
     };
   if (doubt !== undefined) return { ...result, verdict: "unknown", summary: doubt };
   const [untested] = having("untested");

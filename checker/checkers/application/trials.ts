@@ -77,8 +77,14 @@ function check(ops: readonly Op[]): ShownResult {
   }
   if (end === undefined)
     return { ...result, verdict: "unknown", summary: "the run ended before its last snapshots" };
-  const count = stats.ignored.varying.length;
-  const ignored = count > 0 ? `, apart from ${plural(count, "varying field")}` : "";
+  const [{ varying }, { bestEffort = [] }] = [stats.ignored, stats];
+  const exceptions = [
+    ...(varying[0] ? [plural(varying.length, "varying field")] : []),
+    ...(bestEffort[0]
+      ? [`${plural(bestEffort.length, "best-effort read")} (${bestEffort[0]})`]
+      : []),
+  ];
+  const ignored = exceptions[0] ? `, apart from ${exceptions.join(" and ")}` : "";
   const summary = `${shareOf("held", { pair: pairs, fault: faults })} held in ${plural(stats.trials, "trial")} with ${plural(stats.controls, "control")}${ignored}`;
   return { ...result, verdict: "valid", summary, shown: witnessesIn(stats) };
 }

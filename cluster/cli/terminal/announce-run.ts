@@ -6,6 +6,7 @@ import { headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
 import type { Focus } from "../../../reports/explanation/anomaly-view.ts";
 import {
   callLines,
+  furtherDoubts,
   isOfTrials,
   trialFindings,
 } from "../../../reports/explanation/by-checker/trial-view.ts";
@@ -67,12 +68,7 @@ export async function announceRun(
   output.rows(claimRows);
   if (focus !== undefined) printAnomaly(output, focus, checks);
   else if (result.verdict === "invalid") output.paragraph(`\n${result.sentence}`, "  ");
-  const [, ...further] = trialFindings(checks);
-  if (further.length > 0) output.say("\n  Further findings");
-  for (const { headline, pairs } of further) {
-    output.paragraph(printable(headline), "    ");
-    output.say(`      --only ${shellWord(printable(pairs[0] ?? ""))}`);
-  }
+  printOtherTrials(output, checks);
   for (const { node, lines } of lastWords(checks).slice(0, 1)) {
     output.say([`\n  Last log lines of ${node}`, ...lines].join("\n    "));
   }
@@ -171,6 +167,19 @@ function printAnomaly(output: Output, focus: Focus, checks: readonly CheckerResu
   if (focus.details !== null) output.say(`    Details: ${truncated(focus.details, 500)}`);
   if (focus.logged !== null) output.say(["", ...logExcerpt(focus.logged)].join("\n    "));
   if (focus.suspect !== undefined) printSuspect(output, focus.suspect);
+}
+
+/** The lines above have the worst finding of an exploration, and its first doubt. */
+function printOtherTrials(output: Output, checks: RunResult["checks"]): void {
+  const [, ...further] = trialFindings(checks);
+  if (further.length > 0) output.say("\n  Further findings");
+  for (const { headline, pairs } of further) {
+    output.paragraph(printable(headline), "    ");
+    output.say(`      --only ${shellWord(printable(pairs[0] ?? ""))}`);
+  }
+  const undecided = furtherDoubts(checks);
+  if (undecided.length > 0) output.say("\n  Also undecided");
+  for (const line of undecided) output.paragraph(printable(line), "    ");
 }
 
 /** The sentence repeats the operations, so it is only for anomalies that a comparison cannot show. */

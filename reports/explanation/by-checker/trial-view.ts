@@ -49,6 +49,17 @@ export function trialFindings(checks: readonly CheckerResult[]): TrialDetail[] {
   );
 }
 
+/** One line for each undecided pair or operation, apart from the one in the summary. */
+export function furtherDoubts(checks: readonly CheckerResult[]): string[] {
+  const { pairs = [], faults = [], doubt = "" } = explorationIn(checks) ?? {};
+  const open = [...pairs, ...faults].filter(({ status }) => status === "undecided");
+  const ownerOf = (name: string) => name.split("@")[0];
+  return open
+    .filter((one) => open.find(({ name }) => ownerOf(name) === ownerOf(one.name)) === one)
+    .filter(({ reason = "" }) => !doubt.endsWith(reason))
+    .map(({ name, reason }) => `${name}: ${reason}`);
+}
+
 export function trialDiff({
   failure,
   nearest,
@@ -58,8 +69,10 @@ export function trialDiff({
   fault,
   pairs: [, ...others],
 }: TrialDetail): TrialDiff {
+  const [first] = differences;
   const sentences = [
     failure && asSentence(failure),
+    first && !first.field.includes(first.read) && `The difference is in ${first.read}.`,
     nearest && `The nearest legal state is that of ${nearest}.`,
     more > 0 && `It differs in ${plural(more, "more field")}.`,
     others.length > 0 && `The same damage also follows ${firstFew(others)}.`,

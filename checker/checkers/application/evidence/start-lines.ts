@@ -27,7 +27,7 @@ export type StartLine = {
   readonly isKilled: boolean;
   /** Why the application did not start, or did not work. */
   readonly problem?: string;
-  /** The host or the driver caused the problem. */
+  /** The host or the driver caused the problem, or a check could not decide. */
   readonly isOfHost?: boolean;
 };
 

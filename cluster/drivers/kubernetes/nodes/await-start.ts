@@ -3,6 +3,7 @@ import { probeOf } from "../../../interfaces/ready.ts";
 import { hideSecrets } from "../../../interfaces/secrets/secrets.ts";
 import { defaultStartMs, durationText, raiseTimeout } from "../../../interfaces/timeouts.ts";
 import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
+import { kubernetesError } from "../api/kubectl.ts";
 import { holds, type Pod } from "../api/objects.ts";
 import {
   containerOf,
@@ -65,7 +66,19 @@ export async function awaitStart(
       ? []
       : [`If the system needs longer to start, ${raiseTimeout("start", withinMs)}.`]),
   ];
-  throw new ClusterError("E_NODE_UNHEALTHY", hideSecrets(lines.join("\n  ")));
+  const message = hideSecrets(lines.join("\n  "));
+  // An interrupted start would take an unhealthy node for a finding.
+  if (boot.beforeStart && late.some(isHeldBack)) throw kubernetesError(message);
+  throw new ClusterError("E_NODE_UNHEALTHY", message);
+}
+
+/** Whether the pod lacks a machine, its image or memory. */
+function isHeldBack(pod: Pod): boolean {
+  const reasons = statusesOf(pod).map(({ state, lastState }) => [
+    state?.waiting?.reason,
+    (state?.terminated ?? lastState?.terminated)?.reason,
+  ]);
+  return !pod.spec.nodeName || /Image|OOMKilled/.test(reasons.join());
 }
 
 /** Only the cluster knows the pods that an operator or a webhook produces. */

@@ -20,6 +20,8 @@ export const walletChoices = {
   /** What a correct `buy` does if its transaction fails. */
   onError: ["gives up", "retries", "records it"],
   feed: ["none", "list", "envelope", "without values"],
+  /** For how long the old balance shows if its invalidation fails. */
+  cacheMs: [0, 2500],
   hasDrained: [false, true],
 } as const;
 export type WalletShape = {
@@ -37,6 +39,7 @@ type Wallet = {
   orders: Order[];
   feed: string[];
   isBroken?: boolean;
+  staleUntilMs?: number;
 };
 type Response = { readonly status: number; readonly body?: unknown };
 
@@ -120,7 +123,11 @@ export class Wallets {
       if (onError !== "retries") return { status: 500 };
       if (!isStored()) yield* this.#pay(wallet, item);
     }
-    yield* this.proxy.call("api", "INSERT feed", "write", () => wallet.feed.push(item));
+    wallet.staleUntilMs = this.#clock.wallMs() + this.#shape.cacheMs;
+    yield* this.proxy.call("api", "INSERT feed", "write", () => {
+      wallet.feed.push(item);
+      wallet.staleUntilMs = 0;
+    });
     if ((yield* this.proxy.call("api", "SELECT orders", "read")) === "ok")
       return { status: 200, body: item };
     return bug === "returns nothing" ? { status: 200, body: "" } : { status: 500 };
@@ -178,7 +185,11 @@ export class Wallets {
     };
     return {
       status: 200,
-      body: [{ name, balance: wallet.balance }, orders, feeds[this.#shape.feed]][Number(which)],
+      body: [
+        { name, balance: this.#clock.wallMs() < (wallet.staleUntilMs ?? 0) ? 100 : wallet.balance },
+        orders,
+        feeds[this.#shape.feed],
+      ][Number(which)],
     };
   }
 }

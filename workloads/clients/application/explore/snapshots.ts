@@ -210,7 +210,7 @@ export class Snapshots {
 type Via = readonly [replica: number, thread: number];
 
 /** The list of a page, which later pages extend: the body, or the longest list in it. */
-function itemsIn(body: unknown): unknown[] {
+export function itemsIn(body: unknown): unknown[] {
   if (Array.isArray(body)) return body;
   const lists = typeof body === "object" ? Object.values(body ?? {}).map(itemsIn) : [];
   return lists.sort((a, b) => b.length - a.length)[0] ?? [];

@@ -42,7 +42,7 @@ export class TrialRunner {
   readonly sender: TrialSender;
   /** By pair: why it could not be tried. */
   readonly skipped: Record<string, string> = {};
-  /** Why the exploration cannot go on. */
+  /** Why the exploration cannot continue. */
   problem: string | undefined;
   /** The trials that an outage has cost their last snapshot. */
   readonly abandoned: Set<number> = new Set();
@@ -192,7 +192,13 @@ export class TrialRunner {
         : `observing each trial again ${drainMs / 1000}s after its end. To finish sooner, add \`drained\` or lower \`timeouts.drain\``,
     );
     for (const group of groups.sort((a, b) => endOf(a) - endOf(b))) {
-      const wait = new Deadline(clock, drain ? 0 : drainMs, endOf(group));
+      // `drained` knows nothing about caches.
+      const differs = drain && this.#differing(group).length > 0;
+      const wait = new Deadline(clock, drain && !differs ? 0 : drainMs, endOf(group));
+      if (differs && !wait.isDue())
+        onProgress(
+          `${group.pair.name}: waiting to see whether a difference outlasts \`timeouts.drain\``,
+        );
       while (!wait.isDue() && (yield* this.#isAlive()))
         yield* sleep(Math.min(pollMs, wait.leftMs()));
       yield* this.#observe(group, 0, true);
@@ -223,6 +229,13 @@ export class TrialRunner {
     const startNs = clock.now();
     yield* this.#observe(group, from, drain !== undefined);
     if (!this.isDamaged) this.#reservedNs += clock.now() - startNs;
+    // A difference counts only after the wait in `settle`.
+    for (const id of drain ? this.#differing(group) : []) this.#recordChanges(id, {}, false);
+  }
+
+  #differing({ pair, open }: Group): number[] {
+    const ids = this.seen.compare(pair).deviations.map(({ trial }) => trial.id);
+    return ids.filter((id) => open.some(({ line }) => line.id === id));
   }
 
   /** A damaged application must not replace the snapshots that show what happened before. */

@@ -1,6 +1,7 @@
 // A state is a snapshot in a form that does not depend on the time, on generated ids or on the order of lists.
 import { groupBy } from "../../../../base/group-by.ts";
 import { isObject } from "../../../../base/json.ts";
+import { plural } from "../../../../base/plural.ts";
 import { type ExplorationLine, type Observation, placeholdersIn, type Trial } from "./lines.ts";
 
 /** One place in a response. List items with the same placeholders share a place, which then has several `values`. */
@@ -110,10 +111,11 @@ function timeText(time: string, field: string, atMs: number | undefined): string
       );
   // No usual period or time zone is near this rounding point.
   const days = Math.floor((ms - (atMs ?? ms)) / dayMs + 0.43) || 0;
-  if (Math.abs(days) <= 2) return `${anyTime})`;
-  return isNumber && !timeName.test(field)
+  // A date without a time stands for its midnight.
+  if (Math.abs(days) <= Number(/^\d{4}-..-..$/.test(time))) return `${anyTime})`;
+  return isNumber && Math.abs(days) > 2 && !timeName.test(field)
     ? time
-    : `${anyTime} ${Math.abs(days)} days ${days > 0 ? "ahead" : "ago"})`;
+    : `${anyTime} ${plural(Math.abs(days), "day")} ${days > 0 ? "ahead" : "ago"})`;
 }
 
 function without(ignore: readonly string[], value: unknown, path = ""): unknown {

@@ -4,7 +4,13 @@ import { exploreWallets, walletStore } from "../../../testing/explored/explore-w
 import type { WalletShape } from "../../../testing/explored/wallets.ts";
 
 const subject = walletStore(t);
-const plain = { bug: "", onError: "gives up", feed: "envelope", hasDrained: true } as const;
+const plain = {
+  bug: "",
+  onError: "gives up",
+  feed: "envelope",
+  hasDrained: true,
+  cacheMs: 0,
+} as const;
 const run = (only: string, shape: Partial<WalletShape> = {}, of = subject) =>
   exploreWallets(of, { ...plain, ...shape }, { only: only.split(",") });
 const faultsOf = ({ stats }: CheckResult) => (stats as ExplorationStats).faults ?? [];
@@ -92,4 +98,8 @@ t.test("an interrupted run names the difference that it could not confirm", asyn
     verdict: "unknown",
     summary: "--only 'buy@api:db:COMMIT:1:close-after'",
   });
+});
+
+t.test("a cache may outlast `drained`", async (t) => {
+  t.equal(run("buy@api:db:INSERT feed:1:reset-before", { cacheMs: 2500 }).verdict, "valid");
 });

@@ -22,7 +22,13 @@ t.test("faults find each planted bug, and nothing else", { timeout: 0 }, async (
     for (const onError of walletChoices.onError)
       for (const feed of walletChoices.feed)
         for (const hasDrained of walletChoices.hasDrained) {
-          const shape = { bug, onError, feed, hasDrained };
+          const shape = {
+            bug,
+            onError,
+            feed,
+            hasDrained,
+            cacheMs: walletChoices.cacheMs[feed === "list" ? 1 : 0],
+          };
           // Without `drained`, an order that stays paid only has a state that no control has.
           const due =
             bug === "" ? "valid" : bug === "loses the job" && !hasDrained ? "unknown" : "invalid";

@@ -40,11 +40,12 @@ export async function runTrials(
   if (wanted.length === 0 || isOver()) return;
   // The starts keep their share if the other trials are late, and get the time that those leave.
   const endNs = Math.max(clock.now() + shareMs * 1e6, budgetMs * 1e6);
+  const usual = new Map();
   await interruptStarts({
     ...spec,
     wanted,
     seed,
-    boot: (write) => bootAndTry(options.request, boots, write),
+    boot: (write) => bootAndTry(options.request, boots, write, usual),
     record: actors.recorder.record,
     hasTime: () => clock.now() < endNs,
     isOver,

@@ -134,7 +134,7 @@ export function createTrialChecks(trial: Trial): TrialChecks {
 }
 
 /** `onLookup` gets the response to each lookup of one object. */
-function clientOpener(
+export function clientOpener(
   { subject, model, timeoutMs, cluster, env }: Trial,
   onLookup: (call: Call, response: string) => void,
 ): (thread: number) => Client {

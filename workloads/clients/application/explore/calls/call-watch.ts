@@ -141,7 +141,7 @@ export class CallWatch {
     return [
       ...this.#opaque.map((edge) => `${edgeName(edge)} was not read, because ${edge.reason}`),
       ...[...this.#edges]
-        .filter((edge) => !used.includes(edge))
+        .filter((edge) => !used.includes(edge) && !this.#runner.options.spec.only?.length)
         .map((edge) => `no operation was seen to cause the calls on ${edge}${advice}`),
     ];
   }

@@ -57,13 +57,23 @@ export function bestEffortIn(all: readonly Difference[], context: Context): Diff
         (value) => !value.startsWith(`‹${f}`) || kept.includes(value),
       ),
   );
-  const totals = all.filter(
+  return [...unpromised, ...missing, ...totalsOf(missing, all)];
+}
+
+/** The counts in the envelopes of the lists that have these entries. */
+export function totalsOf(entries: readonly Difference[], all: readonly Difference[]): Difference[] {
+  return all.filter(
     (one) =>
       damageOf(one) === "wrong-number" &&
       !one.path.join().includes("[") &&
-      missing.some(({ read }) => read === one.read),
+      entries.some(({ read }) => read === one.read),
   );
-  return [...unpromised, ...missing, ...totals];
+}
+
+/** Whether a missing entry has an older value that no read shows any more. The operation may have been moving it there. */
+export function hasVanished({ path }: Difference, { trial, sides }: Context): boolean {
+  const [old, kept] = [[...sides.before.values()].join(), JSON.stringify(trial.reads)];
+  return placeholdersIn(path.join()).some((value) => old.includes(value) && !kept.includes(value));
 }
 
 /** As in an ordinary run, an effect at a stand-in is due only after an acknowledged call that declares it. A repeat is never excused. */

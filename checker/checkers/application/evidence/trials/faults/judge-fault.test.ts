@@ -24,12 +24,17 @@ const after = {
 };
 
 /** `marks` has further fields for the observations of the trial. */
-function judge(outcome: string, state: object, marks: Record<string, object> = {}): string {
+function judge(
+  outcome: string,
+  state: object,
+  marks: Record<string, object> = {},
+  { accept = ["state=failed"], controls = [before, before, after, after] as object[] } = {},
+): string {
   const exploration = new Exploration("settled");
   const push = (f: string, value: object) =>
     exploration.push({ process: "nemesis", f, value } as Op);
-  push("exploration", { pairs: [pair], ignore: [], accept: ["state=failed"] });
-  for (const [id, bodies] of [before, before, after, after, state].entries()) {
+  push("exploration", { pairs: [pair], ignore: [], accept });
+  for (const [id, bodies] of [...controls, state].entries()) {
     const isControl = id < 4;
     const calls = id < 2 ? [] : [{ slot: 0, outcome: isControl ? "ok" : outcome }];
     const more: typeof marks = {
@@ -72,7 +77,7 @@ t.test("an entry may be the only one with a value that the operation did not bri
 
 t.test("a new value is undecided, unless it is the effect twice", async (t) => {
   t.equal(judge("ok", { ...after, log: [...after.log, { event: "pay.retry" }] }), "undecided");
-  t.equal(judge("ok", { ...after, log: [...after.log, ...after.log] }), "wrong");
+  t.equal(judge("ok", { ...after, orders: [...after.orders, order("paid")] }), "wrong");
   t.equal(judge("ok", { ...after, ...wallet({ balance: 89 }) }), "undecided");
   t.equal(judge("ok", { ...after, ...wallet({ balance: 80 }) }), "wrong");
 });
@@ -105,4 +110,70 @@ t.test("a stand-in's effect is due only if it is promised, and never twice", asy
     "wrong",
   );
   t.equal(judge("error", { ...after, charges: [...after.charges, ...after.charges] }), "wrong");
+});
+
+t.test("a log may have an entry for each attempt", async (t) => {
+  const twice = { ...after, log: [...after.log, ...after.log] };
+
+  t.equal(judge("ok", twice), "undecided");
+  t.equal(judge("ok", twice, {}, { accept: ["log=repeated"] }), "legal");
+  t.equal(judge("ok", twice, { log: { isRequired: true } }), "wrong");
+});
+
+t.test("an entry that moves between two lists must not vanish unnoticed", async (t) => {
+  const [from, to] = [
+    { files: [old], archive: [] },
+    { files: [], archive: [old] },
+  ];
+  const [lost, controls] = [{ files: [], archive: [] }, [from, from, to, to]];
+
+  t.equal(judge("error", lost, {}, { controls }), "undecided");
+  t.equal(judge("error", lost, { archive: { isRequired: true } }, { controls }), "wrong");
+  t.equal(judge("error", lost, {}, { controls, accept: ["archive=incomplete"] }), "legal");
+});
+
+t.test("an accepted field excuses unfinished work only if its rule says so", async (t) => {
+  const noted = (balance: number, ...accept: string[]) =>
+    judge("ok", { ...after, ...wallet({ balance, lastError: "reset" }) }, {}, { accept });
+
+  t.equal(noted(90, "lastError"), "legal");
+  t.equal(noted(100, "lastError"), "undecided");
+  t.equal(noted(100, "lastError=unfinished"), "legal");
+});
+
+t.test(
+  "a varying field still refers to the same object, and is no stand-in for nothing",
+  async (t) => {
+    const file = (id: number, change = {}) => ({
+      file: { head: id, ttl: 900 - id, invoice: `INV-${id}`, ...change },
+      versions: [{ id, name: "‹pay.item›" }],
+    });
+    const changes = [{}, { head: 6 }, { ttl: -1 }, { invoice: "INV-0" }];
+
+    t.same(
+      changes.map((one) => judge("ok", file(7, one), {}, { controls: [{}, {}, file(3), file(9)] })),
+      ["legal", "undecided", "undecided", "undecided"],
+    );
+  },
+);
+
+t.test("a rule or a note excuses nothing next to it", async (t) => {
+  const state = (state: string, ttl: number, log: object[] = []) => ({
+    order: { state, ttl },
+    log: { total: log.length, entries: log },
+  });
+  const controls = [
+    state("new", 9),
+    state("new", 8),
+    state("paid", 7, [{}]),
+    state("paid", 5, [{}]),
+  ];
+  const trials = [state("new", 6, [{}]), state("paid", -1), state("paid", 6, [{}, {}])];
+
+  t.same(
+    trials.map((one) =>
+      judge("ok", one, {}, { controls, accept: ["state=unfinished", "log=repeated"] }),
+    ),
+    ["wrong", "undecided", "legal"],
+  );
 });

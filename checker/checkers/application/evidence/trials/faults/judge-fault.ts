@@ -7,9 +7,14 @@ import type { Learned, Observed, Order } from "../controls.ts";
 import { damageOf, isItem, type Judge, mayBeHarmless } from "../damage.ts";
 import { type PlannedPair, resultRead } from "../lines.ts";
 import { type Difference, fieldOf, lacking, pathText, placesIn } from "../states.ts";
-import { bestEffortIn, type Sides, sidesOf } from "./best-effort.ts";
+import { bestEffortIn, hasVanished, type Sides, sidesOf, totalsOf } from "./best-effort.ts";
+import { varyingFieldCheck } from "./varying-fields.ts";
 
 const word = /^"[a-z][\w .:-]{0,30}"$/i;
+const logName = /attempt|retries|audit|history|(\b|_)(logs?|runs|deliveries)=/i;
+const feedName = /feed|activit|event|timeline|notification/i;
+const pendingWord =
+  /^"(queued|pending|waiting|scheduled|processing|running|working|in.progress)"$/i;
 const errorName = /error|reason|failure|exception/i;
 
 /** `accept` is that of the `ExplorationLine`. */
@@ -19,28 +24,111 @@ export function faultJudge(
   accept: readonly string[],
 ): Judge {
   const sides = sidesOf(learned);
+  const has = (rule: string) => accept.includes(rule);
   const isAccepted = (one: Difference) =>
-    accept.some((rule) => [nameOf(one), ruleFor(one)].includes(rule));
-  return (trial, nearest, all) => {
+    has(nameOf(one)) || has(ruleFor(one)) || (has(unfinishedRule(one)) && isNew(one, sides));
+  const checkVarying = varyingFieldCheck(learned);
+  return (trial, nearest, compared) => {
+    const all = [
+      ...compared,
+      ...checkVarying(trial, nearest).filter(
+        (one) => !compared.map(fieldOf).includes(fieldOf(one)),
+      ),
+    ];
     if (all.length === 0) return { wrong: [] };
-    const excused = bestEffortIn(all, { f, trial, nearest, sides });
+    const context = { f, trial, nearest, sides };
     const states = newStates(trial, sides, learned);
+    const isCertain = (one: Difference) => isNeverIntended(one, trial, sides, states);
+    const missing = bestEffortIn(all, context);
+    const repeated = all.filter((one) => isCertain(one) && mayRepeat(one, trial, accept));
+    const excused = [
+      ...missing,
+      ...repeated,
+      ...totalsOf(repeated, all).filter((one) =>
+        /^(total|count)(_?(count|items|elements))?$/i.test(nameOf(one)),
+      ),
+    ];
     const open = all.filter((one) => !excused.includes(one));
+    const undone = open.filter((one) => !isNew(one, sides) && !isAccepted(one));
     // An order that says that it failed may well lack its tickets.
-    const certain = open.filter(
-      (one) =>
-        isNeverIntended(one, trial, sides, states) ||
-        (states.length === 0 && !isNew(one, sides) && !isAccepted(one)),
-    );
+    const certain = open.filter((one) => isCertain(one) || (!states[0] && undone.includes(one)));
     if (certain.length > 0) return { wrong: [...new Set([...certain, ...open])] };
+
+    const ask = (wrong: Difference[], why: string, rules: string[]) => ({
+      wrong,
+      excused,
+      doubt: `${why}. To accept it, add \`explore: { accept: ${JSON.stringify([...new Set(rules)])} }\``,
+    });
     const numbers = open.filter((one) => damageOf(one) === "wrong-number" && isNew(one, sides));
-    const wrong = (states[0] && open[0] ? [...states, ...numbers] : open).filter(
+    const unusual = (states[0] && open[0] ? [...states, ...numbers] : open).filter(
       (one) => !isAccepted(one),
     );
-    const rules = JSON.stringify([...new Set(wrong.map(ruleFor))]);
-    const doubt = `no control has that value, so it may be intended. To accept it, add \`explore: { accept: ${rules} }\``;
-    return { wrong, excused, doubt };
+    // The advice to accept this would hide a lost job.
+    if (
+      trial.calls[0]?.outcome === "ok" &&
+      unusual.some(({ observed }) => pendingWord.test(observed.join()))
+    )
+      return {
+        wrong: unusual,
+        doubt:
+          "the work may be late, and not lost. To decide that, add a `drained` command that counts it",
+      };
+    if (unusual[0])
+      return ask(unusual, "no control has that value, so it may be intended", unusual.map(ruleFor));
+    // A retry that succeeds may leave its error message too, so a name alone says nothing about the work.
+    const excusesWork = (one: Difference) =>
+      [ruleFor(one), unfinishedRule(one)].some((rule) => rule !== nameOf(one) && has(rule));
+    if (undone[0] && !states.some(excusesWork))
+      return ask(
+        undone,
+        "the application may have recorded that it gave up",
+        states.map(unfinishedRule),
+      );
+    const entries = [
+      ...missing.filter(
+        (one) =>
+          !feedName.test(listRule(one)) &&
+          !logName.test(listRule(one)) &&
+          hasVanished(one, context),
+      ),
+      ...repeated,
+    ].filter((one) => !has(listRule(one)));
+    return ask(
+      entries,
+      "that list may be a log. If it is not, make its read `required`",
+      entries.map(listRule),
+    );
   };
+}
+
+/** A log has an entry for each attempt. */
+function mayRepeat(
+  difference: Difference,
+  { reads }: Observed,
+  accept: readonly string[],
+): boolean {
+  const { isStrict, isRequired } = reads[difference.read] ?? {};
+  if (isStrict || !isItem(difference) || damageOf(difference) !== "extra-effect") return false;
+  const rule = listRule(difference);
+  return accept.includes(rule) || (!isRequired && logName.test(rule));
+}
+
+/** A list that is the whole response has the name of the last word in its path. */
+function listRule(difference: Difference): string {
+  const { read, expected, observed } = difference;
+  const ofRead = read
+    .replace(/\{.*?\}|\?.*|" in .*/g, "")
+    .match(/[\w-]+/g)
+    ?.at(-1);
+  const name = nameOf(difference).replace(
+    /^(body|data|items|results|entries|records|rows|list|content)$/,
+    ofRead ?? "$1",
+  );
+  return `${name}=${observed.length < expected.length ? "incomplete" : "repeated"}`;
+}
+
+function unfinishedRule(difference: Difference): string {
+  return `${nameOf(difference)}=unfinished`;
 }
 
 /** The words, error messages and refunds that no control has in their fields. A refund is an entry with the opposite amount. */

@@ -10,20 +10,23 @@ import type { RunRequest } from "../../../../run-request.ts";
 import type { Boot, Boots } from "../../../boots.ts";
 import { untilHealthy } from "../../await-health.ts";
 import { whileAllLive } from "../../ended-early.ts";
-import { createTrialChecks } from "../try-checks.ts";
+import { clientOpener, createTrialChecks } from "../try-checks.ts";
+import { differenceOf, type Outlines, StartReads } from "./start-reads.ts";
 import { StartWatch } from "./watch-start.ts";
 
 /** A service without a health check may write a little later than it did in the control. */
 const lateWriteMs = scaled(3000);
+const lateReadMs = scaled(5000);
 const problemCharsMax = 1000;
 /** Other errors come from the driver. `try` reports an operation that fails as an error of the input. */
 const ofApplication = ["E_NODE_EXITED", "E_NODE_UNHEALTHY", "E_INPUT"];
 
-/** Boots with empty data and a kill after `write`, and then does what `try` does. */
+/** Boots with empty data and a kill after `write`, and then does what `try` does. The first boot fills `usual`. */
 export async function bootAndTry(
   request: RunRequest,
   boots: Boots,
   write: StartWrite | undefined,
+  usual: Outlines,
 ): Promise<{ readonly line: StartLine; readonly log: CallLog }> {
   const { subject, drainSignal: signal } = request;
   const watch = new StartWatch(write);
@@ -39,7 +42,7 @@ export async function bootAndTry(
     await watch.end(write ? lateWriteMs : 0);
     if (watch.killed) await untilHealthy({ cluster, subject, env, signal });
     watch.hasRecovered = true;
-    const failed = watch.error ? undefined : await failedCheck(request, { cluster, env });
+    const failed = watch.error ? undefined : await failedCheck(request, { cluster, env }, usual);
     problem = watch.error
       ? messageOf(watch.error)
       : failed && `${failed.checker}: ${failed.summary}`;
@@ -65,15 +68,31 @@ export async function bootAndTry(
   return { line, log: watch.log };
 }
 
-async function failedCheck(request: RunRequest, boot: Boot): Promise<CheckerResult | undefined> {
+type Failure = Pick<CheckerResult, "checker" | "verdict" | "summary">;
+
+async function failedCheck(
+  request: RunRequest,
+  boot: Boot,
+  usual: Outlines,
+): Promise<Failure | undefined> {
   const { subject, model, workload, drainSignal } = request;
   const output = { say: () => undefined, progress: () => undefined };
-  let failed: CheckerResult[] = [];
+  let failed: Failure[] = [];
   await whileAllLive(boot.cluster, drainSignal, async (signal) => {
     const { timeoutMs } = workload;
-    const checks = createTrialChecks({ ...boot, subject, model, timeoutMs, output, signal });
-    await subject.runPreflight?.(boot.env, boot.cluster.control.nodes, signal, checks.afterCall);
+    const trial = { ...boot, subject, model, timeoutMs, output, signal };
+    const [checks, open] = [createTrialChecks(trial), clientOpener(trial, () => undefined)];
+    const reads = new StartReads(subject.explorable, () => open(0), usual, lateReadMs);
+    await subject.runPreflight?.(boot.env, boot.cluster.control.nodes, signal, async (...call) => {
+      await checks.afterCall(...call);
+      await reads.afterCall(...call);
+    });
     failed = (await checks.finish()).filter(({ verdict }) => verdict !== "valid");
+    await reads.finish();
+    const { problem: summary, isCertain } = differenceOf(reads.seen, usual) ?? {};
+    if (summary)
+      failed.push({ checker: "reads", verdict: isCertain ? "invalid" : "unknown", summary });
+    if (usual.size === 0) for (const entry of reads.seen) usual.set(...entry);
   });
   return failed.find(({ verdict }) => verdict === "invalid") ?? failed[0];
 }

@@ -28,7 +28,7 @@ async function application(t: Test, bug: string, hasJob = true) {
     "main.mjs": migratingProgram(bug),
     "system.yaml": `${migratingSystem}compose: ./compose.yaml
 timeouts: { start: 20s, drain: 1s }
-explore: { starts: [migrate] }`,
+explore: { starts: [migrate], reads: [GET /report] }`,
     "compose.yaml": JSON.stringify({ services }),
   });
   return async (out: string, ...args: string[]) => {
@@ -69,4 +69,11 @@ t.test("the corrected job is valid, after the other trials", docker, async (t) =
     verdict: "valid",
     checks: [{ checker: "trials" }, { summary: "2 of 2 interrupted starts held" }],
   });
+});
+
+t.test("damage that only a read shows is found", docker, async (t) => {
+  const run = await application(t, "read-early");
+  t.match((await run("all", ...explore, "--only", "start:migrate")).checks, [
+    { verdict: "invalid", summary: "GET /report got status 500 instead of 200" },
+  ]);
 });
