@@ -245,3 +245,19 @@ t.test("invalid UTF-8 is rejected with the line, unless it is a truncated ending
   const torn = Buffer.from(`${formatHeader(header)}\n${line.replace("@", "\u00fc")}`);
   t.match(read("jsonl", torn.subarray(0, torn.indexOf(0xc3) + 1)), { truncatedAtLine: 2 });
 });
+
+t.test("a refusal names a misspelled type, and the limit of nesting", async (t) => {
+  const deep = "[".repeat(20_000) + "]".repeat(20_000);
+  for (const [text, message] of [
+    ['{"type":"invok","process":0,"f":"read"}', /as :type, got "invok"/],
+    ['{"kind":"invoke","process":0,"f":"read"}', /Rename "kind" to "type"/],
+    ["{:tpye :invoke, :process 0, :f :read}", /Rename "tpye" to "type"/],
+    [`{"type":"invoke","process":0,"f":"read","key":${deep}}`, /at most 200 levels/],
+    [`[{"type":${deep}}]`, /at most 200 levels/],
+    [`{"op":"read","value":1,"call":1,"return":2,"client":${deep}}`, /at most 200 levels/],
+  ] as const) {
+    const bytes = Buffer.from(`${text}\n`);
+    const reader = detectFormat(bytes).open(new OperationsBuilder());
+    t.throws(() => [reader.push(bytes), reader.end()], message);
+  }
+});

@@ -15,6 +15,18 @@ export function refuseInexact(value: unknown, line: number, levels: number = dep
   }
 }
 
+/** Throws `HistoryError` if any field of a line is nested too deeply. `text` is the line. */
+export function refuseDeep(fields: object, text: string, line: number): void {
+  if (text.length < 2 * depthMax) return;
+  const name = Object.entries(fields).find(([, value]) => isDeeper(value, depthMax))?.[0];
+  if (name) refuse(line, `expected at most ${depthMax} levels of nesting in "${name}", got more`);
+}
+
+function isDeeper(value: unknown, levels: number): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  return levels === 0 || Object.values(value).some((part) => isDeeper(part, levels - 1));
+}
+
 function isExact(value: number): boolean {
   return Number.isFinite(value) && (Number.isSafeInteger(value) || !Number.isInteger(value));
 }

@@ -1,7 +1,7 @@
 import { refuse } from "../base/errors.ts";
 import { isObject } from "../base/json.ts";
 import type { OperationSink } from "../history/operation-sink.ts";
-import { quoteLongIntegers, refuseInexact } from "./json-values.ts";
+import { quoteLongIntegers, refuseDeep, refuseInexact } from "./json-values.ts";
 import type { OpFields } from "./op-fields.ts";
 import { type LinesSummary, OpLines } from "./op-lines.ts";
 import { hasCallTime, namesOf } from "./records/columns.ts";
@@ -34,6 +34,7 @@ export class ObjectLines {
   /** `text` is the JSON of `fields`. */
   add(fields: OpFields, line: number, text: string): void {
     this.#line = line;
+    refuseDeep(fields, text, line);
     this.#target ??= this.#open(fields, line);
     if (this.#target instanceof Records) {
       this.#target.add(quoteLongIntegers(text), namesOf(fields), line);
@@ -51,10 +52,13 @@ export class ObjectLines {
   #open(first: OpFields, line: number): OpLines | Records {
     const { nil, columns = {} } = this.#options;
     const type = String(first["type"]);
+    const resemblesEvent =
+      /^:?(?:ok|fail|info)$/.test(type) ||
+      ["type", "f", "process"].every((name) => name in first) ||
+      Object.values(first).includes("invoke");
     // A record's type may be its outcome, but never `invoke`.
     const isEvent =
-      /^:?invoke$/.test(type) ||
-      (/^:?(?:ok|fail|info)$/.test(type) && !hasCallTime(namesOf(first), columns));
+      /^:?invoke$/.test(type) || (resemblesEvent && !hasCallTime(namesOf(first), columns));
     const list = Object.entries(first).find(([, part]) => Array.isArray(part) && isObject(part[0]));
     if (!isEvent && list !== undefined && !hasCallTime(namesOf(first), columns)) {
       const advice = `Extract it, for example with jq .${list[0]}`;

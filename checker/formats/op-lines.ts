@@ -92,7 +92,9 @@ export class OpLines {
   #add(fields: OpFields, line: number, isTransaction: boolean): void {
     const type = nameOf(fields["type"]);
     if (!isLineType(type)) {
-      refuse(line, `expected :invoke, :ok, :fail or :info as :type, got ${shown(fields["type"])}`);
+      const other = Object.keys(fields).find((name) => !type && isLineType(nameOf(fields[name])));
+      const got = shown(fields["type"]) + (other ? `. Rename "${other}" to "type".` : "");
+      refuse(line, `expected :invoke, :ok, :fail or :info as :type, got ${got}`);
     }
     const { event } = this.#journal;
     event.time = this.#timeOf(fields["time"], line);

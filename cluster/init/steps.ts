@@ -6,6 +6,7 @@ export type Step = Request & {
   readonly name: string;
   readonly args?: object | undefined;
   readonly readOnly?: true;
+  readonly ok?: string | undefined;
   readonly value?: string | undefined;
   readonly eventually?: object | false;
 };

@@ -3,7 +3,7 @@ import { type AnyNode, type Expression, type Node, parseExpressionAt } from "aco
 import { messageOf } from "porcupine-ts";
 import type { Path } from "../../workloads/yaml/diagnostic.ts";
 import { addSecret, containsSecret } from "../interfaces/secrets/secrets.ts";
-import { findField } from "./html-forms.ts";
+import { fieldValues } from "./html-forms.ts";
 
 /**
  * A template from a system file, with `${...}` expressions. A template that is a single expression keeps the type of its
@@ -35,7 +35,7 @@ const helpers = {
     text === undefined || text === null ? null : Buffer.from(String(text), "base64").toString(),
   json: (value: unknown) => JSON.stringify(value),
   formField: (html: unknown, name: string) => {
-    const value = findField(String(html), name);
+    const value = fieldValues(String(html)).get(name) ?? null;
     if (value !== null && /[cx]srf|token|nonce/i.test(name)) addSecret(value);
     return value;
   },

@@ -192,7 +192,11 @@ function clientSetup(file: string): string[] {
   return ["# The client runs on this machine, and needs Python 3.", ...install];
 }
 
-type Flags = LearnFlags & { readonly from?: string; readonly values?: readonly string[] };
+type Flags = LearnFlags & {
+  readonly from?: string;
+  readonly har?: string;
+  readonly values?: readonly string[];
+};
 
 export function declareInit(command: Command): void {
   const files = [...templates].map(([what, { file }]) => `${what}: ${file}`).join(", ");
@@ -220,6 +224,10 @@ export function declareInit(command: Command): void {
       "--extends <file>",
       "with --learn: a file with the keys that you write yourself, such as `entry`, `users` or `headers`",
     )
+    .option(
+      "--har <file>",
+      "with a Compose file, manifests or a chart: take the login and a journey from this recording of a browser",
+    )
     .addHelpText(
       "after",
       `
@@ -234,6 +242,7 @@ Examples:
   whitewater init system --from etcd && whitewater run system.yaml
   whitewater init system --from compose.yaml && whitewater try system.yaml
   whitewater init system --from compose.yaml --openapi openapi.yaml --learn
+  whitewater init system --from compose.yaml --har session.har
   whitewater init system --from ./chart --values test.yaml
   whitewater init checker --from python`,
     )
@@ -261,6 +270,15 @@ async function readOpenApi(flags: Flags, isApplication: boolean) {
   return inferOperations(openapi, paths ?? []);
 }
 
+async function readRecording({ har, openapi }: Flags, isApplication: boolean) {
+  if (har === undefined) return undefined;
+  if (openapi !== undefined) throw new InputError("pass either --har or --openapi, not both");
+  if (!isApplication)
+    throw new InputError("--har needs a Compose file, manifests or a chart in --from");
+  const { inferFromRecording } = await import("../../init/recording/infer-from-recording.ts");
+  return inferFromRecording(har);
+}
+
 /** Writes a template's files, and returns the lines to print. */
 export async function writeTemplate(
   what: string,
@@ -280,7 +298,8 @@ export async function writeTemplate(
   if (isApplication) refuseRemoteChart(from);
   if (flags.values && !(isApplication && isChart(from.replace(/Chart\.yaml$/, ""))))
     throw new InputError("--values needs a Helm chart, as in `init system --from ./chart`");
-  const inferred = await readOpenApi(flags, isApplication);
+  const recorded = await readRecording(flags, isApplication);
+  const inferred = (await readOpenApi(flags, isApplication)) ?? recorded;
   const exampleOf = (name: string, operations = inferred): Template =>
     isApplication
       ? (isKubernetes(name) ? kubernetesTemplate : applicationTemplate)(

@@ -34,7 +34,7 @@ const reasons = {
   read: "Reads that check no write",
 };
 
-const harmfulWords =
+export const harmfulWords: RegExp =
   /\b(passwords?|log ?(in|out)|sign ?(in|out|up)|o?auth2?|tokens?|api keys?|credentials?|[2mt]fa|totp|shutdown|restart|reset)\b/;
 
 /** `paths` selects resources by a path of theirs, in which a final `*` matches any rest. Throws an `InputError` if one matches nothing. */

@@ -7,10 +7,10 @@ import { type Field, plainName, type Schema, textIn } from "./schema.ts";
 const samples = ["v1", "v999999", "v9000101"];
 
 /** Names of fields that usually take any text. */
-const freeText =
+export const freeText: RegExp =
   /^(name|title|subject|label|ref|reference|description|summary|text|body|content|message|comment|notes?|value)$/;
 /** Names of strings that seldom take any text, although their schemas allow it. */
-const restricted =
+export const restricted: RegExp =
   /(id|type|kind|status|state|colou?r|date|time|zone|currency|country|language|locale|phone|password|secret|token|branch|role|version|sha)$/;
 
 /** An expression that turns the `unique` argument `source` into a value that the field accepts. Undefined if there is none. */

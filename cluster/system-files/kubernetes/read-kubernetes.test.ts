@@ -196,6 +196,15 @@ t.test("brackets and quotes may continue at any indentation", async (t) => {
   const loose = `${head}  - a: ["sh",\n    "-c", {k:\n\n1}\n]# note\n    b: "x\n    y\n\nz"\n    c: 'p\n  q'\n`;
   const spec = [{ a: ["sh", "-c", { k: 1 }], b: "x y\nz", c: "p q" }];
 
+  t.throws(() => parseManifests(`a: ${"[".repeat(20_000)}`, String), /at most 100 levels/);
+  t.throws(
+    () => parseManifests("apiVersion: v1\nknid: Pod", String),
+    /got the keys apiVersion, knid/,
+  );
+  t.throws(
+    () => parseManifests("apiVersion: apps/v1\nkind: Deploymnet", String),
+    /mean Deployment/,
+  );
   t.has(parseManifests(loose + loose, String), [
     { object: { spec }, place: "2" },
     { object: { spec }, place: "18" },

@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "porcupine-ts";
-import { findDeepValue } from "../../../workloads/yaml/nesting.ts";
+import { nearestName } from "../../../workloads/yaml/nearest-name.ts";
+import { findDeepText, findDeepValue } from "../../../workloads/yaml/nesting.ts";
 import { mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { KubernetesObject, Manifest } from "../../interfaces/kubernetes.ts";
@@ -12,6 +13,11 @@ import type { SystemPart } from "../system.ts";
 import { isSecretName, learnNames } from "../system-secrets.ts";
 import { parseDocuments } from "./kubectl-yaml.ts";
 import { findKustomization, kustomize } from "./kustomize.ts";
+
+const usualKinds =
+  "ConfigMap CronJob DaemonSet Deployment Job Node PersistentVolume PersistentVolumeClaim Pod PodTemplate ReplicaSet Secret Service ServiceAccount StatefulSet".split(
+    " ",
+  );
 
 /** Reads a file, a Kustomize folder, or the manifests directly in a folder. Throws an `InputError`. */
 export function readManifests(path: string): { parts: SystemPart[]; manifests: Manifest[] } {
@@ -53,6 +59,11 @@ export function manifestsIn(folder: string): string[] {
 
 /** The objects in a YAML or JSON text. The values of its Secrets are masked from now on. Throws an `InputError`. */
 export function parseManifests(text: string, placeOf: (line: number) => string): Manifest[] {
+  const nested = findDeepText(text);
+  if (nested) {
+    const line = text.slice(0, nested.offset).split("\n").length;
+    throw new InputError(`${placeOf(line)}: ${nested.message}`);
+  }
   const manifests = parseDocuments(text).flatMap(({ document, line }) => {
     const [error] = document.errors;
     const place = placeOf(line);
@@ -100,8 +111,13 @@ function objectsIn(value: unknown): KubernetesObject[] {
   const { apiVersion, kind, metadata, items } = object;
   if (String(apiVersion).startsWith("kustomize.config.") || (!kind && "resources" in object))
     throw new Error("this is a kustomization, so its file must have the name kustomization.yaml");
-  if (typeof apiVersion !== "string" || typeof kind !== "string")
-    throw new Error("expected a Kubernetes object with `apiVersion` and `kind`");
+  if (typeof apiVersion !== "string" || typeof kind !== "string") {
+    const got = apiVersion || kind ? `, got the keys ${Object.keys(object).join(", ")}` : "";
+    throw new Error(`expected a Kubernetes object with \`apiVersion\` and \`kind\`${got}`);
+  }
+  const meant = /^((apps|batch)\/)?v1$/.test(apiVersion) && nearestName(kind, usualKinds);
+  if (meant && meant !== kind && !kind.endsWith("List"))
+    throw new Error(`${apiVersion} has no kind ${kind}; did you mean ${meant}?`);
   if (kind.endsWith("List") && items !== undefined) {
     // The items of a typed list, such as a PodList, need not repeat their kind.
     const implied = kind === "List" ? {} : { apiVersion, kind: kind.slice(0, -"List".length) };

@@ -141,9 +141,12 @@ function isolationOptions({ consistency, assume, allow }: CheckerFlags): CheckOp
 const transaction =
   /"f"\s*:\s*":?txn"|\s:txn\s|:f\s+:txn\b|\[\s*\[\s*"*:?(?:r|w|append)"*[\s,]|^\W{0,9}[rw] ?\([^(),]+,/m;
 
-/** Whether a history has Jepsen's steps of a partitioned log, or polls and a result with offsets. Fields come in any order. */
+/** Whether a history has Jepsen's steps of a partitioned log, its functions, or polls and a result with offsets. Fields come in any order. */
 function isLog(text: string): boolean {
   if (/\[\s*\[\s*[":]+(?:send|poll)["\s\]]/.test(text)) return true;
+  const calls = (f: string) =>
+    new RegExp(`("(f|op)"\\s*:\\s*":?|:(f|invoke)\\s+:)(${f})["\\s,}]`).test(text);
+  if (calls("poll") && calls("send|assign|subscribe")) return true;
   return /[":]poll\b/.test(text) && /\{[^{}[\]]{1,200}\[\s*\[\s*"?\d/.test(text);
 }
 

@@ -59,3 +59,11 @@ t.test("a folder is checked by its history.txt if only that has the final polls"
     t.match(JSON.parse(stdout), { verdict: "invalid", format });
   }
 });
+
+t.test("a log is recognized even if every poll is empty", async (t) => {
+  const log = ["send", "assign", "poll"].map((f) => JSON.stringify({ type: "ok", f, value: {} }));
+  const folder = t.testdir({ log: log.join("\n"), other: '{"f":"write","value":"send poll"}' });
+
+  t.equal(checkerFor(join(folder, "log"), null).checker, "partitioned-log");
+  t.equal(checkerFor(join(folder, "other"), null).checker, "linearizable");
+});

@@ -159,7 +159,12 @@ export class RecordingProxy {
 
 function relayResponse(received: IncomingMessage, response: ServerResponse): void {
   const length = received.headers["content-length"];
-  const headers = headersOf(received, framing).flat();
+  // Behind TLS, an application builds this address from `Host`, but the proxy serves only plain HTTP.
+  const secure = `https://${response.req.headers.host}/`;
+  const headers = headersOf(received, framing).flatMap(([name = "", value = ""]) => {
+    const leadsHere = /^location$/i.test(name) && `${value}/`.startsWith(secure);
+    return [name, leadsHere ? value.replace("https", "http") : value];
+  });
   if (length !== undefined) headers.push("Content-Length", length);
   try {
     response.writeHead(received.statusCode ?? 502, received.statusMessage, headers);

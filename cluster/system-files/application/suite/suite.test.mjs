@@ -20,6 +20,8 @@ const server = createServer(async (sent, response) => {
     return sent.socket.end(
       `HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Disposition: é日\r\nTrailer: a\r\n\r\nx`,
     );
+  if (sent.url === "/moved")
+    return response.writeHead(302, { Location: `https://${sent.headers.host}/new` }).end();
   if (sent.url === "/crash") return sent.socket.destroy();
   if (sent.url === "/events") return response.write("first");
   response.writeHead(201, { "Set-Cookie": ["a=1", "b=2"] });
@@ -55,6 +57,11 @@ t.test("the proxy changes nothing in an exchange", async (t) => {
   t.same(seen, [{ method: "POST", path: "/carts", node: "api", status: 201 }]);
   const { headers } = await fetch(`${url}/file`);
   t.equal(Buffer.from(headers.get("content-disposition"), "latin1").toString(), "é日");
+});
+
+t.test("a redirect to HTTPS leads back to the proxy", async (t) => {
+  const { url } = await startProxy(t);
+  t.equal((await fetch(`${url}/moved`)).url, `${url}/new`);
 });
 
 t.test("a request without a response gets status 502", async (t) => {

@@ -1,0 +1,217 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: These strings are templates of a system file.
+
+import { truncateSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import t, { type Test } from "tap";
+import { parse } from "yaml";
+import { compileNested, compileTemplate } from "../../system-files/compile-template.ts";
+import { problemsOf } from "../application-template.ts";
+import { inferFromRecording } from "./infer-from-recording.ts";
+import { entry } from "./testing/entries.ts";
+
+/** Also asserts that the result is a valid system file. Each recorded credential contains `hush`. */
+function infer(t: Test, ...entries: object[]) {
+  const har = `\ufeff${JSON.stringify({ log: { entries } })}`;
+  const folder = t.testdir({ har, "compose.yaml": "services: { api: { image: api } }" });
+  const inferred = inferFromRecording(join(folder, "har"));
+  const text = JSON.stringify(inferred);
+  t.notMatch(text, /hush/i);
+  for (const name of text.match(/APP\w*/g) ?? []) process.env[name] = "from-the-environment";
+  const file = parse(inferred.login + inferred.operations);
+  const system = { system: "s", compose: "compose.yaml", entry: "api:80", ...file };
+  writeFileSync(join(folder, "s.yaml"), JSON.stringify(system));
+  t.same(problemsOf(join(folder, "s.yaml")), []);
+  return { ...file, steps: file.journeys?.recorded ?? Object.values(file.operations), text };
+}
+
+function fill(source: unknown, values: Record<string, unknown>) {
+  return compileNested(source, (text) => compileTemplate(text, Object.keys(values)))(values);
+}
+
+const to = (location: string) => ({ status: 302, received: { location } });
+const account = { email: "ann@example.com", password: "hush" };
+
+t.test("forms, redirects and tokens in pages", async (t) => {
+  const form = (token: string) =>
+    `<!-- <input name=csrf value=old> --><input name=csrf value="${token}">`;
+  const { users, steps, text } = infer(
+    t,
+    entry("GET /login", undefined, form("hush&plus;one"), { encoding: "base64" }),
+    entry("POST /login", "user=bob&pwd=hush-wrong", "<input type=password>"),
+    entry("POST /login", "user=ann&pwd=hush&csrf=hush%2Bone", "", to("/")),
+    entry(
+      "GET /new",
+      undefined,
+      `${form("hush-two")}<script>go({"nonce":"hush-three"})</script>Save it`,
+    ),
+    entry("OPTIONS /notes"),
+    entry("POST https://other.test/collect", {}),
+    entry("POST /notes", "csrf=hush-two&title=My+note&go=Save+it&x=${1}", "", {
+      ...to("/notes/7"),
+      headers: { "X-Nonce": "hush-three" },
+    }),
+    entry("GET /search?q=My+note", undefined, "No results for My note"),
+    entry("GET /notes/7", undefined, "<h1>My note</h1>"),
+    entry("POST /logout"),
+  );
+  t.match(users, {
+    accounts: [{ name: "ann" }],
+    login: [{ http: "GET /login" }, { form: { pwd: "${user.password}" } }, { http: "GET /new" }],
+  });
+  t.equal(fill(users.login[0].value, { body: form("a&plus;b") }), "a+b");
+  t.equal(
+    fill(users.login[2].value, { body: '<input name=csrf value="x"><script>go({"nonce":"new"})' }),
+    "new",
+  );
+  const [page, write] = steps;
+  const values = { getNew: fill(page.value, { body: form("fresh") }), value: { title: "v1" } };
+  t.same(fill(write.form, values), {
+    csrf: "fresh",
+    title: "Test v1 text",
+    go: "Save it",
+    x: "${1}",
+  });
+  t.equal(fill(write.ok, { status: 302, headers: { location: "/error" } }), false);
+  const result = fill(write.value, { headers: { location: "/notes/12" } });
+  for (const [body, expect] of [
+    ["Test v1 text", true],
+    ["Test v12 text", false],
+  ])
+    t.has(fill(write.eventually, { ...values, result, status: 200, body }), {
+      http: "GET /notes/12",
+      expect,
+    });
+  t.equal(steps.length, 2);
+  t.match(text, /other.test: another host.*POST \/logout/);
+});
+
+t.test("a JSON API in a sanitized recording, whose later write undoes the first", async (t) => {
+  const { users, headers, steps, operations } = infer(
+    t,
+    entry("POST /register", account, {}),
+    entry("POST /login", account, { token: "hush-token", id: 1 }),
+    entry("POST /notes", { title: "first", count: 1 }, { id: 1, title: "first" }),
+    entry("PUT /notes/1", { id: 1, title: "second", size: 1 }, { id: 1, title: "second" }),
+  );
+  t.has(users, {
+    signUp: [{ body: { email: "${user.email}" } }],
+    login: [{ value: "${body.token}" }],
+  });
+  t.equal(headers.Authorization, "Bearer ${token}");
+  t.strictSame(
+    fill([steps[1].http, steps[1].body], { postNotes: { id: 9 }, value: { title: "v2" } }),
+    ["PUT /notes/9", { id: 9, title: "test-v2-text", size: 1 }],
+  );
+  t.equal(steps[0].eventually, false);
+  t.match(steps[1].eventually.http, "GET /notes/${");
+  t.match(operations.postNotes2.eventually.http, "result.id");
+});
+
+t.test("GraphQL", async (t) => {
+  const ask = (query: string, data: object, variables = {}) =>
+    entry("POST /graphql", { query, variables }, data, {
+      headers: { Authorization: "Bearer hush-token" },
+    });
+  const { steps, explore, text } = infer(
+    t,
+    entry(
+      "POST /graphql",
+      { query: 'mutation { login(name: "ann", password: "hush") { jwt } }' },
+      { data: { login: { jwt: "hush-token" } } },
+    ),
+    ask("mutation { refused { id } }", { errors: [{}] }),
+    ask('mutation { addNote(text: "My note") { id } }', {
+      data: { addNote: { id: "4", userErrors: [] } },
+    }),
+    ask(
+      "query Q($id: ID!) { note(id: $id) { text } }",
+      { data: { note: { text: "My note" } } },
+      { id: "4" },
+    ),
+  );
+  const [{ body, ok, eventually }] = steps;
+  t.equal(
+    fill(body.query, { value: { text: "v1" } }),
+    'mutation { addNote(text: "Test v1 text") { id } }',
+  );
+  const responses = [
+    { data: {} },
+    { data: {}, errors: [1] },
+    { data: { addNote: { userErrors: [1] } } },
+  ];
+  t.same(
+    responses.map((body) => fill(ok, { status: 200, body })),
+    [true, false, false],
+  );
+  t.equal(eventually.body.variables.id, "${result.id}");
+  t.equal(explore.reads.length, 1);
+  t.match(text, "POST refused: it did not succeed");
+});
+
+t.test("multipart, and an id that only a list shows", async (t) => {
+  const more = { headers: { "Content-Type": "multipart/form-data; boundary=b" } };
+  const part = (name: string) =>
+    `--b\r\nContent-Disposition: form-data; name=${name}\r\n\r\nMy note\r\n--b--\r\n`;
+  const { steps, text } = infer(
+    t,
+    entry("POST /files", part('"a"; filename="a.txt"'), {}, more),
+    entry("POST /notes", part('"title"'), {}, more),
+    entry("GET /notes", undefined, [{ id: 3, title: "My note" }]),
+    entry("DELETE /notes/3"),
+  );
+  const value = { title: "v1" };
+  const sent = new Response(String(fill(steps[0].body, { value })), { headers: steps[0].headers });
+  t.equal((await sent.formData()).get("title"), "Test v1 text");
+  const body = [{ id: 5 }, { id: 6, title: "Test v1 text" }];
+  const getNotes = fill(steps[1].value, { body, postNotes: fill(steps[0].value, { value }) });
+  t.equal(fill(steps[2].http, { getNotes }), "DELETE /notes/6");
+  t.match(text, "POST /files: its body is a file");
+});
+
+t.test("credentials without a source stay out of the file", async (t) => {
+  const headers = {
+    Cookie: "sid=hushcookie; x=hush%3Dxsrf",
+    "X-Xsrf-Token": "hush=xsrf",
+    Authorization: "Basic hush",
+    "X-Shop-Key": "hush",
+  };
+  const sent = {
+    a: "hushcookie",
+    back: "/a?nonce=hush",
+    hush1a2b3c: 1,
+    inner: '{"apiKey":"hush"}',
+    token: { value: "hush" },
+    secrets: { a: "hush" },
+  };
+  const { steps } = infer(
+    t,
+    entry("POST /login", "user=hush&password=hush"),
+    entry(
+      "POST https://u:hush@app.invalid/a/hush9x8y7z;jsessionid=hush?access_token=hush",
+      sent,
+      {},
+      { headers },
+    ),
+    entry("POST /reset/hushcookie"),
+  );
+  t.has(steps[0].headers, {
+    "x-xsrf-token": "${cookies.x}",
+    authorization: "Basic ${secret.APP_AUTHORIZATION}",
+  });
+});
+
+t.test("refusals", async (t) => {
+  const har = (...entries: unknown[]) => JSON.stringify({ log: { entries } });
+  const files = {
+    "larger than 200 MB": "",
+    "not a complete HAR": '{"log": hush',
+    "no write": har(null, {}, entry("GET /")),
+    "in other files": har({ response: { content: { _file: "a" } } }),
+    "50 levels": har(entry("POST /", JSON.parse("[".repeat(60) + "]".repeat(60)))),
+  };
+  const folder = t.testdir({ ...Object.values(files) } as object as Record<string, string>);
+  truncateSync(join(folder, "0"), 201e6);
+  for (const [at, message] of Object.keys(files).entries())
+    t.throws(() => inferFromRecording(join(folder, `${at}`)), { code: "E_INPUT", message });
+  t.throws(() => inferFromRecording("a.zip"), /is an archive/);
+});

@@ -1,0 +1,106 @@
+import type { InferredOperations } from "../application-template.ts";
+import { comment, formatJourneys, formatYaml } from "../format-steps.ts";
+import { embed, literal, member, shortLine } from "../quote.ts";
+import { isPassword } from "./credentials.ts";
+import { fieldsOf } from "./fields.ts";
+import { placesIn } from "./find-source.ts";
+import { Links, type Shared } from "./links.ts";
+import { planJourneys, successOf } from "./plan-journeys.ts";
+import { type Exchange, readHar } from "./read-har.ts";
+import { isUserName, isWrite, type Recording, selectRequests } from "./select-requests.ts";
+
+/** The part of a system file that follows from a HAR file. Throws an `InputError`. */
+export function inferFromRecording(file: string): InferredOperations {
+  const recording = selectRequests(readHar(file));
+  const { host, exchanges, writes, leftOut } = recording;
+  const shared: Shared = { names: new Set(), notes: new Set(), variables: new Map() };
+  const { journeys, reads } = planJourneys(recording, shared);
+  // Applications compare these headers with their public address. The requests still go to the entry.
+  const headers = { Host: literal(host), ...guessBearer(recording, shared) };
+  const origin = writes[0]?.headers.get("origin");
+  if (origin)
+    Object.assign(headers, {
+      Origin: literal(origin.replace(`https://${host}`, `http://${host}`)),
+    });
+  const users = planUsers(recording, shared, JSON.stringify([journeys, reads, headers]));
+  const secrets = new Set(JSON.stringify([users, journeys, reads]).match(/(?<=secret\.)APP\w*/g));
+  const notes = [...secrets].map(
+    (name) => `Set ${name} in the environment or in .env. The recorded value is not copied.`,
+  );
+  if (
+    exchanges.some((one) => one.status === 200 && one.isPage && !one.text) ||
+    exchanges.every((one) => !one.text)
+  )
+    notes.push(
+      "The recording lacks the bodies of some responses, so ids, tokens and checks may be missing.",
+    );
+  if (!recording.login)
+    notes.push("The recording has no login with a password. If you need one, add `users.login`.");
+  notes.push(...shared.notes);
+  const summary = `The file repeats ${writes.length} of the writes to ${host}.`;
+  return {
+    login: comment("To do:", notes) + formatYaml({ users, headers }),
+    operations: writes.length > 0 ? formatJourneys(journeys, reads) : undefined,
+    leftOut: comment("These recorded requests were left out.", [...new Set(leftOut)].slice(0, 50)),
+    advice: [summary + (leftOut.length > 0 ? " Its end lists the others." : ""), ...notes].map(
+      shortLine,
+    ),
+  };
+}
+
+/** `uses` is the text in which the variables of a session may occur. */
+function planUsers(recording: Recording, shared: Shared, uses: string): object {
+  const { exchanges, login, signUp, isSecret } = recording;
+  const links = new Links(recording, shared, Infinity);
+  // The page of a form may set a cookie that the form needs.
+  const needed = [signUp, login].flatMap((form) => {
+    const before = exchanges.filter((one) => form && one.at < form.at && !isWrite(one));
+    const setsCookie = (one: Exchange) =>
+      one.responseHeaders.has("set-cookie") || /srf/.test(one.url.pathname);
+    return [form, before.findLast(setsCookie) ?? before.findLast(({ isPage }) => isPage)];
+  });
+  const lists = { signUp: [] as object[], login: [] as object[] };
+  for (const one of exchanges.toReversed()) {
+    const given = [...shared.variables]
+      .filter(
+        ([name, { exchange }]) =>
+          exchange === one && new RegExp(`\\b${name}\\b`).test(uses + JSON.stringify(lists)),
+      )
+      .map(([name, { expression }]) => ({ name, value: embed(expression) }));
+    if (given.length === 0 && !needed.includes(one)) continue;
+    const request = { ...links.request(one), ok: successOf(one, () => true) };
+    // A request defines only one variable.
+    const copies = given.length > 0 ? given.map((named) => ({ ...request, ...named })) : [request];
+    lists[signUp && one.at <= signUp.at ? "signUp" : "login"].unshift(...copies);
+  }
+  const requests = Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0));
+  if (signUp || !login) return requests;
+  const fields = fieldsOf(login);
+  const name = fields.find((one) => one.value && isUserName(one))?.value ?? "user";
+  const isHidden =
+    isSecret(name) || fields.some((one) => isPassword(one) && name.includes(one.value));
+  if (isHidden) shared.notes.add("Write the account's name in `users.accounts`.");
+  const account = {
+    name: isHidden ? "NAME" : literal(name),
+    password: embed("secret.APP_PASSWORD"),
+  };
+  return { accounts: [account], ...requests };
+}
+
+/** Chrome removes `Authorization` and the cookies from a recording, but keeps the token in the login's response. */
+function guessBearer({ login, signUp, writes }: Recording, { variables, notes }: Shared): object {
+  const exchange = login ?? signUp;
+  if (
+    !exchange ||
+    writes.some(({ headers }) => headers.has("authorization") || headers.has("cookie"))
+  )
+    return {};
+  const { path } =
+    placesIn(exchange).find((one) =>
+      /^((access|auth)_?)?(token|jwt)$|^access$/i.test(`${one.path?.at(-1)}`),
+    ) ?? {};
+  if (!path) return {};
+  variables.set("token", { exchange, name: "token", expression: member("body", path) });
+  notes.add("Check the header `Authorization`. The recording lacks it, so it is a guess.");
+  return { Authorization: `Bearer ${embed("token")}` };
+}

@@ -1,0 +1,256 @@
+import { isSwitch, secretLengthMin } from "../../interfaces/secrets/secrets.ts";
+import { freeText, restricted, uuidExpression } from "../openapi/unique-value.ts";
+import { identifier, member } from "../quote.ts";
+import { freeName, type Request } from "../steps.ts";
+import { isCredential, isPassword } from "./credentials.ts";
+import { type Field, fieldsOf, wordsOf, writeRequest } from "./fields.ts";
+import {
+  haveSameNoun,
+  isIdName,
+  placesIn,
+  type Source,
+  sourcesIn,
+  sourcesInText,
+} from "./find-source.ts";
+import type { Exchange } from "./read-har.ts";
+import { isUserName, isWrite, type Recording } from "./select-requests.ts";
+
+/** A recorded value that the `unique` argument `name` replaces. `shape` gives the argument the value's form. */
+export type Typed = {
+  readonly exchange: Exchange;
+  readonly name: string;
+  readonly text: string;
+  shape(argument: string): string;
+};
+
+/** What the login and all journeys have in common. */
+export type Shared = {
+  readonly names: Set<string>;
+  readonly notes: Set<string>;
+  /** The variables of a session. */
+  readonly variables: Map<string, Source>;
+};
+
+const uuid = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
+/** Chrome removes the cookies from a recording. Frameworks fill these headers from these cookies. */
+const usualCookies = new Map([
+  ["x-xsrf-token", "XSRF-TOKEN"],
+  ["x-csrftoken", "csrftoken"],
+]);
+
+/** Replaces each recorded value with an expression for the place from which the browser had it. */
+export class Links {
+  readonly typed: Typed[] = [];
+  readonly #steps = new Map<Exchange, { name: string; results: Map<string, string> }>();
+  readonly #recording: Recording;
+  readonly #shared: Shared;
+  readonly #account: readonly Field[];
+  /** The exchanges up to this position belong to the login. */
+  readonly #loginEnd: number;
+
+  constructor(recording: Recording, shared: Shared, loginEnd?: number) {
+    const entry = recording.signUp ?? recording.login;
+    this.#recording = recording;
+    this.#shared = shared;
+    this.#account = entry ? fieldsOf(entry).filter((one) => one.value && isUserName(one)) : [];
+    this.#loginEnd = loginEnd ?? (recording.login ?? entry)?.at ?? -1;
+  }
+
+  request(exchange: Exchange): Request {
+    return writeRequest(exchange, (field) => this.#replace(field, exchange));
+  }
+
+  /** Whether a part of a URL was made from typed text. */
+  isTyped(slug: string): boolean {
+    const plain = (text: string) => text.toLowerCase().replace(/\P{L}/gu, "");
+    return this.typed.some(({ text }) => plain(slug) !== "" && plain(text) === plain(slug));
+  }
+
+  hasStep(exchange: Exchange): boolean {
+    return this.#steps.has(exchange);
+  }
+
+  /** The name of an exchange's step, and the expressions that other steps take from it. */
+  stepOf(exchange: Exchange): { name: string; results: Map<string, string> } {
+    const [method = "", path = ""] = this.#recording.labelOf(exchange).split(" ");
+    const noun =
+      path
+        .replace(/\.\w+$/, "")
+        .match(/[a-z][\w-]+/gi)
+        ?.at(-1) ?? "page";
+    const step = this.#steps.get(exchange) ?? {
+      name: freeName(identifier(method, this.isTyped(noun) ? "page" : noun), this.#shared.names),
+      results: new Map(),
+    };
+    this.#steps.set(exchange, step);
+    return step;
+  }
+
+  /** The expression for a typed value in the step of `user`. */
+  textOf({ exchange, name, shape }: Typed, user: Exchange): string {
+    const expression = `value.${name}`;
+    return shape(
+      exchange === user ? expression : this.#result({ exchange, name, expression }, name),
+    );
+  }
+
+  #replace(field: Field, exchange: Exchange): string | undefined {
+    const { place, name, value } = field;
+    const { isSecret, writes, signUp } = this.#recording;
+    const isToken = isCredential(field) || isSecret(value);
+    const secret = `secret.${wordsOf(`app ${isSecret(name) ? "" : name}`)
+      .replaceAll(" ", "_")
+      .toUpperCase()}`;
+    if (place === "syntax") return isToken ? secret : undefined;
+    if (isPassword(field) && exchange.at <= this.#loginEnd) return "user.password";
+    if (value !== "1" && (isSwitch.test(value) || value === "/")) return undefined;
+    const account = this.#account.findIndex((one) => one.value === value);
+    if (signUp ? account >= 0 : account === 0 && place === "body")
+      return signUp && value.includes("@") ? "user.email" : "user.name";
+    const earlier = this.typed.find(
+      (one) => one.exchange.at <= exchange.at && one.text === coreOf(value),
+    );
+    const linked = earlier ? undefined : this.#link(field, exchange, isToken);
+    if (linked) return linked;
+    const mayBeTyped = writes.includes(exchange) && !isCredential(field);
+    const typed = earlier ?? (mayBeTyped ? this.#type(field, exchange) : undefined);
+    if (typed) {
+      const around = value
+        .split(typed.text)
+        .map((one) => one && !isSecret(one) && JSON.stringify(one));
+      return [around[0], this.textOf(typed, exchange), around.at(-1)].filter(Boolean).join(" + ");
+    }
+    if (mayBeTyped && /^\d+$/.test(value) && !isToken && (place === "path" || isIdName(name)))
+      this.#shared.notes.add(
+        `${this.stepOf(exchange).name} has the recorded id ${value}. That object must exist at the start.`,
+      );
+    // The hash of a persisted GraphQL query is a constant of the application.
+    return isToken && name !== "sha256Hash" ? secret : undefined;
+  }
+
+  #link(field: Field, user: Exchange, isToken: boolean): string | undefined {
+    const { place, name, value } = field;
+    const { exchanges, writes, isSecret } = this.#recording;
+    const cookie = user.cookies.find(([key, one]) => one === value && !isSecret(key));
+    if (isToken && cookie) return member("cookies", [cookie[0]]);
+    const isOfSession = place === "header" && isCredential(field);
+    const before = exchanges.filter(
+      (one) =>
+        one.at < user.at &&
+        (isOfSession || !isWrite(one) || writes.includes(one) || one.at <= this.#loginEnd),
+    );
+    const find = (fits: (source: Source) => boolean, from = before, search = sourcesIn) => {
+      for (const one of from) {
+        const source = search(one, value).find((one) => fits(one) && !isSecret(one.expression));
+        if (source) return source;
+      }
+      return undefined;
+    };
+    const mayBeId =
+      !isCredential(field) && (place === "path" || isIdName(name) || /\d/.test(value));
+    const id = mayBeId ? find((one) => this.#isId(one, field, user)) : undefined;
+    // A form's token may work only once, so it comes from the latest page.
+    const order = isOfSession ? before : before.toReversed();
+    const isHidden = place === "body" && value.length >= secretLengthMin && !/\s/.test(value);
+    const source =
+      id ??
+      (isToken || name === "if-match"
+        ? (find(() => true, order, isOfSession ? anySources : sourcesIn) ??
+          find(() => true, order, sourcesInText))
+        : find(({ path }) => !path, isHidden ? order.filter((one) => one.isPage).slice(0, 1) : []));
+    const usual = usualCookies.get(name);
+    if (!source) return usual && member("cookies", [usual]);
+    // A run hides a result whose name ends in `token`.
+    const wanted = id || !isToken ? (wordsOf(source.name).split(" ").at(-1) ?? "") : "token";
+    if (source.exchange.at > this.#loginEnd && (!isOfSession || writes.includes(source.exchange)))
+      return this.#result(this.#inOwnItem(source) ?? source, wanted);
+    const { variables, names } = this.#shared;
+    const [known] =
+      [...variables].find(
+        ([, one]) => one.exchange === source.exchange && one.expression === source.expression,
+      ) ?? [];
+    const variable = known ?? freeName(identifier("session", wanted), names);
+    variables.set(variable, source);
+    return variable;
+  }
+
+  #isId(source: Source, { place, name, value }: Field, user: Exchange): boolean {
+    const { exchange, path } = source;
+    const { labelOf, isSecret, writes } = this.#recording;
+    // The place in a list changes as other clients write.
+    const isListed = path?.some((step) => typeof step === "number") && !writes.includes(exchange);
+    if (!isIdName(source.name) || (isListed && !this.#inOwnItem(source))) return false;
+    if (isSecret(value) || this.isTyped(value)) return true;
+    if (!/\d/.test(value)) return false;
+    const lastNoun = (one: Exchange) =>
+      labelOf(one)
+        .replace(/^\w+ /, "")
+        .match(/[a-z][\w.-]+/gi)
+        ?.at(-1);
+    const own = `${source.name} ${lastNoun(exchange)}`;
+    const isBare = place !== "path" && /^(id|pk|p)$/i.test(name);
+    const parent = user.url.pathname.split("/").find((_, at, all) => all[at + 1] === value);
+    return haveSameNoun(own, isBare ? `${parent ?? lastNoun(user)}` : name);
+  }
+
+  /** Selects the item of a list by its typed text. */
+  #inOwnItem(source: Source): Source | undefined {
+    const { exchange, path = [] } = source;
+    const at = path.findLastIndex((step) => typeof step === "number");
+    const item = `${path.slice(0, at + 1)},`;
+    const fields = placesIn(exchange).filter((one) => at >= 0 && `${one.path}`.startsWith(item));
+    const typed = this.typed.find(
+      (one) => one.exchange.at <= exchange.at && fields.some(({ value }) => value === one.text),
+    );
+    if (!typed) return undefined;
+    const found = `${member("body", path.slice(0, at))}?.find((item) => json(item).includes(${this.textOf(typed, exchange)}))`;
+    return { ...source, expression: member(`(${found} ?? {})`, path.slice(at + 1)) };
+  }
+
+  #result({ exchange, expression }: Source, wanted: string): string {
+    const { name, results } = this.stepOf(exchange);
+    const isTaken = [...results.values()].includes(wanted);
+    const field =
+      results.get(expression) ?? (isTaken ? identifier(`n${results.size}`, wanted) : wanted);
+    results.set(expression, field);
+    return `${name}.${field}`;
+  }
+
+  /** Notes a value that the person typed, or that the page's script generated. */
+  #type({ place, name, value }: Field, exchange: Exchange): Typed | undefined {
+    const text = coreOf(value);
+    const word = wordsOf(name).split(" ").at(-1) ?? "";
+    const isEmail = /^[^\s@:]+@[\w.-]+$/.test(text);
+    const isText =
+      place === "body" &&
+      /\p{L}/u.test(text) &&
+      !restricted.test(word) &&
+      (freeText.test(word) || isEmail || text.includes(" "));
+    if (!isText && !uuid.test(text)) return undefined;
+    // The page supplies the labels of buttons, the options of menus and the fields that nobody changed.
+    const recent = this.#recording.exchanges.filter(({ at }) => at < exchange.at).slice(-20);
+    if (isText && !freeText.test(word) && recent.some((one) => one.text.includes(text)))
+      return undefined;
+    const shape = (argument: string): string => {
+      if (uuid.test(text)) return uuidExpression(argument);
+      if (isEmail) return `${argument} + '@example.com'`;
+      return text.includes(" ")
+        ? `'Test ' + ${argument} + ' text'`
+        : `'test-' + ${argument} + '-text'`;
+    };
+    const taken = this.typed.filter((one) => one.exchange === exchange).map((one) => one.name);
+    this.typed.push({ exchange, name: freeName(word, new Set(taken)), text, shape });
+    return this.typed.at(-1);
+  }
+}
+
+function anySources(exchange: Exchange, value: string): Source[] {
+  return [...sourcesIn(exchange, value), ...sourcesInText(exchange, value)];
+}
+
+/** The longest text between the tags that an editor added. */
+function coreOf(value: string): string {
+  return value
+    .split(/<[^<>]*>/)
+    .reduce((best, one) => (one.trim().length > best.length ? one.trim() : best), "");
+}

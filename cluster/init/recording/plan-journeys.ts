@@ -1,0 +1,177 @@
+import { parseJsonOr } from "porcupine-ts";
+import { variablesIn } from "../../system-files/compile-template.ts";
+import { embed, member } from "../quote.ts";
+import type { PlannedJourney, Request, Step } from "../steps.ts";
+import { Links, type Shared, type Typed } from "./links.ts";
+import type { Exchange } from "./read-har.ts";
+import { graphqlOf, isWrite, type Recording } from "./select-requests.ts";
+
+const readsMax = 8;
+const shorterJourneysMax = 4;
+
+/** The recorded journey, and a shorter one for each write whose effect a later write may undo. */
+export function planJourneys(
+  recording: Recording,
+  shared: Shared,
+): { journeys: PlannedJourney[]; reads: Request[] } {
+  const whole = planJourney(recording, shared);
+  const shorter = whole.undone.slice(0, shorterJourneysMax).map((last) => {
+    const writes = recording.writes.filter(({ at }) => at <= last.at);
+    const end = recording.writes[writes.length]?.at ?? Infinity;
+    const exchanges = recording.exchanges.filter(({ at }) => at < end);
+    return planJourney({ ...recording, writes, exchanges }, { ...shared, notes: new Set() });
+  });
+  const journeys = [whole, ...shorter].map(({ steps }) => ({ name: "recorded", steps }));
+  return { journeys, reads: whole.reads };
+}
+
+function planJourney(recording: Recording, shared: Shared) {
+  const { exchanges, writes } = recording;
+  const links = new Links(recording, shared);
+  // This finds the typed values.
+  for (const write of writes) links.request(write);
+  const readsAfter = writes.map(({ at }, place) =>
+    exchanges.filter(
+      (one) => one.at > at && one.at < (writes[place + 1]?.at ?? Infinity) && !isWrite(one),
+    ),
+  );
+  // An id that was found by its position in a list has the name `token`.
+  const namesOwnObject = ({ http, body }: Request) =>
+    [...JSON.stringify([http, body]).matchAll(/(\w+)\.(?!\w*token)/gi)].some(([, step = ""]) =>
+      shared.names.has(step),
+    );
+  const reads = new Map<string, Request>();
+  const checks = new Map<Exchange, object>();
+  const undone: Exchange[] = [];
+  for (const [place, write] of writes.entries()) {
+    const { name } = links.stepOf(write);
+    const sent = JSON.stringify(write.sent);
+    const texts = links.typed
+      .filter((one) => one.exchange.at <= write.at && shows(sent, one))
+      .sort((a, b) => b.exchange.at - a.exchange.at);
+    const views = [...(readsAfter[place] ?? []), ...guessRead(write)]
+      .map((read) => ({ read, typed: texts.find((one) => shows(read.text, one)) }))
+      .filter(({ read, typed }) => typed || (!read.isPage && read.text !== ""))
+      .sort((a, b) => Number(!a.typed) - Number(!b.typed))
+      .slice(0, readsMax)
+      // A lookup can use only what is known when its write has ended.
+      .map((view) => ({ ...view, request: links.request({ ...view.read, at: write.at + 0.5 }) }))
+      .filter(({ request }) => !variablesIn([request.http, request.body]).includes("secret"));
+    for (const { read, typed, request } of views) {
+      const isRelevant = typed || namesOwnObject(request) || links.typed.length === 0;
+      if (isRelevant && exchanges.includes(read)) reads.set(JSON.stringify(request), request);
+    }
+    // A list that all clients fill may have more pages than the recording shows. A search may repeat its query.
+    const { read, typed, request } =
+      views.find(
+        (one) => one.typed && namesOwnObject(one.request) && !shows(askedBy(one.read), one.typed),
+      ) ?? {};
+    if (!read || !typed) {
+      shared.notes.add(`${name} has no check: no page of its own object showed text that it sent.`);
+      continue;
+    }
+    const keepsText = (later: Exchange[]) =>
+      later.some(
+        (one) =>
+          one.url.pathname === read.url.pathname &&
+          askedBy(one) === askedBy(read) &&
+          shows(one.text, typed),
+      );
+    const isShown = `json(body).includes(${links.textOf(typed, write)})`;
+    const lookup = JSON.parse(
+      JSON.stringify(request).replace(new RegExp(`\\b${name}\\.`, "g"), "result."),
+    );
+    const check = {
+      ...lookup,
+      part: typed.name,
+      expect: embed(`status === 200 && ${isShown}`),
+      absent: embed(`status === 404 || !${isShown}`),
+      inferred: true,
+    };
+    if (readsAfter.slice(place + 1).every(keepsText)) checks.set(write, check);
+    else undone.push(write);
+  }
+  const kept = [...reads.values()].slice(0, readsMax);
+  return { steps: writeSteps(recording, links, checks, kept), reads: kept, undone };
+}
+
+function writeSteps(
+  recording: Recording,
+  links: Links,
+  checks: Map<Exchange, object>,
+  reads: Request[],
+) {
+  const steps: Step[] = [];
+  // From the end, because a read is a step only if a later step needs its result.
+  for (const one of recording.exchanges.toReversed()) {
+    const request = recording.writes.includes(one) && links.request(one);
+    if (!request && !links.hasStep(one)) continue;
+    const { name, results } = links.stepOf(one);
+    const users =
+      JSON.stringify([steps, reads]) +
+      JSON.stringify(checks.get(one) ?? "").replaceAll("result.", `${name}.`);
+    const used = [...results].filter(([, field]) => users.includes(`${name}.${field}`));
+    if (!request && used.length === 0) continue;
+    const args = links.typed
+      .filter(({ exchange }) => exchange === one)
+      .map((typed) => [typed.name, "unique"]);
+    const fields = used.map(([expression, field]) => `${field}: ${expression}`);
+    steps.unshift({
+      name,
+      args: args.length > 0 ? Object.fromEntries(args) : undefined,
+      ...(request || links.request(one)),
+      ok: successOf(one, (text) => recording.isSecret(text) || links.isTyped(text)),
+      value: fields.length > 0 ? embed(`{ ${fields.join(", ")} }`) : undefined,
+      ...(request ? { eventually: checks.get(one) ?? false } : { readOnly: true }),
+    });
+  }
+  return steps;
+}
+
+function askedBy({ url, sent }: Exchange): string {
+  return JSON.stringify([...url.searchParams, sent]);
+}
+
+/** A page may escape the punctuation, so the longest plain part stands for the text. */
+function shows(response: string, { text }: Typed): boolean {
+  const [plain = text] = (text.match(/[\w @-]{4,}/g) ?? []).sort((a, b) => b.length - a.length);
+  return response.includes(plain);
+}
+
+/** A script seldom reads what it has just written. In a REST API, the object that a write returns also has a `GET`. */
+function guessRead(write: Exchange): Exchange[] {
+  const { id } = Object(parseJsonOr(write.text, null));
+  if (!["string", "number"].includes(typeof id)) return [];
+  const url = new URL(write.url.origin);
+  const { pathname } = write.url;
+  const isNamed = pathname.replace(/\/$/, "").endsWith(`/${id}`);
+  url.pathname = isNamed ? pathname : pathname.replace(/\/?$/, (end) => `/${id}${end}`);
+  const headers = new Map([...write.headers].filter(([name]) => !/method|^if-|idempot/.test(name)));
+  return [{ ...write, method: "GET", url, headers, sent: {} }];
+}
+
+/** The `ok` of a request for which a status from 200 to 299 is not the acknowledgement. */
+export function successOf(one: Exchange, varies: (text: string) => boolean): string | undefined {
+  const body = Object(parseJsonOr(one.text, null));
+  if (graphqlOf(one)) {
+    if (Array.isArray(body))
+      return embed("status === 200 && body.every((one) => !!one.data && !one.errors?.length)");
+    const inner = Object.entries(body.data ?? {}).flatMap(([name, payload]) =>
+      Object.keys(payload ?? {})
+        .filter((key) => /errors$/i.test(key))
+        .map((key) => ` && !${member("body", ["data", name, key, "length"])}`),
+    );
+    return embed(`status === 200 && !!body.data && !body.errors?.length${inner.join("")}`);
+  }
+  if (one.status === 302 || one.status === 303) {
+    // A failure may redirect too, but to another page.
+    const target = one.responseHeaders.get("location")?.replace(/^\w+:\/\/[^/]+|\?[^#]*/g, "");
+    const pieces = target?.match(/[/#][^/#]+/g)?.filter((piece) => !varies(piece)) ?? [];
+    const [word] = pieces.flatMap((piece) => /^.[a-z]{2,}\b/.exec(piece) ?? []);
+    return embed(
+      `status === ${one.status}${word ? ` && headers.location.includes('${word}')` : ""}`,
+    );
+  }
+  const flag = ["success", "ok"].find((name) => body[name] === true);
+  return flag && embed(`status < 300 && body.${flag} === true`);
+}

@@ -1,0 +1,112 @@
+import { parseJsonOr } from "porcupine-ts";
+import { InputError } from "../../interfaces/errors.ts";
+import { maskPath } from "../../system-files/application/suite/recording-proxy.ts";
+import { asksForPassword } from "../../system-files/html-forms.ts";
+import { harmfulWords } from "../openapi/plan-test.ts";
+import { findCredentials, isPassword } from "./credentials.ts";
+import { type Field, fieldsOf, wordsOf } from "./fields.ts";
+import type { Exchange } from "./read-har.ts";
+
+export type Recording = {
+  readonly host: string;
+  /** The successful exchanges with that host. */
+  readonly exchanges: readonly Exchange[];
+  readonly signUp: Exchange | undefined;
+  readonly login: Exchange | undefined;
+  /** The writes of the journey. */
+  readonly writes: readonly Exchange[];
+  readonly leftOut: readonly string[];
+  isSecret(text: string): boolean;
+  /** The method and the path, without secrets. */
+  labelOf(exchange: Exchange): string;
+};
+
+const writesMax = 30;
+/** Reads that are farther from every write are usually polls. */
+const distanceMax = 40;
+
+export function selectRequests(all: readonly Exchange[]): Recording {
+  const host = hostOf(all);
+  const own = all.filter(({ url }) => url.host === host);
+  const isSecret = findCredentials(own);
+  const labelOf = (one: Exchange): string => {
+    const pieces = (graphqlOf(one)?.name ?? one.url.pathname).split("/");
+    return `${one.method} ${maskPath(pieces.map((piece) => (isSecret(piece) ? "*" : piece)).join("/"))}`;
+  };
+  const sent = own.filter(isWrite);
+  const entries = sent.filter((one) => hasSucceeded(one) && fieldsOf(one).some(isPassword));
+  const isNamed = (one: Exchange, words: RegExp) => words.test(wordsOf(labelOf(one)));
+  const accepted = entries
+    .filter((one) => fieldsOf(one).some(isUserName) || isNamed(one, /(log|sign) ?in|auth/))
+    .filter(({ text }) => !asksForPassword(text));
+  const signUp = accepted.slice(0, 1).find((one) => isNamed(one, /regist|sign ?up|join|users$/));
+  const login = accepted.find((one) => one !== signUp);
+  const writes: Exchange[] = [];
+  const leftOut = all
+    .filter((one) => one.url.host !== host && isWrite(one))
+    .map(({ url }) => `Writes to ${isSecret(url.host) ? "*" : url.host}: another host`);
+  for (const one of sent.filter((one) => one !== signUp && one !== login)) {
+    const reason =
+      whyUnfit(one, wordsOf(labelOf(one))) ||
+      (one.at < ((login ?? signUp)?.at ?? 0) && "it came before the login") ||
+      (writes.length === writesMax && `a journey has at most ${writesMax} writes`);
+    if (reason) leftOut.push(`${labelOf(one)}: ${reason}`);
+    else writes.push(one);
+  }
+  const places = [signUp, login, ...writes].map((one) => (one ? own.indexOf(one) : 0));
+  const exchanges = own
+    .filter((_, at) => places.some((place) => Math.abs(place - at) <= distanceMax))
+    .filter(hasSucceeded);
+  return { host, exchanges, signUp, login, writes, leftOut, isSecret, labelOf };
+}
+
+/** The API may have another port or subdomain than the first page. Analytics may get more writes, but are on another site. */
+function hostOf(all: readonly Exchange[]): string {
+  const siteOf = (one?: Exchange) => one?.url.hostname.split(".").slice(-2).join(".");
+  const site = siteOf(all.find(({ isPage }) => isPage));
+  const scores = new Map<string, number>();
+  for (const one of all.filter(isWrite))
+    scores.set(
+      one.url.host,
+      (scores.get(one.url.host) ?? 0) + (siteOf(one) === site ? all.length : 1),
+    );
+  const [best] = [...scores].sort((a, b) => b[1] - a[1]);
+  if (best) return best[0];
+  throw new InputError("the recording has no write. Record a session that changes some data");
+}
+
+function whyUnfit(one: Exchange, words: string): string | false {
+  if (!hasSucceeded(one)) return `it did not succeed (status ${one.status})`;
+  if (one.sent === null) return "its body is a file, was not saved, or is neither JSON nor a form";
+  const fields = fieldsOf(one);
+  const action = wordsOf(fields.find(({ name }) => name === "action")?.value ?? "");
+  if (/heartbeat|telemetry|analytics|socket io|\b(ping|rum|beacon)\b/.test(`${words} ${action}`))
+    return "the page sends it in the background";
+  if (/^(get|list|search|query|fetch)\b/.test(action)) return "it only reads";
+  const isHarmful = harmfulWords.test(words) || /\b(me|user|sessions?|refresh)$/.test(words);
+  return (isHarmful || fields.some(isPassword)) && "it could change the test's account or session";
+}
+
+/** A browser repeats a write after another redirect, and that request counts. */
+function hasSucceeded(one: Exchange): boolean {
+  if (graphqlOf(one) && Object(parseJsonOr(one.text, null)).errors?.length > 0) return false;
+  return (one.status >= 200 && one.status < 300) || [302, 303, 304].includes(one.status);
+}
+
+export function isUserName({ place, name }: Field): boolean {
+  return place === "body" && /(user|name|mail|log|login|account|identi\w+)$/.test(wordsOf(name));
+}
+
+export function isWrite(one: Exchange): boolean {
+  return (
+    graphqlOf(one)?.isMutation ?? (one.method !== "GET" && !/\/_?search$/.test(one.url.pathname))
+  );
+}
+
+export function graphqlOf({ sent }: Exchange): { name: string; isMutation: boolean } | undefined {
+  const documents = [sent?.json].flat().map((one) => Object(one).query);
+  const text = documents.filter((one) => typeof one === "string").join("\n");
+  const mutation = /(?:^|\})\s*mutation\b[^{]*\{\s*(\w+)/m.exec(text);
+  const name = (mutation ?? /(?:^|\bquery\b[^{]*)\{\s*(\w+)/.exec(text.trim()))?.[1];
+  return name === undefined ? undefined : { name, isMutation: mutation !== null };
+}
