@@ -72,7 +72,7 @@ t.test("forms, redirects and tokens in pages", async (t) => {
     x: "${1}",
   });
   t.equal(fill(write.ok, { status: 302, headers: { location: "/error" } }), false);
-  const result = fill(write.value, { headers: { location: "/notes/12" } });
+  const result = fill(write.value, { ...values, headers: { location: "/notes/12" } });
   for (const [body, expect] of [
     ["Test v1 text", true],
     ["Test v12 text", false],
