@@ -6,7 +6,7 @@ import { openKubectl } from "./api/kubectl.ts";
 import { type Condition, holds, type Stored } from "./api/objects.ts";
 import { openNamespace, removeNamespace } from "./run-namespace.ts";
 
-type Nodes = { readonly items: readonly (Stored & { status: { conditions?: Condition[] } })[] };
+type Node = Stored & { readonly status: { readonly conditions?: readonly Condition[] } };
 
 /** The verbs that a run needs for namespaces, and that the context's user may not use. */
 export async function deniedNamespaceVerbs(context: string): Promise<string[]> {
@@ -35,7 +35,7 @@ export async function tryAgent(
   try {
     const { kubectl } = own;
     const linux = ["get", "nodes", "--selector=kubernetes.io/os=linux", "--output=json"];
-    const { items } = await kubectl.json<Nodes>(linux, { signal });
+    const { items } = await kubectl.json<{ items: Node[] }>(linux, { signal });
     const machine = items.findLast(({ status }) => holds(status.conditions, "Ready"))?.metadata
       .name;
     if (machine === undefined) return "the cluster has no Linux node that is ready";

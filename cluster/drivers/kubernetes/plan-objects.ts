@@ -6,11 +6,7 @@ import { allowingPolicies } from "./links/network-policies.ts";
 import { relayObjects } from "./relay/relay-objects.ts";
 import { standInObjects } from "./stand-in-objects.ts";
 
-type Settings = {
-  readonly allow: readonly Permission[];
-  readonly image: string;
-  readonly usesAgents: boolean;
-};
+type Settings = Readonly<{ allow: readonly Permission[]; image: string; usesAgents: boolean }>;
 
 /** All objects that a run creates, and those of them that are outside its namespace. Rejects with an `InputError`. */
 export async function planObjects(

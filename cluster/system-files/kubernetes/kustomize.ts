@@ -1,5 +1,4 @@
 import { existsSync, realpathSync } from "node:fs";
-import { devNull } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { execaSync } from "execa";
 import { parseDocument } from "yaml";
@@ -9,6 +8,7 @@ import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { readText } from "../read-text.ts";
 import type { SystemPart } from "../system.ts";
 
+const saveAdvice = "save the output of `kubectl kustomize FOLDER` in a file, and use that file";
 const fileNames = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 /** The fields that name a file or a folder, as paths without list indexes. */
 const pathField =
@@ -25,16 +25,12 @@ export function findKustomization(path: string): string | undefined {
 /** The objects as YAML, and the files that they come from. It needs no cluster. Throws an `InputError`. */
 export function kustomize(file: string): { text: string; parts: SystemPart[] } {
   const parts = partsOf(file, new Set());
-  const options = {
-    env: { KUBECONFIG: devNull },
-    timeout: 120_000,
-    reject: false,
-    stripFinalNewline: false,
-  } as const;
-  const end = execaSync("kubectl", ["kustomize", resolve(dirname(file))], options);
+  const options = { timeout: 120_000, reject: false, stripFinalNewline: false } as const;
+  const end = execaSync("kustomize", ["build", resolve(dirname(file))], options);
   if (!end.failed) return { text: end.stdout, parts };
-  const reason = end.code === "ENOENT" ? "kubectl is not installed, or not on PATH" : end.stderr;
-  throw new InputError(`kubectl kustomize failed for ${file}: ${hideSecrets(reason).trim()}`);
+  const reason =
+    end.code === "ENOENT" ? `it is not on PATH. Install it, or ${saveAdvice}` : end.stderr;
+  throw new InputError(`kustomize failed for ${file}: ${hideSecrets(reason).trim()}`);
 }
 
 /** A stored run must have all its files, so this refuses the remote ones that Kustomize would download. */
@@ -51,7 +47,7 @@ function partsOf(file: string, seen: Set<string>): SystemPart[] {
     const path = resolve(dirname(file), value.replace(/^[\w.-]+=/, ""));
     if (!existsSync(path))
       throw new InputError(
-        `${file}: ${value} is not on this machine. If it is remote, save the output of \`kubectl kustomize\` in a file, and use that file`,
+        `${file}: ${value} is not on this machine. If it is remote, ${saveAdvice}`,
       );
     const inner = findKustomization(path);
     if (inner) return partsOf(inner, seen);
