@@ -10,12 +10,21 @@ export async function bundleCommand(dist, checkerDist) {
   // The checker looks for the modules of its threads in its own folder.
   const threads = ["worker.js", "check-file-worker.js"];
   const main = join(dist, "cluster/cli/main.js");
-  const [{ metafile }] = await Promise.all([
+  const parser = "cluster/system-files/html-parser.cjs";
+  const results = await Promise.all([
     // With splitting, a command loads only the code that it uses.
     build({ ...options, entryPoints: [main], splitting: true, metafile: true }),
     build({ ...options, entryPoints: threads.map((name) => join(checkerDist, "node", name)) }),
+    build({
+      entryPoints: [join(import.meta.dirname, "../..", parser)],
+      outfile: join(dist, parser),
+      bundle: true,
+      platform: "node",
+      metafile: true,
+    }),
   ]);
-  writeFileSync(join(dist, "LICENSES.txt"), licensesOf(Object.keys(metafile.inputs)));
+  const inputs = results.flatMap(({ metafile }) => Object.keys(metafile?.inputs ?? {}));
+  writeFileSync(join(dist, "LICENSES.txt"), licensesOf(inputs));
 }
 
 /** The licences of the bundled packages require their notices in every copy. */

@@ -1,4 +1,5 @@
-import { Parser } from "htmlparser2";
+import { createRequire } from "node:module";
+import type { Handler } from "htmlparser2";
 
 type Attributes = Readonly<Record<string, string>>;
 
@@ -30,20 +31,25 @@ export function visibleText(text: string): string {
     isCode = name === "script" || name === "style";
     parts.push(" ");
   };
-  new Parser({
+  parse(text, {
     onopentagname: enter,
     onclosetag: () => enter(""),
     ontext: (part) => parts.push(isCode ? "" : part),
-  }).end(text);
+  });
   return parts.join("");
 }
 
 function fieldsIn(html: string): Attributes[] {
   const fields: Attributes[] = [];
-  new Parser({
+  parse(html, {
     onopentag(name, attributes) {
       if (name === "input" || name === "meta") fields.push(attributes);
     },
-  }).end(html);
+  });
   return fields;
+}
+
+function parse(html: string, handler: Partial<Handler>): void {
+  const { Parser } = createRequire(import.meta.url)("./html-parser.cjs");
+  new Parser(handler).end(html);
 }

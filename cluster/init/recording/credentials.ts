@@ -18,7 +18,7 @@ export function isCredential(field: Field): boolean {
 }
 
 /** Whether a part of the text looks generated, so that it may be a token whatever its name is. */
-export function looksRandom(text: string): boolean {
+function looksRandom(text: string): boolean {
   return (text.replace(/%[\dA-F]{2}|\d\dT\d\d/g, " ").match(/[\w+-]{8,}/g) ?? []).some((run) => {
     const changes = run.match(/\d[a-zA-Z]|[a-z][A-Z](?![a-z])/g) ?? [];
     return changes.length >= 2 || /^(?!\d+$)[\da-f]{8,}\b/i.test(run);
