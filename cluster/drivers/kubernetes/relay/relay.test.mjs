@@ -24,6 +24,7 @@ async function openPort(t, target) {
   const port = new LocalPort(new Tunnel(down, up, "host"), target);
   const address = await port.open();
   t.teardown(() => port.close());
+  t.teardown(() => up.destroy());
   const send = (text, how = "end") => {
     const socket = connect(address);
     socket[how](text);
