@@ -83,7 +83,7 @@ export function journeyOf(write: Write, taken: Set<string>): PlannedJourney & { 
         expect: embed(expect),
         ...(needsAbsent && one === checked[0] && { absent: embed(`!(${expect})`) }),
         inferred: true,
-        ...(one === write && { find }),
+        find,
       },
     };
     return rename(step, (variable, label) => {
