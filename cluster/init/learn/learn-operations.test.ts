@@ -28,7 +28,7 @@ t.test("learning from an application that differs from its description", async (
   const learn = (...paths: string[]) =>
     learnOperations(
       { root: { paths: { ...loginPaths, ...quirkyPaths } }, notes: [] },
-      { paths, given: {}, startMs: 0, open, onProgress: () => undefined },
+      { paths, given: {}, startMs: 600_000, open, onProgress: () => undefined },
     );
   const learned = await learn();
   const { operations, journeys } = parse(learned.operations ?? "");

@@ -8,12 +8,14 @@ import { inferLogin } from "../openapi/login.ts";
 import { select, whyExcluded } from "../openapi/plan-test.ts";
 import type { Description } from "../openapi/read-description.ts";
 import { findResources, type Resource } from "../openapi/resources.ts";
+import type { Request } from "../steps.ts";
 import { bindPath, prefixesOf } from "./bind-path.ts";
 import { confirmTogether } from "./confirm.ts";
 import type { Application } from "./find-reads.ts";
 import { learnLogin, type Open } from "./learn-login.ts";
 import { type Failure, WriteLearner } from "./learn-write.ts";
 import { journeyOf, variableOf, type Write } from "./learned-write.ts";
+import type { LiveClient } from "./live-client.ts";
 
 export type LearnOptions = {
   readonly paths: readonly string[];
@@ -49,11 +51,7 @@ export async function learnOperations(
   const probesWith = (query: readonly string[]) =>
     probes.map((one) => buildRequest(one, { query, notes: new Set() }));
   onProgress("learning the login");
-  // A proxy accepts connections before the application does.
-  const [first, untilMs] = [open({}), performance.now() + options.startMs];
-  const isStarting = async () =>
-    /^(50[234]|ECONN|closed)/.test((await first.send({ http: "GET /" })).summary);
-  while ((await isStarting()) && performance.now() < untilMs) await sleep(500);
+  await untilRouted(open({}), probesWith([]), options.startMs);
   const login = await learnLogin({ open, root, guess, given, probesWith });
   const hasLogin = [login, guess, given].some((one) =>
     ["users", "auth", "headers", "query"].some((key) => key in one),
@@ -87,6 +85,16 @@ export async function learnOperations(
       ...groups.map(([title]) => `  ${title}`),
     ],
   };
+}
+
+/** A proxy accepts connections before it has a route to the application. */
+async function untilRouted(client: LiveClient, probes: readonly Request[], withinMs: number) {
+  const untilMs = performance.now() + withinMs;
+  while (probes.length > 0 && performance.now() < untilMs) {
+    for (const probe of probes)
+      if (![0, 404, 502, 503, 504].includes((await client.send(probe)).status)) return;
+    await sleep(200);
+  }
 }
 
 /** A path also selects the writes to its items, and the creations of its parents. */

@@ -4,6 +4,7 @@ import { createServer } from "node:http";
 const token = "SessionTokenWithoutDigits";
 const objects = new Map();
 let count = 0;
+let requestsUntilRouted = 10;
 
 /** With `losesNext`, the next write is acknowledged and has no effect. */
 export const faults = { losesNext: false };
@@ -26,6 +27,7 @@ function create(path, body, store) {
 
 function respond({ method, url, headers }, body) {
   const [, kind, id, action] = url.split("/");
+  if (requestsUntilRouted-- > 0) return [404, "no route yet"];
   if (kind === "login")
     return body.password === process.env.API_PASSWORD
       ? [200, { ticket: token }]
