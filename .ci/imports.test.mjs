@@ -145,8 +145,17 @@ forbid("no code outside a driver compares driver names, instead of asking report
   ],
 });
 
-forbid("only the Kubernetes driver calls kubectl", {
+// `kubectl kustomize` only renders files.
+forbid("only the Kubernetes driver talks to a cluster", {
   outside: /^cluster\/drivers\/kubernetes\//,
-  patterns: [/"kubectl"|(exec\w*|spawn\w*|\$)\(?\s*["`]kubectl /, /\/kubernetes\/api\//],
-  examples: ['execa("kubectl", args)', "$`kubectl get`", 'from "../kubernetes/api/kubectl.ts"'],
+  patterns: [
+    /"kubectl"(?!, \["kustomize",)|(exec\w*|spawn\w*|\$)\(?\s*["`]kubectl /,
+    /\/kubernetes\/api\//,
+  ],
+  examples: [
+    'execa("kubectl", args)',
+    'execa("kubectl", ["apply", "--kustomize", a])',
+    "$`kubectl get`",
+    'from "../kubernetes/api/kubectl.ts"',
+  ],
 });

@@ -41,6 +41,7 @@ export type RealCluster = {
   readonly clientContainer?: ClientContainer | null;
   /** Absent or null: the run collects no assertions. */
   readonly assertions?: AssertionCollector | null;
+  readonly askCpuWaits?: Cluster["askCpuWaits"];
   readonly hasLeaderLabels?: Cluster["hasLeaderLabels"];
   /** Writes the driver's own files into the run's folder. Never rejects. */
   readonly save?: (folder: string) => Promise<void>;
@@ -121,6 +122,7 @@ export async function bootCluster(
       starts: cluster.starts ?? [],
       unexpectedExits: () => exits.splice(0),
       pids: () => pidsOf(nodes),
+      askCpuWaits: cluster.askCpuWaits,
       programEnv: cluster.assertions?.programEnv,
       hasLeaderLabels: cluster.hasLeaderLabels,
       collect: (folder) => collect(folder, cluster, sources),

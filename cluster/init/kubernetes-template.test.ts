@@ -103,7 +103,7 @@ t.test("a Kustomize folder is stored with its base, but without its secrets", as
     test: { "kustomization.yaml": overlay, "pin.txt": "1234", "unused.yaml": "" },
   };
   const folder = t.testdir({ k8s, rendered: database });
-  fakeHelm(t, folder, "kustomize");
+  fakeHelm(t, folder, "kubectl");
   const write = (from: string) =>
     writeTemplate("system", join(folder, "system.yaml"), join(folder, from));
   await t.rejects(write("k8s"), /Choose one: .*base, .*test/);
@@ -112,7 +112,7 @@ t.test("a Kustomize folder is stored with its base, but without its secrets", as
   const stored = [...entries.keys()];
 
   t.match(String(entries.get("k8s/test/kustomization.yaml")?.bytes), "code=***");
-  t.match(readFileSync(join(folder, "call"), "utf8"), / build \/.*test$/m);
+  t.match(readFileSync(join(folder, "call"), "utf8"), /^\/dev\/null kustomize \/.*test$/m);
   t.same(stored.filter((name) => name.startsWith("k8s/")).sort(), [
     "k8s/base/db.yaml",
     "k8s/base/kustomization.yaml",

@@ -292,6 +292,8 @@ export type Cluster = {
   failingSidecars?(): Promise<readonly string[]>;
   /** The host PIDs of the running nodes. Empty if the host cannot see those processes. */
   pids(): ReadonlyMap<NodeName, number>;
+  /** For nodes without such a PID: the milliseconds that each has waited for a core since the last call. */
+  readonly askCpuWaits?: (() => ReadonlyMap<NodeName, Promise<number>>) | undefined;
   /** The maximum offset between collected timestamps and our clock, in nanoseconds. Nodes may use another clock. */
   clockErrorNs(): number;
   /** Writes `logs/NODE.log` and `trace/NODE.jsonl` under `folder`, each capped. Never throws. */

@@ -88,6 +88,7 @@ export async function bootPods(
     ready: { addresses: ready, run: commands.runReady },
     runCheck: commands.runCheck,
     runOrder: commands.runOrder,
+    askCpuWaits: () => new Map(agents && pods.nodes.map((one) => [one, agents.readCpuWait(one)])),
     hasLeaderLabels: (node) => pods.hasLeaderLabels(node),
     extendControl: (control) => ({
       ...withPodControl(control, run, restarts, faults?.api),

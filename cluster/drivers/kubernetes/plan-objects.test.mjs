@@ -69,6 +69,26 @@ t.test("references move too, and the doubtful ones are named", async (t) => {
   ]);
 });
 
+t.test("the API server keeps its name when objects leave `default`", async (t) => {
+  const api = ["https://kubernetes.default.svc", "kubernetes.default:443"];
+  const objects = (ns) =>
+    placed([objectOf("Pod", ns, { args: [...api, `my-kubernetes.${ns}.svc`] })]);
+  const { manifests, unmoved } = moveNamespace(objects("default"), "own");
+
+  t.same([manifests, unmoved], [objects("own"), []]);
+});
+
+t.test("a namespace that no workload names is foreign, so its policy rules stay", async (t) => {
+  const namespaceSelector = { matchLabels: { "kubernetes.io/metadata.name": "monitoring" } };
+  const objects = placed([
+    objectOf("Deployment"),
+    objectOf("ConfigMap", "monitoring"),
+    policyOf({ ingress: [{ from: [{ namespaceSelector }] }] }),
+  ]);
+
+  t.same(moveNamespace(objects, "own").manifests, objects);
+});
+
 const pods = {
   db: { app: "db" },
   api: { app: "api" },

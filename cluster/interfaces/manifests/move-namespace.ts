@@ -15,15 +15,20 @@ type Change = (text: string, path: string) => string;
 const namingField =
   /^\.(metadata|spec|roleRef)\b.*\.(image|name|key|secretName|(labels|selector|podSelector)\..*)$/;
 const namespaceField = /(namespaces?|kubernetes\.io\/metadata\.name)(\.values?)?$/i;
+/** The Service of the API server stays in `default`. */
+const notApiServer = "(?<!(?<![\\w-])kubernetes(?=\\.default))";
 
 /** If the objects name only one namespace, moves them and their references to the namespace `to`. */
 export function moveNamespace(all: readonly Manifest[], to: string): Moved {
   const [from, other] = new Set(all.flatMap(({ object }) => object.metadata.namespace || []));
   // An object in `kube-system` works only there.
-  if (!from || other || from === to || !/^(?!kube-)[a-z\d-]+$/.test(from))
+  if (!from || other || from === to || !/^(?!kube-)[a-z\d-]+$/.test(from) || isForeign(from, all))
     return { manifests: all, from: null, unmoved: [] };
   const reference = referenceTo(from, all);
-  const suspect = new RegExp(`(\\.|namespace.*[^\\w-])${from}(?![\\w.-])| ${from}/`, "i");
+  const suspect = new RegExp(
+    `(${notApiServer}\\.|namespace.*[^\\w-])${from}(?![\\w.-])| ${from}/`,
+    "i",
+  );
   const unmoved = new Set<string>();
   const manifests = all
     .filter(({ object: { kind, metadata } }) => kind !== "Namespace" || metadata.name !== from)
@@ -42,13 +47,21 @@ export function moveNamespace(all: readonly Manifest[], to: string): Moved {
   return { manifests, from, unmoved: [...unmoved] };
 }
 
+/** A lone dashboard in `monitoring` must not turn the rules for that namespace into rules for the run's own pods. */
+function isForeign(namespace: string, all: readonly Manifest[]): boolean {
+  const homes = all
+    .filter(({ object }) => /^(Deployment|StatefulSet|DaemonSet|Service|Ingress)$/.test(object.kind))
+    .map(({ object }) => object.metadata.namespace || "default");
+  return homes.length > 0 && !homes.includes(namespace);
+}
+
 /** Matches the namespace in a DNS name, in the name of an account and in a flag. */
 function referenceTo(namespace: string, all: readonly Manifest[]): RegExp {
   const services = all
     .flatMap(({ object }) => (object.kind === "Service" && object.metadata.name) || [])
     .filter((name) => /^[a-z\d-]+$/.test(name));
   const forms = [
-    `(?<=\\.)${namespace}(?=\\.(svc|pod)\\b)`,
+    `(?<=${notApiServer}\\.)${namespace}(?=\\.(svc|pod)\\b)`,
     `(?<=system:serviceaccounts?:|-namespace[= ])${namespace}(?![\\w-])`,
     ...services.map((name) => `(?<=(?<![\\w-])${name}\\.)${namespace}(?=:\\d|[/,"']|$)`),
   ];

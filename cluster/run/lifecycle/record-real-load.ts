@@ -45,8 +45,8 @@ export async function recordRealLoad(options: LoadOptions, boots: Boots): Promis
     env: { ...options.env, onResponse: responses.add },
     journal: live.journal,
   });
-  const pids = () => boots.current?.cluster.pids() ?? new Map();
-  const watch = watchHost(pids, (stall) => actors.recorder.record(nemesisLine("stall", stall)));
+  const booted = () => boots.current?.cluster;
+  const watch = watchHost(booted, (stall) => actors.recorder.record(nemesisLine("stall", stall)));
   const { trials } = request.workload;
   const roles = trials ? undefined : recordRoles(options, actors, cluster.control.nodes);
   let extension: Extension = {};

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import t, { type Test } from "tap";
@@ -7,7 +7,7 @@ import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { RunClients } from "../clients/run-clients.ts";
 import { requestValues } from "../place-values.ts";
 import { fakeHelm, readPods, service, workload } from "../testing/manifests.ts";
-import { parseManifests } from "./read-manifests.ts";
+import { parseManifests, readManifests } from "./read-manifests.ts";
 
 const database =
   workload("StatefulSet", "patroni", 3) +
@@ -211,4 +211,35 @@ t.test("brackets and quotes may continue at any indentation", async (t) => {
   ]);
   for (const open of ["[1,", '"x'])
     t.throws(() => parseManifests(`${head}  a: ${open}\n  b: 2\n`, String), { code: "E_INPUT" });
+});
+
+t.test("Kustomize does not start if any of its files is not local", async (t) => {
+  const patch = "kind: PatchTransformer\npath: absent.yaml\n";
+  const cases = [
+    "Resources: [absent.yaml]",
+    "<<: { resources: [absent.yaml] }",
+    "transformers: [patch.yaml]",
+    "transformers: [plugins]",
+    `transformers: [${JSON.stringify(patch)}]`,
+  ];
+  const plugins = { "kustomization.yaml": "resources: [patch.yaml]", "patch.yaml": patch };
+  const folder = t.testdir({ plugins, "patch.yaml": patch, rendered: database });
+  fakeHelm(t, folder, "kubectl");
+  for (const text of cases) {
+    writeFileSync(join(folder, "kustomization.yaml"), text);
+    t.throws(() => readManifests(folder), /absent.yaml is not on this machine/, text);
+  }
+});
+
+t.test("a rare kind is not taken for a misspelled one", async (t) => {
+  for (const kind of [
+    "Binding",
+    "Endpoints",
+    "Event",
+    "LimitRange",
+    "Namespace",
+    "ResourceQuota",
+    "ReplicationController",
+  ])
+    t.ok(parseManifests(`{ apiVersion: v1, kind: ${kind}, metadata: { name: a } }`, String));
 });

@@ -20,6 +20,7 @@ export type Agents = {
   /** The setting also applies to the node's later containers and pods. */
   setClock(node: NodeName, setting: ClockSetting): Promise<void>;
   readClock(node: NodeName): Promise<number | null>;
+  readCpuWait(node: NodeName): Promise<number>;
   /** Asks the kernel. A held container is `gone`. */
   state(node: NodeName): Promise<"running" | "paused" | "gone">;
   /**

@@ -29,6 +29,7 @@ export type MachineCalls = {
   clock(args: ContainerId & ClockSetting): Promise<void>;
   /** How far the container's wall clock is ahead of the machine's, in milliseconds. */
   offset(args: ContainerId): Promise<number | null>;
+  cpuWait(args: ContainerId): Promise<number>;
   state(args: ContainerId): Promise<"running" | "paused" | "gone">;
   /** Undoes the faults of a container that has been replaced. */
   forget(args: ContainerId): Promise<void>;

@@ -16,6 +16,7 @@ export type NodeFaults = {
   setFrozen(isFrozen: boolean): Promise<void>;
   setClock(setting: ClockSetting): Promise<void>;
   readClock(): Promise<number | null>;
+  readCpuWait(): Promise<number>;
   state(): Promise<"running" | "paused" | "gone">;
 };
 
@@ -83,6 +84,7 @@ export function createNodeFaults(
         const offsetMs = (await current?.ask("offset", current.id)) ?? null;
         return offsetMs === null ? null : Date.now() + offsetMs;
       }),
+    readCpuWait: async () => target?.ask("cpuWait", target.id) ?? 0,
     state: () => read(async (current) => (await current?.ask("state", current.id)) ?? "gone"),
   };
 }

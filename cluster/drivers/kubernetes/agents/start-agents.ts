@@ -72,6 +72,7 @@ export async function startAgents(options: Options): Promise<Agents> {
     setFrozen: (node, isFrozen) => faultsOf(node).setFrozen(isFrozen),
     setClock: (node, setting) => faultsOf(node).setClock(setting),
     readClock: (node) => faultsOf(node).readClock(),
+    readCpuWait: (node) => faultsOf(node).readCpuWait(),
     state: (node) => faultsOf(node).state(),
     onPodNetwork(listener, isCut = () => false) {
       listeners.push([listener, isCut]);

@@ -1,55 +1,77 @@
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import { isReady, restartingExits, statusesOf } from "../api/pod-status.ts";
+import type { ContainerStatus, Pod } from "../api/objects.ts";
+import { isLeaving, isReady, ownerOf, restartingExits } from "../api/pod-status.ts";
 import type { Run } from "../run.ts";
+
+type ContainerIds = Set<string | undefined>;
+/** A node, or a pod without a role, with its main container. A sidecar may crash because that one is down. */
+type Member = { readonly name: string; readonly status: ContainerStatus | null | undefined };
 
 const crashesMin = 2;
 
 /** Finds the nodes that keep crashing although nothing around them changes. Their back-off is their own doing. */
 export class CrashLoops {
-  /** The number of changes before each container appeared. A container may crash because of a fault that is now healed. */
-  readonly #changesBefore = new Map<string | undefined, number>();
-  readonly #crashes = new Map<NodeName, Set<string | undefined>>();
-  readonly #unready = new Set<NodeName>();
+  readonly #run: Run;
+  readonly #seen: ContainerIds = new Set();
+  readonly #onceReady: ContainerIds = new Set();
+  /** Each member's containers since the last change. An earlier one may crash because of a fault that is now healed. */
+  readonly #attempts = new Map<string, { started: ContainerIds; crashed: ContainerIds }>();
+  readonly #unready = new Set<string>();
   /** A crashing pod may be ready for a moment at each start, so only its first return counts. */
-  readonly #returned = new Set<NodeName>();
-  #changes = 0;
+  readonly #returned = new Set<string>();
 
-  constructor({ view, pods }: Run) {
-    view.on("pods", (pod) => {
-      const node = pods.nodes.find((one) => pods.podOf(one) === pod);
-      if (node === undefined) return;
-      for (const { containerID } of statusesOf(pod)) this.#see(containerID);
-      for (const { exit } of restartingExits(pod))
-        if (this.#changesBefore.get(exit.containerID) === this.#changes)
-          this.#crashes.set(node, new Set(this.#crashes.get(node)).add(exit.containerID));
-      if (!isReady(pod)) this.#unready.add(node);
-      else if (this.#unready.delete(node) && !this.#returned.has(node)) this.#noteReturn(node);
-    });
-    for (const { containerID } of view.all("pods").flatMap(statusesOf)) this.#see(containerID);
+  constructor(run: Run) {
+    this.#run = run;
+    run.view.on("pods", (pod) => this.#see(pod));
+    for (const pod of run.view.all("pods")) this.#see(pod);
   }
 
   has(node: NodeName): boolean {
-    return (this.#crashes.get(node)?.size ?? 0) >= crashesMin;
+    const all = this.#run.view.all("pods");
+    return this.#keepsCrashing(node) && !all.some((pod) => this.#isAwaited(pod));
   }
 
   /** Gives all nodes new attempts, because a fault has ended. */
   reset(): void {
-    this.#changes += 1;
-    this.#crashes.clear();
+    this.#attempts.clear();
     this.#returned.clear();
   }
 
-  #see(id: string | undefined): void {
-    if (!this.#changesBefore.has(id)) this.#changesBefore.set(id, this.#changes);
+  #keepsCrashing(name: string): boolean {
+    return (this.#attempts.get(name)?.crashed.size ?? 0) >= crashesMin;
   }
 
-  /** The other nodes may have crashed because they need this one. */
-  #noteReturn(node: NodeName): void {
-    this.#returned.add(node);
-    for (const [other, ids] of this.#crashes) {
-      if (other === node) continue;
-      for (const id of ids) this.#changesBefore.set(id, -1);
-      ids.clear();
+  /** Whether the pod has yet to start, so that those that need it may crash. */
+  #isAwaited(pod: Pod): boolean {
+    const { name, status } = this.#memberOf(pod) ?? {};
+    if (name === undefined || this.#keepsCrashing(name)) return false;
+    return !(status?.state?.running && this.#onceReady.has(status.containerID));
+  }
+
+  #memberOf(pod: Pod): Member | null {
+    const { pods } = this.#run;
+    const node = pods.nodes.find((one) => pods.podOf(one) === pod);
+    if (node !== undefined) return { name: node, status: pods.statusOf(node) };
+    if (isLeaving(pod) || ownerOf(pod)?.kind === "Job") return null;
+    return { name: pod.metadata.uid, status: pod.status.containerStatuses?.[0] };
+  }
+
+  #see(pod: Pod): void {
+    const { name, status } = this.#memberOf(pod) ?? {};
+    if (name === undefined) return;
+    const id = status?.containerID;
+    const own = this.#attempts.get(name) ?? { started: new Set(), crashed: new Set() };
+    if (!this.#seen.has(id)) own.started.add(id);
+    this.#seen.add(id);
+    for (const { exit } of restartingExits(pod))
+      if (own.started.has(exit.containerID)) own.crashed.add(exit.containerID);
+    if (isReady(pod)) this.#onceReady.add(id);
+    else this.#unready.add(name);
+    if (isReady(pod) && this.#unready.delete(name) && !this.#returned.has(name)) {
+      this.#returned.add(name);
+      // The others may have crashed because they need this member.
+      this.#attempts.clear();
     }
+    this.#attempts.set(name, own);
   }
 }

@@ -111,3 +111,42 @@ t.test("each restart is announced once, with its reason", async (t) => {
     Array(2).fill("the pod db-0 restarts: its container db exited with code 137 (OOMKilled)"),
   );
 });
+
+t.test("a node may crash while a pod that it could need has yet to start", async (t) => {
+  for (const labels of [{ app: "db" }, { app: "no-role" }]) {
+    const run = fakeRun();
+    const restarts = new Restarts(run, null);
+    const putPeer = (container) => run.put(podOf("db-1", { metadata: { labels }, container }));
+    const loopsAfter = (...ids) => {
+      crash(run, ...ids);
+      return restarts.isCrashLooping("n1");
+    };
+
+    crash(run, "a");
+    putPeer({ state: { waiting: {} } });
+    t.notOk(loopsAfter("b", "c"), "the peer is in its back-off");
+    putPeer({ state: { running: {} } });
+    t.notOk(loopsAfter("d"), "the peer is recovering");
+    run.put(podOf("db-0", { container: { containerID: "e", state: { running: {} } } }));
+    putPeer();
+    t.notOk(loopsAfter("e", "f"), "only one container started after the peer");
+    putPeer({ state: { running: {} } });
+    t.ok(loopsAfter("g"), "a peer that has started may be unready because of the loop");
+    for (const containerID of ["x", "y"])
+      putPeer({ containerID, state: { terminated: { exitCode: 1, containerID } } });
+    t.ok(loopsAfter("h"), "two loops do not excuse each other");
+  }
+});
+
+t.test("a sidecar may crash while the kubelet delays the node's container", async (t) => {
+  const run = fakeRun();
+  const restarts = new Restarts(run, null);
+  for (const containerID of ["a", "b"]) {
+    const pod = podOf("db-0", { container: { state: { waiting: {} } } });
+    const state = { terminated: { exitCode: 1, containerID } };
+    pod.status.containerStatuses.push({ name: "exporter", containerID, state });
+    run.put(pod);
+  }
+
+  t.notOk(restarts.isCrashLooping("n1"));
+});

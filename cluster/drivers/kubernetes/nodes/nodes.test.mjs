@@ -68,13 +68,18 @@ t.test("data is volatile unless it is known to be on a claim", async (t) => {
   ]);
 });
 
-t.test("next to a claim for data, only a volume that suggests data is volatile", async (t) => {
+t.test("next to a claim for data, only a volume that suggests scratch files is safe", async (t) => {
   for (const [claim, temporary, isVolatile] of [
     ["/data", "/tmp", false],
     ["/var/lib/mysql", "/opt/app/conf", false],
     ["/data", "/pg_wal", true],
     ["/data", "/var/lib/redis", true],
-    ["/srv/data", "/srv", false],
+    ["/srv/data", "/srv", true],
+    ["/data", "/app/uploads", true],
+    ["/data", "/var/spool/queue", true],
+    ["/data", "/tmp/kafka-logs", true],
+    ["/data", "/tmp/zookeeper", true],
+    ["/data", "/var/log/app", false],
     ["/data/wal", "/data", true],
     ["/data-backup", "/tmp", true],
     ["/plugins", "/tmp", true],

@@ -9,6 +9,11 @@ const scratchFolder = /^\/(dev\/shm|(var\/)?run(\/.*)?)\/?$/;
 const dataWord =
   /data|stor(e|age)|persist|journal|(bin|commit|txn?|x)-?log|(\b|_)(db|wal|raft|state)\b|^\/var\/lib\//i;
 const copyWord = /backup|dump|archive|export|audit|cache|\blogs?\b/i;
+const setupWord = /\b(etc|conf|config|certs?|tls|init|scripts|plugins|sockets?|scratch)\b/i;
+/** A volume below `/tmp` is there for a reason, as `/tmp/kafka-logs` is. */
+const sideFolder = /\/(te?mp|logs|cache|\.\w+|home\/\w+)\/?$|\/var\/(log|cache)\b/;
+/** These folders of popular charts only sound like data. */
+const knownFolders = ["/opt/bitnami/rabbitmq/var/lib/rabbitmq", "/qdrant/snapshots"];
 
 type Mount = NonNullable<Container["volumeMounts"]>[number];
 
@@ -34,7 +39,7 @@ export function volatileData(
       return isWithin(path, data) || (isWithin(data, path) && path.length === Math.max(...depths));
     if (scratchFolder.test(path)) return false;
     const isInClaim = claims.some(({ mountPath }) => isWithin(path, mountPath));
-    return claims.length === 0 || isInClaim || isCalled(dataWord, mount);
+    return claims.length === 0 || isInClaim || !suggestsScratch(mount);
   };
   for (const { name, mountPath } of mounts.filter(holdsData)) {
     const [, kind] =
@@ -42,6 +47,13 @@ export function volatileData(
     if (kind !== undefined) return `the ${kind} at ${mountPath}`;
   }
   return null;
+}
+
+/** A volume of unknown purpose counts as data, because its loss would be a false alarm. */
+function suggestsScratch(mount: Mount): boolean {
+  const path = mount.mountPath;
+  if (isCalled(dataWord, mount)) return false;
+  return isCalled(setupWord, mount) || sideFolder.test(path) || knownFolders.includes(path);
 }
 
 function isDataClaim(pod: Pod, mount: Mount): boolean {

@@ -18,14 +18,21 @@ t.test(
         ]);
       },
     };
+    const askCpuWaits = () =>
+      new Map([
+        ["starved-pod", Promise.resolve(950)],
+        ["calm-pod", Promise.resolve(700)],
+        ["lost-pod", Promise.reject(new Error("no agent"))],
+      ]);
     const stalls: Stall[] = [];
     await new Promise<void>((resolve) => {
       const watch = watchHost(
-        () => pids,
+        () => ({ pids: () => pids, askCpuWaits }),
         (stall) => {
           // The test process itself may be late, which is not a node stall.
           if (stall.node === undefined) return;
           stalls.push(stall);
+          if (stalls.length > 1) return;
           // The nodes of one sample are reported one after another.
           setImmediate(() => {
             t.match(watch.stop(), { "cpu steal": /ms$/ });
@@ -35,7 +42,10 @@ t.test(
         waits,
       );
     });
-    t.same(stalls, [{ ms: 900, node: "n1" }]);
+    t.same(stalls, [
+      { ms: 900, node: "n1" },
+      { ms: 950, node: "starved-pod" },
+    ]);
   },
 );
 

@@ -5,13 +5,13 @@ import { monitorEventLoopDelay } from "node:perf_hooks";
 import { promisify } from "node:util";
 import { overloadSentence, shortageFigures } from "../../../../reports/wording/overload.ts";
 import type { RunValues } from "../../../../workloads/clients/run-lines.ts";
+import type { Cluster } from "../../../interfaces/control.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
-import type { NodeName } from "../../../interfaces/node-env.ts";
+import { type CpuWaits, createCpuWaits } from "../../../interfaces/utilities/cpu-waits.ts";
 import { projectRoot, projectVersion } from "../../../interfaces/utilities/project.ts";
 import { timeoutScale, timeoutScaleVariable } from "../../../interfaces/utilities/timeout-scale.ts";
 import { isStarved } from "../../verdict/explain/overload.ts";
 import { type CpuMeter, measureCpuShortage, readStealMs } from "./cpu-shortage.ts";
-import { type CpuWaits, createCpuWaits } from "./cpu-waits.ts";
 
 let provenance: Promise<Record<string, string>> | undefined;
 
@@ -69,7 +69,7 @@ export type Stall = RunValues["stall"];
  * this process was late, as soon as it runs again, and the milliseconds that it or a node waited for a core.
  */
 export function watchHost(
-  pids: () => ReadonlyMap<NodeName, number>,
+  cluster: () => Pick<Cluster, "pids" | "askCpuWaits"> | undefined,
   onStall: (stall: Stall) => void,
   waits: CpuWaits = createCpuWaits(),
 ): HostWatch {
@@ -77,6 +77,7 @@ export function watchHost(
   delay.enable();
   const stealAtStart = readStealMs();
   let ticks = 0;
+  let isStopped = false;
   const stall = (ms: number, node = ownName): void => {
     meter.addStall(ms);
     onStall({ ms: Math.round(ms), ...(node !== ownName && { node }) });
@@ -89,7 +90,10 @@ export function watchHost(
     }
     ticks += 1;
     if (ticks % ticksPerCheck !== 0) return;
-    for (const [node, ms] of waits.sample(new Map([...pids(), [ownName, process.pid]]))) {
+    // The driver reports a lost agent.
+    for (const [node, wait] of cluster()?.askCpuWaits?.() ?? [])
+      void wait.catch(() => 0).then((ms) => ms > waitMsMin && !isStopped && stall(ms, node));
+    for (const [node, ms] of waits.sample(new Map(cluster()?.pids()).set(ownName, process.pid))) {
       const newMs = node === ownName ? ms - lateStallsMs : ms;
       if (newMs > waitMsMin) stall(newMs, node);
     }
@@ -98,6 +102,7 @@ export function watchHost(
   return {
     shortage: meter.read,
     stop() {
+      isStopped = true;
       meter.stop();
       delay.disable();
       const shortage = meter.read();

@@ -4,12 +4,14 @@ import { isFrozen, processesOf, requestFrozen } from "./cgroups.ts";
 import { type ContainerClock, createContainerClock } from "./container-clock.ts";
 import { hideExit } from "./hide-exit.ts";
 import { oldestOf, sendSignal, sharesMachine, until } from "./processes.ts";
+import { measureStarvation } from "./starvation.ts";
 
 const changeWithinMs = scaled(15_000);
 
 /** The faults on the processes in the cgroup of a running container. */
 export class Container {
   readonly cgroup: string;
+  readonly #starvation = measureStarvation();
   #clock: ContainerClock | null = null;
   #showExit: (() => Promise<void>) | null = null;
 
@@ -75,6 +77,11 @@ export class Container {
   readOffset(): number | null {
     if (this.state() === "gone") return null;
     return this.#clock === null ? 0 : this.#clock.readOffset();
+  }
+
+  readCpuWait(): number {
+    const first = this.#firstProcess();
+    return first === null ? 0 : this.#starvation(first);
   }
 
   /** Undoes every fault. */

@@ -90,6 +90,7 @@ const calls: MachineCalls = {
       );
   },
   offset: async (id) => containerOf(id)?.readOffset() ?? null,
+  cpuWait: async (id) => containerOf(id)?.readCpuWait() ?? 0,
   state: async (id) => containerOf(id)?.state() ?? "gone",
   async forget({ containerId }) {
     await containers.get(containerId)?.close();

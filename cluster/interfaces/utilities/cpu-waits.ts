@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { getPriority } from "node:os";
-import type { NodeName } from "../../../interfaces/node-env.ts";
+import type { NodeName } from "../node-env.ts";
 
 export type CpuWaits = {
   /** Milliseconds that each node was runnable but waiting for a core since the last sample. A new process has no figure yet. */
