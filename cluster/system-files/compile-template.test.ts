@@ -1,5 +1,5 @@
 import t from "tap";
-import { compileTemplate, TemplateError } from "./compile-template.ts";
+import { compileTemplate, TemplateError, variablesIn } from "./compile-template.ts";
 
 const values = { node: "n2", nodes: ["n1", "n2", "n3"], body: { kvs: [{ value: "djE=" }] } };
 const fill = (text: string): unknown => compileTemplate(text, Object.keys(values))(values);
@@ -48,4 +48,20 @@ t.test("brackets may read an absent dimension, but no absent role", async (t) =>
   const constants = { variant: { size: 1 }, roles: { db: [] } };
   t.equal(compileTemplate('${variant["tls"] ?? "off"}', [], constants)({}), "off");
   t.throws(() => compileTemplate('${roles["web"]}', [], constants), /`roles` has db/);
+});
+
+t.test("an expression has a stated limit of nesting", async (t) => {
+  const nested = (levels: number) => `\${${"(".repeat(levels)}1${")".repeat(levels)}}`;
+  t.equal(fill(nested(200)), 1);
+  for (const text of [nested(201), nested(20_000), `\${body${".a".repeat(20_000)}}`]) {
+    t.throws(() => fill(text), { name: "TemplateError", message: /at most 200 levels/ });
+    t.same(variablesIn(text), []);
+  }
+});
+
+t.test("formField finds a field in a script's template, unless the page has it", async (t) => {
+  const read = compileTemplate("${formField(body, 'a')}", ["body"]);
+  const body = '<script type="text/x-template"><input name="a" value="inner"></script>';
+  t.equal(read({ body }), "inner");
+  t.equal(read({ body: `${body}<input name=a value=outer>` }), "outer");
 });

@@ -3,7 +3,7 @@ import { type AnyNode, type Expression, type Node, parseExpressionAt } from "aco
 import { messageOf } from "porcupine-ts";
 import type { Path } from "../../workloads/yaml/diagnostic.ts";
 import { addSecret, containsSecret } from "../interfaces/secrets/secrets.ts";
-import { fieldValues } from "./html-forms.ts";
+import { findField } from "./html-forms.ts";
 
 /**
  * A template from a system file, with `${...}` expressions. A template that is a single expression keeps the type of its
@@ -35,7 +35,7 @@ const helpers = {
     text === undefined || text === null ? null : Buffer.from(String(text), "base64").toString(),
   json: (value: unknown) => JSON.stringify(value),
   formField: (html: unknown, name: string) => {
-    const value = fieldValues(String(html)).get(name) ?? null;
+    const value = findField(String(html), name);
     if (value !== null && /[cx]srf|token|nonce/i.test(name)) addSecret(value);
     return value;
   },
@@ -49,6 +49,7 @@ export const globalNames: ReadonlySet<string> = new Set([
 
 /** Without `preserveParens`, an expression in parentheses would end before the closing one. */
 const syntax = { ecmaVersion: 2022, preserveParens: true } as const;
+const levelsMax = 200;
 
 /** Only JavaScript built-ins, so that a name means the same on every machine. Not a security boundary: the file is the user's. */
 const sandbox = createContext(Object.freeze({ ...helpers }));
@@ -133,7 +134,7 @@ export function expressionsIn(source: unknown, from = 0): Expression[] {
   const start = /(?<!\$)\$\{/.exec(text.slice(from));
   if (start === null) return [];
   try {
-    const tree = parseExpressionAt(text, from + start.index + 2, syntax);
+    const tree = parseExpression(text, from + start.index + 2);
     return [tree, ...expressionsIn(text, tree.end)];
   } catch {
     return []; // Compiling the template reports the mistake.
@@ -159,18 +160,26 @@ function checkMembers(expression: string, offset: number, constants: object): vo
   }
 }
 
+function parseExpression(text: string, start: number): Expression {
+  const fits = (node: AnyNode, level: number): boolean =>
+    level <= levelsMax && childrenOf(node).every((child) => fits(child, level + 1));
+  try {
+    const tree = parseExpressionAt(text, start, syntax);
+    if (fits(tree, 0)) return tree;
+  } catch (error) {
+    if (!/stack (space|size)/.test(messageOf(error)))
+      throw new TemplateError(`expected JavaScript between \${ and }: ${messageOf(error)}`, start);
+  }
+  throw new TemplateError(`expected at most ${levelsMax} levels of nesting, got more`, start);
+}
+
 /** Compiles the expression at `start`, and returns the position after its `}`. */
 function compileExpression(
   text: string,
   start: number,
   names: readonly string[],
 ): { readonly value: Template; readonly end: number } {
-  let tree: Expression;
-  try {
-    tree = parseExpressionAt(text, start, syntax);
-  } catch (error) {
-    throw new TemplateError(`expected JavaScript between \${ and }: ${messageOf(error)}`, start);
-  }
+  const tree = parseExpression(text, start);
   const rest = /^\s*\}/.exec(text.slice(tree.end))?.[0];
   if (rest === undefined) {
     throw new TemplateError("expected } to close the expression that starts with ${", tree.end);

@@ -11,8 +11,20 @@ export function fieldValues(html: string): Map<string, string | undefined> {
   );
 }
 
+/** A page may have its form only as a template for a script, which the parser takes for text. */
+export function findField(html: string, name: string): string | null {
+  const find = (text: string) => fieldValues(text).get(name);
+  return find(html) ?? find(html.replace(/<(script|textarea|!--)/gi, "")) ?? null;
+}
+
+export function passwordNames(html: string): string[] {
+  return fieldsIn(html).flatMap(({ type = "", name = "" }) =>
+    /^password$/i.test(type) ? name : [],
+  );
+}
+
 export function asksForPassword(html: string): boolean {
-  return fieldsIn(html).some(({ type }) => type?.toLowerCase() === "password");
+  return passwordNames(html).length > 0;
 }
 
 /** The names of a page's `input` and `meta` elements. They tell a login form from other forms with a password. */

@@ -20,7 +20,9 @@ const browserHeader =
   /^(:|sec-|accept-|proxy-|if-(none|modified)|x-(b3|forwarded|datadog)-)|trace|(request|correlation)-id$|^(host|cookie|origin|referer|connection|content-length|user-agent|cache-control|pragma|priority|dnt|te|baggage|upgrade-insecure-requests|transfer-encoding)$/;
 const usualValue = /^(\*\/\*|text\/html,|multipart\/|application\/x-www-form)/;
 /** An argument in a GraphQL document, or a field of JSON inside a string. */
-const innerField = /(?<=\b(\w{1,64})"?: ?)("(?:[^"\\]|\\.)*"|\d+(?![\w.]))/;
+const innerField = /(?<=\b(\w{1,64})"? ?:\s{0,40})("(?:[^"\\]|\\.)*"|\d+(?![\w.]))/;
+const accountArgument = /\b(\w*(?:password|secret|token|apiKey|email|username))\s*:\s*\$(\w+)/gi;
+const document = /^\s*(\[?\{|(query|mutation|fragment)\b[^{]*\{).*[}\]]\s*$/s;
 
 /** A name as lowercase words with spaces between them. */
 export function wordsOf(name: string): string {
@@ -53,7 +55,7 @@ export function writeRequest(exchange: Exchange, replace: Replace): Request {
       const outer = /token|secret|password/i.test(name) ? `${name} ` : "";
       const kept = Object.entries(value).filter(([key]) => !replace(syntax(key)));
       return Object.fromEntries(
-        kept.map(([key, one]) => [key, write(one, outer + key, level + 1)]),
+        kept.map(([key, one]) => [key, write(one, outer + meaningOf(key, exchange), level + 1)]),
       );
     }
     const expression = replaceWithin({ place: "body", name, value: String(value) }, replace);
@@ -70,6 +72,14 @@ export function writeRequest(exchange: Exchange, replace: Replace): Request {
     ...(headers.size > 0 && { headers: Object.fromEntries(headers) }),
     ...(form ? { form: written } : { body: parts ? multipart(written) : write(json) }),
   };
+}
+
+/** A field's name may say less than the page or the GraphQL document does, as in `password: $p`. */
+function meaningOf(key: string, { passwords, sent }: Exchange): string {
+  if (passwords?.includes(key)) return `${key} password`;
+  const { query } = Object(sent?.json);
+  const uses = typeof query === "string" ? [...query.matchAll(accountArgument)] : [];
+  return uses.find(([, , variable]) => variable === key)?.[1] ?? key;
 }
 
 function writeTarget({ pathname, searchParams }: URL, replace: Replace): string {
@@ -90,8 +100,7 @@ function writeTarget({ pathname, searchParams }: URL, replace: Replace): string 
 }
 
 function replaceWithin(field: Field, replace: Replace): string | undefined {
-  if (!/^\s*(\[?\{|(query|mutation|fragment)\b[^{]*\{).*[}\]]\s*$/s.test(field.value))
-    return replace(field);
+  if (!document.test(field.value.replace(/^ *#.*|#[^"}\n]*$/gm, ""))) return replace(field);
   // The pieces are syntax, a name, a value, and so on.
   const pieces = field.value.split(innerField);
   const found = pieces.map((piece, at) => {
@@ -101,9 +110,15 @@ function replaceWithin(field: Field, replace: Replace): string | undefined {
     return expression && (typeof value === "string" ? `json(String(${expression}))` : expression);
   });
   if (!found.some(Boolean)) return undefined;
-  return pieces
-    .flatMap((piece, at) => (at % 3 === 1 ? [] : (found[at] ?? JSON.stringify(piece))))
-    .join(" + ");
+  // Constants are joined, because each `+` is a level of nesting.
+  const terms: string[] = [];
+  let constant = "";
+  for (const [at, piece] of pieces.entries()) {
+    if (at % 3 === 1) continue;
+    if (found[at]) terms.push(JSON.stringify(constant), found[at]);
+    constant = found[at] ? "" : constant + piece;
+  }
+  return [...terms, JSON.stringify(constant)].join(" + ");
 }
 
 function syntax(value: string): Field {

@@ -52,10 +52,8 @@ export function sourcesIn(exchange: Exchange, value: string): Source[] {
     name: `${pieces[at - 1]} id`,
     expression: `headers.location?.split(/[/?&=#]/).at(${at - pieces.length})`,
   };
-  return [...inBody, ...inHeaders, ...(at < 0 ? [] : [inLocation])].map((one) => ({
-    exchange,
-    ...one,
-  }));
+  const all = [...inBody, ...inHeaders, ...(at < 0 ? [] : [inLocation])];
+  return all.map((one) => ({ exchange, ...one }));
 }
 
 /** Finds a token in a script or a link, by the text before it. */
@@ -78,12 +76,19 @@ export function isIdName(name: string): boolean {
   return /\b([iu]?ids?|[ug]uid|pk|slug|key|number|ref|version|rev)$/.test(wordsOf(name));
 }
 
-/** A short id such as 3 is everywhere, so both places must name the same kind of object. */
-export function haveSameNoun(a: string, b: string): boolean {
-  const nounsOf = (text: string) =>
-    wordsOf(text)
-      .split(" ")
-      .filter((word) => !/^(.{1,2}|api|json|php|data)$/.test(word))
-      .map((word) => word.replace(/(ies|e?s|[ey])$/, ""));
-  return nounsOf(a).some((noun) => nounsOf(b).includes(noun));
+/** For `ownerId` or `owner.id` in an object with its own `id`, the name within that object. */
+export function foreignName({ exchange, path = [] }: Source): string | undefined {
+  const hasId = (parent: Leaf["path"]) =>
+    placesIn(exchange).some((one) => `${one.path}` === `${[...parent, "id"]}`);
+  const isPlain = /^(_?id|iid|pk|slug|key|number|ref)$/i.test(`${path.at(-1)}`);
+  const steps = isPlain ? path.slice(0, -1) : path;
+  const start = steps.findLastIndex((_, at) => hasId(path.slice(0, at)));
+  return start < 0 ? undefined : path.slice(start).join(" ");
+}
+
+export function nounsOf(text: string): string[] {
+  return wordsOf(text)
+    .split(" ")
+    .filter((word) => !/^(.{1,2}|api|json|php|data)$/.test(word))
+    .map((word) => word.replace(/(ies|e?s|[ey])$/, ""));
 }

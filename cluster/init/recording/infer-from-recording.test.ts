@@ -215,3 +215,85 @@ t.test("refusals", async (t) => {
     t.throws(() => inferFromRecording(join(folder, `${at}`)), { code: "E_INPUT", message });
   t.throws(() => inferFromRecording("a.zip"), /is an archive/);
 });
+
+t.test("a password in a field with an unusual name", async (t) => {
+  const write = entry("POST /notes", {}, {}, { headers: { Authorization: "Bearer hush-token" } });
+  const token = { data: { token: "hush-token" } };
+  const ask = (query: string, variables = {}) =>
+    entry("POST /graphql", { query, variables }, token);
+  const page = entry("GET /", undefined, "<input type=password name=kennwort>");
+  for (const login of [
+    ask("mutation($e: ID, $p: ID) { enter(email: $e, password: $p) }", { e: "ann", p: "hush" }),
+    ask('# Enter\nmutation { enter(name: "ann", password :\n  "hush") } # End'),
+    entry("POST /anmelden", "name=ann&kennwort=hush", token),
+  ])
+    t.match(infer(t, page, login, write).text, /name: ann.*user\.password/);
+  t.match(infer(t, entry("POST /login", { senha: "hush" }, token), write).text, "Set APP_SENHA");
+});
+
+t.test("equal small ids of different objects", async (t) => {
+  const { steps } = infer(
+    t,
+    entry("POST /task-lists", {}, { id: 1 }),
+    entry("POST /task-lists/1/tasks", {}, { authorId: 1, id: 1, owner: { id: 2 }, version: 2 }),
+    entry("POST /task-lists/1/tasks", {}, { payload: { id: 2 } }),
+    entry("DELETE /tasks/1"),
+    entry("DELETE /tasks/2"),
+  );
+  t.match(steps.slice(1), [
+    { value: "{ id: body.id }" },
+    { http: "postTaskLists.id" },
+    { http: "postTasks.id" },
+    { http: "postTasks2.id" },
+  ]);
+});
+
+const save = (line: string, title: string) => entry(line, { title }, { id: 5, title });
+
+t.test("an existing object gets no check, because all clients overwrite it", async (t) => {
+  const { text } = infer(t, save("PUT /notes/5", "first"), save("PUT /notes/5", "second"));
+  t.notMatch(text, "expect:");
+  const edit = entry("POST /notes", { id: 5, title: "first" }, { id: 5, title: "first" });
+  t.notMatch(infer(t, edit).text, "expect:");
+});
+
+t.test("a sign-up that must be sent twice is listed", async (t) => {
+  const signUp = entry("POST /register", account, { token: "hush-token", user: { id: 3 } });
+  t.match(infer(t, signUp, entry("POST /notes", { userId: 3 })).text, "POST /register is sent");
+});
+
+t.test("an edit that extends the text replaces it in a run", async (t) => {
+  const { steps } = infer(
+    t,
+    save("POST /notes", "Buy milk"),
+    entry("POST /notes/5/rename", { name: "Buy milk today" }),
+    entry("GET /notes/5", undefined, { title: "Buy milk today" }),
+  );
+  t.match(steps, [{ eventually: false }, { eventually: { part: "name" } }]);
+});
+
+t.test("a write beyond the shorter journeys is listed", async (t) => {
+  const edits = [..."abcde"].map((one) => save("PUT /notes/5", `Edit ${one}`));
+  t.match(infer(t, save("POST /notes", "first"), ...edits).text, "putNotes4 has no check");
+});
+
+t.test("failures that resemble the recorded success", async (t) => {
+  const { steps } = infer(
+    t,
+    entry("POST /notes", "a=b", "", to("/notes/7")),
+    entry("POST /graphql", { query: "mutation { add { ok } }" }, { data: { add: { ok: true } } }),
+    entry("POST /graphql", { extensions: { persistedQuery: {} } }, { data: { add: true } }),
+  );
+  for (const ok of [true, false]) {
+    const headers = { location: ok ? "/notes/12?saved" : "/notes/new" };
+    t.equal(fill(steps[0].ok, { status: 302, headers }), ok);
+    t.equal(fill(steps[1].ok, { status: 200, body: { data: { add: { ok } } } }), ok);
+    t.equal(fill(steps[2].ok, { status: 200, body: { data: { add: ok } } }), ok);
+  }
+});
+
+t.test("an editor's long document inside a string", async (t) => {
+  const state = (text: string) => JSON.stringify([...Array(500).fill({ size: 2 }), { text }]);
+  const { steps } = infer(t, entry("POST /notes", { state: state("My note") }));
+  t.equal(fill(steps[0].body.state, { value: { text: "v1" } }), state("Test v1 text"));
+});

@@ -16,24 +16,17 @@ export function inferFromRecording(file: string): InferredOperations {
   const shared: Shared = { names: new Set(), notes: new Set(), variables: new Map() };
   const { journeys, reads } = planJourneys(recording, shared);
   // Applications compare these headers with their public address. The requests still go to the entry.
-  const headers = { Host: literal(host), ...guessBearer(recording, shared) };
-  const origin = writes[0]?.headers.get("origin");
-  if (origin)
-    Object.assign(headers, {
-      Origin: literal(origin.replace(`https://${host}`, `http://${host}`)),
-    });
+  const origin = writes[0]?.headers.get("origin")?.replace(`https://${host}`, `http://${host}`);
+  const bearer = guessBearer(recording, shared);
+  const headers = { Host: literal(host), ...bearer, Origin: origin && literal(origin) };
   const users = planUsers(recording, shared, JSON.stringify([journeys, reads, headers]));
   const secrets = new Set(JSON.stringify([users, journeys, reads]).match(/(?<=secret\.)APP\w*/g));
   const notes = [...secrets].map(
     (name) => `Set ${name} in the environment or in .env. The recorded value is not copied.`,
   );
-  if (
-    exchanges.some((one) => one.status === 200 && one.isPage && !one.text) ||
-    exchanges.every((one) => !one.text)
-  )
-    notes.push(
-      "The recording lacks the bodies of some responses, so ids, tokens and checks may be missing.",
-    );
+  const lacksPage = exchanges.some((one) => one.status === 200 && one.isPage && !one.text);
+  if (lacksPage || exchanges.every((one) => !one.text))
+    notes.push("The recording lacks some response bodies. Ids, tokens and checks may be missing.");
   if (!recording.login)
     notes.push("The recording has no login with a password. If you need one, add `users.login`.");
   notes.push(...shared.notes);
@@ -50,7 +43,7 @@ export function inferFromRecording(file: string): InferredOperations {
 
 /** `uses` is the text in which the variables of a session may occur. */
 function planUsers(recording: Recording, shared: Shared, uses: string): object {
-  const { exchanges, login, signUp, isSecret } = recording;
+  const { exchanges, login, signUp, isSecret, labelOf } = recording;
   const links = new Links(recording, shared, Infinity);
   // The page of a form may set a cookie that the form needs.
   const needed = [signUp, login].flatMap((form) => {
@@ -70,6 +63,8 @@ function planUsers(recording: Recording, shared: Shared, uses: string): object {
     if (given.length === 0 && !needed.includes(one)) continue;
     const request = { ...links.request(one), ok: successOf(one, () => true) };
     // A request defines only one variable.
+    if (given.length > 1 && isWrite(one))
+      shared.notes.add(`${labelOf(one)} is sent once for each value. If that fails, use a read.`);
     const copies = given.length > 0 ? given.map((named) => ({ ...request, ...named })) : [request];
     lists[signUp && one.at <= signUp.at ? "signUp" : "login"].unshift(...copies);
   }
@@ -90,11 +85,8 @@ function planUsers(recording: Recording, shared: Shared, uses: string): object {
 /** Chrome removes `Authorization` and the cookies from a recording, but keeps the token in the login's response. */
 function guessBearer({ login, signUp, writes }: Recording, { variables, notes }: Shared): object {
   const exchange = login ?? signUp;
-  if (
-    !exchange ||
-    writes.some(({ headers }) => headers.has("authorization") || headers.has("cookie"))
-  )
-    return {};
+  const hasHeader = (name: string) => writes.some(({ headers }) => headers.has(name));
+  if (!exchange || hasHeader("authorization") || hasHeader("cookie")) return {};
   const { path } =
     placesIn(exchange).find((one) =>
       /^((access|auth)_?)?(token|jwt)$|^access$/i.test(`${one.path?.at(-1)}`),

@@ -5,8 +5,9 @@ import { freeName, type Request } from "../steps.ts";
 import { isCredential, isPassword } from "./credentials.ts";
 import { type Field, fieldsOf, wordsOf, writeRequest } from "./fields.ts";
 import {
-  haveSameNoun,
+  foreignName,
   isIdName,
+  nounsOf,
   placesIn,
   type Source,
   sourcesIn,
@@ -72,12 +73,8 @@ export class Links {
 
   /** The name of an exchange's step, and the expressions that other steps take from it. */
   stepOf(exchange: Exchange): { name: string; results: Map<string, string> } {
-    const [method = "", path = ""] = this.#recording.labelOf(exchange).split(" ");
-    const noun =
-      path
-        .replace(/\.\w+$/, "")
-        .match(/[a-z][\w-]+/gi)
-        ?.at(-1) ?? "page";
+    const noun = this.#lastWord(exchange)?.replace(/\.\w+$/, "") ?? "page";
+    const { method } = exchange;
     const step = this.#steps.get(exchange) ?? {
       name: freeName(identifier(method, this.isTyped(noun) ? "page" : noun), this.#shared.names),
       results: new Map(),
@@ -96,8 +93,10 @@ export class Links {
 
   #replace(field: Field, exchange: Exchange): string | undefined {
     const { place, name, value } = field;
-    const { isSecret, writes, signUp } = this.#recording;
-    const isToken = isCredential(field) || isSecret(value);
+    const { isSecret, writes, signUp, login } = this.#recording;
+    // Any field of a login that was not recognized may be the password.
+    const isUnknown = isWrite(exchange) && ![signUp, login, ...writes].includes(exchange);
+    const isToken = isCredential(field) || isSecret(value) || (isUnknown && place === "body");
     const secret = `secret.${wordsOf(`app ${isSecret(name) ? "" : name}`)
       .replaceAll(" ", "_")
       .toUpperCase()}`;
@@ -148,7 +147,9 @@ export class Links {
     };
     const mayBeId =
       !isCredential(field) && (place === "path" || isIdName(name) || /\d/.test(value));
-    const id = mayBeId ? find((one) => this.#isId(one, field, user)) : undefined;
+    const findId = (nouns: number) => find((one) => this.#isId(one, field, user, nouns));
+    // The last noun tells a task from a task list.
+    const id = mayBeId ? (findId(1) ?? findId(Infinity)) : undefined;
     // A form's token may work only once, so it comes from the latest page.
     const order = isOfSession ? before : before.toReversed();
     const isHidden = place === "body" && value.length >= secretLengthMin && !/\s/.test(value);
@@ -174,23 +175,30 @@ export class Links {
     return variable;
   }
 
-  #isId(source: Source, { place, name, value }: Field, user: Exchange): boolean {
+  /** A short id such as 3 is everywhere, so both places must share one of their last `nouns` nouns. */
+  #isId(source: Source, { place, name, value }: Field, user: Exchange, nouns: number): boolean {
     const { exchange, path } = source;
-    const { labelOf, isSecret, writes } = this.#recording;
+    const { isSecret, writes } = this.#recording;
     // The place in a list changes as other clients write.
     const isListed = path?.some((step) => typeof step === "number") && !writes.includes(exchange);
     if (!isIdName(source.name) || (isListed && !this.#inOwnItem(source))) return false;
     if (isSecret(value) || this.isTyped(value)) return true;
-    if (!/\d/.test(value)) return false;
-    const lastNoun = (one: Exchange) =>
-      labelOf(one)
-        .replace(/^\w+ /, "")
-        .match(/[a-z][\w.-]+/gi)
-        ?.at(-1);
-    const own = `${source.name} ${lastNoun(exchange)}`;
+    // A response that only repeats the id does not show where the object came from.
+    const isRepeated =
+      exchange.url.pathname.replace(/\/$/, "").endsWith(`/${value}`) ||
+      fieldsOf(exchange).some((one) => one.name === "id" && one.value === value);
+    const foreign = foreignName(source);
+    if (!/\d/.test(value) || (isRepeated && !foreign && !isListed)) return false;
+    const own = nounsOf(foreign ?? `${this.#lastWord(exchange)} ${source.name}`).slice(-nouns);
     const isBare = place !== "path" && /^(id|pk|p)$/i.test(name);
     const parent = user.url.pathname.split("/").find((_, at, all) => all[at + 1] === value);
-    return haveSameNoun(own, isBare ? `${parent ?? lastNoun(user)}` : name);
+    const wanted = nounsOf(isBare ? `${parent ?? this.#lastWord(user)}` : name).slice(-nouns);
+    return wanted.some((noun) => own.includes(noun));
+  }
+
+  #lastWord(exchange: Exchange): string | undefined {
+    const [, path = ""] = this.#recording.labelOf(exchange).split(" ");
+    return path.match(/[a-z][\w.-]+/gi)?.at(-1);
   }
 
   /** Selects the item of a list by its typed text. */

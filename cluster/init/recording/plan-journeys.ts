@@ -6,6 +6,8 @@ import { Links, type Shared, type Typed } from "./links.ts";
 import type { Exchange } from "./read-har.ts";
 import { graphqlOf, isWrite, type Recording } from "./select-requests.ts";
 
+const flags = ["success", "ok"];
+const endsInId = /\/\d+\/?($|[?#])/;
 const readsMax = 8;
 const shorterJourneysMax = 4;
 
@@ -15,7 +17,7 @@ export function planJourneys(
   shared: Shared,
 ): { journeys: PlannedJourney[]; reads: Request[] } {
   const whole = planJourney(recording, shared);
-  const shorter = whole.undone.slice(0, shorterJourneysMax).map((last) => {
+  const shorter = whole.undone.map((last) => {
     const writes = recording.writes.filter(({ at }) => at <= last.at);
     const end = recording.writes[writes.length]?.at ?? Infinity;
     const exchanges = recording.exchanges.filter(({ at }) => at < end);
@@ -70,6 +72,10 @@ function planJourney(recording: Recording, shared: Shared) {
       shared.notes.add(`${name} has no check: no page of its own object showed text that it sent.`);
       continue;
     }
+    // An edit that only added words replaces the whole text in a run.
+    const isEdited = links.typed.some(
+      (one) => one.exchange.at > write.at && shows(one.text, typed),
+    );
     const keepsText = (later: Exchange[]) =>
       later.some(
         (one) =>
@@ -88,8 +94,9 @@ function planJourney(recording: Recording, shared: Shared) {
       absent: embed(`status === 404 || !${isShown}`),
       inferred: true,
     };
-    if (readsAfter.slice(place + 1).every(keepsText)) checks.set(write, check);
-    else undone.push(write);
+    if (!isEdited && readsAfter.slice(place + 1).every(keepsText)) checks.set(write, check);
+    else if (undone.length < shorterJourneysMax) undone.push(write);
+    else shared.notes.add(`${name} has no check: a later write may undo it.`);
   }
   const kept = [...reads.values()].slice(0, readsMax);
   return { steps: writeSteps(recording, links, checks, kept), reads: kept, undone };
@@ -153,14 +160,17 @@ function guessRead(write: Exchange): Exchange[] {
 /** The `ok` of a request for which a status from 200 to 299 is not the acknowledgement. */
 export function successOf(one: Exchange, varies: (text: string) => boolean): string | undefined {
   const body = Object(parseJsonOr(one.text, null));
-  if (graphqlOf(one)) {
+  if (graphqlOf(one) || Object(one.sent?.json).extensions?.persistedQuery) {
     if (Array.isArray(body))
       return embed("status === 200 && body.every((one) => !!one.data && !one.errors?.length)");
-    const inner = Object.entries(body.data ?? {}).flatMap(([name, payload]) =>
-      Object.keys(payload ?? {})
-        .filter((key) => /errors$/i.test(key))
-        .map((key) => ` && !${member("body", ["data", name, key, "length"])}`),
-    );
+    const inner = Object.entries(body.data ?? {}).flatMap(([name, payload]) => {
+      const field = (...path: string[]) => member("body", ["data", name, ...path]);
+      if (payload === true) return ` && ${field()} === true`;
+      return Object.entries(payload ?? {}).map(([key, value]) => {
+        if (flags.includes(key) && value === true) return ` && ${field(key)} === true`;
+        return /errors$/i.test(key) ? ` && !${field(key, "length")}` : "";
+      });
+    });
     return embed(`status === 200 && !!body.data && !body.errors?.length${inner.join("")}`);
   }
   if (one.status === 302 || one.status === 303) {
@@ -168,10 +178,10 @@ export function successOf(one: Exchange, varies: (text: string) => boolean): str
     const target = one.responseHeaders.get("location")?.replace(/^\w+:\/\/[^/]+|\?[^#]*/g, "");
     const pieces = target?.match(/[/#][^/#]+/g)?.filter((piece) => !varies(piece)) ?? [];
     const [word] = pieces.flatMap((piece) => /^.[a-z]{2,}\b/.exec(piece) ?? []);
-    return embed(
-      `status === ${one.status}${word ? ` && headers.location.includes('${word}')` : ""}`,
-    );
+    const page = word ? ` && headers.location.includes('${word}')` : "";
+    const id = endsInId.test(target ?? "") ? ` && ${endsInId}.test(headers.location)` : "";
+    return embed(`status === ${one.status}${page}${id}`);
   }
-  const flag = ["success", "ok"].find((name) => body[name] === true);
+  const flag = flags.find((name) => body[name] === true);
   return flag && embed(`status < 300 && body.${flag} === true`);
 }

@@ -22,6 +22,8 @@ export type Exchange = {
   readonly cookies: readonly Pair[];
   readonly isPage: boolean;
   readonly text: string;
+  /** The names of the password fields on the host's pages. */
+  readonly passwords?: readonly string[];
 };
 
 const megabytesMax = 200;

@@ -1,7 +1,7 @@
 import { parseJsonOr } from "porcupine-ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { maskPath } from "../../system-files/application/suite/recording-proxy.ts";
-import { asksForPassword } from "../../system-files/html-forms.ts";
+import { asksForPassword, passwordNames } from "../../system-files/html-forms.ts";
 import { harmfulWords } from "../openapi/plan-test.ts";
 import { findCredentials, isPassword } from "./credentials.ts";
 import { type Field, fieldsOf, wordsOf } from "./fields.ts";
@@ -27,7 +27,10 @@ const distanceMax = 40;
 
 export function selectRequests(all: readonly Exchange[]): Recording {
   const host = hostOf(all);
-  const own = all.filter(({ url }) => url.host === host);
+  const ofHost = all.filter(({ url }) => url.host === host);
+  const forms = ofHost.filter(({ text }) => /type=["']?password/i.test(text));
+  const passwords = forms.flatMap(({ text }) => passwordNames(text));
+  const own: Exchange[] = ofHost.map((one) => ({ ...one, passwords }));
   const isSecret = findCredentials(own);
   const labelOf = (one: Exchange): string => {
     const pieces = (graphqlOf(one)?.name ?? one.url.pathname).split("/");
