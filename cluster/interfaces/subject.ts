@@ -253,6 +253,8 @@ export type Subject = NamedNodes & {
   readonly customOperations: CustomOperations;
   /** Only a system file has it. */
   readonly explorable?: Explorable | undefined;
+  /** Whether users log in to accounts that the run did not create. */
+  readonly hasFixedAccounts?: true | undefined;
   /** Only an application has them. */
   readonly commandChecks?: CommandChecks | undefined;
   readonly effectRoutes?: readonly EffectRoute[] | undefined;

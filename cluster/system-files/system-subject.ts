@@ -42,6 +42,7 @@ export function systemSubject(
   return {
     customOperations,
     explorable: system.explorable,
+    hasFixedAccounts: (system.logIn?.hasUsers && system.logIn.signUp.length === 0) || undefined,
     commandChecks: system.commandChecks,
     effectRoutes: system.effectRoutes,
     valueBytesMax: system.valueBytesMax,

@@ -31,6 +31,7 @@ export type RateLine = {
 export type ServedLine = {
   readonly withinMs: number;
   readonly unserved: readonly Demand[];
+  readonly hasFixedAccounts?: true | undefined;
   readonly excuse?: string | undefined;
 };
 

@@ -12,9 +12,11 @@ import { openLiveClient } from "../../init/learn/live-client.ts";
 import type { Login } from "../../init/openapi/login.ts";
 import { readDescription } from "../../init/openapi/read-description.ts";
 import type { Template } from "../../init/template.ts";
+import { InputError } from "../../interfaces/errors.ts";
 import { untilHealthy } from "../../run/lifecycle/stages/await-health.ts";
 import { whileAllLive } from "../../run/lifecycle/stages/ended-early.ts";
 import { readExtended, readSystem } from "../../system-files/read-system.ts";
+import { runningPlaces } from "../../system-files/running-nodes.ts";
 import { systemSubject } from "../../system-files/system-subject.ts";
 import { driverOf, withTrial } from "../commands/try.ts";
 import { bootSystem } from "../commands/try-cluster.ts";
@@ -38,6 +40,10 @@ export async function learnTemplate(
   const { openapi = "", paths = [], extends: base } = flags;
   const description = readDescription(openapi);
   const given = base === undefined ? {} : mappingIn(readExtended(base).value);
+  if (runningPlaces(given))
+    throw new InputError(
+      `--learn never writes to an existing cluster. Remove \`nodes\` from ${base}`,
+    );
   const output = createOutput({});
 
   function extended(inferred: InferredOperations) {

@@ -11,6 +11,8 @@ import type { Attempt, Check } from "./learned-write.ts";
 import { evaluate, type Response } from "./live-client.ts";
 
 const sourcesMax = 80;
+/** A worker may end such a state long after the learning. */
+const passingState = /ing$|queued|scheduled|requested|submitted|started|progress/i;
 
 /** Adds the values of a write's response to its sources. */
 export function withReturned(
@@ -76,6 +78,7 @@ export function checksOfChanges(lookup: Request, before: Response, after: Respon
   if (!before.isOk) return [{ lookup, expect: `status === ${after.status}`, by: "state" }];
   const isConstant = ({ path, value }: Leaf) =>
     /^([a-z_-]{1,20}|[A-Z][a-z]{1,19}|[A-Z_]{1,20}|\d)$/.test(`${value}`) &&
+    !passingState.test(`${value}`) &&
     !/id$/i.test(path.join()) &&
     !tokenName.test(path.join()) &&
     !containsSecret(`${value}`);

@@ -2,7 +2,7 @@ import { type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts"
 import { InputError } from "../../interfaces/errors.ts";
 import { secretValue } from "../../system-files/system-secrets.ts";
 import { leavesOf } from "../find-value.ts";
-import { carriersOf, type Login } from "../openapi/login.ts";
+import { basicHeaders, carriersOf, type Login } from "../openapi/login.ts";
 import { embed, member } from "../quote.ts";
 import type { Request } from "../steps.ts";
 import type { LiveClient, Response } from "./live-client.ts";
@@ -21,7 +21,7 @@ type Options = {
   readonly probesWith: (query: readonly string[]) => readonly Request[];
 };
 
-const isRefused = ({ status }: Response) => [0, 302, 401, 403].includes(status);
+const isRefused = ({ status }: Response) => [0, 302, 303, 401, 403].includes(status);
 
 /** The login with which the application refuses the fewest requests. Throws an `InputError` if it needs one and none works. */
 export async function learnLogin(options: Options): Promise<Login> {
@@ -84,37 +84,34 @@ async function* loginsOf(
   const { name: _name, value: _value, ...request } = mappingIn(mappingIn(guess.users)["login"]);
   const response = request["http"] ? await open({ users }).send(request as Request) : undefined;
   if (response?.isOk) {
+    const csrf = csrfHeaders(response);
     for (const value of tokensIn(response)) {
-      const login = { name: "token", ...request, value };
-      yield* ways("token").map((carrier) => ({ users: { ...users, login }, ...carrier }));
+      const login = value ? { name: "token", ...request, value } : request;
+      for (const way of value ? ways("token") : [{}])
+        yield {
+          users: { ...users, login },
+          ...way,
+          ...(csrf && { headers: { ...csrf, ...way.headers } }),
+        };
     }
-    const [, csrf] =
-      /([\w-]*[cx]srf[\w-]*)=/i.exec(`${Object(response.headers)["set-cookie"]}`) ?? [];
-    const headers =
-      csrf &&
-      ["X-CSRFToken", "X-CSRF-Token", "X-XSRF-Token"].map((name) => [
-        name,
-        embed(member("cookies", [csrf])),
-      ]);
-    yield {
-      users: { ...users, login: request },
-      ...(headers && { headers: Object.fromEntries(headers) }),
-    };
   } else if (response) errors.add(`${request["http"]}: ${response.summary}`);
-  yield {
-    users,
-    headers: { Authorization: `Basic ${embed("base64(user.name + ':' + user.password)")}` },
-  };
+  for (const name of ["user.name", "user.email"]) yield { users, headers: basicHeaders(name) };
 }
 
-/** The templates for the long words of a response, likeliest first. */
+function csrfHeaders({ headers }: Response): object | undefined {
+  const [, name] = /([\w-]*[cx]srf[\w-]*)=/i.exec(`${Object(headers)["set-cookie"]}`) ?? [];
+  if (name === undefined) return undefined;
+  const token = embed(member("cookies", [name]));
+  return { "X-CSRFToken": token, "X-CSRF-Token": token, "X-XSRF-Token": token };
+}
+
+/** The templates for the long words of a response, likeliest first. An empty one stands for cookies, with which any word would seem to work. */
 function tokensIn({ body, headers }: Response): string[] {
   const rankOf = (text: string) =>
     Number(/refresh/i.test(text)) - Number(/token|jwt|access|auth|key|session/i.test(text));
-  return leavesOf({ body, headers })
+  const words = leavesOf({ body, headers })
     .filter(({ value }) => typeof value === "string" && /^(Bearer )?[\w.+/=|:-]{12,}$/.test(value))
     .map(({ path: [owner, ...path] }) => embed(member(`${owner}`, path)))
-    .filter((text) => text.includes("body") || rankOf(text) < 0)
-    .sort((a, b) => rankOf(a) - rankOf(b))
-    .slice(0, 3);
+    .filter((text) => text.includes("body") || rankOf(text) < 0);
+  return ["", ...words].sort((a, b) => rankOf(a) - rankOf(b)).slice(0, 4);
 }

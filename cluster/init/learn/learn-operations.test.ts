@@ -4,7 +4,9 @@ import { once, setMaxListeners } from "node:events";
 import t from "tap";
 import { parse } from "yaml";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
+import { listen } from "../../system-files/testing/etag-store.ts";
 import { read } from "../../system-files/testing/open-lookups.ts";
+import { object, operation, resource, text } from "../openapi/testing/descriptions.ts";
 import type { Step } from "../steps.ts";
 import type { Open } from "./learn-login.ts";
 import { learnOperations } from "./learn-operations.ts";
@@ -61,6 +63,7 @@ t.test("learning from an application that differs from its description", async (
     /creates the object.*\n.*DELETE \/vaults/,
     "PATCH /stones/{id}: 200",
     "POST /events: 201",
+    "POST /notes/{id}/print: 200",
     "POST /latest: its effect does not last",
     "PUT /echoes/{name}: the check does not fail without the write",
   ])
@@ -88,3 +91,71 @@ t.test("learning from an application that differs from its description", async (
   process.env["API_PASSWORD"] = "";
   await t.rejects(learn(), /no login worked. Set API_PASSWORD.*401/s);
 });
+
+/** How a client proves its identity, the field that names its account, whether it signs up, and the status for a stranger. */
+const logins = [
+  ["cookie", "username", false, 401],
+  ["cookie", "email", true, 303],
+  ["cookie and CSRF header", "username", true, 403],
+  ["declared cookie", "username", true, 401],
+  ["token", "username", true, 401],
+  ["basic", "username", false, 401],
+  ["basic", "email", true, 401],
+] as const;
+
+for (const [kind, field, signsUp, refusal] of logins) {
+  t.test(`a login by ${kind} with ${field}, sign-up: ${signsUp}`, async (t) => {
+    process.env["API_PASSWORD"] = signsUp ? "" : password;
+    const accounts = new Set([btoa(`admin:${password}`)]);
+    const notes: object[] = [];
+    const port = await listen(t, ({ method, url = "", headers }, response, sent) => {
+      const end = (status: number, body = {}) =>
+        void response.writeHead(status).end(JSON.stringify(body));
+      const body = JSON.parse(sent || "{}");
+      const account = btoa(`${body[field]}:${body.password}`);
+      if (url === "/signup") return end(201, { id: accounts.add(account).size });
+      if (url === "/login" && accounts.has(account)) {
+        response.setHeader("set-cookie", ["sid=OpenSesame; Path=/", "csrftoken=NotForged; Path=/"]);
+        return end(200, { id: "a-long-word-of-text" });
+      }
+      const { authorization = "", cookie = "" } = headers;
+      const isKnown = kind.includes("cookie")
+        ? cookie.match(/sid=\w+/g)?.join() === "sid=OpenSesame"
+        : accounts.has(authorization.slice(6)) || authorization === "Bearer a-long-word-of-text";
+      if (!isKnown) return end(refusal);
+      if (method === "GET") return end(200, notes[Number(url.split("/")[2]) - 1]);
+      if (kind.includes("CSRF") && headers["x-csrftoken"] !== "NotForged") return end(403);
+      return url === "/notes"
+        ? end(201, { id: notes.push(body) })
+        : end(400, { authorization, cookie });
+    });
+    const end = new AbortController();
+    setMaxListeners(0, end.signal);
+    t.teardown(() => end.abort());
+    const addresses = { n1: { host: "127.0.0.1", port } };
+    const open: Open = (login) =>
+      openLiveClient(read(t, { ping }, login), { addresses }, end.signal);
+    const form = { post: operation(object({ [field]: text, password: text })) };
+    const parameters = [
+      { name: "sid", in: "cookie", required: kind === "declared cookie", schema: text },
+    ];
+    const paths = {
+      ...resource("/notes/{id}"),
+      "/notes": { parameters, get: {}, post: operation(object({ title: text })) },
+      "/echoes": { post: {} },
+      ...(signsUp && { "/signup": form }),
+      ...(kind !== "basic" && { "/login": form }),
+    };
+    const securityDefinitions = kind === "basic" ? { basic: { type: "basic" } } : {};
+
+    const { advice, login, leftOut } = await learnOperations(
+      { root: { paths, securityDefinitions }, notes: [] },
+      { paths: [], given: {}, startMs: 0, open, onProgress: () => undefined },
+    );
+
+    t.match(advice, [/^1 of/]);
+    t.equal(login.includes("signUp"), signsUp);
+    t.equal(login.includes("Authorization"), !kind.includes("cookie"));
+    t.notMatch(login + leftOut, /OpenSesame|NotForged|a-long-word|Basic \w/);
+  });
+}

@@ -8,6 +8,7 @@ import { inferLogin } from "../openapi/login.ts";
 import { select, whyExcluded } from "../openapi/plan-test.ts";
 import type { Description } from "../openapi/read-description.ts";
 import { findResources, type Resource } from "../openapi/resources.ts";
+import { shortLine } from "../quote.ts";
 import type { Request } from "../steps.ts";
 import { bindPath, prefixesOf } from "./bind-path.ts";
 import { confirmTogether } from "./confirm.ts";
@@ -141,7 +142,7 @@ async function learnWrites(
       if (!learner || tried.has(learner.inputs)) continue;
       tried.add(learner.inputs);
       onProgress(
-        `learning write ${at + 1} of ${writes.length}, ${learned.length} checked: ${labelOf(endpoint)}`,
+        `learning write ${at + 1} of ${writes.length}, ${learned.length} checked: ${shortLine(labelOf(endpoint))}`,
       );
       const outcome = await learner.learn();
       // The order of the map decides which creation later writes use.

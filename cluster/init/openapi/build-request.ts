@@ -74,8 +74,11 @@ export function buildRequest(endpoint: Endpoint, values: RequestValues): Request
   const headers = requiredIn("header").filter(
     ([name]) => isOwnHeader(name) && !/^(accept|authorization)$/i.test(name),
   );
-  const cookies = requiredIn("cookie").map(encodePair);
-  if (cookies.length > 0) headers.push(["Cookie", cookies.join("; ")]);
+  // A constant would hide the cookie that the login sets.
+  const cookies = requiredIn("cookie").filter(
+    ([name]) => !/sess|sid$|token|auth|jwt|[cx]srf/i.test(name),
+  );
+  if (cookies.length > 0) headers.push(["Cookie", cookies.map(encodePair).join("; ")]);
   if (body?.mediaType.includes("+json")) headers.push(["Content-Type", literal(body.mediaType)]);
   const request: Request = {
     http: `${method} ${url}${search.length > 0 ? "?" : ""}${search.join("&")}`,
@@ -112,7 +115,8 @@ function pairsOf({ name, in: place, style, explode }: Mapping, value: unknown): 
   const entries = Object.entries(value);
   if (style === "deepObject")
     return entries.map(([key, one]) => [`${textIn(name)}[${key}]`, join(one)]);
-  if (explode === false || place === "header") return [[textIn(name), join(entries)]];
+  if (explode === false || place === "header")
+    return [[textIn(name), join(entries.map(([key, one]) => [literal(key), one]))]];
   return entries.map(([key, one]) => [key, join(one)]);
 }
 

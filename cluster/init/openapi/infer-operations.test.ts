@@ -9,10 +9,11 @@ import t, { type Test } from "tap";
 import { parse } from "yaml";
 import { writeTemplate } from "../../cli/commands/init.ts";
 import { compileTemplate } from "../../system-files/compile-template.ts";
+import { listen } from "../../system-files/testing/etag-store.ts";
 import { object, operation, resource, stored, text } from "./testing/descriptions.ts";
 
 /** Runs `init` in a folder next to `outside.yaml`. `output` has a "Fix" for each mistake in the written file. */
-async function init(t: Test, paths: object | string, others: object = {}) {
+async function init(t: Test, paths: object | string, others: object = {}, flags = {}) {
   const app = {
     "compose.yaml": "services: { api: { image: api, expose: [80] } }",
     "api.yaml": typeof paths === "string" ? paths : JSON.stringify({ openapi: "3.1.0", paths }),
@@ -21,7 +22,10 @@ async function init(t: Test, paths: object | string, others: object = {}) {
   const before = process.cwd();
   process.chdir(join(t.testdir({ app, "outside.yaml": "example: private" }), "app"));
   try {
-    const lines = await writeTemplate("system", undefined, "compose.yaml", { openapi: "api.yaml" });
+    const lines = await writeTemplate("system", undefined, "compose.yaml", {
+      openapi: "api.yaml",
+      ...flags,
+    });
     return { output: lines.join("\n"), written: readFileSync("system.yaml", "utf8") };
   } finally {
     process.chdir(before);
@@ -174,4 +178,54 @@ t.test("references keep their names and required fields, however many are linked
     named: { tag: "Dog" },
     older: { bark: "test", age: "test" },
   });
+});
+
+t.test("a pointer may have escapes, and may lead through another reference", async (t) => {
+  const to = (pointer: string) => ({ $ref: `kinds.json#${pointer}` });
+  const kinds = {
+    "a/{b} ~": object({ size: { example: 4 } }),
+    described: { ...to("/a~1%7Bb%7D ~0"), description: "the same" },
+    loop: to("/loop"),
+  };
+  const schema = stored({
+    title: text,
+    size: to("/described/properties/size"),
+    anchor: to("name"),
+    loop: to("/loop"),
+  });
+  const { written } = await init(t, resource("/notes/{id}", schema), {
+    "kinds.json": JSON.stringify(kinds),
+  });
+
+  t.equal(parse(written).operations.newNote.body.size, 4);
+  t.match(written, "#name was not followed");
+  t.match(written, "#/loop was not followed");
+});
+
+t.test("the name of a field in a header is no expression", async (t) => {
+  const parameters = [
+    { name: "X-Filter", in: "header", required: true, schema: object({ "${6 * 7}": text }) },
+  ];
+  const { written } = await init(t, {
+    ...resource("/notes/{id}"),
+    "/notes": { parameters, post: operation(stored(), stored()) },
+  });
+
+  const header = parse(written).operations.newNote.headers["X-Filter"];
+  t.equal(compileTemplate(header, [])({}), "${6 * 7},test");
+});
+
+t.test("--learn sends nothing to an existing cluster", async (t) => {
+  const methods: unknown[] = [];
+  const port = await listen(
+    t,
+    ({ method }, response) => void response.end(`${methods.push(method)}`),
+  );
+  const files = { "own.yaml": `entry: api:80\nnodes: ["127.0.0.1:${port}"]` };
+
+  await t.rejects(
+    init(t, resource("/notes/{id}"), files, { learn: true, extends: "own.yaml" }),
+    /never writes to an existing cluster/,
+  );
+  t.strictSame(methods, []);
 });

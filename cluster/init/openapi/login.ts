@@ -90,10 +90,7 @@ export function inferLogin(
       ...sendToken(carrier ?? {}, "token"),
     };
   }
-  if (schemes.some(isBasic)) {
-    const credentials = embed(`base64(${userName} + ':' + user.password)`);
-    return { ...usersWith(), headers: { Authorization: `Basic ${credentials}` } };
-  }
+  if (schemes.some(isBasic)) return { ...usersWith(), headers: basicHeaders(userName) };
   if (carrier === undefined) return {};
   notes.add(
     "No login was found. Put a token that the application accepts in API_TOKEN, or write `users.login` instead.",
@@ -118,6 +115,10 @@ export function carriersOf(root: Mapping, expression: string): Login[] {
   return schemesOf(root, []).flatMap((one) =>
     one["type"] === "apiKey" ? sendToken(one, expression) : [],
   );
+}
+
+export function basicHeaders(userName: string): Record<string, string> {
+  return { Authorization: `Basic ${embed(`base64(${userName} + ':' + user.password)`)}` };
 }
 
 function isBasic({ type, scheme }: Mapping): boolean {

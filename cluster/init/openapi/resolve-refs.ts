@@ -14,7 +14,7 @@ export function unescapePointer(step: string): string {
 
 /**
  * Replaces each `$ref` with its target, and returns a sentence for each that is broken. `read` returns the document at a URL.
- * The usual libraries recurse into each target, so a few hundred linked schemas exhaust their stack.
+ * The usual libraries recurse into each target, so a thousand linked schemas exhaust their stack.
  */
 export function resolveRefs(rootUrl: string, read: (url: string) => unknown): string[] {
   const documents = new Map([[rootUrl, read(rootUrl)]]);
@@ -27,11 +27,13 @@ export function resolveRefs(rootUrl: string, read: (url: string) => unknown): st
     if (!isMapping(node) || typeof node["$ref"] !== "string" || extended.has(node)) return node;
     if (hops > chainMax) throw new Error("it leads only to other references");
     const [url = "", pointer = ""] = new URL(node["$ref"], urls.get(node)).href.split("#");
+    if (/^[^/]/.test(pointer)) throw new Error("it names an anchor. Use a JSON pointer");
     if (!documents.has(url)) documents.set(url, read(url));
     const steps = decodeURIComponent(pointer).split("/").slice(1).map(unescapePointer);
     let target = steps.length > 0 ? documents.get(url) : follow(documents.get(url), url, hops + 1);
     for (const step of steps) {
-      if (!Object.hasOwn(Object(target), step)) throw new Error(`its target has no ${step}`);
+      while (target && !Object.hasOwn(target, step)) target = extended.get(target as Node);
+      if (!target) throw new Error(`its target has no ${step}`);
       target = follow(Object(target)[step], urls.get(target) ?? url, hops + 1);
     }
     if (!isMapping(target)) return target;

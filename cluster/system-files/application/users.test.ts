@@ -5,6 +5,7 @@ import { InputError } from "../../interfaces/errors.ts";
 import { maskResult } from "../../interfaces/secrets/mask-data.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { createCookies } from "../clients/cookies.ts";
+import { systemSubject } from "../system-subject.ts";
 import { listen } from "../testing/etag-store.ts";
 import {
   openRun,
@@ -121,6 +122,14 @@ t.test("a refused login stops the run at once, but only before the first fault",
   t.throws(() => run.record(refusal), InputError);
   run.record(newLine("nemesis", "info", "inject", undefined, { value: { id: "kill-1" } }));
   t.match(await run.send({ f: "post" }), { type: "fail", session: "refused" });
+});
+
+t.test("only accounts without a sign-up count as fixed", async (t) => {
+  const isFixed = (users: object) =>
+    systemSubject(readKeys(t, { ...post, users })).hasFixedAccounts;
+
+  t.ok(isFixed({ accounts: [{ name: "ann", password: "her-password" }], login: users["login"] }));
+  t.notOk(isFixed(users));
 });
 
 t.test("a cookie that changes with each response is always masked", async (t) => {

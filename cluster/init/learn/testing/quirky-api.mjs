@@ -43,6 +43,7 @@ function respond({ method, url, headers }, body) {
   if (!object) return [404, "not found"];
   if (method === "DELETE") store.delete(url);
   else if (action === "close") store.set(key, { ...object, closed: true });
+  else if (action === "print") store.set(key, { ...object, job: "queued" });
   else if (method !== "GET" && kind !== "stones") store.set(key, { ...object, ...body });
   return [200, { ...object, ...body }];
 }

@@ -55,7 +55,7 @@ export function checkPhases(ops: readonly Op[]): CheckerResult[] {
 function checkRecovered(ops: readonly Op[]): CheckerResult[] {
   const [line] = runLines.named(ops, "recovered");
   if (line === undefined) return [];
-  const { unserved, withinMs, excuse } = line.value;
+  const { unserved, withinMs } = line.value;
   const { time } = line;
   const result = { checker: "operations", anomalies: [], stats: { withinMs, unserved }, tookMs: 0 };
   const expected = "each entry node served its operations again after the last fault";
@@ -65,7 +65,8 @@ function checkRecovered(ops: readonly Op[]): CheckerResult[] {
     (op) => op.f === f && op.type !== "invoke" && (op.node ?? node) === node && op.time <= time,
   );
   const since = ends[ends.findLastIndex(isServed) + 1]?.time ?? time - withinMs * 1e6;
-  const summary = `${f} has failed since ${formatMoment(since)}: after the last fault, ${describeUnserved(line.value)}`;
+  const excuse = line.value.excuse ?? lockoutIn(ops.slice(0, line.index), line.value);
+  const summary = `${f} has failed since ${formatMoment(since)}: after the last fault, ${describeUnserved({ ...line.value, excuse })}`;
   if (excuse !== undefined) return [{ ...result, verdict: "unknown", summary }];
   const nodes = [...new Set(unserved.map((one) => one.node))];
   const anomaly: Anomaly = {
@@ -78,6 +79,25 @@ function checkRecovered(ops: readonly Op[]): CheckerResult[] {
     reason: summary,
   };
   return [{ ...result, verdict: "invalid", summary, anomalies: [anomaly] }];
+}
+
+/** Logins that stall during a fault can count as failed attempts. Older sessions of a locked account may then get any 4xx. */
+function lockoutIn(ops: readonly Op[], line: ServedLine): string | undefined {
+  let [newest, isLocked] = [0, false];
+  // Any other "login failed" is an outage or a missing route.
+  const isRefusal = (error: string) =>
+    /login (failed: 429|was refused: .* response was 4)/.test(error);
+  for (const { session, error = "" } of ops) {
+    if (typeof session === "number" && session > newest) [newest, isLocked] = [session, false];
+    else if (/login (failed|was refused):/.test(error)) isLocked = isRefusal(error);
+  }
+  const isExplained = line.unserved.every(
+    ({ error = "" }) =>
+      isRefusal(error) || (isLocked && /(^|ended with |logged out: )4(?!08)\d\d\b/.test(error)),
+  );
+  return line.hasFixedAccounts && isExplained
+    ? "it refuses the login, so it may have locked the account on purpose. Turn off its limit on login attempts"
+    : undefined;
 }
 
 function describeUnserved({ unserved, withinMs, excuse }: ServedLine): string {

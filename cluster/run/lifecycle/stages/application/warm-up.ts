@@ -120,7 +120,8 @@ function* recover(
     unserved,
     excuse = unhealed,
   } = yield* untilServed(options, (demand) => isAmong(served, demand));
-  const line: ServedLine = { withinMs, unserved, excuse };
+  const { hasFixedAccounts } = options.subject;
+  const line: ServedLine = { withinMs, unserved, excuse, hasFixedAccounts };
   if (!options.isOver()) options.actors.recorder.record(nemesisLine("recovered", line));
   return unserved.length === 0;
 }

@@ -1,0 +1,35 @@
+import type { Op } from "porcupine-ts";
+import t from "tap";
+import { checkPhases } from "./check-phases.ts";
+
+const refused = "s.yaml:1:1: the login was refused: check the account. The response was 401 locked";
+
+/** The errors and sessions of the load, the errors of the unserved operations, whether the accounts are fixed, and the verdict. */
+const cases: [(string | number)[], string[], boolean, string][] = [
+  [[1, refused], [refused], true, "unknown"],
+  [[1], ["login failed: 429 too many attempts"], true, "unknown"],
+  [[1, refused, 1], ["422 no active admin"], true, "unknown"],
+  [[1, refused, 2], ["422 no active admin"], true, "invalid"],
+  [[1, refused, "login failed: 500"], ["422 no active admin"], true, "invalid"],
+  [[1], ["422 no active admin"], true, "invalid"],
+  [[1, refused], [refused, "500"], true, "invalid"],
+  [[1, refused], ["login failed: 503"], true, "invalid"],
+  [[1, refused], ["login failed: timeout"], true, "invalid"],
+  [[1, refused], ["login failed: 404 no route"], true, "invalid"],
+  [[1, refused], [refused], false, "invalid"],
+];
+
+for (const [load, errors, hasFixedAccounts, verdict] of cases) {
+  const unserved = errors.map((error) => ({ f: "post", node: "n1", error }));
+  const line = (f: string, value: object) => ({ process: "nemesis", type: "info", f, value });
+  const ops = [
+    line("warm-up", { hasPassed: true }),
+    ...load.map((one) =>
+      typeof one === "number" ? { type: "ok", session: one } : { type: "fail", error: one },
+    ),
+    line("recovered", { withinMs: 1, unserved, hasFixedAccounts }),
+  ].map((op, index) => ({ index, time: index, process: 0, f: "post", ...op }) as Op);
+  const summary = verdict === "unknown" ? "may have locked" : "did not serve";
+
+  t.match(checkPhases(ops), [{ verdict, summary }], `${errors} after ${load}`);
+}
