@@ -148,8 +148,9 @@ export class Links {
     const mayBeId =
       !isCredential(field) && (place === "path" || isIdName(name) || /\d/.test(value));
     const findId = (nouns: number) => find((one) => this.#isId(one, field, user, nouns));
+    const similar = mayBeId ? findId(Infinity) : undefined;
     // The last noun tells a task from a task list.
-    const id = mayBeId ? (findId(1) ?? findId(Infinity)) : undefined;
+    const id = similar && (findId(1) ?? similar);
     // A form's token may work only once, so it comes from the latest page.
     const order = isOfSession ? before : before.toReversed();
     const isHidden = place === "body" && value.length >= secretLengthMin && !/\s/.test(value);
@@ -183,12 +184,13 @@ export class Links {
     const isListed = path?.some((step) => typeof step === "number") && !writes.includes(exchange);
     if (!isIdName(source.name) || (isListed && !this.#inOwnItem(source))) return false;
     if (isSecret(value) || this.isTyped(value)) return true;
+    if (!/\d/.test(value)) return false;
     // A response that only repeats the id does not show where the object came from.
     const isRepeated =
       exchange.url.pathname.replace(/\/$/, "").endsWith(`/${value}`) ||
       fieldsOf(exchange).some((one) => one.name === "id" && one.value === value);
     const foreign = foreignName(source);
-    if (!/\d/.test(value) || (isRepeated && !foreign && !isListed)) return false;
+    if (isRepeated && !foreign && !isListed) return false;
     const own = nounsOf(foreign ?? `${this.#lastWord(exchange)} ${source.name}`).slice(-nouns);
     const isBare = place !== "path" && /^(id|pk|p)$/i.test(name);
     const parent = user.url.pathname.split("/").find((_, at, all) => all[at + 1] === value);
