@@ -53,6 +53,7 @@ t.test("brackets may read an absent dimension, but no absent role", async (t) =>
 t.test("an expression has a stated limit of nesting", async (t) => {
   const nested = (levels: number) => `\${${"(".repeat(levels)}1${")".repeat(levels)}}`;
   t.equal(fill(nested(200)), 1);
+  t.equal(fill(`\${0${" + 1".repeat(500)}}`), 500);
   for (const text of [nested(201), nested(20_000), `\${body${".a".repeat(20_000)}}`]) {
     t.throws(() => fill(text), { name: "TemplateError", message: /at most 200 levels/ });
     t.same(variablesIn(text), []);

@@ -161,8 +161,12 @@ function checkMembers(expression: string, offset: number, constants: object): vo
 }
 
 function parseExpression(text: string, start: number): Expression {
+  // `a + b + c` is a deep tree, but no nesting.
   const fits = (node: AnyNode, level: number): boolean =>
-    level <= levelsMax && childrenOf(node).every((child) => fits(child, level + 1));
+    level <= levelsMax &&
+    childrenOf(node).every((child) =>
+      fits(child, "left" in node && node.left === child ? level : level + 1),
+    );
   try {
     const tree = parseExpressionAt(text, start, syntax);
     if (fits(tree, 0)) return tree;
