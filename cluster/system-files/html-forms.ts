@@ -11,10 +11,13 @@ export function fieldValues(html: string): Map<string, string | undefined> {
   );
 }
 
-/** A page may have its form only as a template for a script, which the parser takes for text. */
 export function findField(html: string, name: string): string | null {
-  const find = (text: string) => fieldValues(text).get(name);
-  return find(html) ?? find(html.replace(/<(script|textarea|!--)/gi, "")) ?? null;
+  return fieldValues(html).get(name) ?? fieldValues(withTemplates(html)).get(name) ?? null;
+}
+
+/** A page may have its form only as a template for a script, which the parser takes for text. */
+function withTemplates(html: string): string {
+  return html.replace(/<(script|textarea|!--)/gi, "");
 }
 
 export function passwordNames(html: string): string[] {
@@ -24,12 +27,12 @@ export function passwordNames(html: string): string[] {
 }
 
 export function asksForPassword(html: string): boolean {
-  return passwordNames(html).length > 0;
+  return [html, withTemplates(html)].some((text) => passwordNames(text).length > 0);
 }
 
 /** The names of a page's `input` and `meta` elements. They tell a login form from other forms with a password. */
 export function fieldNames(html: string): string {
-  return fieldsIn(html)
+  return fieldsIn(passwordNames(html).length > 0 ? html : withTemplates(html))
     .flatMap(({ name }) => name ?? [])
     .join(" ");
 }

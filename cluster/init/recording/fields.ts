@@ -110,7 +110,7 @@ function replaceWithin(field: Field, replace: Replace): string | undefined {
     return expression && (typeof value === "string" ? `json(String(${expression}))` : expression);
   });
   if (!found.some(Boolean)) return undefined;
-  // Constants are joined, because each `+` is a level of nesting.
+  // Constants are joined, so that the expression stays readable.
   const terms: string[] = [];
   let constant = "";
   for (const [at, piece] of pieces.entries()) {

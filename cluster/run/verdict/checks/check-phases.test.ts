@@ -16,6 +16,7 @@ const cases: [(string | number)[], string[], boolean, string][] = [
   [[1, refused], ["login failed: 503"], true, "invalid"],
   [[1, refused], ["login failed: timeout"], true, "invalid"],
   [[1, refused], ["login failed: 404 no route"], true, "invalid"],
+  [[1, refused, 2, refused], [refused], true, "invalid"],
   [[1, refused], [refused], false, "invalid"],
 ];
 
@@ -25,7 +26,9 @@ for (const [load, errors, hasFixedAccounts, verdict] of cases) {
   const ops = [
     line("warm-up", { hasPassed: true }),
     ...load.map((one) =>
-      typeof one === "number" ? { type: "ok", session: one } : { type: "fail", error: one },
+      typeof one === "number"
+        ? { type: "ok", session: one, node: "n2" }
+        : { type: "fail", error: one, node: "n1" },
     ),
     line("recovered", { withinMs: 1, unserved, hasFixedAccounts }),
   ].map((op, index) => ({ index, time: index, process: 0, f: "post", ...op }) as Op);

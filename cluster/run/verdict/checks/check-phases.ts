@@ -87,10 +87,19 @@ function lockoutIn(ops: readonly Op[], line: ServedLine): string | undefined {
   // Any other "login failed" is an outage or a missing route.
   const isRefusal = (error: string) =>
     /login (failed: 429|was refused: .* response was 4)/.test(error);
-  for (const { session, error = "" } of ops) {
-    if (typeof session === "number" && session > newest) [newest, isLocked] = [session, false];
-    else if (/login (failed|was refused):/.test(error)) isLocked = isRefusal(error);
+  /** By refusing node: whether another node has accepted a login since then. */
+  const isAlone = new Map<Op["node"], boolean>();
+  for (const { session, node, error = "" } of ops) {
+    if (typeof session === "number" && session > newest) {
+      [newest, isLocked] = [session, false];
+      isAlone.delete(node);
+      for (const other of isAlone.keys()) isAlone.set(other, true);
+    } else if (/login (failed|was refused):/.test(error)) {
+      isLocked = isRefusal(error);
+      if (isLocked && !isAlone.has(node)) isAlone.set(node, false);
+    }
   }
+  if (line.unserved.every(({ node }) => isAlone.get(node))) return undefined;
   const isExplained = line.unserved.every(
     ({ error = "" }) =>
       isRefusal(error) || (isLocked && /(^|ended with |logged out: )4(?!08)\d\d\b/.test(error)),

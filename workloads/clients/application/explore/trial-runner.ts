@@ -233,9 +233,14 @@ export class TrialRunner {
     for (const id of drain ? this.#differing(group) : []) this.#recordChanges(id, {}, false);
   }
 
+  /** The open trials of each race or fault with a difference. Without it, the others would count as evidence that all is well. */
   #differing({ pair, open }: Group): number[] {
-    const ids = this.seen.compare(pair).deviations.map(({ trial }) => trial.id);
-    return ids.filter((id) => open.some(({ line }) => line.id === id));
+    const tests = open.flatMap(({ line }) => (line.isControl ? [] : line));
+    const { deviations } = this.seen.compare(pair);
+    const causes = tests
+      .filter(({ id }) => deviations.some(({ trial }) => trial.id === id))
+      .map(causeOf);
+    return tests.flatMap((line) => (causes.includes(causeOf(line)) ? line.id : []));
   }
 
   /** A damaged application must not replace the snapshots that show what happened before. */

@@ -103,3 +103,15 @@ t.test("an interrupted run names the difference that it could not confirm", asyn
 t.test("a cache may outlast `drained`", async (t) => {
   t.equal(run("buy@api:db:INSERT feed:1:reset-before", { cacheMs: 2500 }).verdict, "valid");
 });
+
+t.test("a race with a difference has not held before its last snapshots", async (t) => {
+  const { ops } = run("buy+buy", { bug: "no transaction" });
+  const early = ops.slice(
+    0,
+    ops.findLastIndex(({ value }) => Object(value).isSettled === false) + 1,
+  );
+
+  t.match(checkers["trials"]?.check(early, {}, undefined as never).stats, {
+    pairs: [{ status: "untested" }],
+  });
+});
