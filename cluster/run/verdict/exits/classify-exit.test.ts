@@ -108,7 +108,7 @@ function inKubernetes(given: Case, onExit: OnExit): void {
     hasLostApi: () => given.hasLostApi,
     probeKills: new Set(given.hasFailedProbe ? ["id"] : []),
   };
-  const run = { pods, view: { on }, plan: { isRestarted }, now: () => 1 };
+  const run = { pods, view: { on }, boot: {}, plan: { isRestarted }, now: () => 1 };
   reportLives(run as never, { restarts, logs: { lastLines: () => log } } as never, {
     ...quiet,
     onExit,
