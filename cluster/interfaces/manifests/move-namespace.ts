@@ -50,7 +50,9 @@ export function moveNamespace(all: readonly Manifest[], to: string): Moved {
 /** A lone dashboard in `monitoring` must not turn the rules for that namespace into rules for the run's own pods. */
 function isForeign(namespace: string, all: readonly Manifest[]): boolean {
   const homes = all
-    .filter(({ object }) => /^(Deployment|StatefulSet|DaemonSet|Service|Ingress)$/.test(object.kind))
+    .filter(({ object }) =>
+      /^(Deployment|StatefulSet|DaemonSet|Service|Ingress)$/.test(object.kind),
+    )
     .map(({ object }) => object.metadata.namespace || "default");
   return homes.length > 0 && !homes.includes(namespace);
 }
