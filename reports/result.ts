@@ -287,6 +287,8 @@ export type RunResult = {
   readonly clockErrorNs?: Count;
   /** Facts about the environment, such as the Git commit, image digest, kernel, versions and event-loop delay. */
   readonly provenance: Readonly<Record<string, string>>;
+  /** The temporary volumes that replaced pods have lost, and that Whitewater took for scratch space. */
+  readonly emptied?: readonly { readonly node: string; readonly paths: readonly string[] }[];
 };
 
 /** How short of CPU a machine was. The percentages are shares of the time. */

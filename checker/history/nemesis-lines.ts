@@ -24,6 +24,8 @@ export type CheckedValues = {
   readonly quorum: { readonly majority: boolean };
   /** CPU time lost by the orchestrator, or by a node in the last second. */
   readonly stall: { readonly ms: number; readonly node?: string };
+  /** The run cannot measure the stalls of some node, so a missed time limit proves nothing. */
+  readonly "unseen-stalls": { readonly reason: string };
   readonly role: RoleReport;
   /** The phase that starts, or null after the last. `timedOut` names the previous one, if its time limit ended it. */
   readonly phase: { readonly name: string | null; readonly timedOut?: string };

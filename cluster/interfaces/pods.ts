@@ -9,7 +9,7 @@ export type PodState = {
   readonly volatileData: string | null;
   /** Kubernetes is stopping the node's container, or has yet to start the next one. */
   readonly isDelayed: boolean;
-  /** The node has crashed repeatedly since the last fault ended, so its delays count toward time limits. */
+  /** The node has kept crashing for `timeouts.restart` since the last fault ended, so even its past delays count toward time limits. */
   readonly isCrashLooping?: boolean;
   /** Whether a controller replaces the pod. */
   readonly isManaged: boolean;
@@ -18,6 +18,10 @@ export type PodState = {
 /** Whether the time that the node is down now is not the system's doing. */
 export function isExcused(pod: PodState | null | undefined): boolean {
   return pod?.isDelayed === true && !pod.isCrashLooping;
+}
+
+export function hasCrashLoop(pods: PodControl | undefined, nodes: readonly NodeName[]): boolean {
+  return nodes.some((node) => pods?.describe(node)?.isCrashLooping);
 }
 
 /** The actions that only Kubernetes has. */
@@ -35,6 +39,10 @@ export type PodControl = {
   ): void;
   /** The most time that Kubernetes itself adds to a stop or a heal, through grace periods and the kubelet's back-off. */
   readonly delayMaxMs: number;
+  /** Why a node may starve of CPU without a recorded stall, as a clause with its remedy. */
+  readonly unseenStalls?: string | undefined;
+  /** The temporary volumes of the pods that Whitewater has replaced so far, in the belief that they held no data. */
+  readonly emptied?: ReadonlyMap<NodeName, readonly string[]>;
   /** Present with `cut-api`. */
   readonly api?: {
     setCut(node: NodeName, isCut: boolean, done: (error: Error | null) => void): void;

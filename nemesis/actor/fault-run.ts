@@ -1,4 +1,5 @@
 import type { Timer } from "../../cluster/interfaces/node-env.ts";
+import { hasCrashLoop } from "../../cluster/interfaces/pods.ts";
 import { collectByName } from "../../cluster/interfaces/utilities/callbacks.ts";
 import { Deadline } from "../../cluster/interfaces/utilities/deadline.ts";
 import type { Instance, Judgement, Observation } from "../fault.ts";
@@ -333,7 +334,8 @@ export class FaultRun {
 
   #isPast(sinceNs: number): boolean {
     const { context, limitNowNs, isGivenUp } = this.#options;
-    const fromNs = sinceNs + (context.clock.now() - limitNowNs());
+    const isLoop = hasCrashLoop(context.control.pods, this.instance.targets);
+    const fromNs = sinceNs + (isLoop ? 0 : context.clock.now() - limitNowNs());
     return isGivenUp() || new Deadline(context.clock, this.#limitMs(), fromNs).isDue();
   }
 

@@ -58,7 +58,7 @@ type ResultPieces = Pick<
   RunResult,
   "verdict" | "checks" | "faults" | "vacuous" | "operations" | "durationMs" | "environment"
 > &
-  Partial<Pick<RunResult, "loadMs" | "claims" | "exercised" | "overload">>;
+  Partial<Pick<RunResult, "loadMs" | "claims" | "exercised" | "overload" | "emptied">>;
 
 /** A run's one-line summary. It names the anomaly, client, key, values, times and fault, or gives the statistics. */
 export function sentenceFor(pieces: SentencePieces): string {
@@ -93,7 +93,7 @@ export function sentenceOf(pieces: ResultPieces, facts: () => RunFacts): string 
 function summaryOf(pieces: ResultPieces, facts: () => RunFacts): string {
   switch (pieces.verdict) {
     case "invalid":
-      return invalidSentence(pieces, facts);
+      return [invalidSentence(pieces, facts), ...describeEmptied(pieces)].join(" ");
     case "unknown":
       return `Inconclusive: ${unknownReason(pieces)}`;
     case "vacuous":
@@ -101,6 +101,16 @@ function summaryOf(pieces: ResultPieces, facts: () => RunFacts): string {
     case "valid":
       return validSentence(pieces);
   }
+}
+
+/** Data in a temporary volume is a true finding, but its cause is in the manifests. */
+export function describeEmptied({ emptied }: Pick<RunResult, "emptied">): string[] {
+  if (emptied === undefined) return [];
+  const nodes = emptied.map(({ node }) => node).join(", ");
+  const paths = printable([...new Set(emptied.flatMap((one) => one.paths))].join(", "));
+  return [
+    `Whitewater replaced pods (${nodes}), which emptied their temporary volumes: ${paths}. If one holds data, move it to a volume claim, or name it in \`data\` to keep the pods.`,
+  ];
 }
 
 /** The summary of a pass. It names the claims that the verdict does not cover. */

@@ -131,7 +131,7 @@ export function createRecorder(options: RecorderOptions): Recorder {
       line.time = Math.max(0, Math.round(clock.now() - originNs));
       try {
         journal.append(line as Op);
-        if (line.f === "stall") clock.stalls?.add([line as Op]);
+        if (line.f === "stall" || line.f === "unseen-stalls") clock.stalls?.add([line as Op]);
         index += 1;
       } catch (error) {
         hasFailed = true;

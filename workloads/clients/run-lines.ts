@@ -12,6 +12,8 @@ export type RunValues = FaultValues &
     readonly recovered: ServedLine;
     readonly suite: RoundLine;
     readonly drain: DrainLine;
+    /** See `PodControl.emptied`. */
+    readonly emptied: { readonly node: string; readonly paths: readonly string[] };
     readonly availability: EndOfRun;
     readonly "last-write": LastWrites & Pick<ServedLine, "withinMs" | "excuse">;
   };

@@ -23,12 +23,15 @@ export function stallsIn(ops: readonly Op[]): Stretch[] {
 export class Stalls {
   /** The times that stalls excuse, in order and without overlaps. */
   excused: readonly Stretch[] = [];
+  /** Why there may have been more stalls, of any length. */
+  unseen: string | undefined;
 
   constructor(ops: readonly Op[] = []) {
     this.add(ops);
   }
 
   add(ops: readonly Op[]): void {
+    this.unseen ??= checkedLines.named(ops, "unseen-stalls")[0]?.value.reason;
     const added = stallsIn(ops).map(({ fromNs, toNs }) => ({ fromNs, toNs: toNs + allowanceNs }));
     this.excused = unite([...this.excused, ...added]);
   }
@@ -66,7 +69,7 @@ export class Stalls {
       { fromNs, toNs: Math.min(toNs, fromNs + longestNs) },
       { fromNs: Math.max(fromNs, toNs - longestNs), toNs },
     ];
-    return isShort(first) || isShort(last) ? "this machine stalled during that time" : undefined;
+    return isShort(first) || isShort(last) ? "this machine stalled during that time" : this.unseen;
   }
 
   #excusedMs({ fromNs, toNs }: Stretch): number {

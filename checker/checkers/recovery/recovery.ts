@@ -73,7 +73,7 @@ function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly
   const rest = untested === 0 ? "" : `; ${untested} not measured`;
   const summaries = {
     invalid: `${missed} of ${recoveries} took longer than ${limit}`,
-    unknown: `${stalled} of ${recoveries} took longer than ${limit}, but the host had stalled`,
+    unknown: `${stalled} of ${recoveries} took longer than ${limit}, but ${new Stalls(ops).unseen ?? "the host had stalled"}`,
     vacuous: `${masked} of ${recoveries} took longer than ${limit}, or ended unseen while no client asked, before another fault`,
     valid:
       met === 0
@@ -178,7 +178,8 @@ function lateness(recovery: Recovery, lane: Unserved, evidence: Evidence): Evalu
   for (const from of [start, ...calms]) {
     const outage = outageFrom(from, lane, evidence, changes);
     if (!isLateAt(dueUntil(from), outage)) continue;
-    if (!isLateAt(dueUntil(from), new Stalls(ops).deductFrom(outage)))
+    const stalls = new Stalls(ops);
+    if (stalls.unseen || !isLateAt(dueUntil(from), stalls.deductFrom(outage)))
       return { outcome: "stalled" };
     const { last, next, text } = isTotal ? silenceAt(ops, from.index) : silenceOf(lane);
     const failed = isTotal ? undefined : outage.waits.findLast(({ hasFailed }) => hasFailed);

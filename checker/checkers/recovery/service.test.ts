@@ -6,7 +6,7 @@ import { checker } from "./service.ts";
 
 /** The start and end in milliseconds, and the outcome. */
 type Call = readonly [from: number, to: number, end?: "ok" | "info" | string];
-type Line = readonly [ms: number, f: "stall" | "quorum" | "phase" | "inject", value: object];
+type Line = readonly [ms: number, f: string, value: object];
 
 /** A history of nemesis lines and of calls, each by a separate process. */
 function history(calls: readonly Call[], lines: readonly Line[] = []): Op[] {
@@ -103,6 +103,8 @@ t.test("the store is not blamed while the machine stalls or there is no majority
   t.match(verdictOf(history(slow), options), /^invalid: .*; .*; /);
   t.match(verdictOf(history(slow, [stall]), options), /^unknown: .*but the host had stalled/);
   t.match(verdictOf(history(slow, [stall]), { goneAtMostMs: 2000 }), /^invalid/);
+  const unseen: Line = [0, "unseen-stalls", { reason: "it may starve" }];
+  t.match(verdictOf(history(slow, [unseen]), options), /^unknown: .*but it may starve/);
   t.match(verdictOf(history(slow, outage), options), /^valid/);
 });
 

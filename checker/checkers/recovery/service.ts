@@ -102,8 +102,14 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   const result: CheckResult =
     invoked === null
       ? { verdict: "vacuous", summary: `phase ${phase} never started`, anomalies: [] }
-      : checkLimits(invoked, calls, options);
+      : unlessStarved(checkLimits(invoked, calls, options), new Stalls(ops));
   return { ...result, accounting, ...(invoked !== load && { stats: { ...result.stats, phase } }) };
+}
+
+function unlessStarved(result: CheckResult, { unseen }: Stalls): CheckResult {
+  if (result.verdict !== "invalid" || unseen === undefined) return result;
+  const summary = `${result.summary}, but ${unseen}`;
+  return { ...result, verdict: "unknown", summary, anomalies: [] };
 }
 
 function checkLimits(

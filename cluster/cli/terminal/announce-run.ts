@@ -18,6 +18,7 @@ import {
   type LoggedError,
 } from "../../../reports/explanation/nodes/logged-error.ts";
 import { worstCheck } from "../../../reports/explanation/ranking.ts";
+import { describeEmptied } from "../../../reports/explanation/run-sentence.ts";
 import { keysClause, totalsAside } from "../../../reports/explanation/totals.ts";
 import type { CheckerResult, RunResult } from "../../../reports/result.ts";
 import { readDiagnosis } from "../../../reports/store/diagnosis.ts";
@@ -68,6 +69,7 @@ export async function announceRun(
   output.rows(claimRows);
   if (focus !== undefined) printAnomaly(output, focus, checks);
   else if (result.verdict === "invalid") output.paragraph(`\n${result.sentence}`, "  ");
+  for (const text of focus ? describeEmptied(result) : []) output.paragraph(`\n${text}`, "  ");
   printOtherTrials(output, checks);
   for (const { node, lines } of lastWords(checks).slice(0, 1)) {
     output.say([`\n  Last log lines of ${node}`, ...lines].join("\n    "));

@@ -126,6 +126,8 @@ t.test("the added policies pass Whitewater's traffic, and change no other", asyn
     { podSelector: {}, policyTypes: ["Ingress", "Egress"] },
     { podSelector: { matchLabels: pods.db }, ingress: rules, egress: [] },
     { podSelector: { matchLabels: pods.api }, egress: rules },
+    { podSelector: {}, egress: rules },
+    { podSelector: {}, egress: [{ ports: [{ protocol: "TCP", port: 53 }] }] },
     {
       podSelector: { matchExpressions: [{ key: "app", operator: "Exists" }] },
       policyTypes: ["Egress"],
@@ -139,7 +141,8 @@ t.test("the added policies pass Whitewater's traffic, and change no other", asyn
       ];
       const isOwn = (flow) =>
         !flow.includes("foreign") &&
-        (/^relay .* TCP|pay TCP 80/.test(flow) ||
+        (/^relay .* TCP/.test(flow) ||
+          (spec.egress === rules && /pay TCP 80/.test(flow)) ||
           (usesAgents && /UDP 61702|relay TCP 61703/.test(flow)));
 
       t.same(

@@ -45,6 +45,8 @@ export async function recordRealLoad(options: LoadOptions, boots: Boots): Promis
     env: { ...options.env, onResponse: responses.add },
     journal: live.journal,
   });
+  const { unseenStalls: reason, emptied = [] } = cluster.control.pods ?? {};
+  if (reason) actors.recorder.record(nemesisLine("unseen-stalls", { reason }));
   const booted = () => boots.current?.cluster;
   const watch = watchHost(booted, (stall) => actors.recorder.record(nemesisLine("stall", stall)));
   const { trials } = request.workload;
@@ -57,6 +59,8 @@ export async function recordRealLoad(options: LoadOptions, boots: Boots): Promis
     else extension = await runUntilEnd(options, actors, exits, { ...watch, ...stopper });
   } finally {
     await new Promise<void>((resolve) => actors.nemesis.stop(resolve));
+    for (const [node, paths] of emptied)
+      actors.recorder.record(nemesisLine("emptied", { node, paths }));
     roles?.stop();
     actors.events.stop();
     actors.interpreter.close();

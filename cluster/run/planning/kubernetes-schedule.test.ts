@@ -1,6 +1,7 @@
 import t from "tap";
 import { parse } from "yaml";
 import { fiveNodes } from "../../../nemesis/testing/fake-cluster.ts";
+import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Control, Driver } from "../../interfaces/control.ts";
 import type { PodControl, PodState } from "../../interfaces/pods.ts";
 import type { Subject } from "../../interfaces/subject.ts";
@@ -253,6 +254,43 @@ t.test("a rollout does not outwait a crash loop", async (t) => {
 
   t.match(result, { verdict: "invalid", sentence: /did not come back/ });
 });
+
+t.test("a crash loop makes the earlier delays count", async (t) => {
+  const driver: Behavior["driver"] = ({ pods, start }, clock) => {
+    const isLoop = () => clock.now() > 90e9;
+    const describe = (node: string) => ({
+      ...(pods?.describe(node) as PodState),
+      ...(node === "n5" && { isDelayed: clock.now() > 5e9, isCrashLooping: isLoop() }),
+    });
+    return {
+      start: (node, done) => clock.setTimer(isLoop() ? 0 : 10_000, () => start(node, done)),
+      isReady: (node, done) => done(node !== "n5" || clock.now() < 5e9),
+      ...(pods && { pods: { ...pods, describe, delayMaxMs: 400_000 } }),
+    };
+  };
+  for (const fault of [{ fault: "kill", nodes: "n5" }, { fault: "rollout" }]) {
+    const { sentence } = run({ driver }, {}, only({ ...fault, for: "1s" }));
+    t.match(sentence, /n5 did not come back .* not ready [78]\d s after/);
+  }
+});
+
+t.test(
+  "an outage proves nothing if stalls are unseen, and a finding names emptied volumes",
+  async (t) => {
+    const hangs: Behavior["hangs"] = (_, nowMs) => nowMs > 5000;
+    const after = (line: ReturnType<typeof nemesisLine>) =>
+      run({ hangs, firstLines: [line] }, {}, only({ fault: "kill", nodes: "all", for: "5s" }));
+
+    t.match(after(nemesisLine("unseen-stalls", { reason: "it may starve" })), {
+      verdict: "unknown",
+      sentence: /but it may starve/,
+    });
+    t.match(after(nemesisLine("emptied", { node: "n5", paths: ["/tmp"] })), {
+      verdict: "invalid",
+      sentence: /\(n5\).* volumes: \/tmp/,
+    });
+  },
+);
 
 t.test("no service is owed while a pod is cut off from the API server", async (t) => {
   const hangs: Behavior["hangs"] = (_, nowMs) => nowMs > 3000 && nowMs < 60_000;

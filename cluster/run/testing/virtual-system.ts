@@ -36,6 +36,7 @@ const registries = await loadRegistries();
 
 /** How a five-node store behaves. */
 export type Behavior = {
+  readonly firstLines?: readonly ReturnType<typeof nemesisLine>[];
   readonly seed?: number;
   /** From the loss of the leader until the next node takes over. */
   readonly failoverMs?: number;
@@ -150,6 +151,7 @@ export function runVirtualSystem(
   for (const atMs of [behavior.stallAtMs ?? []].flat()) {
     clock.setTimer(atMs, () => record(nemesisLine("stall", { ms: 2000 })));
   }
+  for (const line of behavior.firstLines ?? []) record(line);
   const stoppedEarly = plantAnomaly(behavior, clock, actors.nemesis);
   let isDone = false;
   const phases = { actors, workload, subject, terms, clock, isOver: () => false, onProgress: null };

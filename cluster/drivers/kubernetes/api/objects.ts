@@ -34,10 +34,13 @@ export type ContainerStatus = {
   readonly lastState?: ContainerState;
 };
 
+type Resources = { readonly requests?: { readonly cpu?: string } };
+
 export type Container = {
   readonly name: string;
   readonly image: string;
   readonly ports?: readonly { name?: string; containerPort: number }[];
+  readonly resources?: Resources;
   readonly lifecycle?: {
     readonly preStop?: {
       readonly exec?: { command: readonly string[] };
@@ -51,6 +54,7 @@ export type Container = {
 export type Pod = Stored & {
   readonly spec: {
     readonly nodeName?: string;
+    readonly resources?: Resources;
     readonly hostNetwork?: boolean;
     readonly hostPID?: boolean;
     readonly terminationGracePeriodSeconds?: number;

@@ -10,7 +10,9 @@ import { mirrorPort, relayLabels } from "../relay/relay-objects.ts";
 type Policy = {
   readonly podSelector?: { readonly matchLabels?: Labels };
   readonly policyTypes?: readonly string[];
-  readonly egress?: readonly unknown[];
+  readonly egress?: readonly {
+    readonly ports?: readonly { port?: unknown; protocol?: string }[];
+  }[];
 };
 
 /** Traffic between the pods of the namespace that have these labels. Without `port`, it may use any port. */
@@ -19,6 +21,8 @@ type Flow = {
   readonly to: Labels;
   readonly port?: number;
   readonly protocol: string;
+  /** The application sends it, and not Whitewater. */
+  readonly isCall?: boolean;
 };
 
 type Traffic = {
@@ -48,6 +52,7 @@ export function allowingPolicies(
       to: standInLabels(name),
       protocol: "TCP",
       port,
+      isCall: true,
     })),
   ];
   return objects
@@ -62,11 +67,12 @@ export function allowingPolicies(
 }
 
 function specsFor(
-  { from, to, ...port }: Flow,
+  { from, to, isCall, ...port }: Flow,
   { podSelector, policyTypes, egress }: Policy,
 ): object[] {
   const implied = egress?.length ? ["Ingress", "Egress"] : ["Ingress"];
   return (policyTypes?.length ? policyTypes : implied).flatMap((type) => {
+    if (isCall && type === "Egress" && !allowsCalls(egress)) return [];
     const [own, side, peer] = type === "Ingress" ? [to, "from", from] : [from, "to", to];
     const matchLabels = { ...own, ...podSelector?.matchLabels };
     // Whitewater's pods have only one label each.
@@ -77,4 +83,10 @@ function specsFor(
       [type.toLowerCase()]: [{ [side]: [{ podSelector: { matchLabels: peer } }], ports: [port] }],
     };
   });
+}
+
+/** A stand-in has neither the address nor the port of the real service, so any rule for TCP other than DNS may be meant for it. */
+function allowsCalls(egress: Policy["egress"]): boolean {
+  const ports = egress?.flatMap((rule) => (rule.ports?.length ? rule.ports : [{}])) ?? [];
+  return ports.some(({ port, protocol }) => (protocol ?? "TCP") === "TCP" && port !== 53);
 }

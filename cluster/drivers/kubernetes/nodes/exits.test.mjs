@@ -114,27 +114,24 @@ t.test("each restart is announced once, with its reason", async (t) => {
 
 t.test("a node may crash while a pod that it could need has yet to start", async (t) => {
   for (const labels of [{ app: "db" }, { app: "no-role" }]) {
-    const run = fakeRun();
-    const restarts = new Restarts(run, null);
+    const { run, loopsAt } = timed();
     const putPeer = (container) => run.put(podOf("db-1", { metadata: { labels }, container }));
-    const loopsAfter = (...ids) => {
-      crash(run, ...ids);
-      return restarts.isCrashLooping("n1");
-    };
+    const loopsAfter = (...ids) => ids.map((id) => loopsAt(run.now() / 1e9 + 60, id)).at(-1);
 
     crash(run, "a");
-    putPeer({ state: { waiting: {} } });
+    putPeer({ containerID: "old", state: { waiting: {} } });
     t.notOk(loopsAfter("b", "c"), "the peer is in its back-off");
     putPeer({ state: { running: {} } });
-    t.notOk(loopsAfter("d"), "the peer is recovering");
+    t.notOk(loopsAt(150, "d"), "the peer is recovering");
     run.put(podOf("db-0", { container: { containerID: "e", state: { running: {} } } }));
     putPeer();
     t.notOk(loopsAfter("e", "f"), "only one container started after the peer");
     putPeer({ state: { running: {} } });
     t.ok(loopsAfter("g"), "a peer that has started may be unready because of the loop");
-    for (const containerID of ["x", "y"])
+    for (const containerID of ["x", "y"]) {
       putPeer({ containerID, state: { terminated: { exitCode: 1, containerID } } });
-    t.ok(loopsAfter("h"), "two loops do not excuse each other");
+      t.equal(loopsAfter("h"), containerID === "y", "two loops do not excuse each other");
+    }
   }
 });
 
@@ -149,4 +146,54 @@ t.test("a sidecar may crash while the kubelet delays the node's container", asyn
   }
 
   t.notOk(restarts.isCrashLooping("n1"));
+});
+
+/** A run with a restart limit of 60 s. */
+function timed() {
+  const run = fakeRun();
+  run.boot.timeouts.restartMs = 60_000;
+  const restarts = new Restarts(run, null);
+  const loopsAt = (seconds, ...ids) => {
+    run.now = () => seconds * 1e9;
+    crash(run, ...ids);
+    return restarts.isCrashLooping("n1");
+  };
+  return { run, loopsAt };
+}
+
+t.test("a node that waits for a lease may crash until its limit has passed", async (t) => {
+  const { loopsAt } = timed();
+
+  t.same([loopsAt(0, "a"), loopsAt(10, "b"), loopsAt(30, "c")], [false, false, false]);
+  t.notOk(loopsAt(65, "c"), "the kubelet has yet to give it another attempt");
+  t.ok(loopsAt(70, "d"));
+});
+
+t.test("a dependant that waits excuses a crash loop only for its own limit", async (t) => {
+  const running = { state: { running: {} } };
+  const inInit = {
+    container: { containerID: undefined, state: { waiting: {} } },
+    status: { initContainerStatuses: [{ name: "wait", containerID: "init", ...running }] },
+  };
+  for (const dependant of [{ container: running }, inInit]) {
+    const { run, loopsAt } = timed();
+    loopsAt(0, "a");
+    loopsAt(20, "b");
+    run.put(podOf("db-1", dependant));
+
+    t.same([loopsAt(70, "c"), loopsAt(80)], [false, true]);
+  }
+});
+
+t.test("stalls are unseen if a pod has neither an agent nor a CPU request", async (t) => {
+  const reasonOf = (agents, cpu) => {
+    const run = fakeRun();
+    run.put(
+      podOf("db-0", { spec: { containers: [{ name: "db", resources: { requests: { cpu } } }] } }),
+    );
+    return withPodControl({}, run, new Restarts(run, agents)).pods.unseenStalls;
+  };
+
+  t.match(reasonOf(null), /starved n1 of CPU/);
+  t.same([reasonOf({}), reasonOf(null, "100m")], [undefined, undefined]);
 });

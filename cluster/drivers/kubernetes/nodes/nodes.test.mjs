@@ -275,3 +275,19 @@ t.test("a crash loop keeps its pod if a new one could cure it", async (t) => {
     t.equal(run.calls.length, deletions);
   }
 });
+
+t.test("a replacement notes the volumes that only a guess took for scratch space", async (t) => {
+  for (const [data, emptied] of [
+    [null, [["n1", ["/tmp"]]]],
+    ["/data", []],
+  ]) {
+    const run = fakeRun({ role: { data }, respond: () => run.drop("db-0") });
+    run.put(
+      podOf("db-0", { spec: mounting({ "/data": "persistentVolumeClaim", "/tmp": "emptyDir" }) }),
+    );
+    const restarts = new Restarts(run, null);
+    await restarts.remove("n1", "delete");
+
+    t.same([...restarts.emptied], emptied);
+  }
+});

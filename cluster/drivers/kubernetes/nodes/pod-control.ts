@@ -1,7 +1,7 @@
 import { type Control, type Done, linkKey } from "../../../interfaces/control.ts";
 import type { PodControl } from "../../../interfaces/pods.ts";
 import { deliver, finish } from "../../real-control.ts";
-import { isLeaving, isReady, ownerOf } from "../api/pod-status.ts";
+import { containerOf, isLeaving, isReady, ownerOf } from "../api/pod-status.ts";
 import { withoutGate } from "../links/proxy-gate.ts";
 import type { Run } from "../run.ts";
 import type { Restarts } from "./restarts.ts";
@@ -66,6 +66,8 @@ export function withPodControl(
       },
       remove: (node, how, done) => deliver(restarts.remove(node, how), null, done),
       delayMaxMs: restarts.delayMaxMs,
+      unseenStalls: restarts.hasAgents ? undefined : whyMayStarve(run),
+      emptied: restarts.emptied,
       ...(api && {
         api: {
           ...api,
@@ -77,4 +79,15 @@ export function withPodControl(
       }),
     },
   };
+}
+
+/** Even a busy Kubernetes node gives a pod the CPU that it requests, so a request that is too low is the system's own. */
+function whyMayStarve({ pods }: Run): string | undefined {
+  const exposed = pods.nodes.filter((node) => {
+    const pod = pods.podOf(node);
+    const owners = pod && [pod.spec, containerOf(pod, pods.roleOf(node).container)];
+    return owners?.every((one) => (one?.resources?.requests?.cpu ?? "0") === "0");
+  });
+  if (exposed.length === 0) return undefined;
+  return `a busy Kubernetes node may have starved ${exposed.join(", ")} of CPU. Set \`resources.requests.cpu\` to rule that out`;
 }

@@ -9,7 +9,7 @@ import type { Run } from "../run.ts";
 import { CrashLoops } from "./crash-loops.ts";
 import { graceMsOf, runPreStop } from "./graceful-stop.ts";
 import { watchProbeKills } from "./probe-kills.ts";
-import { volatileData } from "./volatile-data.ts";
+import { presumedScratch, volatileData } from "./volatile-data.ts";
 
 /** The kubelet's longest back-off, and time for a new pod to start. */
 const startWithinMs = 300_000 + scaled(60_000);
@@ -24,6 +24,8 @@ const graceMinMs = 2000;
 export class Restarts {
   /** See `watchProbeKills`. */
   readonly probeKills: ReadonlySet<string | undefined>;
+  /** See `PodControl.emptied`. */
+  readonly emptied = new Map<NodeName, readonly string[]>();
   readonly #run: Run;
   readonly #agents: Agents | null;
   readonly #loops: CrashLoops;
@@ -49,6 +51,10 @@ export class Restarts {
   /** See `PodControl.delayMaxMs`. */
   get delayMaxMs(): number {
     return startWithinMs + Math.max(0, ...this.#run.view.all("pods").map(graceMsOf));
+  }
+
+  get hasAgents(): boolean {
+    return this.#agents !== null;
   }
 
   isHeld(node: NodeName): boolean {
@@ -167,8 +173,9 @@ export class Restarts {
 
   async #requestRemoval(node: NodeName, how: "delete" | "evict"): Promise<string | null> {
     const { kubectl, pods } = this.#run;
-    const { name, uid } = pods.podOf(node)?.metadata ?? {};
-    if (uid === undefined || this.#removed.has(uid)) return null;
+    const pod = pods.podOf(node);
+    if (pod === null || this.#removed.has(pod.metadata.uid)) return null;
+    const { name, uid } = pod.metadata;
     const path = `/api/v1/namespaces/${kubectl.namespace}/pods/${name}`;
     const deleteOptions = { preconditions: { uid } };
     const eviction = {
@@ -182,6 +189,8 @@ export class Restarts {
     const input = JSON.stringify(how === "evict" ? eviction : deleteOptions);
     this.#removed.add(uid);
     const { code, stderr } = await kubectl.attempt([...args, "--filename=-"], { input });
+    const scratch = presumedScratch(pod, pods.roleOf(node));
+    if (code === 0 && scratch.length > 0) this.emptied.set(node, scratch);
     if (code === 0 || /\((NotFound|Conflict)\)/.test(stderr)) return null;
     this.#removed.delete(uid);
     const reason = stderr

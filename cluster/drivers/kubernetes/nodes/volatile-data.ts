@@ -24,9 +24,7 @@ export function volatileData(
 ): string | null {
   if (data === false) return null;
   const containers = data === null ? pod.spec.containers : [containerOf(pod, container)];
-  const mounts = containers
-    .flatMap((one) => one?.volumeMounts ?? [])
-    .filter(({ readOnly }) => !readOnly);
+  const mounts = writableMounts(containers);
   const depths = mounts.map(({ mountPath }) =>
     data && isWithin(data, mountPath) ? mountPath.length : 0,
   );
@@ -42,11 +40,25 @@ export function volatileData(
     return claims.length === 0 || isInClaim || !suggestsScratch(mount);
   };
   for (const { name, mountPath } of mounts.filter(holdsData)) {
-    const [, kind] =
-      Object.entries(volatileKinds).find(([key]) => key in volumeOf(pod, name)) ?? [];
+    const kind = volatileKind(pod, name);
     if (kind !== undefined) return `the ${kind} at ${mountPath}`;
   }
   return null;
+}
+
+/** The paths of the temporary volumes that count as scratch space only because of their names. */
+export function presumedScratch(pod: Pod, role: Pick<PodRole, "data" | "container">): string[] {
+  if (role.data !== null || volatileData(pod, role) !== null) return [];
+  const mounts = writableMounts(pod.spec.containers).filter(({ name }) => volatileKind(pod, name));
+  return [...new Set(mounts.map(({ mountPath }) => mountPath))];
+}
+
+function writableMounts(containers: readonly (Container | undefined)[]): Mount[] {
+  return containers.flatMap((one) => one?.volumeMounts ?? []).filter(({ readOnly }) => !readOnly);
+}
+
+function volatileKind(pod: Pod, name: string): string | undefined {
+  return Object.entries(volatileKinds).find(([key]) => key in volumeOf(pod, name))?.[1];
 }
 
 /** A volume of unknown purpose counts as data, because its loss would be a false alarm. */

@@ -41,7 +41,7 @@ export function fakeRun({ role, respond = () => ({}) } = {}) {
   }
   const { signal } = new AbortController();
   return {
-    boot: { signal, needs: new Set(), timeouts: { startMs: 20 }, onProgress() {} },
+    boot: { signal, needs: new Set(), timeouts: { startMs: 20, restartMs: 0 }, onProgress() {} },
     plan: { roles },
     kubectl: { namespace: "ns", attempt },
     view,

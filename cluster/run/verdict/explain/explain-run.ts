@@ -58,7 +58,9 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
   const bands = known === null ? [] : faultBands(faults, ops.at(-1)?.time ?? 0);
   const [fitted] = run.workload.fitRate ? runLines.named(ops, "rate") : [];
   const warmUp = run.topology.application ? warmUpIn(ops) : fitted;
+  const emptied = runLines.named(ops, "emptied").map(({ value }) => value);
   const pieces = {
+    ...(emptied.length > 0 && { emptied }),
     ...(warmUp && { warmUpMs: Math.round(warmUp.time / 1e6) }),
     ...(fitted && { fittedRate: fitted.value }),
     verdict,

@@ -21,6 +21,7 @@ export type Judged = Pick<
   | "checks"
   | "environment"
   | "overload"
+  | "emptied"
 > & {
   /** A stable code for each reason in `vacuous`, in the same order. Sweeps group runs by it. */
   readonly vacuousCodes?: readonly string[];

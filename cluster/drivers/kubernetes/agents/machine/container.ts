@@ -11,12 +11,13 @@ const changeWithinMs = scaled(15_000);
 /** The faults on the processes in the cgroup of a running container. */
 export class Container {
   readonly cgroup: string;
-  readonly #starvation = measureStarvation();
+  readonly #starvation: (pid: number) => number;
   #clock: ContainerClock | null = null;
   #showExit: (() => Promise<void>) | null = null;
 
   constructor(cgroup: string) {
     this.cgroup = cgroup;
+    this.#starvation = measureStarvation(cgroup);
     const first = this.#firstProcess();
     if (first !== null && sharesMachine(first))
       throw new Error("the pod shares the network or the processes of its node");
