@@ -6,7 +6,7 @@ import type { PodControl } from "../../cluster/interfaces/pods.ts";
 export function createFakePods(
   call: (text: string, done: Done, effect: () => void) => void,
   processOf: (node: NodeName) => { isDown: boolean },
-): Required<PodControl> & { isWhole(): boolean } {
+): PodControl & Required<Pick<PodControl, "api">> & { isWhole(): boolean } {
   const removals = new Map<NodeName, number>();
   const cut = new Set<NodeName>();
   return {
