@@ -22,6 +22,8 @@ import { anomaliesOf } from "./evidence/object-anomalies.ts";
 import { findReusedIds } from "./evidence/reused-ids.ts";
 import { weigh } from "./evidence/weigh.ts";
 
+const reasonsMax = 4;
+
 const parts = [part("all-calls", "the final state of every call")];
 
 /**
@@ -177,6 +179,9 @@ function uncheckedIn({ skips, undecided, rules }: Evidence): { count: number; re
   for (const [f, { search }] of Object.entries(rules))
     if (search?.problem && !groups.has(searchProblem(f, search.problem)))
       reasons.push(`duplicates may be missed, because ${searchProblem(f, search.problem)}`);
+  // One cause, such as a locked account, can give a reason for each operation.
+  const more = reasons.splice(reasonsMax).length;
+  if (more > 0) reasons.push(`and ${plural(more, "more reason")}`);
   return { count: open.length, reason: reasons.join("; ") };
 }
 

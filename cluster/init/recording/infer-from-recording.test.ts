@@ -297,3 +297,11 @@ t.test("an editor's long document inside a string", async (t) => {
   const { steps } = infer(t, entry("POST /notes", { state: state("My note") }));
   t.equal(fill(steps[0].body.state, { value: { text: "v1" } }), state("Test v1 text"));
 });
+
+t.test("a persisted GraphQL query that reads is no write", async (t) => {
+  const extensions = { persistedQuery: { version: 1, sha256Hash: "ab12".repeat(16) } };
+  const send = (operationName: string) =>
+    entry("POST /graphql", { operationName, extensions }, { data: { ok: true } });
+  const { steps } = infer(t, send("GetNotes"), send("AddNote"));
+  t.match(steps, { length: 1, 0: { body: { operationName: "AddNote" } } });
+});

@@ -100,7 +100,7 @@ export class Links {
     const secret = `secret.${wordsOf(`app ${isSecret(name) ? "" : name}`)
       .replaceAll(" ", "_")
       .toUpperCase()}`;
-    if (place === "syntax") return isToken ? secret : undefined;
+    if (place === "syntax" || name === "operationName") return isToken ? secret : undefined;
     if (isPassword(field) && exchange.at <= this.#loginEnd) return "user.password";
     if (value !== "1" && (isSwitch.test(value) || value === "/")) return undefined;
     const account = this.#account.findIndex((one) => one.value === value);

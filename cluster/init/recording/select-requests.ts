@@ -7,6 +7,8 @@ import { findCredentials, isPassword } from "./credentials.ts";
 import { type Field, fieldsOf, wordsOf } from "./fields.ts";
 import type { Exchange } from "./read-har.ts";
 
+const readVerb = /^(get|list|search|query|fetch)\b/;
+
 export type Recording = {
   readonly host: string;
   /** The successful exchanges with that host. */
@@ -85,7 +87,7 @@ function whyUnfit(one: Exchange, words: string): string | false {
   const action = wordsOf(fields.find(({ name }) => name === "action")?.value ?? "");
   if (/heartbeat|telemetry|analytics|socket io|\b(ping|rum|beacon)\b/.test(`${words} ${action}`))
     return "the page sends it in the background";
-  if (/^(get|list|search|query|fetch)\b/.test(action)) return "it only reads";
+  if (readVerb.test(action)) return "it only reads";
   const isHarmful = harmfulWords.test(words) || /\b(me|user|sessions?|refresh)$/.test(words);
   return (isHarmful || fields.some(isPassword)) && "it could change the test's account or session";
 }
@@ -107,6 +109,11 @@ export function isWrite(one: Exchange): boolean {
 }
 
 export function graphqlOf({ sent }: Exchange): { name: string; isMutation: boolean } | undefined {
+  const { query, operationName, extensions } = Object(sent?.json);
+  // A persisted query has no document, so only its name can say that it reads.
+  if (extensions?.persistedQuery && !query && typeof operationName === "string") {
+    return { name: operationName, isMutation: !readVerb.test(wordsOf(operationName)) };
+  }
   const documents = [sent?.json].flat().map((one) => Object(one).query);
   const text = documents.filter((one) => typeof one === "string").join("\n");
   const mutation = /(?:^|\})\s*mutation\b[^{]*\{\s*(\w+)/m.exec(text);

@@ -3,6 +3,7 @@ import type { Verdict } from "porcupine-ts";
 import { verdictOf } from "../../../reports/claims/claim.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import { endedInWarmUp, isOfWarmUp } from "./checks/check-phases.ts";
+import { unlessLockedOut } from "./checks/lockouts.ts";
 import { selectChecks } from "./checks/select-checks.ts";
 import type { ClaimRun } from "./claims/family.ts";
 import { type Claims, settleClaims } from "./claims/settle-claims.ts";
@@ -41,7 +42,11 @@ function withRange(evidence: RunEvidence): RunEvidence & CheckedRange {
   return { ...evidence, ...checkedRange(evidence, evidence.load) };
 }
 
-function conclude(range: RunEvidence & CheckedRange, all: readonly CheckerResult[]): Evaluation {
+function conclude(
+  range: RunEvidence & CheckedRange,
+  results: readonly CheckerResult[],
+): Evaluation {
+  const all = results.map((check) => unlessLockedOut(check, range.ops));
   const checks = range.isPrefix
     ? all.filter(({ verdict }) => verdict === "invalid")
     : [

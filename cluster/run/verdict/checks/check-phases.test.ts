@@ -1,12 +1,15 @@
 import type { Op } from "porcupine-ts";
 import t from "tap";
 import { checkPhases } from "./check-phases.ts";
+import { unlessLockedOut } from "./lockouts.ts";
 
 const refused = "s.yaml:1:1: the login was refused: check the account. The response was 401 locked";
 
 /** The errors and sessions of the load, the errors of the unserved operations, whether the accounts are fixed, and the verdict. */
 const cases: [(string | number)[], string[], boolean, string][] = [
   [[1, refused], [refused], true, "unknown"],
+  [[1], [refused.replace("401", "200")], true, "unknown"],
+  [[1, refused.replace("401", "302")], ["logged out: 302"], true, "unknown"],
   [[1], ["login failed: 429 too many attempts"], true, "unknown"],
   [[1, refused, 1], ["422 no active admin"], true, "unknown"],
   [[1, refused, 2], ["422 no active admin"], true, "invalid"],
@@ -35,4 +38,21 @@ for (const [load, errors, hasFixedAccounts, verdict] of cases) {
   const summary = verdict === "unknown" ? "may have locked" : "did not serve";
 
   t.match(checkPhases(ops), [{ verdict, summary }], `${errors} after ${load}`);
+}
+
+for (const [checker, error, atMs, hasFixedAccounts, verdict] of [
+  ["recovery", refused, 15, true, "unknown"],
+  ["recovery", refused, 5, true, "invalid"],
+  ["recovery", refused, 25, true, "invalid"],
+  ["recovery", refused, 15, false, "invalid"],
+  ["recovery", "login failed: 503", 15, true, "invalid"],
+  ["eventually", refused, 15, true, "invalid"],
+] as const) {
+  const ops = [
+    { process: "nemesis", type: "info", f: "recovered", value: { hasFixedAccounts } },
+    { process: 0, type: "fail", f: "post", error, time: atMs * 1e6 },
+  ] as never;
+  const anomalies = [{ kind: "stuck", since: 10e6 }];
+  const check = { checker, verdict: "invalid", anomalies, stats: { withinMs: 10 } };
+  t.match(unlessLockedOut(check as never, ops), { verdict }, `${checker}: ${error} at ${atMs}`);
 }

@@ -11,6 +11,7 @@ import type { RunEvidence } from "../run-evidence.ts";
 import { checkCommands } from "./check-commands.ts";
 import { checkEffects } from "./check-effects.ts";
 import { checkSuite } from "./check-suite.ts";
+import { lockoutIn } from "./lockouts.ts";
 
 export function warmUpIn(
   ops: readonly Op[],
@@ -79,34 +80,6 @@ function checkRecovered(ops: readonly Op[]): CheckerResult[] {
     reason: summary,
   };
   return [{ ...result, verdict: "invalid", summary, anomalies: [anomaly] }];
-}
-
-/** Logins that stall during a fault can count as failed attempts. Older sessions of a locked account may then get any 4xx. */
-function lockoutIn(ops: readonly Op[], line: ServedLine): string | undefined {
-  let [newest, isLocked] = [0, false];
-  // Any other "login failed" is an outage or a missing route.
-  const isRefusal = (error: string) =>
-    /login (failed: 429|was refused: .* response was 4)/.test(error);
-  /** By refusing node: whether another node has accepted a login since then. */
-  const isAlone = new Map<Op["node"], boolean>();
-  for (const { session, node, error = "" } of ops) {
-    if (typeof session === "number" && session > newest) {
-      [newest, isLocked] = [session, false];
-      isAlone.delete(node);
-      for (const other of isAlone.keys()) isAlone.set(other, true);
-    } else if (/login (failed|was refused):/.test(error)) {
-      isLocked = isRefusal(error);
-      if (isLocked && !isAlone.has(node)) isAlone.set(node, false);
-    }
-  }
-  if (line.unserved.every(({ node }) => isAlone.get(node))) return undefined;
-  const isExplained = line.unserved.every(
-    ({ error = "" }) =>
-      isRefusal(error) || (isLocked && /(^|ended with |logged out: )4(?!08)\d\d\b/.test(error)),
-  );
-  return line.hasFixedAccounts && isExplained
-    ? "it refuses the login, so it may have locked the account on purpose. Turn off its limit on login attempts"
-    : undefined;
 }
 
 function describeUnserved({ unserved, withinMs, excuse }: ServedLine): string {
