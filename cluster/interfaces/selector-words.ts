@@ -1,4 +1,13 @@
-export const selectors = ["leader", "follower", "minority", "majority", "random", "all"] as const;
+export const selectors = [
+  "leader",
+  "follower",
+  "minority",
+  "majority",
+  "random",
+  "all",
+  "first-surplus",
+  "last-surplus",
+] as const;
 
 /** What other protocols call their leader. */
 export const leaderNames: readonly string[] = ["coordinator", "primary", "master"];

@@ -24,8 +24,8 @@ export type FaultSpec = FaultCall & {
   readonly afterMs?: Range;
   /** How long an instance lasts, milliseconds. */
   readonly forMs: Range;
-  /** In a sequential schedule: the fault is healed after a failover, and `forMs` is the limit. Or the load ends during it. */
-  readonly until?: "failover" | "end";
+  /** In a sequential schedule: the fault is healed after a failover or a write, and `forMs` is the limit. Or the load ends during it. */
+  readonly until?: "failover" | "write" | "end";
   /** In a sequential schedule: when the entry is left out. */
   readonly unless?: "covered" | "unavailable";
   /** In a sequential schedule: the name under which the entry is a claim. */

@@ -20,6 +20,7 @@ import {
   type Subset,
   subsetName,
 } from "./subsets.ts";
+import { surplusOf } from "./surplus.ts";
 
 type Word = (typeof selectors)[number];
 
@@ -43,7 +44,7 @@ export const nodesSchema: object = {
     },
   ),
   description:
-    "The target nodes: `leader`, `follower`, `minority`, `majority`, `random`, `all` or a node name. `each` is every node in turn, and `event-node` is the node where a trigger's event happened. `[n1, n2]` picks one of the two, and `[[n1, n2]]` targets both. `{ role: meta, pick: leader }` picks within a `role`, `shard` or `zone`. `{ peers: leader }` is the other nodes of that node's role and shard, and `{ callers: db }` is the services that use a service. Default: `random`.",
+    "The target nodes: `leader`, `follower`, `minority`, `majority`, `first-surplus`, `last-surplus`, `random`, `all` or a node name. `each` is every node in turn, and `event-node` is the node where a trigger's event happened. `[n1, n2]` picks one of the two, and `[[n1, n2]]` targets both. `{ role: meta, pick: leader }` picks within a `role`, `shard` or `zone`. `{ peers: leader }` is the other nodes of that node's role and shard, and `{ callers: db }` is the services that use a service. Default: `random`.",
 };
 
 /** Parses one of the words, a node's name, a subset, or a list of names and subsets. */
@@ -104,6 +105,12 @@ export function selectNodes(
       return draw((count) => count - majoritySize(count), votingGroups(view));
     case "majority":
       return draw(majoritySize, votingGroups(view));
+    case "first-surplus":
+    case "last-surplus": {
+      const order = selector.kind === "first-surplus" ? candidates : candidates.toReversed();
+      const surplus = surplusOf(order, view);
+      return surplus.length === 0 ? "`needs` leaves no follower to spare" : surplus;
+    }
     case "random":
       return draw(() => 1);
     case "all":

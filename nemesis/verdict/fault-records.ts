@@ -114,6 +114,12 @@ export type FaultValues = Pick<CheckedValues, "healed" | "quorum"> & {
   };
   /** These nodes failed their `ready` probe for the whole recovery limit after the heal of the fault `after`. */
   readonly unready: { readonly nodes: readonly string[]; readonly after: string };
+  /** An entry with `until: write` got none. `isCutShort` means that the `duration` lowered its limit. */
+  readonly unwritten: {
+    readonly during: string;
+    readonly withinMs: number;
+    readonly isCutShort: boolean;
+  };
   /** The call graph of an application. */
   readonly calls: CallsLine;
 };

@@ -162,8 +162,10 @@ export class Leadership {
   }
 
   /** Whether a write that was invoked after this moment has been acknowledged, by a node other than `but`. */
-  hasWrittenSince(sinceNs: number, but?: NodeName): boolean {
-    return [...this.#writes].some(([node, { invokedAt }]) => node !== but && invokedAt >= sinceNs);
+  hasWrittenSince(sinceNs: number, ...but: readonly NodeName[]): boolean {
+    return [...this.#writes].some(
+      ([node, { invokedAt }]) => !but.includes(node ?? "") && invokedAt >= sinceNs,
+    );
   }
 
   /** Whether a write was in flight at or after this moment, whatever its outcome. */

@@ -44,7 +44,8 @@ export function* checkSubsets(
     yield* checkSubsets(entry, [...path, at], topology, path.includes("groups"));
   if (!isMapping(value)) return;
   const pick = oneOf([
-    ...selectors,
+    // A surplus depends on the quorums of the whole system.
+    ...selectors.filter((word) => !word.endsWith("-surplus")),
     ...(allowsEach && !isRelative(value) ? ["each"] : []),
     ...leaderNames,
   ]);

@@ -49,8 +49,8 @@ const outage = key(
 
 const inSequence = {
   until: key(
-    oneOf(["failover", "end"]),
-    "With `sequential`: `failover` heals a fault on the leader after a failover, and `for` is then the time limit. `end` ends the load during the last fault.",
+    oneOf(["failover", "write", "end"]),
+    "With `sequential`: `failover` heals a fault on the leader after a failover. `write` heals a fault when the other nodes have acknowledged a write, which they must. For both, `for` is the time limit. `end` ends the load during the last fault.",
   ),
   unless: key(
     oneOf(["covered", "unavailable"]),

@@ -1,5 +1,7 @@
 import type { Shape } from "../../cluster/interfaces/shape.ts";
+import { recoveryDefaultMs } from "../../cluster/interfaces/timeouts.ts";
 import { nodesBehind, spareCount } from "../../cluster/interfaces/topology.ts";
+import { hasSurplus } from "../../nemesis/targets/surplus.ts";
 import { formatDuration } from "../yaml/units.ts";
 import { allLoseApi, isOnKubernetes, killTwice, lastFault, type Situation } from "./situation.ts";
 import { type Entry, inject, isolate, kill, noService, type Part, type Step } from "./step.ts";
@@ -88,6 +90,26 @@ const replacePods: Situation = {
       ),
     ];
     return replacements.map((one) => inject(one, { for: "500ms" }));
+  },
+};
+
+/** A replica that no longer follows its leader goes unnoticed until a write needs it. The second quorum needs those that the first one killed. */
+const bareQuorums: Situation = {
+  applies: ({ hasFailover, isPromised, groups, shards }) =>
+    hasFailover &&
+    isPromised("kill") &&
+    (shards ? shards.needs === "majority" || Number(shards.needs) > 1 : groups.some(hasSurplus)),
+  entries: (shape) => {
+    // The others may have to notice the loss first, and then to catch up.
+    const { failoverMs, recoveryMs = recoveryDefaultMs } = shape.timeouts;
+    const limit = formatDuration(failoverMs + recoveryMs);
+    const untilWrite: Step = { until: "write", for: limit, unless: "unavailable", ...noService };
+    // An unknown leader may be among the targets.
+    const lose = shape.isPromised("partition") && !mayLeadAlone(shape) ? isolate : kill;
+    return [
+      kill({ situation: "bare-quorum", nodes: "first-surplus" }, untilWrite),
+      lose({ situation: "bare-quorum-after-restart", nodes: "last-surplus" }, untilWrite),
+    ];
   },
 };
 
@@ -288,6 +310,7 @@ export const ofClusters: readonly Situation[] = [
     entries: (shape) => [inject(powerLoss, { nodes: "leader" }, untilFailover(shape))],
   },
   replacePods,
+  bareQuorums,
   {
     entries: (shape) => [
       inject(lastFault, withinNeeds(shape), shape.isPromised("partition") ? isolate() : kill()),

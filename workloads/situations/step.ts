@@ -18,7 +18,13 @@ export type Step = Keys<NodeKey | DiskKey | LinkKey | MessageKey, string | reado
   Keys<"fault" | "heal" | "id" | "situation" | "shuffle", string> &
   Keys<"at" | "after" | "every" | "for", string> &
   Keys<"optional" | "handover", boolean> & {
-    readonly until?: "failover" | "end" | "new leader" | "ready" | { readonly writes: number };
+    readonly until?:
+      | "failover"
+      | "write"
+      | "end"
+      | "new leader"
+      | "ready"
+      | { readonly writes: number };
     readonly when?: { readonly event: string | readonly string[]; readonly oncePer: string };
     readonly unless?: "covered" | "unavailable";
     readonly outage?: "allowed";

@@ -19,7 +19,7 @@ for (const [reveals, source] of [
 
     t.equal(run.verdict, "valid", run.sentence);
     t.same(onLeaders(injected(run)), ["pause n1", "kill n2", "partition n1"]);
-    t.equal(injected(run).at(-2), `kill ${all}`);
+    t.equal(injected(run).at(-4), `kill ${all}`);
     for (const seconds of onLeaders(heldSeconds(run)))
       t.ok(seconds > 16 && seconds < 18, `${seconds} s`);
     t.match(run.exercised, {
@@ -120,7 +120,7 @@ t.test("a duration that is too short for a failover still gives each fault a tur
 
   t.equal(run.verdict, "valid", run.sentence);
   t.equal(run.exercised?.failoverNeedsMs, 34_000);
-  t.equal(injected(run).length, 7);
+  t.equal(injected(run).length, 9);
   t.ok(run.durationMs < 37_000, `${run.durationMs} ms`);
 });
 
@@ -229,7 +229,7 @@ t.test("an anomaly skips the remaining faults, but not the heal or the final rea
     run.claims?.find(({ id }) => id === "fault/kill"),
     { status: "untested", reason: /at 5.0 s.*--keep-going/ },
   );
-  t.equal(run.exercised?.stoppedEarly?.notTested.length, 6);
+  t.equal(run.exercised?.stoppedEarly?.notTested.length, 8);
   t.same([run.vacuous, run.exercised?.skipped], [[], []]);
   t.match(run, { verdict: "unknown", sentence: /the final check did not confirm/ });
 });

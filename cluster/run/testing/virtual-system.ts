@@ -57,6 +57,8 @@ export type Behavior = {
   /** After the first kill, a status request with a shorter limit gets no response. */
   readonly coldStatusMs?: number;
   readonly lacksReadyProbe?: boolean;
+  /** After the first kill of all nodes, this node responds, but joins no quorum for this long after each start. */
+  readonly lags?: { readonly node: NodeName; readonly forMs: number };
   /** Whether this operation gets no response, at this time of the run and after this many kills. */
   readonly hangs?: (
     operation: Invocation,
@@ -259,6 +261,14 @@ function createStore(behavior: Behavior, file: Partial<System>) {
     clock.setTimer(100, elect);
   };
   elect();
+  const hasQuorum = (shard: string): boolean => {
+    const { lags } = behavior;
+    if (lags === undefined || stoppedUntil.size < fiveNodes.length) return true;
+    const nodes = shards.find(({ name }) => name === shard)?.nodes ?? [];
+    const isLagging = nowMs() < Number(stoppedUntil.get(lags.node)) + lags.forMs;
+    const lost = [...isolated, isLagging && lags.node];
+    return nodes.filter((node) => isUp(node) && !lost.includes(node)).length > nodes.length / 2;
+  };
   const stopping =
     (call: Control["kill"], forMs: number): Control["kill"] =>
     (node, done) => {
@@ -329,7 +339,10 @@ function createStore(behavior: Behavior, file: Partial<System>) {
           busy[Number(operation.key?.replace(/\D/g, "") ?? 0) % busy.length] ?? {};
         const node = behavior.isLeaderless === true ? (fiveNodes[thread % 5] ?? "") : leader;
         const asked = home ?? (behavior.isLeaderless === true ? node : undefined);
-        const isServed = isUp(node) && behavior.hangs?.(operation, nowMs(), kills, asked) !== true;
+        const isServed =
+          isUp(node) &&
+          hasQuorum(shard) &&
+          behavior.hangs?.(operation, nowMs(), kills, asked) !== true;
         const ok: Completion = {
           type: "ok",
           ...(reveals !== "nothing" && { node: home && !fiveNodes.includes(home) ? home : node }),

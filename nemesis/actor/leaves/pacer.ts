@@ -299,7 +299,9 @@ export class Pacer {
     const strike = { run, sinceNs, hit };
     const waits = entry.until === "failover" && run.phase === "active";
     const isReplaced = waits && (yield* this.#takeovers.until(strike, limitMs));
-    if (!waits) yield* poll(scope, () => run.phase !== "active", sinceNs / 1e6 + limitMs);
+    if (entry.until === "write")
+      yield* this.#recovery.demandWrite(strike, limitMs, entry.forMs.from);
+    else if (!waits) yield* poll(scope, () => run.phase !== "active", sinceNs / 1e6 + limitMs);
     const gaps = scope.options.spec.gapMs;
     const overlap = gaps === undefined ? overlapMs : { from: 2 * gaps.from, to: 2 * gaps.to };
     const longerMs = Math.min(drawMs(overlap, this.#rng), this.#shareMs() / 2);

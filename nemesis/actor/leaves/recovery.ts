@@ -9,9 +9,12 @@ import { poll, type Routine, sleep } from "../interpreter.ts";
 import type { NemesisOptions } from "../nemesis-options.ts";
 import type { Scope } from "../scope.ts";
 import { untilCallsResume } from "./pace-edges.ts";
+import type { Strike } from "./takeovers.ts";
 
 /** A `ready` probe may start a process in the node. */
 const readyPollMs = 500;
+/** After this long, a write that hangs shows as an outage of its shard. */
+const noticeMs = 1000;
 
 type Load = NonNullable<NemesisOptions["sequence"]>;
 
@@ -109,6 +112,24 @@ export class Recovery {
     if (scope.options.spec.episodes === undefined) return null;
     const [absent] = this.#absent;
     return service ?? (absent === undefined ? null : `${absent} was not ready`);
+  }
+
+  /** Waits for a write of every shard during a fault. A `limitMs` below `owedMs` means that the load has no time for more. */
+  *demandWrite({ run, sinceNs }: Strike, limitMs: number, owedMs: number): Routine {
+    const [scope, { leadership }] = [this.#scope, this.#load];
+    const deadline = new Deadline(scope.options.clock, limitMs);
+    const until = (isMet: () => boolean) =>
+      poll(scope, () => isMet() || run.phase !== "active" || deadline.isDue());
+    const hasWritten = (): boolean => leadership.hasWrittenSince(sinceNs, ...run.instance.targets);
+    yield* until(hasWritten);
+    const firstNs = scope.nowNs();
+    const isServed = (): boolean =>
+      hasWritten() && this.#outagesSince(firstNs).every(({ of }) => of !== "writes");
+    if (leadership.isDivided) yield* sleep(Math.min(noticeMs, limitMs));
+    yield* until(isServed);
+    if (isServed() || run.phase !== "active") return;
+    const value = { during: run.id, withinMs: Math.round(limitMs), isCutShort: limitMs < owedMs };
+    scope.injector.emit({ f: "unwritten", value });
   }
 
   /** The next fault would start the recovery limit again, and so hide an outage that has not ended. */

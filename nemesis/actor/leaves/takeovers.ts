@@ -82,7 +82,7 @@ export class Takeovers {
     }
     // Only earlier kills and pauses show how long the others need to replace a leader that still acknowledges writes.
     const holdMs = this.#isBlind(run) ? Math.max(blindIsolationMs, this.#usualMs()) : blindHoldMs;
-    return leadership.hasWrittenSince(sinceNs + holdMs * 1e6, targets[0]);
+    return leadership.hasWrittenSince(sinceNs + holdMs * 1e6, ...targets.slice(0, 1));
   }
 
   /** Whether an isolated leader may keep acknowledging writes, in responses that do not say who sent them. */

@@ -83,7 +83,7 @@ function inCluster(shape: Shape): Moves {
     { fault: "lossy-links", direction: "both", loss: "10%..40%" },
   ];
   return {
-    table: entriesFor(ofClusters, shape),
+    table: entriesFor(ofClusters, shape).filter(({ until }) => until !== "write"),
     attacks: attacksOn(shape),
     conditions: [...conditions, ...on(links, "all")],
     faults: [...ofReplicas(shape), ...ofRoles(shape), ...onDisks],

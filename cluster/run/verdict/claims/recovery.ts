@@ -4,7 +4,9 @@ import type { LongestOutage } from "../../../../reports/result.ts";
 import { firstFew, formatMoment } from "../../../../reports/wording/describe.ts";
 import { describeLateOutage } from "../../../../reports/wording/outage.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
+import { formatDuration } from "../../../../workloads/yaml/units.ts";
 import { edgeName } from "../../../interfaces/calls.ts";
+import { membersOf } from "../../../interfaces/topology.ts";
 import { damagedNodes } from "../checks/failed-restarts.ts";
 import { observedEdges } from "../evidence/coverage.ts";
 import { declareShards } from "../evidence/exercised.ts";
@@ -76,7 +78,7 @@ function rejoinEntries({ records, exercised: { stayedDown = [] } }: ClaimRun): E
 }
 
 function neverReturned(run: ClaimRun): Gap[] {
-  return atSpeed("missed", [...silentEdges(run), ...unmeasured(run)]);
+  return atSpeed("missed", [...unwritten(run), ...silentEdges(run), ...unmeasured(run)]);
 }
 
 /** An idle shard cannot show anything, so only an outage makes this claim required. */
@@ -107,6 +109,23 @@ function unreadyNodes({ workload, ops, records }: ClaimRun): Gap[] {
     const intact = nodes.filter((node) => !damagedNodes(records, time).has(node));
     const text = `${firstFew(intact)} did not become ready again after ${after} was healed. Read the logs up to ${formatMoment(time, 0)}, and raise \`timeouts.recovery\` if the system is only slow`;
     return intact.length === 0 ? [] : ({ code: "unready", text, speed: "missed" } as const);
+  });
+}
+
+/** The file may understate what the system `needs`, so this is no finding. */
+function unwritten({ ops, records, topology, load }: ClaimRun): Gap[] {
+  return faultLines.named(ops, "unwritten").flatMap(({ time, value }) => {
+    if (value.isCutShort || damagedNodes(records, time).size > 0) return [];
+    const { targets = [], groups = topology.groups } =
+      records.find(({ id }) => id === value.during) ?? {};
+    const hit = groups.filter(({ nodes }) => nodes.some((node) => targets.includes(node)));
+    const others = (hit[0] ? membersOf({ groups: hit }) : load.nodes).filter(
+      (node) => !targets.includes(node),
+    );
+    const text =
+      `without ${firstFew(targets)}, writes failed for ${formatDuration(value.withinMs)}, so one of ${firstFew(others)} may have stopped replicating. ` +
+      `Read their logs up to ${formatMoment(time, 0)}. If the system needs more nodes or more time, set \`needs\` or \`timeouts.recovery\``;
+    return { code: "unwritten", text };
   });
 }
 

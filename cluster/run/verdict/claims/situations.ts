@@ -6,7 +6,7 @@ import type { FaultSpec } from "../../../../nemesis/plan/nemesis-spec.ts";
 import { isEpisode } from "../../../../nemesis/plan/sequence.ts";
 import { callersOf } from "../../../../nemesis/targets/edges.ts";
 import { mappingsIn } from "../../../../nemesis/targets/roles.ts";
-import { whyExcluded } from "../../../../nemesis/verdict/fault-records.ts";
+import { faultLines, whyExcluded } from "../../../../nemesis/verdict/fault-records.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { observedEdges } from "../evidence/coverage.ts";
 import type { FaultWindow } from "../evidence/timeline.ts";
@@ -117,11 +117,14 @@ function evidenceOf(entry: FaultSpec, run: ClaimRun): Evidence {
     aimsAtLeader(entry) &&
     run.leadership.source !== "several";
   const aimed = verified.filter(([first]) => !needsLeader || first?.record.leader !== undefined);
-  const writeCounts = aimed.map((all) => writesDuring(all, run)).filter((count) => count > 0);
+  const unwritten = faultLines.named(run.ops, "unwritten").map(({ value }) => value.during);
+  const served = aimed.filter((all) => !all.some(({ record }) => unwritten.includes(record.id)));
+  const writeCounts = served.map((all) => writesDuring(all, run)).filter((count) => count > 0);
   const stages: [number, string][] = [
     [episodes.length, whyLeftOut(entry, run)],
     [verified.length, "not all of its faults took effect. See their evidence in the report"],
     [aimed.length, "they hit a random node, because the leader is not known"],
+    [served.length, "the other nodes acknowledged no write in time"],
     [
       writeCounts.length,
       `no client sent a write meanwhile. ${moreLoad(run, "Add `clients`, or raise `rate`")}`,
