@@ -10,6 +10,7 @@ import type { Op } from "../../history/history.ts";
 import { type CheckedValues, checkedLines, type LineOf } from "../../history/nemesis-lines.ts";
 import { Findings } from "../evidence/findings.ts";
 import type { RunFacts } from "./evidence/doubts.ts";
+import { findExpiring } from "./evidence/expired-objects.ts";
 import {
   indexOf,
   isAcknowledged,
@@ -123,6 +124,7 @@ function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>
   const facts: RunFacts = {
     cumulative,
     working: new Set(lookups.flatMap(({ holds }) => callsAt(holds)).map((one) => one.invocation.f)),
+    expiring: findExpiring(objects, faults),
     reused: findReusedIds(objects, faults, cumulative),
   };
   const skips = new Map(

@@ -18,6 +18,7 @@ const allFields: Record<keyof Lookup | keyof LookupRule, true> = {
   hidesLostSession: true,
   acceptsLostSession: true,
   sessionRuledOut: true,
+  isInferred: true,
   unproven: true,
   control: true,
   request: true,

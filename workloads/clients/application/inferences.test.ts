@@ -125,3 +125,18 @@ t.test("an update counts even if the expectation of its creation is dropped", as
   const examined = ops.filter(({ f, type }) => f === "edit" && type === "ok").length;
   t.match(await check(), { verdict: /^valid/, summary: /was dropped/, accounting: { examined } });
 });
+
+for (const hasFault of [false, true]) {
+  t.test(`the oldest objects are missing, up to a fault: ${hasFault}`, async (t) => {
+    const { check, load, notes, record } = await openNotes(t, {});
+    const oldest = [...notes.keys()];
+    if (hasFault) record({ process: "nemesis", type: "info", f: "inject", value: {} } as never);
+    await load(15);
+    for (const id of oldest) notes.delete(id);
+
+    t.match(
+      await check(),
+      hasFault ? { verdict: "invalid" } : { verdict: "unknown", summary: /only the oldest/ },
+    );
+  });
+}

@@ -387,6 +387,6 @@ function ruleOf(eventually: Eventually): LookupRule {
     ...(createdBy && { createdBy }),
     ...(eventually.keepsObject && { keepsObject: true }),
     ...(mayBeResent && { mayBeResent }),
-    ...(eventually.isInferred && { unproven: "existence" }),
+    ...(eventually.isInferred && { isInferred: true, unproven: "existence" }),
   };
 }

@@ -20,6 +20,8 @@ export type RunFacts = {
   readonly working: ReadonlySet<string>;
   /** The operations without `part` whose calls add up. */
   readonly cumulative: ReadonlySet<string>;
+  /** The operations whose oldest objects the system may remove on purpose. */
+  readonly expiring: ReadonlySet<string>;
   /** By call: why its object may have replaced another one. */
   readonly reused: ReadonlyMap<number, string>;
 };
@@ -271,6 +273,15 @@ export const doubts: readonly Doubt[] = [
     consequence: "unknown",
     advice: ({ lookup, f }) =>
       `\`eventually.expect\` of ${f} was never true, and ${lookup.problems?.[f]} when ${quote(lookup)}. It must return true or false`,
+  },
+  {
+    code: "possibly-expired",
+    concerns: ({ lookup, calls }, { expiring }) =>
+      lookup.isAbsent && expiring.has(calls[0]?.invocation.f ?? "") && calls,
+    assume: unrelated,
+    consequence: "unknown",
+    advice: ({ lookup, f }) =>
+      `${quote(lookup)}, but only the oldest objects of ${f} are missing, and no fault explains which. If the system expires them, remove the operation. Otherwise remove \`inferred\``,
   },
   {
     code: "with-a-reused-id",

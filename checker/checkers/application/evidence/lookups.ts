@@ -39,6 +39,7 @@ export type LookupRule = {
   readonly acceptsLostSession?: true;
   /** The exceptions: missing calls that no lost session explains. */
   readonly sessionRuledOut?: readonly number[];
+  readonly isInferred?: true;
   /** It was inferred, and has not held without faults. With `content`, the lookups did find the objects of its calls. */
   readonly unproven?: "content" | "existence" | undefined;
   /** The lookup for a call that was never made. Absent if there is no such call, or if its lookup failed. */

@@ -76,6 +76,7 @@ const skipping = doubts.filter(({ assume, consequence }) => assume && consequenc
 const noFacts: RunFacts = {
   working: new Set(),
   cumulative: new Set(),
+  expiring: new Set(),
   reused: new Map(),
 };
 
