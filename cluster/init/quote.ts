@@ -41,3 +41,7 @@ export function shortLine(text: string): string {
 export function embed(expression: string): string {
   return `\${${expression}}`;
 }
+
+export function uuidExpression(source: string): string {
+  return `'00000000-0000-4000-8000-' + ${source}.replace(/[^0-9]/g, '').padStart(12, '0')`;
+}

@@ -180,6 +180,7 @@ export type SystemConfig = MembershipConfig & {
     readonly ignore?: readonly string[];
     readonly accept?: readonly string[];
   };
+  readonly learn?: Readonly<Record<string, unknown>>;
   readonly standIns?: StandIns;
   readonly drained?: CommandCheckConfig | readonly CommandCheckConfig[];
   readonly check?: readonly WrittenCheck[];

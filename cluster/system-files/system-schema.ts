@@ -228,6 +228,10 @@ const applicationKeys: KeySchemas = {
     "The commands that show that an application has finished its background work.",
   ),
   explore: key(explore, "What `whitewater explore` observes and ignores."),
+  learn: key(
+    { title: "a mapping of names or writes to values", type: "object" },
+    "Values for `init --learn`, by the name of a parameter or field, or by a write such as `POST /orders`. A run ignores them.",
+  ),
   standIns: key(
     standInsSchema,
     "Fake outside services of an application, such as a payment provider.",

@@ -1,20 +1,23 @@
 // The requests to try for one write. The first is the smallest that the description allows.
 
-import { listIn, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
+import { listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { leavesOf } from "../find-value.ts";
 import { buildRequest } from "../openapi/build-request.ts";
-import { nounOf, parametersIn } from "../openapi/endpoints.ts";
+import { labelOf, nounOf, parametersIn } from "../openapi/endpoints.ts";
 import { oftenUnique, withRequestKey } from "../openapi/journey.ts";
 import { type Field, findField, flatten, plainName } from "../openapi/schema.ts";
 import { textFields, uniqueExpression } from "../openapi/unique-value.ts";
-import { identifier } from "../quote.ts";
+import { embed, identifier } from "../quote.ts";
 import { freeName } from "../steps.ts";
-import { findReference, sourcesNamed, type Target, withNeeds } from "./bind-path.ts";
-import type { Attempt, Source, Write } from "./learned-write.ts";
+import { findReference, itemEndpoint, sourcesNamed, type Target, withNeeds } from "./bind-path.ts";
+import type { Application } from "./find-reads.ts";
+import { type Attempt, type Source, sourcesIn } from "./learned-write.ts";
 
 /** A field at any depth. For a list, `schema` is that of an item. */
 export type BodyField = Field & {
+  /** What the user supplied. */
+  readonly value?: unknown;
   readonly isList?: boolean;
   readonly parent?: BodyField | undefined;
 };
@@ -32,10 +35,25 @@ const choicesMax = 3;
 /** The schema of a field that the description lacks. */
 const undeclared = flatten({ type: "string" });
 
-export function variantsOf(body: unknown): Variant[] {
+export function variantsOf({ endpoint }: Target, supplied: Mapping): Variant[] {
+  const body = endpoint.body?.schema;
+  const given = mappingIn(supplied[labelOf(endpoint)]);
+  const fixed = Object.entries(given)
+    .filter(([, value]) => value !== null)
+    .map(([name, value]) => ({
+      name,
+      path: [name],
+      schema: undeclared,
+      isRequired: true,
+      value,
+    }));
   const variants = Array.from({ length: choicesMax }, (_, nth) => alternative(body, nth)).flatMap(
     (schema) => {
-      const fields = body === undefined ? [] : fieldsIn(schema);
+      const described = body === undefined ? [] : fieldsIn(schema);
+      const fields = [
+        ...fixed,
+        ...described.filter(({ path }) => !Object.hasOwn(given, `${path[0]}`)),
+      ];
       const optionalParents = ({ parent }: BodyField): number =>
         parent ? Number(!parent.isRequired) + optionalParents(parent) : 0;
       const best = (some: BodyField[]) =>
@@ -44,8 +62,9 @@ export function variantsOf(body: unknown): Variant[] {
       const others = best(
         fields.filter((one) => !texts.includes(one) && one.schema.type !== "object"),
       );
+      const required = flatten(schema).required.filter((name) => given[`${name}`] !== null);
       return [...texts, undefined, ...others].map((focus, at) => ({
-        schema,
+        schema: { ...flatten(schema), required },
         fields,
         focus,
         isMarked: at < texts.length,
@@ -119,25 +138,35 @@ export function fieldsNamedIn(body: unknown, { fields }: Variant): BodyField[] {
   return [...known.filter(isOutermost), ...unknown];
 }
 
+/** Makes expressions for values, and collects the `unique` arguments that they use. */
+function createArguments() {
+  const sources: Record<string, Source> = {};
+  const labels = new Set(["result", "requestKey"]);
+  function add(name: string, expressionOf: (argument: string) => string | undefined) {
+    const label = freeName(identifier(name), labels);
+    const expression = expressionOf(`value.${label}`);
+    if (expression) sources[label] = { name, expression, isReturned: false };
+    return expression;
+  }
+  const unique = (field: Field) => add(field.name, (one) => uniqueExpression(field, one));
+  const fromUser = (name: string, value: unknown) =>
+    JSON.stringify(value).replace(/"(\\.|[^"\\])*"/g, (text) => {
+      const parts = text.split(embed("unique"));
+      return (parts[1] && add(name, (one) => parts.join(`" + ${one} + "`))) ?? text;
+    });
+  return { sources, unique, fromUser };
+}
+
 /** `added` has the optional fields to send, besides the variant's focus. */
 export function buildAttempt(
   target: Target,
   { schema, fields, focus, isMarked }: Variant,
   added: readonly BodyField[],
-  { learned, query }: { readonly learned: readonly Write[]; readonly query: readonly string[] },
+  { endpoints, learned, query, supplied }: Application,
 ): Attempt {
   const { endpoint, variable, owner } = target;
-  const sources: Record<string, Source> = {};
   const needs = [...target.needs];
-  const labels = new Set(["result", "requestKey"]);
-
-  function unique(field: Field): string | undefined {
-    const label = freeName(identifier(field.name), labels);
-    const expression = uniqueExpression(field, `value.${label}`);
-    if (expression) sources[label] = { name: field.name, expression, isReturned: false };
-    return expression;
-  }
-
+  const { sources, unique, fromUser } = createArguments();
   const names = parametersIn(endpoint.path);
   const ids = names.map((name, at) => {
     const parameter = endpoint.parameters.find((one) => one["name"] === name);
@@ -147,9 +176,13 @@ export function buildAttempt(
 
   function expressionOf(field: BodyField): string | undefined {
     const { name, schema } = field;
+    if ("value" in field) return fromUser(name, field.value);
     if (schema.type === "object") return undefined;
     const inPath = ids[names.map(plainName).indexOf(plainName(name))];
     if (inPath) return inPath;
+    // A creation with the id of a supplied object could overwrite it.
+    const isItemId = itemEndpoint(endpoints, endpoint)?.path.includes(`{${name}}`);
+    if (Object.hasOwn(supplied, name) && !isItemId) return fromUser(name, supplied[name]);
     if (field === focus && isMarked) return unique(field);
     if (field === focus && schema.type === "boolean") return `${schema["default"] !== true}`;
     // An update repeats what identifies the object, such as its id, its type and its version.
@@ -161,10 +194,15 @@ export function buildAttempt(
       learned,
       needs,
     );
-    if (reference) needs.push(reference[0]);
+    if (reference) {
+      const [write, id] = reference;
+      needs.push(write);
+      const isNumber = sourcesIn(id, write)[0]?.[1].isNumber;
+      return isNumber && schema.type === "string" ? `${id}?.toString()` : id;
+    }
     const bare = plainName(name).replace(plainName(nounOf(endpoint)), "");
     const isUnique = schema === undeclared || oftenUnique.test(bare || "name");
-    return reference?.[1] ?? (isUnique ? unique(field) : undefined);
+    return isUnique ? unique(field) : undefined;
   }
 
   const withParents = (one?: BodyField): BodyField[] =>

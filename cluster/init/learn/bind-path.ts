@@ -1,6 +1,7 @@
+import type { Mapping } from "../../../workloads/yaml/yaml-source.ts";
 import { type Endpoint, nounOf, parametersIn } from "../openapi/endpoints.ts";
 import { plainName } from "../openapi/schema.ts";
-import type { Attempt, Write } from "./learned-write.ts";
+import { type Attempt, isOwn, type Write } from "./learned-write.ts";
 
 /** An endpoint with the learned objects that its path names. */
 export type Target = {
@@ -16,6 +17,11 @@ export type Target = {
 /** For `/shops/{}/items/{}/tags`: `/shops/{}` and `/shops/{}/items/{}`. */
 export function prefixesOf(shape: string): string[] {
   return [...shape.matchAll(/\{\}/g)].map(({ index }) => shape.slice(0, index + 2));
+}
+
+/** Some endpoint for the items of a collection. */
+export function itemEndpoint(all: readonly Endpoint[], { shape }: Endpoint): Endpoint | undefined {
+  return all.find((one) => one.shape.startsWith(`${shape}/{}`));
 }
 
 /** The writes with all that they need, in a possible order. */
@@ -41,20 +47,22 @@ export function findReference(
   const [, noun = "", key = "id"] =
     /^(.+?)(u{0,2}id|name|key|slug|pk)?s?$/.exec(plainName(name)) ?? [];
   const costOf = (one: Write) => withNeeds([...needs, one]).length;
+  const kind = noun.replace(/^(owner|member|assignee|author|collaborator)$/, "user");
   const [write] = learned
-    .filter((one) => one.verb === "new" && plainName(one.noun) === noun)
-    .sort((a, b) => costOf(a) - costOf(b));
+    .filter((one) => /new|existing/.test(one.verb) && plainName(one.noun) === kind)
+    .sort((a, b) => Number(isOwn(b.variable)) - Number(isOwn(a.variable)) || costOf(a) - costOf(b));
   const id =
     write &&
     (sourcesNamed(write, [name, key, noun + key])[0] ?? [...write.places.values()][0]?.at(-1));
   return write && id ? [write, id] : undefined;
 }
 
-/** Undefined if no learned write creates an object that the path needs. */
+/** Undefined if an object of the path is neither learned nor supplied. */
 export function bindPath(
   endpoint: Endpoint,
   variable: string,
   learned: readonly Write[],
+  supplied: Mapping,
 ): Target | undefined {
   const { method, shape, path, body } = endpoint;
   const [prefixes, names] = [prefixesOf(shape), parametersIn(path)];
@@ -71,7 +79,8 @@ export function bindPath(
     if (reference && !isOwnId) {
       needs.push(reference[0]);
       ids.push(reference[1]);
-    } else if (!isLast || method === "DELETE" || method === "PATCH") return undefined;
+    } else if (Object.hasOwn(supplied, name)) ids.push(JSON.stringify(supplied[name]));
+    else if (!isLast || !/POST|PUT/.test(method)) return undefined;
   }
   return { endpoint, variable, owner, ids, needs: withNeeds(needs) };
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import type { Values } from "../../system-files/clients/http-messages.ts";
-import { type Attempt, type Check, sourcesIn, type Write } from "./learned-write.ts";
+import { type Attempt, type Check, isOwn, sourcesIn, type Write } from "./learned-write.ts";
 import { evaluate, type LiveClient, type Response } from "./live-client.ts";
 
 /** The variables of one pass through a journey, and the response that ended it early. */
@@ -80,7 +80,10 @@ export async function confirm(
   // A list that grows with the load may be paged or capped.
   if (write.by !== "state" && holds(write, first, after))
     return "only a list that all calls share shows it";
-  return { ...write, needsAbsent: before && before.status !== 404 };
+  // An id that two calls share belongs to neither, so later steps must not write to it.
+  const differs = (id: string) => evaluate(id, first) !== evaluate(id, values);
+  const places = new Map([...write.places].filter(([, ids]) => ids.some(differs)));
+  return { ...write, places, needsAbsent: before && before.status !== 404 };
 }
 
 /** Runs all journeys, and only then their checks, as a run does. Returns the writes that fail, each with the reason. */
@@ -90,6 +93,9 @@ export async function confirmTogether(
 ): Promise<Map<Write, string>> {
   const failed = new Map<Write, string>();
   const passes: [write: Write, values: Values, wasSent: boolean][] = [];
+  const existing = new Map<Write, unknown>();
+  for (const read of new Set(writes.flatMap(({ needs }) => needs)))
+    if (!isOwn(read.variable)) existing.set(read, await stateOf(client, read));
   // Background work could reach the same state without the write.
   for (const write of writes.filter(({ by }) => by === "state")) {
     const { values } = await runSteps(client, write.needs);
@@ -108,5 +114,13 @@ export async function confirmTogether(
         wasSent ? "its effect does not last" : "its effect also appears without it",
       );
   }
+  // A journey could otherwise take an object that another journey deletes.
+  for (const [read, state] of existing)
+    if (state !== (await stateOf(client, read))) failed.set(read, "the journeys change its list");
   return failed;
+}
+
+async function stateOf(client: LiveClient, read: Write): Promise<unknown> {
+  const { values } = await runSteps(client, [...read.needs, read]);
+  return holds(read, values, await client.send(read.lookup, values));
 }

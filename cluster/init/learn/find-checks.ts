@@ -14,11 +14,12 @@ const sourcesMax = 80;
 /** A worker may end such a state long after the learning. */
 const passingState = /ing$|queued|scheduled|requested|submitted|started|progress/i;
 
-/** Adds the values of a write's response to its sources. */
+/** Adds the values of a response to the step's sources. `within` selects a part of the body. */
 export function withReturned(
   attempt: Attempt,
   values: Values,
   { body, headers }: Response,
+  within: Leaf["path"] = [],
 ): Attempt {
   const sources = { ...attempt.sources };
   const labels = new Set(Object.keys(sources));
@@ -29,12 +30,17 @@ export function withReturned(
     sources[freeName(identifier(name), labels)] = {
       expression,
       isReturned: true,
+      isNumber: typeof value === "number",
       ...sent.get(value),
       name,
     };
   };
-  for (const { path, value } of leavesOf(body).slice(0, sourcesMax)) {
-    const [name = "id", outer] = path.filter((step) => typeof step === "string").reverse();
+  const leaves = leavesOf(body).filter(({ path }) => within.every((step, at) => path[at] === step));
+  for (const { path, value } of leaves.slice(0, sourcesMax)) {
+    const [name = "id", outer] = path
+      .slice(within.length)
+      .filter((step) => typeof step === "string")
+      .reverse();
     if (value === null || value === "" || tokenName.test(name)) continue;
     const isPath = name === "name" && /^[\w-]+(\/[\w-]+)+$/.test(`${value}`);
     add(name, member("body", path) + (isPath ? "?.split('/').at(-1)" : ""), value);
@@ -72,8 +78,13 @@ export function checkOfMarks(lookup: Request, marks: readonly [Leaf["path"], str
   return expect === "" ? [] : [{ lookup, expect, by: "value" }];
 }
 
-/** For a write without a unique text: the flags, words, counts and lists that it has changed. Times and ids differ for each call. */
-export function checksOfChanges(lookup: Request, before: Response, after: Response): Check[] {
+/** For a write without a unique text: the flags, words, counts and links that it has changed. Times and new ids differ for each call. */
+export function checksOfChanges(
+  lookup: Request,
+  before: Response,
+  after: Response,
+  links: ReadonlyMap<unknown, string>,
+): Check[] {
   if (!after.isOk) return [];
   if (!before.isOk) return [{ lookup, expect: `status === ${after.status}`, by: "state" }];
   const isConstant = ({ path, value }: Leaf) =>
@@ -83,10 +94,14 @@ export function checksOfChanges(lookup: Request, before: Response, after: Respon
     !tokenName.test(path.join()) &&
     !containsSecret(`${value}`);
   return leavesOf(after.body)
-    .filter((leaf) => leaf.value !== null && isConstant(leaf))
+    .filter((leaf) => links.has(leaf.value) || (leaf.value !== null && isConstant(leaf)))
+    .filter(({ path, value }) => !evaluate(equalsAt("body", path, "value"), { ...before, value }))
     .map(({ path, value }) =>
-      equalsAt("body", path, typeof value === "string" ? `'${value}'` : `${value}`),
+      equalsAt(
+        "body",
+        path,
+        links.get(value) ?? (typeof value === "string" ? `'${value}'` : `${value}`),
+      ),
     )
-    .filter((expect) => evaluate(expect, before) === false)
     .map((expect) => ({ lookup, expect, by: "state" }));
 }

@@ -1,3 +1,4 @@
+import type { Mapping } from "../../../workloads/yaml/yaml-source.ts";
 import type { Values } from "../../system-files/clients/http-messages.ts";
 import { findValue } from "../find-value.ts";
 import { buildRequest } from "../openapi/build-request.ts";
@@ -12,6 +13,7 @@ import { checkOfMarks, equalsAt, marksIn } from "./find-checks.ts";
 import {
   type Attempt,
   type Check,
+  isOwn,
   objectOf,
   type Places,
   sourcesIn,
@@ -26,15 +28,19 @@ export type Application = {
   /** What the description suggests. */
   readonly resources: readonly Resource[];
   readonly query: readonly string[];
+  /** The key `learn` of the user's file. */
+  readonly supplied: Mapping;
   readonly learned: readonly Write[];
 };
 
 const readsMax = 6;
 const guessesMax = 3;
+/** A counter starts again from an earlier number if the newest objects are lost. */
+const randomId = /^(?=.{16})(.*\d[a-z]|.*[a-z].*\d-)/i;
 /** As in `/posts/by-slug/{slug}`. */
 const keyWord = /\/[\w-]*(id|name|slug)$/;
 
-function lookupOf({ query }: Application, read: Endpoint, ids: readonly string[]): Request {
+export function lookupOf({ query }: Application, read: Endpoint, ids: readonly string[]): Request {
   return buildRequest(read, { ids, query, notes: new Set() });
 }
 
@@ -70,7 +76,7 @@ export function nearbyReads(application: Application, target: Target, attempt: A
     .filter((one) => one.method === "GET" && one.path.includes("{"))
     .flatMap((read) => {
       const ids = places.get(prefixesOf(read.shape).at(-1) ?? "");
-      return ids ? { read, ids } : [];
+      return ids?.some(isOwn) ? { read, ids } : [];
     })
     .sort((a, b) => nearnessOf(b.read) - nearnessOf(a.read))
     .slice(0, readsMax)
@@ -116,7 +122,8 @@ export async function locate(
         collection === endpoint.shape &&
         findValue(response.body, evaluate(id, values));
       checks.push(...found);
-      if (path) checks.push({ lookup, expect: equalsAt("body", path, id), by: "id" });
+      const isAmbiguous = !randomId.test(`${evaluate(id, values)}`);
+      if (path) checks.push({ lookup, expect: equalsAt("body", path, id), by: "id", isAmbiguous });
       if (found.length === 0) continue;
       places.set(shape, ids);
       break;
@@ -126,8 +133,8 @@ export async function locate(
 }
 
 /** The shapes of paths under the creation's or with its noun, likeliest first. Each has an endpoint that names its parameters. */
-function possiblePlaces(
-  { endpoints, resources }: Application,
+export function possiblePlaces(
+  { endpoints, resources }: Pick<Application, "endpoints" | "resources">,
   creation: Endpoint,
 ): [string, Endpoint][] {
   const suggested = resources.find(({ create }) => create === creation)?.read.shape;
@@ -152,7 +159,7 @@ function possiblePlaces(
     .slice(0, readsMax);
 }
 
-function guessIds(name: string, read: Endpoint, attempt: Attempt, values: Values): string[] {
+export function guessIds(name: string, read: Endpoint, attempt: Attempt, values: Values): string[] {
   const names = Object.values(attempt.sources).map((one) => one.name);
   const likely = [
     name,

@@ -1,12 +1,13 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: These strings are templates of a system file.
 
 import { once, setMaxListeners } from "node:events";
-import t from "tap";
+import { basename, dirname } from "node:path";
+import t, { type Test } from "tap";
 import { parse } from "yaml";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { listen } from "../../system-files/testing/etag-store.ts";
 import { read } from "../../system-files/testing/open-lookups.ts";
-import { object, operation, resource, text } from "../openapi/testing/descriptions.ts";
+import { integer, object, operation, resource, text } from "../openapi/testing/descriptions.ts";
 import type { Step } from "../steps.ts";
 import type { Open } from "./learn-login.ts";
 import { learnOperations } from "./learn-operations.ts";
@@ -60,9 +61,9 @@ t.test("learning from an application that differs from its description", async (
   for (const line of [
     /break the test.*\n.*POST \/login\n.*POST \/users\n.*DELETE \/notes\n/,
     /POST \/vaults: 400 .*sealed for \*\*\* and \*\*\*/,
-    /creates the object.*\n.*DELETE \/vaults/,
+    /neither created nor found.*\n.*DELETE \/vaults/,
     "PATCH /stones/{id}: 200",
-    "POST /events: 201",
+    /Not sent.*\n.*POST \/events/,
     "POST /notes/{id}/print: 200",
     "POST /latest: its effect does not last",
     "PUT /echoes/{name}: the check does not fail without the write",
@@ -159,3 +160,87 @@ for (const [kind, field, signsUp, refusal] of logins) {
     t.notMatch(login + leftOut, /OpenSesame|NotForged|a-long-word|Basic \w/);
   });
 }
+
+/** Learns from a store that has a rack, a setting and an admin. `changed` lists the writes that hit them. */
+async function learnRacks(t: Test, paths: object, learn = {}) {
+  process.env["API_PASSWORD"] = "";
+  process.env["API_TOKEN"] = "a-fixed-token";
+  const shared = ["/racks/oak", "/settings", "/users/admin", "/tags/old"];
+  const objects = new Map<string, object>(shared.map((at) => [at, { id: at.split("/")[2] }]));
+  const changed: string[] = [];
+  let count = 0;
+  const port = await listen(t, ({ method, url = "", headers }, response, sent) => {
+    const end = (status: number, body = {}) =>
+      void response.writeHead(status).end(JSON.stringify(body));
+    const body = JSON.parse(sent || "{}");
+    const isList = url.endsWith("s");
+    if (headers.authorization !== "Bearer a-fixed-token") return end(401);
+    if (method === "GET" && isList)
+      return end(
+        200,
+        [...objects].flatMap(([at, one]) => (dirname(at) === url ? one : [])),
+      );
+    if (method === "GET") return end(objects.has(url) ? 200 : 404, objects.get(url));
+    if (shared.includes(url.replace("/empty", ""))) changed.push(`${method} ${url}`);
+    if (method === "DELETE") return end(objects.delete(url) ? 200 : 404);
+    if (url.startsWith("/racks") && !url.includes("/oak")) return end(404);
+    if (url === "/lamps" && body.rack_id !== "oak") return end(400);
+    if (url === "/zones" && !body.name?.endsWith(".test.")) return end(400);
+    if (url === "/posts" && !objects.has(`/tags/${body.tag_id}`)) return end(400);
+    if (url === "/posts") objects.set(`/tags/${++count}`, { id: count });
+    const id = isList ? ++count : basename(url);
+    objects.set(isList ? `${url}/${id}` : url, { id, ...body });
+    end(200, { id });
+  });
+  const end = new AbortController();
+  setMaxListeners(0, end.signal);
+  t.teardown(() => end.abort());
+  const addresses = { n1: { host: "127.0.0.1", port } };
+  const open: Open = (login) => openLiveClient(read(t, { ping }, login), { addresses }, end.signal);
+  const { operations = "", leftOut } = await learnOperations(
+    { root: { paths }, notes: [] },
+    { paths: [], given: { learn }, startMs: 0, open, onProgress: () => undefined },
+  );
+  return { ...parse(operations), leftOut, changed };
+}
+
+const titled = operation(object({ title: text }));
+const books = resource("/racks/{rack}/books/{id}");
+
+t.test("an existing object is a parent, and no write changes it", async (t) => {
+  const item = { get: {}, put: titled, patch: titled, delete: {} };
+  const { journeys, leftOut, changed } = await learnRacks(t, {
+    ...books,
+    ...resource("/lamps/{id}", object({ title: text, rack_id: text })),
+    ...resource("/posts/{id}", object({ title: text, tag_id: text })),
+    ...resource("/counts/{id}", object({ size: integer }), "delete"),
+    "/racks": { get: {} },
+    "/racks/{id}": item,
+    "/racks/{id}/empty": { post: {} },
+    "/tags": { get: {} },
+    "/tags/{id}": { get: {} },
+    "/settings": { ...item, post: titled },
+    "/users": { get: {} },
+    "/users/{name}": item,
+  });
+
+  const rack = { http: "GET /racks", readOnly: true, value: "${{ id: body[0]?.id }}" };
+  t.strictSame(changed, []);
+  t.has(journeys, {
+    testNewBook: [rack],
+    testNewLamp: [rack],
+    testDeleteUser: [{ http: "PUT /users/${value.name}" }],
+  });
+  t.match(leftOut, "POST /counts: only its id shows it");
+  t.match(leftOut, "POST /posts: it needs a step that was left out");
+});
+
+t.test("supplied values, and a login although every path has a parameter", async (t) => {
+  t.has(await learnRacks(t, { ...books, "/racks/{rack}": { delete: {} } }, { rack: "oak" }), {
+    operations: { newBook: { http: 'POST /racks/${"oak"}/books' } },
+    changed: { length: 0 },
+  });
+  const learn = { "POST /zones": { name: "${unique}.test." } };
+  t.has(await learnRacks(t, resource("/zones/{id}"), learn), { leftOut: "" });
+  await t.rejects(learnRacks(t, books, learn), /expected a write.*got POST \/zones/);
+});

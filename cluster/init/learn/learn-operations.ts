@@ -1,22 +1,25 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Mapping } from "../../../workloads/yaml/yaml-source.ts";
+import { isMapping, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
+import { InputError } from "../../interfaces/errors.ts";
 import type { InferredOperations } from "../application-template.ts";
 import { comment, formatJourneys, formatYaml } from "../format-steps.ts";
 import { buildRequest } from "../openapi/build-request.ts";
 import { type Endpoint, labelOf, listEndpoints } from "../openapi/endpoints.ts";
 import { inferLogin } from "../openapi/login.ts";
-import { select, whyExcluded } from "../openapi/plan-test.ts";
+import { select, whyExcluded, whyUnusable } from "../openapi/plan-test.ts";
 import type { Description } from "../openapi/read-description.ts";
 import { findResources, type Resource } from "../openapi/resources.ts";
 import { shortLine } from "../quote.ts";
 import type { Request } from "../steps.ts";
-import { bindPath, prefixesOf } from "./bind-path.ts";
+import { bindPath, prefixesOf, type Target } from "./bind-path.ts";
 import { confirmTogether } from "./confirm.ts";
+import { findExisting } from "./find-existing.ts";
 import type { Application } from "./find-reads.ts";
 import { learnLogin, type Open } from "./learn-login.ts";
-import { type Failure, WriteLearner } from "./learn-write.ts";
+import { type Failure, reasons, WriteLearner } from "./learn-write.ts";
 import { journeyOf, variableOf, type Write } from "./learned-write.ts";
 import type { LiveClient } from "./live-client.ts";
+import { mayCreate, sparesAccounts } from "./may-send.ts";
 
 export type LearnOptions = {
   readonly paths: readonly string[];
@@ -30,6 +33,7 @@ export type LearnOptions = {
 type Outcomes = Map<Endpoint, Write | Failure>;
 
 const probesMax = 6;
+const unusedId = "987654321";
 
 /** Sends the writes of a description to the running application, and returns the part of a system file that worked. */
 export async function learnOperations(
@@ -41,38 +45,47 @@ export async function learnOperations(
   const resources = findResources(endpoints);
   const writes = selectWrites(endpoints, resources, paths);
   const guess = inferLogin(root, endpoints, new Set());
-  const fixed = endpoints.filter((one) => !one.path.includes("{") && !whyExcluded(one, true));
-  const near = fixed.filter(({ shape }) =>
-    writes.some((one) => !whyExcluded(one, true) && one.shape.startsWith(shape)),
-  );
-  const probes = [
-    ...near.filter(({ method }) => method === "GET").slice(0, probesMax),
-    ...near.filter((one) => one.method === "POST" && writes.includes(one)).slice(0, probesMax),
-  ];
+  const supplied = suppliedIn(given, endpoints);
+  const probes = chooseProbes({ endpoints, resources }, writes);
   const probesWith = (query: readonly string[]) =>
-    probes.map((one) => buildRequest(one, { query, notes: new Set() }));
+    probes.map((one) =>
+      buildRequest(one, { ids: prefixesOf(one.shape).fill(unusedId), query, notes: new Set() }),
+    );
   onProgress("learning the login");
   await untilRouted(open({}), probesWith([]), options.startMs);
   const login = await learnLogin({ open, root, guess, given, probesWith });
   const hasLogin = [login, guess, given].some((one) =>
     ["users", "auth", "headers", "query"].some((key) => key in one),
   );
-  const safe = writes.filter((one) => !whyExcluded(one, hasLogin));
-  const application = { client: open(login), endpoints, resources, query: login.query ?? [] };
-  const outcomes = await learnWrites(application, safe, onProgress);
+  const application = {
+    client: open(login),
+    endpoints,
+    resources,
+    supplied,
+    query: login.query ?? [],
+  };
+  // Creating an account may replace the cookie of the client's session.
+  const hasToken = /authorization|secret\.|\{token/i.test(
+    JSON.stringify([login.headers, login.query, given["headers"]]),
+  );
+  const isSafe = (target: Target) =>
+    !whyExcluded(target.endpoint, hasLogin) || (hasToken && sparesAccounts(application, target));
+  const usable = writes.filter((one) => !whyUnusable(one));
+  const outcomes = await learnWrites(application, usable, isSafe, onProgress);
+  onProgress(`confirming ${learnedIn(outcomes).length} checks together`);
+  await dropUnconfirmed(application.client, outcomes);
   const taken = new Set<string>();
   const journeys = learnedIn(outcomes).map((write) => journeyOf(write, taken));
   const leftOut = new Map<string, string[]>();
   for (const endpoint of writes) {
     const outcome = outcomes.get(endpoint);
     if (outcome && "lookup" in outcome) continue;
-    const ofSent = outcome?.hasSucceeded ? "Succeeded, but no read checks it" : "Rejected";
     const reason = outcome
-      ? ofSent
-      : (whyExcluded(endpoint, hasLogin) ?? "No checked write creates the object in the path");
+      ? reasons[outcome.reason]
+      : (whyExcluded(endpoint, hasLogin) ?? reasons.orphan);
     leftOut.set(reason, [
       ...(leftOut.get(reason) ?? []),
-      `  ${labelOf(endpoint)}${outcome ? `: ${outcome.detail}` : ""}`,
+      `  ${labelOf(endpoint)}${outcome?.detail ? `: ${outcome.detail}` : ""}`,
     ]);
   }
   const groups = [...leftOut].map(([reason, lines]) => [`${reason}: ${lines.length}`, ...lines]);
@@ -88,12 +101,43 @@ export async function learnOperations(
   };
 }
 
+/** The key `learn` of the user's file. Throws an `InputError` for an entry that fits no write. */
+function suppliedIn(given: Mapping, endpoints: readonly Endpoint[]): Mapping {
+  const supplied = mappingIn(given["learn"]);
+  for (const [key, value] of Object.entries(supplied)) {
+    const isWrite = endpoints.some((one) => one.body && labelOf(one) === key);
+    if (key.includes("/") && !(isWrite && isMapping(value)))
+      throw new InputError(
+        `learn: expected a write of the description and fields of its body, as in \`POST /orders: { size: 1 }\`, got ${key}`,
+      );
+  }
+  return supplied;
+}
+
+/** Harmless requests that probably need a login. */
+function chooseProbes(
+  described: Pick<Application, "endpoints" | "resources">,
+  writes: readonly Endpoint[],
+): Endpoint[] {
+  const safe = writes.filter((one) => !whyExcluded(one, true));
+  const reads = described.endpoints.filter(
+    ({ method, shape }) => method === "GET" && safe.some((one) => one.shape.startsWith(shape)),
+  );
+  const isFixed = ({ shape }: Endpoint) => !shape.includes("{");
+  const creations = safe.filter((one) => !isFixed(one) || mayCreate(described, one));
+  const fixed = [reads, creations].flatMap((some) => some.filter(isFixed).slice(0, probesMax));
+  return fixed.length > 0 ? fixed : [reads, creations].flatMap((some) => some.slice(0, probesMax));
+}
+
 /** A proxy accepts connections before it has a route to the application. */
 async function untilRouted(client: LiveClient, probes: readonly Request[], withinMs: number) {
   const untilMs = performance.now() + withinMs;
   while (probes.length > 0 && performance.now() < untilMs) {
-    for (const probe of probes)
-      if (![0, 404, 502, 503, 504].includes((await client.send(probe)).status)) return;
+    for (const probe of probes) {
+      const { status } = await client.send(probe);
+      if (status === 404 ? probe.http.includes(unusedId) : ![0, 502, 503, 504].includes(status))
+        return;
+    }
     await sleep(200);
   }
 }
@@ -122,6 +166,7 @@ function learnedIn(outcomes: Outcomes): Write[] {
 async function learnWrites(
   application: Omit<Application, "learned">,
   writes: readonly Endpoint[],
+  isSafe: (target: Target) => boolean,
   onProgress: LearnOptions["onProgress"],
 ): Promise<Outcomes> {
   const outcomes: Outcomes = new Map();
@@ -131,33 +176,56 @@ async function learnWrites(
     (a, b) => rankOf(a) - rankOf(b) || a.shape.length - b.shape.length,
   );
   const tried = new Set<string>();
-  // A write gets another turn once an object that it can refer to has been learned.
-  for (let count = -1; count < tried.size; ) {
-    count = tried.size;
+
+  async function learnWith(existing: readonly Write[]): Promise<void> {
+    const count = tried.size;
     for (const [at, endpoint] of ordered.entries()) {
-      const learned = learnedIn(outcomes);
-      const isDone = learned.some(({ variable }) => variable === variableOf(at));
-      const target = !isDone && bindPath(endpoint, variableOf(at), learned);
-      const learner = target && new WriteLearner({ ...application, learned }, target);
-      if (!learner || tried.has(learner.inputs)) continue;
-      tried.add(learner.inputs);
-      onProgress(
-        `learning write ${at + 1} of ${writes.length}, ${learned.length} checked: ${shortLine(labelOf(endpoint))}`,
-      );
-      const outcome = await learner.learn();
-      // The order of the map decides which creation later writes use.
-      outcomes.delete(endpoint);
-      outcomes.set(endpoint, outcome);
+      const own = learnedIn(outcomes);
+      if (own.some(({ variable }) => variable === variableOf(at))) continue;
+      const learned = [...own, ...existing];
+      // `POST /users/{name}` may need a new name, although another write creates users too.
+      for (const parents of [
+        learned,
+        learned.filter(({ places }) => !places.has(endpoint.shape)),
+      ]) {
+        const target = bindPath(endpoint, variableOf(at), parents, application.supplied);
+        const learner =
+          target && isSafe(target) && new WriteLearner({ ...application, learned }, target);
+        if (!learner || tried.has(learner.inputs)) continue;
+        tried.add(learner.inputs);
+        onProgress(
+          `learning write ${at + 1} of ${writes.length}, ${own.length} checked: ${shortLine(labelOf(endpoint))}`,
+        );
+        const outcome = await learner.learn();
+        if ("reason" in outcome && parents !== learned) continue;
+        // The order of the map decides which creation later writes use.
+        outcomes.delete(endpoint);
+        outcomes.set(endpoint, outcome);
+        if ("lookup" in outcome) break;
+      }
     }
+    // A write gets another turn once an object that it can refer to has been learned.
+    if (tried.size > count) await learnWith(existing);
   }
-  onProgress(`confirming ${learnedIn(outcomes).length} checks together`);
-  const failed = await confirmTogether(application.client, learnedIn(outcomes));
-  for (const [endpoint, one] of outcomes) {
-    const detail =
-      "lookup" in one &&
-      (failed.get(one) ??
-        (one.needs.some((step) => failed.has(step)) && "it needs a write that was left out"));
-    if (detail) outcomes.set(endpoint, { hasSucceeded: true, detail });
-  }
+
+  // A run starts without the objects of the learning, so the lists are read first.
+  const found = await findExisting({ ...application, learned: [] });
+  await learnWith([]);
+  const filled = [...outcomes].flatMap(([{ method, shape }, one]) =>
+    method === "POST" && ("lookup" in one || one.reason === "unchecked") ? `${shape}/{}` : [],
+  );
+  await learnWith(found.filter(({ places }) => !filled.some((shape) => places.has(shape))));
   return outcomes;
+}
+
+async function dropUnconfirmed(client: LiveClient, outcomes: Outcomes): Promise<void> {
+  const failed = await confirmTogether(client, learnedIn(outcomes));
+  for (const [endpoint, one] of outcomes) {
+    if ("reason" in one) continue;
+    const detail =
+      failed.get(one) ||
+      (one.isAmbiguous && "only its id shows it, and the application could reuse that id") ||
+      (one.needs.some((step) => failed.has(step)) && "it needs a step that was left out");
+    if (detail) outcomes.set(endpoint, { reason: "unchecked", detail });
+  }
 }

@@ -1,5 +1,6 @@
 import type { Values } from "../../system-files/clients/http-messages.ts";
-import { nounOf } from "../openapi/endpoints.ts";
+import { labelOf, nounOf } from "../openapi/endpoints.ts";
+import { plainName } from "../openapi/schema.ts";
 import {
   type BodyField,
   buildAttempt,
@@ -11,11 +12,19 @@ import type { Target } from "./bind-path.ts";
 import { confirm, holds, runSteps, sendWrite, withArguments, withSources } from "./confirm.ts";
 import { checkOfMarks, checksOfChanges, marksIn, withReturned } from "./find-checks.ts";
 import { type Application, idsOf, learnFind, locate, nearbyReads } from "./find-reads.ts";
-import { type Attempt, type Check, sourcesIn, type Write } from "./learned-write.ts";
-import type { Response } from "./live-client.ts";
+import { type Attempt, type Check, isOwn, sourcesIn, type Write } from "./learned-write.ts";
+import { evaluate, type Response } from "./live-client.ts";
+import { addsItem, sparesShared } from "./may-send.ts";
 
 /** Why a write is left out. */
-export type Failure = { readonly hasSucceeded: boolean; readonly detail: string };
+export type Failure = { readonly reason: keyof typeof reasons; readonly detail?: string };
+
+export const reasons = {
+  orphan: "The object in the path was neither created nor found",
+  shared: "Not sent, because it could change what all clients share",
+  rejected: "Rejected",
+  unchecked: "Succeeded, but no read checks it",
+} as const;
 
 /** A write that the application has acknowledged, with the earlier responses of the nearby reads. */
 type Acknowledged = {
@@ -39,19 +48,29 @@ export class WriteLearner {
   #failure: Failure | undefined;
 
   constructor(application: Application, target: Target) {
-    this.#application = application;
+    // In the body of any other write, an existing object could be what the write changes.
+    const mayRefer =
+      addsItem(application, target) ||
+      (target.ids.some(isOwn) && target.endpoint.method !== "DELETE");
+    const kind = plainName(nounOf(target.endpoint));
+    const learned = application.learned.filter(
+      ({ variable, noun }) => isOwn(variable) || (mayRefer && plainName(noun) !== kind),
+    );
+    const label = labelOf(target.endpoint);
+    const supplied = mayRefer ? application.supplied : { [label]: application.supplied[label] };
+    this.#application = { ...application, learned, supplied };
     this.#target = target;
   }
 
   /** Changes when a new attempt could have another outcome. */
   get inputs(): string {
-    const [variant] = variantsOf(this.#target.endpoint.body?.schema);
+    const [variant] = variantsOf(this.#target, this.#application.supplied);
     const { needs } = variant ? this.#build(variant, variant.fields) : this.#target;
     return [this.#target, ...needs].map(({ variable }) => variable).join();
   }
 
   async learn(): Promise<Write | Failure> {
-    for (const variant of variantsOf(this.#target.endpoint.body?.schema)) {
+    for (const variant of variantsOf(this.#target, this.#application.supplied)) {
       const sent = await this.#sendWithRepairs(variant);
       const write = sent && (await this.#findCheck(sent, variant));
       if (write) return write;
@@ -59,7 +78,7 @@ export class WriteLearner {
       if ([...this.#responses.values()].some(({ status }) => [0, 401, 405, 501].includes(status)))
         break;
     }
-    return this.#failure ?? { hasSucceeded: false, detail: "" };
+    return this.#failure ?? { reason: "shared" };
   }
 
   /** Adds the fields that each rejection names. If it names none, adds the references to other objects, and then all fields. */
@@ -70,8 +89,12 @@ export class WriteLearner {
     );
     const texts = outer.filter(({ schema, isList }) => schema.type === "string" && !isList);
     const added: BodyField[] = [];
+    if (!sparesShared(this.#application, this.#target, this.#build(variant, [])))
+      added.push(...keys);
     for (let repairs = 0; repairs <= repairsMax; repairs++) {
-      const outcome = await this.#send(this.#build(variant, added), variant);
+      const attempt = this.#build(variant, added);
+      if (!sparesShared(this.#application, this.#target, attempt)) break;
+      const outcome = await this.#send(attempt, variant);
       if ("attempt" in outcome) return outcome;
       if (outcome.isOk) break;
       const isNew = (one: BodyField) =>
@@ -81,7 +104,7 @@ export class WriteLearner {
       const named = fieldsNamedIn(outcome.body, variant);
       // The user needs the first rejection that could not be repaired.
       if (!named.some(isNew) || repairs === repairsMax)
-        this.#failure ??= { hasSucceeded: false, detail: outcome.summary };
+        this.#failure ??= { reason: "rejected", detail: outcome.summary };
       if (outcome.status === 0) break;
       added.push(
         ...([named, keys, texts, outer].find((some) => some.some(isNew)) ?? []).filter(isNew),
@@ -108,8 +131,8 @@ export class WriteLearner {
     this.#fresh = response.isOk ? {} : values;
     if (!response.isOk) return response;
     // The body of a success may hold a new credential.
-    if (!this.#failure?.hasSucceeded)
-      this.#failure = { hasSucceeded: true, detail: `${response.status}` };
+    if (this.#failure?.reason !== "unchecked")
+      this.#failure = { reason: "unchecked", detail: `${response.status}` };
     const attempt = withReturned(planned, given, response);
     return { attempt, values: withSources(attempt, given, response), before };
   }
@@ -146,7 +169,7 @@ export class WriteLearner {
       );
       if (typeof write !== "string")
         return { ...write, find: await learnFind(application, target, write, values) };
-      this.#failure = { hasSucceeded: true, detail: write };
+      this.#failure = { reason: "unchecked", detail: write };
     }
     return undefined;
   }
@@ -154,18 +177,18 @@ export class WriteLearner {
   async #nearbyChecks({ attempt, values, before }: Acknowledged): Promise<Check[]> {
     const reads = nearbyReads(this.#application, this.#target, attempt);
     const after = await this.#readNearby(attempt, values);
+    const ids = attempt.needs.flatMap((one) =>
+      sourcesIn(attempt.request, one).map(([label]) => `${one.variable}.${label}`),
+    );
+    // Only strings match, because a small number could be there by chance.
+    const links = new Map(ids.map((id) => [`${evaluate(id, values)}`, id]));
     const checks = reads.flatMap((lookup, at) => {
       const [earlier, later] = [before[at], after[at] as Response];
-      const changes = earlier ? checksOfChanges(lookup, earlier, later) : [];
+      const changes = earlier ? checksOfChanges(lookup, earlier, later, links) : [];
       return [...checkOfMarks(lookup, marksIn(later, attempt, values)), ...changes];
     });
     const { owner } = this.#target;
-    if (owner === undefined) return checks;
-    const ids = sourcesIn(owner.expect, owner).map(
-      ([label]) => Object(values[owner.variable])[label],
-    );
-    // SQLite gives the number of a deleted row to the next row.
-    if (owner.by === "id" && /^\d+$/.test(ids.join())) return checks;
+    if (!owner || !isOwn(owner.variable) || owner.isAmbiguous) return checks;
     const undone: Check = { lookup: owner.lookup, expect: `!(${owner.expect})`, by: "state" };
     const isUndone = holds(
       undone,

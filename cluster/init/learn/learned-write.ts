@@ -8,6 +8,7 @@ export type Source = {
   readonly name: string;
   readonly expression: string;
   readonly isReturned: boolean;
+  readonly isNumber?: boolean;
 };
 
 /** A write to try. Expressions name the value of a source as `VARIABLE.LABEL`. */
@@ -26,6 +27,8 @@ export type Check = {
   readonly expect: string;
   /** What shows the write: its unique value, the id that it returned, or a state that other objects can have too. */
   readonly by: "value" | "id" | "state";
+  /** Only an id shows the write, and the application could give that id to another object. */
+  readonly isAmbiguous?: boolean;
   /** Whether the lookup has another status than 404 without the write. */
   readonly needsAbsent?: boolean | undefined;
   readonly find?: object | undefined;
@@ -34,6 +37,7 @@ export type Check = {
 /** By the shape of a path: the expressions for its parameters. */
 export type Places = ReadonlyMap<string, readonly string[]>;
 
+/** A step that reads an existing object has this form too. Its `expect` gives a text that no journey may change. */
 export type Write = Attempt &
   Check & {
     readonly verb: string;
@@ -42,10 +46,15 @@ export type Write = Attempt &
     readonly places: Places;
   };
 
-const reference = /\b(learned_\d+)\.(\w+)/g;
+const reference = /\b((?:learned|existing)_\d+)\.(\w+)/g;
 
 export function variableOf(position: number): string {
   return `learned_${position}`;
+}
+
+/** Whether a variable or an id stands for something that the journey itself creates. */
+export function isOwn(expression = ""): boolean {
+  return expression.startsWith("learned_");
 }
 
 /** The sources of a write that some templates use, with their labels. */
@@ -66,25 +75,26 @@ export function journeyOf(write: Write, taken: Set<string>): PlannedJourney & { 
     freeName(one === write ? title : identifier(one.noun, "for", title), taken);
   const names = new Map(all.map((one) => [one.variable, nameOf(one)]));
   // An earlier write to the same object explains its state after an unknown outcome.
-  const checked = all.filter(({ lookup }) => lookup.http === write.lookup.http);
+  const checked = all.filter((one) => isOwn(one.variable) && one.lookup.http === write.lookup.http);
   const inLaterStep = (variable: string, label: string) => `${names.get(variable)}.${label}`;
 
   const steps = all.map((one): Step => {
     const { args, request, lookup, expect, needsAbsent, find } = one;
     const others = checked.filter((other) => other !== one).map((other) => other.expect);
     const passed = sourcesIn([all.map((step) => step.request), write.lookup, others], one);
+    const eventually = checked.includes(one) && {
+      ...lookup,
+      expect: embed(expect),
+      ...(needsAbsent && one === checked[0] && { absent: embed(`!(${expect})`) }),
+      inferred: true,
+      find,
+    };
     const step = {
       name: names.get(one.variable) ?? title,
       args: Object.keys(args).length > 0 ? args : undefined,
       ...request,
       value: passed[0] && objectOf(passed.map(([label, source]) => [label, source.expression])),
-      eventually: checked.includes(one) && {
-        ...lookup,
-        expect: embed(expect),
-        ...(needsAbsent && one === checked[0] && { absent: embed(`!(${expect})`) }),
-        inferred: true,
-        find,
-      },
+      ...(isOwn(one.variable) ? { eventually } : { readOnly: true as const }),
     };
     return rename(step, (variable, label) => {
       const source = variable === one.variable ? one.sources[label] : undefined;

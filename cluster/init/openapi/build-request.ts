@@ -84,7 +84,8 @@ export function buildRequest(endpoint: Endpoint, values: RequestValues): Request
     http: `${method} ${url}${search.length > 0 ? "?" : ""}${search.join("&")}`,
   };
   if (headers.length > 0) request.headers = Object.fromEntries(headers);
-  const isOptional = method === "DELETE" && !endpoint.sent.some((field) => field.isRequired);
+  const isOptional =
+    method === "DELETE" && !values.fields?.size && !endpoint.sent.some((field) => field.isRequired);
   if (body === undefined || method === "GET" || isOptional) return request;
   const given = [...fields].map(([field, expression]) => [field.path, expression] as const);
   const content = sample(body.schema, { name: "body", example: body.example, given, depth: 0 });

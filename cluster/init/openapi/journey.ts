@@ -1,7 +1,7 @@
 // Each journey creates its own objects, also its parents, and deletes only an extra object that nothing refers to.
 // No deletion can then cascade to a checked object, no two writes race, and no client needs another user's data.
 
-import { embed, identifier, literal, member } from "../quote.ts";
+import { embed, identifier, literal, member, uuidExpression } from "../quote.ts";
 import { freeName, type Request, type Step } from "../steps.ts";
 import { buildRequest } from "./build-request.ts";
 import { type Endpoint, labelOf } from "./endpoints.ts";
@@ -9,7 +9,7 @@ import { idInItem, inItem, listOf, readingOf } from "./find-in-list.ts";
 import type { KnownObject } from "./reads-around.ts";
 import { findReferenced, isIdName, parentShapeOf, type Resource } from "./resources.ts";
 import { type Field, findField, plainName } from "./schema.ts";
-import { textFields, uniqueExpression, uuidExpression } from "./unique-value.ts";
+import { textFields, uniqueExpression } from "./unique-value.ts";
 
 export type JourneyOptions = {
   readonly resources: readonly Resource[];

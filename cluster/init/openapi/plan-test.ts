@@ -1,5 +1,6 @@
 import { InputError } from "../../interfaces/errors.ts";
-import { identifier, shortLine } from "../quote.ts";
+import { shortLine } from "../quote.ts";
+import { harmfulWords, wordsOf } from "../words.ts";
 import { type Endpoint, labelOf, listEndpoints, nounOf, sendableTypes } from "./endpoints.ts";
 import { Journey } from "./journey.ts";
 import { hasPassword, inferLogin, type Login } from "./login.ts";
@@ -33,9 +34,6 @@ const reasons = {
   deprecated: "Deprecated",
   read: "Reads that check no write",
 };
-
-export const harmfulWords: RegExp =
-  /\b(passwords?|log ?(in|out)|sign ?(in|out|up)|o?auth2?|tokens?|api keys?|credentials?|[2mt]fa|totp|shutdown|restart|reset)\b/;
 
 /** `paths` selects resources by a path of theirs, in which a final `*` matches any rest. Throws an `InputError` if one matches nothing. */
 export function planTest({ root, notes: unresolved }: Description, paths: readonly string[]): Plan {
@@ -111,9 +109,9 @@ export function select(endpoints: readonly Endpoint[], wanted: string): Endpoint
 }
 
 export function whyExcluded(endpoint: Endpoint, hasLogin: boolean): string | undefined {
-  const { method, shape, body, written } = endpoint;
+  const { method, shape } = endpoint;
   if (method === "GET") return undefined;
-  const words = identifier(shape).replace(/[A-Z]/g, " $&").toLowerCase();
+  const words = wordsOf(shape);
   const noun = nounOf(endpoint).toLowerCase();
   // An account without a password may be a bank account. Without a login, users are ordinary data.
   const isAboutUser =
@@ -121,6 +119,10 @@ export function whyExcluded(endpoint: Endpoint, hasLogin: boolean): string | und
     (noun === "account" && (hasPassword(endpoint) || shape.endsWith("/account")));
   const deletesAll = method === "DELETE" && !shape.includes("{");
   if (harmfulWords.test(words) || deletesAll || (isAboutUser && hasLogin)) return reasons.harmful;
+  return whyUnusable(endpoint);
+}
+
+export function whyUnusable({ body, written }: Endpoint): string | undefined {
   if (body && !sendableTypes.some((type) => type.test(body.mediaType))) return reasons.unsendable;
   return written["deprecated"] === true ? reasons.deprecated : undefined;
 }

@@ -1,17 +1,11 @@
 import { createContext, Script } from "node:vm";
 import { compileTemplate } from "../../system-files/compile-template.ts";
-import { embed } from "../quote.ts";
+import { embed, uuidExpression } from "../quote.ts";
+import { freeText, restricted } from "../words.ts";
 import { type Field, plainName, type Schema, textIn } from "./schema.ts";
 
 /** A short and a long value of a `unique` argument in a run, and one in `try`. */
 const samples = ["v1", "v999999", "v9000101"];
-
-/** Names of fields that usually take any text. */
-export const freeText: RegExp =
-  /^(name|title|subject|label|ref|reference|description|summary|text|body|content|message|comment|notes?|value)$/;
-/** Names of strings that seldom take any text, although their schemas allow it. */
-export const restricted: RegExp =
-  /(id|type|kind|status|state|colou?r|date|time|zone|currency|country|language|locale|phone|password|secret|token|branch|role|version|sha)$/;
 
 /** An expression that turns the `unique` argument `source` into a value that the field accepts. Undefined if there is none. */
 export function uniqueExpression({ name, schema }: Field, source: string): string | undefined {
@@ -37,10 +31,6 @@ export function uniqueExpression({ name, schema }: Field, source: string): strin
     const template = compileTemplate(embed(form.replace(source, "sample")), ["sample"]);
     return samples.every((sample) => accepts(schema, String(template({ sample }))));
   });
-}
-
-export function uuidExpression(source: string): string {
-  return `'00000000-0000-4000-8000-' + ${source}.replace(/[^0-9]/g, '').padStart(12, '0')`;
 }
 
 /** The fields that can carry a unique text, best first. */

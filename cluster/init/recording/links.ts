@@ -1,7 +1,7 @@
 import { isSwitch, secretLengthMin } from "../../interfaces/secrets/secrets.ts";
-import { freeText, restricted, uuidExpression } from "../openapi/unique-value.ts";
-import { identifier, member } from "../quote.ts";
+import { identifier, member, uuidExpression } from "../quote.ts";
 import { freeName, type Request } from "../steps.ts";
+import { freeText, restricted } from "../words.ts";
 import { isCredential, isPassword } from "./credentials.ts";
 import { type Field, fieldsOf, wordsOf, writeRequest } from "./fields.ts";
 import {

@@ -2,7 +2,7 @@ import { parseJsonOr } from "porcupine-ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { maskPath } from "../../system-files/application/suite/recording-proxy.ts";
 import { asksForPassword, passwordNames } from "../../system-files/html-forms.ts";
-import { harmfulWords } from "../openapi/plan-test.ts";
+import { harmfulWords } from "../words.ts";
 import { findCredentials, isPassword } from "./credentials.ts";
 import { type Field, fieldsOf, wordsOf } from "./fields.ts";
 import type { Exchange } from "./read-har.ts";

@@ -1,0 +1,57 @@
+// A write may change only the objects of its own journey. All clients share the others.
+
+import { type Endpoint, nounOf } from "../openapi/endpoints.ts";
+import { flatten } from "../openapi/schema.ts";
+import { harmfulWords, wordsOf } from "../words.ts";
+import { itemEndpoint, prefixesOf, type Target } from "./bind-path.ts";
+import { type Application, possiblePlaces } from "./find-reads.ts";
+import { type Attempt, isOwn } from "./learned-write.ts";
+
+type Described = Pick<Application, "endpoints" | "resources">;
+
+/** Whether the write adds an item to a collection, or to a path that ends with a new name. */
+export function addsItem({ endpoints }: Described, { endpoint, ids }: Target): boolean {
+  if (ids.length < prefixesOf(endpoint.shape).length) return true;
+  return endpoint.method === "POST" && itemEndpoint(endpoints, endpoint) !== undefined;
+}
+
+/** For a path without parameters: whether some path could lead to an object that the body describes. */
+export function mayCreate(described: Described, endpoint: Endpoint): boolean {
+  const { method, body } = endpoint;
+  if (method === "POST") return !!body && possiblePlaces(described, endpoint).length > 0;
+  const isOneItem = method === "PUT" && flatten(body?.schema).type === "object";
+  return isOneItem && itemEndpoint(described.endpoints, endpoint) !== undefined;
+}
+
+export function sparesShared(application: Application, target: Target, attempt: Attempt): boolean {
+  const { endpoint, ids, owner } = target;
+  const { method, shape } = endpoint;
+  if (addsItem(application, target)) return true;
+  if (ids.length === 0) {
+    // A `PATCH` of a collection changes all items, unless its body names or lists some.
+    const listsItems = JSON.stringify(attempt.request).includes("[{");
+    const hasOwnItems = (listsItems ? application.learned : attempt.needs).some(({ places }) =>
+      places.has(`${shape}/{}`),
+    );
+    // `PATCH /settings` may name an object too, and every client sees that at `GET /settings`.
+    const isReadable = application.endpoints.some(
+      (one) => one.method === "GET" && one.shape === shape,
+    );
+    const actsOnOwn = method === "POST" && !isReadable && attempt.needs.length > 0;
+    return mayCreate(application, endpoint) || actsOnOwn || (method === "PATCH" && hasOwnItems);
+  }
+  if (isOwn(ids.at(-1))) return true;
+  // As for `PUT /teams/{own}/members/{existing}`, and for the deletion that undoes it.
+  const isLink = /POST|PUT/.test(method) || owner?.places.has(shape) === true;
+  return isLink && isOwn(owner?.variable);
+}
+
+/** Whether a write about users or credentials concerns only an account that its journey creates. */
+export function sparesAccounts(described: Described, target: Target): boolean {
+  const { endpoint, ids } = target;
+  const isAccount = (shape: string) => /^(user|account)$/i.test(nounOf({ shape }));
+  if (!ids.every(isOwn)) return false;
+  if (prefixesOf(endpoint.shape).slice(0, ids.length).some(isAccount)) return true;
+  if (!isAccount(endpoint.shape) || harmfulWords.test(wordsOf(endpoint.shape))) return false;
+  return ids.length > 0 || addsItem(described, target);
+}
