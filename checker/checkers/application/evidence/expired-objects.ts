@@ -1,6 +1,9 @@
 import { groupBy } from "../../../base/group-by.ts";
 import { indexOf, isAcknowledged, type LookedUp } from "./lookups.ts";
 
+/** Among fewer objects, a lost one is often the oldest by chance. */
+const objectsMin = 10;
+
 /**
  * The operations with an inferred `eventually` that lack exactly their oldest objects, as after an expiry or in a capped list.
  * A fault that wipes the data does that too, so for one of them the loss must end where no fault begins or ends.
@@ -9,6 +12,7 @@ export function findExpiring(objects: readonly LookedUp[], faults: readonly numb
   const created = objects.flatMap(({ calls: [call], lookup, rules }) =>
     call && isAcknowledged(call) && rules[call.invocation.f]?.isInferred ? { call, ...lookup } : [],
   );
+  if (created.length < objectsMin) return new Set();
   const gaps = [...groupBy(created, ({ call }) => call.invocation.f)].flatMap(([f, same]) => {
     let [lastLost, firstKept] = [-1, Infinity];
     for (const { call, holds, isAbsent } of same) {
