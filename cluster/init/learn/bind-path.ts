@@ -66,7 +66,10 @@ export function bindPath(
 ): Target | undefined {
   const { method, shape, path, body } = endpoint;
   const [prefixes, names] = [prefixesOf(shape), parametersIn(path)];
-  const ownerAt = (place: string) => learned.find(({ places }) => places.has(place));
+  const isSupplied = (place: string) =>
+    Object.hasOwn(supplied, names[prefixes.indexOf(place)] ?? "");
+  const ownerAt = (place: string) =>
+    learned.find((one) => one.places.has(place) && (isOwn(one.variable) || !isSupplied(place)));
   // A deletion also undoes an action such as `PUT /posts/{}/star`.
   const place = [...prefixes, ...(method === "DELETE" ? [shape] : [])].findLast(ownerAt) ?? "";
   const owner = ownerAt(place);
@@ -76,10 +79,11 @@ export function bindPath(
     const isLast = prefix === shape;
     const reference = findReference(name, learned, needs) ?? findReference(noun, learned, needs);
     const isOwnId = isLast && body !== undefined && reference?.[0].noun === noun;
-    if (reference && !isOwnId) {
+    const isOverruled = isSupplied(prefix) && !isOwn(reference?.[1]);
+    if (reference && !isOwnId && !isOverruled) {
       needs.push(reference[0]);
       ids.push(reference[1]);
-    } else if (Object.hasOwn(supplied, name)) ids.push(JSON.stringify(supplied[name]));
+    } else if (isSupplied(prefix)) ids.push(JSON.stringify(supplied[name]));
     else if (!isLast || !/POST|PUT/.test(method)) return undefined;
   }
   return { endpoint, variable, owner, ids, needs: withNeeds(needs) };

@@ -11,7 +11,7 @@ import { integer, object, operation, resource, text } from "../openapi/testing/d
 import type { Step } from "../steps.ts";
 import type { Open } from "./learn-login.ts";
 import { learnOperations } from "./learn-operations.ts";
-import { evaluate, openLiveClient } from "./live-client.ts";
+import { awaitingRestarts, evaluate, openLiveClient } from "./live-client.ts";
 import { loginPaths, password, program, quirkyPaths } from "./testing/quirky-files.ts";
 
 const ping = { http: "POST /", eventually: { http: "GET /", expect: "${body === 1}" } };
@@ -243,4 +243,15 @@ t.test("supplied values, and a login although every path has a parameter", async
   const learn = { "POST /zones": { name: "${unique}.test." } };
   t.has(await learnRacks(t, resource("/zones/{id}"), learn), { leftOut: "" });
   await t.rejects(learnRacks(t, books, learn), /expected a write.*got POST \/zones/);
+});
+
+t.test("a request waits for a restart, but not beyond the limit", async (t) => {
+  for (const [withinMs, status] of [
+    [600_000, 200],
+    [0, 0],
+  ] as const) {
+    const responses = [{ status: 0, summary: "ECONNREFUSED" }, { status: 200 }];
+    const client = { send: async () => responses.shift() };
+    t.has(await awaitingRestarts(client as never, withinMs).send(ping), { status });
+  }
 });

@@ -18,7 +18,7 @@ import type { Application } from "./find-reads.ts";
 import { learnLogin, type Open } from "./learn-login.ts";
 import { type Failure, reasons, WriteLearner } from "./learn-write.ts";
 import { journeyOf, variableOf, type Write } from "./learned-write.ts";
-import type { LiveClient } from "./live-client.ts";
+import { awaitingRestarts, type LiveClient } from "./live-client.ts";
 import { mayCreate, sparesAccounts } from "./may-send.ts";
 
 export type LearnOptions = {
@@ -58,7 +58,7 @@ export async function learnOperations(
     ["users", "auth", "headers", "query"].some((key) => key in one),
   );
   const application = {
-    client: open(login),
+    client: awaitingRestarts(open(login), options.startMs),
     endpoints,
     resources,
     supplied,

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { Connections } from "../../system-files/clients/connections.ts";
@@ -100,6 +101,20 @@ export function openLiveClient(
     },
     uniqueValue: () => `v${++count}`,
   };
+}
+
+/** A write may crash the application. The next request then waits for the restart, unless an earlier wait was in vain. */
+export function awaitingRestarts(client: LiveClient, withinMs: number): LiveClient {
+  let untilMs: number | undefined;
+  async function send(request: Request, values?: Values): Promise<Response> {
+    const response = await client.send(request, values);
+    const isDown = response.status === 0 && /ECONNREFUSED|EHOSTUNREACH/.test(response.summary);
+    untilMs = isDown ? (untilMs ?? performance.now() + withinMs) : undefined;
+    return performance.now() < (untilMs ?? 0)
+      ? sleep(200).then(() => send(request, values))
+      : response;
+  }
+  return { ...client, send };
 }
 
 /** Undefined if the expression throws. */
