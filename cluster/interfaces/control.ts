@@ -292,7 +292,7 @@ export type Cluster = {
   failingSidecars?(): Promise<readonly string[]>;
   /** The host PIDs of the running nodes. Empty if the host cannot see those processes. */
   pids(): ReadonlyMap<NodeName, number>;
-  /** For nodes without such a PID: the milliseconds that each has waited for a core since the last call. */
+  /** For nodes without such a PID: the milliseconds that each has waited for a core since the last call. The empty name stands for the clients. */
   readonly askCpuWaits?: (() => ReadonlyMap<NodeName, Promise<number>>) | undefined;
   /** The maximum offset between collected timestamps and our clock, in nanoseconds. Nodes may use another clock. */
   clockErrorNs(): number;

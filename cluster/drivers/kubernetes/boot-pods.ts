@@ -72,7 +72,7 @@ export async function bootPods(
   const proxy = faults?.links.calls?.proxy;
   if (agents && proxy) await boot.beforeStart?.(createEarlyControl(run, agents, restarts, proxy));
   await createObjects(own, objects, { signal: boot.signal, withinMs: startLimitMs(run) });
-  const { clients, ready, checkPorts } = await openRelay(run, creation);
+  const { clients, ready, checkPorts, measureDelay } = await openRelay(run, creation);
   await awaitStart(run, logs, "running");
   const commands = createPodCommands(run, logs);
   await commands.setUp(clients);
@@ -81,6 +81,8 @@ export async function bootPods(
   await faults?.check();
   reportLives(run, { restarts, logs }, creation);
   const means = { agents, restarts, checkPorts };
+  const askAgents = () =>
+    new Map(agents && pods.nodes.map((one) => [one, agents.readCpuWait(one)]));
   return {
     nodes: new Map(pods.nodes.map((node) => [node, createPodNode(run, node, means)])),
     links: faults?.links ?? noLinks,
@@ -88,7 +90,7 @@ export async function bootPods(
     ready: { addresses: ready, run: commands.runReady },
     runCheck: commands.runCheck,
     runOrder: commands.runOrder,
-    askCpuWaits: () => new Map(agents && pods.nodes.map((one) => [one, agents.readCpuWait(one)])),
+    askCpuWaits: () => askAgents().set("", measureDelay()),
     hasLeaderLabels: (node) => pods.hasLeaderLabels(node),
     extendControl: (control) => ({
       ...withPodControl(control, run, restarts, faults?.api),

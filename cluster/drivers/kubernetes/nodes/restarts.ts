@@ -25,7 +25,7 @@ export class Restarts {
   /** See `watchProbeKills`. */
   readonly probeKills: ReadonlySet<string | undefined>;
   /** See `PodControl.emptied`. */
-  readonly emptied = new Map<NodeName, readonly string[]>();
+  readonly emptied: Map<NodeName, readonly string[]> = new Map();
   readonly #run: Run;
   readonly #agents: Agents | null;
   readonly #loops: CrashLoops;

@@ -17,13 +17,16 @@ export type Relay = {
   readonly clients: Readonly<Record<string, Address>>;
   /** Where the HTTP probes of the system file go. */
   readonly ready: Readonly<Record<string, Address>>;
+  /** The milliseconds that the relay now adds to a request on a new connection, which takes two round trips. */
+  measureDelay(): Promise<number>;
   checkPorts(): Promise<unknown>;
 };
 
 /** Waits for the relay's pod, and opens a port on this machine for each node and entry Service. */
 export async function openRelay(run: Run, { detachers }: Creation): Promise<Relay> {
   const { pods, plan, boot } = run;
-  const { tunnel, forwarderMs } = await openTunnel(run, detachers);
+  const { tunnel, roundTripMs } = await openTunnel(run, detachers);
+  const forwarderMs = await roundTripMs();
   const ports: LocalPort[] = [];
   const open = async (target: () => Address | null): Promise<Address> => {
     const port = new LocalPort(tunnel, target);
@@ -49,7 +52,8 @@ export async function openRelay(run: Run, { detachers }: Creation): Promise<Rela
   }
   const checkPorts = () => Promise.all(ports.map((port) => port.check()));
   pods.onChange((node) => pods.of(node)?.containerId || checkPorts());
-  return { clients, ready: { ...clients, ...ready }, checkPorts };
+  const measureDelay = async () => (await roundTripMs()) + (await roundTripMs());
+  return { clients, ready: { ...clients, ...ready }, checkPorts, measureDelay };
 }
 
 /** An operator may create a Service, so only the cluster can tell whether it exists. */
@@ -98,7 +102,9 @@ async function openTunnel(
   const overdue = setTimeout(close, commandWithinMs);
   const first = await ping().finally(() => clearTimeout(overdue));
   if (first === "silent") throw await lost;
-  const sentMs = performance.now();
-  await ping();
-  return { tunnel, forwarderMs: performance.now() - sentMs };
+  const roundTripMs = (): Promise<number> => {
+    const sentMs = performance.now();
+    return ping().then(() => performance.now() - sentMs);
+  };
+  return { tunnel, roundTripMs };
 }
