@@ -13,6 +13,7 @@ import { fault as evictPod } from "./faults/evict-pod.ts";
 import { fault as failCall } from "./faults/fail-call.ts";
 import { fault as failRequests } from "./faults/fail-requests.ts";
 import { fault as kill } from "./faults/kill.ts";
+import { fault as killAtIo } from "./faults/kill-at-io.ts";
 import { fault as killCaller } from "./faults/kill-caller.ts";
 import { fault as lateMessages } from "./faults/late-messages.ts";
 import { fault as lateRequests } from "./faults/late-requests.ts";
@@ -25,12 +26,14 @@ import { fault as order } from "./faults/order.ts";
 import { fault as partition } from "./faults/partition.ts";
 import { fault as pause } from "./faults/pause.ts";
 import { fault as powerLoss } from "./faults/power-loss.ts";
+import { fault as powerLossAtIo } from "./faults/power-loss-at-io.ts";
 import { fault as refuseRequests } from "./faults/refuse-requests.ts";
 import { fault as reset } from "./faults/reset.ts";
 import { fault as rollout } from "./faults/rollout.ts";
 import { fault as slowLinks } from "./faults/slow-links.ts";
 import { fault as throttleCpu } from "./faults/throttle-cpu.ts";
 import { fault as throttleLinks } from "./faults/throttle-links.ts";
+import { fault as traceIo } from "./faults/trace-io.ts";
 import { fault as transfer } from "./faults/transfer.ts";
 import { fault as upgrade } from "./faults/upgrade.ts";
 import { fault as wipe } from "./faults/wipe.ts";
@@ -49,6 +52,7 @@ const builtIn: readonly Fault[] = [
   failCall,
   failRequests,
   kill,
+  killAtIo,
   killCaller,
   lateMessages,
   lateRequests,
@@ -61,12 +65,14 @@ const builtIn: readonly Fault[] = [
   partition,
   pause,
   powerLoss,
+  powerLossAtIo,
   refuseRequests,
   reset,
   rollout,
   slowLinks,
   throttleCpu,
   throttleLinks,
+  traceIo,
   transfer,
   upgrade,
   wipe,

@@ -56,7 +56,7 @@ export const commandGroups: Readonly<Record<string, readonly CommandEntry[]>> = 
     {
       call: "explore <system>",
       description:
-        "find what races and failed calls break in an application, with no written expectation",
+        "find what races, failed calls and crash points break, with no written expectation",
       manual: "cluster/docs/explore.md",
       load: async () => (await import("./commands/explore.ts")).declareExplore,
     },

@@ -13,6 +13,8 @@ import { visible } from "./terminal/output.ts";
 export * from "../custom-code/api.ts";
 export type { RunOutcome } from "./run-outcome.ts";
 
+import { runOrExploreStore } from "./store-exploration.ts";
+
 /** The keys of a workload file. `name` is optional, and paths are relative to the working directory. */
 export type InlineWorkload = Readonly<Record<string, unknown>>;
 
@@ -110,9 +112,11 @@ export type ExploreOptions = Omit<
   readonly serial?: boolean;
   /** False: tries only races, without a proxy that reads and fails the calls between services. */
   readonly calls?: boolean;
+  /** Tries the crash points of a store, even if it has custom writes. */
+  readonly crashPoints?: boolean;
 };
 
-/** Sends races and fails calls in the application of a system file, and writes a report. Its result and its errors are those of `run`. */
+/** Sends races and fails calls in an application, or tries the crash points of a store. Its result and its errors are those of `run`. */
 export function explore(
   system: string,
   { budget, only, edge, serial, calls, ...options }: ExploreOptions = {},
@@ -148,6 +152,8 @@ async function runOnce(given: string | InlineWorkload, options: RunOptions): Pro
     onProgress,
     onNote: onProgress,
   };
-  const request = await prepareSingleRun(workload, flags, watcher);
-  return (await executeSingleRun(request, flags)).outcome;
+  const { outcome } = await runOrExploreStore(workload, flags, watcher, async (name, own) =>
+    executeSingleRun(await prepareSingleRun(name, own, watcher), own),
+  );
+  return outcome;
 }

@@ -64,6 +64,11 @@ export type RunOutcome = {
     readonly fullRestarts: number;
     readonly skipped: readonly { readonly fault: string; readonly reason: string }[];
   };
+  /** Present after the exploration of a store. The other fields describe the run that decided its verdict. */
+  readonly crashPoints?: readonly {
+    readonly name: string;
+    readonly status: "held" | "broken" | "suspect" | "undecided" | "unreached" | "untested";
+  }[];
   /** The cluster was left running. */
   readonly kept?: {
     readonly nodes: readonly {

@@ -25,6 +25,7 @@ export type RunFlags = Omit<PlanFlags, "nodes"> &
     readonly nodes?: string | number;
     readonly seed?: string | number;
     readonly out?: string;
+    readonly crashPoints?: boolean;
     readonly inline?: RunSettings["inline"];
   };
 

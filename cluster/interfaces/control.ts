@@ -5,6 +5,7 @@ import type { Counters } from "./counters.ts";
 import type { Deployment, RealDeployment } from "./deployment.ts";
 import type { DiskShape, DiskState, FileDamage, Unsynced } from "./disks.ts";
 import type { ProcessExit } from "./exits.ts";
+import type { IoControl } from "./file-operations.ts";
 import type { KubernetesAccess } from "./kubernetes.ts";
 import type { LinkShape } from "./link-shape.ts";
 import type { MemberControl } from "./members.ts";
@@ -57,6 +58,8 @@ const realCapabilities = [
   "limit-memory",
   "upgrade",
   "exec",
+  // Observing file operations, and crashing a node at one.
+  "trace-io",
   // Observing the calls between services, and faults on them.
   "calls",
   // Reading those calls in a proxy, and failing one of them.
@@ -231,6 +234,8 @@ export type Control = {
   readonly versions?: VersionControl;
   /** Present if the system file has `join` and `leave`. */
   readonly members?: MemberControl;
+  /** Present with `trace-io`. */
+  readonly io?: IoControl;
   /** Present with `calls`. */
   readonly calls?: CallControl;
   /** Present with `replace-pod`. */

@@ -24,6 +24,7 @@ const view: ClusterView = {
 const parameters: Observation = {
   order: "promote",
   call: "COMMIT 91bc",
+  operation: "fsync log",
   how: "kill-after",
   step: "after-decision",
   nodes: ["leader", "minority", "all"],

@@ -100,7 +100,7 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
   let term = 1;
   let leader: NodeName | null = names[0] ?? null;
 
-  const engine = createFakeEngine(call, nodeOf);
+  const engine = createFakeEngine(call, nodeOf, (name) => stop(name, "crashes"));
   const pods = createFakePods(call, nodeOf);
   const traffic = createFakeCalls(call, clock);
   const cluster: FakeCluster = {
@@ -147,10 +147,6 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
   function control(): Control {
     const change = (what: string, fields: Partial<Node>) => (name: NodeName, done: Done) =>
       call(`${what} ${name}`, done, () => Object.assign(nodeOf(name), fields));
-    const stop = (name: NodeName, counter: Counter): void => {
-      nodeOf(name).isDown = true;
-      tally.add(name, counter);
-    };
     return {
       ...engine.control,
       calls: traffic,
@@ -221,6 +217,11 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
       counters: (name, done) => done(null, tally.of(name)),
       probeLinks,
     };
+  }
+
+  function stop(name: NodeName, counter: Counter): void {
+    nodeOf(name).isDown = true;
+    tally.add(name, counter);
   }
 
   function isAwake(name: NodeName): boolean {

@@ -17,7 +17,8 @@ const plainNode = {
 export function createFakeEngine(
   call: (text: string, done: Done, effect: () => void) => void,
   processOf: (node: NodeName) => { isDown: boolean },
-): { readonly control: Pick<Control, "resources" | "versions">; isWhole(): boolean } {
+  crash: (node: NodeName) => void,
+): { readonly control: Pick<Control, "resources" | "versions" | "io">; isWhole(): boolean } {
   const nodes = new Map<NodeName, typeof plainNode>();
   const nodeOf = (name: NodeName): typeof plainNode => {
     const node = nodes.get(name) ?? { ...plainNode };
@@ -54,9 +55,22 @@ export function createFakeEngine(
       done(null, { version, isRunning, hasCrashed: false, image: version, configuration: "c" });
     },
   };
+  const traced = new Set<NodeName>();
+  const io: Control["io"] = {
+    trace: (name, _point, done) => call(`trace ${name}`, done, () => traced.add(name)),
+    crash: (name, _withinMs, done) =>
+      call(
+        `crash ${name}`,
+        (error) => done(error, !error),
+        () => crash(name),
+      ),
+    untrace: (name, done) => call(`untrace ${name}`, done, () => traced.delete(name)),
+    probe: (name, done) => done(null, { isTracing: traced.has(name), counts: {} }),
+  };
   return {
-    control: { resources, versions },
+    control: { resources, versions, io },
     isWhole: () =>
+      traced.size === 0 &&
       [...nodes.values()].every(
         ({ cpus, limitBytes, version }) =>
           cpus === null && limitBytes === machineBytes && version === initialVersion,

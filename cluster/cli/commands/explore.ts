@@ -20,13 +20,17 @@ type ExploreFlags = RunFlags &
 
 export function declareExplore(command: Command): void {
   command
-    .argument("<system>", "the system file of an application")
+    .argument("<system>", "the system file of an application or a store")
     .option("--budget <time>", "the time for the trials, without the boot (default: 10m)")
     .option(
       "--only <names>",
-      "try only these writes, pairs or faults, such as star,edit+rename,pay@calls",
+      "try only these writes, pairs, faults or crash points, such as star,edit+rename,pay@calls",
     )
     .option("--edge <caller:callee>", "fail only the calls on this edge, and send no races")
+    .option(
+      "--crash-points",
+      "crash a store at its file operations (default without custom writes)",
+    )
     .option("--serial", "send each race in sequence, so that any finding is a false alarm")
     .option(
       "--no-calls",

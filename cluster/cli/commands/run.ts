@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import type { Command } from "commander";
 import { suiteOfRun } from "../../../reports/exports/suite.ts";
 import { runOutcome } from "../../../reports/outcome.ts";
@@ -11,6 +11,7 @@ import { driverFlag } from "../choose-driver.ts";
 import { addAccessFlags } from "../kubernetes-access.ts";
 import { reviewOnTerminal, trustFlag } from "../review-run.ts";
 import { executeSingleRun, prepareSingleRun, type RunFlags, removalOf } from "../single-run.ts";
+import { runOrExploreStore } from "../store-exploration.ts";
 import { announceRun } from "../terminal/announce-run.ts";
 import { formatError } from "../terminal/errors.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
@@ -20,6 +21,7 @@ import { watchInterrupts } from "../terminal/interrupt.ts";
 import { verdictRow } from "../terminal/layout.ts";
 import type { OutputFlags } from "../terminal/output.ts";
 import { addOutputFlags, createOutput, type Output, visiblePath } from "../terminal/output.ts";
+import { printCrashPoints } from "../terminal/print-crash-points.ts";
 
 type CommandFlags = RunFlags & OutputFlags & { readonly trust?: boolean };
 
@@ -103,17 +105,18 @@ export async function runCommand(
     if (flags.trust !== true)
       await reviewOnTerminal(name, output.warn, interrupt.drainSignal, flags.nemesis);
     const watcher = { ...interrupt, onProgress: output.progress, onNote: output.note };
-    const prepared = await prepareSingleRun(name, flags, watcher);
-    const request = withDetails(amend(prepared), output);
-    output.note(`running with seed ${request.seed} in ${visiblePath(request.runDir)}`);
-    const { result, outcome } = await executeSingleRun(request, flags, (nodes) =>
-      printKept(output, request, nodes),
-    );
+    const { result, outcome } = await runOrExploreStore(name, flags, watcher, async (one, own) => {
+      const request = withDetails(amend(await prepareSingleRun(one, own, watcher)), output);
+      output.note(`running with seed ${request.seed} in ${visiblePath(request.runDir)}`);
+      return executeSingleRun(request, own, (nodes) => printKept(output, request, nodes));
+    });
+    const runDir = resolve(outcome.runDir);
     const exitCode = exitCodes[runOutcome(result)];
     for (const problem of result.environment) output.warn(`error: environment failure: ${problem}`);
-    await announceRun(output, request.runDir, result, verdictRow(result.verdict, exitCode));
+    await announceRun(output, runDir, result, verdictRow(result.verdict, exitCode));
+    printCrashPoints(output, outcome);
     output.json(outcome);
-    const summary = await readFile(join(request.runDir, "report.md"), "utf8").catch(() => "");
+    const summary = await readFile(join(runDir, "report.md"), "utf8").catch(() => "");
     writeGitHubAnnotations(suiteOfRun(result), summary, output);
     // An abandoned checker is still running in its thread, so exit without waiting for it.
     if (interrupt.abortSignal.aborted) process.exit(exitCode);

@@ -13,6 +13,7 @@ import { distrustTracking } from "./call-direction.ts";
 import { formatClockFile } from "./clock-file.ts";
 import { countCalls, watchCalls } from "./count-calls.ts";
 import { requireFirewall, setDropped, setMuted, setSevered } from "./drop-packets.ts";
+import { ioCalls } from "./io/tracer.ts";
 import { isolate } from "./isolate.ts";
 import { pinNeighbours } from "./pin-neighbours.ts";
 import { askProxy, runProxy } from "./redirect/proxy-child.ts";
@@ -48,6 +49,7 @@ const calls: AgentCalls = {
     if (wantsShaping) await requireShaping();
     if (turnsClocks) watchPrograms();
   },
+  ...ioCalls,
   isolate,
   pin: pinNeighbours,
   block: ({ sources }) => inTurn(() => setDropped(sources, true)),

@@ -1,5 +1,6 @@
 import type { Failure, Trap, TrapState } from "../../interfaces/calls.ts";
 import type { Counters } from "../../interfaces/counters.ts";
+import type { IoPoint, IoTrace } from "../../interfaces/file-operations.ts";
 import type { LinkShape } from "../../interfaces/link-shape.ts";
 import type { Aim, CallLog } from "../../interfaces/named-calls.ts";
 import type { Address } from "../../interfaces/node-env.ts";
@@ -18,83 +19,97 @@ export type ProxyCalls = {
 
 export type ProxyCommand = { readonly kind: keyof ProxyCalls; readonly args: unknown };
 
-/** The calls that a pod's agent supports. */
-export type AgentCalls = ProxyCalls & {
-  /** Resolves once the agent is ready. Rejects if dropping or delaying packets is required but does not work. */
-  hello(args: {
-    readonly wantsFirewall: boolean;
-    readonly wantsShaping: boolean;
-    /** Whether the agent shares the node's process namespace in order to skew its clocks. */
-    readonly turnsClocks: boolean;
-    /** Whether the node may already have open connections. */
-    readonly mayBeLate?: boolean;
-  }): Promise<void>;
-  /** Rejects all packets to addresses outside the subnet, except responses. It lasts as long as the pod. */
-  isolate(args: { readonly subnet: string }): Promise<void>;
-  /** Adds permanent ARP entries. */
-  pin(args: { readonly peers: readonly (readonly [ip: string, mac: string])[] }): Promise<void>;
-  /** Drops all packets that come from these addresses; already blocked ones stay blocked. */
-  block(args: { readonly sources: readonly string[] }): Promise<void>;
-  unblock(args: { readonly sources: readonly string[] }): Promise<void>;
-  /** Drops packets to these addresses as they leave, because the receiver may see them with the address of a Service. */
-  mute(args: { readonly to: readonly string[]; readonly isSet: boolean }): Promise<void>;
-  /** Drops the packets to and from one TCP port. */
-  sever(args: Address & { readonly isSet: boolean }): Promise<void>;
-  /** Opens a TCP connection. Resolves with what the server sent until it closed it, or with null if it could not be opened. */
-  reach(args: Address & { readonly withinMs: number }): Promise<string | null>;
-  /** Drops, delays or holds packets from these addresses. A null shape stops that. */
-  shape(args: {
-    readonly sources: readonly string[];
-    readonly shape: LinkShape | null;
-  }): Promise<void>;
-  /** Delays all further packets from these addresses, in addition to any shape. */
-  delay(args: { readonly sources: readonly string[]; readonly ms: number }): Promise<void>;
-  /** Counts what `shape` did to packets from this address. */
-  count(args: { readonly source: string }): Promise<Counters>;
-  reset(args: { readonly sources: readonly string[] }): Promise<void>;
-  /** Starts counting the messages on the connections that this pod opens to these addresses. */
-  watch(args: { readonly peers: readonly string[] }): Promise<void>;
-  /** Those counts, by address. */
-  calls(args: Readonly<Record<string, never>>): Promise<Record<string, number>>;
-  trap(args: TrapArgs & { readonly isSet: boolean }): Promise<void>;
-  trapped(args: TrapArgs): Promise<TrapState>;
-  /** Starts the call proxy from its bundled code. Resolves only if it exits, with a clause that says how. */
-  runProxy(args: Readonly<Record<"code" | "caller" | "node", string>>): Promise<string>;
-  /** What the stand-in of this pod has done. */
-  ledger(args: Readonly<Record<string, never>>): Promise<Ledger>;
-  /** Sends beacons to these addresses repeatedly for `forMs`. */
-  beacon(args: {
-    readonly nonce: string;
-    readonly to: readonly string[];
-    readonly forMs: number;
-  }): Promise<void>;
-  /** Which of these addresses sent a beacon. Resolves as soon as all have, or after `withinMs`. */
-  hear(args: {
-    readonly nonce: string;
-    readonly from: readonly string[];
-    readonly withinMs: number;
-  }): Promise<readonly string[]>;
-  /** Skews the wall clock of a node process that started at `startedAtMs` (null: now). */
-  clock(args: {
-    readonly offsetMs: number;
-    readonly rate: number;
-    readonly sinceMs: number | null;
-    readonly startedAtMs: number | null;
-  }): Promise<{ readonly sinceMs: number }>;
-  /** Skews the wall clock of every program in the node's container, in any language. */
-  turn(args: { readonly offsetMs: number; readonly rate: number }): Promise<void>;
-  /** The wall clock of the node's first program, in milliseconds; null if no program is running. */
-  wall(args: Readonly<Record<string, never>>): Promise<number | null>;
-  /**
-   * The end of a file, starting at a line boundary; empty for a missing file. It is gzipped and base64-encoded, because the
-   * stream is slow and traces are repetitive.
-   */
-  read(args: { readonly file: string; readonly bytesMax: number }): Promise<string>;
-  /** The monotonic clock that the pod's nodes read too, nanoseconds. */
-  time(args: Readonly<Record<string, never>>): Promise<{ readonly monoNs: number }>;
-  /** Keeps the agent running after its input closes, so that it holds the pod's network until the container is removed. */
-  stay(args: Readonly<Record<string, never>>): Promise<void>;
+/** Set for an agent whose process namespace has only its own node. Any other agent refuses to trace. */
+export const ownProcessesVariable = "WHITEWATER_OWN_PROCESSES";
+
+/** The agent's side of `IoControl`. */
+export type IoCalls = {
+  traceIo(args: { readonly data: string; readonly point: IoPoint | null }): Promise<void>;
+  /** Ends the trace unless the node freezes in time. */
+  awaitFreeze(args: { readonly withinMs: number }): Promise<boolean>;
+  killFrozen(args: Readonly<Record<string, never>>): Promise<void>;
+  untraceIo(args: Readonly<Record<string, never>>): Promise<void>;
+  readIo(args: Readonly<Record<string, never>>): Promise<IoTrace>;
 };
+
+/** The calls that a pod's agent supports. */
+export type AgentCalls = ProxyCalls &
+  IoCalls & {
+    /** Resolves once the agent is ready. Rejects if dropping or delaying packets is required but does not work. */
+    hello(args: {
+      readonly wantsFirewall: boolean;
+      readonly wantsShaping: boolean;
+      /** Whether the agent shares the node's process namespace in order to skew its clocks. */
+      readonly turnsClocks: boolean;
+      /** Whether the node may already have open connections. */
+      readonly mayBeLate?: boolean;
+    }): Promise<void>;
+    /** Rejects all packets to addresses outside the subnet, except responses. It lasts as long as the pod. */
+    isolate(args: { readonly subnet: string }): Promise<void>;
+    /** Adds permanent ARP entries. */
+    pin(args: { readonly peers: readonly (readonly [ip: string, mac: string])[] }): Promise<void>;
+    /** Drops all packets that come from these addresses; already blocked ones stay blocked. */
+    block(args: { readonly sources: readonly string[] }): Promise<void>;
+    unblock(args: { readonly sources: readonly string[] }): Promise<void>;
+    /** Drops packets to these addresses as they leave, because the receiver may see them with the address of a Service. */
+    mute(args: { readonly to: readonly string[]; readonly isSet: boolean }): Promise<void>;
+    /** Drops the packets to and from one TCP port. */
+    sever(args: Address & { readonly isSet: boolean }): Promise<void>;
+    /** Opens a TCP connection. Resolves with what the server sent until it closed it, or with null if it could not be opened. */
+    reach(args: Address & { readonly withinMs: number }): Promise<string | null>;
+    /** Drops, delays or holds packets from these addresses. A null shape stops that. */
+    shape(args: {
+      readonly sources: readonly string[];
+      readonly shape: LinkShape | null;
+    }): Promise<void>;
+    /** Delays all further packets from these addresses, in addition to any shape. */
+    delay(args: { readonly sources: readonly string[]; readonly ms: number }): Promise<void>;
+    /** Counts what `shape` did to packets from this address. */
+    count(args: { readonly source: string }): Promise<Counters>;
+    reset(args: { readonly sources: readonly string[] }): Promise<void>;
+    /** Starts counting the messages on the connections that this pod opens to these addresses. */
+    watch(args: { readonly peers: readonly string[] }): Promise<void>;
+    /** Those counts, by address. */
+    calls(args: Readonly<Record<string, never>>): Promise<Record<string, number>>;
+    trap(args: TrapArgs & { readonly isSet: boolean }): Promise<void>;
+    trapped(args: TrapArgs): Promise<TrapState>;
+    /** Starts the call proxy from its bundled code. Resolves only if it exits, with a clause that says how. */
+    runProxy(args: Readonly<Record<"code" | "caller" | "node", string>>): Promise<string>;
+    /** What the stand-in of this pod has done. */
+    ledger(args: Readonly<Record<string, never>>): Promise<Ledger>;
+    /** Sends beacons to these addresses repeatedly for `forMs`. */
+    beacon(args: {
+      readonly nonce: string;
+      readonly to: readonly string[];
+      readonly forMs: number;
+    }): Promise<void>;
+    /** Which of these addresses sent a beacon. Resolves as soon as all have, or after `withinMs`. */
+    hear(args: {
+      readonly nonce: string;
+      readonly from: readonly string[];
+      readonly withinMs: number;
+    }): Promise<readonly string[]>;
+    /** Skews the wall clock of a node process that started at `startedAtMs` (null: now). */
+    clock(args: {
+      readonly offsetMs: number;
+      readonly rate: number;
+      readonly sinceMs: number | null;
+      readonly startedAtMs: number | null;
+    }): Promise<{ readonly sinceMs: number }>;
+    /** Skews the wall clock of every program in the node's container, in any language. */
+    turn(args: { readonly offsetMs: number; readonly rate: number }): Promise<void>;
+    /** The wall clock of the node's first program, in milliseconds; null if no program is running. */
+    wall(args: Readonly<Record<string, never>>): Promise<number | null>;
+    /**
+     * The end of a file, starting at a line boundary; empty for a missing file. It is gzipped and base64-encoded, because the
+     * stream is slow and traces are repetitive.
+     */
+    read(args: { readonly file: string; readonly bytesMax: number }): Promise<string>;
+    /** The monotonic clock that the pod's nodes read too, nanoseconds. */
+    time(args: Readonly<Record<string, never>>): Promise<{ readonly monoNs: number }>;
+    /** Keeps the agent running after its input closes, so that it holds the pod's network until the container is removed. */
+    stay(args: Readonly<Record<string, never>>): Promise<void>;
+  };
 
 type TrapArgs = { readonly sources: readonly string[]; readonly trap: Trap | Failure };
 
@@ -117,7 +132,7 @@ export const agentPort = 61_702;
 /** Opens on loopback once the call proxy redirects the calls of its pod. */
 export const proxyReadyPort = 61_710;
 
-/** The capabilities needed to skew the clocks of other users' programs: stopping them and writing to their memory. */
+/** The capabilities needed to trace other users' programs or skew their clocks: stopping them and writing to their memory. */
 export const clockCapabilities = ["SYS_PTRACE", "DAC_OVERRIDE", "KILL"] as const;
 
 /** The files in the volume that the holder and the node share. */

@@ -1,17 +1,11 @@
-import { readdirSync, readlinkSync } from "node:fs";
 import type { ClockSkew } from "./clock-file.ts";
+import { isOurs, listProcesses } from "./node-processes.ts";
 import { createProgramClocks, turnEveryMs } from "./program-clocks.ts";
 
 // Skews the clocks of all programs in a node's container, which shares the agent's process namespace.
 // It patches every process that it sees, so it must never run in the process namespace of a machine.
 
-const clocks = createProgramClocks(
-  () =>
-    readdirSync("/proc")
-      .filter((name) => /^\d+$/.test(name))
-      .map(Number),
-  (pid) => !isOurs(pid),
-);
+const clocks = createProgramClocks(listProcesses, (pid) => !isOurs(pid));
 
 /** Starts scanning for new programs, so that they are known before any clock fault is requested. */
 export function watchPrograms(): void {
@@ -26,9 +20,4 @@ export function turnClocks(wanted: ClockSkew): void {
 export function readClock(): number | null {
   const offsetMs = clocks.readOffset();
   return offsetMs === null ? null : Date.now() + offsetMs;
-}
-
-/** Whether this is the agent or one of its children, which see the agent's files. */
-function isOurs(pid: number): boolean {
-  return readlinkSync(`/proc/${pid}/ns/mnt`) === readlinkSync("/proc/self/ns/mnt");
 }

@@ -27,6 +27,7 @@ import { findClientAddresses } from "./pod/client-addresses.ts";
 import { startClientContainer } from "./pod/client-container.ts";
 import { openEngineClock } from "./pod/engine-clock.ts";
 import { engineCapabilities, withEngineFaults } from "./pod/engine-faults.ts";
+import { holderImage, withIoFaults } from "./pod/io-faults.ts";
 import { keepPods } from "./pod/keep-pods.ts";
 import { startingPods, withMemberCommands } from "./pod/member-control.ts";
 import { createNodeContainer } from "./pod/node-container.ts";
@@ -48,6 +49,7 @@ const capabilities = [
   "reset-links",
   "calls",
   "named-calls",
+  "trace-io",
 ] as const;
 
 /**
@@ -116,7 +118,7 @@ async function preparePods(boot: BootOptions, choice: ImageChoice, { cleanUps }:
     boot: id,
     network,
     labels,
-    image: image.id,
+    image: await holderImage(engine, image, boot),
     publishOn,
     agentCode: agent.code,
     nodeCode: software.code,
@@ -207,7 +209,8 @@ async function createContainers(
       clients: describeClients(boot, clients.described),
     },
   };
-  const extended = await withEngineFaults(cluster, engine, { ...parts, containers });
+  const traced = await withIoFaults(cluster, boot, podOf, containers);
+  const extended = await withEngineFaults(traced, engine, { ...parts, containers });
   return withMemberCommands(disks.addTo(extended, containers), boot, podOf, containers);
 }
 
@@ -305,14 +308,16 @@ async function softwareOf(
   return { software: thirdPartySoftware(engine, { ...boot, deployment }, images), images };
 }
 
-type Wants = "wantsFirewall" | "wantsShaping" | "wantsClock" | "turnsClocks";
+type Wants = "wantsFirewall" | "wantsShaping" | "wantsClock" | "turnsClocks" | "sharesProcesses";
 
 function wantsOf({ needs, ...boot }: BootOptions): Pick<PodPlan, Wants> {
+  const turnsClocks = needs.has("clock") && boot.deployment.kind === "containers";
   return {
     wantsFirewall: needs.has("cut"),
     wantsShaping: needs.has("shape-links") || needs.has("reset-links"),
     wantsClock: needs.has("clock"),
-    turnsClocks: needs.has("clock") && boot.deployment.kind === "containers",
+    turnsClocks,
+    sharesProcesses: turnsClocks || needs.has("trace-io"),
   };
 }
 

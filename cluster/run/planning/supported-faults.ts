@@ -47,6 +47,8 @@ export function whyNot(
   }
   if (need === "crash-step" && subject.protocol === undefined)
     return `${subject.name} defines no crash steps`;
+  if (need === "trace-io" && deployment.kind === "program")
+    return `${subject.name} is built in. Use \`crash-point\` in the simulator`;
   if (need === "clock" && deployment.kind === "containers") {
     if (!driver.hasContainers) return "a third-party system needs Docker for clock faults";
     const problem = driver.missing?.get("foreign-clock");

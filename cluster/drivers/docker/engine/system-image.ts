@@ -146,7 +146,7 @@ async function ensureOne(
 }
 
 /** Installs Debian packages on the image that built-in nodes use, or on the same image of another release. */
-async function ensurePackages(
+export async function ensurePackages(
   engine: Engine,
   { packages, suite }: Extract<ImageSource, { readonly packages: unknown }>,
   context: Progress & { readonly base: NodeImage },

@@ -64,7 +64,7 @@ export function describedNodes(
       network: {
         HostConfig: {
           NetworkMode: `container:${holder.containerId}`,
-          ...(plan.turnsClocks && { PidMode: `container:${holder.containerId}` }),
+          ...(plan.sharesProcesses && { PidMode: `container:${holder.containerId}` }),
         },
       },
     });

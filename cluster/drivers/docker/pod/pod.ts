@@ -12,7 +12,7 @@ import {
   timeoutScale,
   timeoutScaleVariable,
 } from "../../../interfaces/utilities/timeout-scale.ts";
-import { agentPort, clockCapabilities } from "../../agent/agent-protocol.ts";
+import { agentPort, clockCapabilities, ownProcessesVariable } from "../../agent/agent-protocol.ts";
 import type { Labels } from "../../run-labels.ts";
 import { type Engine, isPodman } from "../engine/engine.ts";
 import { engineError } from "../engine/engine-error.ts";
@@ -51,6 +51,8 @@ export type PodPlan = {
   readonly wantsClock: boolean;
   /** Whether the agent skews clocks by patching process memory, for nodes that bring their own software. */
   readonly turnsClocks: boolean;
+  /** Whether the nodes share the process namespaces of their holders. */
+  readonly sharesProcesses?: boolean;
   /** Whether containers get a volume for the output of the Antithesis SDKs. */
   readonly hasAssertions?: boolean;
   readonly topology: ComposeTopology;
@@ -216,16 +218,20 @@ async function createHolder(engine: Engine, plan: PodPlan, node: string) {
     Labels: plan.labels,
     User: "0:0",
     ...attachedProgram(plan.agentCode),
-    Env: [`WHITEWATER_BOOT=${plan.boot}`, `${timeoutScaleVariable}=${timeoutScale()}`],
+    Env: [
+      `WHITEWATER_BOOT=${plan.boot}`,
+      `${timeoutScaleVariable}=${timeoutScale()}`,
+      `${ownProcessesVariable}=1`,
+    ],
     ExposedPorts: Object.fromEntries(ports.map((port) => [port, {}])),
     // Containers in this namespace find each other by node name.
     NetworkingConfig: { EndpointsConfig: { [plan.network]: endpoint } },
     HostConfig: {
       ...confined,
       Binds: plan.nodeCode === null ? [] : [`${name}:/whitewater`],
-      CapAdd: ["NET_ADMIN", ...(plan.turnsClocks ? clockCapabilities : [])],
-      // For clock faults, the node shares this process namespace. Its orphans would otherwise remain as zombies.
-      ...(plan.turnsClocks && { Init: true }),
+      CapAdd: ["NET_ADMIN", ...(plan.sharesProcesses ? clockCapabilities : [])],
+      // The node's orphans would otherwise remain as zombies.
+      ...(plan.sharesProcesses && { Init: true }),
       LogConfig: { Type: "none", Config: {} },
       NetworkMode: plan.network,
       ...(hasNoResolver && { Dns: ["127.0.0.1"] }),

@@ -153,7 +153,13 @@ async function inHolder(
     detachers,
   }: Pick<Creation, "detachers"> & { readonly proxies: PodProxies | undefined },
 ): Promise<Docker.ContainerCreateOptions> {
-  const plain = { ...plan, publishOn: null, wantsShaping: false, turnsClocks: false };
+  const plain = {
+    ...plan,
+    publishOn: null,
+    wantsShaping: false,
+    turnsClocks: false,
+    sharesProcesses: false,
+  };
   const holder = await startHolder(engine, plain, name);
   const { agent, containerId } = holder;
   detachers.push(agent.close);

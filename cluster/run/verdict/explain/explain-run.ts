@@ -1,3 +1,4 @@
+import { fileOperationsIn } from "../../../../nemesis/faults/trace-io.ts";
 import type { Op } from "porcupine-ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { lookupOf } from "../../../../reports/explanation/anomaly-analysis.ts";
@@ -116,6 +117,7 @@ function faultResult(record: FaultRecord, shortened: FaultResult["shortened"]): 
     ...(record.display !== undefined && { display: record.display }),
     ...(shortened?.plannedMs !== undefined && { shortened }),
     ...unsyncedLostIn(record),
+    ...fileOperationsIn(record),
   };
 }
 

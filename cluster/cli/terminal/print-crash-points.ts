@@ -1,0 +1,34 @@
+import { firstFew, plural } from "../../../reports/wording/describe.ts";
+import type { RunOutcome } from "../run-outcome.ts";
+import type { Row } from "./layout.ts";
+import type { Output } from "./output.ts";
+
+/** Follows the summary of the run that decided the exploration of a store. */
+export function printCrashPoints(output: Output, { crashPoints: all, verdict }: RunOutcome): void {
+  if (all === undefined) return;
+  if (all.length === 0) {
+    output.paragraph(
+      "\nNo crash point was tried. This run only traced the nodes, and crashed them at ordinary moments.",
+      "  ",
+    );
+    return;
+  }
+  const row = (label: string, mark: NonNullable<Row["mark"]>, say: (names: string[]) => string) => {
+    const names = all.flatMap(({ name, status }) => (status === label ? name : []));
+    return names.length === 0 ? [] : [{ mark, label, text: say(names) }];
+  };
+  const rest = verdict === "invalid" ? "Select others with --only" : "Raise --budget";
+  output.say(`\n  ${plural(all.length, "crash point")}`);
+  output.rows([
+    ...row("broken", "invalid", (names) => `${names}. A run with only this point failed too`),
+    ...row(
+      "suspect",
+      "invalid",
+      (names) => `${names.join("; ")}. No single point repeated the failure`,
+    ),
+    ...row("undecided", "unknown", ({ length }) => `${length}, because their run was not valid`),
+    ...row("held", "valid", ({ length }) => `${length}`),
+    ...row("unreached", "optional", (names) => firstFew(names)),
+    ...row("untested", "optional", ({ length }) => `${length}. ${rest}`),
+  ]);
+}

@@ -1,0 +1,106 @@
+import { describePoint } from "../../../nemesis/faults/shared/io-fault.ts";
+import type { FaultResult } from "../../../reports/result.ts";
+import { formatDuration } from "../../../workloads/yaml/units.ts";
+import type { IoPoint } from "../../interfaces/file-operations.ts";
+import type { Shape } from "../../interfaces/shape.ts";
+import { labelOf } from "../../interfaces/topology.ts";
+
+/** The keys of an entry in a schedule. */
+export type CrashPoint = IoPoint & {
+  readonly fault: "kill-at-io" | "power-loss-at-io";
+  readonly nodes: string;
+  readonly during: "load" | "restart";
+};
+
+/** An operation that the load caused this often also follows every restart, without being a part of it. */
+const routineCount = 50;
+const schedule = { sequential: true, gap: "200ms..600ms" };
+
+export function nameOf(point: CrashPoint): string {
+  return `${point.fault === "kill-at-io" ? "kill" : "power loss"} of ${point.nodes} ${describePoint(point)}`;
+}
+
+/** Its plain crashes are also the control: whatever they break needs no crash point. */
+export function learningSchedule({ roles, isPromised }: Shape, traceMs: number): object {
+  const each = roles ? Object.keys(roles).map((role) => ({ role, pick: "random" })) : ["random"];
+  const restarts = each.flatMap((nodes) => [
+    { fault: "trace-io", during: "restart", nodes, for: formatDuration(traceMs / 2) },
+    ...(isPromised("power-loss")
+      ? [{ fault: "power-loss", nodes, for: "500ms", outage: "allowed" }]
+      : []),
+  ]);
+  const load = { fault: "trace-io", nodes: "all", for: formatDuration(traceMs) };
+  return { ...schedule, faults: [load, ...restarts] };
+}
+
+/** Each point is an episode, whose name has its position. */
+export function crashSchedule(
+  points: readonly CrashPoint[],
+  traceMs: number,
+  limitMs: number,
+): object {
+  const common = {
+    within: formatDuration(traceMs / 2),
+    for: "200ms",
+    outage: "allowed",
+    optional: true,
+  };
+  const faults = points.map((point, at) => ({ situation: situationAt(at), ...point, ...common }));
+  return { ...schedule, episodes: formatDuration(Math.ceil(limitMs)), faults };
+}
+
+export function situationAt(position: number): string {
+  return `point-${position + 1}`;
+}
+
+/**
+ * Rare operations come first, because random kills hit the others anyway. So do the moments before them: the node has then done
+ * all that it does after the previous operation, such as sending an acknowledgement.
+ */
+export function pointsOf(faults: readonly FaultResult[], shape: Shape): CrashPoint[] {
+  const seen = operationsIn(faults, shape).sort((one, other) => one.count - other.count);
+  const underLoad = ({ during, operation }: Seen): number =>
+    Math.max(
+      0,
+      ...seen.map((one) =>
+        during === "restart" && one.during === "load" && one.operation === operation
+          ? one.count
+          : 0,
+      ),
+    );
+  const distinct = seen.filter((one) => underLoad(one) === 0);
+  // The trace of a restart also covers the load that follows it.
+  const repeated = seen.filter((one) => underLoad(one) > 0 && underLoad(one) < routineCount);
+  const crashes = (["kill", "power-loss"] as const).filter(shape.isPromised);
+  const at = (moment: IoPoint["moment"], operations: readonly Seen[]) =>
+    operations.flatMap(({ count: _, ...operation }) =>
+      crashes.map((crash) => ({ fault: `${crash}-at-io` as const, ...operation, moment })),
+    );
+  return [distinct, repeated].flatMap((some) => [...at("before", some), ...at("after", some)]);
+}
+
+type Seen = Pick<CrashPoint, "nodes" | "operation" | "during"> & { readonly count: number };
+
+/** Of the nodes with the same job, the busiest stands for all. A later boot may have another leader, so that is named by its job. */
+function operationsIn(
+  faults: readonly FaultResult[],
+  { roles, nodes: all, shards }: Shape,
+): Seen[] {
+  const busiest = new Map<string, Seen>();
+  for (const { fileOperations = {}, detail, leader } of faults)
+    for (const [node, counts] of Object.entries(fileOperations)) {
+      const during = detail["during"] as CrashPoint["during"];
+      const role = labelOf(roles, node);
+      const isLed =
+        during === "load" && all.length > 1 && leader && role === labelOf(roles, leader);
+      const job = isLed && (node === leader ? "leader" : "follower");
+      // Other leaders may be in other roles, and then the plain selectors could mean those.
+      const nodes = job && !roles && !shards ? job : node;
+      for (const [operation, count] of Object.entries(counts)) {
+        const key = JSON.stringify([role, job, during, operation]);
+        if (count > (busiest.get(key)?.count ?? 0))
+          busiest.set(key, { nodes, operation, during, count });
+      }
+    }
+  return [...busiest.values()];
+}

@@ -1,0 +1,82 @@
+import type { BootOptions, Control } from "../../../interfaces/control.ts";
+import { containersOf } from "../../../interfaces/deployment.ts";
+import type { IoPoint } from "../../../interfaces/file-operations.ts";
+import type { NodeName } from "../../../interfaces/node-env.ts";
+import type { RealCluster } from "../../real-cluster.ts";
+import { deliver, finish, memberOf } from "../../real-control.ts";
+import { unlimitedMs } from "../../rpc.ts";
+import type { Engine } from "../engine/engine.ts";
+import type { NodeImage } from "../engine/node-image.ts";
+import { ensurePackages } from "../engine/system-image.ts";
+import { findDataPath } from "./data-path.ts";
+import type { NodeContainer } from "./node-container.ts";
+import type { Pod } from "./pod.ts";
+
+/** Only a boot that traces needs strace, so the others still work offline. */
+export async function holderImage(
+  engine: Engine,
+  base: NodeImage,
+  boot: BootOptions,
+): Promise<string> {
+  const packages = boot.needs.has("trace-io") ? ["strace"] : [];
+  return (await ensurePackages(engine, { packages }, { ...boot, base })).id;
+}
+
+/** Adds crashes at file operations to a cluster, if the schedule needs them. */
+export async function withIoFaults(
+  cluster: RealCluster,
+  boot: BootOptions,
+  pods: ReadonlyMap<NodeName, Pod>,
+  containers: ReadonlyMap<NodeName, NodeContainer>,
+): Promise<RealCluster> {
+  const described = containersOf(boot);
+  if (!boot.needs.has("trace-io") || !described) return cluster;
+  const agentOf = (node: NodeName) => memberOf(pods, node).agent;
+  const crashes = new Map<NodeName, number>();
+  const dataOf = new Map<NodeName, string>();
+  const errors: unknown[] = [];
+  for (const { engine, node, address: ip, container } of pods.values()) {
+    const own = described.containerOf({ node, nodes: boot.nodes, ip });
+    await findDataPath(engine, (await container.inspect()).Image, own).then(
+      (path) => dataOf.set(node, path),
+      (error) => errors.push(error),
+    );
+  }
+  // A role such as a gateway may have no data.
+  if (dataOf.size === 0) throw errors[0];
+
+  async function trace(node: NodeName, point: IoPoint | null): Promise<void> {
+    const data = dataOf.get(node);
+    if (data !== undefined) await agentOf(node).ask("traceIo", { data, point });
+  }
+
+  async function crash(node: NodeName, withinMs: number): Promise<boolean> {
+    if (!(await agentOf(node).ask("awaitFreeze", { withinMs }, unlimitedMs))) return false;
+    const container = memberOf(containers, node);
+    container.allowExit("crash point", true);
+    try {
+      await agentOf(node).ask("killFrozen", {});
+      await container.kill();
+    } finally {
+      container.allowExit("crash point", false);
+    }
+    crashes.set(node, (crashes.get(node) ?? 0) + 1);
+    return true;
+  }
+
+  const extendControl = (control: Control): Control => ({
+    ...control,
+    capabilities: new Set([...control.capabilities, "trace-io"]),
+    counters: (node, done) =>
+      control.counters(node, (error, all) =>
+        done(error, { ...all, crashes: crashes.get(node) ?? 0 }),
+      ),
+    io: {
+      trace: (node, point, done) => finish(trace(node, point), done),
+      crash: (node, withinMs, done) => deliver(crash(node, withinMs), false, done),
+      untrace: (node, done) => finish(agentOf(node).ask("untraceIo", {}), done),
+      probe: (node, done) => deliver(agentOf(node).ask("readIo", {}), undefined, done),
+    },
+  });
+  return { ...cluster, extendControl };
+}
