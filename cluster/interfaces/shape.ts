@@ -1,6 +1,13 @@
 import type { Timeouts } from "./timeouts.ts";
 import type { Topology } from "./topology.ts";
 
+/** The operator's actions that a search may combine with faults. */
+export type Maintenance = {
+  readonly membership?: boolean;
+  readonly upgrade?: { readonly to: string; readonly rollback?: boolean };
+  readonly admin?: readonly string[];
+};
+
 /** What the system file says about the system, as far as it decides which faults make sense. */
 export type Shape = Topology & {
   /** The nodes that start inside the cluster. */
@@ -15,5 +22,6 @@ export type Shape = Topology & {
   readonly kubernetes?: { readonly hasLeaderLabels: boolean; readonly mayUseApi: boolean };
   /** Present if the file states `maxValueSize`. */
   readonly valueBytesMax?: number | undefined;
+  readonly maintenance?: Maintenance | undefined;
   readonly isPromised: (fault: string) => boolean;
 };

@@ -78,6 +78,7 @@ export function shapeOf(system: System): Shape {
     hasFailover,
     allowsRestartAll,
     isPromised,
+    maintenance: system.maintenance,
     valueBytesMax: system.valueBytesMax,
     entryLeads: entryLeads(system, topology),
     ...(deployment.kind === "kubernetes" && {

@@ -101,7 +101,13 @@ export function parseGuarantees(
   written: SystemConfig,
 ): Pick<
   System,
-  "promise" | "checkOptions" | "survives" | "hasFailover" | "allowsRestartAll" | "valueBytesMax"
+  | "promise"
+  | "checkOptions"
+  | "survives"
+  | "maintenance"
+  | "hasFailover"
+  | "allowsRestartAll"
+  | "valueBytesMax"
 > {
   const { consistency = "linearizable" } = written;
   const stated = optionKeys.filter((name) => name in written).map((name) => [name, written[name]]);
@@ -113,6 +119,7 @@ export function parseGuarantees(
     promise: isLevel ? "linearizable" : (consistency as ConsistencyLevel),
     checkOptions: { ...(isLevel && { consistency }), ...Object.fromEntries(stated) },
     survives: written.survives ?? null,
+    maintenance: written.maintenance,
     valueBytesMax: readBytes(written.maxValueSize) ?? undefined,
     hasFailover: written.failover ?? true,
     // Stopping all nodes of a cluster that other people use requires an explicit opt-in.

@@ -84,3 +84,11 @@ while read line; do echo "$line" | sed 's/"f":"status"/"type":"ok"/'; done`;
 
   await t.resolves(clients.start([]));
 });
+
+t.test("`maintenance` permits only what the file defines", async (t) => {
+  const defined = "join: add\nleave: remove\nadmin: { compact: run }\nmaintenance: ";
+  t.same(read(t, `${defined}{ admin: [compact] }`).maintenance, { admin: ["compact"] });
+  t.throws(() => read(t, `${defined}{ membership: true }`), /also needs .* `members`/);
+  t.throws(() => read(t, `${defined}{ admin: [compakt] }`), /compakt is not an admin command/);
+  t.throws(() => read(t, `${defined}{ upgrade: { to: next } }`), /next is not a name under/);
+});

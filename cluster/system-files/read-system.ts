@@ -37,6 +37,7 @@ import { checkData, type DataConfig, dataOf } from "./data-directory.ts";
 import { isIsolationLevel } from "./guarantees.ts";
 import { checkKubernetesKeys, withoutContainers } from "./kubernetes/kubernetes-keys.ts";
 import { type Kubernetes, readKubernetes } from "./kubernetes/read-kubernetes.ts";
+import { checkMaintenance } from "./maintenance.ts";
 import { readText } from "./read-text.ts";
 import { checkReady } from "./ready.ts";
 import { entryPorts, isApplication, withServiceRoles } from "./roles/application.ts";
@@ -92,6 +93,7 @@ export function readSystem(
       checkData(data),
     ),
     ...checkVersions(written),
+    ...checkMaintenance(written),
     ...checkRunningNodes(written),
   ];
   const report = (finding: Diagnostic): number => problems.push(finding);

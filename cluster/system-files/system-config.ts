@@ -2,6 +2,7 @@ import type { WrittenCheck } from "../../workloads/reader/check-entries.ts";
 import type { ImageConfig } from "../../workloads/reader/image.ts";
 import type { Path } from "../../workloads/yaml/diagnostic.ts";
 import type { Scope } from "../interfaces/custom-operations.ts";
+import type { Maintenance } from "../interfaces/shape.ts";
 import type { StandIns } from "../interfaces/stand-ins.ts";
 import type { Topology } from "../interfaces/topology.ts";
 import type { DataConfig } from "./data-directory.ts";
@@ -198,6 +199,7 @@ export type SystemConfig = MembershipConfig & {
   readonly survives?: readonly string[];
   readonly maxValueSize?: number | string;
   readonly failover?: boolean;
+  readonly maintenance?: Maintenance;
   readonly restartAll?: boolean;
   readonly rate?: string;
   readonly timeouts?: TimeoutsConfig;

@@ -23,6 +23,7 @@ import { drainedSchema, invariantSchema } from "./command-checks.ts";
 import { dataSchema } from "./data-directory.ts";
 import { guaranteeKeys } from "./guarantees.ts";
 import { kubernetesSchema } from "./kubernetes/kubernetes-keys.ts";
+import { maintenanceSchema } from "./maintenance.ts";
 import {
   auth,
   explore,
@@ -258,6 +259,7 @@ export function systemSchema(
       scripts("a mapping of commands"),
       "For an existing cluster: `kill`, `start`, `pause`, `resume` and admin commands, which run on this machine.",
     ),
+    maintenance: maintenanceSchema,
     admin: withAlias(
       aliases.keys.admin,
       key(

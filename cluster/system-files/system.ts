@@ -9,6 +9,7 @@ import type { KubernetesPlan } from "../interfaces/kubernetes.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { ReadyProbes } from "../interfaces/ready.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
+import type { Maintenance } from "../interfaces/shape.ts";
 import type { EffectRoute } from "../interfaces/stand-ins.ts";
 import type { UsedEnvironment } from "../interfaces/subject.ts";
 import { suiteOperation } from "../interfaces/suite.ts";
@@ -175,6 +176,7 @@ export type System = NamedNodes & {
   readonly hasFailover: boolean;
   /** Whether the default schedule may kill all nodes at once. */
   readonly allowsRestartAll: boolean;
+  readonly maintenance?: Maintenance | undefined;
   readonly valueBytesMax: number | undefined;
   /** The rate of the default run, such as `10/s`. */
   readonly rate?: string | undefined;

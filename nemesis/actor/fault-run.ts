@@ -38,6 +38,8 @@ export class FaultRun {
   healedNs: number | null = null;
   /** Whether the injection has begun. */
   isInjected = false;
+  /** When the injection began, or 0 before that. */
+  begunNs = 0;
   /** Whether the effect has outlived its heal. */
   isStuck = false;
   /** Whether the last attempt to heal it returned an error. */
@@ -194,6 +196,7 @@ export class FaultRun {
       value: { id: this.id, fault: fault.name, targets, detail, effect, ...circumstances },
     });
     this.isInjected = true;
+    this.begunNs = context.clock.now();
     this.#isProbing = true;
     this.#isInjecting = true;
     this.#enter("active");

@@ -12,6 +12,7 @@ import {
 } from "../probes/admin-command-probe.ts";
 import { drawWord, wordsSchema } from "../targets/draw-words.ts";
 import { drawNodes, nodesSchema, whyNoVoter } from "../targets/select-nodes.ts";
+import { backgroundSchema } from "./shared/background.ts";
 
 const standings = ["removed", "learner"] as const satisfies readonly Standing[];
 const withSpares = ["added", "replaced"];
@@ -46,6 +47,7 @@ export const fault: Fault = {
       description:
         "Whether the leader of the built-in Raft transfers leadership before it is removed. Default: `true`.",
     },
+    background: backgroundSchema("injection", "heal"),
   },
   required: [],
 

@@ -8,6 +8,7 @@ import { marked } from "../effect.ts";
 import type { Fault, FaultContext, Instance, Observation } from "../fault.ts";
 import { drawEntry, orListOf } from "../targets/draw-words.ts";
 import { drawNodes, nodesSchema, whyAsleep } from "../targets/select-nodes.ts";
+import { backgroundSchema } from "./shared/background.ts";
 import {
   allSeen,
   coursesOf,
@@ -61,6 +62,7 @@ export const fault: Fault = {
       description:
         "Whether the heal moves the nodes back to their previous version. Set `false` for a system that cannot be downgraded. Default: `true`.",
     },
+    background: backgroundSchema("injection", "heal"),
   },
   required: [],
 

@@ -42,10 +42,11 @@ export type FaultSpec = FaultCall & {
 
 /** Any episode can have one of these, and it lasts until the next episode. */
 export const lastingLoads = ["reads", "contended", "light"] as const;
-export const episodeLoads: readonly [...typeof lastingLoads, "split", "patient"] = [
+export const episodeLoads: readonly [...typeof lastingLoads, "split", "patient", "read-only"] = [
   ...lastingLoads,
   "split",
   "patient",
+  "read-only",
 ];
 export type EpisodeLoad = (typeof episodeLoads)[number];
 
@@ -91,6 +92,8 @@ export type Step = {
   /** The delay after the previous step finished, in milliseconds. */
   readonly afterMs: Range;
   readonly act?: Act;
+  /** In an episode: the load from this step on. */
+  readonly load?: EpisodeLoad;
 };
 
 /** Its parameters may name nodes by their roles (`nemesis/targets/roles.ts`). */

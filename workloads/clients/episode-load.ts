@@ -36,6 +36,9 @@ const changes: Readonly<Record<EpisodeLoad, Change>> = {
       operationsOf: ({ thread }) => (thread % nodes.length === writer ? writes : reads),
     };
   },
+  // The replicas stay identical, whatever they miss.
+  "read-only": ({ operations }) =>
+    operations.some(isRead) ? { collisions: "0%", operations: operations.filter(isRead) } : {},
   // Only the timeouts change.
   patient: () => ({}),
 };

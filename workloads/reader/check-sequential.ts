@@ -1,9 +1,17 @@
 import type { Observation } from "../../nemesis/fault.ts";
 import { leaderUseOf } from "../../nemesis/plan/leader-use.ts";
 import { isSubset } from "../../nemesis/targets/subsets.ts";
-import type { Diagnostic } from "../yaml/diagnostic.ts";
+import type { Diagnostic, Path } from "../yaml/diagnostic.ts";
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 import { sequenceKeys } from "./nemesis-schema.ts";
+
+const needsEpisode = "needs optional: true, and episodes in the schedule";
+
+function* refuseInScript(owner: Mapping, path: Path, key: string, why: string) {
+  for (const [at, step] of listIn(owner["script"]).entries())
+    if (key in mappingIn(step))
+      yield { path: [...path, "script", at, key], message: `${key}: ${why}`, at: "key" } as const;
+}
 
 /** Checks the keys that need a sequential schedule, and those that exclude one. Takes the unvalidated schedule. */
 export function* checkSequential(written: Mapping): Generator<Diagnostic> {
@@ -14,6 +22,8 @@ export function* checkSequential(written: Mapping): Generator<Diagnostic> {
   }
   if (!isSequential && written["episodes"] !== undefined)
     yield { path: ["episodes"], message: "episodes: needs sequential: true", at: "key" };
+  for (const key of ["background", "load"])
+    yield* refuseInScript(written, [], key, "only the script of an entry can have this key");
   const faults = listIn(written["faults"]).map(mappingIn);
   for (const [at, fault] of faults.entries()) {
     const wrong = (key: string, message: string): Diagnostic => ({
@@ -29,12 +39,12 @@ export function* checkSequential(written: Mapping): Generator<Diagnostic> {
       yield wrong("at", "cannot be combined with sequential");
     if (isSequential && fault["when"] !== undefined)
       yield wrong("when", "cannot be combined with sequential; use a script with until");
-    for (const key of isSequential ? [] : sequenceKeys)
+    for (const key of isSequential ? [] : [...sequenceKeys, "background"])
       if (fault[key] !== undefined) yield wrong(key, "needs sequential: true");
     if (!isSequential) continue;
     const isEpisode = Boolean(written["episodes"]) && fault["optional"] === true;
-    if ("load" in fault && !isEpisode)
-      yield wrong("load", "needs optional: true, and episodes in the schedule");
+    if ("load" in fault && !isEpisode) yield wrong("load", needsEpisode);
+    if (!isEpisode) yield* refuseInScript(fault, ["faults", at], "load", needsEpisode);
     if (isEpisode && fault["situation"] === undefined)
       yield wrong("optional", "an episode needs a name in situation");
     if (fault["until"] === "end" && at < faults.length - 1)

@@ -3,7 +3,13 @@ import type { Json } from "../../cluster/interfaces/node-env.ts";
 import { mapValues } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Observation } from "../../nemesis/fault.ts";
 import { faultNamed, traitsOf } from "../../nemesis/known-faults.ts";
-import type { FaultSpec, NemesisSpec, ScriptStep, Step } from "../../nemesis/plan/nemesis-spec.ts";
+import type {
+  EpisodeLoad,
+  FaultSpec,
+  NemesisSpec,
+  ScriptStep,
+  Step,
+} from "../../nemesis/plan/nemesis-spec.ts";
 import { rangeIn } from "../../nemesis/targets/draw-numbers.ts";
 import {
   formatDuration,
@@ -36,6 +42,7 @@ type StepConfig = Observation & {
   readonly fault?: string;
   readonly id?: string;
   readonly heal?: string;
+  readonly load?: EpisodeLoad;
   readonly outage?: "allowed";
 };
 type WrittenFault = Observation &
@@ -79,11 +86,13 @@ function parseMoment({ at, ...step }: WrittenMoment<ScriptStep>): ScriptStep {
   return { atMs: parseExactMs(at), ...step };
 }
 
-function parseStep({ until, after = "0s", fault, heal, id, outage, ...written }: StepConfig): Step {
+function parseStep(step: StepConfig): Step {
+  const { until, after = "0s", fault, heal, id, outage, load, ...written } = step;
   const call = { parameters: parseParameters(written), ...(outage && { outage }) };
   return {
     ...(until && { until: until === "new leader" ? until : parseTrigger(until) }),
     afterMs: parseDurationRange(after),
+    ...(load && { load }),
     ...(heal !== undefined && { act: { kind: "heal", id: heal } }),
     ...(fault !== undefined && { act: { kind: "inject", id: id ?? fault, fault, ...call } }),
   };
@@ -155,10 +164,11 @@ export function formatNemesis(
   };
 }
 
-function formatStep({ until, afterMs, act }: Step, faults: Registries["faults"]): object {
+function formatStep({ until, afterMs, act, load }: Step, faults: Registries["faults"]): object {
   return {
     ...(until && { until: until === "new leader" ? until : formatTrigger(until) }),
     ...(afterMs.to > 0 && { after: formatDurationRange(afterMs) }),
+    ...(load && { load }),
     ...(act?.kind === "heal" && { heal: act.id }),
     ...(act?.kind === "inject" && {
       fault: act.fault,

@@ -67,7 +67,7 @@ const inSequence = {
   ),
   load: key(
     oneOf(episodeLoads),
-    "With `episodes`: the load until the next episode. `split` and `patient` end with their own. Default: the workload's own load.",
+    "With `episodes`: the load until the next episode. `split`, `patient` and `read-only` end with their own. Default: the workload's own load.",
   ),
   // `checkNemesis` checks the steps, because their schema in each fault would make this one many times as large.
   script: key(
@@ -213,10 +213,14 @@ export function stepSchema(faults: readonly Fault[]): Schema {
     { title: "the id of a fault", type: "string" },
     "Heals the fault with this `id`.",
   );
+  const load = key(
+    oneOf(episodeLoads),
+    "In a step of an episode without `fault`: changes the load, and replaces the keys.",
+  );
   const step = when(
     { required: ["fault"] },
     orCustom(customStep, injection),
-    mapping(title, { ...waits, heal }),
+    mapping(title, { ...waits, heal, load }),
   );
   const crash = faults.find(({ name }) => name === "crash");
   return orShortCrash(crash, { ...waits, id }, { title, type: "object", ...step });

@@ -15,9 +15,9 @@ type Keys<Key extends string, Value> = { readonly [Own in Key]?: Value };
 /** An entry of a schedule or a step of its script, as it is written in YAML. `nemesis/docs/schedules.md` explains the keys. */
 export type Step = Keys<NodeKey | DiskKey | LinkKey | MessageKey, string | readonly string[]> &
   Keys<"nodes" | "from" | "to", Nodes> &
-  Keys<"fault" | "heal" | "id" | "situation" | "shuffle", string> &
+  Keys<"fault" | "heal" | "id" | "situation" | "shuffle" | "as", string> &
   Keys<"at" | "after" | "every" | "for", string> &
-  Keys<"optional" | "handover", boolean> & {
+  Keys<"optional" | "handover" | "rollback" | "mayFail", boolean> & {
     readonly until?:
       | "failover"
       | "write"
@@ -28,6 +28,7 @@ export type Step = Keys<NodeKey | DiskKey | LinkKey | MessageKey, string | reado
     readonly when?: { readonly event: string | readonly string[]; readonly oncePer: string };
     readonly unless?: "covered" | "unavailable";
     readonly outage?: "allowed";
+    readonly background?: "injection" | "heal";
     readonly load?: EpisodeLoad;
     readonly script?: readonly Step[];
   };

@@ -33,6 +33,7 @@ const { values: flags } = parseArgs({
     bugs: text,
     show: text,
     search: text,
+    file: text,
     ...ofRuns,
   },
 });
@@ -43,6 +44,7 @@ const {
   bugs: which,
   show,
   search,
+  file,
   ...settings
 } = flags;
 
@@ -111,7 +113,7 @@ async function measureSearch(budgetMs: number): Promise<void> {
   const asked = { budgetMs, firstSeed: parseInteger("--first-seed", first, 0, 1e9) };
   for (const { builtIn, bugs } of select(only?.split(",") ?? [])) {
     console.log(`\n${builtIn.name}`);
-    const planBoot = await planSearch(builtIn);
+    const planBoot = await planSearch(builtIn, file);
     await searchVirtually(planBoot, { builtIn, bug: null }, asked);
     const found: Searched[] = [];
     for (const bug of which === "none" ? [] : bugs) {
@@ -126,6 +128,7 @@ async function measureSearch(budgetMs: number): Promise<void> {
 }
 
 async function main(): Promise<void> {
+  if (file !== undefined && search === undefined) throw new InputError("--file needs --search");
   if (show !== undefined) return showOne(show);
   if (which !== undefined && which !== "none")
     throw new InputError(`--bugs takes only none, got ${which}. Select bugs with --only`);
@@ -144,7 +147,7 @@ async function showOne(spec: string): Promise<void> {
     const plan =
       search === undefined
         ? await planDefaultRun(builtIn, number, settings)
-        : (await planSearch(builtIn))(number);
+        : (await planSearch(builtIn, file))(number);
     await showRun(plan, { builtIn, bug });
   }
 }

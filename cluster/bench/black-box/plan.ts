@@ -34,7 +34,7 @@ export async function planDefaultRun(
 ): Promise<RunPlan> {
   const { signal } = new AbortController();
   const plan = await prepareRun(
-    fileOf(builtIn),
+    fileOf(builtIn.name),
     { ...settings, driver: driver.name, seed },
     {
       registries: { ...registries, subjects: new Map() },
@@ -51,8 +51,11 @@ export async function planDefaultRun(
 export type PlanBoot = (seed: number) => RunPlan;
 
 /** The same for the boots of `whitewater campaign systems/NAME.yaml`, whose seeds choose the variants. */
-export async function planSearch(builtIn: ProgramSubject): Promise<PlanBoot> {
-  const file = fileOf(builtIn);
+export async function planSearch(
+  builtIn: ProgramSubject,
+  name: string = builtIn.name,
+): Promise<PlanBoot> {
+  const file = fileOf(name);
   const read = await readCampaign(
     { file, text: readFileSync(file, "utf8") },
     { ...registries, subjects: new Map() },
@@ -63,7 +66,7 @@ export async function planSearch(builtIn: ProgramSubject): Promise<PlanBoot> {
   return (seed) => withNodesOf(builtIn, planCell(withSeed(runs[0] as Cell, seed), means));
 }
 
-function fileOf({ name }: ProgramSubject): string {
+function fileOf(name: string): string {
   return join(projectRoot, "cluster/bench/black-box/systems", `${name}.yaml`);
 }
 
@@ -72,6 +75,8 @@ function withNodesOf(builtIn: ProgramSubject, plan: RunPlan): RunPlan {
   const options = mapValues(builtIn.options, (schema, name) =>
     JSON.parse(variant[name] ?? `${schema.default}`),
   );
+  const { spares = [] } = plan.terms.topology;
+  if (spares.length > 0) options["initialVoters"] = plan.workload.nodes - spares.length;
   const status: ProgramSubject["status"] = (env, node, timeoutMs, done) =>
     builtIn.status(env, node, timeoutMs, (probe) =>
       done(probe.kind === "answers" ? { ...probe, status: leadershipIn(probe.status) } : probe),

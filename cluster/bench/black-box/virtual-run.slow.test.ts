@@ -64,3 +64,14 @@ t.test("the search finds bugs that need another variant or a script", async (t) 
     t.match(found, { caughtBy: ["linearizable"] }, id);
   }
 });
+
+t.test("with `maintenance`, the search finds bugs of membership and of transfers", async (t) => {
+  const builtIn = builtInSystems.find(({ name }) => name === "raft-kv") as ProgramSubject;
+  const planBoot = await planSearch(builtIn, "raft-kv-maintenance");
+  const settings = { budgetMs: 1_800_000, firstSeed: 1 } as const;
+
+  for (const id of ["M46", "M47", "M51"]) {
+    const bug = builtIn.bugs.find((one) => one.id === id) ?? null;
+    t.ok(await searchVirtually(planBoot, { builtIn, bug }, settings), id);
+  }
+});

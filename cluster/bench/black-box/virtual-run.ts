@@ -21,6 +21,7 @@ import { checkHistory } from "../../simulator/check-simulated.ts";
 import { observeNodes } from "../../simulator/observe-nodes.ts";
 import { type BackgroundFaults, calm } from "../../simulator/world/background-faults.ts";
 import { createWorld, type World } from "../../simulator/world/world.ts";
+import { withOperator } from "./operator.ts";
 
 export type Planted = { readonly builtIn: ProgramSubject; readonly bug: BugInfo | null };
 
@@ -66,21 +67,33 @@ export function runVirtually(
   const openClient: typeof open = (model, context) => open(model, { ...context, env });
   const load = recordLoad(
     { ...plan, onProgress, subject: { ...subject, openClient } },
+    builtIn,
     world,
     logs,
   );
   return { load, logs, durationMs: Math.round(world.now() / 1e6) };
 }
 
-function recordLoad(plan: RunPlan & RunContext, world: World, logs: VirtualRun["logs"]): Load {
+function recordLoad(
+  plan: RunPlan & RunContext,
+  builtIn: ProgramSubject,
+  world: World,
+  logs: VirtualRun["logs"],
+): Load {
   const env = world.clientEnv;
   const { clock } = env;
-  const control = dockerControl(plan, world);
+  const { control, ...commands } = withOperator(dockerControl(plan, world), plan, builtIn, env);
   const ops: Op[] = [];
   const request = { ...plan, onViolation: () => undefined };
   const stopper = stopOnAnomaly(request, clock, () => actors.nemesis);
   const live = watchJournal({ ...plan, ...stopper, journal: { append: (op) => ops.push(op) } });
-  const actors = createClientsAndNemesis({ context: plan, control, env, journal: live.journal });
+  const actors = createClientsAndNemesis({
+    context: plan,
+    control,
+    ...commands,
+    env,
+    journal: live.journal,
+  });
   const session = { request, env };
   recordRoles(session, actors, control.nodes);
   const isOver = (): boolean => false;

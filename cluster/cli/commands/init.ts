@@ -62,7 +62,7 @@ const systems: ReadonlyMap<string, Template> = new Map([
   [
     "etcd-members",
     {
-      ...systemTemplate("etcd", "spare.yaml", "replace-members.yaml"),
+      ...systemTemplate("etcd", "spare.yaml", "replace-members.yaml", "maintenance.yaml"),
       next: (file) => [typedCommand("run", join(dirname(file), "replace-members.yaml"))],
     },
   ],

@@ -66,7 +66,7 @@ function entryFor(run: FailingRun, injection: Injection, naming: Naming): Mappin
   const entry: Mapping = {
     fault,
     // The detail of a plain kill has no signal, so its source may be mistaken for a graceful stop.
-    ...without(source, ...timingKeys, "signal"),
+    ...without(source, ...timingKeys, "background", "signal"),
     ...Object.fromEntries(words.filter(([, value]) => /string|boolean/.test(typeof value))),
   };
   if (traitsOf(fault).onEdge) return entry;

@@ -6,7 +6,7 @@ import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import type { CommandOutcome, RunCheck } from "../../interfaces/command-checks.ts";
 import type { ContainerPlan } from "../../interfaces/container.ts";
-import type { Control, Driver } from "../../interfaces/control.ts";
+import type { Control, Driver, RunScript } from "../../interfaces/control.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import type { Completion, Invocation, Subject } from "../../interfaces/subject.ts";
 import { oneGroup } from "../../interfaces/topology.ts";
@@ -83,6 +83,10 @@ export type Behavior = {
   readonly cutMs?: number;
   /** Replaces parts of the driver. With other `capabilities`, the schedule keeps only the faults that they allow. */
   readonly driver?: (control: Control, clock: ClientEnv["clock"]) => Partial<Control>;
+  /** The commands of the system file. */
+  readonly operator?: (
+    clock: ClientEnv["clock"],
+  ) => Required<Pick<Control, "members">> & { readonly runOrder: RunScript };
   readonly isStarved?: boolean;
   readonly stalledPercent?: number;
   readonly isDurationFixed?: boolean;
@@ -106,7 +110,8 @@ export function runVirtualSystem(
 ): VirtualRun {
   const { clock, control: usual, subject, system } = createStore(behavior, file);
   Object.assign(clock, { stalls: new Stalls() });
-  const control = { ...usual, ...behavior.driver?.(usual, clock) };
+  const operator = behavior.operator?.(clock);
+  const control = { ...usual, ...operator, ...behavior.driver?.(usual, clock) };
   const ownLoad = ["rate", "groups", "phases"].some((key) => key in keys) && { fitRate: undefined };
   const loaded = loadWorkload({
     file: "own.yaml",
@@ -139,6 +144,7 @@ export function runVirtualSystem(
       onProgress: null,
     },
     control,
+    ...operator,
     env,
     journal: { append: (op) => ops.push(op) },
   });

@@ -5,7 +5,7 @@ import type { RoleConfig, SystemConfig } from "../system-config.ts";
 
 /** These keys describe a cluster of similar nodes. */
 const clusterKeys =
-  "port data versions leader needs shards zones zoneLatency spares join leave members joinCommand".split(
+  "port data versions leader needs shards zones zoneLatency spares join leave members joinCommand maintenance".split(
     " ",
   );
 

@@ -2,12 +2,13 @@ import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { RunEvent, Trigger } from "../../../cluster/interfaces/run-events.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { marked } from "../../effect.ts";
+import { isInBackground } from "../../faults/shared/background.ts";
 import { injectsIn } from "../../plan/fault-kinds.ts";
-import type { FaultSpec, Inject } from "../../plan/nemesis-spec.ts";
+import type { FaultCall, FaultSpec, Inject } from "../../plan/nemesis-spec.ts";
 import { drawMs } from "../../plan/plan-faults.ts";
 import { failoverLimitMs, isEpisode } from "../../plan/sequence.ts";
 import { type Cause, logTriggersIn } from "../../plan/triggers.ts";
-import { wholeView } from "../../probes/view-cluster.ts";
+import { nodesIn, wholeView } from "../../probes/view-cluster.ts";
 import { type Cast, castRoles, namesRole, withCast } from "../../targets/roles.ts";
 import { peersOf } from "../../targets/subsets.ts";
 import type { Leadership } from "../../verdict/leadership.ts";
@@ -52,16 +53,45 @@ export class Episode {
   constructor(entry: FaultSpec, leader: NodeName | null, options: Options) {
     this.#entry = entry;
     this.#options = options;
-    if (leader === null || entry.steps === undefined) return;
-    const peers = peersOf(leader, wholeView(options.scope.known, leader));
-    this.cast = castRoles(peers, leader, null, options.rng);
+    if (leader !== null && entry.steps !== undefined) this.#castAround(leader);
+  }
+
+  #castAround(leader: NodeName): void {
+    const { scope, rng } = this.#options;
+    this.cast = castRoles(peersOf(leader, wholeView(scope.known, leader)), leader, null, rng);
   }
 
   /** Probes the targets before the entry's own fault can hide them. Returns why a step is impossible, or null. */
   *prepare(first: Target): Routine<string | null> {
+    if (this.#changesMembers(first)) return null;
+    this.#lost.push(...lostBy(first));
+    return yield* this.#prepareSteps();
+  }
+
+  /** Whether the steps of an episode will meet other members than its first fault does. */
+  #changesMembers({ instance }: Pick<Target, "instance">): boolean {
+    return (
+      instance.effect.joined !== undefined &&
+      isEpisode(this.#options.scope.options.spec, this.#entry) &&
+      !isInBackground(this.#entry, "injection")
+    );
+  }
+
+  /** Prepares the steps for the members after a change. Returns false if the change is incomplete, or a step is impossible. */
+  *#followMembers(): Routine<boolean> {
+    const { scope, leadership, takeovers, rng } = this.#options;
+    if (scope.known.roster?.isChanging) return false;
+    const members = nodesIn(scope.known);
+    const leader = () => members.find((node) => leadership.leadersAt(scope.nowNs()).includes(node));
+    const isKnown = (): boolean => !leadership.knowsLeader || leader() !== undefined;
+    yield* poll(scope, isKnown, scope.nowMs() + patienceMs(takeovers.longestMs));
+    this.#castAround(leader() ?? rng.pick(members));
+    return (yield* this.#prepareSteps()) === null;
+  }
+
+  *#prepareSteps(): Routine<string | null> {
     const { scope, leadership } = this.#options;
     const standIns: NodeName[] = [];
-    this.#lost.push(...lostBy(first));
     for (const act of injectsIn(this.#entry.steps ?? [])) {
       if (namesRole(act.parameters, "event-node")) {
         for (const node of scope.known.nodes)
@@ -96,13 +126,14 @@ export class Episode {
     const { scope, rng } = this.#options;
     const { fault, steps = [] } = this.#entry;
     this.#strikes.set(fault, first);
+    if (this.#changesMembers(first.run) && !(yield* this.#followMembers())) return;
     const watches = logTriggersIn(steps).map((trigger) =>
       scope.watch(trigger, (event) => {
         this.#logged.set(trigger, event);
         this.#onLogged?.();
       }),
     );
-    for (const { until, afterMs, act } of first.run.phase === "active" ? steps : []) {
+    for (const { until, afterMs, act, load } of first.run.phase === "active" ? steps : []) {
       this.#cause = undefined;
       if (until === "new leader") yield* this.#untilNewLeader();
       else if (until?.kind === "ready") yield* this.#untilReady();
@@ -111,9 +142,8 @@ export class Episode {
       yield* sleep(drawMs(afterMs, rng));
       if (act !== undefined) this.#logged.clear();
       if (act?.kind === "inject") yield* this.#inject(act, first);
-      const run = act?.kind === "heal" ? this.#strikes.get(act.id)?.run : undefined;
-      run?.end();
-      if (run) yield* this.#until(() => run.phase === "verifying" || run.phase === "finished");
+      if (act?.kind === "heal") yield* this.#healOne(act.id);
+      if (load) scope.options.sequence?.onEpisode?.(load, this.cast.leader ?? null);
     }
     for (const unwatch of watches) unwatch?.();
   }
@@ -123,6 +153,14 @@ export class Episode {
     const runs = this.#runs();
     for (const run of runs) run.end();
     yield* poll(this.#options.scope, () => runs.every(({ phase }) => phase === "finished"));
+  }
+
+  *#healOne(id: string): Routine {
+    const run = this.#strikes.get(id)?.run;
+    const call = injectsIn(this.#entry.steps ?? []).find((act) => act.id === id) ?? this.#entry;
+    run?.end();
+    if (run && !isInBackground(call, "heal"))
+      yield* this.#until(() => run.phase === "verifying" || run.phase === "finished");
   }
 
   *#inject(act: Inject, first: Strike): Routine {
@@ -147,8 +185,8 @@ export class Episode {
       labels: { ...(situation && { situation }), partOf: first.run.id },
     });
     const hit = takeovers.seatsHitBy(run);
-    yield* this.#until(() => run.injectedNs !== null || run.phase === "finished");
-    this.#strikes.set(act.id, { run, sinceNs: run.injectedNs ?? 0, hit });
+    yield* this.#until(() => isUnderWay(run, act));
+    this.#strikes.set(act.id, { run, sinceNs: run.injectedNs ?? run.begunNs, hit });
   }
 
   #resolve(act: Inject, cast: Cast): Target | string {
@@ -244,6 +282,12 @@ export class Episode {
   #runs(): FaultRun[] {
     return [...this.#strikes.values()].map(({ run }) => run);
   }
+}
+
+/** Whether a script may continue after this injection. */
+export function isUnderWay(run: FaultRun, call: FaultCall): boolean {
+  const isReached = isInBackground(call, "injection") ? run.isInjected : run.injectedNs !== null;
+  return isReached || run.phase === "finished";
 }
 
 function keyOf({ id, parameters }: Inject, cast: Cast): string {

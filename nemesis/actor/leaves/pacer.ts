@@ -23,7 +23,7 @@ import type { NemesisOptions } from "../nemesis-options.ts";
 import type { Scope } from "../scope.ts";
 import type { Task, Turn } from "../tasks.ts";
 import { type Budget, budgetOf } from "./budget.ts";
-import { Episode } from "./episode.ts";
+import { Episode, isUnderWay } from "./episode.ts";
 import { forEachEdge, rerouted } from "./pace-edges.ts";
 import { Recovery } from "./recovery.ts";
 import { type Strike, Takeovers } from "./takeovers.ts";
@@ -285,7 +285,7 @@ export class Pacer {
   /** Keeps the fault active for `limitMs`, or until shortly after the failover. A script follows the failover at once. */
   *#hold(run: FaultRun, entry: FaultSpec, limitMs: number, hit: string[]): Routine<Strike> {
     const scope = this.#scope;
-    yield* poll(scope, () => run.injectedNs !== null || run.phase === "finished");
+    yield* poll(scope, () => isUnderWay(run, entry));
     // A fault on an edge counts from the first call that it affects.
     const { suite } = this.#load;
     const { onEdge, onClientTraffic } = traitsOf(entry.fault);
@@ -295,7 +295,7 @@ export class Pacer {
     // A short fault could pass while the suite is starting.
     else if (suite && !onEdge)
       yield* poll(scope, () => suite.askedNs >= (run.injectedNs ?? 0), untilMs);
-    const sinceNs = awaitsCall && !run.isUnproven ? scope.nowNs() : (run.injectedNs ?? 0);
+    const sinceNs = awaitsCall && !run.isUnproven ? scope.nowNs() : (run.injectedNs ?? run.begunNs);
     const strike = { run, sinceNs, hit };
     const waits = entry.until === "failover" && run.phase === "active";
     const isReplaced = waits && (yield* this.#takeovers.until(strike, limitMs));

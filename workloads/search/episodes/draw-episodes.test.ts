@@ -26,12 +26,14 @@ const application: Shape = {
   hasFailover: false,
   application: { excluded: ["ui"], unkillable: ["db"] },
 };
+const maintenance = { membership: true, upgrade: { to: "next" }, admin: ["compact"] };
 const shapes: Record<string, Shape> = {
   cluster,
   application,
   five: { ...cluster, ...oneGroup([...nodes, "n4", "n5"]), nodes: [...nodes, "n4", "n5"] },
   "one node": { ...cluster, ...oneGroup(["n1"]), nodes: ["n1"] },
   routed: { ...cluster, roles, entry: ["n1"], zones: { a: ["n1"], b: ["n2", "n3"] } },
+  maintained: { ...cluster, spares: ["n4"], maintenance },
   careful: { ...cluster, allowsRestartAll: false, hasFailover: false },
 };
 
@@ -49,6 +51,7 @@ t.test("every boot is a valid workload", async (t) => {
       ...registries.subjects.get("raft-kv"),
       ...{ name: "own", models: { register: ["write"] }, options: {}, protocol: undefined },
       ...{ nodesDefault: shape.nodes.length, nodeCounts: [shape.nodes.length] },
+      adminCommands: maintenance.admin,
       findOptionProblem: () => null,
       topology: () => shape,
       defaults: () => ({ shape, workload }),
@@ -143,4 +146,23 @@ t.test("with `restartAll: false`, an episode stops one service", async (t) => {
     faultsIn([plot]).filter(({ fault = "" }) => /kill|pause/.test(fault));
 
   t.equal(Math.max(...plots.map((plot) => stopsIn(plot).length)), 1);
+});
+
+t.test("an operator's action needs its key under `maintenance`", async (t) => {
+  const actionsOf = (keys: Partial<Shape>) =>
+    faultsIn(draw({ ...cluster, spares: ["n4"], ...keys })).filter(({ fault = "" }) =>
+      /membership|upgrade|order/.test(fault),
+    );
+  const namesOf = (keys: Partial<Shape>) =>
+    [...new Set(actionsOf(keys).map(({ as, to, order }) => as ?? to ?? order))].sort().join(" ");
+  const forGood = { membership: true, upgrade: { to: "next", rollback: false } };
+
+  t.equal(namesOf({}), "");
+  t.same(draw({ ...cluster, maintenance: { membership: false, admin: [] } }), draw(cluster));
+  t.equal(namesOf({ maintenance: { admin: ["compact"] } }), "compact");
+  t.equal(namesOf({ maintenance }), "added compact next removed replaced");
+  t.equal(namesOf({ maintenance: forGood }), "next removed");
+  t.notOk(
+    actionsOf({ maintenance: forGood, allowsRestartAll: false }).some((one) => one.background),
+  );
 });

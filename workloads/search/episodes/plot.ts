@@ -68,7 +68,7 @@ function nameOf({ steps, situation }: Plot): string {
 }
 
 function wordsOf(step: Step): string {
-  const { fault, shape, kind, nodes, from, signal } = step;
+  const { fault, shape, kind, nodes, from, signal, order, as } = step;
   const target = (selector: unknown): string[] => {
     if (Array.isArray(selector)) return selector.flatMap(target);
     if (!isMapping(selector)) return typeof selector === "string" ? [selector] : [];
@@ -76,8 +76,8 @@ function wordsOf(step: Step): string {
     return [String(role ?? zone ?? (peers ? `peers of ${peers}` : `callers of ${callers}`))];
   };
   const words = [
-    signal === "SIGTERM" ? "stop" : (shape ?? fault),
-    ...target(kind),
+    signal === "SIGTERM" ? "stop" : (shape ?? order ?? fault),
+    ...target(kind ?? as),
     ...target(nodes),
   ];
   return [...words, ...(from ? ["from", ...target(from)] : [])].join(" ");

@@ -47,8 +47,27 @@ export const faultClaims: Family = {
     ];
   },
   // A step that only waits leaves a record too.
-  discover: ({ records }) => records.map(({ fault }) => entryOf(fault, false)),
+  discover: ({ records }) => [
+    ...records.map(({ fault }) => entryOf(fault, false)),
+    ...records.filter(({ detail }) => detail["mayFail"]).map(commandEntryOf),
+  ],
 };
+
+/** A command that may fail could be misspelled, and the successes of the other commands would hide that. */
+function commandEntryOf({ detail: { order } }: FaultRecord): Entry {
+  return {
+    id: `fault/admin/command:${order}`,
+    text: `the admin command ${order}`,
+    need: "optional",
+    source: "`nemesis`",
+    settle({ records }) {
+      const own = records.filter(({ detail }) => detail["order"] === order);
+      const witnesses = own.filter(({ effective }) => effective).length;
+      const shown = `${witnesses} of ${plural(own.length, "attempt")} succeeded`;
+      return { witnesses, shown, lacking: `it never succeeded: ${own.at(-1)?.evidence}` };
+    },
+  };
+}
 
 function reachesPods(kind: string): boolean {
   return !traitsOf(kind).onClientTraffic;

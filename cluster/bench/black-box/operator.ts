@@ -1,0 +1,53 @@
+import type { Lead } from "../../../nemesis/fault.ts";
+import { leaderAmong, queryAll } from "../../../nemesis/probes/view-cluster.ts";
+import type { Control, Done, RunScript } from "../../interfaces/control.ts";
+import { containersOf } from "../../interfaces/deployment.ts";
+import type { MemberControl } from "../../interfaces/members.ts";
+import type { ClientEnv } from "../../interfaces/node-env.ts";
+import type { AdminCommand, ProgramSubject } from "../../interfaces/subject.ts";
+import { requestsOf } from "../../run/lifecycle/stages/nemesis-requests.ts";
+import type { RunPlan } from "../../run/planning/plan-run.ts";
+
+/** Adds the commands of `systems/raft-kv-maintenance.yaml`, as an operator's tool would implement them with the nodes' API. */
+export function withOperator(
+  control: Control,
+  { subject }: RunPlan,
+  builtIn: ProgramSubject,
+  env: ClientEnv,
+): { readonly control: Control; readonly runOrder?: RunScript } {
+  const { membership, spares = [] } = containersOf(subject) ?? {};
+  if (membership === undefined) return { control };
+  const { status, order } = requestsOf(builtIn, env);
+  const findLead = (done: (lead: Lead | null) => void): void =>
+    queryAll(control.nodes, new Set(), { status, clock: env.clock }, (all) =>
+      done(leaderAmong(all)),
+    );
+  const toLeader = (command: AdminCommand, done: Done): void =>
+    findLead((lead) => {
+      if (lead === null) return done(new Error("no leader"));
+      order(lead.leader, command, (end) =>
+        done(end.kind === "done" ? null : new Error(end.reason)),
+      );
+    });
+  const members: MemberControl = {
+    planOf: () => membership,
+    run(command, { node }, _on, done) {
+      if (command === "leave") toLeader({ order: "remove", node }, done);
+      // An earlier attempt may have added the learner already.
+      else toLeader({ order: "add", node }, () => toLeader({ order: "promote", node }, done));
+    },
+    isListed: ({ node }, _on, done) =>
+      findLead((lead) => {
+        const listed = lead?.members;
+        if (listed?.isSettled) done(null, listed.voters.includes(node));
+        else done(new Error("no leader reports committed members"), false);
+      }),
+    allowExit: () => undefined,
+    renew: (_move, done) => done(null),
+  };
+  const nodes = control.nodes.filter((node) => !spares.includes(node));
+  return {
+    control: { ...control, nodes, members },
+    runOrder: (node, _name, done) => toLeader({ order: "transfer", node }, done),
+  };
+}

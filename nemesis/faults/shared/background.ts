@@ -1,0 +1,16 @@
+import type { FaultCall } from "../../plan/nemesis-spec.ts";
+
+type Action = "injection" | "heal";
+
+/** The parameter `background` of the faults whose actions take long enough for another fault to interrupt them. */
+export function backgroundSchema(...actions: readonly Action[]): object {
+  return {
+    enum: actions,
+    description:
+      "With `sequential`: the entry's script continues while this action runs. Default: the script waits.",
+  };
+}
+
+export function isInBackground({ parameters }: FaultCall, action: Action): boolean {
+  return parameters["background"] === action;
+}

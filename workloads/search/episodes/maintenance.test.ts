@@ -1,0 +1,108 @@
+import t from "tap";
+import type { ContainerPlan, MemberPlan } from "../../../cluster/interfaces/container.ts";
+import { type Behavior, runVirtualSystem } from "../../../cluster/run/testing/virtual-system.ts";
+
+const deployment = {
+  kind: "containers",
+  orders: { compact: {}, typo: {} },
+} as unknown as ContainerPlan;
+
+/** Each command takes 3 s. */
+function operator(refusesChanges: boolean): NonNullable<Behavior["operator"]> {
+  const removed = new Set<string>();
+  return (clock) => ({
+    runOrder: (_node, name, done) =>
+      clock.setTimer(3000, () => done(name === "typo" ? new Error("not found") : null)),
+    members: {
+      planOf: () => ({ members: {} }) as MemberPlan,
+      run: (command, { node }, _on, done) =>
+        clock.setTimer(3000, () => {
+          if (!refusesChanges) removed[command === "leave" ? "add" : "delete"](node);
+          done(refusesChanges ? new Error("refused") : null);
+        }),
+      isListed: ({ node }, _on, done) => done(null, !removed.has(node)),
+      allowExit: () => undefined,
+      renew: (_move, done) => done(null),
+    },
+  });
+}
+
+function run(episodes: readonly object[], refusesChanges = false) {
+  const usual = { optional: true, outage: "allowed", for: "100ms" };
+  const faults = episodes.map((one, at) => ({ ...usual, situation: `${at}. test`, ...one }));
+  const nemesis = { sequential: true, episodes: true, faults };
+  return runVirtualSystem({ operator: operator(refusesChanges) }, { deployment }, { nemesis });
+}
+
+const leave = { fault: "membership", as: "removed", nodes: "follower" };
+const killLeader = { fault: "kill", nodes: "leader" };
+
+t.test("only an action in the background is hit by the next fault", async (t) => {
+  const delayOf = (keys: object, ...steps: object[]): number => {
+    const { ops } = run([{ ...leave, ...keys, script: [...steps, killLeader] }]).evidence.load;
+    const [change, kill] = ops.filter(({ f }) => f === "inject");
+    return Math.floor((Number(kill?.time) - Number(change?.time)) / 3e9);
+  };
+  const heal = { heal: "membership" };
+
+  t.same([delayOf({}), delayOf({ background: "injection" })], [1, 0]);
+  t.same([delayOf({}, heal), delayOf({ background: "heal" }, heal)], [2, 1]);
+});
+
+t.test("after a change, targets and limits follow the current members", async (t) => {
+  const kills = (nodes: unknown) =>
+    run([{ ...leave, unless: "unavailable", script: [{ fault: "kill", nodes }] }]).records;
+  const [change, kill] = kills("follower");
+
+  t.match(kill, { fault: "kill", effective: true });
+  t.notSame(kill?.targets, change?.targets);
+  const ofTwo = kills([["leader", "follower"]]).map(({ fault }) => fault);
+  t.same(new Set(ofTwo), new Set(["membership"]), "four members need three");
+});
+
+t.test("a change that the system keeps refusing is no finding, and no pass", async (t) => {
+  const { verdict, records } = run([{ ...leave, script: [killLeader] }], true);
+
+  t.equal(verdict, "vacuous");
+  t.notOk(records.some(({ fault }) => fault === "kill"));
+});
+
+t.test("a command may fail, but one that never succeeds is listed as untested", async (t) => {
+  const episodes = ["compact", "typo"].map((order) => ({
+    ...killLeader,
+    script: [{ fault: "admin", order, mayFail: true, nodes: "follower" }],
+  }));
+  const { verdict, sentence, claims = [], records } = run(episodes);
+
+  t.equal(verdict, "valid", sentence);
+  t.notOk(records.some(({ failure }) => failure));
+  t.match(
+    claims.filter(({ id }) => id.startsWith("fault/admin/")),
+    [{ status: "held" }, { id: /typo/, status: "untested" }],
+  );
+});
+
+t.test("a step changes the load of its episode", async (t) => {
+  const script = [{ load: "split" }, { after: "2s" }];
+  const pause = { fault: "pause", nodes: "follower", for: "2s", load: "read-only", script };
+  const { records, evidence } = run([pause]);
+  const writesAt = (second: number) =>
+    evidence.load.ops.some(
+      ({ f, time }) =>
+        f === "write" && Math.floor((time - Number(records[0]?.injectedAt)) / 1e9) === second,
+    );
+
+  t.same([writesAt(1), writesAt(3)], [false, true]);
+});
+
+t.test("a schedule that would ignore `background` or `load` is rejected", async (t) => {
+  const inBackground = { ...leave, background: "heal" };
+  const entry = { ...killLeader, for: "1s", script: [{ load: "reads" }] };
+  const cases: [object, RegExp][] = [
+    [{ faults: [{ ...inBackground, for: "1s" }] }, /background: needs sequential/],
+    [{ script: [inBackground] }, /background: only the script of an entry/],
+    [{ sequential: true, faults: [entry] }, /load: needs optional/],
+  ];
+  for (const [nemesis, message] of cases)
+    t.throws(() => runVirtualSystem({}, {}, { duration: "30s", nemesis }), message);
+});
