@@ -181,7 +181,8 @@ async function learnRacks(t: Test, paths: object, learn = {}) {
         [...objects].flatMap(([at, one]) => (dirname(at) === url ? one : [])),
       );
     if (method === "GET") return end(objects.has(url) ? 200 : 404, objects.get(url));
-    if (shared.includes(url.replace("/empty", ""))) changed.push(`${method} ${url}`);
+    if (shared.includes(url.replace("/empty", "").replace("purge", "oak")))
+      changed.push(`${method} ${url}`);
     if (method === "DELETE") return end(objects.delete(url) ? 200 : 404);
     if (url.startsWith("/racks") && !url.includes("/oak")) return end(404);
     if (url === "/lamps" && body.rack_id !== "oak") return end(400);
@@ -217,6 +218,7 @@ t.test("an existing object is a parent, and no write changes it", async (t) => {
     "/racks": { get: {} },
     "/racks/{id}": item,
     "/racks/{id}/empty": { post: {} },
+    "/racks/purge": { post: titled },
     "/tags": { get: {} },
     "/tags/{id}": { get: {} },
     "/settings": { ...item, post: titled },

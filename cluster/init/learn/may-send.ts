@@ -7,6 +7,8 @@ import { itemEndpoint, prefixesOf, type Target } from "./bind-path.ts";
 import { type Application, possiblePlaces } from "./find-reads.ts";
 import { type Attempt, isOwn } from "./learned-write.ts";
 
+const creationVerb = /\/(create|add|new|import|upload)$/;
+
 type Described = Pick<Application, "endpoints" | "resources">;
 
 /** Whether the write adds an item to a collection, or to a path that ends with a new name. */
@@ -18,9 +20,13 @@ export function addsItem({ endpoints }: Described, { endpoint, ids }: Target): b
 /** For a path without parameters: whether some path could lead to an object that the body describes. */
 export function mayCreate(described: Described, endpoint: Endpoint): boolean {
   const { method, body } = endpoint;
-  if (method === "POST") return !!body && possiblePlaces(described, endpoint).length > 0;
-  const isOneItem = method === "PUT" && flatten(body?.schema).type === "object";
-  return isOneItem && itemEndpoint(described.endpoints, endpoint) !== undefined;
+  const isCollection = itemEndpoint(described.endpoints, endpoint) !== undefined;
+  // `POST /user/posts` and `POST /posts/import` create a post, but `POST /posts/purge` does not.
+  const isNamed = possiblePlaces(described, endpoint).some(
+    ([shape]) => nounOf({ shape }) === nounOf(endpoint) || creationVerb.test(endpoint.shape),
+  );
+  if (method === "POST") return isCollection || (!!body && isNamed);
+  return method === "PUT" && isCollection && flatten(body?.schema).type === "object";
 }
 
 export function sparesShared(application: Application, target: Target, attempt: Attempt): boolean {
