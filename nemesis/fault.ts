@@ -29,6 +29,8 @@ export type ClusterView = {
   readonly topology: Topology;
   /** Empty unless the cluster has shards or several leaders. `leader` is then one of their leaders. */
   readonly electorates: readonly ElectorateView[];
+  /** The latest targets of `first-surplus`. */
+  readonly firstSurplus?: readonly NodeName[];
   /** The call graph of an application. */
   readonly edges?: readonly ObservedEdge[];
   /** The nodes that a fault has stopped, or that are down for any other reason. */
@@ -145,6 +147,8 @@ export type FaultDisplay = {
   readonly clause?: string;
   /** What follows `was` in `clause`. Reports also put it after `were` and `had been`. */
   readonly participle?: string;
+  /** How a target that is down was stopped: `crashed before fsync log`. */
+  readonly stop?: string;
 };
 
 /** `target`: every instance is aimed at the leader. `lookup`: choosing the targets may need to know the leader. */

@@ -61,6 +61,8 @@ export type FaultResult = {
     readonly shape?: string;
     readonly clause?: string;
     readonly participle?: string;
+    /** How a target that is down was stopped. */
+    readonly stop?: string;
   };
   /** The situation that the fault is a part of. */
   readonly situation?: string;

@@ -6,14 +6,13 @@ import { isSecretName } from "../system-files/system-secrets.ts";
 import { reviewRun } from "./review-run.ts";
 import type { RunOutcome } from "./run-outcome.ts";
 import { executeSingleRun, prepareSingleRun } from "./single-run.ts";
+import { runOrExploreStore } from "./store-exploration.ts";
 import { visible } from "./terminal/output.ts";
 
 /** The public API of `import ... from "whitewater"`. */
 
 export * from "../custom-code/api.ts";
 export type { RunOutcome } from "./run-outcome.ts";
-
-import { runOrExploreStore } from "./store-exploration.ts";
 
 /** The keys of a workload file. `name` is optional, and paths are relative to the working directory. */
 export type InlineWorkload = Readonly<Record<string, unknown>>;

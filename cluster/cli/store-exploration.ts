@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { createRunDir } from "../../reports/store/run-folder.ts";
 import { durationIn } from "../../workloads/yaml/units.ts";
 import { exploreStore } from "../diagnose/crash-points/explore-store.ts";
-import { InputError } from "../interfaces/errors.ts";
+import { ClusterError, InputError } from "../interfaces/errors.ts";
 import type { Shape } from "../interfaces/shape.ts";
 import { seedMax } from "../interfaces/utilities/rng.ts";
 import { pairsIn } from "../run/planning/plan-exploration.ts";
@@ -55,6 +55,9 @@ export async function runOrExploreStore(
       return runOnce("exploration", { ...common, ...folder, seed, inline, skipUnsupported: true });
     },
   });
+  // The signal may have come after a run had its verdict.
+  if (deciding.result.verdict === "valid" && watcher.drainSignal.aborted)
+    throw new ClusterError("E_INTERRUPTED", "interrupted between two runs of the exploration");
   return { result: deciding.result, outcome: { ...deciding.outcome, crashPoints: points } };
 }
 

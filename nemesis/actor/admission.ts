@@ -29,6 +29,7 @@ export class Admission {
   readonly #options: NemesisOptions;
   readonly #known: Known;
   readonly #active: ActiveFaults;
+  #firstSurplus: readonly NodeName[] = [];
 
   constructor(options: NemesisOptions, known: Known, active: ActiveFaults) {
     this.#options = options;
@@ -63,10 +64,11 @@ export class Admission {
 
   /** As `resolve`, for a script or a sequential schedule, which chooses its targets as if no other fault were active. */
   resolveAlone(draw: Draw, leader: NodeName | null): Target | string {
-    const view = wholeView(this.#known, leader);
+    const view = { ...wholeView(this.#known, leader), firstSurplus: this.#firstSurplus };
     this.matches.note(draw, view);
     const drawn = this.faultCalled(draw.fault).resolve(view, draw.parameters, draw.rng);
     if (typeof drawn === "string") return drawn;
+    if (draw.parameters["nodes"] === "first-surplus") this.#firstSurplus = drawn.targets;
     return (
       this.whyNeeded(draw, lostBy({ instance: drawn })) ??
       this.complete(draw.fault, withOutage(draw, drawn))

@@ -61,7 +61,9 @@ export const fault: Fault = {
   judge(_instance, looks) {
     const isTraced = (look: Observation) => tracesIn(look).some(([, one]) => one.isTracing);
     return {
-      effective: isTraced(looks.during) || null,
+      effective:
+        tracesIn(looks.after).every(([, one]) => !one.complaint) &&
+        (isTraced(looks.during) || null),
       healed: !isTraced(looks.after) && allAre(partOf(looks, "answers").after, "answers"),
       evidence: () => tracesIn(looks.after).map(describe).join(". ") || "not measured",
     };

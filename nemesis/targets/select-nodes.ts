@@ -107,7 +107,12 @@ export function selectNodes(
       return draw(majoritySize, votingGroups(view));
     case "first-surplus":
     case "last-surplus": {
-      const order = selector.kind === "first-surplus" ? candidates : candidates.toReversed();
+      // After a change of leader, the opposite order alone could take the same nodes again.
+      const rank = (node: NodeName): number => (view.firstSurplus?.includes(node) ? 1 : 0);
+      const order =
+        selector.kind === "first-surplus"
+          ? candidates
+          : candidates.toReversed().sort((a, b) => rank(a) - rank(b));
       const surplus = surplusOf(order, view);
       return surplus.length === 0 ? "`needs` leaves no follower to spare" : surplus;
     }

@@ -114,7 +114,7 @@ export type FaultValues = Pick<CheckedValues, "healed" | "quorum"> & {
   };
   /** These nodes failed their `ready` probe for the whole recovery limit after the heal of the fault `after`. */
   readonly unready: { readonly nodes: readonly string[]; readonly after: string };
-  /** An entry with `until: write` got none. `isCutShort` means that the `duration` lowered its limit. */
+  /** An entry with `until: write` got none. `isCutShort` means that the `duration` left less than the recovery limit. */
   readonly unwritten: {
     readonly during: string;
     readonly withinMs: number;

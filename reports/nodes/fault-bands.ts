@@ -157,7 +157,7 @@ function shapeOf(fault: FaultResult): string | null {
 
 function touchedNodes(fault: FaultResult, cluster: ClusterShape): NodeEffect[] {
   const effect = fault.effect;
-  const { state } = wordingOf(fault);
+  const { state, stop } = wordingOf(fault);
   const own = ownWords(fault);
   if (effect === undefined) return state ? fault.targets.map((one) => touch(one, state, own)) : [];
   const { down = [], memoryLimited: limited = [], throttled = [], upgraded = [] } = effect;
@@ -166,7 +166,9 @@ function touchedNodes(fault: FaultResult, cluster: ClusterShape): NodeEffect[] {
   const stopped = down.filter((node) => !limited.includes(node));
   return [
     ...(effect.disks ?? []).map((node) => touch(node, "disk", disk ? had(disk) : own)),
-    ...stopped.map((node) => touch(node, "down", was("down"))),
+    ...stopped.map((node) =>
+      touch(node, "down", was(stop && fault.effective ? `down (${stop})` : "down")),
+    ),
     ...limited.map((node) => touch(node, "low memory", was("under a memory limit"))),
     ...throttled.map((node) => touch(node, "throttled", own)),
     ...upgraded.map((node) => touch(node, "upgraded", own)),

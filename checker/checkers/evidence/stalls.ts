@@ -58,7 +58,7 @@ export class Stalls {
   }
 
   /** Why a wait that ended without success proves nothing. Undefined if the system had its whole limit. */
-  excuse({ fromNs, toNs }: Stretch, limitMs: number): string | undefined {
+  excuse({ fromNs, toNs }: Stretch, limitMs: number, isSilent = true): string | undefined {
     const isShort = (wait: Stretch): boolean => {
       const excusedMs = this.#excusedMs(wait);
       return excusedMs > 0 && Math.ceil((wait.toNs - wait.fromNs) / 1e6 - excusedMs) < limitMs;
@@ -69,7 +69,9 @@ export class Stalls {
       { fromNs, toNs: Math.min(toNs, fromNs + longestNs) },
       { fromNs: Math.max(fromNs, toNs - longestNs), toNs },
     ];
-    return isShort(first) || isShort(last) ? "this machine stalled during that time" : this.unseen;
+    if (isShort(first) || isShort(last)) return "this machine stalled during that time";
+    // A system that keeps responding with wrong data, or keeps crashing, does get CPU time.
+    return isSilent ? this.unseen : undefined;
   }
 
   #excusedMs({ fromNs, toNs }: Stretch): number {

@@ -211,7 +211,11 @@ function excuseOf(
   ops: readonly Op[],
   end: EndOfRounds & { readonly at: number },
 ): string | undefined {
-  const stalled = new Stalls(ops).excuse({ fromNs: end.healedAt, toNs: end.at }, end.withinMs);
+  const stalled = new Stalls(ops).excuse(
+    { fromNs: end.healedAt, toNs: end.at },
+    end.withinMs,
+    false,
+  );
   return stalled && !end.isBehind ? stalled : end.excuse;
 }
 

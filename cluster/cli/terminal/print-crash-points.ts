@@ -20,11 +20,15 @@ export function printCrashPoints(output: Output, { crashPoints: all, verdict }: 
   const rest = verdict === "invalid" ? "Select others with --only" : "Raise --budget";
   output.say(`\n  ${plural(all.length, "crash point")}`);
   output.rows([
-    ...row("broken", "invalid", (names) => `${names}. A run with only this point failed too`),
+    ...row(
+      "broken",
+      "invalid",
+      (names) => `${names}. It also failed alone, and the same crash at random moments did not`,
+    ),
     ...row(
       "suspect",
       "invalid",
-      (names) => `${names.join("; ")}. No single point repeated the failure`,
+      (names) => `${names.join("; ")}. No run showed that one point alone is the cause`,
     ),
     ...row("undecided", "unknown", ({ length }) => `${length}, because their run was not valid`),
     ...row("held", "valid", ({ length }) => `${length}`),

@@ -3,6 +3,7 @@ import { exploreStore } from "./explore-store.ts";
 import { type CrashPoint, nameOf } from "./points.ts";
 
 const traces = [
+  { fault: "power-loss" },
   {
     detail: { during: "load" },
     leader: "n2",
@@ -54,15 +55,19 @@ async function explore(
   return { ...deciding, verdict: deciding.result.verdict, named };
 }
 
-t.test("rare operations come first, and only promised crashes are tried", async (t) => {
-  const shape = { nodes: ["n1", "n2", "n3"], isPromised: (fault: string) => fault === "kill" };
-  t.strictSame((await explore(() => "valid", { shape, only: ["before"] })).named("held"), [
-    "kill of n1 before unlink lock during a restart",
-    "kill of leader before rename tmp",
-    "kill of follower before fsync log",
-    "kill of leader before fsync log",
-    "kill of n1 before rename tmp during a restart",
-  ]);
+t.test("rare operations come first", async (t) => {
+  t.strictSame(
+    (await explore(() => "valid", { only: ["kill"] }))
+      .named("held")
+      .filter((name) => name.includes("before")),
+    [
+      "kill of n1 before unlink lock during a restart",
+      "kill of leader before rename tmp",
+      "kill of follower before fsync log",
+      "kill of leader before fsync log",
+      "kill of n1 before rename tmp during a restart",
+    ],
+  );
 });
 
 t.test("whichever point breaks the store is named, and its run has no other", async (t) => {
@@ -99,3 +104,13 @@ t.test("an unknown name lists the operations", (t) =>
     /unlink lock, rename tmp, fsync log/,
   ),
 );
+
+t.test("no point is to blame if a plain crash fails too, or if a later boot fails", async (t) => {
+  const always = await explore((_, purpose) => (purpose === "learn" ? "valid" : "invalid"));
+  t.strictSame([always.verdict, always.named("broken")], ["invalid", []]);
+  const cut = await explore((_, purpose) => {
+    if (purpose === "confirm") throw new Error("interrupted");
+    return purpose === "learn" ? "valid" : "invalid";
+  });
+  t.strictSame([cut.verdict, cut.named("suspect").length], ["invalid", 8]);
+});

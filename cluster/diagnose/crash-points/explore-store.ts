@@ -1,12 +1,15 @@
 // Explores a store in ordinary runs. The first learns its file operations. Each further run crashes it at some of them. After a
 // failure, runs with fewer points find the one that suffices.
+import { messageOf } from "porcupine-ts";
 import type { FaultResult, RunResult } from "../../../reports/result.ts";
 import { plural } from "../../../reports/wording/describe.ts";
-import { InputError } from "../../interfaces/errors.ts";
+import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import type { Shape } from "../../interfaces/shape.ts";
 import {
   type CrashPoint,
+  controlSchedule,
   crashSchedule,
+  firedIn,
   learningSchedule,
   nameOf,
   pointsOf,
@@ -19,15 +22,14 @@ const traceMsMin = 20_000;
 /** A larger budget also buys a longer trace, which sees rarer operations. */
 const traceShare = 1 / 30;
 
-/** `suspect`: one of several points in a run that failed, or one whose failure did not recur. */
-export type PointStatus = "held" | "broken" | "suspect" | "undecided" | "unreached" | "untested";
-export type PointResult = { readonly name: string; readonly status: PointStatus };
+type PointStatus = "held" | "broken" | "suspect" | "undecided" | "unreached" | "untested";
+type PointResult = { readonly name: string; readonly status: PointStatus };
 
 type Ran = {
   readonly result: Pick<RunResult, "verdict" | "environment" | "faults">;
 };
 
-export type StoreOptions<Run extends Ran> = {
+type StoreOptions<Run extends Ran> = {
   readonly shape: Shape;
   readonly budgetMs: number;
   /** Selects the points whose names contain one of these strings. */
@@ -66,7 +68,7 @@ export async function exploreStore<Run extends Ran>(
     const batch = all.slice(at, at + pointsPerRun);
     onNote(`trying crash points ${at + 1} to ${at + batch.length} of ${all.length}`);
     const ran = await run("crash", crashSchedule(batch, traceMs, Math.max(1000, endMs - nowMs())));
-    const fired = firedIn(ran, batch);
+    const fired = firedIn(ran.result.faults, batch);
     mark(
       batch.filter((_, own) =>
         ran.result.faults.some(({ situation }) => situation === situationAt(own)),
@@ -75,13 +77,7 @@ export async function exploreStore<Run extends Ran>(
     );
     mark(fired, ran.result.verdict === "valid" ? "held" : "undecided");
     if (ran.result.verdict === "invalid") {
-      const found = await narrow(ran, fired, async (points) => {
-        if (isOver(ran)) return undefined;
-        onNote(
-          `a run failed; trying ${points[1] ? plural(points.length, "suspect") : points.map(nameOf)} again`,
-        );
-        return run("confirm", crashSchedule(points, traceMs, budgetMs));
-      });
+      const found = await narrow(ran, fired, traceMs, options);
       mark(found.suspects, found.isConfirmed ? "broken" : "suspect");
       return end(found.failed);
     }
@@ -92,7 +88,15 @@ export async function exploreStore<Run extends Ran>(
 }
 
 function select(faults: readonly FaultResult[], { shape, only }: StoreOptions<Ran>): CrashPoint[] {
-  const all = pointsOf(faults, shape);
+  // The first run has skipped its power loss if this machine has none.
+  const isPromised = (crash: string): boolean =>
+    crash === "kill" || faults.some(({ fault }) => fault === crash);
+  const all = pointsOf(faults, { ...shape, isPromised });
+  if (all.length === 0 && faults[0]?.effective === false)
+    throw new ClusterError(
+      "E_AGENT",
+      `cannot trace the nodes: ${faults[0].evidence}. The Docker host must allow ptrace`,
+    );
   if (all.length === 0)
     throw new InputError(
       `the trace saw no file operation (${faults[0]?.evidence}). Set \`data\` to the directory in which the system stores its data, and turn on its persistence`,
@@ -106,35 +110,38 @@ function select(faults: readonly FaultResult[], { shape, only }: StoreOptions<Ra
   );
 }
 
-/** The points at which a node crashed, in the order of their latest crashes. */
-function firedIn({ result: { faults } }: Ran, points: readonly CrashPoint[]): CrashPoint[] {
-  const latest = (point: CrashPoint): number =>
-    faults.findLastIndex(
-      ({ situation, effective }) => effective && situation === situationAt(points.indexOf(point)),
-    );
-  return points
-    .filter((point) => latest(point) >= 0)
-    .sort((one, other) => latest(one) - latest(other));
-}
-
 /** Tries the last suspect first, because a node that cannot restart ends its run. Then it halves the suspects. */
 async function narrow<Run extends Ran>(
   first: Run,
   fired: readonly CrashPoint[],
-  retry: (points: readonly CrashPoint[]) => Promise<Run | undefined>,
-) {
+  traceMs: number,
+  { run, signal, budgetMs, onNote }: StoreOptions<Run>,
+): Promise<{ failed: Run; suspects: readonly CrashPoint[]; isConfirmed?: boolean }> {
   const halvesOf = (all: readonly CrashPoint[]) => [
     all.slice(0, all.length >> 1),
     all.slice(all.length >> 1),
   ];
-  let found = { failed: first, suspects: fired, isConfirmed: false };
+  let found = { failed: first, suspects: fired };
   let queue = [fired.slice(-1), ...halvesOf(fired.slice(0, -1))];
-  for (let points = queue.shift(); points && !found.isConfirmed; points = queue.shift()) {
-    const failed = points.length > 0 ? await retry(points) : undefined;
-    if (failed?.result.verdict !== "invalid") continue;
-    const suspects = firedIn(failed, points);
-    found = { failed, suspects, isConfirmed: suspects.length === 1 };
-    queue = halvesOf(suspects);
+  try {
+    for (let points = queue.shift(); points && !signal.aborted; points = queue.shift()) {
+      const [point, other] = points;
+      if (point === undefined) continue;
+      onNote(
+        `a run failed; trying ${other ? plural(points.length, "suspect") : nameOf(point)} again`,
+      );
+      const failed = await run("confirm", crashSchedule(points, traceMs, budgetMs));
+      if (failed.result.verdict !== "invalid") continue;
+      found = { failed, suspects: firedIn(failed.result.faults, points) };
+      queue = halvesOf(found.suspects);
+      if (other || found.suspects.length === 0 || signal.aborted) continue;
+      onNote("trying the same crash at random moments, as a control");
+      const control = await run("control", controlSchedule(point));
+      return { ...found, isConfirmed: control.result.verdict === "valid" };
+    }
+  } catch (error) {
+    // A failed or interrupted boot must not hide the finding.
+    onNote(`warning: the search for the cause ended early: ${messageOf(error)}`);
   }
   return found;
 }

@@ -20,7 +20,7 @@ export function nameOf(point: CrashPoint): string {
   return `${point.fault === "kill-at-io" ? "kill" : "power loss"} of ${point.nodes} ${describePoint(point)}`;
 }
 
-/** Its plain crashes are also the control: whatever they break needs no crash point. */
+/** Whatever its plain crashes break needs no crash point. */
 export function learningSchedule({ roles, isPromised }: Shape, traceMs: number): object {
   const each = roles ? Object.keys(roles).map((role) => ({ role, pick: "random" })) : ["random"];
   const restarts = each.flatMap((nodes) => [
@@ -103,4 +103,24 @@ function operationsIn(
       }
     }
   return [...busiest.values()];
+}
+
+/** The points at which a node crashed, in the order of their latest crashes. */
+export function firedIn(
+  faults: readonly FaultResult[],
+  points: readonly CrashPoint[],
+): CrashPoint[] {
+  const latest = (point: CrashPoint): number =>
+    faults.findLastIndex(
+      ({ situation, effective }) => effective && situation === situationAt(points.indexOf(point)),
+    );
+  return points
+    .filter((point) => latest(point) >= 0)
+    .sort((one, other) => latest(one) - latest(other));
+}
+
+/** The crash of this point at random moments. */
+export function controlSchedule({ fault, nodes }: CrashPoint): object {
+  const crash = fault === "kill-at-io" ? "kill" : "power-loss";
+  return { ...schedule, faults: [{ fault: crash, nodes, for: "200ms", outage: "allowed" }] };
 }

@@ -25,7 +25,7 @@ export const ownProcessesVariable = "WHITEWATER_OWN_PROCESSES";
 /** The agent's side of `IoControl`. */
 export type IoCalls = {
   traceIo(args: { readonly data: string; readonly point: IoPoint | null }): Promise<void>;
-  /** Ends the trace unless the node freezes in time. */
+  /** Whether the node has frozen at the point of its trace. */
   awaitFreeze(args: { readonly withinMs: number }): Promise<boolean>;
   killFrozen(args: Readonly<Record<string, never>>): Promise<void>;
   untraceIo(args: Readonly<Record<string, never>>): Promise<void>;

@@ -32,9 +32,9 @@ export class Deadline {
   }
 
   /** Why the system is not to blame if it has missed the deadline. */
-  excuse(): string | undefined {
+  excuse(isSilent = true): string | undefined {
     const wait = { fromNs: this.#fromNs, toNs: this.#clock.now() };
-    return this.#clock.stalls?.excuse(wait, this.#limitMs);
+    return this.#clock.stalls?.excuse(wait, this.#limitMs, isSilent);
   }
 
   whenDue(onDue: () => void): Timer {

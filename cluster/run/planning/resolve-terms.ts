@@ -1,3 +1,4 @@
+import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { faultKinds, schedulesOf } from "../../../nemesis/plan/fault-kinds.ts";
 import { checkOption } from "../../../workloads/check-option.ts";
 import type { Workload } from "../../../workloads/workload.ts";
@@ -53,7 +54,7 @@ function whyNoPowerLoss(plan: Plan): string {
   }
   const unsupported = whyNot({ needs: "power-loss" }, plan);
   if (unsupported !== null) return `power loss is ${unsupported}. See \`npx whitewater doctor\``;
-  if (faultKinds(workload.nemesis).includes("power-loss")) {
+  if (faultKinds(workload.nemesis).some((fault) => traitsOf(fault).cutsPower)) {
     return `no power loss discarded unsynced writes. Run longer, or with ${schedule}`;
   }
   const inDefaultRun = subject.source

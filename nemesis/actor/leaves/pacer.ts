@@ -333,7 +333,8 @@ export class Pacer {
     const wantedMs = Math.min(drawMs(forMs, this.#rng), this.#endMs - this.#scope.nowMs());
     const isFirstFailover =
       until === "failover" && knowsLeader && !(seat?.wasForced ?? failovers.length > 0);
-    if (isFirstFailover && hasRoomForFailover(spec, durationMs)) return wantedMs;
+    if ((isFirstFailover || until === "write") && hasRoomForFailover(spec, durationMs))
+      return wantedMs;
     return Math.min(wantedMs, Math.max(holdMsMin, (this.#shareMs() * 2) / 3));
   }
 

@@ -128,7 +128,11 @@ export class Recovery {
     if (leadership.isDivided) yield* sleep(Math.min(noticeMs, limitMs));
     yield* until(isServed);
     if (isServed() || run.phase !== "active") return;
-    const value = { during: run.id, withinMs: Math.round(limitMs), isCutShort: limitMs < owedMs };
+    const value = {
+      during: run.id,
+      withinMs: Math.round(limitMs),
+      isCutShort: limitMs < Math.min(owedMs, this.#load.recoveryMs),
+    };
     scope.injector.emit({ f: "unwritten", value });
   }
 

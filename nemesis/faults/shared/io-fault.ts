@@ -67,7 +67,10 @@ export function atFileOperation(stop: Fault): Fault {
     ...stop,
     needs: "trace-io",
     defaultFor: "500ms",
-    display: (detail) => ({ shape: describePoint(detail) }),
+    display: (detail) => ({
+      shape: describePoint(detail),
+      stop: `crashed ${describePoint(detail)}`,
+    }),
     adviceIfIneffective: ({ targets, detail }) =>
       `${targets.join(", ")} did not crash ${describePoint(detail)}. List the operations with \`trace-io\`, or raise \`within\``,
     parameters: {

@@ -11,6 +11,7 @@ import { isOurs, listProcesses } from "../node-processes.ts";
 import { readCall, straceFlags, withoutNumbers } from "./strace-lines.ts";
 
 const pollMs = 2;
+const retryMs = 20;
 /** Writes to sockets are held too, so the hold of a running node's writes is short. A start has no second chance. */
 const holdsMs = { write: 8, other: 50 };
 /** Covers the rounding of the clock, and the delivery of the signal. */
@@ -41,14 +42,14 @@ class Trace {
 
   /** The kernel lets the processes run on when their tracer dies. */
   end(): Promise<void> {
-    this.isTracing = false;
+    [this.isTracing, this.isFrozen] = [false, false];
     this.#strace?.kill("SIGKILL");
     return this.#ended;
   }
 
   /** The engine creates a container's first process well before it runs the program, which gives strace time to attach. */
   async #run(): Promise<void> {
-    for (; this.isTracing; await sleep(pollMs)) {
+    for (; this.isTracing; await sleep(this.complaint ? retryMs : pollMs)) {
       const pids = nodeProcesses();
       if (pids.length === 0) continue;
       const flags = [...straceFlags(this.#point, this.#holdMs), `--attach=${pids}`];
@@ -97,11 +98,8 @@ export const ioCalls: IoCalls = {
   },
   async awaitFreeze({ withinMs }) {
     const endMs = performance.now() + withinMs;
-    while (latest?.isTracing && !latest.isFrozen && performance.now() < endMs) await sleep(10);
-    if (latest?.isFrozen) return true;
-    await latest?.end();
-    if (latest?.complaint) throw new Error(latest.complaint);
-    return false;
+    while (!latest?.isFrozen && performance.now() < endMs) await sleep(10);
+    return latest?.isFrozen === true;
   },
   async killFrozen() {
     if (!latest?.isFrozen) return;

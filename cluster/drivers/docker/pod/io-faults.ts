@@ -4,13 +4,14 @@ import type { IoPoint } from "../../../interfaces/file-operations.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { RealCluster } from "../../real-cluster.ts";
 import { deliver, finish, memberOf } from "../../real-control.ts";
-import { unlimitedMs } from "../../rpc.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { NodeImage } from "../engine/node-image.ts";
 import { ensurePackages } from "../engine/system-image.ts";
-import { findDataPath } from "./data-path.ts";
+import { chooseDataPath, readVolumes } from "./data-path.ts";
 import type { NodeContainer } from "./node-container.ts";
 import type { Pod } from "./pod.ts";
+
+const waitMs = 500;
 
 /** Only a boot that traces needs strace, so the others still work offline. */
 export async function holderImage(
@@ -34,16 +35,18 @@ export async function withIoFaults(
   const agentOf = (node: NodeName) => memberOf(pods, node).agent;
   const crashes = new Map<NodeName, number>();
   const dataOf = new Map<NodeName, string>();
-  const errors: unknown[] = [];
-  for (const { engine, node, address: ip, container } of pods.values()) {
+  for (const [at, { engine, node, address: ip, container }] of [...pods.values()].entries()) {
     const own = described.containerOf({ node, nodes: boot.nodes, ip });
-    await findDataPath(engine, (await container.inspect()).Image, own).then(
-      (path) => dataOf.set(node, path),
-      (error) => errors.push(error),
-    );
+    const volumes = await readVolumes(engine, (await container.inspect()).Image);
+    // A role such as a gateway may have no data, but some node must.
+    const isLastChance = at === pods.size - 1 && dataOf.size === 0;
+    if (own.dataPath || own.dataDisks?.[0] || volumes[0] || isLastChance)
+      dataOf.set(node, chooseDataPath(own, volumes));
+    else
+      boot.onProgress(
+        `warning: ${node} is not traced, because it has neither \`data\` nor a volume`,
+      );
   }
-  // A role such as a gateway may have no data.
-  if (dataOf.size === 0) throw errors[0];
 
   async function trace(node: NodeName, point: IoPoint | null): Promise<void> {
     const data = dataOf.get(node);
@@ -51,7 +54,13 @@ export async function withIoFaults(
   }
 
   async function crash(node: NodeName, withinMs: number): Promise<boolean> {
-    if (!(await agentOf(node).ask("awaitFreeze", { withinMs }, unlimitedMs))) return false;
+    // Short waits let Ctrl-C end a long one.
+    const endMs = performance.now() + withinMs;
+    while (!(await agentOf(node).ask("awaitFreeze", { withinMs: waitMs }))) {
+      if (performance.now() < endMs && !boot.signal.aborted) continue;
+      await agentOf(node).ask("untraceIo", {});
+      return false;
+    }
     const container = memberOf(containers, node);
     container.allowExit("crash point", true);
     try {

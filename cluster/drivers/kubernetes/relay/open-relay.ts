@@ -17,7 +17,7 @@ export type Relay = {
   readonly clients: Readonly<Record<string, Address>>;
   /** Where the HTTP probes of the system file go. */
   readonly ready: Readonly<Record<string, Address>>;
-  /** The milliseconds that the relay now adds to a request on a new connection, which takes two round trips. */
+  /** How many milliseconds longer than at the boot the two round trips of a new connection now take. */
   measureDelay(): Promise<number>;
   checkPorts(): Promise<unknown>;
 };
@@ -52,7 +52,7 @@ export async function openRelay(run: Run, { detachers }: Creation): Promise<Rela
   }
   const checkPorts = () => Promise.all(ports.map((port) => port.check()));
   pods.onChange((node) => pods.of(node)?.containerId || checkPorts());
-  const measureDelay = async () => (await roundTripMs()) + (await roundTripMs());
+  const measureDelay = async () => (await roundTripMs()) + (await roundTripMs()) - 2 * forwarderMs;
   return { clients, ready: { ...clients, ...ready }, checkPorts, measureDelay };
 }
 

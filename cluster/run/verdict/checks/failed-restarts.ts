@@ -143,7 +143,12 @@ function explain(restart: FailedRestart, load: Load, logs: Readonly<Record<strin
   const start = record.effect.down ? "its restart" : "it was resumed";
   const observed = `${what}: it was not ready ${formatMoment(toNs - fromNs, 0)} after ${start} (${advice})`;
   const lines = lastLinesOfLog(logs[node] ?? "");
-  const stalled = new Stalls(load.ops).excuse({ fromNs, toNs }, record.limitMs ?? Infinity);
+  const isSilent = !load.exits.some((one) => isPartOf(restart, one));
+  const stalled = new Stalls(load.ops).excuse(
+    { fromNs, toNs },
+    record.limitMs ?? Infinity,
+    isSilent,
+  );
   const excuse = stalled ?? excuseOf(load, restart, { fromNs, toNs });
   return { node, expected, observed, time: toNs, lines, excuse };
 }

@@ -12,8 +12,13 @@ function isRefusal(error = ""): boolean {
   return /login (failed: 429|was refused: .* response was [234])/.test(error);
 }
 
+type Failure = { readonly node?: string | undefined; readonly error?: string | undefined };
+
 /** Why these operations may be unserved. Older sessions of a locked account may get any 4xx. */
-export function lockoutIn(ops: readonly Op[], line: ServedLine): string | undefined {
+export function lockoutIn(
+  ops: readonly Op[],
+  line: Pick<ServedLine, "hasFixedAccounts"> & { readonly unserved: readonly Failure[] },
+): string | undefined {
   let [newest, isLocked] = [0, false];
   /** By refusing node: whether another node has accepted a login since then. */
   const isAlone = new Map<Op["node"], boolean>();
@@ -35,15 +40,20 @@ export function lockoutIn(ops: readonly Op[], line: ServedLine): string | undefi
   return line.hasFixedAccounts && isExplained ? excuse : undefined;
 }
 
-/** A check of service cannot tell if the application refused a login during each of its outages, before the limit was over. */
+/** A check of service cannot tell if a lock explains the last failure within each limit that was missed. */
 export function unlessLockedOut(check: CheckerResult, ops: readonly Op[]): CheckerResult {
   const { verdict, anomalies, stats, summary } = check;
   if (verdict !== "invalid" || !isOfService(check) || anomalies.length === 0) return check;
   if (!runLines.named(ops, "recovered")[0]?.value.hasFixedAccounts) return check;
-  const limitNs = Number(stats?.["withinMs"] ?? Infinity) * 1e6;
-  const refusals = ops.filter(({ error }) => isRefusal(error));
-  const isExplained = ({ since = Infinity, time: until = since + limitNs }: Anomaly): boolean =>
-    refusals.some(({ time }) => time >= since && time <= until);
+  const withinMs = Number(stats?.["withinMs"]);
+  const isExplained = ({ since = Infinity }: Anomaly): boolean => {
+    const earlier = ops.filter(({ time }) => time <= since + withinMs * 1e6);
+    const last = earlier.findLast(({ time, error }) => time >= since && error !== undefined);
+    return (
+      last !== undefined &&
+      lockoutIn(earlier, { unserved: [last], hasFixedAccounts: true }) !== undefined
+    );
+  };
   if (!anomalies.every(isExplained)) return check;
   return { ...check, verdict: "unknown", summary: `${summary}, but ${excuse}`, anomalies: [] };
 }
