@@ -157,9 +157,8 @@ export class Episode {
 
   *#healOne(id: string): Routine {
     const run = this.#strikes.get(id)?.run;
-    const call = injectsIn(this.#entry.steps ?? []).find((act) => act.id === id) ?? this.#entry;
     run?.end();
-    if (run && !isInBackground(call, "heal"))
+    if (run && !isInBackground(this.#callOf(id), "heal"))
       yield* this.#until(() => run.phase === "verifying" || run.phase === "finished");
   }
 
@@ -240,7 +239,9 @@ export class Episode {
   *#untilNewLeader(): Routine {
     const { scope, takeovers } = this.#options;
     const strikes = [...this.#strikes.values()];
-    const latest = strikes.at(-1) as Strike;
+    // The wait belongs to the latest fault, not to an action that runs next to it.
+    const [, latest = strikes[0] as Strike] =
+      [...this.#strikes].findLast(([id]) => !isInBackground(this.#callOf(id), "injection")) ?? [];
     const isReplaced = (strike: Strike): boolean =>
       String(strike.run.instance.targets) === String(latest.run.instance.targets) &&
       takeovers.hasHappened(strike);
@@ -277,6 +278,10 @@ export class Episode {
   /** The next step must follow closely, to hit a window such as a start. */
   #until(isMet: () => boolean): Routine {
     return poll(this.#options.scope, isMet, Infinity, 10);
+  }
+
+  #callOf(id: string): FaultCall {
+    return injectsIn(this.#entry.steps ?? []).find((act) => act.id === id) ?? this.#entry;
   }
 
   #runs(): FaultRun[] {

@@ -1,9 +1,11 @@
 import t from "tap";
 import type { ContainerPlan, MemberPlan } from "../../../cluster/interfaces/container.ts";
+import type { VersionState } from "../../../cluster/interfaces/versions.ts";
 import { type Behavior, runVirtualSystem } from "../../../cluster/run/testing/virtual-system.ts";
 
 const deployment = {
   kind: "containers",
+  versions: { next: {} },
   orders: { compact: {}, typo: {} },
 } as unknown as ContainerPlan;
 
@@ -27,11 +29,11 @@ function operator(refusesChanges: boolean): NonNullable<Behavior["operator"]> {
   });
 }
 
-function run(episodes: readonly object[], refusesChanges = false) {
+function run(episodes: readonly object[], behavior: Behavior = { operator: operator(false) }) {
   const usual = { optional: true, outage: "allowed", for: "100ms" };
   const faults = episodes.map((one, at) => ({ ...usual, situation: `${at}. test`, ...one }));
   const nemesis = { sequential: true, episodes: true, faults };
-  return runVirtualSystem({ operator: operator(refusesChanges) }, { deployment }, { nemesis });
+  return runVirtualSystem(behavior, { deployment }, { nemesis });
 }
 
 const leave = { fault: "membership", as: "removed", nodes: "follower" };
@@ -61,7 +63,9 @@ t.test("after a change, targets and limits follow the current members", async (t
 });
 
 t.test("a change that the system keeps refusing is no finding, and no pass", async (t) => {
-  const { verdict, records } = run([{ ...leave, script: [killLeader] }], true);
+  const { verdict, records } = run([{ ...leave, script: [killLeader] }], {
+    operator: operator(true),
+  });
 
   t.equal(verdict, "vacuous");
   t.notOk(records.some(({ fault }) => fault === "kill"));
@@ -80,6 +84,35 @@ t.test("a command may fail, but one that never succeeds is listed as untested", 
     claims.filter(({ id }) => id.startsWith("fault/admin/")),
     [{ status: "held" }, { id: /typo/, status: "untested" }],
   );
+});
+
+t.test("other episodes do not make up for a node that an upgrade leaves unready", async (t) => {
+  let version = "initial";
+  const driver: Behavior["driver"] = ({ capabilities }) => ({
+    capabilities: new Set([...capabilities, "upgrade"]),
+    isReady: (_node, done) => done(version === "initial"),
+    versions: {
+      restartMs: 2000,
+      probe: (_node, done) => done(null, { version, isRunning: true } as VersionState),
+      select(_node, next, done) {
+        version = next;
+        done(null);
+      },
+    },
+  });
+  const { verdict, sentence } = run([{ fault: "upgrade", nodes: "n2" }, killLeader], { driver });
+
+  t.equal(verdict, "vacuous");
+  t.match(sentence, "n2 was not ready");
+});
+
+t.test("a wait for a failover ignores an action in the background", async (t) => {
+  const compact = { fault: "admin", order: "compact", nodes: "follower", background: "injection" };
+  const isolate = { fault: "partition", shape: "isolate", nodes: "leader" };
+  const script = [compact, { until: "new leader", heal: "partition" }];
+  const [cut] = run([{ ...isolate, script }]).records;
+
+  t.ok(Number(cut?.healedAt) - Number(cut?.injectedAt) < 3e9);
 });
 
 t.test("a step changes the load of its episode", async (t) => {

@@ -121,7 +121,7 @@ function evidenceOf(kind: string, run: ClaimRun): Evidence {
   if (run.hasOwnChecks) return evidence;
   // An episode with a fault that had no effect does not count, and the other episodes make up for it.
   const isOwn = (record: FaultRecord): boolean =>
-    record.fault === kind && !isOfEpisode(record, run);
+    record.fault === kind && (!isOfEpisode(record, run) || isFailedUpgrade(record));
   if (own.length > 0 && !own.some(isOwn)) return evidence;
   const windows = run.timeline.windows.filter(({ record }) => isOwn(record));
   const isEachPromised = promisesEachFault(run);
@@ -134,6 +134,11 @@ function evidenceOf(kind: string, run: ClaimRun): Evidence {
     ...atSpeed("too-little", tooFewUnder(kind, windows, run)),
   ];
   return { ...evidence, gaps };
+}
+
+/** The rollback hides a node that did not become ready with the new version. */
+function isFailedUpgrade({ effect, failure }: FaultRecord): boolean {
+  return effect.upgraded !== undefined && failure !== undefined;
 }
 
 function isOfEpisode({ situation }: FaultRecord, { workload: { nemesis } }: ClaimRun): boolean {
