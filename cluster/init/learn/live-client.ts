@@ -99,7 +99,8 @@ export function openLiveClient(
         summary,
       };
     },
-    uniqueValue: () => `v${++count}`,
+    // The values of a run grow longer, and a field such as Base64 accepts only some lengths.
+    uniqueValue: () => `v${++count + (count % 3) * 50_000}`,
   };
 }
 
