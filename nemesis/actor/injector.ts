@@ -22,6 +22,7 @@ import {
   type FaultValues,
   idOf,
   type NemesisLine,
+  tooLate,
 } from "../verdict/fault-records.ts";
 import { hasQuorums, withShards } from "../verdict/quorums.ts";
 import { ActiveFaults } from "./active-faults.ts";
@@ -189,7 +190,7 @@ export class Injector {
       emit: (line) => {
         if (line.f === "judge" && line.value.excluded) this.active.dropLasting(run);
         if (line.f === "inject" && this.#excusesService(given.instance)) this.#excusing.add(run);
-        if (line.f !== "inject") this.emit(line);
+        if (line.f !== "inject") this.emit(withSituation(line, labels));
         else this.emit(this.#withLeadsAndGroups({ ...line.value, ...labels }, given));
       },
       onPhase: () => {
@@ -332,6 +333,15 @@ export class Injector {
     this.healedNs = Math.max(this.healedNs, run.healedNs ?? 0);
     if (this.#options.restartMs !== undefined) this.#onEffect(run);
   }
+}
+
+/** A step that another fault prevents still belongs to its episode. */
+function withSituation(
+  line: FaultLine,
+  { situation, partOf }: Injection["labels"] = {},
+): FaultLine {
+  if (line.f !== "skip" || line.value.reason === tooLate || !situation || !partOf) return line;
+  return { ...line, value: { ...line.value, situation } };
 }
 
 function recordedStart(timing: Timing): SimulatorTiming["start"] {

@@ -62,6 +62,14 @@ t.test("after a change, targets and limits follow the current members", async (t
   t.same(new Set(ofTwo), new Set(["membership"]), "four members need three");
 });
 
+t.test("a fault whose target has left meanwhile spoils only its episode", async (t) => {
+  const script = [{ fault: "pause", nodes: "follower" }];
+  const { verdict, records } = run([{ ...leave, background: "injection", script }, killLeader]);
+
+  t.match(records[1], { skipped: /not in the cluster/ });
+  t.equal(verdict, "valid");
+});
+
 t.test("a change that the system keeps refusing is no finding, and no pass", async (t) => {
   const { verdict, records } = run([{ ...leave, script: [killLeader] }], {
     operator: operator(true),
