@@ -124,7 +124,7 @@ function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>
   const facts: RunFacts = {
     cumulative,
     working: new Set(lookups.flatMap(({ holds }) => callsAt(holds)).map((one) => one.invocation.f)),
-    expiring: findExpiring(objects, faults),
+    expiring: findExpiring(objects, ops),
     reused: findReusedIds(objects, faults, cumulative),
   };
   const skips = new Map(

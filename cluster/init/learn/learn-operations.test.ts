@@ -222,6 +222,7 @@ t.test("an existing object is a parent, and no write changes it", async (t) => {
     "/tags": { get: {} },
     "/tags/{id}": { get: {} },
     "/settings": { ...item, post: titled },
+    "/settings/{key}": { get: {} },
     "/users": { get: {} },
     "/users/{name}": item,
   });

@@ -65,9 +65,9 @@ export async function learnOperations(
     query: login.query ?? [],
   };
   // Creating an account may replace the cookie of the client's session.
-  const hasToken = /authorization|secret\.|\{token/i.test(
-    JSON.stringify([login.headers, login.query, given["headers"]]),
-  );
+  const carriers = JSON.stringify([login.headers, login.query, given["headers"]]);
+  const hasToken =
+    /authorization|secret\.|\{token/i.test(carriers) && !/[cx]srf|nonce/i.test(carriers);
   const isSafe = (target: Target) =>
     !whyExcluded(target.endpoint, hasLogin) || (hasToken && sparesAccounts(application, target));
   const usable = writes.filter((one) => !whyUnusable(one));
@@ -105,6 +105,8 @@ export async function learnOperations(
 function suppliedIn(given: Mapping, endpoints: readonly Endpoint[]): Mapping {
   const supplied = mappingIn(given["learn"]);
   for (const [key, value] of Object.entries(supplied)) {
+    if (/\$\{(?!unique\})/.test(JSON.stringify(value)))
+      throw new InputError(`learn: ${key} can have no other expression than \${unique}`);
     const isWrite = endpoints.some((one) => one.body && labelOf(one) === key);
     if (key.includes("/") && !(isWrite && isMapping(value)))
       throw new InputError(

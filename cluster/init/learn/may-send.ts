@@ -8,6 +8,9 @@ import { type Application, possiblePlaces } from "./find-reads.ts";
 import { type Attempt, isOwn } from "./learned-write.ts";
 
 const creationVerb = /\/(create|add|new|import|upload)$/;
+/** A new item of these kinds changes what the account that it names may do. */
+const sanction = /\b(ban|block|lock|mute|suspension|restriction|role|permission)s?\b/;
+const globalState = /^(setting|config|configuration|preference|option)s?$/i;
 
 type Described = Pick<Application, "endpoints" | "resources">;
 
@@ -20,6 +23,7 @@ export function addsItem({ endpoints }: Described, { endpoint, ids }: Target): b
 /** For a path without parameters: whether some path could lead to an object that the body describes. */
 export function mayCreate(described: Described, endpoint: Endpoint): boolean {
   const { method, body } = endpoint;
+  if (globalState.test(nounOf(endpoint))) return false;
   const isCollection = itemEndpoint(described.endpoints, endpoint) !== undefined;
   // `POST /user/posts` and `POST /posts/import` create a post, but `POST /posts/purge` does not.
   const isNamed = possiblePlaces(described, endpoint).some(
@@ -32,10 +36,13 @@ export function mayCreate(described: Described, endpoint: Endpoint): boolean {
 export function sparesShared(application: Application, target: Target, attempt: Attempt): boolean {
   const { endpoint, ids, owner } = target;
   const { method, shape } = endpoint;
+  const namesSharedUser = attempt.needs.some((one) => one.noun === "user" && !isOwn(one.variable));
+  if (namesSharedUser && sanction.test(wordsOf(shape))) return false;
+  if (globalState.test(nounOf(endpoint)) && !ids.some(isOwn)) return false;
   if (addsItem(application, target)) return true;
   if (ids.length === 0) {
-    // A `PATCH` of a collection changes all items, unless its body names or lists some.
-    const listsItems = JSON.stringify(attempt.request).includes("[{");
+    // A `PATCH` of a collection changes all items, unless its body names or lists some. A JSON Patch lists changes instead.
+    const listsItems = /^(?!.*\bop\b).*\[\{/.test(JSON.stringify(attempt.request));
     const hasOwnItems = (listsItems ? application.learned : attempt.needs).some(({ places }) =>
       places.has(`${shape}/{}`),
     );
@@ -46,7 +53,9 @@ export function sparesShared(application: Application, target: Target, attempt: 
     const actsOnOwn = method === "POST" && !isReadable && attempt.needs.length > 0;
     return mayCreate(application, endpoint) || actsOnOwn || (method === "PATCH" && hasOwnItems);
   }
-  if (isOwn(ids.at(-1))) return true;
+  // `PUT /projects/{existing}/members/{own}` adds a member, but `owner/{own}` would replace the owner.
+  if (isOwn(ids.at(-1)))
+    return ids.every(isOwn) || isOwn(owner?.variable) || shape.endsWith("s/{}");
   // As for `PUT /teams/{own}/members/{existing}`, and for the deletion that undoes it.
   const isLink = /POST|PUT/.test(method) || owner?.places.has(shape) === true;
   return isLink && isOwn(owner?.variable);

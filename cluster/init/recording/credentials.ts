@@ -1,5 +1,6 @@
 import { formsOf, isSwitch, secretLengthMin } from "../../interfaces/secrets/secrets.ts";
-import { type Field, fieldsOf, wordsOf } from "./fields.ts";
+import { wordsOf } from "../words.ts";
+import { type Field, fieldsOf } from "./fields.ts";
 import type { Exchange } from "./read-har.ts";
 
 const credentialName =

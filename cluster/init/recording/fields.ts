@@ -1,7 +1,7 @@
 import { unescape as decode } from "node:querystring";
 import { parseJsonOr } from "porcupine-ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { embed, identifier, literal, urlText } from "../quote.ts";
+import { embed, literal, urlText } from "../quote.ts";
 import type { Request } from "../steps.ts";
 import type { Exchange } from "./read-har.ts";
 
@@ -23,11 +23,6 @@ const usualValue = /^(\*\/\*|text\/html,|multipart\/|application\/x-www-form)/;
 const innerField = /(?<=\b(\w{1,64})"? ?:\s{0,40})("(?:[^"\\]|\\.)*"|\d+(?![\w.]))/;
 const accountArgument = /\b(\w*(?:password|secret|token|apiKey|email|username))\s*:\s*\$(\w+)/gi;
 const document = /^\s*(\[?\{|(query|mutation|fragment)\b[^{]*\{).*[}\]]\s*$/s;
-
-/** A name as lowercase words with spaces between them. */
-export function wordsOf(name: string): string {
-  return identifier(name).replace(/[A-Z]/g, " $&").toLowerCase();
-}
 
 export function fieldsOf(exchange: Exchange): Field[] {
   const fields: Field[] = [];

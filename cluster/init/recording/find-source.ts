@@ -2,7 +2,7 @@ import { parseJsonOr } from "porcupine-ts";
 import { fieldValues } from "../../system-files/html-forms.ts";
 import { type Leaf, leavesOf } from "../find-value.ts";
 import { member } from "../quote.ts";
-import { wordsOf } from "./fields.ts";
+import { wordsOf } from "../words.ts";
 import type { Exchange } from "./read-har.ts";
 
 /** A place in a response, with the expression that reads it. `path` is its place in JSON. */

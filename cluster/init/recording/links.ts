@@ -1,9 +1,9 @@
 import { isSwitch, secretLengthMin } from "../../interfaces/secrets/secrets.ts";
 import { identifier, member, uuidExpression } from "../quote.ts";
 import { freeName, type Request } from "../steps.ts";
-import { freeText, restricted } from "../words.ts";
+import { freeText, restricted, wordsOf } from "../words.ts";
 import { isCredential, isPassword } from "./credentials.ts";
-import { type Field, fieldsOf, wordsOf, writeRequest } from "./fields.ts";
+import { type Field, fieldsOf, writeRequest } from "./fields.ts";
 import {
   foreignName,
   isIdName,

@@ -2,9 +2,9 @@ import { parseJsonOr } from "porcupine-ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { maskPath } from "../../system-files/application/suite/recording-proxy.ts";
 import { asksForPassword, passwordNames } from "../../system-files/html-forms.ts";
-import { harmfulWords } from "../words.ts";
+import { harmfulWords, wordsOf } from "../words.ts";
 import { findCredentials, isPassword } from "./credentials.ts";
-import { type Field, fieldsOf, wordsOf } from "./fields.ts";
+import { type Field, fieldsOf } from "./fields.ts";
 import type { Exchange } from "./read-har.ts";
 
 const readVerb = /^(get|list|search|query|fetch)\b/;
@@ -112,7 +112,10 @@ export function graphqlOf({ sent }: Exchange): { name: string; isMutation: boole
   const { query, operationName, extensions } = Object(sent?.json);
   // A persisted query has no document, so only its name can say that it reads.
   if (extensions?.persistedQuery && !query && typeof operationName === "string") {
-    return { name: operationName, isMutation: !readVerb.test(wordsOf(operationName)) };
+    return {
+      name: operationName,
+      isMutation: !/^(get|search|query|fetch)\b(?!.*\b(or|and)\b)/.test(wordsOf(operationName)),
+    };
   }
   const documents = [sent?.json].flat().map((one) => Object(one).query);
   const text = documents.filter((one) => typeof one === "string").join("\n");

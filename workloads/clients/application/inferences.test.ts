@@ -127,10 +127,11 @@ t.test("an update counts even if the expectation of its creation is dropped", as
 });
 
 for (const hasFault of [false, true]) {
-  t.test(`the oldest objects are missing, up to a fault: ${hasFault}`, async (t) => {
+  t.test(`the oldest objects are missing, up to a restart: ${hasFault}`, async (t) => {
     const { check, load, notes, record } = await openNotes(t, {});
     const oldest = [...notes.keys()];
-    if (hasFault) record({ process: "nemesis", type: "info", f: "inject", value: {} } as never);
+    const value = { effect: hasFault ? { down: ["n1"] } : { paused: ["n1"] } };
+    record({ process: "nemesis", type: "info", f: "inject", value } as never);
     await load(15);
     for (const id of oldest) notes.delete(id);
 

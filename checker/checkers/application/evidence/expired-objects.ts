@@ -1,4 +1,6 @@
 import { groupBy } from "../../../base/group-by.ts";
+import type { Op } from "../../../history/history.ts";
+import { checkedLines } from "../../../history/nemesis-lines.ts";
 import { indexOf, isAcknowledged, type LookedUp } from "./lookups.ts";
 
 /** Among fewer objects, a lost one is often the oldest by chance. */
@@ -6,13 +8,14 @@ const objectsMin = 10;
 
 /**
  * The operations with an inferred `eventually` that lack exactly their oldest objects, as after an expiry or in a capped list.
- * A fault that wipes the data does that too, so for one of them the loss must end where no fault begins or ends.
+ * A restart that wipes the data does that too, so for one of them the loss must end at no such restart.
  */
-export function findExpiring(objects: readonly LookedUp[], faults: readonly number[]): Set<string> {
+export function findExpiring(objects: readonly LookedUp[], ops: readonly Op[]): Set<string> {
   const created = objects.flatMap(({ calls: [call], lookup, rules }) =>
     call && isAcknowledged(call) && rules[call.invocation.f]?.isInferred ? { call, ...lookup } : [],
   );
   if (created.length < objectsMin) return new Set();
+  const restarts = lastRestartsIn(ops);
   const gaps = [...groupBy(created, ({ call }) => call.invocation.f)].flatMap(([f, same]) => {
     let [lastLost, firstKept] = [-1, Infinity];
     for (const { call, holds, isAbsent } of same) {
@@ -20,8 +23,20 @@ export function findExpiring(objects: readonly LookedUp[], faults: readonly numb
       if (!isAbsent && holds.length > 0)
         firstKept = Math.min(firstKept, call.completion?.index ?? 0);
     }
-    const hasFault = faults.some((at) => lastLost < at && at < firstKept);
+    const hasFault = restarts.some(({ from, to }) => lastLost < to && from < firstKept);
     return lastLost >= 0 && lastLost < firstKept ? { f, hasFault } : [];
   });
   return new Set(gaps.every(({ hasFault }) => hasFault) ? [] : gaps.map(({ f }) => f));
+}
+
+/** Between which lines each node was last restarted by each kind of fault. An earlier wipe would have happened again. */
+function lastRestartsIn(ops: readonly Op[]): { readonly from: number; readonly to: number }[] {
+  const healed = checkedLines.named(ops, "healed");
+  const all = checkedLines.named(ops, "inject").flatMap(({ index: from, value }) => {
+    const { fault, detail, effect } = Object(value);
+    const to = healed.find((one) => one.value.id === value.id)?.index ?? from;
+    const nodes: unknown[] = [effect?.down ?? effect?.upgraded ?? effect?.impaired ?? []].flat();
+    return nodes.map((node) => [`${node} ${fault} ${detail?.signal}`, { from, to }] as const);
+  });
+  return [...new Map(all).values()];
 }
