@@ -14,7 +14,8 @@ export function leavesOf(root: unknown): Leaf[] {
   return all.filter(({ value }) => value === null || typeof value !== "object");
 }
 
-/** The outermost place of a value in a parsed response. */
-export function findValue(root: unknown, wanted: unknown): Leaf["path"] | undefined {
-  return leavesOf(root).find(({ value }) => value === wanted)?.path;
+/** The outermost place of a value in a parsed response. A field with this `name` comes first, because the others may be copies. */
+export function findValue(root: unknown, wanted: unknown, name?: string): Leaf["path"] | undefined {
+  const all = leavesOf(root).filter(({ value }) => value === wanted);
+  return (all.find(({ path }) => path.at(-1) === name) ?? all[0])?.path;
 }

@@ -83,7 +83,30 @@ export async function confirm(
   // An id that two calls share belongs to neither, so later steps must not write to it.
   const differs = (id: string) => evaluate(id, first) !== evaluate(id, values);
   const places = new Map([...write.places].filter(([, ids]) => ids.some(differs)));
-  return { ...write, places, needsAbsent: before && before.status !== 404 };
+  return {
+    ...write,
+    expect: wholeExpectation(write, values, after),
+    places,
+    needsAbsent: before && before.status !== 404,
+  };
+}
+
+/** A run expects only the last write of an object to show, so its check must also cover what it leaves unchanged. */
+function wholeExpectation(
+  { needs, request, lookup, expect }: Write,
+  values: Values,
+  after: Response,
+): string {
+  const isDeletion = request.http === lookup.http.replace("GET", "DELETE");
+  // An application may empty its trash at any time.
+  if (isDeletion)
+    return after.isOk
+      ? `status === 404 || status === 410 || ${expect}`
+      : `status >= 400 && ${expect}`;
+  const kept = needs.filter(
+    (one) => one.by === "value" && one.lookup.http === lookup.http && holds(one, values, after),
+  );
+  return [expect, ...kept.map((one) => one.expect)].join(" && ");
 }
 
 /** Runs all journeys, and only then their checks, as a run does. Returns the writes that fail, each with the reason. */

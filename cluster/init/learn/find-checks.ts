@@ -62,12 +62,12 @@ export function equalsAt(owner: string, path: Leaf["path"], expression: string):
 /** The places of a write's unique texts in a response, each with the expression for its text. */
 export function marksIn(
   { body, isOk }: Response,
-  { variable, args }: Attempt,
+  { variable, args, sources }: Attempt,
   values: Values,
 ): [Leaf["path"], string][] {
   return Object.keys(isOk ? args : {}).flatMap((label) => {
     const text = evaluate(`${variable}.${label}`, values);
-    const path = typeof text === "string" && findValue(body, text);
+    const path = typeof text === "string" && findValue(body, text, sources[label]?.name);
     return path ? [[path, `${variable}.${label}`]] : [];
   });
 }

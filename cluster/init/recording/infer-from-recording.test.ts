@@ -305,3 +305,23 @@ t.test("a persisted GraphQL query that reads is no write", async (t) => {
   const { steps } = infer(t, send("GetNotes"), send("AddNote"));
   t.match(steps, { length: 1, 0: { body: { operationName: "AddNote" } } });
 });
+
+t.test("a redirect to a lock page, or with an error, is no acknowledgement", async (t) => {
+  const { steps } = infer(t, entry("POST /notes", "a=b", "", to("/")));
+  const isOk = (location: string) => fill(steps[0].ok, { status: 302, headers: { location } });
+  t.strictSame(["/", "http://api/?saved", "/locked", "/?error=busy"].map(isOk), [
+    true,
+    true,
+    false,
+    false,
+  ]);
+});
+
+t.test("a copy of the text in another field does not satisfy a check", async (t) => {
+  const note = { id: 17, last: "My note", title: "My note" };
+  const { steps } = infer(t, entry("POST /notes", { title: "My note" }, note));
+  const value = { title: "v1" };
+  const sent = fill(steps[0].body.title, { value });
+  const holds = (body: object) => fill(steps[0].eventually.expect, { status: 200, value, body });
+  t.strictSame([holds({ title: sent }), holds({ last: sent })], [true, false]);
+});

@@ -1,5 +1,6 @@
 import { parseJsonOr } from "porcupine-ts";
 import { variablesIn } from "../../system-files/compile-template.ts";
+import { findValue } from "../find-value.ts";
 import { embed, member } from "../quote.ts";
 import type { PlannedJourney, Request, Step } from "../steps.ts";
 import { Links, type Shared, type Typed } from "./links.ts";
@@ -8,6 +9,8 @@ import { graphqlOf, isWrite, type Recording } from "./select-requests.ts";
 
 const flags = ["success", "ok"];
 const endsInId = /\/\d+\/?($|[?#])/;
+const isRoot = /^(\w+:\/\/[^/]+)?\/($|[?#])/;
+const hasError = /\?.*(err|fail|invalid|denied|retry)/i;
 const readsMax = 8;
 const shorterJourneysMax = 4;
 
@@ -83,7 +86,7 @@ function planJourney(recording: Recording, shared: Shared) {
           askedBy(one) === askedBy(read) &&
           shows(one.text, typed),
       );
-    const isShown = `json(body).includes(${links.textOf(typed, write)})`;
+    const isShown = `json(${placeOf(read, typed)}).includes(${links.textOf(typed, write)})`;
     const lookup = JSON.parse(
       JSON.stringify(request).replace(new RegExp(`\\b${name}\\.`, "g"), "result."),
     );
@@ -135,6 +138,14 @@ function writeSteps(
   return steps;
 }
 
+/** The field that shows a text, because a list of revisions may keep a copy. The position in a list may change. */
+function placeOf({ text }: Exchange, typed: Typed): string {
+  const path = findValue(parseJsonOr(text, null), typed.text, typed.name) ?? [];
+  const listAt = path.findIndex((step) => typeof step === "number");
+  const fixed = listAt < 0 ? path : path.slice(0, listAt);
+  return fixed.length === 0 ? "body" : `${member("body", fixed)} ?? null`;
+}
+
 function askedBy({ url, sent }: Exchange): string {
   return JSON.stringify([...url.searchParams, sent]);
 }
@@ -173,15 +184,27 @@ export function successOf(one: Exchange, varies: (text: string) => boolean): str
     });
     return embed(`status === 200 && !!body.data && !body.errors?.length${inner.join("")}`);
   }
-  if (one.status === 302 || one.status === 303) {
-    // A failure may redirect too, but to another page.
-    const target = one.responseHeaders.get("location")?.replace(/^\w+:\/\/[^/]+|\?[^#]*/g, "");
-    const pieces = target?.match(/[/#][^/#]+/g)?.filter((piece) => !varies(piece)) ?? [];
-    const [word] = pieces.flatMap((piece) => /^.[a-z]{2,}\b/.exec(piece) ?? []);
-    const page = word ? ` && headers.location.includes('${word}')` : "";
-    const id = endsInId.test(target ?? "") ? ` && ${endsInId}.test(headers.location)` : "";
-    return embed(`status === ${one.status}${page}${id}`);
-  }
+  if (one.status === 302 || one.status === 303)
+    return embed(
+      [
+        `status === ${one.status}`,
+        ...likeLocation(one.responseHeaders.get("location") ?? "", varies),
+      ].join(" && "),
+    );
   const flag = flags.find((name) => body[name] === true);
   return flag && embed(`status < 300 && body.${flag} === true`);
+}
+
+/** A failure may redirect too, but to another page or with a message in the query. */
+function likeLocation(recorded: string, varies: (text: string) => boolean): string[] {
+  const target = recorded.replace(/^\w+:\/\/[^/]+|\?[^#]*/g, "");
+  const pieces = target.match(/[/#][^/#]+/g)?.filter((piece) => !varies(piece)) ?? [];
+  const [word] = pieces.flatMap((piece) => /^.[a-z]{2,}\b/.exec(piece) ?? []);
+  return [
+    ...(word ? [`headers.location.includes('${word}')`] : []),
+    ...[endsInId, isRoot].flatMap((one) =>
+      one.test(target) ? `${one}.test(headers.location)` : [],
+    ),
+    ...(hasError.test(recorded) ? [] : [`!${hasError}.test(headers.location)`]),
+  ];
 }

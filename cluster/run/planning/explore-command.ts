@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
+import { clients } from "../../../reports/wording/node-list.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import type { RunRequest } from "../run-request.ts";
 import { whyNotExplorable } from "./plan-exploration.ts";
@@ -19,7 +20,10 @@ export function exploreCommandOf(
   return ({ suspect, calls: [first] }) => {
     const f = first?.f ?? "";
     const only = subject.customOperations.get(f)?.isReadOnly === false ? [f] : undefined;
-    const edge = suspect && "caller" in suspect ? `${suspect.caller}:${suspect.callee}` : undefined;
+    const edge =
+      suspect && "caller" in suspect && suspect.caller !== clients
+        ? `${suspect.caller}:${suspect.callee}`
+        : undefined;
     const flags = { ...(variant && { variant }), ...(image && { image }), trials: { only, edge } };
     return (only ?? edge) && repeatCommand({ ...run, source: relative(".", file), flags });
   };

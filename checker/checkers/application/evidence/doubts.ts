@@ -1,6 +1,7 @@
 // The assumptions under which a decision about an object would be wrong. `weigh.ts` applies the rows in their order.
 import { describe, outcomeOf, quote } from "./call-text.ts";
 import { canBeLast, failedCalls } from "./decide.ts";
+import { lastActionOf } from "./expired-objects.ts";
 import {
   exists,
   indexOf,
@@ -276,12 +277,14 @@ export const doubts: readonly Doubt[] = [
   },
   {
     code: "possibly-expired",
-    concerns: ({ lookup, calls }, { expiring }) =>
-      lookup.isAbsent && expiring.has(calls[0]?.invocation.f ?? "") && calls,
+    concerns(object, { expiring }) {
+      const call = object.lookup.isAbsent ? object.calls[0] : lastActionOf(object);
+      return call && expiring.has(call.invocation.f) && [call];
+    },
     assume: unrelated,
     consequence: "unknown",
     advice: ({ lookup, f }) =>
-      `${quote(lookup)}, but only the oldest objects of ${f} are missing, and no fault explains which. If the system expires them, remove the operation. Otherwise remove \`inferred\``,
+      `${quote(lookup)}, but only the oldest objects of ${f} are affected, and no restart explains which. If the system expires or advances them, remove the operation. Otherwise remove \`inferred\``,
   },
   {
     code: "with-a-reused-id",
