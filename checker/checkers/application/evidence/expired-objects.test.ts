@@ -2,7 +2,7 @@ import t from "tap";
 import { findExpiring } from "./expired-objects.ts";
 
 /** Creates and pays one order for each character. An `x` is no longer paid, and `|` is a kill before that order. */
-function expiring(orders: string) {
+function expiring(orders: string, ...later: object[]) {
   const call = (f: string, index: number) => ({
     invocation: { f, index },
     completion: { type: "ok", index: index + 1 },
@@ -21,7 +21,7 @@ function expiring(orders: string) {
   const kills = [...orders].flatMap((state, at) =>
     state === "|" ? { ...kill, index: 10 * at } : [],
   );
-  return [...findExpiring(objects as never, kills as never)];
+  return [...findExpiring(objects as never, [...kills, ...later] as never)];
 }
 
 t.strictSame(expiring("xxxx......"), ["pay"], "the oldest states have moved on");
@@ -29,3 +29,18 @@ t.strictSame(expiring("xxxx|..|.."), ["pay"], "a later kill lost nothing");
 t.strictSame(expiring("xxxx|....."), [], "the last kill explains the loss");
 t.strictSame(expiring("x.xx......"), [], "an old state has lasted");
 t.strictSame(expiring("xxxxxxxxxx"), [], "the action never showed");
+
+const line = (f: string, value: object) => ({
+  process: "nemesis",
+  type: "info",
+  index: 0,
+  f,
+  value,
+});
+const seenPaid = [line("healed", { id: "other" }), line("lookups", { lookups: [{ holds: [33] }] })];
+for (const orders of ["xxxxxxxxxx", "xxxx|....."])
+  t.strictSame(
+    expiring(orders, ...seenPaid),
+    ["pay"],
+    "an order was still paid after the last fault",
+  );

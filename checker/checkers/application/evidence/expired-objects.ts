@@ -36,15 +36,24 @@ export function findExpiring(objects: readonly LookedUp[], ops: readonly Op[]): 
   });
   if (created.length < objectsMin) return new Set();
   const restarts = lastRestartsIn(ops);
+  const lateOps = ops.slice(checkedLines.named(ops, "healed").at(-1)?.index ?? ops.length);
+  const heldLate = new Set(
+    checkedLines
+      .named(lateOps, "lookups")
+      .flatMap(({ value }) => value.lookups.flatMap(({ holds }) => holds)),
+  );
   const gaps = [...groupBy(created, ({ call }) => call.invocation.f)].flatMap(([f, same]) => {
     let [lastLost, firstKept] = [-1, Infinity];
     for (const { call, isLost, isKept } of same) {
       if (isLost) lastLost = Math.max(lastLost, indexOf(call));
       if (isKept) firstKept = Math.min(firstKept, call.completion?.index ?? 0);
     }
+    // No fault explains the loss of what a lookup still saw after the last one.
+    const hasFaded = same.some(({ call, isLost }) => isLost && heldLate.has(indexOf(call)));
     // An action that never shows has not expired.
-    if (firstKept === Infinity && same[0]?.isAction) return [];
-    const hasFault = restarts.some(({ from, to }) => lastLost < to && from < firstKept);
+    if (firstKept === Infinity && same[0]?.isAction && !hasFaded) return [];
+    const hasFault =
+      !hasFaded && restarts.some(({ from, to }) => lastLost < to && from < firstKept);
     return lastLost >= 0 && lastLost < firstKept ? { f, hasFault } : [];
   });
   return new Set(gaps.every(({ hasFault }) => hasFault) ? [] : gaps.map(({ f }) => f));
