@@ -155,7 +155,10 @@ export class Admission {
 /** Nodes with only these marks are still running and connected. */
 const presentMarks: readonly string[] = ["excused", "slow", "lossy", "skewed", "disks"];
 
-export function lostBy({ instance: { effect, targets } }: Pick<Target, "instance">): NodeName[] {
+export function lostBy({ instance }: Pick<Target, "instance">): NodeName[] {
+  const { effect, targets, detail } = instance;
+  // The commands of a search are declared safe on any node and at any time.
+  if (detail["mayFail"]) return [];
   return Object.keys(effect).every((mark) => presentMarks.includes(mark)) ? [] : [...targets];
 }
 

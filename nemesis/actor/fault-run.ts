@@ -81,6 +81,10 @@ export class FaultRun {
     return this.phase === "active" && !this.#isSeen;
   }
 
+  get hasFailedToInject(): boolean {
+    return this.#injectError !== null;
+  }
+
   /** Whether its probes are synchronous, and see what other faults hide. */
   get #readsState(): boolean {
     return this.#options.direct === true && hasStateProof(this.#options.fault);

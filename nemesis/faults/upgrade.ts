@@ -85,10 +85,10 @@ export const fault: Fault = {
     const before = new Map<NodeName, string>();
     moved.set(instance, before);
     const upgrade = (node: NodeName) => (next: Done) =>
-      untilReady(context, node, (error, state) => {
+      untilReady(context, instance, node, (error, state) => {
         if (state === undefined || state.version === to) return next(error);
         before.set(node, state.version);
-        move(context, node, to, next);
+        move(context, instance, node, to, next);
       });
     inTurn(instance.targets.map(upgrade), done);
   },
@@ -99,7 +99,7 @@ export const fault: Fault = {
     const restore =
       ([node, version]: [NodeName, string]) =>
       (next: Done) =>
-        move(context, node, rollback ? version : to, (error) => {
+        move(context, instance, node, rollback ? version : to, (error) => {
           if (error === null) before.delete(node);
           next(error);
         });
@@ -126,7 +126,13 @@ export const fault: Fault = {
 };
 
 /** Does not stop a node that already runs this version, so that a heal can be repeated. */
-function move(context: FaultContext, node: NodeName, version: string, done: Done): void {
+function move(
+  context: FaultContext,
+  instance: Instance,
+  node: NodeName,
+  version: string,
+  done: Done,
+): void {
   const { control } = context;
   const { probe, select } = partOf(control, "versions");
   probe(node, (error, state) => {
@@ -136,16 +142,17 @@ function move(context: FaultContext, node: NodeName, version: string, done: Done
         (next) => (state.version === version ? next(null) : control.terminate(node, next)),
         (next) => select(node, version, next),
         (next) => control.start(node, next),
-        (next) => untilReady(context, node, next),
+        (next) => untilReady(context, instance, node, next),
       ],
       done,
     );
   });
 }
 
-/** Waits until the node responds and passes its `ready` probe. Fails at once if it has crashed. */
+/** Waits until the node responds and passes its `ready` probe. Fails if it has crashed. */
 function untilReady(
   { control, clock, status }: FaultContext,
+  { effect }: Instance,
   node: NodeName,
   done: (error: Error | null, state?: VersionState) => void,
 ): void {
@@ -161,7 +168,8 @@ function untilReady(
         if (!deadline.isDue()) clock.setTimer(pollMs, check);
         else fail(`was not ready within timeouts.restart (${durationText(restartMs)})`);
       };
-      if (state.hasCrashed) return fail("crashed");
+      // During an allowed outage, Whitewater restarts a node that exits for lack of its peers.
+      if (state.hasCrashed && (!effect.excused || deadline.isDue())) return fail("crashed");
       if (!state.isRunning) return retry();
       status(node, ({ kind }) => {
         if (kind !== "answers") return retry();

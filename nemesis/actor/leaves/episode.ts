@@ -126,6 +126,9 @@ export class Episode {
     const { scope, rng } = this.#options;
     const { fault, steps = [] } = this.#entry;
     this.#strikes.set(fault, first);
+    // A failed upgrade stays active during its rollback, which the steps would disturb.
+    const isRollingBack = first.run.hasFailedToInject && first.run.instance.effect.upgraded;
+    if (isRollingBack && isEpisode(scope.options.spec, this.#entry)) return;
     if (this.#changesMembers(first.run) && !(yield* this.#followMembers())) return;
     const watches = logTriggersIn(steps).map((trigger) =>
       scope.watch(trigger, (event) => {
@@ -153,6 +156,12 @@ export class Episode {
     const runs = this.#runs();
     for (const run of runs) run.end();
     yield* poll(this.#options.scope, () => runs.every(({ phase }) => phase === "finished"));
+  }
+
+  /** Whether an episode of a search could not restore the members, so that the quorum is unknown. */
+  get hasStuckChange(): boolean {
+    const isStuck = this.#runs().some((run) => run.isStuck && run.instance.effect.joined);
+    return isStuck && isEpisode(this.#options.scope.options.spec, this.#entry);
   }
 
   *#healOne(id: string): Routine {

@@ -170,6 +170,7 @@ export class Pacer {
       if (entry.until === "end") yield* this.#endLoadAfterWrite(strike);
       this.#load.onEpisodeEnd?.();
       yield* episode.heal();
+      if (episode.hasStuckChange) this.#stuck = "the original members were not restored";
       this.#recovery.follow(run, entry.steps !== undefined);
       // A node that leads several shards needs only one fault for all of them.
       if (run.isEffective)
@@ -233,7 +234,7 @@ export class Pacer {
 
   /** A later restart would repair a client that never reconnects, and hide the bug. So the load ends if an application or a search is stuck. */
   *#untilRecovered(healthyMs: number): Routine {
-    this.#stuck = (yield* this.#recovery.wait(healthyMs, this.#endMs)) ?? undefined;
+    this.#stuck ??= (yield* this.#recovery.wait(healthyMs, this.#endMs)) ?? undefined;
     if (this.#stuck === undefined) return;
     // As in the first pass, the remaining faults count as skipped.
     this.#pass = 1;

@@ -166,3 +166,10 @@ t.test("an operator's action needs its key under `maintenance`", async (t) => {
     actionsOf({ maintenance: forGood, allowsRestartAll: false }).some((one) => one.background),
   );
 });
+
+t.test("without failover, only a follower leaves", async (t) => {
+  const plots = draw({ ...cluster, roles, spares: ["n4"], maintenance, hasFailover: false });
+  const leaving = faultsIn(plots).filter(({ as }) => as === "removed" || as === "replaced");
+
+  t.same([...new Set(leaving.map(({ nodes }) => nodes))], ["follower"]);
+});

@@ -10,7 +10,7 @@ const deployment = {
 } as unknown as ContainerPlan;
 
 /** Each command takes 3 s. */
-function operator(refusesChanges: boolean): NonNullable<Behavior["operator"]> {
+function operator(refusesChanges: boolean, listsNodes = true): NonNullable<Behavior["operator"]> {
   const removed = new Set<string>();
   return (clock) => ({
     runOrder: (_node, name, done) =>
@@ -22,7 +22,7 @@ function operator(refusesChanges: boolean): NonNullable<Behavior["operator"]> {
           if (!refusesChanges) removed[command === "leave" ? "add" : "delete"](node);
           done(refusesChanges ? new Error("refused") : null);
         }),
-      isListed: ({ node }, _on, done) => done(null, !removed.has(node)),
+      isListed: ({ node }, _on, done) => done(null, listsNodes && !removed.has(node)),
       allowExit: () => undefined,
       renew: (_move, done) => done(null),
     },
@@ -71,12 +71,38 @@ t.test("a fault whose target has left meanwhile spoils only its episode", async 
 });
 
 t.test("a change that the system keeps refusing is no finding, and no pass", async (t) => {
-  const { verdict, records } = run([{ ...leave, script: [killLeader] }], {
+  const { verdict, records, environment } = run([{ ...leave, script: [killLeader] }, killLeader], {
     operator: operator(true),
   });
 
   t.equal(verdict, "vacuous");
-  t.notOk(records.some(({ fault }) => fault === "kill"));
+  t.same(environment, []);
+  t.equal(records.filter(({ injectedAt }) => injectedAt !== null).length, 1, "the load ends");
+});
+
+t.test("a boot does not pass if none of its changes worked", async (t) => {
+  const { verdict, sentence } = run([leave, killLeader], { operator: operator(false, false) });
+
+  t.equal(verdict, "vacuous");
+  t.match(sentence, "`members` does not list");
+});
+
+t.test("an action that never finds a target is listed as untested", async (t) => {
+  const { claims = [] } = run([
+    { ...leave, nodes: "all", unless: "unavailable", as: "replaced" },
+    killLeader,
+  ]);
+
+  t.match(
+    claims.find(({ id }) => id === "fault/membership"),
+    { status: "untested", reason: /`spares`/ },
+  );
+});
+
+t.test("a command that is safe at any time takes no node away", async (t) => {
+  const compact = { fault: "admin", order: "compact", mayFail: true, nodes: "all" };
+
+  t.match(run([{ ...compact, unless: "unavailable" }]).records[0], { effective: true });
 });
 
 t.test("a command may fail, but one that never succeeds is listed as untested", async (t) => {
@@ -146,4 +172,53 @@ t.test("a schedule that would ignore `background` or `load` is rejected", async 
   ];
   for (const [nemesis, message] of cases)
     t.throws(() => runVirtualSystem({}, {}, { duration: "30s", nemesis }), message);
+});
+
+/** n2 is in the given state for a while after each start of the next version. */
+function upgrading(state: Partial<VersionState>, forMs: number): Behavior {
+  const selected = new Map<string, { version: string; atNs: number }>();
+  const driver: Behavior["driver"] = ({ capabilities }, clock) => ({
+    capabilities: new Set([...capabilities, "upgrade"]),
+    versions: {
+      restartMs: 5000,
+      probe(node, done) {
+        const { version = "initial", atNs = 0 } = selected.get(node) ?? {};
+        const isHit = node === "n2" && version === "next" && clock.now() < atNs + forMs * 1e6;
+        done(null, { version, isRunning: true, ...(isHit && state) } as VersionState);
+      },
+      select(node, version, done) {
+        selected.set(node, { version, atNs: clock.now() });
+        clock.setTimer(500, () => done(null));
+      },
+    },
+  });
+  return { driver };
+}
+
+t.test("no fault of its episode explains or follows a failed upgrade", async (t) => {
+  const failing = {
+    fault: "upgrade",
+    nodes: "n2",
+    script: [{ fault: "pause", nodes: "n2" }, { after: "2s" }],
+  };
+  const runWith = (keys: object) =>
+    run(
+      [
+        { fault: "upgrade", nodes: "n3", for: "2s" },
+        { ...failing, ...keys },
+      ],
+      upgrading({ isRunning: false }, Infinity),
+    );
+
+  t.notOk(runWith({}).records.some(({ fault }) => fault === "pause"));
+  t.match(runWith({ background: "injection" }), {
+    verdict: "vacuous",
+    sentence: "n2 was not ready",
+  });
+});
+
+t.test("an upgrade waits for a node that exits and is started again", async (t) => {
+  const exiting = upgrading({ isRunning: false, hasCrashed: true }, 2000);
+
+  t.match(run([{ fault: "upgrade", nodes: "n2" }], exiting).records[0], { effective: true });
 });

@@ -92,8 +92,10 @@ function changesOf(shape: Shape): Kind {
   const changes = membership ? ["removed", ...(hasSpares ? ["added", "replaced"] : [])] : [];
   // The role that has `join` and `leave` may not be the leader's.
   const targets = [...targetsIn(shape), ...(roles ? ["random"] : [])];
+  // Without failover, no node would take over from a leader that has left.
+  const aims = (as: string) => (shape.hasFailover || as === "added" ? targets : ["follower"]);
   return {
-    actions: changes.flatMap((as) => targets.map((nodes) => ({ fault: "membership", as, nodes }))),
+    actions: changes.flatMap((as) => aims(as).map((nodes) => ({ fault: "membership", as, nodes }))),
     timings: timingsOfChange(shape, true),
     overlaps: [...onNetwork, "kill", "pause"],
     attacks: [removedNodeMeetsLaggingNode, ...(hasSpares ? leaderKeepsOnlyNewcomer : [])],

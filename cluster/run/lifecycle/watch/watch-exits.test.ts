@@ -33,7 +33,10 @@ const kill = {
 function exitsAt(seconds: number, records: object[]) {
   const loadNs = 60e9;
   const exit = { node: "api", reason: "ECONNREFUSED", atNs: loadNs + seconds * 1e9 };
-  const request = { terms: { topology: { roles: { api: ["api"], db: ["db"] } } } };
+  const request = {
+    workload: { nemesis: {} },
+    terms: { topology: { roles: { api: ["api"], db: ["db"] } } },
+  };
   const cluster = { unexpectedExits: () => [exit] };
   return takeExits({ request, cluster, loadNs } as never, { records: () => records } as never);
 }

@@ -9,7 +9,8 @@ export function takeExits(
   { request, cluster, loadNs }: LoadOptions,
   faults: { records(): RunSoFar["records"]; readonly calls?: Pick<RunSoFar, "edges"> | undefined },
 ): ClassifiedExit[] {
-  const run = { ...request.terms, records: faults.records(), edges: faults.calls?.edges };
+  const terms = { ...request.terms, hasEpisodes: request.workload.nemesis.episodes !== undefined };
+  const run = { ...terms, records: faults.records(), edges: faults.calls?.edges };
   return cluster
     .unexpectedExits()
     .map((exit) => classifyExit({ ...exit, atNs: exit.atNs - loadNs }, run));

@@ -95,7 +95,7 @@ function checkFiles({ detail, effective }: FaultRecord): string | null {
     : "Check that `files` matches the node's files";
 }
 
-function notInjected({ id, fault, failure }: FaultRecord): Gap {
+export function notInjected({ id, fault, failure }: FaultRecord): Gap {
   return { code: `not-injected:${fault}`, text: `${id} could not be injected: ${failure}` };
 }
 

@@ -2,6 +2,7 @@ import { Stalls } from "porcupine-ts";
 import { linksIn } from "../../../../nemesis/effect.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { entriesOf, kindsRequested } from "../../../../nemesis/plan/fault-kinds.ts";
+import type { NemesisSpec } from "../../../../nemesis/plan/nemesis-spec.ts";
 import { hasSequence, isEpisode } from "../../../../nemesis/plan/sequence.ts";
 import { type FaultRecord, whyExcluded } from "../../../../nemesis/verdict/fault-records.ts";
 import { formatMoment, plural } from "../../../../reports/wording/describe.ts";
@@ -18,7 +19,13 @@ import {
   type Gap,
   requiredIf,
 } from "./family.ts";
-import { neverHappened, notSeen, triggeredInVain, whyNoEffect } from "./fault-effects.ts";
+import {
+  neverHappened,
+  notInjected,
+  notSeen,
+  triggeredInVain,
+  whyNoEffect,
+} from "./fault-effects.ts";
 import { noOperations, tooFewUnder } from "./fault-traffic.ts";
 
 /** One claim for each kind of fault: it took effect, and clients used the system meanwhile. */
@@ -37,6 +44,7 @@ export const faultClaims: Family = {
     const source = "not in `survives` of the system file";
     return [
       ...scheduled.map((kind) => entryOf(kind, certain.includes(kind) && !mayMiss(kind))),
+      ...(isSearch ? maintenanceIn(nemesis) : []),
       ...unpromisedFaults.map(
         (kind): Entry => ({ ...entryOf(kind, false), need: "excluded", source }),
       ),
@@ -49,12 +57,22 @@ export const faultClaims: Family = {
   // A step that only waits leaves a record too.
   discover: ({ records }) => [
     ...records.map(({ fault }) => entryOf(fault, false)),
-    ...records.filter(({ detail }) => detail["mayFail"]).map(commandEntryOf),
+    ...records.flatMap(({ detail }) => (detail["mayFail"] ? commandEntryOf(detail) : [])),
   ],
 };
 
+const neverBegun = "no episode had the time or a target for it";
+
+/** An episode without a target leaves no record, so the operator's actions are listed in advance. */
+function maintenanceIn(nemesis: NemesisSpec): Entry[] {
+  return entriesOf(nemesis).flatMap(({ fault, given }) => {
+    if (given["mayFail"] && typeof given["order"] === "string") return commandEntryOf(given);
+    return fault === "membership" || fault === "upgrade" ? entryOf(fault, false) : [];
+  });
+}
+
 /** A command that may fail could be misspelled, and the successes of the other commands would hide that. */
-function commandEntryOf({ detail: { order } }: FaultRecord): Entry {
+function commandEntryOf({ order }: FaultRecord["detail"]): Entry {
   return {
     id: `fault/admin/command:${order}`,
     text: `the admin command ${order}`,
@@ -64,7 +82,8 @@ function commandEntryOf({ detail: { order } }: FaultRecord): Entry {
       const own = records.filter(({ detail }) => detail["order"] === order);
       const witnesses = own.filter(({ effective }) => effective).length;
       const shown = `${witnesses} of ${plural(own.length, "attempt")} succeeded`;
-      return { witnesses, shown, lacking: `it never succeeded: ${own.at(-1)?.evidence}` };
+      const lacking = own.length > 0 ? `it never succeeded: ${own.at(-1)?.evidence}` : neverBegun;
+      return { witnesses, shown, lacking };
     },
   };
 }
@@ -122,7 +141,9 @@ function evidenceOf(kind: string, run: ClaimRun): Evidence {
   // An episode with a fault that had no effect does not count, and the other episodes make up for it.
   const isOwn = (record: FaultRecord): boolean =>
     record.fault === kind && (!isOfEpisode(record, run) || isFailedUpgrade(record));
-  if (own.length > 0 && !own.some(isOwn)) return evidence;
+  // Whitewater repeats a membership change after the faults, so they do not explain why none worked.
+  if (own.length > 0 && !own.some(isOwn))
+    return own.some(({ effect }) => effect.joined) ? { ...evidence, gaps: absence } : evidence;
   const windows = run.timeline.windows.filter(({ record }) => isOwn(record));
   const isEachPromised = promisesEachFault(run);
   const unmet = neverHappened(own.filter(({ unmet }) => isEachPromised || unmet !== "trigger"));
@@ -166,6 +187,8 @@ function isOwed(kind: string, own: readonly FaultRecord[], run: ClaimRun): boole
 function whyAbsent(kind: string, own: readonly FaultRecord[], run: ClaimRun): Gap {
   if (!own.every(({ skipCode }) => skipCode === "too-late")) return whyNoEffect(kind, own);
   const requested = kindsRequested(run.workload.nemesis, run.records);
+  if (!requested.includes(kind) && run.workload.nemesis.episodes)
+    return { code: "not-drawn", text: `${neverBegun}. Check \`needs\` and \`spares\`` };
   if (!requested.includes(kind)) return { code: "not-drawn", text: "the seed left them out" };
   if (!run.isWhole)
     return { code: "not-started", text: "the checks ended before such a fault started" };
@@ -185,6 +208,8 @@ function whyAbsent(kind: string, own: readonly FaultRecord[], run: ClaimRun): Ga
 }
 
 function gapsIn(window: FaultWindow, run: ClaimRun): Gap[] {
+  const { record } = window;
+  if (isFailedUpgrade(record) && isOfEpisode(record, run)) return [notInjected(record)];
   const unseen = wasPreempted(window, run) ? [] : notSeen(window, run.timeline);
   return [...unseen, ...noOperations(window, run)];
 }

@@ -85,3 +85,19 @@ t.test(
 t.test("a crash in the recovery from a kill of several nodes is a finding", async (t) => {
   t.notOk(isExcused("db-1", 21, { healBeganAt: 19e9 }));
 });
+
+t.test("in a search, an upgrade and its rollback start a node too", async (t) => {
+  const cut = { ...stop, effect: { cut: [{ from: "db-1", to: "db-2" }], excused: [] } };
+  const isExcusedBy = (injectedAt: number, healBeganAt: number | null, hasEpisodes = true) => {
+    const upgrade = { effect: { upgraded: ["db-1"] }, injectedAt, healBeganAt };
+    const records = [cut, upgrade] as Partial<FaultRecord>[] as FaultRecord[];
+    const exit = { node: "db-1", atNs: 22e9 } as ProcessExit;
+    return lackedDependency(exit, { records, topology, recoveryMs: 5000, hasEpisodes });
+  };
+
+  t.ok(isExcusedBy(11e9, null));
+  t.ok(isExcusedBy(0, 11e9));
+  t.notOk(isExcusedBy(0, null), "it had started long before");
+  t.notOk(isExcusedBy(11e9, 21e9), "it was rolled back after the heal");
+  t.notOk(isExcusedBy(11e9, null, false));
+});

@@ -14,6 +14,7 @@ export type RunSoFar = Pick<PlanTerms, "topology" | "recoveryMs"> & {
   readonly records: readonly FaultSoFar[];
   /** The calls between the services of an application. */
   readonly edges?: readonly Edge[] | undefined;
+  readonly hasEpisodes?: boolean;
 };
 
 /** A service may notice a missing dependency only after that has returned. */
@@ -26,7 +27,7 @@ const togetherNs = 1e8;
  */
 export function lackedDependency(
   { node, atNs }: Exit,
-  { records, topology, recoveryMs, edges = [] }: RunSoFar,
+  { records, topology, recoveryMs, edges = [], hasEpisodes }: RunSoFar,
 ): boolean {
   const { roles = {}, application } = topology;
   // A service without a health check counts as ready while it still starts.
@@ -40,10 +41,15 @@ export function lackedDependency(
       (next) => next === role || (!seen.includes(next) && mayNeed(role, [...seen, next])),
     );
   };
-  const start = records.findLast(
+  const stop = records.findLast(
     ({ effect, healBeganAt }) => effect.down?.includes(node) && (healBeganAt ?? Infinity) <= atNs,
   );
-  const startedNs = start?.healBeganAt ?? -Infinity;
+  const restartedNs = stop?.healBeganAt ?? -Infinity;
+  // A search upgrades and rolls back nodes during other faults.
+  const upgrade = records.findLast(({ effect }) => hasEpisodes && effect.upgraded?.includes(node));
+  const movesNs = [upgrade?.injectedAt ?? Infinity, upgrade?.healBeganAt ?? Infinity];
+  const startedNs = Math.max(restartedNs, ...movesNs.filter((ns) => ns <= atNs));
+  const start = startedNs === restartedNs ? stop : upgrade;
   return records.some(({ effect, situation, injectedAt, healBeganAt, healedAt, healed }) => {
     const { excused, cut = [], degraded = [] } = effect;
     const down = [...(effect.down ?? []), ...(effect.paused ?? [])].filter((one) => one !== node);

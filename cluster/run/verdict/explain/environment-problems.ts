@@ -8,10 +8,16 @@ import { commandErrors } from "../checks/check-commands.ts";
 import { damagedNodes, silentIn } from "../checks/failed-restarts.ts";
 
 /** What went wrong in a run through no fault of the system, one sentence each. */
-export function environmentProblems(load: Load, checks: readonly CheckerResult[]): string[] {
+export function environmentProblems(
+  load: Load,
+  checks: readonly CheckerResult[],
+  hasEpisodes: boolean,
+): string[] {
+  // A system may refuse a membership change of a search. The claims report that.
+  const records = load.records.filter(({ effect }) => !(hasEpisodes && effect.joined));
   return [
     ...endedByMachine(load),
-    ...outlivedHeal(load, checks),
+    ...outlivedHeal({ ...load, records }, checks),
     ...failedOrders(load),
     ...commandErrors(checks, "environment"),
     ...expiredCertificates(load),

@@ -1,5 +1,5 @@
-import { fileOperationsIn } from "../../../../nemesis/faults/trace-io.ts";
 import type { Op } from "porcupine-ts";
+import { fileOperationsIn } from "../../../../nemesis/faults/trace-io.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { lookupOf } from "../../../../reports/explanation/anomaly-analysis.ts";
 import { anomalyKeys } from "../../../../reports/explanation/anomaly-sentence.ts";
@@ -91,7 +91,10 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
     operations: countOutcomes(ops),
     ...countArrivals(load),
     ...overloadOf(evaluation),
-    environment: [...environmentProblems(load, checks), ...(options.environment ?? [])],
+    environment: [
+      ...environmentProblems(load, checks, run.workload.nemesis.episodes !== undefined),
+      ...(options.environment ?? []),
+    ],
   };
   const { durationMs, traces = {}, lives = {}, clockErrorNs = 0 } = options;
   const facts = { ops, durationMs, traces, lives, clockErrorNs, nodes: load.nodes, ...known };
