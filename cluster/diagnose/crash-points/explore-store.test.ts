@@ -65,6 +65,7 @@ t.test("rare operations come first", async (t) => {
       "kill of leader before rename tmp",
       "kill of follower before fsync log",
       "kill of leader before fsync log",
+      "kill of n1 before fsync log during a restart",
       "kill of n1 before rename tmp during a restart",
     ],
   );
@@ -72,7 +73,7 @@ t.test("rare operations come first", async (t) => {
 
 t.test("whichever point breaks the store is named, and its run has no other", async (t) => {
   const all = (await explore(() => "valid")).named("held");
-  t.equal(all.length, 20);
+  t.equal(all.length, 24);
   for (const bad of all) {
     const { named, fired } = await explore((names) => (names.includes(bad) ? "invalid" : "valid"));
     t.strictSame([named("broken"), fired], [[bad], [bad]]);
@@ -89,13 +90,13 @@ t.test("a failure that does not recur stays a finding, and blames no single poin
 t.test("a point holds only if the node crashed there, in a valid run", async (t) => {
   const verdictOf = (fired: string[]) => (fired[0] ? "valid" : "vacuous");
   const some = await explore(verdictOf, {}, /restart/);
-  t.strictSame([some.verdict, some.named("unreached").length], ["valid", 8]);
+  t.strictSame([some.verdict, some.named("unreached").length], ["valid", 12]);
   t.equal((await explore(verdictOf, {}, /./)).verdict, "vacuous");
   const doubt = await explore(([first = ""]) =>
     /before unlink/.test(first) ? "unknown" : "valid",
   );
   t.strictSame([doubt.verdict, doubt.named("undecided").length], ["unknown", 8]);
-  t.equal((await explore(verdictOf, { budgetMs: 1000 })).named("untested").length, 12);
+  t.equal((await explore(verdictOf, { budgetMs: 1000 })).named("untested").length, 16);
 });
 
 t.test("an unknown name lists the operations", (t) =>

@@ -62,7 +62,7 @@ export async function exploreStore<Run extends Ran>(
     points: [...statuses].map(([point, status]) => ({ name: nameOf(point), status })),
   });
 
-  const runs: Run[] = [];
+  const runs: Run[] = learned.result.verdict === "unknown" ? [learned] : [];
   const endMs = nowMs() + budgetMs;
   for (let at = 0; at < all.length && (at === 0 || nowMs() < endMs); at += pointsPerRun) {
     const batch = all.slice(at, at + pointsPerRun);
@@ -92,7 +92,7 @@ function select(faults: readonly FaultResult[], { shape, only }: StoreOptions<Ra
   const isPromised = (crash: string): boolean =>
     crash === "kill" || faults.some(({ fault }) => fault === crash);
   const all = pointsOf(faults, { ...shape, isPromised });
-  if (all.length === 0 && faults[0]?.effective === false)
+  if (faults[0]?.effective === false)
     throw new ClusterError(
       "E_AGENT",
       `cannot trace the nodes: ${faults[0].evidence}. The Docker host must allow ptrace`,

@@ -12,8 +12,6 @@ export type CrashPoint = IoPoint & {
   readonly during: "load" | "restart";
 };
 
-/** An operation that the load caused this often also follows every restart, without being a part of it. */
-const routineCount = 50;
 const schedule = { sequential: true, gap: "200ms..600ms" };
 
 export function nameOf(point: CrashPoint): string {
@@ -58,25 +56,18 @@ export function situationAt(position: number): string {
  * all that it does after the previous operation, such as sending an acknowledgement.
  */
 export function pointsOf(faults: readonly FaultResult[], shape: Shape): CrashPoint[] {
-  const seen = operationsIn(faults, shape).sort((one, other) => one.count - other.count);
-  const underLoad = ({ during, operation }: Seen): number =>
-    Math.max(
-      0,
-      ...seen.map((one) =>
-        during === "restart" && one.during === "load" && one.operation === operation
-          ? one.count
-          : 0,
-      ),
-    );
-  const distinct = seen.filter((one) => underLoad(one) === 0);
-  // The trace of a restart also covers the load that follows it.
-  const repeated = seen.filter((one) => underLoad(one) > 0 && underLoad(one) < routineCount);
+  const seen = operationsIn(faults, shape);
+  const ofLoad = seen.flatMap(({ during, operation }) => (during === "load" ? operation : []));
+  // The trace of a restart also covers the load that follows it, so such an operation may be nothing new.
+  const rankOf = ({ during, operation }: Seen) =>
+    Number(during === "restart" && ofLoad.includes(operation));
+  seen.sort((one, other) => rankOf(one) - rankOf(other) || one.count - other.count);
   const crashes = (["kill", "power-loss"] as const).filter(shape.isPromised);
-  const at = (moment: IoPoint["moment"], operations: readonly Seen[]) =>
-    operations.flatMap(({ count: _, ...operation }) =>
+  return (["before", "after"] as const).flatMap((moment) =>
+    seen.flatMap(({ count: _, ...operation }) =>
       crashes.map((crash) => ({ fault: `${crash}-at-io` as const, ...operation, moment })),
-    );
-  return [distinct, repeated].flatMap((some) => [...at("before", some), ...at("after", some)]);
+    ),
+  );
 }
 
 type Seen = Pick<CrashPoint, "nodes" | "operation" | "during"> & { readonly count: number };
@@ -120,7 +111,9 @@ export function firedIn(
 }
 
 /** The crash of this point at random moments. */
-export function controlSchedule({ fault, nodes }: CrashPoint): object {
-  const crash = fault === "kill-at-io" ? "kill" : "power-loss";
-  return { ...schedule, faults: [{ fault: crash, nodes, for: "200ms", outage: "allowed" }] };
+export function controlSchedule({ fault, nodes, during }: CrashPoint): object {
+  const crash = { fault: fault === "kill-at-io" ? "kill" : "power-loss", nodes, outage: "allowed" };
+  const script = [{ heal: "kill" }, { after: "0ms..300ms", ...crash, id: "again" }];
+  const inRestart = during === "restart" && { fault: "kill", for: "1s", script };
+  return { ...schedule, faults: [{ ...crash, for: "200ms", ...inRestart }] };
 }

@@ -10,7 +10,7 @@ import { graphqlOf, isWrite, type Recording } from "./select-requests.ts";
 const flags = ["success", "ok"];
 const endsInId = /\/\d+\/?($|[?#])/;
 const isRoot = /^(\w+:\/\/[^/]+)?\/($|[?#])/;
-const hasError = /\?.*(err|fail|invalid|denied|retry)/i;
+const hasError = /[?&=](err|fail|invalid|denied|retry)(?!\w*=(0|false)?(&|$))/i;
 const readsMax = 8;
 const shorterJourneysMax = 4;
 

@@ -34,13 +34,15 @@ export function findExpiring(objects: readonly LookedUp[], ops: readonly Op[]): 
         : [],
     );
   });
-  if (created.length < objectsMin) return new Set();
+  if (created.filter(({ isAction }) => !isAction).length < objectsMin) return new Set();
   const restarts = lastRestartsIn(ops);
   const lateOps = ops.slice(checkedLines.named(ops, "healed").at(-1)?.index ?? ops.length);
   const heldLate = new Set(
     checkedLines
       .named(lateOps, "lookups")
-      .flatMap(({ value }) => value.lookups.flatMap(({ holds }) => holds)),
+      .flatMap(({ value }) =>
+        value.lookups.flatMap(({ holds, isAbsent }) => (isAbsent ? [] : holds)),
+      ),
   );
   const gaps = [...groupBy(created, ({ call }) => call.invocation.f)].flatMap(([f, same]) => {
     let [lastLost, firstKept] = [-1, Infinity];

@@ -4,6 +4,8 @@ import type { CheckerResult } from "../../../../reports/result.ts";
 import { runLines, type ServedLine } from "../../../../workloads/clients/run-lines.ts";
 import { isOfService } from "./availability.ts";
 
+/** A request from before the lock may still time out among these. */
+const lastFailures = 9;
 const excuse =
   "it refuses the login, so it may have locked the account on purpose. Turn off its limit on login attempts";
 
@@ -40,7 +42,7 @@ export function lockoutIn(
   return line.hasFixedAccounts && isExplained ? excuse : undefined;
 }
 
-/** A check of service cannot tell if a lock explains the last failure within each limit that was missed. */
+/** A check of service cannot tell if a lock explains most of the last failures within each limit that was missed. */
 export function unlessLockedOut(check: CheckerResult, ops: readonly Op[]): CheckerResult {
   const { verdict, anomalies, stats, summary } = check;
   if (verdict !== "invalid" || !isOfService(check) || anomalies.length === 0) return check;
@@ -48,11 +50,11 @@ export function unlessLockedOut(check: CheckerResult, ops: readonly Op[]): Check
   const withinMs = Number(stats?.["withinMs"]);
   const isExplained = ({ since = Infinity }: Anomaly): boolean => {
     const earlier = ops.filter(({ time }) => time <= since + withinMs * 1e6);
-    const last = earlier.findLast(({ time, error }) => time >= since && error !== undefined);
-    return (
-      last !== undefined &&
-      lockoutIn(earlier, { unserved: [last], hasFixedAccounts: true }) !== undefined
+    const last = earlier.filter(({ time, error }) => time >= since && error).slice(-lastFailures);
+    const explained = last.filter((one) =>
+      lockoutIn(earlier, { unserved: [one], hasFixedAccounts: true }),
     );
+    return explained.length > last.length / 2;
   };
   if (!anomalies.every(isExplained)) return check;
   return { ...check, verdict: "unknown", summary: `${summary}, but ${excuse}`, anomalies: [] };

@@ -170,7 +170,7 @@ function* untilDrained(
       return { ...line, outcome: "progressing", excuse: "a `drained` command failed" };
     // A stall is reported only after it has ended, so the deadline may have moved during this round.
     if (isLast && deadline.isDue()) {
-      const excuse = given ?? deadline.excuse(!drained.every(holds));
+      const excuse = given ?? deadline.excuse(drained.length === 0 || !drained.every(holds));
       if (backlog.isShrinking) return { ...line, outcome: "progressing", isBehind: true };
       return { ...line, excuse, outcome: excuse ? "progressing" : "stuck" };
     }
