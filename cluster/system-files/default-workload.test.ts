@@ -144,7 +144,10 @@ t.test("faults that a system does not promise to survive are left out, and liste
 
 t.test("the default run has a late power loss only if `survives` lists it", async (t) => {
   const survives = ["kill", "power-loss"];
-  const last = (changes: Partial<System>) => workloadOf(changes).nemesis.faults.at(-2);
+  const last = (changes: Partial<System>) =>
+    workloadOf(changes)
+      .nemesis.faults.filter(({ until }) => until !== "write")
+      .at(-2);
   const on = (nodes: string) => ({ fault: "power-loss", parameters: { nodes, survives: "none" } });
 
   t.match(last({ survives, allowsRestartAll: true }), on("all"));
