@@ -325,3 +325,14 @@ t.test("a copy of the text in another field does not satisfy a check", async (t)
   const holds = (body: object) => fill(steps[0].eventually.expect, { status: 200, value, body });
   t.strictSame([holds({ title: sent }), holds({ last: sent })], [true, false]);
 });
+
+t.test("an edit gets no check if its page lists the revisions", async (t) => {
+  const { text } = infer(
+    t,
+    entry("POST /notes", "title=First+words", "", to("/notes/77")),
+    entry("GET /notes/77", undefined, "<h1>First words</h1><li>First words"),
+    entry("POST /notes/77/edit", "title=Second+try", "", to("/notes/77")),
+    entry("GET /notes/77", undefined, "<h1>Second try</h1><li>First words<li>Second try"),
+  );
+  t.match(text, "a list of revisions could hide");
+});

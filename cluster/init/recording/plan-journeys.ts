@@ -75,6 +75,10 @@ function planJourney(recording: Recording, shared: Shared) {
       shared.notes.add(`${name} has no check: no page of its own object showed text that it sent.`);
       continue;
     }
+    if (hasRevisions(read, typed, links.typed)) {
+      shared.notes.add(`${name} has no check: a list of revisions could hide its loss.`);
+      continue;
+    }
     // An edit that only added words replaces the whole text in a run.
     const isEdited = links.typed.some(
       (one) => one.exchange.at > write.at && shows(one.text, typed),
@@ -86,23 +90,49 @@ function planJourney(recording: Recording, shared: Shared) {
           askedBy(one) === askedBy(read) &&
           shows(one.text, typed),
       );
-    const isShown = `json(${placeOf(read, typed)}).includes(${links.textOf(typed, write)})`;
-    const lookup = JSON.parse(
-      JSON.stringify(request).replace(new RegExp(`\\b${name}\\.`, "g"), "result."),
+    const check = checkOf(
+      request,
+      name,
+      typed,
+      `json(${placeOf(read, typed)}).includes(${links.textOf(typed, write)})`,
     );
-    const check = {
-      ...lookup,
-      part: typed.name,
-      expect: embed(`status === 200 && ${isShown}`),
-      absent: embed(`status === 404 || !${isShown}`),
-      inferred: true,
-    };
     if (!isEdited && readsAfter.slice(place + 1).every(keepsText)) checks.set(write, check);
     else if (undone.length < shorterJourneysMax) undone.push(write);
     else shared.notes.add(`${name} has no check: a later write may undo it.`);
   }
   const kept = [...reads.values()].slice(0, readsMax);
   return { steps: writeSteps(recording, links, checks, kept), reads: kept, undone };
+}
+
+function checkOf(
+  request: Request | undefined,
+  name: string,
+  typed: Typed,
+  isShown: string,
+): object {
+  const lookup = JSON.parse(
+    JSON.stringify(request).replace(new RegExp(`\\b${name}\\.`, "g"), "result."),
+  );
+  return {
+    ...lookup,
+    part: typed.name,
+    expect: embed(`status === 200 && ${isShown}`),
+    absent: embed(`status === 404 || !${isShown}`),
+    inferred: true,
+  };
+}
+
+/** Whether a page shows a text twice, and also an earlier text of the same field. */
+function hasRevisions(read: Exchange, typed: Typed, all: readonly Typed[]): boolean {
+  const earlier = all.filter(
+    (one) => one.name === typed.name && one.exchange.at < typed.exchange.at,
+  );
+  const rest = read.text.split(typed.text);
+  return (
+    placeOf(read, typed) === "body" &&
+    rest.length > 2 &&
+    earlier.some((one) => shows(rest.join(), one))
+  );
 }
 
 function writeSteps(
