@@ -7,6 +7,7 @@ export type Step = Request & {
   readonly args?: object | undefined;
   readonly readOnly?: true;
   readonly ok?: string | undefined;
+  readonly ambiguousOk?: true;
   readonly value?: string | undefined;
   readonly eventually?: object | false;
 };

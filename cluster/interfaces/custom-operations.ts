@@ -27,6 +27,8 @@ export type CustomOperation = {
   /** Set if its request is known not to use the key. */
   readonly ignoresKey?: boolean;
   readonly isIdempotent?: boolean;
+  /** Whether a failed call may count as acknowledged. */
+  readonly isOkAmbiguous?: boolean;
   /** Whether each call is made as one of the system's `users`. */
   readonly hasUser?: boolean;
   /** For a step: its journey, with the names of all steps in order. */

@@ -62,6 +62,11 @@ export const customKeys: KeySchemas = {
     "For a custom operation: its relative frequency in the default run. The operations of a built-in model have a total weight of about 100.",
     1,
   ),
+  ambiguousOk: key(
+    boolean,
+    "For a custom write: whether a failure may satisfy `ok` too, as when a form always redirects to the same page. If such a call leaves no effect, `eventually` and `explore` give `unknown` instead of `invalid`.",
+    false,
+  ),
   idempotent: key(
     boolean,
     "For a custom write: whether clients repeat a call after an unknown outcome, and sometimes send it twice at once.",
@@ -99,21 +104,20 @@ export function parseCustomOperations(written: SystemConfig): CustomOperations {
     }),
   );
   return new Map(
-    custom.map(
-      ([f, { args = {}, readOnly, final = false, key = true, weight = 1, idempotent }]) => [
-        f,
-        {
-          args: mapValues(args, parseArgument),
-          hasKey: key,
-          isReadOnly: readOnly ?? (final || isNamedLikeRead(f)),
-          isFinal: final,
-          weight,
-          ...(idempotent && { isIdempotent: true }),
-          ...(written.users && { hasUser: true }),
-          ...journeys.get(f),
-        },
-      ],
-    ),
+    custom.map(([f, { args = {}, readOnly, final = false, key = true, weight = 1, ...rest }]) => [
+      f,
+      {
+        args: mapValues(args, parseArgument),
+        hasKey: key,
+        isReadOnly: readOnly ?? (final || isNamedLikeRead(f)),
+        isFinal: final,
+        weight,
+        ...(rest.idempotent && { isIdempotent: true }),
+        ...(rest.ambiguousOk && { isOkAmbiguous: true }),
+        ...(written.users && { hasUser: true }),
+        ...journeys.get(f),
+      },
+    ]),
   );
 }
 

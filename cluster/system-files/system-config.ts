@@ -35,6 +35,7 @@ export type OperationConfig = RequestConfig & {
   readonly key?: boolean;
   readonly weight?: number;
   readonly effects?: TemplatesConfig;
+  readonly ambiguousOk?: boolean;
   readonly idempotent?: boolean;
   readonly eventually?: EventuallyConfig | false;
 };

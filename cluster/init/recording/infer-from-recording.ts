@@ -1,11 +1,12 @@
 import type { InferredOperations } from "../application-template.ts";
 import { comment, formatJourneys, formatYaml } from "../format-steps.ts";
 import { embed, literal, member, shortLine } from "../quote.ts";
+import { successOf } from "./acknowledgements.ts";
 import { isPassword } from "./credentials.ts";
 import { fieldsOf } from "./fields.ts";
 import { placesIn } from "./find-source.ts";
 import { Links, type Shared } from "./links.ts";
-import { planJourneys, successOf } from "./plan-journeys.ts";
+import { planJourneys } from "./plan-journeys.ts";
 import { type Exchange, readHar } from "./read-har.ts";
 import { isUserName, isWrite, type Recording, selectRequests } from "./select-requests.ts";
 

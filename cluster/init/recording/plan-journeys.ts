@@ -3,14 +3,11 @@ import { variablesIn } from "../../system-files/compile-template.ts";
 import { findValue } from "../find-value.ts";
 import { embed, member } from "../quote.ts";
 import type { PlannedJourney, Request, Step } from "../steps.ts";
+import { acknowledgementOf } from "./acknowledgements.ts";
 import { Links, type Shared, type Typed } from "./links.ts";
 import type { Exchange } from "./read-har.ts";
-import { graphqlOf, isWrite, type Recording } from "./select-requests.ts";
+import { isWrite, type Recording } from "./select-requests.ts";
 
-const flags = ["success", "ok"];
-const endsInId = /\/\d+\/?($|[?#])/;
-const isRoot = /^(\w+:\/\/[^/]+)?\/($|[?#])/;
-const hasError = /[?&=](err|fail|invalid|denied|retry)(?!\w*=(0|false)?(&|$))/i;
 const readsMax = 8;
 const shorterJourneysMax = 4;
 
@@ -160,7 +157,11 @@ function writeSteps(
       name,
       args: args.length > 0 ? Object.fromEntries(args) : undefined,
       ...(request || links.request(one)),
-      ok: successOf(one, (text) => recording.isSecret(text) || links.isTyped(text)),
+      ...acknowledgementOf(
+        one,
+        recording,
+        (text) => recording.isSecret(text) || links.isTyped(text),
+      ),
       value: fields.length > 0 ? embed(`{ ${fields.join(", ")} }`) : undefined,
       ...(request ? { eventually: checks.get(one) ?? false } : { readOnly: true }),
     });
@@ -196,45 +197,4 @@ function guessRead(write: Exchange): Exchange[] {
   url.pathname = isNamed ? pathname : pathname.replace(/\/?$/, (end) => `/${id}${end}`);
   const headers = new Map([...write.headers].filter(([name]) => !/method|^if-|idempot/.test(name)));
   return [{ ...write, method: "GET", url, headers, sent: {} }];
-}
-
-/** The `ok` of a request for which a status from 200 to 299 is not the acknowledgement. */
-export function successOf(one: Exchange, varies: (text: string) => boolean): string | undefined {
-  const body = Object(parseJsonOr(one.text, null));
-  if (graphqlOf(one) || Object(one.sent?.json).extensions?.persistedQuery) {
-    if (Array.isArray(body))
-      return embed("status === 200 && body.every((one) => !!one.data && !one.errors?.length)");
-    const inner = Object.entries(body.data ?? {}).flatMap(([name, payload]) => {
-      const field = (...path: string[]) => member("body", ["data", name, ...path]);
-      if (payload === true) return ` && ${field()} === true`;
-      return Object.entries(payload ?? {}).map(([key, value]) => {
-        if (flags.includes(key) && value === true) return ` && ${field(key)} === true`;
-        return /errors$/i.test(key) ? ` && !${field(key, "length")}` : "";
-      });
-    });
-    return embed(`status === 200 && !!body.data && !body.errors?.length${inner.join("")}`);
-  }
-  if (one.status === 302 || one.status === 303)
-    return embed(
-      [
-        `status === ${one.status}`,
-        ...likeLocation(one.responseHeaders.get("location") ?? "", varies),
-      ].join(" && "),
-    );
-  const flag = flags.find((name) => body[name] === true);
-  return flag && embed(`status < 300 && body.${flag} === true`);
-}
-
-/** A failure may redirect too, but to another page or with a message in the query. */
-function likeLocation(recorded: string, varies: (text: string) => boolean): string[] {
-  const target = recorded.replace(/^\w+:\/\/[^/]+|\?[^#]*/g, "");
-  const pieces = target.match(/[/#][^/#]+/g)?.filter((piece) => !varies(piece)) ?? [];
-  const [word] = pieces.flatMap((piece) => /^.[a-z]{2,}\b/.exec(piece) ?? []);
-  return [
-    ...(word ? [`headers.location.includes('${word}')`] : []),
-    ...[endsInId, isRoot].flatMap((one) =>
-      one.test(target) ? `${one}.test(headers.location)` : [],
-    ),
-    ...(hasError.test(recorded) ? [] : [`!${hasError}.test(headers.location)`]),
-  ];
 }

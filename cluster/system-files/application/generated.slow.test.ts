@@ -3,7 +3,7 @@ import t from "tap";
 import { casesOf, seedsUpTo, survey } from "../testing/generated/survey.ts";
 
 /** The type makes a new field a compile error here, until the generator produces it. */
-const allFields: Record<keyof Lookup | keyof LookupRule, true> = {
+const allFields: Record<Exclude<keyof Lookup | keyof LookupRule, "isOkAmbiguous">, true> = {
   expect: true,
   reads: true,
   search: true,
@@ -66,4 +66,11 @@ t.test("100,000 generated cases get no wrong verdict", { timeout: 0 }, async (t)
     exposed: 14_067,
     exposedUndecided: 3412,
   });
+});
+
+t.test("failures that look like successes get no wrong verdict", { timeout: 0 }, async (t) => {
+  const { failures, fields } = await survey(casesOf(t, seedsUpTo(300), { hidesFailures: true }));
+
+  t.same(failures, {});
+  t.ok(fields.has("isOkAmbiguous"));
 });

@@ -1,7 +1,10 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: These strings are templates of a system file.
 
 import t, { type Test } from "tap";
-import { proveInferences } from "../../../cluster/run/lifecycle/stages/application/prove-inferences.ts";
+import {
+  proveInferences,
+  provokeExpiry,
+} from "../../../cluster/run/lifecycle/stages/application/prove-inferences.ts";
 import { openRun, WebApplication } from "../../../cluster/system-files/testing/web-application.ts";
 import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../recorder.ts";
@@ -40,7 +43,7 @@ type Quirks = {
 };
 
 /** Runs the warm-up and some more load. */
-async function openNotes(t: Test, quirks: Quirks) {
+async function openNotes(t: Test, quirks: Quirks, ofEdit = {}) {
   const notes = new Map<string, { id: string; title?: string }>();
   const application = new WebApplication(({ request: { method, url = "" }, body }) => {
     const id = url.split("/")[2] ?? "";
@@ -55,7 +58,7 @@ async function openNotes(t: Test, quirks: Quirks) {
   });
   const journeys = {
     keep: [create("plain")],
-    change: [create("note"), edit],
+    change: [create("note"), { ...edit, ...ofEdit }],
     drop: [create("extra"), remove],
   };
   const run = await openRun(t, application, { compose: "compose.yaml", journeys });
@@ -77,7 +80,7 @@ async function openNotes(t: Test, quirks: Quirks) {
   );
   run.record(nemesisLine("warm-up", { hasPassed: true, unserved: [], withinMs: 1 }));
   await run.load(15);
-  return { ...run, notes, application };
+  return { ...run, notes, application, options };
 }
 
 t.test(
@@ -137,7 +140,41 @@ for (const hasFault of [false, true]) {
 
     t.match(
       await check(),
-      hasFault ? { verdict: "invalid" } : { verdict: "unknown", summary: /only the oldest/ },
+      hasFault ? { verdict: "invalid" } : { verdict: "unknown", summary: /drop old objects/ },
     );
   });
 }
+
+for (const isCapped of [false, true]) {
+  t.test(`a loss ends at a restart, and more load drops more: ${isCapped}`, async (t) => {
+    const { check, load, notes, record, options } = await openNotes(t, {});
+    notes.clear();
+    for (const f of ["inject", "healed"])
+      record({ process: "nemesis", type: "info", f, value: { effect: { down: ["n1"] } } } as never);
+    await load(15);
+    Object.assign(options.actors.interpreter, {
+      stop: () => undefined,
+      extend(done: () => void) {
+        if (isCapped) notes.delete([...notes.keys()][0] ?? "");
+        done();
+      },
+    });
+    await new Promise((done) =>
+      new Interpreter(options.clock as never).spawn(provokeExpiry(options as never), done),
+    );
+
+    t.equal((await check()).verdict, isCapped ? "unknown" : "invalid");
+  });
+}
+
+t.test("an ambiguous response excuses only the loss of its own call", async (t) => {
+  const { check, notes } = await openNotes(t, {}, { ambiguousOk: true });
+  t.equal((await check()).verdict, "valid");
+
+  const { id = "" } = [...notes.values()].findLast(({ title }) => title) ?? {};
+  notes.set(id, { id });
+  t.match(await check(), { verdict: "unknown", summary: /remove `ambiguousOk`/ });
+
+  notes.delete(id);
+  t.equal((await check()).verdict, "invalid");
+});

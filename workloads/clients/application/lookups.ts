@@ -96,9 +96,9 @@ export class Lookups {
     this.#inferences = new Inferences(this.#rules);
     this.#scopes = new ScopeEvidence(this.#objects);
     this.#controls = new Controls(operations, this.#objects, rng);
-    for (const [f, { eventually }] of operations) {
+    for (const [f, { eventually, isOkAmbiguous }] of operations) {
       if (!eventually) continue;
-      this.#rules[f] = ruleOf(eventually);
+      this.#rules[f] = { ...ruleOf(eventually), ...(isOkAmbiguous && { isOkAmbiguous }) };
       if (eventually.find) this.#searches.set(f, new Search(eventually.find, this.#objects));
     }
   }
@@ -300,6 +300,11 @@ export class Lookups {
   /** Whether the inferred `eventually` of this operation has not held so far. */
   isUnproven(f: string): boolean {
     return this.#rules[f]?.unproven !== undefined;
+  }
+
+  /** Whether the last round missed a call that only an inferred `eventually` demands. */
+  missesInferred(): boolean {
+    return this.#missingCalls().some(({ eventually }) => eventually.isInferred);
   }
 
   #mayChange(object: CalledObject): boolean {

@@ -26,3 +26,7 @@ export function outcomeOf(call: RecordedCall): string {
   if (call.completion?.type === "fail") return `was rejected (${call.completion.error})`;
   return isAcknowledged(call) ? "was acknowledged" : "had an unknown outcome";
 }
+
+export function describeAmbiguity(f: string): string {
+  return `a failed ${f} may get the same response as a successful one. If its \`ok\` excludes all failures, remove \`ambiguousOk\``;
+}

@@ -1,6 +1,6 @@
 // The assumptions under which a decision about an object would be wrong. `weigh.ts` applies the rows in their order.
-import { describe, outcomeOf, quote } from "./call-text.ts";
-import { canBeLast, failedCalls } from "./decide.ts";
+import { describe, describeAmbiguity, outcomeOf, quote } from "./call-text.ts";
+import { canBeLast, failedCalls, isExplained } from "./decide.ts";
 import { lastActionOf } from "./expired-objects.ts";
 import {
   exists,
@@ -50,6 +50,16 @@ function unrelated({ lookup: { request }, rules }: LookedUp): LookedUp {
 function holding(object: LookedUp, calls: Calls): LookedUp {
   const holds = [...object.lookup.holds, ...calls.map(indexOf)];
   return { ...object, lookup: { ...object.lookup, holds } };
+}
+
+/** These calls may have failed. */
+function unacknowledged(object: LookedUp, doubted: Calls): LookedUp {
+  if (object.lookup.lacks !== undefined) return unrelated(object);
+  const calls = object.calls.map((one) =>
+    doubted.includes(one) ? { ...one, completion: null } : one,
+  );
+  const assumed = { ...object, calls };
+  return isExplained(assumed) ? assumed : object;
 }
 
 function notDuplicated(object: LookedUp): LookedUp {
@@ -284,7 +294,16 @@ export const doubts: readonly Doubt[] = [
     assume: unrelated,
     consequence: "unknown",
     advice: ({ lookup, f }) =>
-      `${quote(lookup)}, but only the oldest objects of ${f} are affected, and no restart explains which. If the system expires or advances them, remove the operation. Otherwise remove \`inferred\``,
+      `${quote(lookup)}, but the system seems to drop old objects or states without a fault. If it expires, caps or advances those of ${f}, remove that operation. Otherwise remove \`inferred\``,
+  },
+  {
+    code: "ambiguously-acknowledged",
+    concerns: (object) =>
+      object.calls.filter((call) => isAcknowledged(call) && ruleOf(call, object)?.isOkAmbiguous),
+    isRefuted: (call, { lookup }) => isIn(lookup.holds, call),
+    assume: unacknowledged,
+    consequence: "unknown",
+    advice: ({ call, f }) => `${describe(call)} left no effect, but ${describeAmbiguity(f)}`,
   },
   {
     code: "with-a-reused-id",

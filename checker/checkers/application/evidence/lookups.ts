@@ -39,6 +39,8 @@ export type LookupRule = {
   readonly acceptsLostSession?: true;
   /** The exceptions: missing calls that no lost session explains. */
   readonly sessionRuledOut?: readonly number[];
+  /** A failed call may count as acknowledged. */
+  readonly isOkAmbiguous?: true;
   readonly isInferred?: true;
   /** It was inferred, and has not held without faults. With `content`, the lookups did find the objects of its calls. */
   readonly unproven?: "content" | "existence" | undefined;

@@ -43,6 +43,7 @@ export type ClientsAndNemesis = Followers & {
         | "stop"
         | "watchNewCalls"
         | "isUnproven"
+        | "missesInferred"
         | "evidence"
         | "recordUndecided"
         | "withdrawBlind"

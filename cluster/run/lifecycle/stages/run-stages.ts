@@ -11,6 +11,7 @@ import { Deadline } from "../../../interfaces/utilities/deadline.ts";
 import { owesService, whatIsUnhealed } from "../../verdict/checks/availability.ts";
 import { failedRestarts } from "../../verdict/checks/failed-restarts.ts";
 import { drainAndCheck } from "./application/drain.ts";
+import { provokeExpiry } from "./application/prove-inferences.ts";
 import { resumesWork } from "./application/resumed-work.ts";
 import { warmUp } from "./application/warm-up.ts";
 import { withTimestamps } from "./clients-and-nemesis.ts";
@@ -100,6 +101,7 @@ function runFromLoad(
     }
     const isDown = service.isServing === false;
     const missed = isDown && clock.stalls && { wait: { fromNs: healedAt, toNs: clock.now() } };
+    if (service.isServing) yield* provokeExpiry(options);
     // This comes after the wait for service, because checks of eventual consistency need a pause after the last write.
     if (!isOver()) yield* resultOf((next) => settle(isDown ? 0 : workload.after.settleMs, next));
     if (!isOver() && checksLiveness) {

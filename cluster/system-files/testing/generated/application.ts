@@ -119,6 +119,7 @@ export class GeneratedApplication {
     if (bug === "rejected but applied") store();
     if (bug === "rejected but applied" || outcome === "rejected")
       return answer(409, { rejection: "no" });
+    if (outcome === "dropped" && this.#shape.hidesFailures) return answer(200);
     if (outcome === "late") this.late.push(store);
     else if (outcome !== "dropped") store();
     const result = {

@@ -153,11 +153,12 @@ export class Player {
       const isNamed = !hasServerIds(this.#shape) || own.some(({ end }) => end?.value);
       if (!isNamed && find !== "pages" && find !== "search") return false;
       if (owner === "login" && !sessions.has(place.split("/")[0] ?? "")) return false;
-      const writes = own.flatMap(({ reached, call, end }) => {
+      const writes = own.flatMap(({ reached, call, end, outcome }) => {
         if (reached === undefined || end?.type === "fail") return [];
         // A repeated call may have taken effect as its first copy.
         const { start } = this.#sent.find((one) => one.call === call) as Sent;
-        return { ...reached, start, end: end?.type === "ok" ? end.index : Infinity };
+        const isOwed = end?.type === "ok" && outcome !== "dropped";
+        return { ...reached, start, end: isOwed ? end.index : Infinity };
       });
       // The checks cannot know that these calls never arrived.
       for (const { call, reached, start, end } of this.#sent) {

@@ -58,7 +58,10 @@ const bugs = ["lost", "repeated", "half done", "rejected but applied", "no id"] 
 type Chosen<Choices extends Record<string, readonly unknown[]>> = {
   readonly [Name in keyof Choices]: Choices[Name][number];
 };
-export type Shape = Chosen<typeof shapeChoices>;
+export type Shape = Chosen<typeof shapeChoices> & {
+  /** A dropped call gets the response of a success. */
+  readonly hidesFailures?: boolean;
+};
 export type Step = Chosen<typeof stepChoices> & { readonly bug?: (typeof bugs)[number] };
 
 function choose<Choices extends Record<string, readonly unknown[]>>(choices: Choices) {
@@ -102,6 +105,7 @@ export function systemKeys(shape: Shape): object {
     },
     http: `POST /${f}${f === "create" ? "" : `/\${${named}}`}`,
     body: { key: "${key}", ref: "${value.ref}" },
+    ambiguousOk: shape.hidesFailures,
     rejected: "${body.rejection}",
     value: f === "create" ? "${body.id}" : "${body.stamp}",
     eventually: {

@@ -18,11 +18,16 @@ type Case = Played & {
 const scriptsPerShape = 20;
 
 /** A shape and its scripts depend only on the seed. The requests never reach a socket. */
-export async function* casesOf(t: Test, seeds: Iterable<number>): AsyncGenerator<Case> {
+export async function* casesOf(
+  t: Test,
+  seeds: Iterable<number>,
+  fixed: Partial<Shape> = {},
+): AsyncGenerator<Case> {
   const { exchange } = Connections.prototype;
   try {
     for (const seed of seeds) {
-      const [shape] = fc.sample(shapes, { seed, numRuns: 1, unbiased: true }) as [Shape];
+      const [drawn] = fc.sample(shapes, { seed, numRuns: 1, unbiased: true }) as [Shape];
+      const shape = { ...drawn, ...fixed };
       const system = readKeys(t, systemKeys(shape));
       for (const script of fc.sample(scripts, {
         seed: -seed,
@@ -63,7 +68,10 @@ const mistakes: Readonly<Record<string, (one: Case) => boolean>> = {
     bugOf(one) === "no id" && classesOf(one).some((name) => name !== "missing-result"),
   "a missing id passes": (one) =>
     isPassed(one) &&
-    one.sent.some(({ bug, reached, end }) => bug && reached && end?.value === null),
+    one.sent.some(
+      ({ bug, reached, outcome, end }) =>
+        bug && reached && outcome !== "dropped" && end?.value === null,
+    ),
   "a duplicate is reported without one": (one) =>
     bugOf(one) !== "repeated" && classesOf(one).includes("duplicate-call"),
   "a lost session excuses a call that shows": (one) => {

@@ -119,7 +119,7 @@ export class TrialSender {
   }
 
   *#call(own: OwnCall, { kind }: PlannedPair, slot: number, replica?: number): Routine<Sent> {
-    const { clock, recorder } = this.#options;
+    const { clock, recorder, customOperations } = this.#options;
     const [index, startNs] = [recorder.count(), clock.now()];
     const { type, value, error, exchange } = yield* this.invoke(own.invocation, slot, replica);
     // An application that retries a lost commit may conflict with itself.
@@ -131,8 +131,10 @@ export class TrialSender {
     if (type === "ok") own.result ??= value;
     const tookMs = (clock.now() - startNs) / 1e6;
     const isUnanswered = outcome === "error" && tookMs > 0.9 * timeoutMinMs && !exchange?.status;
+    const isAmbiguous = type === "ok" && customOperations.get(own.invocation.f)?.isOkAmbiguous;
+    const marks = { ...(isUnanswered && { isUnanswered }), ...(isAmbiguous && { isAmbiguous }) };
     return {
-      call: { slot, index, outcome, ...exchange, ...(isUnanswered && { isUnanswered }) },
+      call: { slot, index, outcome, ...exchange, ...marks },
       tookMs,
       problem: type === "ok" ? undefined : `${own.invocation.f} failed on its own: ${error}`,
     };

@@ -1,4 +1,5 @@
 import { groupBy } from "../../../../base/group-by.ts";
+import { describeAmbiguity } from "../call-text.ts";
 import {
   type Learned,
   legalControls,
@@ -52,16 +53,20 @@ export function compareTrials(
   const passed: Passed[] = [];
   const deviations: Deviation[] = [];
   const lacking = new Set<Order>();
-  for (const trial of tests) {
-    const compared = legalControls(trial, pair, learned)
+  const compare = (trial: Observed) =>
+    legalControls(trial, pair, learned)
       .map((nearest) => ({
         nearest,
         ...judge(trial, nearest, wrongIn(trial, nearest, learned, isIgnored)),
       }))
       .sort((a, b) => gradeOf(a) - gradeOf(b) || distanceOf(a) - distanceOf(b));
+  for (const trial of tests) {
+    const compared = compare(trial);
     const [best] = compared;
     const [worst, ...rest] = best?.wrong ?? [];
-    const unlearned = ordersFor(trial, pair).filter((order) => !learned.orders.has(order));
+    const unlearned = ordersFor(unacknowledged(trial), pair).filter(
+      (order) => !learned.orders.has(order),
+    );
     if (best && worst === undefined) {
       const same = compared.find((one) => !one.wrong[0] && failsAlike(trial, one.nearest));
       const failed = same && failedFollowUp(trial, orderOf(same.nearest), learned);
@@ -69,7 +74,13 @@ export function compareTrials(
       else if (same)
         passed.push({ ...trial, order: orderOf(same.nearest), excused: same.excused ?? [] });
     } else if (best && worst && unlearned.length === 0) {
-      const { nearest, doubt } = best;
+      const ambiguous = trial.calls.find(({ isAmbiguous }) => isAmbiguous);
+      const mayHaveFailed =
+        ambiguous && compare(unacknowledged(trial)).some((one) => !one.wrong[0] || one.doubt);
+      const { nearest } = best;
+      const doubt = mayHaveFailed
+        ? describeAmbiguity(pair.operations[ambiguous.slot] ?? "")
+        : best.doubt;
       deviations.push({ trial, nearest, doubt, differences: [worst, ...rest] });
     } else for (const order of unlearned) lacking.add(order);
   }
@@ -80,6 +91,14 @@ export function compareTrials(
     ).values(),
   ].flatMap((alike) => recurrenceIn(alike, learned));
   return { ...given, passed, deviations, lacking: [...lacking], recurring };
+}
+
+/** The trial if its ambiguous responses were errors. */
+function unacknowledged(trial: Observed): Observed {
+  const calls = trial.calls.map((one) =>
+    one.isAmbiguous ? { ...one, outcome: "error" as const } : one,
+  );
+  return { ...trial, calls };
 }
 
 /** The most favourable reading of a trial counts. */

@@ -29,6 +29,8 @@ export type TrialCall = {
   /** The index of its invocation. */
   readonly index: number;
   readonly outcome: "ok" | "rejected" | "error";
+  /** The outcome is `ok`, but a failure may get the same response. */
+  readonly isAmbiguous?: true;
   /** The client waited for its whole timeout. */
   readonly isUnanswered?: true;
   readonly request?: string | undefined;

@@ -6,6 +6,7 @@ import type { DrainOptions } from "./drain.ts";
 
 /** A wrong guess takes this long in every run, so it does not get the whole of `timeouts.drain`. */
 const proofMs = 10_000;
+const controlMs = 5000;
 const pollMs = 300;
 
 /** Sends each operation that has an inferred `eventually`, and looks it up before the journey's next step can overwrite it. */
@@ -32,4 +33,24 @@ export function* untilProven(options: DrainOptions, f: string): Routine<boolean>
     if (!lookups.isUnproven(f)) return true;
   }
   return false;
+}
+
+/**
+ * The control for a missing object that only a guess demands: more load, without faults. A capped list then drops objects that
+ * this round of lookups still saw, and the final lookups show that.
+ */
+export function* provokeExpiry(options: StagesOptions): Routine {
+  const { actors, subject, clock, isOver } = options;
+  const { lookups, interpreter } = actors;
+  const operations = [...subject.customOperations.values()];
+  const hasGuess = operations.some(
+    ({ eventually }) => eventually !== false && eventually?.isInferred,
+  );
+  if (lookups === undefined || !hasGuess || isOver()) return;
+  yield* resultOf<unknown>((done) => lookups.poll({ all: true }, done));
+  if (!lookups.missesInferred() || isOver()) return;
+  options.onProgress?.("testing whether the system also drops old objects without faults");
+  const timer = clock.setTimer(controlMs, interpreter.stop);
+  yield* resultOf<void>(interpreter.extend);
+  timer.cancel();
 }

@@ -28,7 +28,11 @@ function judge(
   outcome: string,
   state: object,
   marks: Record<string, object> = {},
-  { accept = ["state=failed"], controls = [before, before, after, after] as object[] } = {},
+  {
+    isAmbiguous = false,
+    accept = ["state=failed"],
+    controls = [before, before, after, after] as object[],
+  } = {},
 ): string {
   const exploration = new Exploration("settled");
   const push = (f: string, value: object) =>
@@ -36,7 +40,7 @@ function judge(
   push("exploration", { pairs: [pair], ignore: [], accept });
   for (const [id, bodies] of [...controls, state].entries()) {
     const isControl = id < 4;
-    const calls = id < 2 ? [] : [{ slot: 0, outcome: isControl ? "ok" : outcome }];
+    const calls = id < 2 ? [] : [{ slot: 0, outcome: isControl ? "ok" : outcome, isAmbiguous }];
     const more: typeof marks = {
       charges: { isStrict: true, promisedBy: [] },
       ...(!isControl && marks),
@@ -175,5 +179,13 @@ t.test("a rule or a note excuses nothing next to it", async (t) => {
       judge("ok", one, {}, { controls, accept: ["state=unfinished", "log=repeated"] }),
     ),
     ["wrong", "undecided", "legal"],
+  );
+});
+
+t.test("an ambiguous response may be an error, but excuses no half-done call", async (t) => {
+  const states = [after, before, { ...after, ...wallet({ tags: [] }) }];
+  t.same(
+    states.map((state) => judge("ok", state, {}, { isAmbiguous: true })),
+    ["legal", "undecided", "wrong"],
   );
 });

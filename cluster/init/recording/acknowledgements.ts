@@ -1,0 +1,89 @@
+import { parseJsonOr } from "porcupine-ts";
+import { embed, member } from "../quote.ts";
+import type { Step } from "../steps.ts";
+import type { Exchange } from "./read-har.ts";
+import { graphqlOf, type Recording } from "./select-requests.ts";
+
+/** Whether a part of an address is different in each call. */
+type Varies = (text: string) => boolean;
+
+const flags = ["success", "ok"];
+const endsInId = /\/\d+\/?($|[?#])/;
+const isRoot = /^(\w+:\/\/[^/]+)?\/($|[?#])/;
+const hasError = /[?&=](err|fail|invalid|denied|retry)(?!\w*=(0|false)?(&|$))/i;
+const redirects = [302, 303];
+const id = String.raw`[\w-]*\d`;
+const idsInAddress = new RegExp(String.raw`(\b[a-z]+/|#|\bid=)${id}[\w-]*`, "g");
+
+/**
+ * How a step recognizes its success. A form may show its failure only as a message on the usual page. Its response is therefore
+ * ambiguous, unless it redirects to an object that did not exist before.
+ */
+export function acknowledgementOf(
+  one: Exchange,
+  { exchanges, writes }: Recording,
+  varies: Varies,
+): Pick<Step, "ok" | "ambiguousOk"> {
+  const isForm = redirects.includes(one.status) || (one.isPage && one.status === 200);
+  if (!isForm || !writes.includes(one)) return { ok: successOf(one, varies) };
+  const isKnown = (text: string) =>
+    exchanges.some(
+      (other) =>
+        (other.at <= one.at && other.url.href.includes(text)) ||
+        (other.at < one.at && `${locationOf(other)} ${other.text}`.includes(text)),
+    );
+  const [, prefix] =
+    [...locationOf(one).matchAll(idsInAddress)].find(
+      ([text, word = ""]) => !isKnown(text) && !varies(word),
+    ) ?? [];
+  if (prefix === undefined) return { ok: successOf(one, varies), ambiguousOk: true };
+  return { ok: successOf(one, varies, [`${new RegExp(prefix + id)}.test(headers.location)`]) };
+}
+
+function locationOf({ responseHeaders }: Exchange): string {
+  return responseHeaders.get("location")?.replace(/^\w+:\/\/[^/]+/, "") ?? "";
+}
+
+/** The `ok` of a request for which a status from 200 to 299 is not the acknowledgement. */
+export function successOf(
+  one: Exchange,
+  varies: Varies,
+  ofRedirect: string[] = [],
+): string | undefined {
+  const body = Object(parseJsonOr(one.text, null));
+  if (graphqlOf(one) || Object(one.sent?.json).extensions?.persistedQuery) {
+    if (Array.isArray(body))
+      return embed("status === 200 && body.every((one) => !!one.data && !one.errors?.length)");
+    const inner = Object.entries(body.data ?? {}).flatMap(([name, payload]) => {
+      const field = (...path: string[]) => member("body", ["data", name, ...path]);
+      if (payload === true) return ` && ${field()} === true`;
+      return Object.entries(payload ?? {}).map(([key, value]) => {
+        if (flags.includes(key) && value === true) return ` && ${field(key)} === true`;
+        return /errors$/i.test(key) ? ` && !${field(key, "length")}` : "";
+      });
+    });
+    return embed(`status === 200 && !!body.data && !body.errors?.length${inner.join("")}`);
+  }
+  if (redirects.includes(one.status))
+    return embed(
+      [`status === ${one.status}`, ...likeLocation(locationOf(one), varies), ...ofRedirect].join(
+        " && ",
+      ),
+    );
+  const flag = flags.find((name) => body[name] === true);
+  return flag && embed(`status < 300 && body.${flag} === true`);
+}
+
+/** A failure may redirect too, but to another page or with a message in the query. */
+function likeLocation(recorded: string, varies: Varies): string[] {
+  const target = recorded.replace(/\?[^#]*/, "");
+  const pieces = target.match(/[/#][^/#]+/g)?.filter((piece) => !varies(piece)) ?? [];
+  const [word] = pieces.flatMap((piece) => /^.[a-z]{2,}\b/.exec(piece) ?? []);
+  return [
+    ...(word ? [`headers.location.includes('${word}')`] : []),
+    ...[endsInId, isRoot].flatMap((one) =>
+      one.test(target) ? `${one}.test(headers.location)` : [],
+    ),
+    ...(hasError.test(recorded) ? [] : [`!${hasError}.test(headers.location)`]),
+  ];
+}
