@@ -1,3 +1,4 @@
+import type { NodeStart } from "../../cluster/interfaces/exits.ts";
 import {
   faultableNodes,
   isPlainMajority,
@@ -73,6 +74,8 @@ export class Injector {
   /** With times in nanoseconds since `startedNs`. */
   readonly lines: (NemesisLine & { readonly time: number })[] = [];
   readonly started: Map<string, Started> = new Map();
+  /** With times in nanoseconds of the clock. */
+  readonly starts: NodeStart[] = [];
   readonly shortened: Shortened = {};
   readonly startedNs: number;
   healedNs = 0;
@@ -104,7 +107,10 @@ export class Injector {
       effects: () => this.active.effects(),
     };
     this.startedNs = options.clock.now();
-    this.#sharedControl = createSharedControl(control);
+    this.#sharedControl = createSharedControl(control, (node, id) => {
+      // Another attempt after an exit belongs to the same start.
+      if (id !== "exits") this.starts.push({ node, atNs: clock.now() });
+    });
     this.faults = options.faults;
     if (roster === undefined || control.members === undefined) return;
     const fault = membershipByCommands({

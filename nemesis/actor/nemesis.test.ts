@@ -380,3 +380,17 @@ t.test("a sequential schedule repeats if that can yield enough writes for a verd
   }
   t.same([100, 72, 40, 10].map(passesWith), [1, 3, 2, 1]);
 });
+
+t.test("each start of a node is noted with its own time", async (t) => {
+  const startsOf = (rollback: boolean) => {
+    const upgrade = entry("upgrade", { nodes: [["n1", "n2"]], rollback }, [60_000, 2000]);
+    const run = beginRun({ faults: [upgrade] }, { durationMs: 70_000 });
+    const count = run.finish().length;
+    run.nemesis.startAgain("n3");
+    const { starts } = run.nemesis;
+    t.equal(new Set(starts.map(({ atNs }) => atNs)).size, starts.length);
+    return starts.length / count;
+  };
+
+  t.same([startsOf(true), startsOf(false)], [4, 2]);
+});

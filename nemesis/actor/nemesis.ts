@@ -25,6 +25,7 @@ export class Nemesis {
   readonly roster: NemesisOptions["roster"];
   /** Present for an application. */
   readonly calls: Injector["calls"];
+  readonly starts: Injector["starts"];
   #options: NemesisOptions;
   readonly #injector: Injector;
   /** The schedule that spans the whole load, or its latest round. */
@@ -45,6 +46,7 @@ export class Nemesis {
   constructor({ isHeld, ...options }: NemesisOptions & { readonly isHeld?: boolean }) {
     this.roster = options.roster;
     this.#injector = new Injector(options);
+    this.starts = this.#injector.starts;
     this.calls = this.#injector.calls;
     this.#options = { ...options, faults: this.#injector.faults };
     // A restart that nobody has watched would be reported in a later phase.

@@ -23,10 +23,12 @@ export type SharedControl = {
 
 type Call = (next: Done) => void;
 type Turns = (subject: string, done: Done, call: Call) => void;
+type OnStart = (node: NodeName, id: string) => void;
 
-export function createSharedControl(control: Control): SharedControl {
+/** Calls `onStart` when the start of a node reaches the driver. */
+export function createSharedControl(control: Control, onStart?: OnStart): SharedControl {
   const inTurn = createTurns();
-  const nodeCalls = shareNodes(control, inTurn);
+  const nodeCalls = shareNodes(control, inTurn, onStart);
   const linkCalls = shareLinks(control, inTurn);
   const engineCalls = shareEngine(control, inTurn);
   const podCalls = sharePods(control, inTurn);
@@ -48,7 +50,7 @@ type Share = (id: string) => Partial<Control>;
  * A node restarts or resumes when the last instance that stopped it releases it. Only one instance at a time controls a node's
  * clock or disk. The highest message loss rate applies.
  */
-function shareNodes(control: Control, inTurn: Turns): Share {
+function shareNodes(control: Control, inTurn: Turns, onStart?: OnStart): Share {
   const [down, paused, clocks, disks] = [new Claims(), new Claims(), new Claims(), new Claims()];
   const losses = new Claims<MessageLoss>();
   const { damageFiles } = control;
@@ -77,7 +79,11 @@ function shareNodes(control: Control, inTurn: Turns): Share {
         damageFiles: (node, damage, done) =>
           inTurn(node, done, (next) => damageFiles(node, damage, next)),
       }),
-      start: (node, done) => release(down, node, done, (next) => control.start(node, next)),
+      start: (node, done) =>
+        release(down, node, done, (next) => {
+          onStart?.(node, id);
+          control.start(node, next);
+        }),
       pause: (node, done) => stop(paused, node, done, (next) => control.pause(node, next)),
       resume: (node, done) => release(paused, node, done, (next) => control.resume(node, next)),
       setClock: (node, setting, done) => {

@@ -137,6 +137,8 @@ function move(
   const { probe, select } = partOf(control, "versions");
   probe(node, (error, state) => {
     if (state === undefined) return done(error);
+    if (state.isRunning && state.version === version)
+      return untilReady(context, instance, node, done);
     inTurn(
       [
         (next) => (state.version === version ? next(null) : control.terminate(node, next)),

@@ -34,7 +34,14 @@ export class TrialExits {
   update(): readonly ClassifiedExit[] {
     const [cluster, { env, request }] = [this.#cluster, this.#options];
     if (cluster === undefined) return [...this.#all];
-    const faults = { records: () => this.#kills, calls: { edges: [...this.#edges.values()] } };
+    const starts = this.#kills.flatMap(({ effect: { down = [] }, healedAt }) =>
+      down.map((node) => ({ node, atNs: healedAt ?? Infinity })),
+    );
+    const faults = {
+      records: () => this.#kills,
+      starts,
+      calls: { edges: [...this.#edges.values()] },
+    };
     for (const exit of takeExits({ ...this.#options, cluster }, faults)) {
       const line = exitLine(exit, this.#all);
       this.#all.push(exit);

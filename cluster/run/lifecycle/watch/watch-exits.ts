@@ -7,10 +7,13 @@ const repeatsShown = 3;
 /** The exits since the last call, classified. Drivers count from the boot, so this moves each exit to the clock of the history. */
 export function takeExits(
   { request, cluster, loadNs }: LoadOptions,
-  faults: { records(): RunSoFar["records"]; readonly calls?: Pick<RunSoFar, "edges"> | undefined },
+  faults: Pick<RunSoFar, "starts"> & {
+    records(): RunSoFar["records"];
+    readonly calls?: Pick<RunSoFar, "edges"> | undefined;
+  },
 ): ClassifiedExit[] {
-  const terms = { ...request.terms, hasEpisodes: request.workload.nemesis.episodes !== undefined };
-  const run = { ...terms, records: faults.records(), edges: faults.calls?.edges };
+  const { starts = [], calls } = faults;
+  const run = { ...request.terms, records: faults.records(), starts, edges: calls?.edges };
   return cluster
     .unexpectedExits()
     .map((exit) => classifyExit({ ...exit, atNs: exit.atNs - loadNs }, run));

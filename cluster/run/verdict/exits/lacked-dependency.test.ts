@@ -24,6 +24,9 @@ const isExcused = (
       { ...stop, ...changes } as Partial<FaultRecord> as FaultRecord,
       ...(later as FaultRecord[]),
     ],
+    starts: (later as FaultRecord[]).flatMap(({ effect: { down = [] }, healBeganAt }) =>
+      down.map((one) => ({ node: one, atNs: Number(healBeganAt) })),
+    ),
     topology: { ...topology, ...shape },
     recoveryMs,
   });
@@ -86,18 +89,29 @@ t.test("a crash in the recovery from a kill of several nodes is a finding", asyn
   t.notOk(isExcused("db-1", 21, { healBeganAt: 19e9 }));
 });
 
-t.test("in a search, an upgrade and its rollback start a node too", async (t) => {
+t.test("each node of a rolling upgrade starts at its own time", async (t) => {
   const cut = { ...stop, effect: { cut: [{ from: "db-1", to: "db-2" }], excused: [] } };
-  const isExcusedBy = (injectedAt: number, healBeganAt: number | null, hasEpisodes = true) => {
-    const upgrade = { effect: { upgraded: ["db-1"] }, injectedAt, healBeganAt };
+  const isExcusedBy = (injectedAt: number, ...seconds: number[]) => {
+    const upgrade = { effect: { upgraded: ["db-2", "db-1"] }, injectedAt };
     const records = [cut, upgrade] as Partial<FaultRecord>[] as FaultRecord[];
+    const own = seconds.map((at) => ({ node: "db-1", atNs: at * 1e9 }));
+    const starts = [{ node: "db-2", atNs: injectedAt }, ...own];
     const exit = { node: "db-1", atNs: 22e9 } as ProcessExit;
-    return lackedDependency(exit, { records, topology, recoveryMs: 5000, hasEpisodes });
+    return lackedDependency(exit, { records, starts, topology, recoveryMs: 5000 });
   };
 
-  t.ok(isExcusedBy(11e9, null));
-  t.ok(isExcusedBy(0, 11e9));
-  t.notOk(isExcusedBy(0, null), "it had started long before");
-  t.notOk(isExcusedBy(11e9, 21e9), "it was rolled back after the heal");
-  t.notOk(isExcusedBy(11e9, null, false));
+  t.ok(isExcusedBy(0, 11), "its turn came late");
+  t.notOk(isExcusedBy(11e9), "its turn had not come");
+  t.notOk(isExcusedBy(11e9, 23), "its turn came after the exit");
+  t.notOk(isExcusedBy(0, 0), "it had started long before");
+  t.notOk(isExcusedBy(11e9, 12, 21), "it was rolled back after the heal");
+});
+
+t.test("the fault that restarts a node, or a later situation, excuses no exit", async (t) => {
+  const restart = { effect: { down: ["db-1"] }, situation: "a", injectedAt: 7e9, healBeganAt: 8e9 };
+  const effect = { cut: [{ from: "db-1", to: "db-2" }], excused: [] };
+
+  t.ok(isExcused("db-1", 13, { effect, situation: "a" }, [restart]));
+  t.notOk(isExcused("db-1", 13, { effect, situation: "b" }, [restart]));
+  t.notOk(isExcused("db-1", 13, {}, [{ ...restart, healBeganAt: 12e9 }]));
 });

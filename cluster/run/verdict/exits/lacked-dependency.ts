@@ -1,6 +1,6 @@
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { Edge } from "../../../interfaces/calls.ts";
-import type { Exit } from "../../../interfaces/exits.ts";
+import type { Exit, NodeStart } from "../../../interfaces/exits.ts";
 import { labelOf } from "../../../interfaces/topology.ts";
 import type { PlanTerms } from "../run-terms.ts";
 
@@ -14,7 +14,7 @@ export type RunSoFar = Pick<PlanTerms, "topology" | "recoveryMs"> & {
   readonly records: readonly FaultSoFar[];
   /** The calls between the services of an application. */
   readonly edges?: readonly Edge[] | undefined;
-  readonly hasEpisodes?: boolean;
+  readonly starts?: readonly NodeStart[];
 };
 
 /** A service may notice a missing dependency only after that has returned. */
@@ -27,7 +27,7 @@ const togetherNs = 1e8;
  */
 export function lackedDependency(
   { node, atNs }: Exit,
-  { records, topology, recoveryMs, edges = [], hasEpisodes }: RunSoFar,
+  { records, topology, recoveryMs, edges = [], starts = [] }: RunSoFar,
 ): boolean {
   const { roles = {}, application } = topology;
   // A service without a health check counts as ready while it still starts.
@@ -41,15 +41,9 @@ export function lackedDependency(
       (next) => next === role || (!seen.includes(next) && mayNeed(role, [...seen, next])),
     );
   };
-  const stop = records.findLast(
-    ({ effect, healBeganAt }) => effect.down?.includes(node) && (healBeganAt ?? Infinity) <= atNs,
-  );
-  const restartedNs = stop?.healBeganAt ?? -Infinity;
-  // A search upgrades and rolls back nodes during other faults.
-  const upgrade = records.findLast(({ effect }) => hasEpisodes && effect.upgraded?.includes(node));
-  const movesNs = [upgrade?.injectedAt ?? Infinity, upgrade?.healBeganAt ?? Infinity];
-  const startedNs = Math.max(restartedNs, ...movesNs.filter((ns) => ns <= atNs));
-  const start = startedNs === restartedNs ? stop : upgrade;
+  const startedNs =
+    starts.findLast((one) => one.node === node && one.atNs <= atNs)?.atNs ?? -Infinity;
+  const atStart = records.findLast(({ injectedAt }) => (injectedAt ?? Infinity) <= startedNs);
   return records.some(({ effect, situation, injectedAt, healBeganAt, healedAt, healed }) => {
     const { excused, cut = [], degraded = [] } = effect;
     const down = [...(effect.down ?? []), ...(effect.paused ?? [])].filter((one) => one !== node);
@@ -58,9 +52,10 @@ export function lackedDependency(
     const isNext = (one: FaultSoFar): boolean =>
       Number(one.injectedAt) > Number(healedAt) && Number(one.injectedAt) <= atNs;
     if (healed && (atNs > Number(healedAt) + afterHealNs || records.some(isNext))) return false;
-    // Faults that are healed together, such as its own kill, do not count.
+    // Its own kill does not count, nor do the faults that are healed together with it.
     const isStarting =
-      situation === start?.situation &&
+      !effect.down?.includes(node) &&
+      situation === atStart?.situation &&
       Number(injectedAt) < startedNs + graceNs &&
       startedNs + togetherNs < (healBeganAt ?? Infinity);
     const isCutOff = [...cut, ...degraded].some(({ from, to }) => from === node || to === node);
