@@ -73,6 +73,8 @@ export type FaultResult = {
   /** Nanoseconds since the run began, or null if it did not happen. */
   readonly injectedAt: number | null;
   readonly healedAt: number | null;
+  /** For a crash at a file operation: when the targets were down. The wait for the operation began at `injectedAt`. */
+  readonly stoppedAt?: number;
   /** Present if the fault was in full effect for much less time than planned, because it started late or the load ended. */
   readonly shortened?: { readonly plannedMs: Duration; readonly heldMs: Duration };
   /** Whether a probe saw the effect. Null if the fault was not verified. */

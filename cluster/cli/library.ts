@@ -4,7 +4,7 @@ import { learnSecret } from "../interfaces/secrets/secrets.ts";
 import { withEnvironment } from "../interfaces/utilities/environment.ts";
 import { isSecretName } from "../system-files/system-secrets.ts";
 import { reviewRun } from "./review-run.ts";
-import type { RunOutcome } from "./run-outcome.ts";
+import type { RunOutcome } from "../interfaces/run-outcome.ts";
 import { executeSingleRun, prepareSingleRun } from "./single-run.ts";
 import { runOrExploreStore } from "./store-exploration.ts";
 import { visible } from "./terminal/output.ts";
@@ -12,7 +12,7 @@ import { visible } from "./terminal/output.ts";
 /** The public API of `import ... from "whitewater"`. */
 
 export * from "../custom-code/api.ts";
-export type { RunOutcome } from "./run-outcome.ts";
+export type { RunOutcome } from "../interfaces/run-outcome.ts";
 
 /** The keys of a workload file. `name` is optional, and paths are relative to the working directory. */
 export type InlineWorkload = Readonly<Record<string, unknown>>;

@@ -13,7 +13,7 @@ import { isStoredRun } from "../run/prepare/read-stored-run.ts";
 import type { RunRequest } from "../run/run-request.ts";
 import { openTestbed } from "./choose-driver.ts";
 import { type AccessFlags, checkAccessOfRepeat } from "./kubernetes-access.ts";
-import type { RunOutcome } from "./run-outcome.ts";
+import type { RunOutcome } from "../interfaces/run-outcome.ts";
 import { parseInteger } from "./terminal/inputs.ts";
 
 // What the `run` command and the library's `run` share.

@@ -206,6 +206,7 @@ type Guarantees = {
   readonly unpromisedFaults: readonly string[];
   /** Whether a minority of nodes may forget what they acknowledged. */
   readonly survivesDataLoss: boolean;
+  readonly survivesPowerLoss?: boolean;
   /** Whether the default schedule may kill all nodes at once. */
   readonly allowsRestartAll: boolean;
   /** Whether another node takes over when the leader fails. Default: true. */

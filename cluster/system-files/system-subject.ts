@@ -57,6 +57,7 @@ export function systemSubject(
     deployment: system.deployment,
     guarantees: {
       unpromisedFaults: unpromisedFaults(system),
+      survivesPowerLoss: promises(system, "power-loss"),
       survivesDataLoss: promises(system, "data-loss"),
       allowsRestartAll: system.allowsRestartAll,
       hasFailover: system.hasFailover,

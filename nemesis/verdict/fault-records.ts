@@ -32,6 +32,8 @@ export type FaultRecord = {
   readonly unmet?: Unmet;
   /** When the injection began, in nanoseconds since the start of the run. Null if it never began. */
   readonly injectedAt: number | null;
+  /** For a crash that waits for its moment: when the wait was over and the targets were down. */
+  readonly stoppedAt?: number;
   /** When the heal was due. */
   readonly healDueAt: number | null;
   /** When the heal began. This is after `healDueAt` if the effect was still unobserved and needed one more probe. */
@@ -183,6 +185,7 @@ function applyLine(record: Mutable<FaultRecord>, { f, value }: FaultLine, time: 
       break;
     }
     case "injected":
+      if (record.display?.stop) record.stoppedAt = time;
       if (value.error === undefined) break;
       record.failure = value.error;
       record.evidence = `could not be injected: ${value.error}`;

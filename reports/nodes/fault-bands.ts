@@ -21,6 +21,8 @@ export type FaultBand = {
   /** Nanoseconds since the run began. */
   readonly from: number;
   readonly to: number;
+  /** When a crash at a file operation happened. */
+  readonly stoppedAt?: number;
   readonly effective: boolean | null;
   /** For a power loss of real disks: the longest time whose unsynced writes a node lost. */
   readonly unsyncedLostMs?: number;
@@ -107,6 +109,7 @@ export function faultBands(
       ...(fault.leader !== undefined && { leader: fault.leader }),
       from: fault.injectedAt,
       to: Math.max(fault.injectedAt, fault.healedAt ?? endNs),
+      ...(fault.stoppedAt !== undefined && { stoppedAt: fault.stoppedAt }),
       effective: fault.effective,
       ...(lostMs.length > 0 && { unsyncedLostMs: Math.max(...lostMs) }),
       ...(fault.detail["survives"] === "all" && { keepsUnsynced: true }),
@@ -162,13 +165,15 @@ function touchedNodes(fault: FaultResult, cluster: ClusterShape): NodeEffect[] {
   if (effect === undefined) return state ? fault.targets.map((one) => touch(one, state, own)) : [];
   const { down = [], memoryLimited: limited = [], throttled = [], upgraded = [] } = effect;
   const disk = diskTroubles[shapeOf(fault) ?? ""];
+  const isUnreached = stop && !fault.effective && fault.detail["during"] === "load";
   // A node under a memory limit may exit, but it need not.
-  const stopped = down.filter((node) => !limited.includes(node));
+  const stopped = down.filter((node) => !limited.includes(node) && !isUnreached);
   return [
     ...(effect.disks ?? []).map((node) => touch(node, "disk", disk ? had(disk) : own)),
-    ...stopped.map((node) =>
-      touch(node, "down", was(stop && fault.effective ? `down (${stop})` : "down")),
-    ),
+    ...stopped.map((node) => ({
+      ...touch(node, "down", was(stop && fault.effective ? `down (${stop})` : "down")),
+      ...(fault.stoppedAt !== undefined && { from: fault.stoppedAt }),
+    })),
     ...limited.map((node) => touch(node, "low memory", was("under a memory limit"))),
     ...throttled.map((node) => touch(node, "throttled", own)),
     ...upgraded.map((node) => touch(node, "upgraded", own)),

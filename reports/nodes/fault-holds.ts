@@ -46,7 +46,7 @@ export function asFelt(bands: readonly FaultBand[], signs: Signs): FaultBand[] {
     answers ??= answersOf(signs.table);
     const code = signs.table.codeOf(node);
     const from = lastAnswer((code < 0 ? undefined : answers.get(code)) ?? none, band);
-    return [from === null ? effect : { ...effect, from }];
+    return [from === null ? effect : { from, ...effect }];
   };
   return bands.map((band) => ({
     ...band,

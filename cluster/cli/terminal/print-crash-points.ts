@@ -1,5 +1,5 @@
 import { firstFew, plural } from "../../../reports/wording/describe.ts";
-import type { RunOutcome } from "../run-outcome.ts";
+import type { RunOutcome } from "../../interfaces/run-outcome.ts";
 import type { Row } from "./layout.ts";
 import type { Output } from "./output.ts";
 

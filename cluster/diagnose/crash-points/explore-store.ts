@@ -4,6 +4,7 @@ import { messageOf } from "porcupine-ts";
 import type { FaultResult, RunResult } from "../../../reports/result.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
+import type { RunOutcome } from "../../interfaces/run-outcome.ts";
 import type { Shape } from "../../interfaces/shape.ts";
 import {
   type CrashPoint,
@@ -22,8 +23,8 @@ const traceMsMin = 20_000;
 /** A larger budget also buys a longer trace, which sees rarer operations. */
 const traceShare = 1 / 30;
 
-type PointStatus = "held" | "broken" | "suspect" | "undecided" | "unreached" | "untested";
-type PointResult = { readonly name: string; readonly status: PointStatus };
+type PointResult = NonNullable<RunOutcome["crashPoints"]>[number];
+type PointStatus = PointResult["status"];
 
 type Ran = {
   readonly result: Pick<RunResult, "verdict" | "environment" | "faults">;

@@ -1,3 +1,4 @@
+import { cutsPower } from "../values/lost-at-power-loss.ts";
 import type { Anomaly } from "porcupine-ts";
 import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { AnomalyAnalysis } from "../anomaly-analysis.ts";
@@ -74,7 +75,7 @@ export function describeFailedRestart(
   { bands }: RunFacts,
 ): Explained {
   const fault = heldEffects(bands).findLast(
-    ({ band, effect }) => band.kind === "power-loss" && effect.node === node && band.from <= time,
+    ({ band, effect }) => cutsPower(band) && effect.node === node && band.from <= time,
   );
   const sentence = joinClauses([finding.text]);
   return { ...finding, sentence, rule: null, serving: null, fault: fault ?? null };

@@ -254,8 +254,9 @@ function faultRecords(
         { name: "", value: "", text: `${band.label}: ${what}` },
       ]);
     return [
-      ...on.map(({ node, clause, participle, noun, from = band.from }) =>
-        fault(from, node, participle ?? noun ?? clause),
+      ...on.map(({ node, state, clause, participle, noun, from = band.from }) =>
+        // The label already says how the node was stopped.
+        fault(from, node, state === "down" ? state : participle ?? noun ?? clause),
       ),
       fault(band.to, [...new Set(on.map(({ node }) => node))].join(", "), "over"),
     ].filter(({ at }) => at <= to);

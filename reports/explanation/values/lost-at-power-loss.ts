@@ -32,7 +32,7 @@ export function lostAtPowerLoss(
   { bands, lookup, nodes = [] }: RunFacts,
 ): PowerLossCause | null {
   if (culprit === null || rival === null || notRollbacks.has(kind)) return null;
-  const losses = bands.filter(discardsWrites);
+  const losses = lossesOfWrites(bands);
   if (losses.length === 0) return null;
   const [earlier, later] = endOf(rival) <= endOf(culprit) ? [rival, culprit] : [culprit, rival];
   if (earlier.outcome !== "ok") return null;
@@ -48,10 +48,11 @@ export function lostAtPowerLoss(
   );
   if (band === undefined) return null;
   const who = nodesOf(band, nodes);
-  const name = `the power loss of ${who} at ${formatMoment(band.from, 1)}`;
+  const point = band.shape ? ` (${band.shape})` : "";
+  const name = `the power loss of ${who} at ${formatMoment(band.from, 1)}${point}`;
   const effect = band.touched.find(({ node }) => node === later.node) ?? band.touched[0] ?? null;
   const other = bands.find(
-    (one) => one.from < band.from && one.to > seenNs && mayLoseData(one, nodes),
+    (one) => one.id !== band.id && one.from < band.from && one.to > seenNs && mayLoseData(one, nodes),
   );
   if (other !== undefined) {
     const clause = `${other.label} at ${formatMoment(other.from, 1)} and ${name} both came in between`;
@@ -60,8 +61,15 @@ export function lostAtPowerLoss(
   return { band, effect, headline: `after ${name}`, clause: lossClause(band, who) };
 }
 
-export function discardsWrites({ kind, effective, keepsUnsynced }: FaultBand): boolean {
-  return kind === "power-loss" && effective === true && keepsUnsynced !== true;
+export function cutsPower({ kind }: FaultBand): boolean {
+  return kind === "power-loss" || kind === "power-loss-at-io";
+}
+
+/** The power losses that discarded unsynced writes, each from the moment of its cut. */
+export function lossesOfWrites(bands: readonly FaultBand[]): FaultBand[] {
+  return bands
+    .filter((band) => cutsPower(band) && band.effective && !band.keepsUnsynced)
+    .map((band) => (band.stoppedAt ? { ...band, from: band.stoppedAt } : band));
 }
 
 /** When a client last saw the effect of `earlier`. An element stays in its list, so later reads show it too. */

@@ -5,7 +5,7 @@ import type { OperationTable } from "../../operations/operation-table.ts";
 import type { CheckerResult } from "../../result.ts";
 import { isRead } from "../../wording/describe.ts";
 import { endOf } from "../anomaly-analysis.ts";
-import { discardsWrites } from "./lost-at-power-loss.ts";
+import { lossesOfWrites } from "./lost-at-power-loss.ts";
 import { valueWritten } from "./value-written.ts";
 import { isSame } from "./versions.ts";
 
@@ -20,7 +20,7 @@ export function withRolledBack(
   table: OperationTable,
   bands: readonly FaultBand[],
 ): CheckerResult {
-  const losses = bands.filter(discardsWrites);
+  const losses = lossesOfWrites(bands);
   const totals = check.stats?.["totals"] as Totals | undefined;
   if (totals === undefined || losses.length === 0 || !registers.has(check.stats?.["model"])) {
     return check;

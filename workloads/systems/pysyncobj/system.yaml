@@ -10,6 +10,7 @@ files: { /server.py: ./server.py }
 env: { COMPACT_AFTER: "100" }
 command: python3 /server.py ${node} ${others.join(" ")}
 version: python3 -c 'from pysyncobj.version import VERSION; print(VERSION)'
+data: /data
 # `power-loss` is omitted, because the journal is never synced: https://github.com/bakwc/PySyncObj/issues/84
 survives: [kill, pause, partition, lose-messages, slow-links]
 maxValueSize: 16kB

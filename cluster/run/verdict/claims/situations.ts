@@ -45,7 +45,7 @@ export const situationClaims: Family = {
 /** A search cannot know which of its episodes will find their targets, so they form one claim. */
 const episodes: Entry = {
   id: "situation/episodes",
-  text: "episodes of the search",
+  text: "episodes of faults",
   need: "required",
   source: "`episodes`",
   settle(run) {
@@ -57,14 +57,14 @@ const episodes: Entry = {
       ? "each would take more nodes than `needs` allows. Declare `needs` for all roles and shards, or set `restartAll: true`"
       : "none found its targets";
     const excluded = run.records.find((record) => record.excluded)?.excluded;
-    const text = `no episode of the search began, because ${hasRecovered ? (excluded ?? whyNone) : "the load ended first"}`;
+    const text = `no episode began, because ${hasRecovered ? (excluded ?? whyNone) : "the load ended first"}`;
     return {
       witnesses,
       shown: `${witnesses} of ${plural(begun.length, "episode")} took full effect during writes`,
       lacking:
         begun.length === 0
           ? text
-          : "no episode of the search took full effect during writes. See the evidence of the faults in the report",
+          : "no episode took full effect during writes. See the evidence of the faults in the report",
       gaps: begun.length === 0 && hasRecovered ? [{ code: "no-episode", text, isFirst: true }] : [],
     };
   },

@@ -113,6 +113,7 @@ function faultResult(record: FaultRecord, shortened: FaultResult["shortened"]): 
     effective,
     evidence,
     skipped,
+    ...(effective && record.stoppedAt !== undefined && { stoppedAt: record.stoppedAt }),
     ...(record.skipCode !== undefined && { skipCode: record.skipCode }),
     ...(record.leads !== undefined && { leads: record.leads }),
     ...(record.situation !== undefined && { situation: record.situation }),
