@@ -1,10 +1,10 @@
 import { isMapping } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
+import type { RunOutcome } from "../interfaces/run-outcome.ts";
 import { learnSecret } from "../interfaces/secrets/secrets.ts";
 import { withEnvironment } from "../interfaces/utilities/environment.ts";
 import { isSecretName } from "../system-files/system-secrets.ts";
 import { reviewRun } from "./review-run.ts";
-import type { RunOutcome } from "../interfaces/run-outcome.ts";
 import { executeSingleRun, prepareSingleRun } from "./single-run.ts";
 import { runOrExploreStore } from "./store-exploration.ts";
 import { visible } from "./terminal/output.ts";

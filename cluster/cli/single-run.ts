@@ -4,6 +4,7 @@ import type { RunResult } from "../../reports/result.ts";
 import { readResult, writtenPage } from "../../reports/store/run-folder.ts";
 import type { KeptNode } from "../interfaces/control.ts";
 import { hostedOf } from "../interfaces/deployment.ts";
+import type { RunOutcome } from "../interfaces/run-outcome.ts";
 import { hideSecrets } from "../interfaces/secrets/secrets.ts";
 import { seedMax } from "../interfaces/utilities/rng.ts";
 import { executeRun, withFolder } from "../run/execute/executor.ts";
@@ -13,7 +14,6 @@ import { isStoredRun } from "../run/prepare/read-stored-run.ts";
 import type { RunRequest } from "../run/run-request.ts";
 import { openTestbed } from "./choose-driver.ts";
 import { type AccessFlags, checkAccessOfRepeat } from "./kubernetes-access.ts";
-import type { RunOutcome } from "../interfaces/run-outcome.ts";
 import { parseInteger } from "./terminal/inputs.ts";
 
 // What the `run` command and the library's `run` share.

@@ -14,7 +14,17 @@ export const systemCalls: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** `operation` is a kind and a path in the data directory, with a star for each word that has a digit: `fsync log-*`. */
-export type IoPoint = { readonly operation: string; readonly moment: "before" | "after" };
+export type IoPoint = {
+  readonly operation: string;
+  readonly moment: "before" | "after";
+  /** How long the tracer delays each call that may be the operation. */
+  readonly holdMs?: number;
+};
+
+export function partsOf(operation: string): { readonly kind: string; readonly path: string } {
+  const [kind = "", ...words] = operation.split(" ");
+  return { kind, path: words.join(" ") };
+}
 
 /** The latest trace of a node. Only a trace without a point counts the operations. */
 export type IoTrace = {

@@ -1,6 +1,6 @@
 import t from "tap";
 import { exploreStore } from "./explore-store.ts";
-import { type CrashPoint, nameOf } from "./points.ts";
+import { type CrashPoint, nameOf, pointsOf } from "./points.ts";
 
 const traces = [
   { fault: "power-loss" },
@@ -114,4 +114,18 @@ t.test("no point is to blame if a plain crash fails too, or if a later boot fail
     return purpose === "learn" ? "valid" : "invalid";
   });
   t.strictSame([cut.verdict, cut.named("suspect").length], ["invalid", 8]);
+});
+
+t.test("a start that syncs every file gets few points, and a short hold", async (t) => {
+  const idle = { "fsync a": 1, "fsync b": 1, "fsync c/*": 1 };
+  const n1 = { ...idle, "fsync base": 2, "pwrite base/*": 3, "fsync base/*": 700 };
+  const faults = [{ detail: { during: "restart" }, fileOperations: { n1 } }];
+  const shape = { nodes: ["n1"], isPromised: (fault: string) => fault === "kill" };
+
+  t.strictSame(
+    pointsOf(faults as never, shape as never)
+      .filter(({ moment }) => moment === "before")
+      .map(({ operation, hold }) => (hold ? `${operation} ${hold}` : operation)),
+    ["fsync a", "fsync base", "pwrite base/*", "fsync base/* 8ms"],
+  );
 });

@@ -1,7 +1,8 @@
+import { posix } from "node:path";
 import { describePoint } from "../../../nemesis/faults/shared/io-fault.ts";
 import type { FaultResult } from "../../../reports/result.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
-import type { IoPoint } from "../../interfaces/file-operations.ts";
+import { type IoPoint, partsOf } from "../../interfaces/file-operations.ts";
 import type { Shape } from "../../interfaces/shape.ts";
 import { labelOf } from "../../interfaces/topology.ts";
 
@@ -10,9 +11,12 @@ export type CrashPoint = IoPoint & {
   readonly fault: "kill-at-io" | "power-loss-at-io";
   readonly nodes: string;
   readonly during: "load" | "restart";
+  readonly hold?: string;
 };
 
 const schedule = { sequential: true, gap: "200ms..600ms" };
+/** With the default hold, this many calls delay a start by 5 s. */
+const heldCallsMax = 100;
 
 export function nameOf(point: CrashPoint): string {
   return `${point.fault === "kill-at-io" ? "kill" : "power loss"} of ${point.nodes} ${describePoint(point)}`;
@@ -62,15 +66,44 @@ export function pointsOf(faults: readonly FaultResult[], shape: Shape): CrashPoi
   const rankOf = ({ during, operation }: Seen) =>
     Number(during === "restart" && ofLoad.includes(operation));
   seen.sort((one, other) => rankOf(one) - rankOf(other) || one.count - other.count);
+  const firstIdle = seen.find((one) => isIdleSync(one, seen));
+  const kept = seen.filter((one) => one === firstIdle || !isIdleSync(one, seen));
+  const ofStart = seen.filter(({ operation }) => !ofLoad.includes(operation));
   const crashes = (["kill", "power-loss"] as const).filter(shape.isPromised);
   return (["before", "after"] as const).flatMap((moment) =>
-    seen.flatMap(({ count: _, ...operation }) =>
-      crashes.map((crash) => ({ fault: `${crash}-at-io` as const, ...operation, moment })),
+    kept.flatMap(({ count: _, ...operation }) =>
+      crashes.map((crash) => ({
+        fault: `${crash}-at-io` as const,
+        ...operation,
+        moment,
+        ...holdFor(operation, ofStart),
+      })),
     ),
   );
 }
 
 type Seen = Pick<CrashPoint, "nodes" | "operation" | "during"> & { readonly count: number };
+
+/** A recovery may sync every file and directory. A crash leaves the same state at all those that the store did not change. */
+function isIdleSync({ operation }: Seen, seen: readonly Seen[]): boolean {
+  const { path } = partsOf(operation);
+  return !seen.some((other) => {
+    const { kind, path: changed } = partsOf(other.operation);
+    // A sync under load may follow writes through `mmap`.
+    return (
+      (kind !== "fsync" || other.during === "load") &&
+      [changed, posix.dirname(changed)].includes(path)
+    );
+  });
+}
+
+/** To find a path with a star, the tracer holds all calls of the kind. PostgreSQL syncs a thousand files at its start. */
+function holdFor({ operation, during }: Omit<Seen, "count">, ofStart: readonly Seen[]) {
+  const calls = ofStart
+    .filter((one) => partsOf(one.operation).kind === partsOf(operation).kind)
+    .reduce((sum, { count }) => sum + count, 0);
+  return during === "restart" && operation.includes("*") && calls > heldCallsMax && { hold: "8ms" };
+}
 
 /** Of the nodes with the same job, the busiest stands for all. A later boot may have another leader, so that is named by its job. */
 function operationsIn(

@@ -57,9 +57,10 @@ function whyNoPowerLoss(plan: Plan): string {
   if (faultKinds(workload.nemesis).some((fault) => traitsOf(fault).cutsPower)) {
     return `no power loss discarded unsynced writes. Run longer, or with ${schedule}`;
   }
-  const inDefaultRun = subject.source && !subject.guarantees.survivesPowerLoss
-    ? ", or list `power-loss` under `survives`. Both need `data` or a volume"
-    : "";
+  const inDefaultRun =
+    subject.source && !subject.guarantees.survivesPowerLoss
+      ? ", or list `power-loss` under `survives`. Both need `data` or a volume"
+      : "";
   return `the schedule has no power loss. Run with ${schedule}${inDefaultRun}`;
 }
 

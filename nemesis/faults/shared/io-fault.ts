@@ -80,26 +80,37 @@ export function atFileOperation(stop: Fault): Fault {
         ...durationSchema,
         description: "How long to wait for the operation. Default: `10s`.",
       },
+      hold: {
+        ...durationSchema,
+        description:
+          "How long the tracer delays each call that may be the operation. A shorter hold slows the node less, but may miss the moment. Default: `50ms`, or `8ms` for a `write` under load.",
+      },
     },
     required: ["operation"],
 
     resolve(view, parameters, rng) {
       const instance = stop.resolve(view, parameters, rng);
       if (typeof instance === "string") return instance;
-      const { operation = "", moment = "before", during = "load", within } = parameters;
+      const { operation = "", moment = "before", during = "load", within, hold } = parameters;
       const withinMs = drawNumber(within, rng, withinDefaultMs);
-      return { ...instance, detail: { ...instance.detail, operation, moment, during, withinMs } };
+      const point = { operation, moment, ...(hold ? { holdMs: drawNumber(hold, rng, 0) } : {}) };
+      return { ...instance, detail: { ...instance.detail, ...point, during, withinMs } };
     },
 
-    detail: (nodes) => ({ ...stop.detail?.(nodes), ...pointSchemas, withinMs: { type: "number" } }),
+    detail: (nodes) => ({
+      ...stop.detail?.(nodes),
+      ...pointSchemas,
+      withinMs: { type: "number" },
+      holdMs: { type: "number" },
+    }),
 
     inject(context, instance, done) {
-      const { operation, moment = "before", withinMs = withinDefaultMs } = instance.detail;
+      const { operation, moment = "before", holdMs, withinMs = withinDefaultMs } = instance.detail;
       const crash = (node: string, next: Done): void =>
         partOf(context.control, "io").crash(node, Number(withinMs), (error, hasCrashed) =>
           hasCrashed ? stop.inject(context, { ...instance, targets: [node] }, next) : next(error),
         );
-      startTraces(context, instance, { operation: `${operation}`, moment } as IoPoint, (error) =>
+      startTraces(context, instance, { operation, moment, holdMs } as IoPoint, (error) =>
         error ? done(error) : forEach(instance.targets, crash, done),
       );
     },

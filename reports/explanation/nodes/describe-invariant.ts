@@ -1,4 +1,3 @@
-import { cutsPower } from "../values/lost-at-power-loss.ts";
 import type { Anomaly } from "porcupine-ts";
 import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { AnomalyAnalysis } from "../anomaly-analysis.ts";
@@ -7,6 +6,7 @@ import { joinClauses } from "../join-clauses.ts";
 import { invariantOf, recordClause, ruleOfInvariant } from "../raft/broken-invariant.ts";
 import { likely, type Rule } from "../raft/rules.ts";
 import type { Explained, RunFacts } from "../run-facts.ts";
+import { cutsPower } from "../values/lost-at-power-loss.ts";
 import { duringBand, faultNear, heldEffects, type NearFault } from "./nearest-fault.ts";
 
 /** Invariants that a node violates by losing state across a restart. */

@@ -256,7 +256,7 @@ function faultRecords(
     return [
       ...on.map(({ node, state, clause, participle, noun, from = band.from }) =>
         // The label already says how the node was stopped.
-        fault(from, node, state === "down" ? state : participle ?? noun ?? clause),
+        fault(from, node, state === "down" ? state : (participle ?? noun ?? clause)),
       ),
       fault(band.to, [...new Set(on.map(({ node }) => node))].join(", "), "over"),
     ].filter(({ at }) => at <= to);

@@ -52,7 +52,8 @@ export function lostAtPowerLoss(
   const name = `the power loss of ${who} at ${formatMoment(band.from, 1)}${point}`;
   const effect = band.touched.find(({ node }) => node === later.node) ?? band.touched[0] ?? null;
   const other = bands.find(
-    (one) => one.id !== band.id && one.from < band.from && one.to > seenNs && mayLoseData(one, nodes),
+    (one) =>
+      one.id !== band.id && one.from < band.from && one.to > seenNs && mayLoseData(one, nodes),
   );
   if (other !== undefined) {
     const clause = `${other.label} at ${formatMoment(other.from, 1)} and ${name} both came in between`;

@@ -1,5 +1,5 @@
 import t from "tap";
-import { readCall } from "./strace-lines.ts";
+import { readCall, straceFlags } from "./strace-lines.ts";
 
 /** Escapes what is in braces, as strace does with paths. */
 const read = (call: string, start = "[pid    31] 5.000000 ") =>
@@ -29,4 +29,11 @@ for (const [call, operation] of Object.entries({
 t.strictSame(read("fsync(3<{/data}>) = 0 (DELAYED) <0.250000>", "5.000000 ")?.atMs, {
   before: 5000,
   after: 5250,
+});
+
+t.test("strace holds only the calls on the point's file, if it can select them", async (t) => {
+  const selected = (operation: string) =>
+    straceFlags({ operation, moment: "before" }, 50, "/data").filter((one) => /path/.test(one));
+
+  t.same(["fsync a b", "fsync log-1", "rename tmp"].flatMap(selected), ["--trace-path=/data/a b"]);
 });

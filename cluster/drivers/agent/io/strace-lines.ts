@@ -1,9 +1,11 @@
 import { posix } from "node:path";
-import { type IoPoint, systemCalls } from "../../../interfaces/file-operations.ts";
+import { type IoPoint, partsOf, systemCalls } from "../../../interfaces/file-operations.ts";
 
-/** With a point, strace holds each call of its kind for `holdMs`. It cannot select calls by a pattern of paths. */
-export function straceFlags(point: IoPoint | null, holdMs: number): string[] {
-  const [kind = ""] = point?.operation.split(" ") ?? [];
+/** With a point, strace holds each call of its kind for `holdMs`. It can select calls by a path, but not by a pattern. */
+export function straceFlags(point: IoPoint | null, holdMs: number, data: string): string[] {
+  const { kind, path } = partsOf(withoutNumbers(point?.operation ?? ""));
+  // The other kinds may name a file by a relative path, which strace would not recognize.
+  const isExact = ["write", "pwrite", "fsync"].includes(kind) && !path.includes("*");
   // A question mark lets strace skip the calls that this architecture lacks.
   const calls = (systemCalls[kind] ?? Object.values(systemCalls).flat()).map((name) => `?${name}`);
   const isBefore = point?.moment === "before";
@@ -11,6 +13,7 @@ export function straceFlags(point: IoPoint | null, holdMs: number): string[] {
     ...["--follow-forks", "-qq", "--signal=none", "--decode-fds", "-ttt", "--syscall-times"],
     // The written data stays out of the output, and no character of a path can be mistaken for syntax.
     ...["--string-limit=0", "-xx", `--trace=${calls}`],
+    ...(isExact ? [`--trace-path=${posix.resolve(data, path)}`] : []),
     // With this flag, strace prints a call only at its end.
     ...(isBefore ? [] : ["--successful-only"]),
     ...(point ? [`--inject=${calls}:delay_${isBefore ? "enter" : "exit"}=${holdMs}ms`] : []),

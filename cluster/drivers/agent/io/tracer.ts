@@ -36,7 +36,7 @@ class Trace {
     this.#data = data;
     this.#point = point;
     const isFrequent = point?.operation.startsWith("write ") && nodeProcesses().length > 0;
-    this.#holdMs = holdsMs[isFrequent ? "write" : "other"];
+    this.#holdMs = point?.holdMs ?? holdsMs[isFrequent ? "write" : "other"];
     this.#ended = this.#run();
   }
 
@@ -52,7 +52,7 @@ class Trace {
     for (; this.isTracing; await sleep(this.complaint ? retryMs : pollMs)) {
       const pids = nodeProcesses();
       if (pids.length === 0) continue;
-      const flags = [...straceFlags(this.#point, this.#holdMs), `--attach=${pids}`];
+      const flags = [...straceFlags(this.#point, this.#holdMs, this.#data), `--attach=${pids}`];
       const strace = spawn("strace", flags, { stdio: ["ignore", "ignore", "pipe"] });
       this.#strace = strace;
       const directoryOf = (thread = `${pids[0]}`) =>

@@ -181,8 +181,10 @@ t.test("a power loss is blamed only if nothing else can have lost the write", as
     sentenceOf(kill, call(3, "read", null, ["a"]), call(4, "add", "a"), powerLoss),
     "on k after the power loss",
   );
-  const armed = fault("power-loss-at-io", 5, { targets: ["n1"], detail: { operation: "fsync log" } })
-    .map((line) => (line.f === "inject" ? { ...line, time: 0 } : line));
+  const armed = fault("power-loss-at-io", 5, {
+    targets: ["n1"],
+    detail: { operation: "fsync log" },
+  }).map((line) => (line.f === "inject" ? { ...line, time: 0 } : line));
   t.match(
     sentenceOf(armed, [nemesis(5, "injected", { id: "power-loss-at-io-5" })]),
     "after the power loss of n1 at 5.0 s (before fsync log)",

@@ -101,7 +101,9 @@ function ofDurability(run: ClaimRun): Evidence | SettledClaim {
   const lostMs = losses.flatMap((record) =>
     Object.values(unsyncedLostIn(record).unsyncedLostMs ?? {}),
   );
-  const times = firstFew(losses.map((one) => formatMoment(one.stoppedAt ?? one.injectedAt ?? 0, 1)));
+  const times = firstFew(
+    losses.map((one) => formatMoment(one.stoppedAt ?? one.injectedAt ?? 0, 1)),
+  );
   const lost =
     lostMs.length === 0
       ? ""
