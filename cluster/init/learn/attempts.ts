@@ -22,7 +22,7 @@ export type BodyField = Field & {
   readonly parent?: BodyField | undefined;
 };
 
-/** One shape of a body, and the field that a read should show. Only a text gets a unique value. */
+/** One shape of a body, and the field that a read should show. Only a string gets a unique value. */
 export type Variant = {
   readonly schema: unknown;
   readonly fields: readonly BodyField[];

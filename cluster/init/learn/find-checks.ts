@@ -59,7 +59,7 @@ export function equalsAt(owner: string, path: Leaf["path"], expression: string):
   return `${member(owner, path.slice(0, at))}?.some?.((one) => ${inItem}) === true`;
 }
 
-/** The places of a write's unique texts in a response, each with the expression for its text. */
+/** The places of a write's unique strings in a response, each with the expression for its text. */
 export function marksIn(
   { body, isOk }: Response,
   { variable, args, sources }: Attempt,
@@ -72,7 +72,7 @@ export function marksIn(
   });
 }
 
-/** The check for all unique texts that a response shows. */
+/** The check for all unique strings that a response shows. */
 export function checkOfMarks(lookup: Request, marks: readonly [Leaf["path"], string][]): Check[] {
   const expect = marks.map(([path, text]) => equalsAt("body", path, text)).join(" && ");
   return expect === "" ? [] : [{ lookup, expect, by: "value" }];

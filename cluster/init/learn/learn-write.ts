@@ -142,7 +142,7 @@ export class WriteLearner {
     return Promise.all(reads.map((read) => this.#application.client.send(read, values)));
   }
 
-  /** With a unique text in the focus, only such a text counts. A later variant may still get a weaker check. */
+  /** With a unique string in the focus, only such a string counts. A later variant may still get a weaker check. */
   async #findCheck(sent: Acknowledged, { isMarked }: Variant): Promise<Write | undefined> {
     const { attempt, values } = sent;
     const [application, target] = [this.#application, this.#target];

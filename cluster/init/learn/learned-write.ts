@@ -37,7 +37,7 @@ export type Check = {
 /** By the shape of a path: the expressions for its parameters. */
 export type Places = ReadonlyMap<string, readonly string[]>;
 
-/** A step that reads an existing object has this form too. Its `expect` gives a text that no journey may change. */
+/** A step that reads an existing object has this form too. Its `expect` gives a string that no journey may change. */
 export type Write = Attempt &
   Check & {
     readonly verb: string;

@@ -104,7 +104,7 @@ export function openLiveClient(
   };
 }
 
-/** A write may crash the application. The next request then waits for the restart, unless an earlier wait was in vain. */
+/** A write may crash the application. The next request then waits for the restart, unless an earlier wait timed out. */
 export function awaitingRestarts(client: LiveClient, withinMs: number): LiveClient {
   let untilMs: number | undefined;
   async function send(request: Request, values?: Values): Promise<Response> {

@@ -63,7 +63,7 @@ export function numberIn(value: unknown, otherwise: number): number {
 const match = new Script("new RegExp(pattern, /\\\\p\\{/.test(pattern) ? 'u' : '').test(text)");
 const matchContext = createContext();
 
-/** Whether a text has the length and the pattern that a schema requires. */
+/** Whether a string has the length and the pattern that a schema requires. */
 export function accepts({ minLength, maxLength, pattern }: Schema, text: string): boolean {
   if (text.length < numberIn(minLength, 0) || text.length > numberIn(maxLength, Infinity))
     return false;

@@ -26,7 +26,7 @@ function looksRandom(text: string): boolean {
   });
 }
 
-/** Returns a test for the texts that must stay out of the file and the output. */
+/** Returns a test for the strings that must stay out of the file and the output. */
 export function findCredentials(exchanges: readonly Exchange[]): (text: string) => boolean {
   const sent = exchanges.flatMap(fieldsOf).filter(isCredential);
   const cookies = exchanges

@@ -119,7 +119,7 @@ function checkOf(
   };
 }
 
-/** Whether a page shows a text twice, and also an earlier text of the same field. */
+/** Whether a page shows a string twice, and also an earlier value of the same field. */
 function hasRevisions(read: Exchange, typed: Typed, all: readonly Typed[]): boolean {
   const earlier = all.filter(
     (one) => one.name === typed.name && one.exchange.at < typed.exchange.at,
@@ -169,7 +169,7 @@ function writeSteps(
   return steps;
 }
 
-/** The field that shows a text, because a list of revisions may keep a copy. The position in a list may change. */
+/** The field that shows a string, because a list of revisions may keep a copy. The position in a list may change. */
 function placeOf({ text }: Exchange, typed: Typed): string {
   const path = findValue(parseJsonOr(text, null), typed.text, typed.name) ?? [];
   const listAt = path.findIndex((step) => typeof step === "number");

@@ -87,7 +87,7 @@ export function parseManifests(text: string, placeOf: (line: number) => string):
   return manifests;
 }
 
-/** Masks the secrets in a text from now on, if it is a manifest. */
+/** Masks the secrets in a string from now on, if it is a manifest. */
 export function learnManifestSecrets(text: string): void {
   try {
     if (text.includes("apiVersion")) parseManifests(text, String);
