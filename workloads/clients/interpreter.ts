@@ -143,7 +143,10 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
     serveEach: (plan) => serveEach({ ...workload, workers, pinned, generator, clock, nodes }, plan),
     backOff: (isOn) => load.backOff(isOn),
     hasBackedOff: () => load.hasBackedOff,
-    extend: (onEnd) => load.extend(onEnd),
+    extend: (onEnd) => {
+      running = load;
+      load.extend(onEnd);
+    },
     enterPhase: (phase) => load.enter(phase),
     enterEpisode: (name, leader) => load.enterEpisode(name, leader),
     leaveEpisode: () => load.leaveEpisode(),

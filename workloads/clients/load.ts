@@ -165,9 +165,10 @@ export class Load {
   #run(team: Team, startNs: number): void {
     if (this.#current === null || this.#isStopped || isHomeless(team)) return;
     const { phase } = this.#current;
-    const planned = this.#isWarmingUp
-      ? this.#warmUpLoad(team)
-      : groupLoad(team.group, this.#groups, phase);
+    const planned =
+      this.#isWarmingUp || (this.#isExtended && this.#options.workload.phases)
+        ? this.#warmUpLoad(team)
+        : groupLoad(team.group, this.#groups, phase);
     const rate = this.#ratePerSecond;
     const even = Number(rate) < poissonRateMin && { arrivals: "even" as const };
     const load =

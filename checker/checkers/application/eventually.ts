@@ -10,7 +10,7 @@ import type { Op } from "../../history/history.ts";
 import { type CheckedValues, checkedLines, type LineOf } from "../../history/nemesis-lines.ts";
 import { Findings } from "../evidence/findings.ts";
 import type { RunFacts } from "./evidence/doubts.ts";
-import { findExpiring } from "./evidence/expired-objects.ts";
+import { findExpiring, shownIn } from "./evidence/expired-objects.ts";
 import {
   indexOf,
   isAcknowledged,
@@ -77,7 +77,7 @@ function check(ops: readonly Op[]): ShownResult {
   );
   const judgeAt = (stage: CheckedValues["drain"]["stage"]): CheckResult | undefined => {
     const line = checkedLines.named(ops, "drain").findLast(({ value }) => value.stage === stage);
-    return line && judge(readEvidence(ops.slice(0, line.index), calls), line);
+    return line && judge(readEvidence(ops, line, calls), line);
   };
   const warmUp = judgeAt("warm-up");
   if (warmUp?.verdict === "invalid") return warmUp;
@@ -105,7 +105,13 @@ type Evidence = {
 const notLookedUp = "not-looked-up";
 const withoutResult = "without-a-result";
 
-function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>): Evidence {
+function readEvidence(
+  history: readonly Op[],
+  drain: LineOf<CheckedValues, "drain">,
+  all: ReadonlyMap<number, RecordedCall>,
+): Evidence {
+  const ops = history.slice(0, drain.index);
+  const control = drain.value.stage === "end" ? history.slice(drain.index) : [];
   const lines = checkedLines.named(ops, "lookups").map(({ value }) => value);
   const rules = lines.at(-1)?.rules ?? {};
   const lookups = lines.flatMap((line) => line.lookups);
@@ -124,7 +130,8 @@ function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>
   const facts: RunFacts = {
     cumulative,
     working: new Set(lookups.flatMap(({ holds }) => callsAt(holds)).map((one) => one.invocation.f)),
-    expiring: findExpiring(objects, ops),
+    expiring: findExpiring(objects, ops, control),
+    shown: shownIn(ops),
     reused: findReusedIds(objects, faults, cumulative),
   };
   const skips = new Map(

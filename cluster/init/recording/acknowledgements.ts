@@ -32,12 +32,16 @@ export function acknowledgementOf(
         (other.at <= one.at && other.url.href.includes(text)) ||
         (other.at < one.at && `${locationOf(other)} ${other.text}`.includes(text)),
     );
-  const [, prefix] =
+  const [named = "", prefix] =
     [...locationOf(one).matchAll(idsInAddress)].find(
       ([text, word = ""]) => !isKnown(text) && !varies(word),
     ) ?? [];
   if (prefix === undefined) return { ok: successOf(one, varies), ambiguousOk: true };
-  return { ok: successOf(one, varies, [`${new RegExp(prefix + id)}.test(headers.location)`]) };
+  // A random id has no digit now and then.
+  const length = named.length - prefix.length;
+  const isRandom = /[A-Z]|\d[a-z]/.test(named) && length > 4;
+  const pattern = new RegExp(prefix + (isRandom ? `(${id}|[\\w-]{${length}}\\b)` : id));
+  return { ok: successOf(one, varies, [`${pattern}.test(headers.location)`]) };
 }
 
 function locationOf({ responseHeaders }: Exchange): string {

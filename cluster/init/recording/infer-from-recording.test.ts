@@ -340,10 +340,10 @@ t.test("an edit gets no check if its page lists the revisions", async (t) => {
 t.test("only a redirect to a new object is a certain acknowledgement of a form", async (t) => {
   const { steps } = infer(
     t,
-    entry("POST /notes", "a=b", "", to("/notes/a77f")),
-    entry("POST /notes/a77f/edit", "a=c", "", to("/notes/a77f")),
-    entry("POST /notes/a77f/comments", "a=d", "", to("/notes/a77f#comment-3")),
-    entry("POST /notes/a77f/like", { a: 1 }, { likes: 1 }),
+    entry("POST /notes", "a=b", "", to("/notes/a77fXq")),
+    entry("POST /notes/a77fXq/edit", "a=c", "", to("/notes/a77fXq")),
+    entry("POST /notes/a77fXq/comments", "a=d", "", to("/notes/a77fXq#comment-3")),
+    entry("POST /notes/a77fXq/like", { a: 1 }, { likes: 1 }),
   );
   const isOk = (at: number, location: string) =>
     fill(steps[at].ok, { status: 302, headers: { location } });
@@ -351,6 +351,6 @@ t.test("only a redirect to a new object is a certain acknowledgement of a form",
     steps.map((step: { ambiguousOk?: true }) => step.ambiguousOk),
     [undefined, true, undefined, undefined],
   );
-  t.strictSame([isOk(0, "/notes/9c"), isOk(0, "/notes/new")], [true, false]);
+  t.strictSame([isOk(0, "/notes/bQxRtz"), isOk(0, "/notes/new")], [true, false]);
   t.strictSame([isOk(2, "/notes/9c#comment-8"), isOk(2, "/notes/9c")], [true, false]);
 });

@@ -1,5 +1,6 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: These strings are templates of a system file.
 
+import { checkers } from "porcupine-ts";
 import t, { type Test } from "tap";
 import {
   proveInferences,
@@ -147,11 +148,12 @@ for (const hasFault of [false, true]) {
 
 for (const isCapped of [false, true]) {
   t.test(`a loss ends at a restart, and more load drops more: ${isCapped}`, async (t) => {
-    const { check, load, notes, record, options } = await openNotes(t, {});
+    const { check, load, notes, record, options, ops } = await openNotes(t, {});
     notes.clear();
     for (const f of ["inject", "healed"])
       record({ process: "nemesis", type: "info", f, value: { effect: { down: ["n1"] } } } as never);
     await load(15);
+    await check();
     Object.assign(options.actors.interpreter, {
       stop: () => undefined,
       extend(done: () => void) {
@@ -163,18 +165,26 @@ for (const isCapped of [false, true]) {
       new Interpreter(options.clock as never).spawn(provokeExpiry(options as never), done),
     );
 
-    t.equal((await check()).verdict, isCapped ? "unknown" : "invalid");
+    const result = await checkers["eventually"]?.check(ops, {}, {} as never);
+    t.equal(result?.verdict, isCapped ? "unknown" : "invalid");
   });
 }
 
 t.test("an ambiguous response excuses only the loss of its own call", async (t) => {
   const { check, notes } = await openNotes(t, {}, { ambiguousOk: true });
-  t.equal((await check()).verdict, "valid");
-
   const { id = "" } = [...notes.values()].findLast(({ title }) => title) ?? {};
   notes.set(id, { id });
   t.match(await check(), { verdict: "unknown", summary: /remove `ambiguousOk`/ });
 
   notes.delete(id);
+  t.equal((await check()).verdict, "invalid");
+});
+
+t.test("an ambiguous response is a success once a lookup has shown its effect", async (t) => {
+  const { check, notes } = await openNotes(t, {}, { ambiguousOk: true });
+  t.equal((await check()).verdict, "valid");
+
+  const { id = "" } = [...notes.values()].findLast(({ title }) => title) ?? {};
+  notes.set(id, { id });
   t.equal((await check()).verdict, "invalid");
 });

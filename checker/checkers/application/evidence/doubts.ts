@@ -23,6 +23,8 @@ export type RunFacts = {
   readonly cumulative: ReadonlySet<string>;
   /** The operations whose oldest objects the system may remove on purpose. */
   readonly expiring: ReadonlySet<string>;
+  /** The calls that some lookup has shown. */
+  readonly shown: ReadonlySet<number>;
   /** By call: why its object may have replaced another one. */
   readonly reused: ReadonlyMap<number, string>;
 };
@@ -300,10 +302,10 @@ export const doubts: readonly Doubt[] = [
     code: "ambiguously-acknowledged",
     concerns: (object) =>
       object.calls.filter((call) => isAcknowledged(call) && ruleOf(call, object)?.isOkAmbiguous),
-    isRefuted: (call, { lookup }) => isIn(lookup.holds, call),
+    isRefuted: (call, object, { shown }) => shown.has(indexOf(call)) || tookEffect(call, object),
     assume: unacknowledged,
     consequence: "unknown",
-    advice: ({ call, f }) => `${describe(call)} left no effect, but ${describeAmbiguity(f)}`,
+    advice: ({ call, f }) => `${describe(call)} is missing, but ${describeAmbiguity(f)}`,
   },
   {
     code: "with-a-reused-id",

@@ -38,7 +38,7 @@ const line = (f: string, value: object) => ({
   value,
 });
 const seenPaid = [line("healed", { id: "other" }), line("lookups", { lookups: [{ holds: [33] }] })];
-for (const orders of ["xxxxxxxxxx", "x.xx......", "xxxx|....."])
+for (const orders of ["xxxxxxxxxx", "xxxx|....."])
   t.strictSame(
     expiring(orders, ...seenPaid),
     ["pay"],

@@ -6,6 +6,7 @@ import {
   isAcknowledged,
   isIn,
   type LookedUp,
+  type Lookup,
   type RecordedCall,
   ruleOf,
 } from "./lookups.ts";
@@ -23,28 +24,55 @@ type Effect = {
 
 /**
  * The operations with an inferred `eventually` whose effects the system may drop on purpose, as in a capped list or when `paid`
- * becomes `shipped`. There are two signs of that: an effect vanished after the last fault, or exactly the oldest ones are missing
- * and no restart explains which. Operations may share one limit, so a sign counts for all that have the same kind of loss.
+ * becomes `shipped`. There are two signs of that: the `control`, which has no faults, drops further effects, or exactly the oldest
+ * ones are missing and no restart explains which. Operations may share one limit, so a sign counts for all with that kind of loss.
  */
-export function findExpiring(objects: readonly LookedUp[], ops: readonly Op[]): Set<string> {
+export function findExpiring(
+  objects: readonly LookedUp[],
+  ops: readonly Op[],
+  control: readonly Op[] = [],
+): Set<string> {
   const effects = objects.flatMap(inferredEffectsOf);
   if (effects.filter(({ isAction }) => !isAction).length < objectsMin) return new Set();
-  const seen = seenAfterFaults(ops);
-  const lost = effects.filter(({ isLost }) => isLost);
-  const faded = new Set(lost.flatMap((one) => (seen.has(indexOf(one.call)) ? one.isAction : [])));
-  const cuts = [...groupBy(effects, ({ call }) => call.invocation.f)].flatMap(cutIn);
+  const kinds = new Set(droppedIn(control, objects).map(({ isAction }) => isAction));
+  const alike = effects.filter(({ isLost, isAction }) => isLost && kinds.has(isAction));
+  const seen = shownIn(ops.slice(checkedLines.named(ops, "healed").at(-1)?.index ?? ops.length));
   const restarts = lastRestartsIn(ops);
-  const isWiped = cuts.every(({ lastLost, firstKept }) =>
-    restarts.some(({ from, to }) => lastLost < to && from < firstKept),
-  );
+  const cuts = [...groupBy(effects, ({ call }) => call.invocation.f)].flatMap(([f, same]) => {
+    const { lastLost, firstKept } = cutIn(same);
+    if (lastLost < 0 || lastLost > firstKept) return [];
+    // No fault explains the loss of what a lookup still saw after the last one.
+    if (same.some(({ call, isLost }) => isLost && seen.has(indexOf(call))))
+      return { f, isWipe: false };
+    // An action that never shows has not expired.
+    if (firstKept === Infinity && same[0]?.isAction) return [];
+    return { f, isWipe: restarts.some(({ from, to }) => lastLost < to && from < firstKept) };
+  });
   return new Set([
-    ...lost.flatMap(({ call, isAction }) => (faded.has(isAction) ? call.invocation.f : [])),
-    ...(isWiped ? [] : cuts.map(({ f }) => f)),
+    ...alike.map(({ call }) => call.invocation.f),
+    ...(cuts.every(({ isWipe }) => isWipe) ? [] : cuts.map(({ f }) => f)),
   ]);
 }
 
+/** The effects that vanished during the control, although it left their objects alone. */
+function droppedIn(control: readonly Op[], objects: readonly LookedUp[]): Effect[] {
+  const later = new Map(lookupsIn(control).map((one) => [one.request, one]));
+  const continued = new Set(control.flatMap(({ journey }) => journey?.id ?? []));
+  return objects.flatMap((object) => {
+    const lookup = later.get(object.lookup.request);
+    const isContinued = object.calls.some((one) => continued.has(one.invocation.journey?.id ?? -1));
+    if (lookup?.calls.length !== object.calls.length || lookup.others?.length || isContinued)
+      return [];
+    const before = inferredEffectsOf(object);
+    return inferredEffectsOf({ ...object, lookup }).filter(
+      ({ call, isLost }) => isLost && before.some((one) => one.call === call && one.isKept),
+    );
+  });
+}
+
 function inferredEffectsOf(object: LookedUp): Effect[] {
-  const { isAbsent = false, holds } = object.lookup;
+  const { isAbsent = false, holds, error, isSessionLost } = object.lookup;
+  if (error !== undefined || isSessionLost) return [];
   const action = lastActionOf(object);
   const isShown = action !== undefined && isIn(holds, action);
   const [isLost, isKept] = [isAbsent && holds.length === 0, !isAbsent && holds.length > 0];
@@ -56,23 +84,23 @@ function inferredEffectsOf(object: LookedUp): Effect[] {
   );
 }
 
-/** The calls that a lookup showed after the last fault. */
-function seenAfterFaults(ops: readonly Op[]): Set<number> {
-  const late = ops.slice(checkedLines.named(ops, "healed").at(-1)?.index ?? ops.length);
-  const lookups = checkedLines.named(late, "lookups").flatMap(({ value }) => value.lookups);
-  return new Set(lookups.flatMap(({ holds, isAbsent }) => (isAbsent ? [] : holds)));
+function lookupsIn(ops: readonly Op[]): Lookup[] {
+  return checkedLines.named(ops, "lookups").flatMap(({ value }) => value.lookups);
 }
 
-/** The lines between which an operation's lost effects end, if all kept ones are newer. */
-function cutIn([f, effects]: [string, Effect[]]) {
+/** The calls whose effect some lookup among these lines showed. */
+export function shownIn(ops: readonly Op[]): Set<number> {
+  return new Set(lookupsIn(ops).flatMap(({ holds, isAbsent }) => (isAbsent ? [] : holds)));
+}
+
+/** The lines at which the last lost call began, and the first kept one ended. */
+function cutIn(effects: readonly Effect[]): { lastLost: number; firstKept: number } {
   let [lastLost, firstKept] = [-1, Infinity];
   for (const { call, isLost, isKept } of effects) {
     if (isLost) lastLost = Math.max(lastLost, indexOf(call));
     if (isKept) firstKept = Math.min(firstKept, call.completion?.index ?? 0);
   }
-  // An action that never shows has not expired.
-  if (firstKept === Infinity && effects[0]?.isAction) return [];
-  return lastLost >= 0 && lastLost < firstKept ? [{ f, lastLost, firstKept }] : [];
+  return { lastLost, firstKept };
 }
 
 /** Between which lines each node was last restarted by each kind of fault. An earlier wipe would have happened again. */

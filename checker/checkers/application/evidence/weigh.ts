@@ -77,6 +77,7 @@ const noFacts: RunFacts = {
   working: new Set(),
   cumulative: new Set(),
   expiring: new Set(),
+  shown: new Set(),
   reused: new Map(),
 };
 

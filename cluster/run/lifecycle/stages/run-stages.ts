@@ -101,7 +101,6 @@ function runFromLoad(
     }
     const isDown = service.isServing === false;
     const missed = isDown && clock.stalls && { wait: { fromNs: healedAt, toNs: clock.now() } };
-    if (service.isServing) yield* provokeExpiry(options);
     // This comes after the wait for service, because checks of eventual consistency need a pause after the last write.
     if (!isOver()) yield* resultOf((next) => settle(isDown ? 0 : workload.after.settleMs, next));
     if (!isOver() && checksLiveness) {
@@ -117,6 +116,7 @@ function runFromLoad(
     const isKnown = probe !== undefined && (isDown || reads === null);
     if (isOwed && !isOver() && !isKnown) recorder.record(nemesisLine("availability", end));
     if (excuse === undefined && !isDown && !reads?.failed) yield* writeLast(options);
+    if (service.isServing) yield* provokeExpiry(options);
   }
 
   function settle(ms: number, next: () => void): void {

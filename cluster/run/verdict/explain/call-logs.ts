@@ -26,7 +26,9 @@ export function logSearch(
   { topology, load: { ops } }: ApplicationRun,
   all: readonly CheckedLog[],
 ): LogSearch {
-  const endNs = ops.findLast(({ process }) => process !== "nemesis")?.time ?? 0;
+  const drain = runLines.named(ops, "drain").find(({ value }) => value.stage === "end");
+  const endNs =
+    ops.slice(0, drain?.index).findLast(({ process }) => process !== "nemesis")?.time ?? 0;
   const lookups = runLines.named(ops, "lookups").flatMap(({ value }) => value.lookups);
   return ({ values }) => {
     const own = lookups.filter(({ request }) => excerpt(request, values) !== null);

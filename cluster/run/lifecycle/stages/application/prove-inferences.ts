@@ -35,22 +35,13 @@ export function* untilProven(options: DrainOptions, f: string): Routine<boolean>
   return false;
 }
 
-/**
- * The control for a missing object that only a guess demands: more load, without faults. A capped list then drops objects that
- * this round of lookups still saw, and the final lookups show that.
- */
-export function* provokeExpiry(options: StagesOptions): Routine {
-  const { actors, subject, clock, isOver } = options;
+/** The control for a missing effect that only a guess demands: more load, without faults. A capped list then drops further objects. */
+export function* provokeExpiry({ actors, clock, isOver, onProgress }: StagesOptions): Routine {
   const { lookups, interpreter } = actors;
-  const operations = [...subject.customOperations.values()];
-  const hasGuess = operations.some(
-    ({ eventually }) => eventually !== false && eventually?.isInferred,
-  );
-  if (lookups === undefined || !hasGuess || isOver()) return;
-  yield* resultOf<unknown>((done) => lookups.poll({ all: true }, done));
-  if (!lookups.missesInferred() || isOver()) return;
-  options.onProgress?.("testing whether the system also drops old objects without faults");
+  if (!lookups?.missesInferred() || isOver()) return;
+  onProgress?.("testing whether the system also drops old objects without faults");
   const timer = clock.setTimer(controlMs, interpreter.stop);
   yield* resultOf<void>(interpreter.extend);
   timer.cancel();
+  if (!isOver()) yield* resultOf<unknown>((done) => lookups.poll({ all: true }, done));
 }
