@@ -8,6 +8,7 @@ import { fault as cutApi } from "./faults/cut-api.ts";
 import { fault as delayResponses } from "./faults/delay-responses.ts";
 import { fault as deletePod } from "./faults/delete-pod.ts";
 import { fault as disk } from "./faults/disk.ts";
+import { fault as dns } from "./faults/dns.ts";
 import { fault as dropRequests } from "./faults/drop-requests.ts";
 import { fault as evictPod } from "./faults/evict-pod.ts";
 import { fault as failCall } from "./faults/fail-call.ts";
@@ -22,6 +23,7 @@ import { fault as loseMessages } from "./faults/lose-messages.ts";
 import { fault as loseResponses } from "./faults/lose-responses.ts";
 import { fault as lossyLinks } from "./faults/lossy-links.ts";
 import { fault as membership } from "./faults/membership.ts";
+import { fault as newAddress } from "./faults/new-address.ts";
 import { fault as order } from "./faults/order.ts";
 import { fault as partition } from "./faults/partition.ts";
 import { fault as pause } from "./faults/pause.ts";
@@ -47,6 +49,7 @@ const builtIn: readonly Fault[] = [
   delayResponses,
   deletePod,
   disk,
+  dns,
   dropRequests,
   evictPod,
   failCall,
@@ -61,6 +64,7 @@ const builtIn: readonly Fault[] = [
   loseResponses,
   lossyLinks,
   membership,
+  newAddress,
   order,
   partition,
   pause,

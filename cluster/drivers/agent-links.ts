@@ -6,7 +6,12 @@ import type { AskAgent } from "./agent/agent-protocol.ts";
 import { memberOf } from "./real-control.ts";
 
 /** A node's network: its address, and the agent that acts on it. */
-export type LinkEnd = { readonly address: string; readonly agent: { readonly ask: AskAgent } };
+export type LinkEnd = {
+  readonly address: string;
+  /** Every address that the node may have in this boot. Default: `address`. */
+  readonly addresses?: readonly string[];
+  readonly agent: { readonly ask: AskAgent };
+};
 
 /** How long beacons are sent, and waited for, before a link counts as cut. */
 const probeForMs = scaled(1_000);
@@ -24,11 +29,14 @@ export function probeLinks(
   // All agents share the CPU, and a late beacon would make an open link look cut.
   const forMs = Math.round(probeForMs * Math.max(1, pods.size / 20));
   const nonce = `probe-${++probes}`;
-  const heard = askEach(pods, links, "to", ({ agent }, from) =>
+  const current = new Map(
+    [...pods].map(([node, { address, agent }]) => [node, { address, agent }]),
+  );
+  const heard = askEach(current, links, "to", ({ agent }, from) =>
     // If the agent is gone, the link's state is unknown.
     agent.ask("hear", { nonce, from, withinMs: forMs }).catch(() => null),
   );
-  const sent = askEach(pods, links, "from", ({ agent }, to) =>
+  const sent = askEach(current, links, "from", ({ agent }, to) =>
     agent.ask("beacon", { nonce, to, forMs }).then(
       () => true,
       () => false,
@@ -64,7 +72,8 @@ export function askEach<Answer>(
   return new Map(
     nodes.map((node) => {
       const own = links.filter((link) => link[end] === node);
-      const others = own.map((link) => memberOf(pods, link[otherEnd]).address);
+      const ends = own.map((link) => memberOf(pods, link[otherEnd]));
+      const others = ends.flatMap(({ address, addresses }) => addresses ?? address);
       return [node, ask(memberOf(pods, node), others)];
     }),
   );

@@ -10,6 +10,7 @@ import type { KubernetesAccess } from "./kubernetes.ts";
 import type { LinkShape } from "./link-shape.ts";
 import type { MemberControl } from "./members.ts";
 import type { CallProxy } from "./named-calls.ts";
+import type { AddressControl, LookupControl } from "./names.ts";
 import type { Address, ClientLauncher, NodeName, ProbeProcess, Requester } from "./node-env.ts";
 import type { NodeStart } from "./node-start.ts";
 import type { PodControl } from "./pods.ts";
@@ -68,6 +69,8 @@ const realCapabilities = [
   "replace-pod",
   // Cutting a pod off from the Kubernetes API server.
   "cut-api",
+  "dns",
+  "new-address",
 ] as const;
 
 /** A schedule that needs a capability that its driver lacks is rejected before anything boots. */
@@ -240,6 +243,10 @@ export type Control = {
   readonly calls?: CallControl;
   /** Present with `replace-pod`. */
   readonly pods?: PodControl;
+  /** Present with `dns`. */
+  readonly lookups?: LookupControl;
+  /** Present with `new-address`. */
+  readonly addresses?: AddressControl;
   /** Present with `exec`. */
   readonly exec?: Exec;
   /** Returns either a copy or the live object that the driver keeps updating, so read it immediately. */

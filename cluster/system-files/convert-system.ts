@@ -24,7 +24,7 @@ import { runningPlaces } from "./running-nodes.ts";
 import type { System } from "./system.ts";
 import type { SystemConfig } from "./system-config.ts";
 import { declaredNames } from "./template-names.ts";
-import { parseTimeouts, podsStartMs } from "./timeouts.ts";
+import { allowForCaches, parseTimeouts, podsStartMs } from "./timeouts.ts";
 
 type Sources = { readonly compose: Compose | null; readonly kubernetes?: Kubernetes | undefined };
 
@@ -71,6 +71,7 @@ export function convertSystem(
         operationMs: applicationOperationMs,
       }),
       ...parseTimeouts(written.timeouts, kubernetes ? { healthyWithinMs: podsStartMs } : compose),
+      ...allowForCaches(written),
     },
     ready: convertReady(written, { ...context, deployment, tls, compile: convert }),
     client: convert.client(written),

@@ -10,6 +10,7 @@ import { ofClusters, ofOneNode } from "../../workloads/situations/of-clusters.ts
 import { entriesFor } from "../../workloads/situations/situation.ts";
 import { customModel } from "../../workloads/workload-model.ts";
 import { formatDuration, parseRate } from "../../workloads/yaml/units.ts";
+import { nameFaults } from "../interfaces/names.ts";
 import type { Shape } from "../interfaces/shape.ts";
 import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
 import { nodeNames, nodesBehind, type Topology } from "../interfaces/topology.ts";
@@ -29,6 +30,7 @@ export const optionalFaults: readonly string[] = [
   "data-loss",
   "clock",
   "disk-errors",
+  ...nameFaults,
 ];
 
 /** The entry of `survives` that covers each of the other faults. */

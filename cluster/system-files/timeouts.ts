@@ -1,11 +1,13 @@
 import { type Diagnostic, type Path, unexpected } from "../../workloads/yaml/diagnostic.ts";
 import { duration, key, mapping, type Schema, withDefaults } from "../../workloads/yaml/schema.ts";
 import { parseDurationMs } from "../../workloads/yaml/units.ts";
+import { lookupCacheMs, nameFaults } from "../interfaces/names.ts";
 import {
   callDefaultMs,
   defaultStartMs,
   drainDefaultMs,
   durationText,
+  recoveryDefaultMs,
   type Timeouts,
 } from "../interfaces/timeouts.ts";
 import { scaled } from "../interfaces/utilities/timeout-scale.ts";
@@ -82,6 +84,18 @@ export function parseTimeouts(
     ...(operation !== undefined && { operationMs: parseDurationMs(operation) }),
     ...(recovery !== undefined && { recoveryMs: parseDurationMs(recovery) }),
   };
+}
+
+/** With faults on names, these defaults grow by the time for which a program may keep an outdated lookup. */
+export function allowForCaches(written: {
+  readonly timeouts?: TimeoutsConfig;
+  readonly survives?: readonly string[];
+}): Partial<Timeouts> {
+  if (!nameFaults.some((fault) => written.survives?.includes(fault))) return {};
+  const usual = { ...parseTimeouts(), recoveryMs: recoveryDefaultMs, drainMs: drainDefaultMs };
+  const names = ["recovery", "failover", "restart", "drain"] as const;
+  const unset = names.filter((name) => written.timeouts?.[name] === undefined);
+  return Object.fromEntries(unset.map((name) => [`${name}Ms`, usual[`${name}Ms`] + lookupCacheMs]));
 }
 
 /** Timers overflow after 24 days and then fire at once, so the limit stays well below that. */

@@ -119,9 +119,9 @@ function exclusiveFor(id: string) {
     };
 }
 
-/** Only one instance at a time controls a node's CPU or memory, or one side of an edge. */
-function shareEngine({ resources, versions, calls }: Control, inTurn: Turns): Share {
-  const [cpus, memories, traps] = [new Claims(), new Claims(), new Claims()];
+/** Only one instance at a time controls a node's CPU, memory or lookups, or one side of an edge. */
+function shareEngine({ resources, versions, calls, lookups }: Control, inTurn: Turns): Share {
+  const [cpus, memories, traps, dns] = [new Claims(), new Claims(), new Claims(), new Claims()];
   return (id) => {
     const set = exclusiveFor(id);
     return {
@@ -135,6 +135,15 @@ function shareEngine({ resources, versions, calls }: Control, inTurn: Turns): Sh
           limitMemory: (node, limit, done) => {
             const call: Call = (next) => resources.limitMemory(node, limit, next);
             inTurn(node, done, set(memories, "memory", node, limit === null, call));
+          },
+        },
+      }),
+      ...(lookups !== undefined && {
+        lookups: {
+          probe: lookups.probe,
+          fail: (node, failure, done) => {
+            const call: Call = (next) => lookups.fail(node, failure, next);
+            inTurn(`${node}>dns`, done, set(dns, "lookups", node, failure === null, call));
           },
         },
       }),

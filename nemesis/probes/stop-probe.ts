@@ -21,7 +21,7 @@ export function probeStops(countedOf: (detail: Observation) => Counted): Fault["
 }
 
 /** Selects the same part from all three observations. */
-export function partOf(looks: Observations, part: Part | "pods"): Observations {
+export function partOf(looks: Observations, part: Part | "pods" | "addresses"): Observations {
   const of = (look: Observation): Observation => (look[part] ?? {}) as Observation;
   return { before: of(looks.before), during: of(looks.during), after: of(looks.after) };
 }

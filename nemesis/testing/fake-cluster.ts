@@ -21,6 +21,7 @@ import type { FaultContext } from "../fault.ts";
 import { createFakeCalls, type FakeCalls } from "./fake-calls.ts";
 import { createFakeCounters } from "./fake-counters.ts";
 import { createFakeEngine } from "./fake-engine.ts";
+import { createFakeNames } from "./fake-names.ts";
 import { createFakePods } from "./fake-pods.ts";
 import { createVirtualClock, type VirtualClock } from "./virtual-clock.ts";
 
@@ -101,6 +102,7 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
   let leader: NodeName | null = names[0] ?? null;
 
   const engine = createFakeEngine(call, nodeOf, (name) => stop(name, "crashes"));
+  const fakeNames = createFakeNames(call);
   const pods = createFakePods(call, nodeOf);
   const traffic = createFakeCalls(call, clock);
   const cluster: FakeCluster = {
@@ -111,6 +113,7 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
     isWhole: () =>
       engine.isWhole() &&
       traffic.isWhole() &&
+      fakeNames.isWhole() &&
       pods.isWhole() &&
       cutLinks.size === 0 &&
       shapes.size === 0 &&
@@ -150,6 +153,7 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
     return {
       ...engine.control,
       calls: traffic,
+      ...fakeNames.control,
       pods,
       nodes: names,
       capabilities: new Set(allCapabilities),

@@ -3,7 +3,7 @@ import { callDefaultMs } from "../../cluster/interfaces/timeouts.ts";
 import { sparedServices } from "../../cluster/interfaces/topology.ts";
 import { failures } from "../../nemesis/faults/fail-requests.ts";
 import { formatDuration } from "../yaml/units.ts";
-import { allLoseApi, isOnKubernetes, type Situation } from "./situation.ts";
+import { allLoseApi, isOnKubernetes, type Situation, withoutDns } from "./situation.ts";
 import { type Entry, gracefully, inject, kill, noService, type Step } from "./step.ts";
 
 /**
@@ -105,6 +105,24 @@ export const ofApplications: readonly Situation[] = [
       if (first === undefined) return [];
       const all = inject({ situation: "all-start-at-once" }, starts, first, { for: "200ms" });
       return [inject(all, second && { script: [{ ...second, id: "stores" }] })];
+    },
+  },
+  {
+    entries: (shape) => {
+      const restart = (role: string): Step => ({ nodes: { role }, ...gracefully });
+      const { all } = servicesOf(shape);
+      return [
+        ...all.map((role) =>
+          inject(
+            { situation: `${role}-restarts-without-dns` },
+            withoutDns(shape, restart(role)),
+            starts,
+          ),
+        ),
+        ...all.map((role) =>
+          inject({ situation: `${role}-moves`, fault: "new-address" }, restart(role), briefly),
+        ),
+      ];
     },
   },
   // Unlike a restart, a new pod has a new address.

@@ -1,9 +1,17 @@
+import { lookupFailures } from "../../cluster/interfaces/names.ts";
 import type { Shape } from "../../cluster/interfaces/shape.ts";
 import { recoveryDefaultMs } from "../../cluster/interfaces/timeouts.ts";
 import { nodesBehind, spareCount } from "../../cluster/interfaces/topology.ts";
 import { hasSurplus } from "../../nemesis/targets/surplus.ts";
 import { formatDuration } from "../yaml/units.ts";
-import { allLoseApi, isOnKubernetes, killTwice, lastFault, type Situation } from "./situation.ts";
+import {
+  allLoseApi,
+  isOnKubernetes,
+  killTwice,
+  lastFault,
+  type Situation,
+  withoutDns,
+} from "./situation.ts";
 import { type Entry, inject, isolate, kill, noService, type Part, type Step } from "./step.ts";
 
 const loseMessages = inject({ fault: "lose-messages", replies: "10%", for: "3s" });
@@ -93,6 +101,19 @@ const replacePods: Situation = {
   },
 };
 
+/** These come late, because a peer's restart would empty its cache. */
+const onNames: Situation = {
+  entries: (shape) => {
+    const roles = Object.keys(shape.roles ?? {}).map((role) => ({ role, pick: "random" }));
+    const moved = shape.nodes.length === 1 ? ["all"] : [...roles, "follower", "leader"];
+    const restart = withoutDns(shape, { nodes: "random" });
+    return [
+      ...lookupFailures.map((kind) => ({ situation: `dns-${kind}`, ...restart, kind })),
+      ...moved.map((nodes) => ({ fault: "new-address", nodes, for: "1s", ...noService })),
+    ].map((one) => inject(one, withinNeeds(shape)));
+  },
+};
+
 /** A replica that no longer follows its leader goes unnoticed until a write needs it. The second quorum needs those that the first one killed. */
 const bareQuorums: Situation = {
   applies: ({ hasFailover, isPromised, groups, shards }) =>
@@ -134,6 +155,7 @@ export const ofOneNode: readonly Situation[] = [
   { entries: (shape) => [restartInterrupted(shape), ...blackouts()] },
   { applies: isOnKubernetes, entries: () => [allLoseApi] },
   replacePods,
+  onNames,
   { entries: () => [inject(lastFault, kill({ nodes: "all" }))] },
 ];
 
@@ -310,6 +332,7 @@ export const ofClusters: readonly Situation[] = [
     entries: (shape) => [inject(powerLoss, { nodes: "leader" }, untilFailover(shape))],
   },
   replacePods,
+  onNames,
   bareQuorums,
   {
     entries: (shape) => [

@@ -1,5 +1,5 @@
 import type { Shape } from "../../cluster/interfaces/shape.ts";
-import { type Entry, inject, kill, type Step } from "./step.ts";
+import { type Entry, inject, kill, noService, type Step } from "./step.ts";
 
 /** A row of the default run's table. An entry with a `situation` is a claim of its own. */
 export type Situation = {
@@ -30,6 +30,16 @@ export const allLoseApi: Entry = inject({
 });
 
 export const lastFault: Step = { situation: "load-ends-during-fault", until: "end", for: "1s..2s" };
+
+/** Open connections need no DNS, so a restart makes a node and its peers look each other up. */
+export function withoutDns({ isPromised }: Shape, restarted: Step): Entry {
+  const script = [kill(restarted, noService), { heal: "kill" }, { after: "3s..6s" }];
+  return inject(
+    { fault: "dns", nodes: "all", for: "1s" },
+    noService,
+    isPromised("kill") && { script },
+  );
+}
 
 /** Kills the node again while it starts. */
 export function killTwice(nodes: string): Entry {

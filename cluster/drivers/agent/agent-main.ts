@@ -6,6 +6,7 @@ import { gzip } from "node:zlib";
 import { createTurns } from "../in-turn.ts";
 import { readTail } from "../read-tail.ts";
 import { serveLines, unlimitedMs } from "../rpc.ts";
+import { forward, readInterface, renameInterface } from "./addresses.ts";
 import { type AgentCalls, type AgentCommand, agentPort, podFiles } from "./agent-protocol.ts";
 import { askStandIn } from "./ask-stand-in.ts";
 import { listenForBeacons, reach, receiveBeacons, sendBeacons } from "./beacons.ts";
@@ -15,6 +16,7 @@ import { countCalls, watchCalls } from "./count-calls.ts";
 import { requireFirewall, setDropped, setMuted, setSevered } from "./drop-packets.ts";
 import { ioCalls } from "./io/tracer.ts";
 import { isolate } from "./isolate.ts";
+import { failLookups, lookUp, probeLookups } from "./lookups.ts";
 import { pinNeighbours } from "./pin-neighbours.ts";
 import { askProxy, runProxy } from "./redirect/proxy-child.ts";
 import {
@@ -57,6 +59,12 @@ const calls: AgentCalls = {
   mute: ({ to, isSet }) => inTurn(() => setMuted(to, isSet)),
   sever: (args) => inTurn(() => setSevered(args)),
   reach,
+  failLookups: ({ failure }) => inTurn(() => failLookups(failure)),
+  probeLookups,
+  lookUp,
+  forward,
+  readInterface,
+  renameInterface,
   shape: ({ sources, shape }) => inTurn(() => setShape(sources, shape)),
   delay: ({ sources, ms }) => inTurn(() => setLatency(sources, ms)),
   count: async ({ source }) => countsOf(source),

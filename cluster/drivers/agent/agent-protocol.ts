@@ -3,6 +3,7 @@ import type { Counters } from "../../interfaces/counters.ts";
 import type { IoPoint, IoTrace } from "../../interfaces/file-operations.ts";
 import type { LinkShape } from "../../interfaces/link-shape.ts";
 import type { Aim, CallLog } from "../../interfaces/named-calls.ts";
+import type { LookupFailure, LookupState } from "../../interfaces/names.ts";
 import type { Address } from "../../interfaces/node-env.ts";
 import type { Ledger } from "../../interfaces/stand-ins.ts";
 
@@ -57,6 +58,14 @@ export type AgentCalls = ProxyCalls &
     sever(args: Address & { readonly isSet: boolean }): Promise<void>;
     /** Opens a TCP connection. Resolves with what the server sent until it closed it, or with null if it could not be opened. */
     reach(args: Address & { readonly withinMs: number }): Promise<string | null>;
+    failLookups(args: { readonly failure: LookupFailure | null }): Promise<void>;
+    probeLookups(args: { readonly name: string }): Promise<LookupState>;
+    /** Asks the pod's DNS server for the addresses of a name. */
+    lookUp(args: { readonly name: string }): Promise<readonly string[]>;
+    /** Forwards all packets for this pod to another address, except those for the agent. */
+    forward(args: { readonly to: string }): Promise<void>;
+    readInterface(args: Record<string, never>): Promise<Record<"name" | "address" | "mac", string>>;
+    renameInterface(args: { readonly from: string; readonly to: string }): Promise<void>;
     /** Drops, delays or holds packets from these addresses. A null shape stops that. */
     shape(args: {
       readonly sources: readonly string[];

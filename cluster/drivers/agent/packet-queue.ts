@@ -6,10 +6,9 @@ import { headBytes } from "./tcp-segment.ts";
 // The kernel passes packets that match an NFQUEUE rule to a netlink socket, and holds each until it gets a verdict
 // (linux/netfilter/nfnetlink_queue.h). Node cannot open such a socket, so Perl, which Debian always has, relays the messages.
 // Outgoing messages are padded to one length, so that each is written whole. Incoming ones are padded to a multiple of four
-// bytes, which the kernel omits after a packet that is shorter than `headBytes`.
+// bytes, which the kernel omits after a packet that is shorter than a head.
 
-const sentBytes = 80;
-const relay = `
+const relay = (sentBytes: number): string => `
 socket(N, 16, 3, 12) or die "cannot open a netlink socket: $!\\n";
 setsockopt(N, 1, 33, pack("i", 1 << 23));
 my $reader = fork // die "cannot fork: $!\\n";
@@ -29,11 +28,11 @@ const errorKind = 2;
 const headerBytes = 20;
 const packetsMax = 100_000;
 
-/** `head` has the IPv4 header and the 20 bytes that follow it. */
+/** `head` has the IPv4 header and at least the 20 bytes that follow it. */
 export type Packet = { readonly id: number; readonly source: string; readonly head: Buffer };
 
 export type PacketQueue = {
-  /** Accepts or drops a held packet. A `replacement` of up to `headBytes` is delivered in its place. */
+  /** Accepts or drops a held packet. A `replacement` no longer than its `head` is delivered in its place. */
   decide(id: number, passes: boolean, replacement?: Buffer): void;
 };
 
@@ -46,8 +45,10 @@ export function queueTarget(number: number): string[] {
 export async function openPacketQueue(
   number: number,
   onPacket: (packet: Packet) => void,
+  copiedBytes: number = headBytes,
 ): Promise<PacketQueue> {
-  const { stdin, stdout, stderr } = spawn("perl", ["-e", relay]).on("error", (error) =>
+  const sentBytes = 2 * headerBytes + copiedBytes;
+  const { stdin, stdout, stderr } = spawn("perl", ["-e", relay(sentBytes)]).on("error", (error) =>
     stdout.destroy(error),
   );
   stdin.on("error", () => undefined); // the end of its output reports this
@@ -69,13 +70,13 @@ export async function openPacketQueue(
       rest = rest.subarray(size);
       const kind = message.readUInt16LE(4);
       if (kind === errorKind) stdout.emit("answer", message.readInt32LE(16));
-      else if (kind === kinds.packet) onPacket(readPacket(message));
+      else if (kind === kinds.packet) onPacket(readPacket(message, copiedBytes));
     }
   });
   // Bind to the queue, copy the start of each packet, and allow a long queue.
   const settings = [
     attributeOf(1, [1, 0, 0, 2]),
-    attributeOf(2, [0, 0, 0, headBytes, 2]),
+    attributeOf(2, [0, 0, copiedBytes >> 8, copiedBytes & 255, 2]),
     attributeOf(3, [0, packetsMax >> 16, (packetsMax >> 8) & 255, packetsMax & 255]),
   ];
   for (const setting of settings) {
@@ -113,9 +114,9 @@ function attributeOf(type: number, value: Uint8Array | readonly number[]): Buffe
   return bytes;
 }
 
-function readPacket(message: Buffer): Packet {
+function readPacket(message: Buffer, copiedBytes: number): Packet {
   let id = 0;
-  const head = Buffer.alloc(headBytes);
+  const head = Buffer.alloc(copiedBytes);
   for (let at = headerBytes; at + 4 <= message.length; ) {
     const size = message.readUInt16LE(at);
     const type = message.readUInt16LE(at + 2);

@@ -4,6 +4,7 @@ import type { BootOptions, Driver } from "../../interfaces/control.ts";
 import { containersOf } from "../../interfaces/deployment.ts";
 import { InputError, interruptible } from "../../interfaces/errors.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
+import { nameFaults } from "../../interfaces/names.ts";
 import { probeOf } from "../../interfaces/ready.ts";
 import { defaultStartMs } from "../../interfaces/timeouts.ts";
 import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
@@ -18,7 +19,7 @@ import { createClusterDisks, fuseCapabilities, loopCapabilities } from "./disk/c
 import { type Engine, requireEngine, unavailable } from "./engine/engine.ts";
 import { engineError } from "./engine/engine-error.ts";
 import { findMachineProblems } from "./engine/find-machine-problem.ts";
-import { createNetwork } from "./engine/network.ts";
+import { createNetwork, createNetworkForMoves, reachNetwork } from "./engine/network.ts";
 import { ensureNodeImage, type ImageChoice, type NodeImage } from "./engine/node-image.ts";
 import { removeBoot, removeLeftovers } from "./engine/remove-leftovers.ts";
 import { ensureSystemImages, type SystemImages } from "./engine/system-image.ts";
@@ -30,6 +31,7 @@ import { engineCapabilities, withEngineFaults } from "./pod/engine-faults.ts";
 import { holderImage, withIoFaults } from "./pod/io-faults.ts";
 import { keepPods } from "./pod/keep-pods.ts";
 import { startingPods, withMemberCommands } from "./pod/member-control.ts";
+import { startFronts, withNameFaults } from "./pod/name-faults.ts";
 import { createNodeContainer } from "./pod/node-container.ts";
 import { type Holder, introducePeers, type Pod, type PodPlan, startHolder } from "./pod/pod.ts";
 import { createPodCalls, watchCalls } from "./pod/pod-calls.ts";
@@ -50,6 +52,7 @@ const capabilities = [
   "calls",
   "named-calls",
   "trace-io",
+  ...nameFaults,
 ] as const;
 
 /**
@@ -108,18 +111,18 @@ async function preparePods(boot: BootOptions, choice: ImageChoice, { cleanUps }:
   });
   const network = `whitewater-${id}`;
   const labels = { [runLabel]: boot.run, [bootLabel]: id, ...ownerLabels(currentOwner()) };
-  const publishOn = await createNetwork(engine, {
-    name: network,
-    labels,
-    ...composeTopologyOf(boot),
-  });
+  let addresses: PodPlan["addresses"];
+  if (boot.needs.has("new-address"))
+    addresses = await createNetworkForMoves(engine, { name: network, labels }, boot.nodes);
+  else await createNetwork(engine, { name: network, labels, ...composeTopologyOf(boot) });
   const leftOut = trackLeftOut(onProgress);
   const plan = {
     boot: id,
     network,
     labels,
     image: await holderImage(engine, image, boot),
-    publishOn,
+    publishOn: await reachNetwork(engine, network),
+    addresses,
     agentCode: agent.code,
     nodeCode: software.code,
     portsOf(node: string) {
@@ -142,11 +145,8 @@ async function createContainers(
 ): Promise<RealCluster> {
   const { cleanUps } = creation;
   const { signal, nodes, originNs } = boot;
-  const { engine, image, software, images, leftOut, plan } = await preparePods(
-    boot,
-    choice,
-    creation,
-  );
+  const prepared = await preparePods(boot, choice, creation);
+  const { engine, image, software, images, leftOut, plan } = prepared;
   const starting = nodes.map(async (node) => {
     const holder = await startHolder(engine, plan, node);
     cleanUps.push(holder.agent.close);
@@ -173,9 +173,11 @@ async function createContainers(
   );
   signal.throwIfAborted();
 
-  const parts = { boot, pods, software, images, creation };
+  const fronts = await startFronts(holders, plan, creation);
+  const parts = { boot, pods, fronts, software, images, creation };
   const { containers, clients, others, told, proxies } = await startPods(engine, plan, parts);
-  const clientContainer = await startClientContainer(engine, plan, { boot, holders, images });
+  const forClients = { boot, holders: fronts ?? holders, images };
+  const clientContainer = await startClientContainer(engine, plan, forClients);
   const { runReady } = software;
   const podOf = new Map(pods.map((pod) => [pod.node, pod]));
   const { Version: engineVersion } = await engine.version();
@@ -195,7 +197,12 @@ async function createContainers(
     },
     clientContainer,
     assertions,
-    keep: () => keepPods(engine, { holders, containers, clients: clients.addresses }),
+    keep: () =>
+      keepPods(engine, {
+        holders: holders.concat(fronts ?? []),
+        containers,
+        clients: clients.addresses,
+      }),
     starts: await Promise.all(pods.map(software.describeStart)),
     provenance: {
       driver: "docker",
@@ -210,7 +217,8 @@ async function createContainers(
     },
   };
   const traced = await withIoFaults(cluster, boot, podOf, containers);
-  const extended = await withEngineFaults(traced, engine, { ...parts, containers });
+  const named = withNameFaults(traced, plan, parts);
+  const extended = await withEngineFaults(named, engine, { ...parts, containers });
   return withMemberCommands(disks.addTo(extended, containers), boot, podOf, containers);
 }
 
@@ -247,12 +255,14 @@ async function startPods(
   {
     boot,
     pods,
+    fronts,
     software,
     images,
     creation,
   }: {
     readonly boot: BootOptions;
     readonly pods: readonly Pod[];
+    readonly fronts: readonly Holder[] | null;
     readonly software: PodSoftware;
     readonly images: SystemImages;
     readonly creation: Creation;
@@ -279,8 +289,9 @@ async function startPods(
     signal: boot.signal,
     startMs: boot.timeouts?.startMs ?? scaled(defaultStartMs.plain),
   };
+  const entrances = pods.map((pod) => fronts?.find(({ node }) => node === pod.node) ?? pod);
   const [clients, others] = await Promise.all([
-    findClientAddresses(pods, { ...plan, engine: engine.endpoint }),
+    findClientAddresses(entrances, { ...plan, engine: engine.endpoint }),
     startContainers(engine, plan, {
       pods: startingPods(boot, pods, containers),
       nodes: containers,

@@ -10,6 +10,7 @@ import { currentName } from "../../interfaces/aliases.ts";
 import { type Capability, isCapability } from "../../interfaces/control.ts";
 import { containersOf, hostedOf } from "../../interfaces/deployment.ts";
 import { hasMemberCommands } from "../../interfaces/members.ts";
+import { nameFaults } from "../../interfaces/names.ts";
 import { podNeeds, whyNoDiskFaults } from "../../interfaces/pods.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import type { RunRequest } from "../run-request.ts";
@@ -49,6 +50,10 @@ export function whyNot(
     return `${subject.name} defines no crash steps`;
   if (need === "trace-io" && deployment.kind === "program")
     return `${subject.name} is built in. Use \`crash-point\` in the simulator`;
+  if ((need === "dns" || need === "new-address") && deployment.kind === "program")
+    return `${subject.name} is built in, and its nodes look up no names`;
+  if (need === "new-address" && hasFixedAddresses(subject))
+    return `${subject.name} has fixed addresses. Use names instead of \`ipv4_address\`, and of \`ip\` in a node's command, environment or files`;
   if (need === "clock" && deployment.kind === "containers") {
     if (!driver.hasContainers) return "a third-party system needs Docker for clock faults";
     const problem = driver.missing?.get("foreign-clock");
@@ -76,6 +81,17 @@ export function whyNot(
   if (missing !== undefined) return `not supported on this machine (${missing})`;
   const isPossible = isCapability(need) && driver.capabilities.has(need);
   return isPossible ? null : `not supported by the ${driver.name} driver`;
+}
+
+/** A node keeps its container when it moves, so an address in its settings would be wrong through no fault of the system. */
+function hasFixedAddresses(subject: Run["subject"]): boolean {
+  const [plan, nodes] = [containersOf(subject), nodeNames(subject.nodesDefault, subject)];
+  const versions = plan ? [plan, ...Object.values(plan.versions ?? {})] : [];
+  const settingsAt = (ip: string): string =>
+    JSON.stringify(
+      versions.map((one) => nodes.map((node) => one.containerOf({ node, nodes, ip }))),
+    );
+  return Boolean(plan?.topology?.subnet) || settingsAt("192.0.2.1") !== settingsAt("192.0.2.2");
 }
 
 /** What is missing depends on the cluster and on the user's consent, and not on this machine. */
@@ -160,7 +176,11 @@ export function whyUnsupported(
   const instead = new Set<string>();
   for (const [name, { reason, need }] of unsupported) {
     namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), currentName("faults", name)]);
-    if (["orders", "written-orders", "crash-step", ...callNeeds, ...podNeeds].includes(need))
+    if (
+      ["orders", "written-orders", "crash-step", ...callNeeds, ...podNeeds, ...nameFaults].includes(
+        need,
+      )
+    )
       instead.add("another system");
     else if (need !== "limits" && subject.source === null)
       instead.add(need === "upgrade" ? "another system" : "another driver");

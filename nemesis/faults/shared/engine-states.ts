@@ -3,7 +3,7 @@ import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import { byName, collect } from "../../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault, Observation, Observations } from "../../fault.ts";
 
-type Part = "resources" | "versions" | "io";
+type Part = "resources" | "versions" | "io" | "lookups" | "addresses";
 
 /** A schedule that needs a missing part is rejected before anything boots. */
 export function partOf<Name extends Part | "calls" | "pods">(

@@ -44,6 +44,8 @@ const faultHues = new Map([
   ["evict-pod", 8],
   ["rollout", 9],
   ["cut-api", 6],
+  ["dns", 6],
+  ["new-address", 2],
   ["drop-requests", 1],
   ["delay-responses", 3],
   ["refuse-requests", 4],

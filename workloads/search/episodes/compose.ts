@@ -135,7 +135,7 @@ export class Composer {
 function stopsTooMany(steps: readonly Step[], { application, allowsRestartAll }: Shape): boolean {
   if (application === undefined) return false;
   const stopped = steps
-    .filter(({ fault }) => fault === "kill")
+    .filter(({ fault }) => fault === "kill" || fault === "new-address")
     .flatMap(({ nodes }) => [nodes].flat(2).map((one) => mappingIn(one)["role"]));
   return (
     (!allowsRestartAll && steps.filter(stops).length > 1) ||
@@ -152,7 +152,7 @@ function isAlike(one: Step, other: Step): boolean {
 }
 
 export function restarts({ fault }: Step): boolean {
-  return ["kill", "power-loss", "kill-caller"].includes(String(fault));
+  return ["kill", "power-loss", "kill-caller", "new-address"].includes(String(fault));
 }
 
 function stops(step: Step): boolean {

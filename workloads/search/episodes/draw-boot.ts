@@ -78,7 +78,9 @@ function withLargeValues(
 
 /** These faults show how long a failover and a restart take, which limits the waits of the episodes. */
 function openingOf(table: readonly Entry[], { application }: Shape): Entry[] {
-  const stops = table.filter(({ signal, optional }) => signal !== undefined && !optional);
+  const stops = table.filter(
+    ({ fault, signal, optional }) => fault === "kill" && signal && !optional,
+  );
   const first = table.filter(({ optional, until }) => !optional && until !== "end").slice(0, 1);
   return application ? stops : first;
 }

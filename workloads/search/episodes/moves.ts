@@ -36,6 +36,8 @@ export type Moves = {
 
 const stops = [kill(), kill(), powerLoss];
 const oneWay: Step = { fault: "partition", shape: "one-way" };
+const newAddress: Step = { fault: "new-address" };
+const noDns: Move = { step: { fault: "dns", nodes: "all" }, lasts: "600ms..1s" };
 const victims = ["leader", "follower"];
 const interruptions: readonly Step[] = [...stops, { fault: "pause" }];
 
@@ -71,10 +73,11 @@ function inCluster(shape: Shape): Moves {
     { step: { fault: "lose-messages", replies: "20%" }, lasts: "500ms..1s" },
     ...on([slowDisk], leader, "all"),
     ...on([{ fault: "clock", offset: "-90s..90s", strobe: "200ms..2s" }], leader, "all"),
+    noDns,
   ];
   const onDisks = on([diskErrors], leader, ...some);
   if (isSingle) {
-    const faults = [...on([...interruptions, kill(gracefully)], "all"), ...onDisks];
+    const faults = [...on([...interruptions, kill(gracefully), newAddress], "all"), ...onDisks];
     const table = entriesFor(ofOneNode, shape);
     return { table, attacks: [], conditions, faults, promotions: [] };
   }
@@ -99,6 +102,7 @@ function ofReplicas({ allowsRestartAll, kubernetes }: Shape): Move[] {
   const several = allowsRestartAll ? ["all", { peers: "leader" }, { peers: "follower" }] : [];
   return [
     ...on(interruptions, "leader", "new-leader", "follower"),
+    ...on([newAddress], "leader", "leader", "new-leader", "follower", "follower"),
     ...on(stops, ...several),
     ...on([kill(gracefully)], "leader"),
     ...on([isolate(), isolate(), isolate()], "leader", "new-leader", "follower"),
@@ -113,7 +117,7 @@ function ofReplicas({ allowsRestartAll, kubernetes }: Shape): Move[] {
 function ofRoles({ roles = {}, zones = {}, allowsRestartAll }: Shape): Move[] {
   return [
     ...Object.keys(roles).flatMap((role) => [
-      ...on([kill(), { fault: "pause" }, isolate()], { role, pick: "random" }),
+      ...on([kill(), { fault: "pause" }, isolate(), newAddress], { role, pick: "random" }),
       ...on([isolate({ from: { role } })], "leader"),
       ...(allowsRestartAll ? on([kill()], { role }) : []),
     ]),
@@ -128,6 +132,8 @@ function inApplication(shape: Shape): Moves {
     if (sparedServices(shape.application).includes(role) || roles[role] === undefined) return [];
     const kills = unkillable.includes(role) ? [] : [kill(), kill()];
     const faults: Step[] = [...kills, kill(gracefully), { fault: "pause" }];
+    // The number of these moves decides the share of the calls, so an unpromised one must not count.
+    if (shape.isPromised("new-address")) faults.push({ ...newAddress, ...gracefully });
     return on(faults, { role }, ...(roles[role].length > 1 ? [{ role, pick: "random" }] : []));
   };
   const calls = table
@@ -140,7 +146,7 @@ function inApplication(shape: Shape): Moves {
   return {
     table,
     attacks: onEdges.length > 0 ? attacksOnCalls : [],
-    conditions: calls.filter((move) => !onEdges.includes(move)),
+    conditions: [...calls.filter((move) => !onEdges.includes(move)), noDns],
     faults: [...services, ...Array.from({ length: copies }, () => onEdges).flat()],
     promotions: [],
   };

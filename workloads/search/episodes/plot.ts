@@ -76,7 +76,7 @@ function wordsOf(step: Step): string {
     return [String(role ?? zone ?? (peers ? `peers of ${peers}` : `callers of ${callers}`))];
   };
   const words = [
-    signal === "SIGTERM" ? "stop" : (shape ?? order ?? fault),
+    fault === "kill" && signal === "SIGTERM" ? "stop" : (shape ?? order ?? fault),
     ...target(kind ?? as),
     ...target(nodes),
   ];

@@ -38,7 +38,7 @@ const diskNeeds =
 const trials: readonly Trial[] = [
   {
     name: "slow-links",
-    covers: ["shape-links", "reset-links", "calls", "named-calls"],
+    covers: ["shape-links", "reset-links", "calls", "named-calls", "dns"],
     question: "whether packet delay and loss work",
     needs:
       "the Docker host's kernel needs iptables with NFQUEUE (modules xt_NFQUEUE and nfnetlink_queue), and the node image needs perl",
@@ -46,7 +46,7 @@ const trials: readonly Trial[] = [
   },
   {
     name: "redirects",
-    covers: ["named-calls"],
+    covers: ["named-calls", "new-address"],
     question: "whether calls can be redirected to a proxy",
     needs: "the Docker host's kernel needs iptables with NFQUEUE, DNAT and connection tracking",
     run: runModule("./agent/redirect/trial-main", ["NET_ADMIN"]),

@@ -5,7 +5,7 @@ import type { Address, NodeName } from "../../../interfaces/node-env.ts";
 import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { agentPort } from "../../agent/agent-protocol.ts";
 import { type Endpoint, remoteHost } from "../settings/find-endpoint.ts";
-import type { Pod, PodPlan } from "./pod.ts";
+import type { Holder, PodPlan } from "./pod.ts";
 
 export type ClientAddresses = {
   readonly addresses: Readonly<Record<NodeName, Address>>;
@@ -36,7 +36,7 @@ const retryEveryMs = 100;
  * pod address (`fail`), while the engine's proxy for a published port accepts and resets them (`info`).
  */
 export async function findClientAddresses(
-  pods: readonly Pod[],
+  pods: readonly Holder[],
   { boot, portsOf, engine }: Pick<PodPlan, "boot" | "portsOf"> & { readonly engine: Endpoint },
 ): Promise<ClientAddresses> {
   const engineHost = remoteHost(engine) ?? "127.0.0.1";

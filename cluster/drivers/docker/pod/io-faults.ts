@@ -13,13 +13,14 @@ import type { Pod } from "./pod.ts";
 
 const waitMs = 500;
 
-/** Only a boot that traces needs strace, so the others still work offline. */
+/** Only some boots need more tools, so the others still work offline. */
 export async function holderImage(
   engine: Engine,
   base: NodeImage,
   boot: BootOptions,
 ): Promise<string> {
   const packages = boot.needs.has("trace-io") ? ["strace"] : [];
+  if (boot.needs.has("new-address")) packages.push("conntrack", "iproute2");
   return (await ensurePackages(engine, { packages }, { ...boot, base })).id;
 }
 

@@ -13,9 +13,9 @@ import type { Pod } from "./pod.ts";
 /** Must precede the start of the nodes, so that the kernel knows the caller of every pooled connection. */
 export async function watchCalls(pods: readonly Pod[], { needs }: BootOptions): Promise<void> {
   if (!needs.has("calls")) return;
-  const all = pods.map(({ address }) => address);
+  const all = pods.map(({ addresses }) => addresses);
   await Promise.all(
-    pods.map(({ agent }, at) => agent.ask("watch", { peers: all.toSpliced(at, 1) })),
+    pods.map(({ agent }, at) => agent.ask("watch", { peers: all.toSpliced(at, 1).flat() })),
   );
 }
 
@@ -26,7 +26,10 @@ export function createPodCalls(pods: ReadonlyMap<NodeName, Pod>): CallControl {
     const counts = await Promise.all(all.map(({ agent }) => agent.ask("calls", {})));
     return Object.fromEntries(
       all.flatMap(({ node: from }, at) =>
-        all.map(({ node: to, address }) => [linkKey({ from, to }), counts[at]?.[address] ?? 0]),
+        all.map(({ node: to, addresses }) => [
+          linkKey({ from, to }),
+          addresses.reduce((sum, address) => sum + (counts[at]?.[address] ?? 0), 0),
+        ]),
       ),
     );
   }

@@ -13,7 +13,7 @@ export async function delayZones(pods: readonly Pod[], { zoning }: BootOptions):
   const zoned = pods.filter(zoneOf);
   const asked = zoned.map((pod) => {
     const far = zoned.filter((other) => zoneOf(other) !== zoneOf(pod));
-    return pod.agent.ask("delay", { sources: far.map(({ address }) => address), ms });
+    return pod.agent.ask("delay", { sources: far.flatMap(({ addresses }) => addresses), ms });
   });
   await Promise.all(asked);
 }
@@ -39,10 +39,12 @@ export function createPodLinks(pods: ReadonlyMap<NodeName, Pod>): RealLinks {
       },
       /** Packets are counted at the receiver, and attributed to the sender. */
       async counters(node): Promise<Counters> {
-        const { address: source } = memberOf(pods, node);
+        const { addresses } = memberOf(pods, node);
         const others = [...pods.values()].filter((pod) => pod.node !== node);
-        const counts = await Promise.all(others.map(({ agent }) => agent.ask("count", { source })));
-        return sumOfCounters(counts);
+        const counts = others.flatMap(({ agent }) =>
+          addresses.map((source) => agent.ask("count", { source })),
+        );
+        return sumOfCounters(await Promise.all(counts));
       },
     },
     probe: (links) => probeLinks(pods, links),

@@ -29,8 +29,8 @@ export async function startProxies(
     const [{ node, agent }, service] = [holder, serviceOf(holder)];
     await proxies.add({ node, service, ask: agent.ask, settings: settingsOf(holder, boot) });
     const others = pods.filter((pod) => serviceOf(pod) !== service);
-    const byAddress = Object.fromEntries(others.map((pod) => [pod.address, serviceOf(pod)]));
-    await agent.ask("setCallees", { byAddress });
+    const callees = others.flatMap((pod) => pod.addresses.map((one) => [one, serviceOf(pod)]));
+    await agent.ask("setCallees", { byAddress: Object.fromEntries(callees) });
   }
 
   await allSettled(pods.map(add));

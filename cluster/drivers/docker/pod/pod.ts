@@ -55,6 +55,10 @@ export type PodPlan = {
   readonly sharesProcesses?: boolean;
   /** Whether containers get a volume for the output of the Antithesis SDKs. */
   readonly hasAssertions?: boolean;
+  /** If nodes may move: the addresses of each, starting with its first. */
+  readonly addresses?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** Whether the holder forwards packets to a node. */
+  readonly isFront?: boolean;
   readonly topology: ComposeTopology;
   /** Reports something that the system's files ask for and this run goes without. */
   readonly onLeftOut: (message: string) => void;
@@ -64,8 +68,10 @@ export type PodPlan = {
 export type Holder = {
   readonly engine: Engine;
   readonly node: string;
-  /** Its address in the boot's network, which the engine assigns when the container starts. */
+  /** Its address in the boot's network. A move changes that of a `Pod`. */
   readonly address: string;
+  /** Every address that it may have. Firewall rules name all of them, so they outlast a move. */
+  readonly addresses: readonly string[];
   readonly mac: string;
   /** The Docker host ports that forward to the pod; null if none are published. */
   readonly published: {
@@ -94,6 +100,8 @@ export type Pod = Holder & {
   /** An upgrade replaces the container and sets `version`, so do not keep a reference across a start. */
   container: ReturnType<Engine["getContainer"]>;
   version?: string;
+  /** The engine's name for the network interface, after a move. */
+  engineInterface?: string;
   /** Set if the next start needs a new container, with this command and no data. */
   joinCommand?: NodeContainer["command"] | undefined;
 };
@@ -126,6 +134,7 @@ export async function startHolder(engine: Engine, plan: PodPlan, node: string): 
       engine,
       node,
       address: IPAddress,
+      addresses: plan.addresses?.[node] ?? [IPAddress],
       mac: MacAddress,
       published:
         plan.publishOn === null
@@ -203,10 +212,7 @@ async function createHolder(engine: Engine, plan: PodPlan, node: string) {
   const used = [...Object.values(plan.portsOf(node)), agentPort].filter((port) => port > 0);
   const ports = plan.publishOn === null ? [] : used.map((port) => `${port}/tcp`);
   const { [node]: place } = plan.topology.places;
-  const endpoint = {
-    Aliases: [node, ...(place?.aliases ?? [])],
-    ...(place?.ip == null ? {} : { IPAMConfig: { IPv4Address: place.ip } }),
-  };
+  const endpoint = endpointOf(plan, node, place?.ip ?? plan.addresses?.[node]?.[0]);
   const toAnyPort = [{ HostIp: plan.publishOn ?? "", HostPort: "" }];
   // Docker may forward lookups of outside names from the host's namespace, where the pod's rules do not apply. It forwards
   // them from the pod to a server that is named here. Podman would no longer resolve the names of the services.
@@ -235,11 +241,17 @@ async function createHolder(engine: Engine, plan: PodPlan, node: string) {
       LogConfig: { Type: "none", Config: {} },
       NetworkMode: plan.network,
       ...(hasNoResolver && { Dns: ["127.0.0.1"] }),
+      ...(plan.isFront && { Sysctls: { "net.ipv4.ip_forward": "1" } }),
       DnsSearch: [...(place?.searchDomains ?? [])],
       // Used where this machine does not route to the pod's address.
       PortBindings: Object.fromEntries(ports.map((port) => [port, toAnyPort])),
     },
   });
+}
+
+export function endpointOf(plan: PodPlan, node: string, ip?: string): Docker.EndpointSettings {
+  const aliases = plan.topology.places[node]?.aliases ?? [];
+  return { Aliases: [node, ...aliases], ...(ip && { IPAMConfig: { IPv4Address: ip } }) };
 }
 
 /** Runs a bundled program that takes its commands from standard input. */

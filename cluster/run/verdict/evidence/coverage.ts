@@ -60,8 +60,8 @@ export function applicationCoverage(topology: Topology, load: Load): Application
     const place = { service };
     const own = faultsOn(place);
     const wasKilled = own.some(
-      (record) =>
-        record.effect.down && kindOf(record) !== "restart" && !traitsOf(record.fault).replacesPods,
+      ({ fault, effect, detail }) =>
+        effect.down && detail["signal"] !== "SIGTERM" && !traitsOf(fault).replacesPods,
     );
     if (excluded.includes(service)) notTested.push({ place, reason: "excluded" });
     else if (own.length === 0 && !standIns.includes(service))
@@ -94,5 +94,5 @@ export function applicationCoverage(topology: Topology, load: Load): Application
 }
 
 function kindOf({ fault, detail }: FaultRecord): string {
-  return detail["signal"] === "SIGTERM" ? "restart" : fault;
+  return fault === "kill" && detail["signal"] === "SIGTERM" ? "restart" : fault;
 }

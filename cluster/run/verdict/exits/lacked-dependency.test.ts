@@ -54,6 +54,13 @@ t.test("a peer that is down, or a fault that allows no outage, excuses nothing",
   t.notOk(isExcused("api", 21, { healed: false }), "it never came back");
 });
 
+t.test("an exit is excused while the node's own lookups fail", async (t) => {
+  const effect = { impaired: ["api"], excused: ["api"] };
+  t.ok(isExcused("api", 11, { fault: "dns", effect }));
+  t.notOk(isExcused("db-1", 11, { fault: "dns", effect }));
+  t.notOk(isExcused("api", 11, { fault: "cut-api", effect }));
+});
+
 t.test("in an application, only a service that uses the missing one is excused", async (t) => {
   const using = (dependsOn: object) =>
     isExcused("api", 11, {}, [], { application: { excluded: [], unkillable: [], dependsOn } });

@@ -1,3 +1,4 @@
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { Edge } from "../../../interfaces/calls.ts";
 import type { Exit, NodeStart } from "../../../interfaces/exits.ts";
@@ -23,7 +24,7 @@ const togetherNs = 1e8;
 
 /**
  * Whether the node lacked something at the exit or just before, under a fault that allows an outage: all nodes of another role or
- * service, or any node or link while it was starting.
+ * service, DNS, or any node or link while it was starting.
  */
 export function lackedDependency(
   { node, atNs }: Exit,
@@ -44,7 +45,7 @@ export function lackedDependency(
   const startedNs =
     starts.findLast((one) => one.node === node && one.atNs <= atNs)?.atNs ?? -Infinity;
   const atStart = records.findLast(({ injectedAt }) => (injectedAt ?? Infinity) <= startedNs);
-  return records.some(({ effect, situation, injectedAt, healBeganAt, healedAt, healed }) => {
+  return records.some(({ fault, effect, situation, injectedAt, healBeganAt, healedAt, healed }) => {
     const { excused, cut = [], degraded = [] } = effect;
     const down = [...(effect.down ?? []), ...(effect.paused ?? [])].filter((one) => one !== node);
     if (excused === undefined || (injectedAt ?? Infinity) > atNs || healed === false) return false;
@@ -52,6 +53,7 @@ export function lackedDependency(
     const isNext = (one: FaultSoFar): boolean =>
       Number(one.injectedAt) > Number(healedAt) && Number(one.injectedAt) <= atNs;
     if (healed && (atNs > Number(healedAt) + afterHealNs || records.some(isNext))) return false;
+    if (traitsOf(fault).failsLookups && effect.impaired?.includes(node)) return true;
     // Its own kill does not count, nor do the faults that are healed together with it.
     const isStarting =
       !effect.down?.includes(node) &&

@@ -1,0 +1,127 @@
+import type { BootOptions, Control } from "../../../interfaces/control.ts";
+import { type AddressState, nameFaults } from "../../../interfaces/names.ts";
+import type { NodeName } from "../../../interfaces/node-env.ts";
+import { allSettled } from "../../all-settled.ts";
+import { createTurns } from "../../in-turn.ts";
+import type { Creation, RealCluster } from "../../real-cluster.ts";
+import { deliver, finish, memberOf, type RealLinks } from "../../real-control.ts";
+import {
+  endpointOf,
+  type Holder,
+  introducePeers,
+  type Pod,
+  type PodPlan,
+  startHolder,
+} from "./pod.ts";
+
+/**
+ * A node that may move gets a front: a holder with a constant address and published ports, whose kernel forwards the packets of
+ * Whitewater's clients to the node. Null if no node moves.
+ */
+export async function startFronts(
+  holders: readonly Holder[],
+  plan: PodPlan,
+  { cleanUps }: Creation,
+): Promise<Holder[] | null> {
+  if (plan.addresses === undefined) return null;
+  const served = holders.filter(({ node }) => Object.values(plan.portsOf(node)).some(Boolean));
+  const plain = { ...plan, wantsShaping: false, turnsClocks: false, sharesProcesses: false };
+  const starting = served.map(async ({ engine, node, address }) => {
+    const own = { ...plain, isFront: true, portsOf: () => plan.portsOf(node) };
+    const front = await startHolder(engine, own, `ww-front-${node}`);
+    cleanUps.push(front.agent.close);
+    await front.agent.ask("forward", { to: address });
+    return { ...front, node };
+  });
+  return allSettled(starting);
+}
+
+type Parts = {
+  readonly boot: BootOptions;
+  readonly pods: readonly Pod[];
+  readonly fronts: readonly Holder[] | null;
+  readonly creation: Creation;
+};
+
+/** Adds DNS faults and new addresses to a cluster, if the schedule needs them. */
+export function withNameFaults(cluster: RealCluster, plan: PodPlan, parts: Parts): RealCluster {
+  const { boot, pods, fronts, creation } = parts;
+  const needed = nameFaults.filter((need) => boot.needs.has(need));
+  if (needed.length === 0) return cluster;
+  const podOf = new Map(pods.map((pod) => [pod.node, pod]));
+  const agentOf = (node: NodeName) => memberOf(podOf, node).agent;
+  const inTurn = createTurns();
+  let moveCount = 0;
+
+  async function move(node: NodeName): Promise<void> {
+    const pod = memberOf(podOf, node);
+    moveCount += 1;
+    try {
+      await reconnect(pod, plan);
+      await introducePeers(pods);
+      await fronts?.find((one) => one.node === node)?.agent.ask("forward", { to: pod.address });
+    } catch (error) {
+      // The node may have no network now, for which the system must not be blamed.
+      const atNs = Number(process.hrtime.bigint()) - boot.originNs;
+      const reason = `cannot give ${node} a new address: ${error}`;
+      creation.onExit({ node, reason, atNs, isFatal: false, lastLines: [], lost: "runtime" });
+      throw error;
+    }
+  }
+
+  /** No DNS fault affects a front. */
+  async function probeAddress(node: NodeName): Promise<AddressState> {
+    const { address: own } = await agentOf(node).ask("readInterface", {});
+    const found = await (fronts?.[0]?.agent ?? agentOf(node)).ask("lookUp", { name: node });
+    return { own, resolved: found.join(", ") };
+  }
+
+  /** The engine resolves a container's short id, which the system does not know. */
+  function probeLookups(node: NodeName) {
+    const name = memberOf(podOf, node).containerId.slice(0, 12);
+    return agentOf(node).ask("probeLookups", { name });
+  }
+
+  /** A pod has no network while it moves, which a probe would take for a fault. */
+  async function betweenMoves<Result>(probe: () => Promise<Result>): Promise<Result> {
+    const before = await inTurn(async () => moveCount);
+    const result = await probe();
+    return before === moveCount ? result : betweenMoves(probe);
+  }
+
+  const extendControl = (inner: Control): Control => {
+    const control = cluster.extendControl?.(inner) ?? inner;
+    return {
+      ...control,
+      capabilities: new Set([...control.capabilities, ...needed]),
+      lookups: {
+        fail: (node, failure, done) => finish(agentOf(node).ask("failLookups", { failure }), done),
+        probe: (node, done) =>
+          deliver(betweenMoves(probeLookups.bind(null, node)), undefined, done),
+      },
+      addresses: {
+        move: (node, done) => finish(inTurn(move.bind(null, node)), done),
+        probe: (node, done) => deliver(probeAddress(node), undefined, done),
+      },
+    };
+  };
+  const probe: RealLinks["probe"] = (links) => betweenMoves(() => cluster.links.probe(links));
+  return { ...cluster, links: { ...cluster.links, probe }, extendControl };
+}
+
+/** The engine updates its DNS records and /etc/hosts. The pod keeps its namespace, and so its firewall rules. */
+async function reconnect(pod: Pod, plan: PodPlan): Promise<void> {
+  const { engine, node, agent, containerId: Container } = pod;
+  // The first address never returns, so a peer that resolves the name only once stays wrong.
+  const later = pod.addresses.slice(1);
+  const next = later[(later.indexOf(pod.address) + 1) % later.length];
+  const network = engine.getNetwork(plan.network);
+  // Older engines number each new interface, but a program's settings may name the first.
+  const { name: usual } = await agent.ask("readInterface", {});
+  await agent.ask("renameInterface", { from: usual, to: pod.engineInterface ?? usual });
+  await network.disconnect({ Container });
+  await network.connect({ Container, EndpointConfig: endpointOf(plan, node, next) });
+  const { name, address, mac } = await agent.ask("readInterface", {});
+  await agent.ask("renameInterface", { from: name, to: usual });
+  Object.assign(pod, { address, mac, engineInterface: name });
+}

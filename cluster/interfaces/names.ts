@@ -1,0 +1,36 @@
+import type { NodeName } from "./node-env.ts";
+
+export const lookupFailures = ["nxdomain", "timeout"] as const;
+export type LookupFailure = (typeof lookupFailures)[number];
+
+/** The faults on names. Each is also a capability, and an entry of `survives`. */
+export const nameFaults = ["dns", "new-address"] as const;
+
+/** How long a correct program may keep the result of a lookup. It is the JVM's default. */
+export const lookupCacheMs = 30_000;
+
+export type LookupState = {
+  /** What a lookup in the node's network returned: `resolved`, a `LookupFailure` or an error code. */
+  readonly result: string;
+  /** Whether a failure was set when that lookup ended. */
+  readonly isSet: boolean;
+  /** How many of the system's own queries have failed since the boot. */
+  readonly failed: number;
+};
+
+/** The address on the node's interface, and what its name resolves to in another container. */
+export type AddressState = { readonly own: string; readonly resolved: string };
+
+type Probe<State> = (node: NodeName, done: (error: Error | null, state?: State) => void) => void;
+
+export type LookupControl = {
+  /** Fails every DNS lookup that the node makes. Null heals the fault. */
+  fail(node: NodeName, failure: LookupFailure | null, done: (error: Error | null) => void): void;
+  readonly probe: Probe<LookupState>;
+};
+
+export type AddressControl = {
+  /** Gives a stopped node another address. Its names, its faults and Whitewater's clients follow it. */
+  move(node: NodeName, done: (error: Error | null) => void): void;
+  readonly probe: Probe<AddressState>;
+};
