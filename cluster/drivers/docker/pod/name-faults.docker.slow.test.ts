@@ -117,7 +117,7 @@ for (const [name, cacheMs, code, timeouts] of [
   t.test(`a search ${name}`, docker, async (t) => {
     const folder = await application(t, cacheMs, timeouts);
     // A short budget leaves no time to shrink the finding.
-    const budget = code === 1 ? "30s" : "30m";
+    const budget = code === 1 ? "30s" : "3m";
     const args = ["campaign", "system.yaml", "--seeds", "1", "--budget", budget, "--out", "out"];
     const end = await startCli(args, folder).ended;
     t.comment(end.stdout + end.stderr);
