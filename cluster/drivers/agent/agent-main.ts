@@ -16,7 +16,7 @@ import { countCalls, watchCalls } from "./count-calls.ts";
 import { requireFirewall, setDropped, setMuted, setSevered } from "./drop-packets.ts";
 import { ioCalls } from "./io/tracer.ts";
 import { isolate } from "./isolate.ts";
-import { failLookups, lookUp, probeLookups } from "./lookups.ts";
+import { failLookups, lookUp, probeLookups, shortenTtls } from "./lookups.ts";
 import { pinNeighbours } from "./pin-neighbours.ts";
 import { askProxy, runProxy } from "./redirect/proxy-child.ts";
 import {
@@ -60,6 +60,7 @@ const calls: AgentCalls = {
   sever: (args) => inTurn(() => setSevered(args)),
   reach,
   failLookups: ({ failure }) => inTurn(() => failLookups(failure)),
+  shortenTtls: () => inTurn(shortenTtls),
   probeLookups,
   lookUp,
   forward,

@@ -59,6 +59,7 @@ export type AgentCalls = ProxyCalls &
     /** Opens a TCP connection. Resolves with what the server sent until it closed it, or with null if it could not be opened. */
     reach(args: Address & { readonly withinMs: number }): Promise<string | null>;
     failLookups(args: { readonly failure: LookupFailure | null }): Promise<void>;
+    shortenTtls(args: Record<string, never>): Promise<void>;
     probeLookups(args: { readonly name: string }): Promise<LookupState>;
     /** Asks the pod's DNS server for the addresses of a name. */
     lookUp(args: { readonly name: string }): Promise<readonly string[]>;

@@ -2,16 +2,16 @@ import { Resolver } from "node:dns/promises";
 import type { LookupFailure } from "../../interfaces/names.ts";
 import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import type { AgentCalls } from "./agent-protocol.ts";
+import { asNxdomain, withTtl } from "./dns-response.ts";
 import { iptables } from "./drop-packets.ts";
 import { openPacketQueue, type Packet, type PacketQueue, queueTarget } from "./packet-queue.ts";
-import { checksum } from "./tcp-segment.ts";
 
 // The fault changes responses. A redirect of the queries would miss a resolver that keeps its socket, as nginx does.
 
 const queueNumber = 4;
-const [udpAt, dnsAt, questionAt] = [20, 28, 40];
-/** The longest name, with its type and class. */
-const questionBytesMax = 260;
+const responseBytesMax = 4096;
+/** The default of CoreDNS for Kubernetes. */
+const ttlSeconds = 5;
 /** Docker translates port 53 to a random one. */
 const responses = ["-m", "conntrack", "--ctorigdstport", "53", "--ctdir", "REPLY"];
 const results: Readonly<Record<string, LookupFailure>> = {
@@ -22,36 +22,36 @@ const results: Readonly<Record<string, LookupFailure>> = {
 
 let queue: PacketQueue | undefined;
 let failure: LookupFailure | null = null;
+let [shortensTtls, hasRule] = [false, false];
 let failed = 0;
 /** Only the probe looks this name up. */
 let probedName: string | undefined;
 
-export async function failLookups(next: LookupFailure | null): Promise<void> {
-  queue ??= await openPacketQueue(queueNumber, receive, questionAt + questionBytesMax);
-  const rule = ["PREROUTING", ...responses, ...queueTarget(queueNumber)];
-  const wasSet = failure !== null;
+export function failLookups(next: LookupFailure | null): Promise<void> {
   failure = next;
-  if (wasSet !== (next !== null)) await iptables(["-t", "mangle", wasSet ? "-D" : "-I", ...rule]);
+  return updateRule();
+}
+
+/** Docker's records last 600 s, so a correct resolver would keep an old address for that long. */
+export function shortenTtls(): Promise<void> {
+  shortensTtls = true;
+  return updateRule();
+}
+
+async function updateRule(): Promise<void> {
+  queue ??= await openPacketQueue(queueNumber, receive, responseBytesMax);
+  const rule = ["PREROUTING", ...responses, ...queueTarget(queueNumber)];
+  const needsRule = shortensTtls || failure !== null;
+  if (needsRule !== hasRule) await iptables(["-t", "mangle", hasRule ? "-D" : "-I", ...rule]);
+  hasRule = needsRule;
 }
 
 /** A lookup over TCP always times out. */
 function receive({ id, head }: Packet): void {
   const isProbe = probedName && head.toString("latin1").toLowerCase().includes(probedName);
   if (failure !== null && !isProbe) failed += 1;
-  if (failure === "nxdomain" && head[9] === 17) queue?.decide(id, true, asNxdomain(head));
-  else queue?.decide(id, failure === null);
-}
-
-/** The same UDP response with only its question, and the code for a name that does not exist (RFC 1035). */
-function asNxdomain(head: Buffer): Buffer {
-  const nameEnd = Math.max(questionAt, head.indexOf(0, questionAt));
-  const packet = Buffer.from(head.subarray(0, nameEnd + 5)).fill(0, 10, 12);
-  packet.writeUInt16BE(packet.length, 2);
-  packet.writeUInt16BE(checksum(packet.subarray(0, udpAt)), 10);
-  // UDP's checksum is optional.
-  packet.fill(0, udpAt + 6, dnsAt).writeUInt16BE(packet.length - udpAt, udpAt + 4);
-  packet.fill(0, dnsAt + 6, questionAt).writeUInt16BE(0x8183, dnsAt + 2);
-  return packet;
+  if (head[9] !== 17 || failure === "timeout") queue?.decide(id, failure === null);
+  else queue?.decide(id, true, failure ? asNxdomain(head) : withTtl(head, ttlSeconds));
 }
 
 export const probeLookups: AgentCalls["probeLookups"] = async ({ name }) => {

@@ -96,6 +96,9 @@ t.test("names, cuts and clients follow a node that moves, and lookups fail", doc
   t.ok((await promisify(calls.count)())["api>db"]);
   t.match((await promisify(calls.proxy.takeLog)()).calls, [{ callee: "db" }]);
 
+  const ttl = `dns.resolve4("db", { ttl: true }, (_, [one]) => console.log(one.ttl))`;
+  t.equal(await exec("api", ["node", "-e", ttl], signal), "5");
+
   const script = `dns.lookup("db", 4, (error) => console.log(error?.code ?? "resolved"))`;
   const glibc = ["env", "LOCALDOMAIN=", "RES_OPTIONS=timeout:1", "node", "-e", script];
   for (const [failure, seen] of [

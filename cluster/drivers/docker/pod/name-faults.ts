@@ -24,6 +24,7 @@ export async function startFronts(
   { cleanUps }: Creation,
 ): Promise<Holder[] | null> {
   if (plan.addresses === undefined) return null;
+  await allSettled(holders.map(({ agent }) => agent.ask("shortenTtls", {})));
   const served = holders.filter(({ node }) => Object.values(plan.portsOf(node)).some(Boolean));
   const plain = { ...plan, wantsShaping: false, turnsClocks: false, sharesProcesses: false };
   const starting = served.map(async ({ engine, node, address }) => {
