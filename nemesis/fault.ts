@@ -178,6 +178,8 @@ export type FaultTraits = {
   readonly replacesPods?: true;
   /** Set if it cuts the power. Its targets must recover from the files that are left. */
   readonly cutsPower?: true;
+  /** Set if its injection waits for the moment at which it stops its targets. */
+  readonly stopsLater?: true;
   /** Set if its targets cannot resolve names, and so may lack any dependency. */
   readonly failsLookups?: true;
   /** Set if a failed injection is a mistake in the setup, which a longer run would not fix. */

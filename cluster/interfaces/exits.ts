@@ -32,7 +32,10 @@ export type ProcessExit = Exit & {
 };
 
 /** A fault asked the driver to start a node: after a kill, in an upgrade or its rollback, or for a join. */
-export type NodeStart = Pick<Exit, "node" | "atNs">;
+export type NodeStart = Pick<Exit, "node" | "atNs"> & {
+  /** The fault's id. */
+  readonly by?: string;
+};
 
 /** How a process exited according to the operating system: an exit code or a signal. */
 export type Ending = { readonly code: number | null; readonly signal: string | null };

@@ -43,6 +43,7 @@ t.test("a node whose settings have its address cannot move", async (t) => {
     whyNot(newAddress, { driver, subject: systemSubject(read(t, keys)) });
   t.equal(why("command: s ${node}"), null);
   t.match(why("command: s ${ip}"), "has fixed addresses");
+  t.match(why("command: s\nsetup: ['add ${ip}']"), "has fixed addresses");
 });
 
 t.test("a DNS fault that failed none of the system's lookups proves nothing", async (t) => {

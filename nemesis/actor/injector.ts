@@ -109,7 +109,7 @@ export class Injector {
     this.startedNs = options.clock.now();
     this.#sharedControl = createSharedControl(control, (node, id) => {
       // Another attempt after an exit belongs to the same start.
-      if (id !== "exits") this.starts.push({ node, atNs: clock.now() });
+      if (id !== "exits") this.starts.push({ node, atNs: clock.now(), by: id });
     });
     this.faults = options.faults;
     if (roster === undefined || control.members === undefined) return;

@@ -240,3 +240,13 @@ t.test("a node's CPU and memory each belong to one instance at a time", async (t
     ["one already controls the CPU of n1", "other already controls the memory of n1"],
   );
 });
+
+t.test("a repeated request is the same start", async (t) => {
+  const succeed = (_: string, done: (error: null) => void) => done(null);
+  let count = 0;
+  const shared = createSharedControl({ kill: succeed, start: succeed } as never, () => count++);
+  const { kill, start } = shared.forInstance("a");
+  for (const call of [kill, start, start, kill, start])
+    await new Promise((done) => call("n1", done));
+  t.equal(count, 2);
+});

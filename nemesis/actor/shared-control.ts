@@ -53,11 +53,14 @@ type Share = (id: string) => Partial<Control>;
 function shareNodes(control: Control, inTurn: Turns, onStart?: OnStart): Share {
   const [down, paused, clocks, disks] = [new Claims(), new Claims(), new Claims(), new Claims()];
   const losses = new Claims<MessageLoss>();
+  /** A heal repeats its start until the node is ready, and only the first request is news. */
+  const started = new Set<NodeName>();
   const { damageFiles } = control;
   return (id) => {
     const stop = (claims: Claims, node: NodeName, done: Done, call: Call): void =>
       inTurn(node, done, (next) => {
         claims.want(node, id, true);
+        if (claims === down) started.delete(node);
         call(next);
       });
     const release = (claims: Claims, node: NodeName, done: Done, call: Call): void =>
@@ -72,6 +75,7 @@ function shareNodes(control: Control, inTurn: Turns, onStart?: OnStart): Share {
         inTurn(node, done, (next) => {
           // An armed crash point already holds the node down, so another fault that stopped the node must not restart it.
           if (point !== null) down.want(node, id, true);
+          if (point !== null) started.delete(node);
           control.crashAt(node, point, next);
         }),
       wipe: (node, done) => inTurn(node, done, (next) => control.wipe(node, next)),
@@ -81,7 +85,8 @@ function shareNodes(control: Control, inTurn: Turns, onStart?: OnStart): Share {
       }),
       start: (node, done) =>
         release(down, node, done, (next) => {
-          onStart?.(node, id);
+          if (!started.has(node)) onStart?.(node, id);
+          started.add(node);
           control.start(node, next);
         }),
       pause: (node, done) => stop(paused, node, done, (next) => control.pause(node, next)),

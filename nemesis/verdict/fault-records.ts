@@ -185,7 +185,7 @@ function applyLine(record: Mutable<FaultRecord>, { f, value }: FaultLine, time: 
       break;
     }
     case "injected":
-      if (record.display?.stop) record.stoppedAt = time;
+      if (traitsOf(record.fault).stopsLater) record.stoppedAt = time;
       if (value.error === undefined) break;
       record.failure = value.error;
       record.evidence = `could not be injected: ${value.error}`;

@@ -116,16 +116,19 @@ t.test("no point is to blame if a plain crash fails too, or if a later boot fail
   t.strictSame([cut.verdict, cut.named("suspect").length], ["invalid", 8]);
 });
 
-t.test("a start that syncs every file gets few points, and a short hold", async (t) => {
-  const idle = { "fsync a": 1, "fsync b": 1, "fsync c/*": 1 };
-  const n1 = { ...idle, "fsync base": 2, "pwrite base/*": 3, "fsync base/*": 700 };
-  const faults = [{ detail: { during: "restart" }, fileOperations: { n1 } }];
-  const shape = { nodes: ["n1"], isPromised: (fault: string) => fault === "kill" };
+t.test(
+  "a start that syncs every file has the unchanged ones last, and gets a short hold",
+  async (t) => {
+    const idle = { "fsync a": 1, "fsync b": 1, "fsync c/*": 1 };
+    const n1 = { ...idle, "fsync base": 2, "pwrite base/*": 3, "fsync base/*": 700 };
+    const faults = [{ detail: { during: "restart" }, fileOperations: { n1 } }];
+    const shape = { nodes: ["n1"], isPromised: (fault: string) => fault === "kill" };
 
-  t.strictSame(
-    pointsOf(faults as never, shape as never)
-      .filter(({ moment }) => moment === "before")
-      .map(({ operation, hold }) => (hold ? `${operation} ${hold}` : operation)),
-    ["fsync a", "fsync base", "pwrite base/*", "fsync base/* 8ms"],
-  );
-});
+    t.strictSame(
+      pointsOf(faults as never, shape as never)
+        .filter(({ moment }) => moment === "before")
+        .map(({ operation, hold }) => (hold ? `${operation} ${hold}` : operation)),
+      ["fsync a", "fsync base", "pwrite base/*", "fsync base/* 8ms", "fsync b", "fsync c/* 8ms"],
+    );
+  },
+);

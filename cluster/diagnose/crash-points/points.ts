@@ -70,21 +70,23 @@ export function pointsOf(faults: readonly FaultResult[], shape: Shape): CrashPoi
   const kept = seen.filter((one) => one === firstIdle || !isIdleSync(one, seen));
   const ofStart = seen.filter(({ operation }) => !ofLoad.includes(operation));
   const crashes = (["kill", "power-loss"] as const).filter(shape.isPromised);
-  return (["before", "after"] as const).flatMap((moment) =>
-    kept.flatMap(({ count: _, ...operation }) =>
-      crashes.map((crash) => ({
-        fault: `${crash}-at-io` as const,
-        ...operation,
-        moment,
-        ...holdFor(operation, ofStart),
-      })),
-    ),
-  );
+  const pointsAt = (operations: readonly Seen[]) =>
+    (["before", "after"] as const).flatMap((moment) =>
+      operations.flatMap(({ count: _, ...operation }) =>
+        crashes.map((crash) => ({
+          fault: `${crash}-at-io` as const,
+          ...operation,
+          moment,
+          ...holdFor(operation, ofStart),
+        })),
+      ),
+    );
+  return [...pointsAt(kept), ...pointsAt(seen.filter((one) => !kept.includes(one)))];
 }
 
 type Seen = Pick<CrashPoint, "nodes" | "operation" | "during"> & { readonly count: number };
 
-/** A recovery may sync every file and directory. A crash leaves the same state at all those that the store did not change. */
+/** A recovery may sync every file and directory. A crash leaves the same state at all those that the store did not change, so they can wait. */
 function isIdleSync({ operation }: Seen, seen: readonly Seen[]): boolean {
   const { path } = partsOf(operation);
   return !seen.some((other) => {

@@ -53,7 +53,7 @@ export function whyNot(
   if ((need === "dns" || need === "new-address") && deployment.kind === "program")
     return `${subject.name} is built in, and its nodes look up no names`;
   if (need === "new-address" && hasFixedAddresses(subject))
-    return `${subject.name} has fixed addresses. Use names instead of \`ipv4_address\`, and of \`ip\` in a node's command, environment or files`;
+    return `${subject.name} has fixed addresses. Use names instead of \`ipv4_address\`, and of \`ip\` in a node's command, environment, files, setup or join`;
   if (need === "clock" && deployment.kind === "containers") {
     if (!driver.hasContainers) return "a third-party system needs Docker for clock faults";
     const problem = driver.missing?.get("foreign-clock");
@@ -89,7 +89,15 @@ function hasFixedAddresses(subject: Run["subject"]): boolean {
   const versions = plan ? [plan, ...Object.values(plan.versions ?? {})] : [];
   const settingsAt = (ip: string): string =>
     JSON.stringify(
-      versions.map((one) => nodes.map((node) => one.containerOf({ node, nodes, ip }))),
+      nodes.flatMap((node) => {
+        const place = { node, nodes, ip };
+        const commands = [plan, plan?.ofRole?.[node]].map((one) => [
+          one?.setup(place),
+          one?.membership?.join.script(place),
+          one?.membership?.joinCommand?.(place),
+        ]);
+        return [commands, versions.map((one) => one.containerOf(place))];
+      }),
     );
   return Boolean(plan?.topology?.subnet) || settingsAt("192.0.2.1") !== settingsAt("192.0.2.2");
 }

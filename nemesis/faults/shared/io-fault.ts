@@ -66,6 +66,7 @@ export function atFileOperation(stop: Fault): Fault {
   return {
     ...stop,
     needs: "trace-io",
+    stopsLater: true,
     defaultFor: "500ms",
     display: (detail) => ({
       shape: describePoint(detail),

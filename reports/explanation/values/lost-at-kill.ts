@@ -34,7 +34,7 @@ export function lostAtKill(
       band.touched.find((one) => one.node === asked && one.state === "down"),
     );
     const [effect] = effects;
-    if (band.kind !== "kill" || band.effective !== true) continue;
+    if (!["kill", "new-address"].includes(band.kind) || band.effective !== true) continue;
     if (effect === undefined || effects.includes(undefined)) continue;
     if (lastNs > band.from + holdsWithinNs || call < band.to) continue;
     // The data may have been lost at an earlier failover, long before a read showed it.

@@ -109,7 +109,9 @@ function lastRestartsIn(ops: readonly Op[]): { readonly from: number; readonly t
   const all = checkedLines.named(ops, "inject").flatMap(({ index: from, value }) => {
     const { fault, detail, effect } = Object(value);
     const to = healed.find((one) => one.value.id === value.id)?.index ?? from;
-    const nodes: unknown[] = [effect?.down ?? effect?.upgraded ?? effect?.impaired ?? []].flat();
+    // A rollout or a custom fault may restart the nodes that it impairs.
+    const impaired = ["dns", "cut-api"].includes(fault) ? [] : effect?.impaired;
+    const nodes: unknown[] = [effect?.down ?? effect?.upgraded ?? impaired ?? []].flat();
     return nodes.map((node) => [`${node} ${fault} ${detail?.signal}`, { from, to }] as const);
   });
   return [...new Map(all).values()];

@@ -122,3 +122,27 @@ t.test("the fault that restarts a node, or a later situation, excuses no exit", 
   t.notOk(isExcused("db-1", 13, { effect, situation: "b" }, [restart]));
   t.notOk(isExcused("db-1", 13, {}, [{ ...restart, healBeganAt: 12e9 }]));
 });
+
+t.test("a DNS fault excuses no exit that names another error", async (t) => {
+  const records = [{ ...stop, fault: "dns", effect: { impaired: ["api"], excused: [] } }] as never;
+  const isExcusedWith = (message: string, ...lastLines: string[]) => {
+    const exit = { node: "api", atNs: 11e9, message, lastLines } as unknown as ProcessExit;
+    return lackedDependency(exit, { records, topology, recoveryMs: 5000 });
+  };
+
+  t.ok(isExcusedWith("panic: dial tcp: lookup db: no such host"));
+  t.ok(isExcusedWith("TypeError: fetch failed", "  [cause]: Error: getaddrinfo EAI_AGAIN db"));
+  t.notOk(isExcusedWith("panic: index out of range", "main.connect()"));
+});
+
+t.test("a start belongs to the situation of its own fault", async (t) => {
+  const effect = { cut: [{ from: "db-1", to: "db-2" }], excused: [] };
+  const records = [
+    { ...stop, effect, situation: "a" },
+    { id: "own", effect: { down: ["db-1"] }, situation: "a", injectedAt: 10e9 },
+    { id: "other", effect: {}, injectedAt: 11e9 },
+  ] as never;
+  const starts = [{ node: "db-1", atNs: 12e9, by: "own" }];
+  const exit = { node: "db-1", atNs: 13e9 } as ProcessExit;
+  t.ok(lackedDependency(exit, { records, starts, topology, recoveryMs: 5000 }));
+});

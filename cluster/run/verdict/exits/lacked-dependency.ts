@@ -1,14 +1,14 @@
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { Edge } from "../../../interfaces/calls.ts";
-import type { Exit, NodeStart } from "../../../interfaces/exits.ts";
+import type { Exit, NodeStart, ProcessExit } from "../../../interfaces/exits.ts";
 import { labelOf } from "../../../interfaces/topology.ts";
 import type { PlanTerms } from "../run-terms.ts";
 
 export type FaultSoFar = Pick<
   FaultRecord,
   "fault" | "effect" | "situation" | "injectedAt" | "healBeganAt" | "healedAt" | "healed"
->;
+> & { readonly id?: string };
 
 /** What a run knows at the time of an exit. */
 export type RunSoFar = Pick<PlanTerms, "topology" | "recoveryMs"> & {
@@ -21,15 +21,18 @@ export type RunSoFar = Pick<PlanTerms, "topology" | "recoveryMs"> & {
 /** A service may notice a missing dependency only after that has returned. */
 const graceNs = 10e9;
 const togetherNs = 1e8;
+const networkError =
+  /dns|look ?up|resolv|resolution|addrinfo|ENOTFOUND|EAI_|gaierror|host|not known|connect|unreachable|unavailable|timed? ?out/i;
 
 /**
  * Whether the node lacked something at the exit or just before, under a fault that allows an outage: all nodes of another role or
  * service, DNS, or any node or link while it was starting.
  */
 export function lackedDependency(
-  { node, atNs }: Exit,
+  exit: Exit,
   { records, topology, recoveryMs, edges = [], starts = [] }: RunSoFar,
 ): boolean {
+  const { node, atNs } = exit;
   const { roles = {}, application } = topology;
   // A service without a health check counts as ready while it still starts.
   const afterHealNs = Math.max(graceNs, application ? recoveryMs * 1e6 : 0);
@@ -42,9 +45,11 @@ export function lackedDependency(
       (next) => next === role || (!seen.includes(next) && mayNeed(role, [...seen, next])),
     );
   };
-  const startedNs =
-    starts.findLast((one) => one.node === node && one.atNs <= atNs)?.atNs ?? -Infinity;
-  const atStart = records.findLast(({ injectedAt }) => (injectedAt ?? Infinity) <= startedNs);
+  const { atNs: startedNs = -Infinity, by } =
+    starts.findLast((one) => one.node === node && one.atNs <= atNs) ?? {};
+  const atStart =
+    records.find(({ id }) => by !== undefined && id === by) ??
+    records.findLast(({ injectedAt }) => (injectedAt ?? Infinity) <= startedNs);
   return records.some(({ fault, effect, situation, injectedAt, healBeganAt, healedAt, healed }) => {
     const { excused, cut = [], degraded = [] } = effect;
     const down = [...(effect.down ?? []), ...(effect.paused ?? [])].filter((one) => one !== node);
@@ -53,7 +58,8 @@ export function lackedDependency(
     const isNext = (one: FaultSoFar): boolean =>
       Number(one.injectedAt) > Number(healedAt) && Number(one.injectedAt) <= atNs;
     if (healed && (atNs > Number(healedAt) + afterHealNs || records.some(isNext))) return false;
-    if (traitsOf(fault).failsLookups && effect.impaired?.includes(node)) return true;
+    if (traitsOf(fault).failsLookups && effect.impaired?.includes(node))
+      return mayLackLookups(exit);
     // Its own kill does not count, nor do the faults that are healed together with it.
     const isStarting =
       !effect.down?.includes(node) &&
@@ -67,4 +73,12 @@ export function lackedDependency(
       ([role, nodes]) => role !== own && nodes.every((one) => down.includes(one)) && mayNeed(role),
     );
   });
+}
+
+/** An exit that names another error, such as a failed assertion, has nothing to do with DNS. */
+function mayLackLookups({ isPanic, message, lastLines = [] }: Partial<ProcessExit>): boolean {
+  if (!isPanic && message === undefined) return true;
+  // A wrapped error has its cause in other lines, but the names in a stack trace say nothing.
+  const causes = lastLines.filter((line) => /error|exception|cause|panic|Err\b/i.test(line));
+  return [message ?? "", ...causes].some((line) => networkError.test(line));
 }
