@@ -4,6 +4,7 @@ import type { NodeName } from "./node-env.ts";
 export const systemCalls: Readonly<Record<string, readonly string[]>> = {
   write: ["write", "writev"],
   pwrite: ["pwrite64", "pwritev", "pwritev2"],
+  copy: ["copy_file_range", "sendfile"],
   fsync: ["fsync", "fdatasync"],
   truncate: ["truncate", "ftruncate"],
   fallocate: ["fallocate"],

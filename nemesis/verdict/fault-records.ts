@@ -115,7 +115,12 @@ export type FaultValues = Pick<CheckedValues, "healed" | "quorum"> & {
     readonly reason: string;
   };
   /** These nodes failed their `ready` probe for the whole recovery limit after the heal of the fault `after`. */
-  readonly unready: { readonly nodes: readonly string[]; readonly after: string };
+  readonly unready: {
+    readonly nodes: readonly string[];
+    readonly after: string;
+    /** They failed the writes of their clients instead. */
+    readonly failsWrites?: true;
+  };
   /** An entry with `until: write` got none. `isCutShort` means that the `duration` left less than the recovery limit. */
   readonly unwritten: {
     readonly during: string;

@@ -32,6 +32,13 @@ const writesToInferMin = 10;
 export class Leadership {
   /** The number of acknowledged writes. */
   writeCount = 0;
+  /** The nodes that acknowledged a write before the first fault. */
+  readonly firstWriters: Set<NodeName> = new Set();
+  /** By node: when it last served a write, and when it last did not. */
+  readonly endedNs: Record<"served" | "unserved", Map<NodeName, number>> = {
+    served: new Map(),
+    unserved: new Map(),
+  };
   readonly #nodeCount: number;
   readonly #topology: Partial<Topology>;
   readonly #elections = new Map<string, Election>();
@@ -199,6 +206,10 @@ export class Leadership {
     if (invokedAt === undefined) return;
     this.#invokedAt.delete(op.process);
     this.#lastWriteNs = op.time;
+    if (op.node !== undefined) {
+      this.endedNs[isServed(op) ? "served" : "unserved"].set(op.node, op.time);
+      if (op.type === "ok" && !this.#hasFaults) this.firstWriters.add(op.node);
+    }
     this.#areShardsNamed ||= op.shard !== undefined;
     const shard = this.#shardMap.shardOf(op);
     if (shard !== undefined) this.#failing[isServed(op) ? "delete" : "add"](shard);

@@ -1,7 +1,9 @@
 import type { Outage } from "porcupine-ts";
+import { nameFaults } from "../../../cluster/interfaces/names.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import { Deadline } from "../../../cluster/interfaces/utilities/deadline.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
+import { faultKinds } from "../../plan/fault-kinds.ts";
 import { drawMs } from "../../plan/plan-faults.ts";
 import { podDeadline } from "../../probes/pod-deadline.ts";
 import type { FaultRun } from "../fault-run.ts";
@@ -15,6 +17,8 @@ import type { Strike } from "./takeovers.ts";
 const readyPollMs = 500;
 /** After this long, a write that hangs shows as an outage of its shard. */
 const noticeMs = 1000;
+/** After this long without an outcome, the clients have left a node. */
+const unusedMs = 5000;
 
 type Load = NonNullable<NemesisOptions["sequence"]>;
 
@@ -105,6 +109,7 @@ export class Recovery {
       }
     }
     const service = missing();
+    if (calls === undefined) yield* this.#untilAllWrite(sinceNs, dueMs);
     yield* this.#untilReady(endMs);
     const readyNs = scope.nowNs();
     // A fault finds more while requests are in flight.
@@ -165,6 +170,30 @@ export class Recovery {
 
   #healedMs(): number {
     return this.#scope.nowMs() - (this.#latest?.healedNs ?? 0) / 1e6;
+  }
+
+  /** A node that keeps an old address or a failed lookup fails only its own clients, and the next restart would repair it. */
+  *#untilAllWrite(sinceNs: number, dueMs: () => number): Routine {
+    const scope = this.#scope;
+    const { spec, operationMs = 0 } = scope.options;
+    const { firstWriters, endedNs, isDivided } = this.#load.leadership;
+    const after = this.#latest?.id;
+    // Where only leaders accept writes, a failover rightly changes the writers.
+    if (after === undefined || isDivided || firstWriters.size < 2) return;
+    if (!nameFaults.some((name) => faultKinds(spec).includes(name))) return;
+    const quietNs = Math.max(unusedMs, 2 * operationMs) * 1e6;
+    const failedNs = (node: NodeName) => Math.max(sinceNs, endedNs.unserved.get(node) ?? 0);
+    const owed = () =>
+      [...firstWriters]
+        .filter((node) => !this.#absent.has(node) && (endedNs.served.get(node) ?? 0) < sinceNs)
+        .filter((node) => scope.nowNs() < failedNs(node) + quietNs);
+    yield* poll(scope, () => owed().length === 0 || scope.nowMs() >= dueMs());
+    // The end of the load may have left no time to recover.
+    const fairNs = sinceNs + Math.min(quietNs, (this.#load.recoveryMs / 2) * 1e6);
+    const nodes = owed().filter((node) => failedNs(node) > fairNs);
+    for (const node of nodes) this.#absent.add(node);
+    if (nodes.length > 0)
+      scope.injector.emit({ f: "unready", value: { nodes, after, failsWrites: true } });
   }
 
   /** A node that was isolated or paused may need as long to rejoin as a restarted one. */

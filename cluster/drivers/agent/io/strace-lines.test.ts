@@ -14,6 +14,8 @@ const read = (call: string, start = "[pid    31] 5.000000 ") =>
 
 for (const [call, operation] of Object.entries({
   "fdatasync(7<{/data/wal/000a-00f1.log}>) = 0 <0.001>": "fsync wal/*-*.log",
+  "copy_file_range(3<{/data/tmp}>, NULL, 4<{/data/log}>, NULL, 9, 0": "copy log",
+  "sendfile(4<{/data/log}>, 3<{/tmp/a}>, ": "copy log",
   "fsync(3<{/data}>": "fsync .",
   'write(3<{/data/a "é">}>, ""..., 9': 'write a "é">',
   'rename("{state.tmp}", "{state}"': "rename db/state.tmp",

@@ -28,6 +28,7 @@ export type TracedCall = {
 
 /** The thread, the time, the call, the path of its descriptor, and its first string. */
 const callPattern = /^(?:\[pid +(\d+)\] )?([\d.]+) (\w+)\((?:\w+<([^>]*)>(?:, )?)?(?:"([^"]*)")?/;
+const sourceOfCopy = /(?<=copy_file_range\()\w+<[^>]*>[^,]*, [^,]+, /;
 
 /** Undefined unless the line, which may be unfinished, is an operation inside `data`. A line omits the only thread's id. */
 export function readCall(
@@ -35,7 +36,8 @@ export function readCall(
   data: string,
   directoryOf: (thread: string | undefined) => string,
 ): TracedCall | undefined {
-  const [, thread, time, call = "", opened, named] = callPattern.exec(line) ?? [];
+  const [, thread, time, call = "", opened, named] =
+    callPattern.exec(line.replace(sourceOfCopy, "")) ?? [];
   const kind = Object.keys(systemCalls).find((one) => systemCalls[one]?.includes(call));
   if (kind === undefined || (opened ?? named) === undefined) return undefined;
   const base = opened === undefined ? directoryOf(thread) : decode(opened);

@@ -104,12 +104,16 @@ function ofSystem(run: ClaimRun): Evidence {
 
 /** The other nodes keep serving, and a later restart hides the defect. Without situations, a schedule may leave a node out on purpose. */
 function unreadyNodes({ workload, ops, records }: ClaimRun): Gap[] {
-  if (!workload.nemesis.faults.some(({ situation }) => situation !== undefined)) return [];
-  return faultLines.named(ops, "unready").flatMap(({ time, value: { nodes, after } }) => {
-    const intact = nodes.filter((node) => !damagedNodes(records, time).has(node));
-    const text = `${firstFew(intact)} did not become ready again after ${after} was healed. Read the logs up to ${formatMoment(time, 0)}, and raise \`timeouts.recovery\` if the system is only slow`;
-    return intact.length === 0 ? [] : ({ code: "unready", text, speed: "missed" } as const);
-  });
+  const hasSituations = workload.nemesis.faults.some(({ situation }) => situation !== undefined);
+  return faultLines
+    .named(ops, "unready")
+    .flatMap(({ time, value: { nodes, after, failsWrites } }) => {
+      if (!hasSituations && !failsWrites) return [];
+      const lack = failsWrites ? "kept failing writes" : "did not become ready again";
+      const intact = nodes.filter((node) => !damagedNodes(records, time).has(node));
+      const text = `${firstFew(intact)} ${lack} after ${after} was healed. Read the logs up to ${formatMoment(time, 0)}, and raise \`timeouts.recovery\` if the system is only slow`;
+      return intact.length === 0 ? [] : ({ code: "unready", text, speed: "missed" } as const);
+    });
 }
 
 /** The file may understate what the system `needs`, so this is no finding. */
