@@ -19,7 +19,7 @@ export function progressText(line: FaultLine, lines: readonly FaultLine[]): stri
       ? null
       : oneLine(`skip ${currentName("faults", value.fault)}: ${value.reason}`);
   }
-  if (f === "unwritten") return `${value.during}: the other nodes acknowledged no write`;
+  if (f === "unwritten") return `${value.during}: the cluster acknowledged no write`;
   if (f === "unready") return `${value.nodes.join(", ")} did not become ready again`;
   const injected = lines.findLast((one) => one.f === "inject" && one.value.id === idOf(line));
   if (injected?.f !== "inject") return null;

@@ -30,7 +30,7 @@ type Options = {
   readonly leadership: Leadership;
   readonly takeovers: Takeovers;
   readonly rng: Rng;
-  readonly recovery: Pick<Recovery, "restartMs" | "startMs">;
+  readonly recovery: Pick<Recovery, "restartMs" | "startMs" | "demandWrite">;
   readonly recoveryMs: number;
 };
 
@@ -154,6 +154,7 @@ export class Episode {
   /** Heals the remaining faults. Returns when the heals are verified. */
   *heal(): Routine {
     const runs = this.#runs();
+    for (const run of runs) yield* this.#tryNewVersion(run);
     for (const run of runs) run.end();
     yield* poll(this.#options.scope, () => runs.every(({ phase }) => phase === "finished"));
   }
@@ -164,8 +165,19 @@ export class Episode {
     return isStuck && isEpisode(this.#options.scope.options.spec, this.#entry);
   }
 
+  /** An episode excuses every outage, so a version that serves nothing would go unnoticed. */
+  *#tryNewVersion(run: FaultRun): Routine {
+    const { scope, recovery, recoveryMs } = this.#options;
+    if (!run.instance.effect.upgraded || !isEpisode(scope.options.spec, this.#entry)) return;
+    yield* poll(scope, () => run.injectedNs !== null || run.phase === "finished");
+    const isAlone = this.#runs().every((one) => (one === run) === (one.phase === "active"));
+    if (isAlone && !run.hasFailedToInject)
+      yield* recovery.demandWrite({ run, sinceNs: scope.nowNs(), hit: [] }, recoveryMs, recoveryMs);
+  }
+
   *#healOne(id: string): Routine {
     const run = this.#strikes.get(id)?.run;
+    if (run) yield* this.#tryNewVersion(run);
     run?.end();
     if (run && !isInBackground(this.#callOf(id), "heal"))
       yield* this.#until(() => run.phase === "verifying" || run.phase === "finished");

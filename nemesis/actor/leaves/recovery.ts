@@ -125,7 +125,8 @@ export class Recovery {
     const deadline = new Deadline(scope.options.clock, limitMs);
     const until = (isMet: () => boolean) =>
       poll(scope, () => isMet() || run.phase !== "active" || deadline.isDue());
-    const hasWritten = (): boolean => leadership.hasWrittenSince(sinceNs, ...run.instance.targets);
+    const lost = run.instance.effect.upgraded ? [] : run.instance.targets;
+    const hasWritten = (): boolean => leadership.hasWrittenSince(sinceNs, ...lost);
     yield* until(hasWritten);
     const firstNs = scope.nowNs();
     const isServed = (): boolean =>

@@ -41,7 +41,10 @@ export function lostAtKill(
     const isFirst = !bands.some(
       (other) => other.from < band.from && other.to > lastNs && mayLoseState(other, nodes),
     );
-    return isFirst ? { band, effect } : null;
+    const hasCommand = bands.some(
+      ({ kind, from, to }) => kind === "order" && to > lastNs && from < call,
+    );
+    return isFirst && !hasCommand ? { band, effect } : null;
   }
   return null;
 }

@@ -222,3 +222,29 @@ t.test("an upgrade waits for a node that exits and is started again", async (t) 
 
   t.match(run([{ fault: "upgrade", nodes: "n2" }], exiting).records[0], { effective: true });
 });
+
+t.test("an upgraded cluster must accept a write before its rollback", async (t) => {
+  const verdictOf = (isBroken: boolean, script: object[]) => {
+    const versions = new Map<string, string>();
+    const driver: Behavior["driver"] = ({ capabilities }) => ({
+      capabilities: new Set([...capabilities, "upgrade"]),
+      versions: {
+        restartMs: 20_000,
+        probe: (node, done) =>
+          done(null, { version: versions.get(node) ?? "initial", isRunning: true } as VersionState),
+        select(node, next, done) {
+          versions.set(node, next);
+          done(null);
+        },
+      },
+    });
+    const hangs = () => isBroken && [...versions.values()].includes("next");
+    const upgrade = { fault: "upgrade", nodes: "n2", outage: "allowed", script };
+    return run([upgrade, killLeader], { driver, hangs });
+  };
+
+  for (const script of [[{ after: "1s" }], [{ heal: "upgrade" }]]) {
+    t.equal(verdictOf(false, script).verdict, "valid");
+    t.match(verdictOf(true, script), { verdict: "vacuous", sentence: /after the upgrade of n2/ });
+  }
+});

@@ -82,7 +82,9 @@ function commandEntryOf({ order }: FaultRecord["detail"]): Entry {
       const own = records.filter(({ detail }) => detail["order"] === order);
       const witnesses = own.filter(({ effective }) => effective).length;
       const shown = `${witnesses} of ${plural(own.length, "attempt")} succeeded`;
-      const lacking = own.length > 0 ? `it never succeeded: ${own.at(-1)?.evidence}` : neverBegun;
+      // One attempt may only have met a stopped node.
+      const errors = [...new Set(own.map(({ evidence }) => evidence))].slice(-3).join("; ");
+      const lacking = own.length > 0 ? `it never succeeded: ${errors}` : neverBegun;
       return { witnesses, shown, lacking };
     },
   };

@@ -120,8 +120,15 @@ function unreadyNodes({ workload, ops, records }: ClaimRun): Gap[] {
 function unwritten({ ops, records, topology, load }: ClaimRun): Gap[] {
   return faultLines.named(ops, "unwritten").flatMap(({ time, value }) => {
     if (value.isCutShort || damagedNodes(records, time).size > 0) return [];
-    const { targets = [], groups = topology.groups } =
-      records.find(({ id }) => id === value.during) ?? {};
+    const {
+      targets = [],
+      effect,
+      groups = topology.groups,
+    } = records.find(({ id }) => id === value.during) ?? {};
+    if (effect?.upgraded) {
+      const text = `writes failed for ${formatDuration(value.withinMs)} after the upgrade of ${firstFew(targets)}. Read the logs up to ${formatMoment(time, 0)}, and raise \`timeouts.recovery\` if the system is only slow`;
+      return { code: "unwritten", text };
+    }
     const hit = groups.filter(({ nodes }) => nodes.some((node) => targets.includes(node)));
     const others = (hit[0] ? membersOf({ groups: hit }) : load.nodes).filter(
       (node) => !targets.includes(node),
