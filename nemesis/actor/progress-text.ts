@@ -20,7 +20,8 @@ export function progressText(line: FaultLine, lines: readonly FaultLine[]): stri
       : oneLine(`skip ${currentName("faults", value.fault)}: ${value.reason}`);
   }
   if (f === "unwritten") return `${value.during}: the cluster acknowledged no write`;
-  if (f === "unready") return `${value.nodes.join(", ")} did not become ready again`;
+  if (f === "unready")
+    return `${value.nodes.join(", ")} ${value.failsWrites ? "kept failing writes" : "did not become ready again"}`;
   const injected = lines.findLast((one) => one.f === "inject" && one.value.id === idOf(line));
   if (injected?.f !== "inject") return null;
   const { fault, targets = [], detail = {}, effect = {} } = injected.value;

@@ -32,13 +32,13 @@ const writesToInferMin = 10;
 export class Leadership {
   /** The number of acknowledged writes. */
   writeCount = 0;
-  /** The nodes that acknowledged a write before the first fault. */
-  readonly firstWriters: Set<NodeName> = new Set();
   /** By node: when it last served a write, and when it last did not. */
   readonly endedNs: Record<"served" | "unserved", Map<NodeName, number>> = {
     served: new Map(),
     unserved: new Map(),
   };
+  /** The nodes that acknowledged the writes before the first fault, without direct repeats. */
+  readonly #firstTurns: NodeName[] = [];
   readonly #nodeCount: number;
   readonly #topology: Partial<Topology>;
   readonly #elections = new Map<string, Election>();
@@ -80,6 +80,12 @@ export class Leadership {
       return "unknown";
     if (this.#hasSeveralWriters) return "several";
     return this.#writesBeforeFaults >= writesToInferMin ? "inferred" : "unknown";
+  }
+
+  /** The nodes that accepted writes side by side before the first fault. A change of leader gives each only one turn. */
+  get firstWriters(): NodeName[] {
+    const nodes = [...new Set(this.#firstTurns)];
+    return this.#firstTurns.length > nodes.length + 1 ? nodes : [];
   }
 
   get knowsLeader(): boolean {
@@ -208,7 +214,8 @@ export class Leadership {
     this.#lastWriteNs = op.time;
     if (op.node !== undefined) {
       this.endedNs[isServed(op) ? "served" : "unserved"].set(op.node, op.time);
-      if (op.type === "ok" && !this.#hasFaults) this.firstWriters.add(op.node);
+      if (op.type === "ok" && !this.#hasFaults && this.#firstTurns.at(-1) !== op.node)
+        this.#firstTurns.push(op.node);
     }
     this.#areShardsNamed ||= op.shard !== undefined;
     const shard = this.#shardMap.shardOf(op);

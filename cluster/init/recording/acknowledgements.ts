@@ -37,10 +37,9 @@ export function acknowledgementOf(
       ([text, word = ""]) => !isKnown(text) && !varies(word),
     ) ?? [];
   if (prefix === undefined) return { ok: successOf(one, varies), ambiguousOk: true };
-  // A random id has no digit now and then.
-  const length = named.length - prefix.length;
-  const isRandom = /[A-Z]|\d[a-z]/.test(named) && length > 4;
-  const pattern = new RegExp(prefix + (isRandom ? `(${id}|[\\w-]{${length}}\\b)` : id));
+  // A random id has no digit now and then, but the name of a page has no capital.
+  const isRandom = /[A-Z]/.test(named);
+  const pattern = new RegExp(prefix + (isRandom ? `(${id}|[\\w-]*[A-Z])` : id));
   return { ok: successOf(one, varies, [`${pattern}.test(headers.location)`]) };
 }
 

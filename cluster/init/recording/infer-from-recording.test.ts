@@ -351,6 +351,6 @@ t.test("only a redirect to a new object is a certain acknowledgement of a form",
     steps.map((step: { ambiguousOk?: true }) => step.ambiguousOk),
     [undefined, true, undefined, undefined],
   );
-  t.strictSame([isOk(0, "/notes/bQxRtz"), isOk(0, "/notes/new")], [true, false]);
+  t.strictSame([isOk(0, "/notes/bQxRtz"), isOk(0, "/notes/create")], [true, false]);
   t.strictSame([isOk(2, "/notes/9c#comment-8"), isOk(2, "/notes/9c")], [true, false]);
 });

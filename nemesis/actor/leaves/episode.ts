@@ -154,6 +154,8 @@ export class Episode {
   /** Heals the remaining faults. Returns when the heals are verified. */
   *heal(): Routine {
     const runs = this.#runs();
+    if (isEpisode(this.#options.scope.options.spec, this.#entry))
+      for (const run of runs) if (!run.instance.effect.upgraded) run.end();
     for (const run of runs) yield* this.#tryNewVersion(run);
     for (const run of runs) run.end();
     yield* poll(this.#options.scope, () => runs.every(({ phase }) => phase === "finished"));

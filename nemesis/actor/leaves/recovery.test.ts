@@ -16,7 +16,7 @@ function waitAfter(fault: string, outcomeAt: (seconds: number) => string | undef
     for (const type of outcome ? ["invoke", outcome] : [])
       leadership.push({ process: 0, type, f: "write", node, time: clock.now() } as never);
   }
-  for (const node of ["n1", "n2"]) write(node, "ok");
+  for (const node of ["n1", "n2", "n1", "n2"]) write(node, "ok");
   nowMs = 100;
   const scope = {
     options: { clock, control: { nodes: [] }, spec: { faults: [{ fault }] } },

@@ -177,15 +177,15 @@ export class Recovery {
   *#untilAllWrite(sinceNs: number, dueMs: () => number): Routine {
     const scope = this.#scope;
     const { spec, operationMs = 0 } = scope.options;
+    if (!nameFaults.some((name) => faultKinds(spec).includes(name))) return;
     const { firstWriters, endedNs, isDivided } = this.#load.leadership;
     const after = this.#latest?.id;
     // Where only leaders accept writes, a failover rightly changes the writers.
-    if (after === undefined || isDivided || firstWriters.size < 2) return;
-    if (!nameFaults.some((name) => faultKinds(spec).includes(name))) return;
+    if (after === undefined || isDivided) return;
     const quietNs = Math.max(unusedMs, 2 * operationMs) * 1e6;
     const failedNs = (node: NodeName) => Math.max(sinceNs, endedNs.unserved.get(node) ?? 0);
     const owed = () =>
-      [...firstWriters]
+      firstWriters
         .filter((node) => !this.#absent.has(node) && (endedNs.served.get(node) ?? 0) < sinceNs)
         .filter((node) => scope.nowNs() < failedNs(node) + quietNs);
     yield* poll(scope, () => owed().length === 0 || scope.nowMs() >= dueMs());

@@ -60,6 +60,8 @@ function unacknowledged(object: LookedUp, doubted: Calls): LookedUp {
   const calls = object.calls.map((one) =>
     doubted.includes(one) ? { ...one, completion: null } : one,
   );
+  // Nothing then says what the object was before.
+  if (!calls.some(isAcknowledged)) return unrelated(object);
   const assumed = { ...object, calls };
   return isExplained(assumed) ? assumed : object;
 }

@@ -111,7 +111,7 @@ function unreadyNodes({ workload, ops, records }: ClaimRun): Gap[] {
       if (!hasSituations && !failsWrites) return [];
       const lack = failsWrites ? "kept failing writes" : "did not become ready again";
       const intact = nodes.filter((node) => !damagedNodes(records, time).has(node));
-      const text = `${firstFew(intact)} ${lack} after ${after} was healed. Read the logs up to ${formatMoment(time, 0)}, and raise \`timeouts.recovery\` if the system is only slow`;
+      const text = `${firstFew(intact)} ${lack} after ${after} was healed. Read the logs up to ${formatMoment(time, 0)}, and raise \`timeouts.recovery\`${failsWrites ? " and any `duration`" : ""} if the system is only slow`;
       return intact.length === 0 ? [] : ({ code: "unready", text, speed: "missed" } as const);
     });
 }

@@ -130,6 +130,7 @@ t.test("a DNS fault excuses no exit that names another error", async (t) => {
     return lackedDependency(exit, { records, topology, recoveryMs: 5000 });
   };
 
+  t.ok(isExcusedWith("Error: failed to initialize database"));
   t.ok(isExcusedWith("panic: dial tcp: lookup db: no such host"));
   t.ok(isExcusedWith("TypeError: fetch failed", "  [cause]: Error: getaddrinfo EAI_AGAIN db"));
   t.notOk(isExcusedWith("panic: index out of range", "main.connect()"));

@@ -21,6 +21,8 @@ export type RunSoFar = Pick<PlanTerms, "topology" | "recoveryMs"> & {
 /** A service may notice a missing dependency only after that has returned. */
 const graceNs = 10e9;
 const togetherNs = 1e8;
+const programmingError =
+  /^panic|Assertion|NullPointer|(Type|Reference|Range|Index|Key|Attribute)Error/;
 const networkError =
   /dns|look ?up|resolv|resolution|addrinfo|ENOTFOUND|EAI_|gaierror|host|not known|connect|unreachable|unavailable|timed? ?out/i;
 
@@ -75,10 +77,12 @@ export function lackedDependency(
   });
 }
 
-/** An exit that names another error, such as a failed assertion, has nothing to do with DNS. */
+/** A program may give up with any message. But a panic or a failed assertion must mention the network. */
 function mayLackLookups({ isPanic, message, lastLines = [] }: Partial<ProcessExit>): boolean {
-  if (!isPanic && message === undefined) return true;
+  if (!isPanic && !programmingError.test(message ?? "")) return true;
   // A wrapped error has its cause in other lines, but the names in a stack trace say nothing.
-  const causes = lastLines.filter((line) => /error|exception|cause|panic|Err\b/i.test(line));
+  const causes = lastLines.filter((line) =>
+    /error|warn|no such host|exception|cause|panic|Err\b/i.test(line),
+  );
   return [message ?? "", ...causes].some((line) => networkError.test(line));
 }
