@@ -78,7 +78,7 @@ function targetsIn({ nodes }: Shape): string[] {
   return nodes.length === 1 ? ["all"] : ["leader", "follower"];
 }
 
-/** While members change or restart, nobody knows whether `needs` allows the loss of another node. */
+/** While members change or restart, it is unknown whether `needs` allows the loss of another node. */
 function timingsOfChange({ allowsRestartAll }: Shape, isUndone: boolean): Timing[] {
   if (!allowsRestartAll) return ["before the faults"];
   const timings: Timing[] = ["before the faults", "into the faults", "under a fault"];
