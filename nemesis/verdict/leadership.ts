@@ -82,10 +82,12 @@ export class Leadership {
     return this.#writesBeforeFaults >= writesToInferMin ? "inferred" : "unknown";
   }
 
-  /** The nodes that accepted writes side by side before the first fault. A change of leader gives each only one turn. */
-  get firstWriters(): NodeName[] {
+  /** The nodes that accepted writes side by side before the first fault, but have served none since `sinceNs`. */
+  formerWriters(sinceNs: number): NodeName[] {
     const nodes = [...new Set(this.#firstTurns)];
-    return this.#firstTurns.length > nodes.length + 1 ? nodes : [];
+    // Where only leaders accept writes, a failover rightly changes the writers. A change of leader gives each only one turn.
+    if (this.isDivided || this.#firstTurns.length <= nodes.length + 1) return [];
+    return nodes.filter((node) => (this.endedNs.served.get(node) ?? 0) < sinceNs);
   }
 
   get knowsLeader(): boolean {

@@ -182,15 +182,16 @@ export class Recovery {
     const scope = this.#scope;
     const { spec, operationMs = 0 } = scope.options;
     if (!nameFaults.some((name) => faultKinds(spec).includes(name))) return;
-    const { firstWriters, endedNs, isDivided } = this.#load.leadership;
+    const { leadership } = this.#load;
     const after = this.#latest?.id;
-    // Where only leaders accept writes, a failover rightly changes the writers.
-    if (after === undefined || isDivided) return;
+    if (after === undefined) return;
     const quietNs = Math.max(unusedMs, 2 * operationMs) * 1e6;
-    const failedNs = (node: NodeName) => Math.max(sinceNs, endedNs.unserved.get(node) ?? 0);
+    const failedNs = (node: NodeName) =>
+      Math.max(sinceNs, leadership.endedNs.unserved.get(node) ?? 0);
     const owed = () =>
-      firstWriters
-        .filter((node) => !this.#absent.has(node) && (endedNs.served.get(node) ?? 0) < sinceNs)
+      leadership
+        .formerWriters(sinceNs)
+        .filter((node) => !this.#absent.has(node))
         .filter((node) => scope.nowNs() < failedNs(node) + quietNs);
     yield* poll(scope, () => owed().length === 0 || scope.nowMs() >= dueMs());
     // The end of the load may have left no time to recover.

@@ -27,7 +27,7 @@ function settle(run: ClaimRun): Evidence {
   return {
     witnesses: unproven.length === 0 ? heals.length : 0,
     shown: "each node served a write after each DNS failure and new address",
-    lacking: `${firstFew(unproven)} served no write after some DNS failure or new address, so only a \`ready\` probe that tests the replication can tell`,
+    lacking: `${firstFew(unproven)} served no write after some DNS failure or new address, so only a \`ready\` probe that tests the replication can show that`,
     gaps: stillFailing(unproven, run),
   };
 }
@@ -48,17 +48,14 @@ function wroteAfterEach(heals: number[], node: string, { timeline, records }: Cl
 
 /** A sequential schedule has already waited for such a node, and has reported it as `unready`. */
 function stillFailing(unproven: string[], { leadership, records, ops, timeline }: ClaimRun): Gap[] {
-  // Where only leaders accept writes, a failover rightly changes the writers.
-  if (leadership.isDivided || faultLines.named(ops, "unready").length > 0) return [];
-  const { served } = leadership.endedNs;
+  if (faultLines.named(ops, "unready").length > 0) return [];
   const healedNs = Math.max(...records.map(({ healedAt }) => healedAt ?? 0));
   const late = timeline.exchanges.filter(
     ({ call }) => !isReadOnly(call) && call.time > healedNs + graceNs,
   );
   const nodes = unproven
-    .filter((node) => leadership.firstWriters.includes(node))
+    .filter((node) => leadership.formerWriters(healedNs).includes(node))
     .filter((node) => !damagedNodes(records, healedNs).has(node))
-    .filter((node) => (served.get(node) ?? 0) < healedNs)
     .filter((node) => late.some(({ end }) => end?.node === node));
   const text = `${firstFew(nodes)} kept failing writes after the last fault was healed at ${formatMoment(healedNs, 0)}. Read the logs, and set a longer \`duration\` or \`nemesis.quiet.last\` if the system is only slow`;
   return nodes.length === 0 ? [] : [{ code: "unready", text, speed: "missed" }];
