@@ -20,8 +20,8 @@ export type Explorable = {
   readonly needs: ReadonlyMap<string, readonly string[]>;
   /** The operations that return a result. The others pass on their arguments. */
   readonly withResult: ReadonlySet<string>;
-  /** The operations that only repeat a step of another journey. */
-  readonly repeats: ReadonlySet<string>;
+  /** For each operation that only repeats a step of another journey, that step. */
+  readonly repeats: ReadonlyMap<string, string>;
   readonly reads: readonly SnapshotRead[];
   readonly commands: readonly (Pick<CommandCheck, "name" | "nodes" | "run"> & {
     readonly isRequired: boolean;

@@ -16,5 +16,5 @@ t.test("the steps of a shorter journey repeat those of the longest", async (t) =
   };
   const { explorable } = systemSubject(readKeys(t, { compose: "compose.yaml", journeys }));
 
-  t.same(explorable?.repeats, new Set(["doc2", "star2"]));
+  t.same(Object.fromEntries(explorable?.repeats ?? []), { doc2: "doc", star2: "star" });
 });

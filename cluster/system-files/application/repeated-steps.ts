@@ -1,13 +1,13 @@
 import type { CustomOperations } from "../../interfaces/custom-operations.ts";
 
 /**
- * The operations that send the same request, to the same kind of object, as a step of another journey. The longest journey has
+ * Maps an operation to the step of another journey that sends the same request to the same kind of object. The longest journey has
  * the original. `sources` has the arguments and the request of each operation.
  */
 export function repeatedSteps(
   operations: CustomOperations,
   sources: ReadonlyMap<string, string>,
-): Set<string> {
+): Map<string, string> {
   const stepsOf = (f: string) => operations.get(f)?.journey?.steps ?? [f];
   const firstWith = new Map<string, string>();
   const originals = new Map<string, string>();
@@ -19,5 +19,5 @@ export function repeatedSteps(
     originals.set(f, firstWith.get(form) ?? f);
     if (!firstWith.has(form)) firstWith.set(form, f);
   }
-  return new Set([...originals].flatMap(([f, first]) => (stepsOf(f).includes(first) ? [] : f)));
+  return new Map([...originals].filter(([f, first]) => !stepsOf(f).includes(first)));
 }

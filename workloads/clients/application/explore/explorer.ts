@@ -53,9 +53,9 @@ export class Explorer {
     const { explorable, isOver, clock } = runner.options;
     const { ignore, accept } = explorable;
     const pairs = this.#testers.map(({ group }) => group.pair);
-    runner.record(
-      nemesisLine("exploration", { pairs, ignore, accept, atMs: Math.round(clock.wallMs()) }),
-    );
+    const repeats = Object.fromEntries(explorable.repeats);
+    const atMs = Math.round(clock.wallMs());
+    runner.record(nemesisLine("exploration", { pairs, ignore, accept, repeats, atMs }));
     const next = () => (runner.hasTime() ? this.#next() : undefined);
     for (let tester = this.#next(); tester; tester = next()) {
       yield* this.#step(tester);

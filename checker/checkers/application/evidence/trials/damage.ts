@@ -36,8 +36,9 @@ export const damageClasses: Readonly<Record<Damage, AnomalyClassText>> = {
     meaning: "Background work stays pending after this trial, also in a fresh boot.",
   },
   "extra-effect": {
-    title: "Extra effect",
-    meaning: "A call took effect twice, or left data that it does not leave on its own.",
+    title: "Extra data",
+    meaning:
+      "The trial has data that the controls lack. A call took effect twice, left a trace, or failed to delete it.",
   },
   "impossible-state": {
     title: "Impossible state",

@@ -9,6 +9,8 @@ export type ExplorationLine = {
   readonly atMs?: number;
   /** What an application may record after a fault: `FIELD` for any value, or `FIELD=WORD`. */
   readonly accept?: readonly string[];
+  /** For each operation that only repeats a step of another journey, that step. */
+  readonly repeats?: Readonly<Record<string, string>>;
 };
 
 /**

@@ -53,10 +53,15 @@ export function trialAnomalies(
         byLead(a, b) ||
         b.count / b.total - a.count / a.total,
     );
+  const originals = new Map(Object.entries(exploration.plan.repeats ?? {}));
+  // A partial write keeps its own name, because each operation needs its own rule in `accept`.
   const causes = groupBy(
     found,
     ({ damage, field, pair, deviation }) =>
-      deviation?.partial ?? [damage, field, pair.kind === "sweep" && pair.operations[0]].join(),
+      deviation?.partial ??
+      [damage, field, pair.kind === "sweep" && pair.operations[0]]
+        .join()
+        .replace(/\w+/g, (name) => originals.get(name) ?? name),
   );
   const faults = [...exploration.sweeps.values()].flatMap((one) => one.faults);
   return [...causes.values()].map((same) => anomalyOf(same, faults, ops));

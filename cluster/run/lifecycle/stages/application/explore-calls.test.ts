@@ -40,6 +40,33 @@ t.test("each defect is found at its call", async (t) => {
   }
 });
 
+t.test("a repeated step shares the finding of its original", async (t) => {
+  const { ops } = run("buy@api:db:COMMIT:1:reset-after", { bug: "undoes a commit" });
+  const lines = ops.filter(({ f }) => ["sweep", "trial", "snapshot"].includes(f));
+  const copyOf = <T>(value: T): T =>
+    JSON.parse(
+      JSON.stringify(value)
+        .replace(/\b(buy|open)\b/g, "$&Again")
+        .replace(/"(id|trial)":(\d+)/g, (_, key, id) => `"${key}":${Number(id) + 1000}`),
+    );
+  const findings = (repeats: object) => {
+    const both = ops.flatMap((op) => {
+      if (op.f === "explored") return [...copyOf(lines), op];
+      if (op.f !== "exploration") return op;
+      const plan = Object(op.value);
+      return { ...op, value: { ...plan, repeats, pairs: [...plan.pairs, ...copyOf(plan.pairs)] } };
+    });
+    return checkers["trials"]?.check(
+      both.map((op, index) => ({ ...op, index })),
+      {},
+      undefined as never,
+    ).anomalies.length;
+  };
+
+  t.equal(findings({}), 2);
+  t.equal(findings({ buyAgain: "buy", openAgain: "open" }), 1);
+});
+
 t.test("after an outage, the other faults are still tested", async (t) => {
   const faults = faultsOf(run("buy@calls", { bug: "crashes", hasDrained: false }));
 

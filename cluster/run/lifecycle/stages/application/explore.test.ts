@@ -224,7 +224,7 @@ t.test("a repeated step gets its trials last", async (t) => {
   const { ops } = run("pay+pay edit+edit", {}, ({ subject }) => ({
     subject: {
       ...subject,
-      explorable: { ...Object(subject.explorable), repeats: new Set(["pay"]) },
+      explorable: { ...Object(subject.explorable), repeats: new Map([["pay", "edit"]]) },
     },
   }));
   const sent = ops.flatMap(({ f, value }) => (f === "trial" ? Object(value).pair : []));
