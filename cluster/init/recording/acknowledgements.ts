@@ -45,10 +45,12 @@ export function acknowledgementOf(
 }
 
 /** Some APIs report a failure with status 200. A field that a recorded success has filled means something else. */
-export function errorConditionOf({ exchanges }: Recording): string | undefined {
+export function errorConditionOf({ exchanges }: Recording, notes: Set<string>): string | undefined {
   const bodies = exchanges.map(({ text }) => parseJsonOr(text, null)).filter(Boolean);
   const conditions = ["!!body.error", "Object.keys(body.errors ?? {}).length > 0"];
   const unmet = conditions.filter((one) => !bodies.some((body) => evaluate(one, { body })));
+  if (unmet.length < conditions.length)
+    notes.add("A recorded success has an error field. If failures get status 200, edit `errorIf`.");
   return bodies[0] && unmet[0] ? embed(unmet.join(" || ")) : undefined;
 }
 

@@ -141,3 +141,45 @@ t.test("a step is named after its action and its resource", async (t) => {
     Object.values(names),
   );
 });
+
+t.test(
+  "a write that failed with status 200 is left out, and an error in a success is noted",
+  async (t) => {
+    const note = entry("POST /notes", {}, { id: 1 });
+    const error = { code: "denied" };
+    const failed = infer(t, note, entry("POST /moves", {}, { error }));
+    t.equal(failed.steps.length, 1);
+    t.equal(fill(failed.errorIf, { body: { error } }), true);
+    t.notMatch(failed.text, "edit `errorIf`");
+    for (const body of [{ id: 2, error }, { error: { code: 0 } }])
+      t.match(infer(t, note, entry("POST /jobs", {}, body)), {
+        steps: { length: 2 },
+        text: "edit `errorIf`",
+      });
+  },
+);
+
+t.test("the refresh of an object is a step, and that of a session is not", async (t) => {
+  const paths = ["/feeds/7", "/v1", "/sessions/7"];
+  const { steps } = infer(t, ...paths.map((path) => entry(`PUT ${path}/refresh`)));
+  t.strictSame(
+    steps.map(({ http }: Step) => http),
+    ["PUT /feeds/7/refresh"],
+  );
+});
+
+t.test("a parent is an object of the same kind", async (t) => {
+  const { steps } = infer(
+    t,
+    entry("POST /tags", {}, { id: 4 }),
+    entry("POST /folders", {}, { id: 4 }),
+    entry("POST /folders", { parent_id: 4 }, { id: 5 }),
+  );
+  t.equal(fill(steps[2].body.parent_id, { createFolder: { id: 9 } }), 9);
+});
+
+t.test("a name that becomes a key stays as recorded", async (t) => {
+  const table = { name: "stock", columns: [{ name: "price" }] };
+  const { steps } = infer(t, entry("POST /tables", table), entry("POST /rows", { price: 3 }));
+  t.match(steps[0].body, { name: "value.name", columns: [{ name: /^price$/ }] });
+});

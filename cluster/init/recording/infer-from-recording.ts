@@ -26,7 +26,7 @@ export function inferFromRecording(file: string): InferredOperations {
   const steps = journeys.flatMap((one) => one.steps);
   const requests = [...steps, ...steps.flatMap((one) => one.eventually || []), ...reads];
   Object.assign(headers, takeCommonHeaders(requests, users, shared));
-  const errorIf = errorConditionOf(recording);
+  const errorIf = errorConditionOf(recording, shared.notes);
   const notes = [...secrets].map(
     (name) => `Set ${name} in the environment or in .env. The recorded value is not copied.`,
   );

@@ -227,6 +227,14 @@ export class Links {
     return isKey && /^[a-z][\w.-]+$/i.test(field.value) && this.#isNew(field, write);
   }
 
+  /** Whether a later write has this text as a key, as a row has the name of a column. A key cannot be an expression. */
+  #namesField(text: string, write: Exchange): boolean {
+    const hasKey = (one: Exchange) =>
+      fieldsOf(one).some(({ place, value }) => place === "syntax" && value === text);
+    const first = this.#recording.writes.find(hasKey);
+    return first !== undefined && first.at > write.at && !freeText.test(text);
+  }
+
   /** A short id such as 3 is everywhere, so both places must share one of their last `nouns` nouns. */
   #isId(source: Source, { place, name, value }: Field, user: Exchange, nouns: number): boolean {
     const { exchange, path } = source;
@@ -243,7 +251,7 @@ export class Links {
     const foreign = foreignName(source);
     if (isRepeated && !foreign && !isListed) return false;
     const own = nounsOf(foreign ?? `${this.#lastWord(exchange)} ${source.name}`).slice(-nouns);
-    const isBare = place !== "path" && /^(id|pk|p)$/i.test(name);
+    const isBare = place !== "path" && /^(id|pk|p|parent_?id)$/i.test(name);
     const parent = user.url.pathname.split("/").find((_, at, all) => all[at + 1] === value);
     const wanted = nounsOf(isBare ? `${parent ?? this.#lastWord(user)}` : name).slice(-nouns);
     return wanted.some((noun) => own.includes(noun));
@@ -290,6 +298,7 @@ export class Links {
       (freeText.test(word) || isEmail || text.includes(" "));
     const isKey = !restricted.test(word.replace(/id$/, "")) && this.#isKey(field, exchange);
     if (!isText && !isKey && !uuid.test(text)) return undefined;
+    if (this.#namesField(text, exchange)) return undefined;
     // The page supplies the labels of buttons, the options of menus and the fields that nobody changed.
     const recent = this.#recording.exchanges.filter(({ at }) => at < exchange.at).slice(-20);
     if (isText && !freeText.test(word) && recent.some((one) => one.text.includes(text)))

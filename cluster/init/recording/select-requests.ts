@@ -9,6 +9,8 @@ import { type Field, fieldsOf } from "./fields.ts";
 import type { Exchange } from "./read-har.ts";
 
 const readVerb = /^(get|list|search|query|fetch)\b/;
+/** Such as `/feeds/7/refresh`, which renews no token. */
+const objectRefresh = /(?<!session|user)s\/[\da-f-]+\/refresh\/?$/;
 
 export type Recording = {
   readonly host: string;
@@ -116,7 +118,9 @@ function whyUnfit(one: Exchange, words: string, isOfOther: boolean): string | fa
   if (/heartbeat|telemetry|analytics|socket io|\b(ping|rum|beacon)\b/.test(`${words} ${action}`))
     return "the page sends it in the background";
   if (readVerb.test(action)) return "it only reads";
-  const isHarmful = harmfulWords.test(words) || /\b(me|user|sessions?|refresh)$/.test(words);
+  const endsSession =
+    /\b(me|user|sessions?|refresh)$/.test(words) && !objectRefresh.test(one.url.pathname);
+  const isHarmful = harmfulWords.test(words) || endsSession;
   // The copy of a short password in another field would go unnoticed.
   const fields = fieldsOf(one).filter(({ value }) => !isOfOther || value.length < secretLengthMin);
   return (isHarmful || fields.some(isPassword)) && "it could change the test's account or session";
@@ -125,7 +129,14 @@ function whyUnfit(one: Exchange, words: string, isOfOther: boolean): string | fa
 /** A browser repeats a write after another redirect, and that request counts. */
 function hasSucceeded(one: Exchange): boolean {
   if (graphqlOf(one) && Object(parseJsonOr(one.text, null)).errors?.length > 0) return false;
+  if (isWrite(one) && isOnlyError(one)) return false;
   return (one.status >= 200 && one.status < 300) || [302, 303, 304].includes(one.status);
+}
+
+/** An object such as a job may have a field `error` too, but it has other fields. */
+function isOnlyError({ text }: Exchange): boolean {
+  const { error, ...others } = Object(parseJsonOr(text, null));
+  return Object.keys(others).length === 0 && !/^(0|2\d\d|ok|success|)$/i.test(error?.code ?? "");
 }
 
 export function isUserName({ place, name }: Field): boolean {
