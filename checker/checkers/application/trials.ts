@@ -86,7 +86,7 @@ function check(ops: readonly Op[]): ShownResult {
   ];
   const ignored = exceptions[0] ? `, apart from ${exceptions.join(" and ")}` : "";
   const summary = `${shareOf("held", { pair: pairs, fault: faults })} held in ${plural(stats.trials, "trial")} with ${plural(stats.controls, "control")}${ignored}`;
-  return { ...result, verdict: "valid", summary, shown: witnessesIn(stats) };
+  return { ...result, verdict: "valid", summary, shown: witnessesIn(stats, end.unfinished ?? []) };
 }
 
 /** After Ctrl-C, the user should still learn what the progress lines have announced. */
@@ -107,14 +107,10 @@ function unsettledDifference(
   );
 }
 
-function witnessesIn({
-  operations,
-  pairs,
-  faults = [],
-  leftOut = [],
-  ignored,
-  trials,
-}: ExplorationStats) {
+function witnessesIn(
+  { operations, pairs, faults = [], leftOut = [], ignored, trials }: ExplorationStats,
+  unfinished: readonly string[],
+) {
   const names = Object.keys(operations);
   const lacks = {
     unobserved: "no snapshot showed an effect of",
@@ -124,9 +120,17 @@ function witnessesIn({
     const some = names.filter((f) => operations[f] === status);
     return some[0] ? `${lack} ${some.join(", ")}` : [];
   });
+  // The later races of a pair hold its writes, and so find the narrow windows.
+  const brief = pairs.filter(({ name, status }) => status === "held" && unfinished.includes(name));
+  const pairGaps = [
+    whatIsUntested(pairs, "pair") ?? [],
+    brief[0]
+      ? `the budget cut short the races of ${plural(brief.length, "tested pair")}, such as ${brief[0].name}`
+      : [],
+  ].flat();
   return {
     "all-operations": gaps.join("; ") || names.length,
-    "all-pairs": whatIsUntested(pairs, "pair") ?? (pairs.length || "no race was planned"),
+    "all-pairs": pairGaps.join("; ") || pairs.length || "no race was planned",
     "all-calls":
       whatIsUntested(faults, "fault") ?? leftOut[0] ?? (faults.length || "no fault was planned"),
     "all-reads": ignored.unread[0] ?? trials,

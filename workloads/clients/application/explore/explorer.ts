@@ -64,6 +64,7 @@ export class Explorer {
     yield* this.#conclude();
     const end = {
       skipped: runner.skipped,
+      unfinished: this.#open().map(({ group }) => group.pair.name),
       doubts: [runner.problem ?? [], this.#unexplainedChecks()].flat(),
       isCutShort: runner.problem !== undefined,
       leftOut: this.#watch?.leftOut() ?? ["this run could not read the calls between services"],

@@ -137,6 +137,8 @@ export type SnapshotLine = {
 export type ExploredLine = {
   /** By pair: why it could not be tried. */
   readonly skipped: Readonly<Record<string, string>>;
+  /** The pairs that still had trials planned. */
+  readonly unfinished?: readonly string[];
   /** Signs of damage that no trial accounts for, each as a clause. */
   readonly doubts: readonly string[];
   /** Whether the first doubt ended the exploration. */

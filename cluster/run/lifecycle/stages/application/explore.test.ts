@@ -88,6 +88,15 @@ t.test("the budget ends the trials, and the rest is listed", async (t) => {
   t.match(result, { verdict: "valid", summary: /pairs not tested, .* the budget ended first/ });
 });
 
+t.test("a pair that got only its first races leaves the claim of all pairs open", async (t) => {
+  const summaryAfter = (durationMs: number) =>
+    run("edit+edit", {}, ({ workload }) => ({ workload: { ...workload, durationMs } })).result
+      .summary;
+
+  t.match(summaryAfter(1), "cut short the races of 1 tested pair, such as edit+edit");
+  t.notMatch(summaryAfter(600_000), "cut short");
+});
+
 t.test(
   "a difference that does not recur, or an application that breaks, is undecided",
   async (t) => {

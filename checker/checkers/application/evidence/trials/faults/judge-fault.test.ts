@@ -200,3 +200,12 @@ t.test("an accepted partial write may only mix the legal states, after an error"
   t.equal(accepting("error", { ...half, orders: [] }), "wrong", "older data is lost");
   t.equal(accepting("error", { ...half, ...wallet({ balance: 80 }) }), "wrong", "a double debit");
 });
+
+t.test("a rule can accept one number as a status", async (t) => {
+  const withStatus = (status: number) => ({ ...after, ...wallet({ status }) });
+  const file = { accept: ["status=10"], controls: [1, 1, 2, 2].map(withStatus) };
+  t.same(
+    [10, 11].map((status) => judge("ok", withStatus(status), {}, file)),
+    ["legal", "undecided"],
+  );
+});

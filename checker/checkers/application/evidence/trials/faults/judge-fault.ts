@@ -235,6 +235,7 @@ function ruleFor(difference: Difference): string {
   const [name, text] = [nameOf(difference), difference.observed.join()];
   if (difference.expected.some((one) => numberIn(one) === -numberIn(text)))
     return `${name}=reversed`;
+  if (/^(status|state)$/i.test(name) && /^\d+$/.test(text)) return `${name}=${text}`;
   return word.test(text) && !errorName.test(name) ? `${name}=${JSON.parse(text)}` : name;
 }
 
