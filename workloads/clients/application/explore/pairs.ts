@@ -120,6 +120,8 @@ export function setupsOf({ operations: pair }: PlannedPair, application: Applica
     stepsBefore(pair[0]).filter(isRelated),
     earlier,
     [],
+    // A related step may itself rely on an unrelated one.
+    stepsBefore(pair[0]),
   ].map((steps) => {
     const chosen = new Set([...steps, ...neededBy([...steps, ...pair], application)]);
     const ordered: string[] = [];

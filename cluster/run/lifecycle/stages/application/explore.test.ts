@@ -1,6 +1,7 @@
 import type { ExplorationStats } from "porcupine-ts";
 import t from "tap";
 import { untestedTrials } from "../../../../../reports/explanation/by-checker/trial-view.ts";
+import { pairsOf, setupsOf } from "../../../../../workloads/clients/application/explore/pairs.ts";
 import { documentStore, exploreGenerated, survey } from "../../../testing/explored/survey.ts";
 
 const subject = documentStore(t);
@@ -263,4 +264,20 @@ t.test("a write that fails on its own is announced, and counted next to a findin
   t.match(untestedTrials([{ ...result, checker: "trials" } as never]), [
     /^1 of 3 pairs and faults, because star failed/,
   ]);
+});
+
+t.test("the last setup of a pair has all steps before its first write", async (t) => {
+  const step = (name: string, of: string) => ({ name, http: `POST /${name}/\${${of}}` });
+  const site = [
+    { name: "site", http: "POST /sites", value: `\${body.id}` },
+    { ...step("owner", "site"), value: `\${body.id}` },
+    step("invite", "owner"),
+    ...["accept", "close", "remove"].map((name) => step(name, "site")),
+  ];
+  const application = Object(documentStore(t, { journeys: { site }, explore: {} }));
+  const setups = pairsOf(application, ["close+remove"]).flatMap((one) =>
+    setupsOf(one, application),
+  );
+
+  t.same(setups.at(-1), ["site", "owner", "invite", "accept"]);
 });
