@@ -57,6 +57,8 @@ export type Call = Actor & {
 export type LookupResponse = {
   readonly summary: string;
   readonly values: object;
+  /** `errorIf` matches it. Only the reads of a trial return such a response. */
+  readonly isError?: true;
   /** The login that the lookup used. Absent if the system has none. */
   readonly session?: number;
   /** It is a success, but nothing shows whether the system still knew the session. */

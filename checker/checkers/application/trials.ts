@@ -78,7 +78,9 @@ function check(ops: readonly Op[]): ShownResult {
   if (end === undefined)
     return { ...result, verdict: "unknown", summary: "the run ended before its last snapshots" };
   const [{ varying }, { bestEffort = [] }] = [stats.ignored, stats];
+  const partial = comparisons.flatMap(({ passed }) => passed.filter(({ isPartial }) => isPartial));
   const exceptions = [
+    ...(partial[0] ? [plural(partial.length, "accepted partial write")] : []),
     ...(varying[0] ? [plural(varying.length, "varying field")] : []),
     ...(bestEffort[0]
       ? [`${plural(bestEffort.length, "best-effort read")} (${bestEffort[0]})`]

@@ -65,12 +65,18 @@ export async function lookUp(
   // Such a response says nothing about the object either, even if it makes `expect` true.
   const isFailure = isTransient(outcome) && (observes === undefined || statusOf(sent) < 500);
   const values = responseValues(session ? sessionValues(session) : {}, outcome);
-  const isError = observes === undefined && reportsError(errorIf, values);
-  if ((problem && !logIn?.expects401) || leavesSystem || isFailure || isError)
+  const isError = reportsError(errorIf, values);
+  if (
+    (problem && !logIn?.expects401) ||
+    leavesSystem ||
+    isFailure ||
+    (isError && observes === undefined)
+  )
     return { type: "fail", error: summaryOf(outcome) };
   const value: LookupResponse = {
     summary: observes === undefined ? summaryOf(outcome, lookupCharsMax) : "",
     values,
+    ...(isError && { isError }),
     ...(session && (logIn?.login[0] || logIn?.loggedOut) && { session: session.number }),
     ...(problem && { isUnauthorized: true }),
     ...(mustGuessLoss(logIn) && Number(outcome.status) < 300 && { mayBeAnonymous: true }),

@@ -74,6 +74,8 @@ t.test("a response that `errorIf` matches neither acknowledges nor loses a call"
   const save = write("GET /${value.ref}", "${body.ref === value.ref}");
   for (const [errorIf, type, verdict] of [
     ["${!!body.error}", "info", "unknown"],
+    ["${body.error}", "info", "unknown"],
+    ["${body.errors ?? []}", "ok", "invalid"],
     ["${!!body.other}", "ok", "invalid"],
   ]) {
     const run = connectLookups(read(t, { save }, { errorIf }), port);

@@ -70,7 +70,10 @@ export function isSuccess({ ok }: Pick<RequestOperation, "ok">, seen: Values): b
 }
 
 export function reportsError(errorIf: Template | null, seen: Values): boolean {
-  return /^2/.test(String(seen["status"])) && isTrue(errorIf, seen);
+  // A success may have `errors: []`.
+  const isFilled = (value: unknown) =>
+    typeof value === "object" ? Object.keys(value ?? {}).length > 0 : Boolean(value);
+  return /^2/.test(String(seen["status"])) && isTrue((values) => isFilled(errorIf?.(values)), seen);
 }
 
 /** Whether `ok` takes a redirect itself for the success, so that there is no need to follow it. */

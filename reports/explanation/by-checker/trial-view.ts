@@ -67,13 +67,17 @@ export function untestedTrials(checks: readonly CheckerResult[]): string[] {
   const all = [...pairs, ...faults];
   const untested = all.filter(({ status }) => status === "untested");
   // The response that follows a colon has the values of one trial.
-  return groupBy(untested, ({ reason = "" }) => reason.replace(/:.*/s, ""))
-    .sort((a, b) => b.length - a.length)
+  const groups = groupBy(untested, ({ reason = "" }) => reason.replace(/:.*/s, "")).sort(
+    (a, b) => b.length - a.length,
+  );
+  const others = groups.slice(3).flat().length;
+  return groups
     .slice(0, 3)
     .map(
       (same) =>
         `${same.length} of ${all.length} pairs and faults, because ${truncated(same[0].reason ?? "", 160)}`,
-    );
+    )
+    .concat(others > 0 ? `${others} more, whose reasons are in the report` : []);
 }
 
 export function trialDiff({
@@ -89,12 +93,12 @@ export function trialDiff({
   const [first] = differences;
   const sentences = [
     failure && asSentence(failure),
+    accept &&
+      `The call got an error, and only a part of it took effect. If your API allows that, add "${accept}" to explore.accept.`,
     first && !first.field.includes(first.read) && `The difference is in ${first.read}.`,
     nearest && `The nearest legal state is that of ${nearest}.`,
     more > 0 && `It differs in ${plural(more, "more field")}.`,
     others.length > 0 && `${accept ? "Such" : "The same"} damage also follows ${firstFew(others)}.`,
-    accept &&
-      `The call got an error, and only a part of it took effect. If your API allows that, add \`${accept}\` to \`explore.accept\`.`,
   ];
   return {
     caption: printable(sentences.filter(Boolean).join(" ")),

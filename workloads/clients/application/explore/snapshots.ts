@@ -137,6 +137,7 @@ export class Snapshots {
     const { status, body } = Object(response.values);
     const seen = {
       status: Number(status) || undefined,
+      ...(response.isError && { isError: response.isError }),
       ...this.#declared(lookupOf, response, trial.pair.kind === "sweep"),
     };
     if (status >= 400) return seen;

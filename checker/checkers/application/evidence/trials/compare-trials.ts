@@ -11,8 +11,8 @@ import {
 import { byDamage, damageOf, type Judgement } from "./damage.ts";
 import { failedFollowUp, faultJudge } from "./faults/judge-fault.ts";
 import { raceJudge } from "./judge-race.ts";
-import { causeOf, hasFailed, type PlannedPair } from "./lines.ts";
-import { partialRule, partialWriteIn } from "./partial-writes.ts";
+import { causeOf, type ExplorationLine, hasFailed, originalOf, type PlannedPair } from "./lines.ts";
+import { beyondPartialWrite, failedOperation, partialRule } from "./partial-writes.ts";
 import { type Difference, differences, fieldOf, idText } from "./states.ts";
 
 /** A trial that ended in no legal state. */
@@ -28,7 +28,12 @@ export type Deviation = {
 };
 
 /** A trial that ended in the state of `order`, apart from the `excused` differences. */
-type Passed = Observed & { readonly order: Order; readonly excused: readonly Difference[] };
+type Passed = Observed & {
+  readonly order: Order;
+  readonly excused: readonly Difference[];
+  /** Instead, it is a partial write that the file accepts. */
+  readonly isPartial?: true;
+};
 
 export type Comparison = {
   readonly pair: PlannedPair;
@@ -49,8 +54,9 @@ export type IsIgnored = (difference: Difference) => boolean;
 export function compareTrials(
   given: Pick<Comparison, "pair" | "learned" | "tests">,
   isIgnored: IsIgnored,
-  accept: readonly string[],
+  plan: ExplorationLine,
 ): Comparison {
+  const { accept = [] } = plan;
   const { pair, learned, tests } = given;
   const judge = pair.kind === "sweep" ? faultJudge(pair, learned, accept) : raceJudge(learned);
   const passed: Passed[] = [];
@@ -66,7 +72,7 @@ export function compareTrials(
   for (const trial of tests) {
     const compared = compare(trial);
     const [best] = compared;
-    const [worst, ...rest] = best?.wrong ?? [];
+    const [worst] = best?.wrong ?? [];
     const unlearned = ordersFor(unacknowledged(trial), pair).filter(
       (order) => !learned.orders.has(order),
     );
@@ -84,10 +90,17 @@ export function compareTrials(
       const doubt = mayHaveFailed
         ? describeAmbiguity(pair.operations[ambiguous.slot] ?? "")
         : best.doubt;
-      const partial = partialWriteIn(trial, pair, compared);
-      if (partial && accept.includes(partialRule(partial)) && failsAlike(trial, nearest))
-        passed.push({ ...trial, order: orderOf(nearest), excused: [] });
-      else deviations.push({ trial, nearest, doubt, partial, differences: [worst, ...rest] });
+      const f = failedOperation(trial, pair);
+      const beyond = f ? beyondPartialWrite(trial, compared) : [];
+      const partial = f && beyond.length === 0 ? originalOf(f, plan) : undefined;
+      const isAccepted =
+        f && [f, originalOf(f, plan)].some((one) => accept.includes(partialRule(one)));
+      // The report must not lead with a difference that the file accepts.
+      const lead = best.wrong.find((one) => isAccepted && beyond.includes(one)) ?? worst;
+      const rest = best.wrong.filter((one) => one !== lead);
+      if (partial && isAccepted && failsAlike(trial, nearest))
+        passed.push({ ...trial, order: orderOf(nearest), excused: [], isPartial: true });
+      else deviations.push({ trial, nearest, doubt, partial, differences: [lead, ...rest] });
     } else for (const order of unlearned) lacking.add(order);
   }
   const recurring = [

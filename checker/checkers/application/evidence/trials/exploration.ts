@@ -90,7 +90,7 @@ export class Exploration {
   compare(pair: PlannedPair): Comparison {
     const learned = this.#learn(pair);
     const tests = this.#observed(pair, false);
-    return compareTrials({ pair, learned, tests }, this.ignoredIn(pair), this.plan.accept ?? []);
+    return compareTrials({ pair, learned, tests }, this.ignoredIn(pair), this.plan);
   }
 
   /** Whether a place, or one around it, varies without any race. */

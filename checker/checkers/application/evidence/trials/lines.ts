@@ -108,6 +108,8 @@ export type FollowUp = { readonly f: string; readonly problem?: string | undefin
 export type Observation = {
   readonly status?: number | undefined;
   readonly body?: unknown;
+  /** `errorIf` matches it. */
+  readonly isError?: true;
   /** By call: whether its `expect` is true. */
   readonly checks?: Readonly<Record<string, boolean>>;
   /** The `absent` of a rejected call is true. */
@@ -156,6 +158,11 @@ export const resultRead = "the result";
 /** What a trial tests. `--only` accepts this name. */
 export function causeOf({ fault, pair }: TrialLine): string {
   return fault ?? pair;
+}
+
+/** The step that an operation repeats, or else its own name. */
+export function originalOf(f: string, { repeats = {} }: ExplorationLine): string {
+  return (Object.hasOwn(repeats, f) && repeats[f]) || f;
 }
 
 export function placeholder(name: string): string {

@@ -1,14 +1,9 @@
 import t from "tap";
-import { partialWriteIn } from "./partial-writes.ts";
+import { failedOperation } from "./partial-writes.ts";
 
 function blamed(...outcomes: string[]) {
-  const trial = { calls: outcomes.map((outcome, slot) => ({ outcome, slot })), reads: {} };
-  const legal = [".debit", ".credit"].map((field) => ({
-    nearest: { state: new Map([["wallet", {}]]) },
-    all: [],
-    wrong: [{ read: "wallet", path: [field] }],
-  }));
-  return partialWriteIn(trial as never, { operations: ["import", "pay"] } as never, legal as never);
+  const trial = { calls: outcomes.map((outcome, slot) => ({ outcome, slot })) };
+  return failedOperation(trial as never, { operations: ["import", "pay"] } as never);
 }
 
 t.equal(blamed("ok", "error"), "pay");

@@ -8,6 +8,7 @@ import { byDamage, type Damage, damageOf, rankOf } from "./damage.ts";
 import type { Exploration } from "./exploration.ts";
 import {
   causeOf,
+  originalOf,
   type PlannedFault,
   type PlannedPair,
   type Trial,
@@ -53,15 +54,13 @@ export function trialAnomalies(
         byLead(a, b) ||
         b.count / b.total - a.count / a.total,
     );
-  const originals = new Map(Object.entries(exploration.plan.repeats ?? {}));
-  // A partial write keeps its own name, because each operation needs its own rule in `accept`.
   const causes = groupBy(
     found,
     ({ damage, field, pair, deviation }) =>
       deviation?.partial ??
       [damage, field, pair.kind === "sweep" && pair.operations[0]]
         .join()
-        .replace(/\w+/g, (name) => originals.get(name) ?? name),
+        .replace(/\w+/g, (name) => originalOf(name, exploration.plan)),
   );
   const faults = [...exploration.sweeps.values()].flatMap((one) => one.faults);
   return [...causes.values()].map((same) => anomalyOf(same, faults, ops));

@@ -30,6 +30,7 @@ function judge(
   marks: Record<string, object> = {},
   {
     isAmbiguous = false,
+    repeats = {},
     accept = ["state=failed"],
     controls = [before, before, after, after] as object[],
   } = {},
@@ -37,7 +38,7 @@ function judge(
   const exploration = new Exploration("settled");
   const push = (f: string, value: object) =>
     exploration.push({ process: "nemesis", f, value } as Op);
-  push("exploration", { pairs: [pair], ignore: [], accept });
+  push("exploration", { pairs: [pair], ignore: [], accept, repeats });
   for (const [id, bodies] of [...controls, state].entries()) {
     const isControl = id < 4;
     const calls = id < 2 ? [] : [{ slot: 0, outcome: isControl ? "ok" : outcome, isAmbiguous }];
@@ -207,5 +208,46 @@ t.test("a rule can accept one number as a status", async (t) => {
   t.same(
     [10, 11].map((status) => judge("ok", withStatus(status), {}, file)),
     ["legal", "undecided"],
+  );
+});
+
+/** Moves three items one by one, to a list that has a total. */
+function moved(from: number[], to: number[]) {
+  const itemsOf = (some: number[]) => some.map((at) => ({ item: `‹add.item${at}›` }));
+  return {
+    box: { id: 1, from: itemsOf(from), to: itemsOf(to), total: to.length },
+    names: "‹add.item0›",
+  };
+}
+
+t.test("a partial move is legal exactly if each item is still somewhere", async (t) => {
+  const items = [0, 1, 2];
+  const subsets = [...Array(8).keys()].map((bits) => items.filter((at) => bits & (1 << at)));
+  const [start, end] = [moved(items, []), moved([], items)];
+  const file = { accept: ["pay=partial"], controls: [start, start, end, end] };
+  const misjudged = subsets.flatMap((from) =>
+    subsets.flatMap((to) => {
+      const due = new Set([...from, ...to]).size === items.length ? "legal" : "wrong";
+      return judge("error", moved(from, to), {}, file) === due ? [] : `${from} → ${to}`;
+    }),
+  );
+  t.same(misjudged, []);
+});
+
+t.test("a repeated step has the partial rule of its original", async (t) => {
+  const half = { ...before, ...wallet({ tags: [] }) };
+  t.same(
+    [{}, { pay: "buy" }].map((repeats) =>
+      judge("error", half, {}, { accept: ["buy=partial"], repeats }),
+    ),
+    ["wrong", "legal"],
+  );
+});
+
+t.test("no rule excuses a read that reports an error with status 200", async (t) => {
+  const state = { ...after, ...wallet({ error: "corrupt" }) };
+  t.same(
+    [{}, { isError: true }].map((wallet) => judge("ok", state, { wallet }, { accept: ["error"] })),
+    ["legal", "wrong"],
   );
 });

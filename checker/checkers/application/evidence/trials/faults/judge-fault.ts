@@ -38,7 +38,8 @@ export function faultJudge(
     if (all.length === 0) return { wrong: [] };
     const context = { f, trial, nearest, sides };
     const states = newStates(trial, sides, learned);
-    const isCertain = (one: Difference) => isNeverIntended(one, trial, sides, states);
+    const isCertain = (one: Difference) =>
+      isNewError(one, trial, learned) || isNeverIntended(one, trial, sides, states);
     const missing = bestEffortIn(all, context);
     const repeated = all.filter((one) => isCertain(one) && mayRepeat(one, trial, accept));
     const excused = [
@@ -99,6 +100,12 @@ export function faultJudge(
       entries.map(listRule),
     );
   };
+}
+
+/** An error that a control also gets may only mean that the object is missing. */
+function isNewError({ read }: Difference, trial: Observed, { orders }: Learned): boolean {
+  const hasError = ({ reads }: Observed) => reads[read]?.isError === true;
+  return hasError(trial) && ![...orders.values()].flat().some(hasError);
 }
 
 /** A log has an entry for each attempt. */
