@@ -19,7 +19,7 @@ type Hold = {
 const holdsPerOperation = 4;
 const shownPerPart = 5;
 
-/** Holds each operation before its durable writes, and before the first write of each transaction. */
+/** One race for each point at which one of the operations can be held. */
 export function* holdsOf(group: Group, watch: CallWatch, clock: Clock): Routine<Action[]> {
   const [one, other] = group.pair.operations;
   const learned = [yield* watch.learn(group, 0), yield* watch.learn(group, 1)];
@@ -27,17 +27,34 @@ export function* holdsOf(group: Group, watch: CallWatch, clock: Clock): Routine<
   return learned.slice(0, one === other ? 1 : 2).flatMap((own, slot) => {
     const labels = slot === 0 ? ([one, second] as const) : ([second, one] as const);
     const limitMs = 200 + 3 * (learned[1 - slot]?.tookMs ?? 0);
-    return (own?.calls ?? [])
-      .filter((call) => isWrite(call) && call.lateMs === 0 && watch.access.mayFail(call))
-      .filter(({ differsBy = "request" }) => differsBy === "request")
-      .filter(({ kind }, at, all) => kind === "write" || all[at - 1]?.kind !== "step")
-      .slice(0, holdsPerOperation)
-      .map((call) => ({
-        order: `${slot}${1 - slot}`,
-        isControl: false,
-        conduct: holdCall({ call, slot, labels, limitMs }, watch, clock),
-      }));
+    const calls = (own?.calls ?? []).filter(
+      (call) => call.lateMs === 0 && watch.access.mayFail(call),
+    );
+    return holdPoints(calls).map((call) => ({
+      order: `${slot}${1 - slot}`,
+      isControl: false,
+      conduct: holdCall({ call, slot, labels, limitMs }, watch, clock),
+    }));
   });
+}
+
+/** The durable writes, the first write of each transaction, and the start of one transaction that reads before it writes. */
+export function holdPoints(calls: readonly LearnedCall[]): LearnedCall[] {
+  const canAim = ({ differsBy = "request" }: LearnedCall) => differsBy === "request";
+  const writes = calls
+    .filter((call) => isWrite(call) && canAim(call))
+    .filter(({ kind }, at, all) => kind === "write" || all[at - 1]?.kind !== "step")
+    .slice(0, holdsPerOperation);
+  // An ORM may load a list again, and delete what its older copy lacks. At its first write, it has already decided.
+  const reloads = writes.flatMap((write) => {
+    const earlier = calls
+      .slice(0, calls.indexOf(write))
+      .filter((one) => one.connection === write.connection);
+    const first = earlier[earlier.findLastIndex(({ kind }) => kind !== "read") + 1];
+    return write.kind === "step" && first && canAim(first) ? first : [];
+  });
+  const firstRead = calls.find(({ kind }) => kind === "read");
+  return [...writes, ...reloads.filter((one) => one !== firstRead).slice(0, 1)];
 }
 
 function isWrite({ kind }: SeenCall): boolean {
@@ -95,8 +112,7 @@ function traceOf(
   [held, other]: Hold["labels"],
 ): TracedCall[] {
   const note = `was held until ${other} ${hasWaited ? "made no more progress" : "had finished"}`;
-  const writesIn = (part: readonly SeenCall[]) =>
-    part.filter(({ kind }) => kind !== "read").slice(0, shownPerPart);
+  const writesIn = (part: readonly SeenCall[]) => part.filter(isWrite).slice(0, shownPerPart);
   const hit = before.filter((one) => one.hit);
   // Once both run again, only its connection shows whose call it is.
   const rest = after.filter(({ connection }) => !hasWaited || connection === hit[0]?.connection);
