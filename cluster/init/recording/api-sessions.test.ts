@@ -147,7 +147,11 @@ t.test(
   async (t) => {
     const note = entry("POST /notes", {}, { id: 1 });
     const error = { code: "denied" };
-    const failed = infer(t, note, entry("POST /moves", {}, { error }));
+    const failed = infer(
+      t,
+      note,
+      ...[{ error }, { ok: false, error: "no" }].map((body) => entry("POST /moves", {}, body)),
+    );
     t.equal(failed.steps.length, 1);
     t.equal(fill(failed.errorIf, { body: { error } }), true);
     t.notMatch(failed.text, "edit `errorIf`");

@@ -232,7 +232,7 @@ export class Links {
     const hasKey = (one: Exchange) =>
       fieldsOf(one).some(({ place, value }) => place === "syntax" && value === text);
     const first = this.#recording.writes.find(hasKey);
-    return first !== undefined && first.at > write.at && !freeText.test(text);
+    return /^\w+$/.test(text) && first !== undefined && first.at > write.at && !freeText.test(text);
   }
 
   /** A short id such as 3 is everywhere, so both places must share one of their last `nouns` nouns. */
@@ -251,9 +251,10 @@ export class Links {
     const foreign = foreignName(source);
     if (isRepeated && !foreign && !isListed) return false;
     const own = nounsOf(foreign ?? `${this.#lastWord(exchange)} ${source.name}`).slice(-nouns);
-    const isBare = place !== "path" && /^(id|pk|p|parent_?id)$/i.test(name);
+    const isBare = place !== "path" && /^(id|pk|p)$/i.test(name);
     const parent = user.url.pathname.split("/").find((_, at, all) => all[at + 1] === value);
     const wanted = nounsOf(isBare ? `${parent ?? this.#lastWord(user)}` : name).slice(-nouns);
+    if (/^parent_?id$/i.test(name)) wanted.push(...nounsOf(`${this.#lastWord(user)}`));
     return wanted.some((noun) => own.includes(noun));
   }
 
@@ -298,7 +299,12 @@ export class Links {
       (freeText.test(word) || isEmail || text.includes(" "));
     const isKey = !restricted.test(word.replace(/id$/, "")) && this.#isKey(field, exchange);
     if (!isText && !isKey && !uuid.test(text)) return undefined;
-    if (this.#namesField(text, exchange)) return undefined;
+    if (!isKey && this.#namesField(text, exchange)) {
+      this.#shared.notes.add(
+        `${this.stepOf(exchange).name} keeps a word that a later write uses as a key.`,
+      );
+      return undefined;
+    }
     // The page supplies the labels of buttons, the options of menus and the fields that nobody changed.
     const recent = this.#recording.exchanges.filter(({ at }) => at < exchange.at).slice(-20);
     if (isText && !freeText.test(word) && recent.some((one) => one.text.includes(text)))

@@ -135,8 +135,10 @@ function hasSucceeded(one: Exchange): boolean {
 
 /** An object such as a job may have a field `error` too, but it has other fields. */
 function isOnlyError({ text }: Exchange): boolean {
-  const { error, ...others } = Object(parseJsonOr(text, null));
-  return Object.keys(others).length === 0 && !/^(0|2\d\d|ok|success|)$/i.test(error?.code ?? "");
+  const { error, ok, success, ...others } = Object(parseJsonOr(text, null));
+  const said = typeof error === "object" ? (error?.code ?? error?.message) : error;
+  const isFine = ok || success || !said || /^(0|2\d\d|ok|none|success)$/i.test(said);
+  return !isFine && Object.keys(others).length === 0;
 }
 
 export function isUserName({ place, name }: Field): boolean {

@@ -91,7 +91,7 @@ export function compareTrials(
         ? describeAmbiguity(pair.operations[ambiguous.slot] ?? "")
         : best.doubt;
       const f = failedOperation(trial, pair);
-      const beyond = f ? beyondPartialWrite(trial, compared) : [];
+      const beyond = f ? beyondPartialWrite(trial, compared, learned) : [];
       const partial = f && beyond.length === 0 ? originalOf(f, plan) : undefined;
       const isAccepted =
         f && [f, originalOf(f, plan)].some((one) => accept.includes(partialRule(one)));

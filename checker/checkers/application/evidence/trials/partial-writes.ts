@@ -1,15 +1,26 @@
 // A batch that fails between two commits leaves some fields as they were, and others as it wrote them. Each point of failure
 // leaves another state, but all have one cause.
-import type { Observed } from "./controls.ts";
+import type { Learned, Observed } from "./controls.ts";
 import { isItem } from "./damage.ts";
 import { type PlannedPair, placeholdersIn } from "./lines.ts";
-import { type Difference, placesIn, type State } from "./states.ts";
+import {
+  type Difference,
+  fieldOf,
+  numberIn,
+  type Place,
+  placeAt,
+  placesIn,
+  type State,
+} from "./states.ts";
 
 /** The differences from one legal state, before and after the judge. */
 type Compared = Readonly<Record<"all" | "wrong", readonly Difference[]>> & {
   readonly nearest: Observed;
 };
 type Location = Pick<Difference, "read" | "path">;
+type Located = Location & Place;
+
+const totalName = /total|(?<!ac|dis)count|sum|size|length|amount|balance|quantity|^\.num(?!ber$)/i;
 
 /** The entry of `explore.accept` that allows such states. */
 export function partialRule(f: string): string {
@@ -31,46 +42,72 @@ export function failedOperation(
 export function beyondPartialWrite(
   { reads, state }: Observed,
   legal: readonly Compared[],
+  { varying }: Learned,
 ): Difference[] {
+  const states = legal.map(
+    ({ nearest }) => new Map([...nearest.state].filter(([read]) => state.has(read))),
+  );
   const isAsInSomeState = (one: Difference) =>
     legal.some(
       ({ nearest, all, wrong }) =>
         nearest.state.has(one.read) && ![...all, ...wrong].some((each) => overlaps(one, each)),
     );
-  // A move may stop halfway, but what it moves must still be somewhere.
-  const kept = contentsOf(state, () => true);
-  const due = legal.map(({ nearest }) => contentsOf(nearest.state, ({ read }) => state.has(read)));
-  const isLost = (name: string) => due.every((one) => (one.get(name) ?? 0) > (kept.get(name) ?? 0));
+  /** Whether the trial's measure of a place is within the range of the legal states. */
+  const isInRange = ({ read, path }: Location, measure: (values: Place["values"]) => number) => {
+    const [own = 0, ...others] = [state, ...states].map((one) =>
+      measure(placeAt(one, read, path)?.values ?? []),
+    );
+    return Math.min(...others) <= own && own <= Math.max(...others);
+  };
+  const isHalfway = (one: Difference): boolean => {
+    if (!states.every((each) => placeAt(each, one.read, one.path.slice(0, -1)))) return false;
+    if (!isItem(one))
+      return (
+        totalName.test(one.path.at(-1) ?? "") &&
+        isInRange(one, (values) => numberIn(values.join() || "NaN"))
+      );
+    // Items without unique values share a place, so each of their values is counted.
+    return [state, ...states]
+      .flatMap((each) => placesWithin(each, one))
+      .every((place) =>
+        varying.has(fieldOf(place))
+          ? isInRange(place, (all) => all.length)
+          : place.values.every((text) =>
+              isInRange(place, (all) => all.filter((each) => each === text).length),
+            ),
+      );
+  };
+  const isLost = lossTest(state, states);
   return legal.flatMap(({ nearest, wrong }) =>
     wrong.filter(
       (one) =>
         reads[one.read]?.isStrict ||
-        !(isAsInSomeState(one) || isBetween(one, legal)) ||
-        [...contentsOf(nearest.state, (place) => isWithin(place, one)).keys()].some(isLost),
+        !(isAsInSomeState(one) || isHalfway(one)) ||
+        placesWithin(nearest.state, one).some(isLost),
     ),
   );
 }
 
-/** The number of list items with each key. A unique value counts once, because many objects may mention it. */
-function contentsOf(state: State, isWanted: (place: Location) => boolean): Map<string, number> {
-  const counts = new Map<string, number>();
-  for (const { path, values } of [...placesIn(state)].filter(isWanted)) {
-    const key = path.at(-1);
-    if (key?.startsWith("[‹")) counts.set(key, (counts.get(key) ?? 0) + values.length);
-    for (const name of placeholdersIn(values.join())) counts.set(name, 1);
-  }
-  return counts;
+/** A move may stop halfway, but a unique value or an item that all legal states have must still be somewhere. */
+function lossTest(state: State, legal: readonly State[]): (place: Located) => boolean {
+  const [own = [], ...others] = [state, ...legal].map((one) => [...placesIn(one)]);
+  const hasLess = (count: (places: Located[]) => number) =>
+    others.every((one) => count(one) > count(own));
+  const keyOf = ({ path }: Location) => placeholdersIn(path.at(-1) ?? "");
+  const lacksItem = (key: string[]) =>
+    hasLess(
+      (places) => places.filter((one) => key.every((name) => keyOf(one).includes(name))).length,
+    );
+  // Many objects may mention one value, so its count says nothing.
+  const lacksValue = (name: string) =>
+    hasLess((places) => Number(places.some(({ values }) => values.join().includes(name))));
+  return (place) =>
+    (keyOf(place).length > 0 && lacksItem(keyOf(place))) ||
+    placeholdersIn(place.values.join()).some(lacksValue);
 }
 
-/** Whether a total, or the length of a list, is above that of one legal state and below that of another. */
-function isBetween(one: Difference, legal: readonly Compared[]): boolean {
-  if (/status|state|id$/i.test(one.path.at(-1) ?? "status")) return false;
-  const sizeOf = (values: readonly string[]) =>
-    isItem(one) ? values.length : Number(values.join().replaceAll('"', "") || Number.NaN);
-  const sizes = legal
-    .flatMap(({ all }) => all.filter((each) => isWithin(one, each) && isWithin(each, one)))
-    .map(({ expected }) => sizeOf(expected));
-  return Math.min(...sizes) < sizeOf(one.observed) && sizeOf(one.observed) < Math.max(...sizes);
+function placesWithin(state: State, outer: Location): Located[] {
+  return [...placesIn(state)].filter((place) => isWithin(place, outer));
 }
 
 function isWithin(inner: Location, outer: Location): boolean {

@@ -209,3 +209,8 @@ export function pathText(path: readonly string[]): string {
 export function fieldOf({ read, path }: Pick<Difference, "read" | "path">): string {
   return `${pathText(path)} in ${read}`.replaceAll(/#\d/g, "");
 }
+
+/** Decimals often come as strings. */
+export function numberIn(text: string): number {
+  return Number(text.replaceAll('"', ""));
+}

@@ -38,7 +38,7 @@ export function* holdsOf(group: Group, watch: CallWatch, clock: Clock): Routine<
   });
 }
 
-/** The durable writes, the first write of each transaction, and the start of one transaction that reads before it writes. */
+/** The durable writes, the first write of each transaction, and the start of each transaction that reads before it writes. */
 export function holdPoints(calls: readonly LearnedCall[]): LearnedCall[] {
   const canAim = ({ differsBy = "request" }: LearnedCall) => differsBy === "request";
   const writes = calls
@@ -54,7 +54,7 @@ export function holdPoints(calls: readonly LearnedCall[]): LearnedCall[] {
     return write.kind === "step" && first && canAim(first) ? first : [];
   });
   const firstRead = calls.find(({ kind }) => kind === "read");
-  return [...writes, ...reloads.filter((one) => one !== firstRead).slice(0, 1)];
+  return [...writes, ...reloads.filter((one) => one !== firstRead).slice(0, holdsPerOperation)];
 }
 
 function isWrite({ kind }: SeenCall): boolean {

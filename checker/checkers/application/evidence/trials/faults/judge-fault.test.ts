@@ -244,10 +244,56 @@ t.test("a repeated step has the partial rule of its original", async (t) => {
   );
 });
 
-t.test("no rule excuses a read that reports an error with status 200", async (t) => {
-  const state = { ...after, ...wallet({ error: "corrupt" }) };
+function judgeBox(outcome: string, boxes: unknown[], accept: string[], box = {}): string {
+  const [start = {}, end = {}, seen = {}] = boxes.map((one) => ({ box: one, names: "‹x›" }));
+  return judge(outcome, seen, { box }, { accept, controls: [start, start, end, end] });
+}
+
+t.test("no rule excuses an error in place of an object", async (t) => {
+  const accept = ["error", "error=unfinished", "state", "state=failed"];
+  const verdictOf = (seen: object, isError: boolean) =>
+    judgeBox("ok", [{ state: "new" }, { state: "done" }, seen], accept, { isError });
+  t.equal(verdictOf({ error: "corrupt" }, false), "legal");
+  t.equal(verdictOf({ error: "corrupt" }, true), "wrong");
+  t.equal(verdictOf({ error: "corrupt", state: [] }, true), "wrong");
+  t.equal(verdictOf({ error: "db down", state: "failed" }, true), "legal");
+});
+
+t.test("only the rows and totals of a batch may be halfway", async (t) => {
+  const isLegal = (...boxes: object[]) =>
+    judgeBox(
+      "error",
+      boxes.map((one) => ({ id: 1, ...one })),
+      ["pay=partial"],
+    ) === "legal";
+  const rows = (text: string) => ({ rows: [...text].map((q) => ({ q: Number(q) })) });
   t.same(
-    [{}, { isError: true }].map((wallet) => judge("ok", state, { wallet }, { accept: ["error"] })),
-    ["legal", "wrong"],
+    ["12", "123", "23", "122", "19"].filter((seen) => isLegal(...["1", "1234", seen].map(rows))),
+    ["12", "123"],
+  );
+  t.same(
+    ["amount_paid", "level"].map((name) =>
+      isLegal(...[10, 50, 30].map((one) => ({ [name]: one }))),
+    ),
+    [true, false],
+  );
+  const empty = { from: [], to: [] };
+  t.notOk(
+    isLegal(
+      { ...empty, from: [{ n: "‹x›" }] },
+      { ...empty, to: [{ n: "‹x›", by: "‹pay.a›" }] },
+      empty,
+    ),
+  );
+});
+
+t.test("a rule for a status does not excuse its old number", async (t) => {
+  t.equal(
+    judgeBox(
+      "ok",
+      [1, 2, 1].map((status) => ({ status })),
+      ["status=1"],
+    ),
+    "wrong",
   );
 });

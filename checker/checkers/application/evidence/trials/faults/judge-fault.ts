@@ -6,7 +6,15 @@ import { groupBy } from "../../../../../base/group-by.ts";
 import type { Learned, Observed, Order } from "../controls.ts";
 import { damageOf, isItem, type Judge, mayBeHarmless } from "../damage.ts";
 import { type PlannedPair, resultRead } from "../lines.ts";
-import { type Difference, fieldOf, lacking, pathText, placesIn } from "../states.ts";
+import {
+  type Difference,
+  fieldOf,
+  lacking,
+  numberIn,
+  pathText,
+  placeAt,
+  placesIn,
+} from "../states.ts";
 import { bestEffortIn, hasVanished, type Sides, sidesOf, totalsOf } from "./best-effort.ts";
 import { varyingFieldCheck } from "./varying-fields.ts";
 
@@ -25,8 +33,7 @@ export function faultJudge(
 ): Judge {
   const sides = sidesOf(learned);
   const has = (rule: string) => accept.includes(rule);
-  const isAccepted = (one: Difference) =>
-    has(nameOf(one)) || has(ruleFor(one)) || (has(unfinishedRule(one)) && isNew(one, sides));
+  const isAccepted = (one: Difference) => isAcceptedBy(accept, one, sides);
   const checkVarying = varyingFieldCheck(learned);
   return (trial, nearest, compared) => {
     const all = [
@@ -39,7 +46,7 @@ export function faultJudge(
     const context = { f, trial, nearest, sides };
     const states = newStates(trial, sides, learned);
     const isCertain = (one: Difference) =>
-      isNewError(one, trial, learned) || isNeverIntended(one, trial, sides, states);
+      isNewError(one, trial, learned, sides) || isNeverIntended(one, trial, sides, states);
     const missing = bestEffortIn(all, context);
     const repeated = all.filter((one) => isCertain(one) && mayRepeat(one, trial, accept));
     const excused = [
@@ -102,10 +109,29 @@ export function faultJudge(
   };
 }
 
-/** An error that a control also gets may only mean that the object is missing. */
-function isNewError({ read }: Difference, trial: Observed, { orders }: Learned): boolean {
-  const hasError = ({ reads }: Observed) => reads[read]?.isError === true;
-  return hasError(trial) && ![...orders.values()].flat().some(hasError);
+function isAcceptedBy(accept: readonly string[], one: Difference, sides: Sides): boolean {
+  const has = (rule: string) => accept.includes(rule);
+  if (has(nameOf(one)) || (has(ruleFor(one)) && !isNumberedState(one))) return true;
+  return [ruleFor(one), unfinishedRule(one)].some(has) && isNew(one, sides);
+}
+
+/** Whether `errorIf` matches a response without data. A failed job has its usual fields too, and a control's own error may only mean "not found". */
+function isNewError(
+  one: Difference,
+  trial: Observed,
+  { orders, varying }: Learned,
+  sides: Sides,
+): boolean {
+  const hasError = ({ reads }: Observed) => reads[one.read]?.isError === true;
+  if (!hasError(trial) || varying.has(fieldOf(one)) || !isNew(one, sides)) return false;
+  const filledIn = ({ state }: Observed) =>
+    [...(placeAt(state, one.read, [".body"])?.parts ?? [])].flatMap(([name, { values, parts }]) =>
+      errorName.test(name) || (parts.size === 0 && /^(null|.….)$/.test(values.join())) ? [] : name,
+    );
+  const usual = [...orders.values()]
+    .flat()
+    .flatMap((each) => (hasError(each) ? [] : filledIn(each)));
+  return !filledIn(trial).some((name) => usual.includes(name));
 }
 
 /** A log has an entry for each attempt. */
@@ -230,19 +256,19 @@ function isNeverIntended(
   );
 }
 
-function numberIn(text: string): number {
-  return Number(text.replaceAll('"', ""));
-}
-
 function nameOf({ path }: Difference): string {
   return pathText(path.filter((key) => key.startsWith(".")).slice(-1));
+}
+
+function isNumberedState(difference: Difference): boolean {
+  return /^(status|state)=\d+$/i.test(`${nameOf(difference)}=${difference.observed}`);
 }
 
 function ruleFor(difference: Difference): string {
   const [name, text] = [nameOf(difference), difference.observed.join()];
   if (difference.expected.some((one) => numberIn(one) === -numberIn(text)))
     return `${name}=reversed`;
-  if (/^(status|state)$/i.test(name) && /^\d+$/.test(text)) return `${name}=${text}`;
+  if (isNumberedState(difference)) return `${name}=${text}`;
   return word.test(text) && !errorName.test(name) ? `${name}=${JSON.parse(text)}` : name;
 }
 
