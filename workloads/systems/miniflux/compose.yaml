@@ -8,7 +8,7 @@ services:
       RUN_MIGRATIONS: 1
       CREATE_ADMIN: 1
       ADMIN_USERNAME: admin
-      ADMIN_PASSWORD: example
+      ADMIN_PASSWORD_FILE: /etc/test-admin
     expose: [8080]
     depends_on: { postgres: { condition: service_healthy } }
   feeds:
