@@ -20,7 +20,12 @@ export function walletStore(
     { name: "buy", args: { item: "unique" }, http: `POST ${path}`, value: `\${body}` },
     { name: "close", http: `DELETE ${path}` },
   ];
-  const reads = [`GET ${path}`, `GET ${path}/orders`, { http: `GET ${path}/feed`, required }];
+  const reads = [
+    `GET ${path}`,
+    `GET ${path}/orders`,
+    { http: `GET ${path}/feed`, required },
+    "GET /prices",
+  ];
   return documentStore(t, { journeys: { wallet }, explore: { reads, accept } });
 }
 

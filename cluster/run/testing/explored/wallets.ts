@@ -16,6 +16,8 @@ export const walletChoices = {
     "crashes",
     "leaks the pool",
     "keeps the name",
+    "flags the wallet",
+    "flags the prices",
   ],
   /** What a correct `buy` does if its transaction fails. */
   onError: ["gives up", "retries", "records it"],
@@ -39,9 +41,14 @@ type Wallet = {
   orders: Order[];
   feed: string[];
   isBroken?: boolean;
+  /** Its reads report an error outside the body. */
+  isFlagged?: boolean;
   staleUntilMs?: number;
 };
 type Response = { readonly status: number; readonly body?: unknown };
+
+/** The position of the one read that all trials share. */
+const pricesRead = 3;
 
 export class Wallets {
   readonly proxy: FakeProxy;
@@ -53,6 +60,7 @@ export class Wallets {
   readonly #wallets = new Map<string, Wallet>();
   readonly #folders = new Set<string>();
   #isDown = false;
+  #arePricesFlagged = false;
 
   constructor(shape: WalletShape, clock: Clock) {
     this.#shape = shape;
@@ -64,6 +72,7 @@ export class Wallets {
   boot(): void {
     this.#wallets.clear();
     this.#isDown = false;
+    this.#arePricesFlagged = false;
   }
 
   pending(): Order[] {
@@ -79,8 +88,14 @@ export class Wallets {
     const { name } = Object(f === "open" ? value : (lookup?.journey ?? journey)?.results["open"]);
     yield* sleep(1);
     if (this.#isDown) return done({ type: "info", error: "closed" });
-    if (lookup) return done({ type: "ok", value: { values: this.#read(name, observes) } });
     const wallet = this.#wallets.get(name);
+    if (lookup) {
+      const value =
+        observes === pricesRead
+          ? { values: { status: 200, body: [10] }, isError: this.#arePricesFlagged }
+          : { values: this.#read(name, observes), isError: wallet?.isFlagged };
+      return done({ type: "ok", value });
+    }
     const { status, body }: Response =
       f === "open"
         ? yield* this.#open(name)
@@ -119,6 +134,8 @@ export class Wallets {
     if (end !== "ok") {
       if (bug === "hides the error") return { status: 200, body: item };
       wallet.isBroken = bug === "undoes a commit" && isStored();
+      wallet.isFlagged = bug === "flags the wallet";
+      this.#arePricesFlagged = bug === "flags the prices";
       if (onError === "records it" && !isStored()) wallet.orders.push({ item, state: "failed" });
       if (onError !== "retries") return { status: 500 };
       if (!isStored()) yield* this.#pay(wallet, item);

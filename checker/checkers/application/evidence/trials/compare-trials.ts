@@ -10,6 +10,7 @@ import {
 } from "./controls.ts";
 import { byDamage, damageOf, type Judgement } from "./damage.ts";
 import { failedFollowUp, faultJudge } from "./faults/judge-fault.ts";
+import { withHiddenErrors } from "./hidden-errors.ts";
 import { raceJudge } from "./judge-race.ts";
 import { causeOf, type ExplorationLine, hasFailed, originalOf, type PlannedPair } from "./lines.ts";
 import { beyondPartialWrite, failedOperation, partialRule } from "./partial-writes.ts";
@@ -58,7 +59,10 @@ export function compareTrials(
 ): Comparison {
   const { accept = [] } = plan;
   const { pair, learned, tests } = given;
-  const judge = pair.kind === "sweep" ? faultJudge(pair, learned, accept) : raceJudge(learned);
+  const judge = withHiddenErrors(
+    pair.kind === "sweep" ? faultJudge(pair, learned, accept) : raceJudge(learned),
+    learned,
+  );
   const passed: Passed[] = [];
   const deviations: Deviation[] = [];
   const lacking = new Set<Order>();

@@ -5,6 +5,7 @@ import { type Learned, learn, type Observed, type Order } from "./controls.ts";
 import {
   type ExplorationLine,
   hasFailed,
+  type Observation,
   type PlannedPair,
   resultRead,
   type SweepLine,
@@ -71,7 +72,7 @@ export class Exploration {
     const usable = { ...reads };
     for (const [read, seen] of Object.entries(reads)) {
       if (hasFailed(seen)) usable[read] = { problem: seen.problem ?? `status ${seen.status}` };
-      else worked.add(read);
+      if (!isDown(seen)) worked.add(read);
     }
     return usable;
   }
@@ -81,8 +82,8 @@ export class Exploration {
     const controls = [...this.trials.values()].filter((one) => one.pair === name && one.isControl);
     for (const read of this.#worked.get(name) ?? []) {
       const seen = controls.flatMap(({ reads }) => reads[read] ?? []);
-      if (seen.every(hasFailed))
-        return `${read} worked at first, but no longer does: ${seen[0]?.problem}`;
+      if (seen.every(isDown))
+        return `${read} worked at first, but no longer does: ${seen[0]?.problem ?? "`errorIf` matches it"}`;
     }
     return undefined;
   }
@@ -149,6 +150,11 @@ export class Exploration {
         state: stateOf(trial, this.plan, (name) => this.#highest.get(kindOf(name)) ?? Infinity),
       }));
   }
+}
+
+/** For an object of the trial, an error may only mean that it was deleted. */
+function isDown(seen: Observation): boolean {
+  return hasFailed(seen) || (seen.isError === true && !seen.isOwn);
 }
 
 /** `comment#2` is the same kind of id as `comment`. */

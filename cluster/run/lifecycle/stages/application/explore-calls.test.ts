@@ -40,6 +40,15 @@ t.test("each defect is found at its call", async (t) => {
   }
 });
 
+t.test("an error that only errorIf shows is no pass", async (t) => {
+  for (const bug of ["flags the wallet", "flags the prices"] as const)
+    t.match(
+      run("buy@api:db:COMMIT:1:reset-after", { bug }),
+      { verdict: "unknown", summary: /errorIf/ },
+      bug,
+    );
+});
+
 t.test("a repeated step shares the finding of its original", async (t) => {
   const { ops } = run("buy@api:db:COMMIT:1:reset-after", { bug: "undoes a commit" });
   const lines = ops.filter(({ f }) => ["sweep", "trial", "snapshot"].includes(f));

@@ -30,8 +30,8 @@ t.test("faults find each planted bug, and nothing else", { timeout: 0 }, async (
             cacheMs: walletChoices.cacheMs[feed === "list" ? 1 : 0],
           };
           // Without `drained`, an order that stays paid only has a state that no control has.
-          const due =
-            bug === "" ? "valid" : bug === "loses the job" && !hasDrained ? "unknown" : "invalid";
+          const isOpen = bug.startsWith("flags") || (bug === "loses the job" && !hasDrained);
+          const due = bug === "" ? "valid" : isOpen ? "unknown" : "invalid";
           t.equal(exploreWallets(subject, shape, { only }).verdict, due, JSON.stringify(shape));
         }
 });

@@ -259,6 +259,21 @@ t.test("no rule excuses an error in place of an object", async (t) => {
   t.equal(verdictOf({ error: "db down", state: "failed" }, true), "legal");
 });
 
+t.test("an error outside the compared fields is not excused with other differences", async (t) => {
+  t.equal(judge("ok", { ...after, log: [] }, { log: { isError: true } }), "undecided");
+  const attempts = [0, 1, 2].map((attempts) => ({ attempts }));
+  t.equal(judgeBox("ok", attempts, ["attempts"], { isError: true }), "undecided");
+  const halves = [
+    { a: 0, b: 0 },
+    { a: 1, b: 1 },
+    { a: 1, b: 0 },
+  ];
+  t.same(
+    [false, true].map((isError) => judgeBox("error", halves, ["pay=partial"], { isError })),
+    ["legal", "wrong"],
+  );
+});
+
 t.test("only the rows and totals of a batch may be halfway", async (t) => {
   const isLegal = (...boxes: object[]) =>
     judgeBox(
