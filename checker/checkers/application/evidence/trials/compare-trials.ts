@@ -10,10 +10,10 @@ import {
 } from "./controls.ts";
 import { byDamage, damageOf, type Judgement } from "./damage.ts";
 import { failedFollowUp, faultJudge } from "./faults/judge-fault.ts";
-import { withHiddenErrors } from "./hidden-errors.ts";
 import { raceJudge } from "./judge-race.ts";
 import { causeOf, type ExplorationLine, hasFailed, originalOf, type PlannedPair } from "./lines.ts";
 import { beyondPartialWrite, failedOperation, partialRule } from "./partial-writes.ts";
+import { hiddenError } from "./reported-errors.ts";
 import { type Difference, differences, fieldOf, idText } from "./states.ts";
 
 /** A trial that ended in no legal state. */
@@ -59,10 +59,7 @@ export function compareTrials(
 ): Comparison {
   const { accept = [] } = plan;
   const { pair, learned, tests } = given;
-  const judge = withHiddenErrors(
-    pair.kind === "sweep" ? faultJudge(pair, learned, accept) : raceJudge(learned),
-    learned,
-  );
+  const judge = pair.kind === "sweep" ? faultJudge(pair, learned, accept) : raceJudge(learned);
   const passed: Passed[] = [];
   const deviations: Deviation[] = [];
   const lacking = new Set<Order>();
@@ -73,6 +70,11 @@ export function compareTrials(
         return { nearest, all, ...judge(trial, nearest, all) };
       })
       .sort((a, b) => gradeOf(a) - gradeOf(b) || distanceOf(a) - distanceOf(b));
+  const pass = (trial: Observed, nearest: Observed, how: Pick<Passed, "excused" | "isPartial">) => {
+    const hidden = hiddenError(trial, nearest, learned);
+    if (hidden) deviations.push({ trial, nearest, ...hidden });
+    else passed.push({ ...trial, order: orderOf(nearest), ...how });
+  };
   for (const trial of tests) {
     const compared = compare(trial);
     const [best] = compared;
@@ -84,8 +86,7 @@ export function compareTrials(
       const same = compared.find((one) => !one.wrong[0] && failsAlike(trial, one.nearest));
       const failed = same && failedFollowUp(trial, orderOf(same.nearest), learned);
       if (failed) deviations.push({ trial, nearest: same.nearest, ...failed });
-      else if (same)
-        passed.push({ ...trial, order: orderOf(same.nearest), excused: same.excused ?? [] });
+      else if (same) pass(trial, same.nearest, { excused: same.excused ?? [] });
     } else if (best && worst && unlearned.length === 0) {
       const ambiguous = trial.calls.find(({ isAmbiguous }) => isAmbiguous);
       const mayHaveFailed =
@@ -103,7 +104,7 @@ export function compareTrials(
       const lead = best.wrong.find((one) => isAccepted && beyond.includes(one)) ?? worst;
       const rest = best.wrong.filter((one) => one !== lead);
       if (partial && isAccepted && failsAlike(trial, nearest))
-        passed.push({ ...trial, order: orderOf(nearest), excused: [], isPartial: true });
+        pass(trial, nearest, { excused: [], isPartial: true });
       else deviations.push({ trial, nearest, doubt, partial, differences: [lead, ...rest] });
     } else for (const order of unlearned) lacking.add(order);
   }

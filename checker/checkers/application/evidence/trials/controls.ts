@@ -42,7 +42,18 @@ export function learn(controls: readonly Observed[]): Learned {
     for (const place of placesIn(first.state))
       fields.set(fieldOf(place), place.values.join().includes(anyTime));
   }
-  return { orders, varying, fields, loss: lostInControls(orders) };
+  return { orders, varying, fields, loss: errorInControls(orders) ?? lostInControls(orders) };
+}
+
+/** Describes an error that only some controls of an order have. All fields of its read would otherwise count as varying. */
+function errorInControls(orders: Learned["orders"]): string | undefined {
+  for (const controls of orders.values())
+    for (const read of controls[0].state.keys()) {
+      const seen = controls.filter(({ state }) => state.has(read));
+      if (new Set(seen.map(({ reads }) => !reads[read]?.isError)).size > 1)
+        return `\`errorIf\` matches ${read} in only some of the controls, so that read cannot be compared`;
+    }
+  return undefined;
 }
 
 /** Describes a unique value that only some controls of an order still have. Its field would otherwise just count as varying. */

@@ -41,7 +41,11 @@ function compare(...bodies: object[]) {
   push("exploration", { pairs: [pair], ignore: [], atMs: Date.UTC(2027, 0, 1, 9) });
   for (const [id, body] of bodies.entries()) {
     push("trial", { ...line, id, isControl: id < bodies.length - 1 });
-    push("snapshot", { trial: id, isSettled: true, reads: { "GET /{a}": { body, isOwn: true } } });
+    push("snapshot", {
+      trial: id,
+      isSettled: true,
+      reads: { "GET /{a}": { body, isOwn: true, isError: "error" in body } },
+    });
   }
   return exploration.compare(pair);
 }
@@ -67,4 +71,13 @@ t.test("neither a time nor a varying field accepts just any value", async (t) =>
       count,
       `${values}`,
     );
+});
+
+t.test("an error in one control is no mere variation", async (t) => {
+  const error = { error: "db down" };
+  t.match(
+    compare({ n: 1 }, error, { n: 0 }).learned.loss,
+    "`errorIf` matches GET /{a} in only some",
+  );
+  t.equal(compare(error, error, error).learned.loss, undefined);
 });

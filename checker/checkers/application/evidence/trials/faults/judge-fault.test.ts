@@ -270,8 +270,34 @@ t.test("an error outside the compared fields is not excused with other differenc
   ];
   t.same(
     [false, true].map((isError) => judgeBox("error", halves, ["pay=partial"], { isError })),
-    ["legal", "wrong"],
+    ["legal", "undecided"],
   );
+});
+
+t.test("an error is a failing read only without the usual data", async (t) => {
+  const verdictOf = (rule: string, ...boxes: object[]) =>
+    judgeBox("ok", boxes, [rule], { isError: true });
+  const usual = [0, 1].map((n) => ({ status: "ok", data: { wallet: { n } } }));
+  t.equal(
+    verdictOf("status=error", ...usual, { status: "error", data: { wallet: null } }),
+    "wrong",
+  );
+  const jobs = [null, "x"].map((result) => ({ result, error: null }));
+  t.equal(verdictOf("error=unfinished", ...jobs, { result: null, error: "gave up" }), "legal");
+  t.equal(verdictOf("status=10", ...[1, 2, 10].map((status) => ({ status }))), "legal");
+  t.equal(
+    verdictOf("preview", ...["a", "b", null].map((preview) => ({ id: 1, preview }))),
+    "undecided",
+  );
+});
+
+t.test("a partial write may also have an accepted value", async (t) => {
+  const boxes = [
+    [0, 0, 0],
+    [1, 1, 1],
+    [1, 0, 2],
+  ].map(([a, b, attempts]) => ({ a, b, attempts }));
+  t.equal(judgeBox("error", boxes, ["pay=partial", "attempts"]), "legal");
 });
 
 t.test("only the rows and totals of a batch may be halfway", async (t) => {

@@ -6,15 +6,8 @@ import { groupBy } from "../../../../../base/group-by.ts";
 import type { Learned, Observed, Order } from "../controls.ts";
 import { damageOf, isItem, type Judge, mayBeHarmless } from "../damage.ts";
 import { type PlannedPair, resultRead } from "../lines.ts";
-import {
-  type Difference,
-  fieldOf,
-  lacking,
-  numberIn,
-  pathText,
-  placeAt,
-  placesIn,
-} from "../states.ts";
+import { errorName, isErrorWithoutData } from "../reported-errors.ts";
+import { type Difference, fieldOf, lacking, numberIn, pathText, placesIn } from "../states.ts";
 import { bestEffortIn, hasVanished, type Sides, sidesOf, totalsOf } from "./best-effort.ts";
 import { varyingFieldCheck } from "./varying-fields.ts";
 
@@ -23,7 +16,6 @@ const logName = /attempt|retries|audit|history|(\b|_)(logs?|runs|deliveries)=/i;
 const feedName = /feed|activit|event|timeline|notification/i;
 const pendingWord =
   /^"(queued|pending|waiting|scheduled|processing|running|working|in.progress)"$/i;
-const errorName = /error|reason|failure|exception/i;
 
 /** `accept` is that of the `ExplorationLine`. */
 export function faultJudge(
@@ -60,7 +52,8 @@ export function faultJudge(
     const undone = open.filter((one) => !isNew(one, sides) && !isAccepted(one));
     // An order that says that it failed may well lack its tickets.
     const certain = open.filter((one) => isCertain(one) || (!states[0] && undone.includes(one)));
-    if (certain.length > 0) return { wrong: [...new Set([...certain, ...open])] };
+    if (certain.length > 0)
+      return { wrong: [...new Set([...certain, ...open.filter((one) => !isAccepted(one))])] };
 
     const ask = (wrong: Difference[], why: string, rules: string[]) => ({
       wrong,
@@ -115,23 +108,13 @@ function isAcceptedBy(accept: readonly string[], one: Difference, sides: Sides):
   return [ruleFor(one), unfinishedRule(one)].some(has) && isNew(one, sides);
 }
 
-/** Whether `errorIf` matches a response without data. A failed job has its usual fields too, and a control's own error may only mean "not found". */
-function isNewError(
-  one: Difference,
-  trial: Observed,
-  { orders, varying }: Learned,
-  sides: Sides,
-): boolean {
-  const hasError = ({ reads }: Observed) => reads[one.read]?.isError === true;
-  if (!hasError(trial) || varying.has(fieldOf(one)) || !isNew(one, sides)) return false;
-  const filledIn = ({ state }: Observed) =>
-    [...(placeAt(state, one.read, [".body"])?.parts ?? [])].flatMap(([name, { values, parts }]) =>
-      errorName.test(name) || (parts.size === 0 && /^(null|.….)$/.test(values.join())) ? [] : name,
-    );
-  const usual = [...orders.values()]
-    .flat()
-    .flatMap((each) => (hasError(each) ? [] : filledIn(each)));
-  return !filledIn(trial).some((name) => usual.includes(name));
+/** A control's own error may only mean "not found". */
+function isNewError(one: Difference, trial: Observed, learned: Learned, sides: Sides): boolean {
+  return (
+    isErrorWithoutData(one.read, trial, learned) &&
+    !learned.varying.has(fieldOf(one)) &&
+    isNew(one, sides)
+  );
 }
 
 /** A log has an entry for each attempt. */
