@@ -12,7 +12,12 @@ import { byDamage, damageOf, type Judgement } from "./damage.ts";
 import { failedFollowUp, faultJudge } from "./faults/judge-fault.ts";
 import { raceJudge } from "./judge-race.ts";
 import { causeOf, type ExplorationLine, hasFailed, originalOf, type PlannedPair } from "./lines.ts";
-import { beyondPartialWrite, failedOperation, partialRule } from "./partial-writes.ts";
+import {
+  beyondPartialWrite,
+  type Compared,
+  failedOperation,
+  partialRule,
+} from "./partial-writes.ts";
 import { hiddenError } from "./reported-errors.ts";
 import { type Difference, differences, fieldOf, idText } from "./states.ts";
 
@@ -70,8 +75,9 @@ export function compareTrials(
         return { nearest, all, ...judge(trial, nearest, all) };
       })
       .sort((a, b) => gradeOf(a) - gradeOf(b) || distanceOf(a) - distanceOf(b));
-  const pass = (trial: Observed, nearest: Observed, how: Pick<Passed, "excused" | "isPartial">) => {
-    const hidden = hiddenError(trial, nearest, learned);
+  const pass = (trial: Observed, match: Compared, how: Pick<Passed, "excused" | "isPartial">) => {
+    const { nearest } = match;
+    const hidden = hiddenError(trial, match, learned);
     if (hidden) deviations.push({ trial, nearest, ...hidden });
     else passed.push({ ...trial, order: orderOf(nearest), ...how });
   };
@@ -86,7 +92,7 @@ export function compareTrials(
       const same = compared.find((one) => !one.wrong[0] && failsAlike(trial, one.nearest));
       const failed = same && failedFollowUp(trial, orderOf(same.nearest), learned);
       if (failed) deviations.push({ trial, nearest: same.nearest, ...failed });
-      else if (same) pass(trial, same.nearest, { excused: same.excused ?? [] });
+      else if (same) pass(trial, same, { excused: same.excused ?? [] });
     } else if (best && worst && unlearned.length === 0) {
       const ambiguous = trial.calls.find(({ isAmbiguous }) => isAmbiguous);
       const mayHaveFailed =
@@ -104,7 +110,7 @@ export function compareTrials(
       const lead = best.wrong.find((one) => isAccepted && beyond.includes(one)) ?? worst;
       const rest = best.wrong.filter((one) => one !== lead);
       if (partial && isAccepted && failsAlike(trial, nearest))
-        pass(trial, nearest, { excused: [], isPartial: true });
+        pass(trial, best, { excused: [], isPartial: true });
       else deviations.push({ trial, nearest, doubt, partial, differences: [lead, ...rest] });
     } else for (const order of unlearned) lacking.add(order);
   }

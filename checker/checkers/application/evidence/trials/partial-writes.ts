@@ -14,7 +14,7 @@ import {
 } from "./states.ts";
 
 /** The differences from one legal state, before and after the judge. */
-type Compared = Readonly<Record<"all" | "wrong", readonly Difference[]>> & {
+export type Compared = Readonly<Record<"all" | "wrong", readonly Difference[]>> & {
   readonly nearest: Observed;
 };
 type Location = Pick<Difference, "read" | "path">;

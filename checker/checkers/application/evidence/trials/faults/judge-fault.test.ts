@@ -282,6 +282,17 @@ t.test("an error is a failing read only without the usual data", async (t) => {
     verdictOf("status=error", ...usual, { status: "error", data: { wallet: null } }),
     "wrong",
   );
+  const error = "db down";
+  t.equal(
+    verdictOf("error=unfinished", { items: [] }, { items: [1] }, { items: [], error }),
+    "wrong",
+  );
+  t.equal(verdictOf("error=unfinished", {}, { theme: "dark" }, { error }), "wrong");
+  const pages = [0, 1].map((n) => ({ page: 1, data: { n } }));
+  t.equal(verdictOf("error=unfinished", ...pages, { page: 1, data: null, error }), "wrong");
+  const phases = ["idle", "done"].map((phase, progress) => ({ phase, progress }));
+  t.equal(verdictOf("phase=failed", ...phases, { phase: "failed" }), "legal");
+  t.equal(verdictOf("error=unfinished", {}, { result: "x" }, { result: null, error }), "legal");
   const jobs = [null, "x"].map((result) => ({ result, error: null }));
   t.equal(verdictOf("error=unfinished", ...jobs, { result: null, error: "gave up" }), "legal");
   t.equal(verdictOf("status=10", ...[1, 2, 10].map((status) => ({ status }))), "legal");
