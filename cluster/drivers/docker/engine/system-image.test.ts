@@ -189,6 +189,19 @@ for (const [name, mock] of Object.entries(withoutBuildKit)) {
   });
 }
 
+for (const [builder, mock] of Object.entries({
+  legacy: { progress: { error: "Cannot locate specified Dockerfile: Dockerfile" } },
+  BuildKit: {
+    docker:
+      "echo 'failed to read dockerfile: open Dockerfile: no such file or directory' >&2; exit 1",
+  },
+}))
+  t.test(`a missing Dockerfile gets advice with the ${builder} builder`, async (t) => {
+    const { get, build } = await mockEngine(t, mock);
+
+    await t.rejects(get({ build }), /the folder has no Dockerfile\. Add that file/);
+  });
+
 t.test("a Dockerfile that the legacy builder rejects gets advice", async (t) => {
   const message =
     "the --mount option requires BuildKit. Refer to https://docs.docker.com/go/buildkit/";

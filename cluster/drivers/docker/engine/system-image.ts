@@ -119,6 +119,9 @@ function describe(source: ImageSource): string {
   return `${source.packages.join(" ")}${source.suite ? ` from ${source.suite}` : ""}`;
 }
 
+/** Only the builder can tell, because each one has its own fallback names, such as Containerfile. */
+const missingDockerfile = /Cannot locate specified Dockerfile|read dockerfile: .*no such file/;
+
 async function ensureOne(
   engine: Engine,
   source: ImageSource,
@@ -132,7 +135,14 @@ async function ensureOne(
     const isPlain = Object.keys(options).length === 0;
     const name = `whitewater-system:${hashOf(isPlain ? build : JSON.stringify(source))}`;
     onProgress(`building ${build}`);
-    return { id: await buildFolder(engine, source, { name, signal, onProgress }), name };
+    const id = await buildFolder(engine, source, { name, signal, onProgress }).catch((cause) => {
+      if (!missingDockerfile.test(reasonOf(cause))) throw cause;
+      const advice = "Add that file, change `build`, or name an image instead";
+      throw new Error(`the folder has no ${source.dockerfile ?? "Dockerfile"}. ${advice}`, {
+        cause,
+      });
+    });
+    return { id, name };
   }
   const { name, platform } = source;
   // In the containerd image store, NAME@DIGEST stops resolving when its tag moves, but the digest is also the image's id.
