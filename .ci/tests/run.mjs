@@ -110,10 +110,9 @@ if (files.length === 0) {
   process.exit(64);
 }
 
-const ownEnv = { ...process.env };
-// Every Node process would parse these certificates as it starts, and tests connect only to their own servers.
-delete process.env.NODE_EXTRA_CA_CERTS;
 if (suite !== "slow") {
+  // Every Node process would parse these certificates as it starts, and only slow tests download packages.
+  delete process.env.NODE_EXTRA_CA_CERTS;
   // These tests compare messages and expect short runs to be vacuous, whatever else the machine does.
   process.env.WHITEWATER_IGNORE_OVERLOAD = "1";
   // `pretest` has built the sources.
@@ -135,6 +134,6 @@ process.exitCode = reporter.finish() ? 0 : 1;
 // The installation is the last slow test. It runs alone, because it packs the checkout.
 if (suite === "slow" && paths.length === 0 && process.exitCode === 0) {
   const install = fileURLToPath(new URL("../install", import.meta.url));
-  const { status } = spawnSync(install, ["--interrupted"], { stdio: "inherit", env: ownEnv });
+  const { status } = spawnSync(install, ["--interrupted"], { stdio: "inherit" });
   process.exitCode = status ?? 1;
 }
