@@ -12,13 +12,8 @@ import { byDamage, damageOf, type Judgement } from "./damage.ts";
 import { failedFollowUp, faultJudge } from "./faults/judge-fault.ts";
 import { raceJudge } from "./judge-race.ts";
 import { causeOf, type ExplorationLine, hasFailed, originalOf, type PlannedPair } from "./lines.ts";
-import {
-  beyondPartialWrite,
-  type Compared,
-  failedOperation,
-  partialRule,
-} from "./partial-writes.ts";
-import { hiddenError } from "./reported-errors.ts";
+import { beyondPartialWrite, failedOperation, partialRule } from "./partial-writes.ts";
+import { newError } from "./reported-errors.ts";
 import { type Difference, differences, fieldOf, idText } from "./states.ts";
 
 /** A trial that ended in no legal state. */
@@ -75,10 +70,9 @@ export function compareTrials(
         return { nearest, all, ...judge(trial, nearest, all) };
       })
       .sort((a, b) => gradeOf(a) - gradeOf(b) || distanceOf(a) - distanceOf(b));
-  const pass = (trial: Observed, match: Compared, how: Pick<Passed, "excused" | "isPartial">) => {
-    const { nearest } = match;
-    const hidden = hiddenError(trial, match, learned);
-    if (hidden) deviations.push({ trial, nearest, ...hidden });
+  const pass = (trial: Observed, nearest: Observed, how: Pick<Passed, "excused" | "isPartial">) => {
+    const error = newError(trial, nearest, learned);
+    if (error) deviations.push({ trial, nearest, ...error });
     else passed.push({ ...trial, order: orderOf(nearest), ...how });
   };
   for (const trial of tests) {
@@ -92,7 +86,7 @@ export function compareTrials(
       const same = compared.find((one) => !one.wrong[0] && failsAlike(trial, one.nearest));
       const failed = same && failedFollowUp(trial, orderOf(same.nearest), learned);
       if (failed) deviations.push({ trial, nearest: same.nearest, ...failed });
-      else if (same) pass(trial, same, { excused: same.excused ?? [] });
+      else if (same) pass(trial, same.nearest, { excused: same.excused ?? [] });
     } else if (best && worst && unlearned.length === 0) {
       const ambiguous = trial.calls.find(({ isAmbiguous }) => isAmbiguous);
       const mayHaveFailed =
@@ -100,7 +94,7 @@ export function compareTrials(
       const { nearest } = best;
       const doubt = mayHaveFailed
         ? describeAmbiguity(pair.operations[ambiguous.slot] ?? "")
-        : best.doubt;
+        : best.doubt && (newError(trial, nearest, learned) ?? best).doubt;
       const f = failedOperation(trial, pair);
       const beyond = f ? beyondPartialWrite(trial, compared, learned) : [];
       const partial = f && beyond.length === 0 ? originalOf(f, plan) : undefined;
@@ -110,7 +104,7 @@ export function compareTrials(
       const lead = best.wrong.find((one) => isAccepted && beyond.includes(one)) ?? worst;
       const rest = best.wrong.filter((one) => one !== lead);
       if (partial && isAccepted && failsAlike(trial, nearest))
-        pass(trial, best, { excused: [], isPartial: true });
+        pass(trial, nearest, { excused: [], isPartial: true });
       else deviations.push({ trial, nearest, doubt, partial, differences: [lead, ...rest] });
     } else for (const order of unlearned) lacking.add(order);
   }

@@ -3,7 +3,14 @@ import { groupBy } from "../../../../base/group-by.ts";
 import type { Learned, Observed } from "./controls.ts";
 import { isItem, type Judge, mayBeHarmless } from "./damage.ts";
 import { placeholdersIn } from "./lines.ts";
-import { type Difference, fieldOf, lacking, type Place, placesIn } from "./states.ts";
+import {
+  type Difference,
+  fieldOf,
+  type Location,
+  lacking,
+  type Place,
+  placesIn,
+} from "./states.ts";
 
 export function raceJudge({ orders }: Learned): Judge {
   return (trial, _nearest, wrong) => {
@@ -45,7 +52,7 @@ function showsLaterState(
       name !== ".id" &&
       new Set(values).size > 1 &&
       valuesAt([name], values).some((value) => current.has(value));
-    const extendsIt = (other: Pick<Difference, "read" | "path">) =>
+    const extendsIt = (other: Location) =>
       fieldOf(other) === fieldOf(entry) &&
       keyOf(other).length > keyOf(entry).length &&
       keyOf(entry).every((value) => keyOf(other).includes(value));

@@ -6,19 +6,21 @@ import { type PlannedPair, placeholdersIn } from "./lines.ts";
 import {
   type Difference,
   fieldOf,
+  isWithin,
+  type Located,
+  type Location,
   numberIn,
   type Place,
   placeAt,
   placesIn,
+  placesWithin,
   type State,
 } from "./states.ts";
 
 /** The differences from one legal state, before and after the judge. */
-export type Compared = Readonly<Record<"all" | "wrong", readonly Difference[]>> & {
+type Compared = Readonly<Record<"all" | "wrong", readonly Difference[]>> & {
   readonly nearest: Observed;
 };
-type Location = Pick<Difference, "read" | "path">;
-type Located = Location & Place;
 
 const totalName = /total|(?<!ac|dis)count|sum|size|length|amount|balance|quantity|^\.num(?!ber$)/i;
 
@@ -40,10 +42,11 @@ export function failedOperation(
 
 /** The differences that no partial write explains. */
 export function beyondPartialWrite(
-  { reads, state }: Observed,
+  trial: Observed,
   legal: readonly Compared[],
   { varying }: Learned,
 ): Difference[] {
+  const { reads, state } = trial;
   const states = legal.map(
     ({ nearest }) => new Map([...nearest.state].filter(([read]) => state.has(read))),
   );
@@ -60,8 +63,9 @@ export function beyondPartialWrite(
     return Math.min(...others) <= own && own <= Math.max(...others);
   };
   const isHalfway = (one: Difference): boolean => {
-    if (!states.every((each) => placeAt(each, one.read, one.path.slice(0, -1)))) return false;
-    if (!isItem(one))
+    const isList = isItem(one) || one.observed.join() === "[…]";
+    if (!legal.every(({ nearest }) => hasOwnerOf(one, nearest, state))) return false;
+    if (!isList)
       return (
         totalName.test(one.path.at(-1) ?? "") &&
         isInRange(one, (values) => numberIn(values.join() || "NaN"))
@@ -77,7 +81,17 @@ export function beyondPartialWrite(
             ),
       );
   };
-  const isLost = lossTest(state, states);
+  // An error may repeat the name of what is lost.
+  const workingIn = (one: Observed) =>
+    new Map([...one.state].filter(([read]) => state.has(read) && !one.reads[read]?.isError));
+  const lossTests = [
+    lossTest(state, states),
+    lossTest(
+      workingIn(trial),
+      legal.map(({ nearest }) => workingIn(nearest)),
+    ),
+  ];
+  const isLost = (place: Located) => lossTests.some((test) => test(place));
   return legal.flatMap(({ nearest, wrong }) =>
     wrong.filter(
       (one) =>
@@ -85,6 +99,17 @@ export function beyondPartialWrite(
         !(isAsInSomeState(one) || isHalfway(one)) ||
         placesWithin(nearest.state, one).some(isLost),
     ),
+  );
+}
+
+/** Whether a control has the object or the list that a difference is in. An object may omit a list that is empty. */
+function hasOwnerOf(difference: Difference, { state, reads }: Observed, seen: State): boolean {
+  const { read, path } = difference;
+  if (placeAt(state, read, path.slice(0, -1))) return true;
+  const [old, own] = [state, seen].map((one) => placeAt(one, read, path.slice(0, -2)));
+  if (!isItem(difference) || reads[read]?.isError || old?.values.join() !== "{…}") return false;
+  return [...(own?.parts ?? [])].every(
+    ([name, { values }]) => old.parts.has(name) || values.join() === "[…]",
   );
 }
 
@@ -103,15 +128,9 @@ function lossTest(state: State, legal: readonly State[]): (place: Located) => bo
     hasLess((places) => Number(places.some(({ values }) => values.join().includes(name))));
   return (place) =>
     (keyOf(place).length > 0 && lacksItem(keyOf(place))) ||
-    placeholdersIn(place.values.join()).some(lacksValue);
-}
-
-function placesWithin(state: State, outer: Location): Located[] {
-  return [...placesIn(state)].filter((place) => isWithin(place, outer));
-}
-
-function isWithin(inner: Location, outer: Location): boolean {
-  return inner.read === outer.read && outer.path.every((key, at) => key === inner.path[at]);
+    place.values.some(
+      (text) => placeholdersIn(text)[0] && [text, ...placeholdersIn(text)].some(lacksValue),
+    );
 }
 
 function overlaps(one: Location, other: Location): boolean {

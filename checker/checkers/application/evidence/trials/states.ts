@@ -23,6 +23,9 @@ export type Difference = {
   readonly observed: readonly string[];
 };
 
+export type Location = Pick<Difference, "read" | "path">;
+export type Located = Location & Place;
+
 const noParts: Place["parts"] = new Map();
 
 export const anyTime = "(a time";
@@ -189,7 +192,7 @@ export function placeAt(state: State, read: string, path: readonly string[]): Pl
   return path.reduce((place, key) => place?.parts.get(key), state.get(read));
 }
 
-export function* placesIn(state: State): Generator<Pick<Difference, "read" | "path"> & Place> {
+export function* placesIn(state: State): Generator<Located> {
   for (const [read, root] of state) {
     const open: [string[], Place][] = [[[], root]];
     for (const [path, place] of open) {
@@ -199,6 +202,15 @@ export function* placesIn(state: State): Generator<Pick<Difference, "read" | "pa
   }
 }
 
+export function placesWithin(state: State, outer: Location): Located[] {
+  const ofRead = new Map([...state].filter(([read]) => read === outer.read));
+  return [...placesIn(ofRead)].filter((place) => isWithin(place, outer));
+}
+
+export function isWithin(inner: Location, outer: Location): boolean {
+  return inner.read === outer.read && outer.path.every((key, at) => key === inner.path[at]);
+}
+
 /** A path without the trial's values, such as `body[*].title`. */
 export function pathText(path: readonly string[]): string {
   const keys = path.map((key) => (key.startsWith("[‹") ? "[*]" : key));
@@ -206,7 +218,7 @@ export function pathText(path: readonly string[]): string {
 }
 
 /** Names a place in the same way for all trials, and for all calls of one operation. */
-export function fieldOf({ read, path }: Pick<Difference, "read" | "path">): string {
+export function fieldOf({ read, path }: Location): string {
   return `${pathText(path)} in ${read}`.replaceAll(/#\d/g, "");
 }
 

@@ -31,7 +31,7 @@ export function isVariation(
 }
 
 /** `<p>3 likes</p>` has the form `<p># likes</p>`. A long word may be a token that has no digit by chance. */
-function formsOf(values: readonly string[]): string[] {
+export function formsOf(values: readonly string[]): string[] {
   return values
     .map((text) => text.replace(/[\w+/=.-]+/g, (word) => (/\d|^.{16}/.test(word) ? "#" : word)))
     .sort();

@@ -1,4 +1,5 @@
 // Applications write feeds, statistics and notifications on a best-effort basis, so a fault may cost them an entry.
+import { isObject } from "../../../../../base/json.ts";
 import type { Learned, Observed, Order } from "../controls.ts";
 import { damageOf, isItem } from "../damage.ts";
 import { placeholdersIn, resultRead } from "../lines.ts";
@@ -72,7 +73,13 @@ export function totalsOf(entries: readonly Difference[], all: readonly Differenc
 
 /** Whether a missing entry has an older value that no read shows any more. The operation may have been moving it there. */
 export function hasVanished({ path }: Difference, { trial, sides }: Context): boolean {
-  const [old, kept] = [[...sides.before.values()].join(), JSON.stringify(trial.reads)];
+  const old = [...sides.before.values()].join();
+  // An error may repeat the name of what is lost.
+  const kept = JSON.stringify(
+    Object.values(trial.reads).map(({ body, isError }) =>
+      isError && isObject(body) ? body["data"] : body,
+    ),
+  );
   return placeholdersIn(path.join()).some((value) => old.includes(value) && !kept.includes(value));
 }
 

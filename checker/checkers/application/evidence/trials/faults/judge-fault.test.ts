@@ -249,16 +249,6 @@ function judgeBox(outcome: string, boxes: unknown[], accept: string[], box = {})
   return judge(outcome, seen, { box }, { accept, controls: [start, start, end, end] });
 }
 
-t.test("no rule excuses an error in place of an object", async (t) => {
-  const accept = ["error", "error=unfinished", "state", "state=failed"];
-  const verdictOf = (seen: object, isError: boolean) =>
-    judgeBox("ok", [{ state: "new" }, { state: "done" }, seen], accept, { isError });
-  t.equal(verdictOf({ error: "corrupt" }, false), "legal");
-  t.equal(verdictOf({ error: "corrupt" }, true), "wrong");
-  t.equal(verdictOf({ error: "corrupt", state: [] }, true), "wrong");
-  t.equal(verdictOf({ error: "db down", state: "failed" }, true), "legal");
-});
-
 t.test("an error outside the compared fields is not excused with other differences", async (t) => {
   t.equal(judge("ok", { ...after, log: [] }, { log: { isError: true } }), "undecided");
   const attempts = [0, 1, 2].map((attempts) => ({ attempts }));
@@ -274,32 +264,18 @@ t.test("an error outside the compared fields is not excused with other differenc
   );
 });
 
-t.test("an error is a failing read only without the usual data", async (t) => {
-  const verdictOf = (rule: string, ...boxes: object[]) =>
-    judgeBox("ok", boxes, [rule], { isError: true });
-  const usual = [0, 1].map((n) => ({ status: "ok", data: { wallet: { n } } }));
-  t.equal(
-    verdictOf("status=error", ...usual, { status: "error", data: { wallet: null } }),
-    "wrong",
-  );
-  const error = "db down";
-  t.equal(
-    verdictOf("error=unfinished", { items: [] }, { items: [1] }, { items: [], error }),
-    "wrong",
-  );
-  t.equal(verdictOf("error=unfinished", {}, { theme: "dark" }, { error }), "wrong");
-  const pages = [0, 1].map((n) => ({ page: 1, data: { n } }));
-  t.equal(verdictOf("error=unfinished", ...pages, { page: 1, data: null, error }), "wrong");
-  const phases = ["idle", "done"].map((phase, progress) => ({ phase, progress }));
-  t.equal(verdictOf("phase=failed", ...phases, { phase: "failed" }), "legal");
-  t.equal(verdictOf("error=unfinished", {}, { result: "x" }, { result: null, error }), "legal");
-  const jobs = [null, "x"].map((result) => ({ result, error: null }));
-  t.equal(verdictOf("error=unfinished", ...jobs, { result: null, error: "gave up" }), "legal");
-  t.equal(verdictOf("status=10", ...[1, 2, 10].map((status) => ({ status }))), "legal");
-  t.equal(
-    verdictOf("preview", ...["a", "b", null].map((preview) => ({ id: 1, preview }))),
-    "undecided",
-  );
+t.test("a failed state does not excuse the loss of a whole list or object", async (t) => {
+  for (const data of [["a"], [old], old])
+    for (const rest of [{}, { data: null }]) {
+      const boxes = [
+        { state: "new", data },
+        { state: "done", data },
+        { state: "failed", ...rest },
+      ];
+      t.equal(judgeBox("ok", boxes, ["state=failed"]), "wrong");
+      const due = JSON.stringify(data).includes(old.item) ? "wrong" : "legal";
+      t.equal(judgeBox("ok", boxes, ["state=failed", "data"]), due);
+    }
 });
 
 t.test("a partial write may also have an accepted value", async (t) => {
@@ -348,4 +324,17 @@ t.test("a rule for a status does not excuse its old number", async (t) => {
     ),
     "wrong",
   );
+});
+
+t.test("a failed order has not lost what only an older order had", async (t) => {
+  const tickets = [{ holder: "‹x›" }];
+  const added = [[], [{ ...order("paid"), tickets }], [{ ...order("failed"), tickets: null }]];
+  const boxes = added.map((more) => [{ ...old, tickets }, ...more]);
+  t.equal(judgeBox("ok", boxes, ["state=failed"]), "legal");
+});
+
+t.test("a partial write may start an omitted list, but no object", async (t) => {
+  const boxes = [[1, 2], [1]].map((rows) => ({ title: "‹x›", rows }));
+  t.equal(judgeBox("error", [{ title: "‹x›" }, ...boxes], ["pay=partial"]), "legal");
+  t.equal(judgeBox("error", [{}, ...boxes], ["pay=partial"]), "wrong");
 });

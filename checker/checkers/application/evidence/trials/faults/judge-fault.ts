@@ -7,13 +7,23 @@ import type { Learned, Observed, Order } from "../controls.ts";
 import { damageOf, isItem, type Judge, mayBeHarmless } from "../damage.ts";
 import { type PlannedPair, resultRead } from "../lines.ts";
 import { errorName, isErrorWithoutData } from "../reported-errors.ts";
-import { type Difference, fieldOf, lacking, numberIn, pathText, placesIn } from "../states.ts";
+import {
+  type Difference,
+  fieldOf,
+  isWithin,
+  lacking,
+  numberIn,
+  pathText,
+  placesIn,
+  placesWithin,
+} from "../states.ts";
 import { bestEffortIn, hasVanished, type Sides, sidesOf, totalsOf } from "./best-effort.ts";
 import { varyingFieldCheck } from "./varying-fields.ts";
 
 const word = /^"[a-z][\w .:-]{0,30}"$/i;
 const logName = /attempt|retries|audit|history|(\b|_)(logs?|runs|deliveries)=/i;
 const feedName = /feed|activit|event|timeline|notification/i;
+const countName = /^(total|count)(_?(count|items|elements))?$/i;
 const pendingWord =
   /^"(queued|pending|waiting|scheduled|processing|running|working|in.progress)"$/i;
 
@@ -38,16 +48,14 @@ export function faultJudge(
     const context = { f, trial, nearest, sides };
     const states = newStates(trial, sides, learned);
     const isCertain = (one: Difference) =>
-      isNewError(one, trial, learned, sides) || isNeverIntended(one, trial, sides, states);
+      isNewError(one, trial, learned, sides) ||
+      [one, ...lostWith(one, sides, learned, accept)].some((each) =>
+        isNeverIntended(each, trial, sides, states),
+      );
     const missing = bestEffortIn(all, context);
     const repeated = all.filter((one) => isCertain(one) && mayRepeat(one, trial, accept));
-    const excused = [
-      ...missing,
-      ...repeated,
-      ...totalsOf(repeated, all).filter((one) =>
-        /^(total|count)(_?(count|items|elements))?$/i.test(nameOf(one)),
-      ),
-    ];
+    const counts = totalsOf(repeated, all).filter((one) => countName.test(nameOf(one)));
+    const excused = [...missing, ...repeated, ...counts];
     const open = all.filter((one) => !excused.includes(one));
     const undone = open.filter((one) => !isNew(one, sides) && !isAccepted(one));
     // An order that says that it failed may well lack its tickets.
@@ -115,6 +123,24 @@ function isNewError(one: Difference, trial: Observed, learned: Learned, sides: S
     !learned.varying.has(fieldOf(one)) &&
     isNew(one, sides)
   );
+}
+
+/** The older items and unique values inside a list or an object that is missing as a whole. */
+function lostWith(
+  difference: Difference,
+  { start }: Sides,
+  { varying }: Learned,
+  accept: readonly string[],
+): Difference[] {
+  if (isItem(difference) || !/^(null)?$/.test(difference.observed.join())) return [];
+  // An item without a unique value may be generated, or derived from the state like a list of `actions`.
+  const mayBeReplaced = (one: Difference) =>
+    one.path.at(-1) === "[]" &&
+    (accept.includes(nameOf(difference)) ||
+      placesWithin(start, one).some((part) => varying.has(fieldOf(part))));
+  return placesWithin(start, difference)
+    .map(({ read, path, values }) => ({ read, path, expected: values, observed: [] }))
+    .filter((one) => damageOf(one) === "lost-effect" && !mayBeReplaced(one));
 }
 
 /** A log has an entry for each attempt. */
@@ -206,18 +232,14 @@ function isNeverIntended(
   if (damage === "unreadable-data" || path[0]?.startsWith(".expect")) return true;
   const [old = [], due = []] = [before, after].map((side) => side.get(fieldOf(difference)));
   if (damage === "lost-effect") {
-    const isTouched = effect.some(
-      (one) => one.read === read && one.path.every((key, at) => key === path[at]),
-    );
+    const isTouched = effect.some((one) => isWithin(difference, one));
     return isItem(difference)
       ? old.length > 0 && !isTouched
       : expected.every((text) => old.includes(text) && due.includes(text));
   }
   if (damage === "extra-effect") {
     // An audit log may have a further entry about the failure.
-    const marked = states.filter(
-      (one) => one.read === read && path.every((key, at) => key === one.path[at]),
-    );
+    const marked = states.filter((one) => isWithin(one, difference));
     const markedCount = Math.max(
       0,
       ...[...groupBy(marked, fieldOf).values()].map((same) => same.length),

@@ -2,11 +2,10 @@
 // what a program writes when it has no value.
 import { groupBy } from "../../../../../base/group-by.ts";
 import { type Learned, type Observed, type Order, orderOf } from "../controls.ts";
-import { type Difference, fieldOf, placeAt, placesIn } from "../states.ts";
+import { type Difference, fieldOf, type Location, placeAt, placesIn } from "../states.ts";
 
-type Field = Pick<Difference, "read" | "path">;
 /** `target` is the id that the field equals in every control. */
-type Rule = Field & { readonly target: Field | undefined };
+type Rule = Location & { readonly target: Location | undefined };
 
 /** Such as the TTL of a key that never expires, or the invoice `INV-0`. */
 const noValue = /^(-1|"[A-Z]+-0+")$/;
@@ -41,17 +40,17 @@ function rulesOf(order: Order, { orders, varying }: Learned): Rule[] {
       all: controls.map((one) => valueAt(one, { read, path })),
     }))
     .filter(({ all }) => new Set(all).size > 1 && all.every((one) => one && !noValue.test(one)));
-  const isId = ({ path }: Field) => path.at(-1) === ".id";
+  const isId = ({ path }: Location) => path.at(-1) === ".id";
   // An object's own id and its number may only advance together.
-  const ownerOf = ({ read, path }: Field) => `${read} ${path.slice(0, -1)}`;
+  const ownerOf = ({ read, path }: Location) => `${read} ${path.slice(0, -1)}`;
   return [...groupBy(fields, ({ all }) => all.join()).values()].flatMap((equal) => {
     const ids = equal.filter(isId);
-    const isOwn = (field: Field) => ids.map(ownerOf).includes(ownerOf(field));
+    const isOwn = (field: Location) => ids.map(ownerOf).includes(ownerOf(field));
     return equal.map((field) => ({ ...field, target: isOwn(field) ? undefined : ids[0] }));
   });
 }
 
-function valueAt({ state }: Observed, { read, path }: Field): string | undefined {
+function valueAt({ state }: Observed, { read, path }: Location): string | undefined {
   const [value, other] = placeAt(state, read, path)?.values ?? [];
   return other === undefined ? value : undefined;
 }
