@@ -9,4 +9,5 @@ setup:
   - rabbitmqctl enable_feature_flag --experimental khepri_db
   # By default, 4.0 drops a message after 20 deliveries: https://www.rabbitmq.com/docs/quorum-queues#poison-message-handling
   - rabbitmqctl set_policy unlimited '.*' '{"delivery-limit":-1}' --apply-to quorum_queues
+restartAll: true # Khepri replaces Mnesia.
 version: dpkg-query -W rabbitmq-server erlang-base

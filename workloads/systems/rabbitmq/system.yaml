@@ -23,6 +23,9 @@ timeouts: { start: 5m, setup: 5m, restart: 5m, recovery: 5m } # A node needs min
 data: /var/lib/rabbitmq/mnesia
 # The faults of the default run. A quorum queue syncs a message before it confirms it, so `power-loss` is included.
 survives: [kill, pause, partition, lose-messages, slow-links, power-loss]
+# With Mnesia, nodes that restart while their last running peer is cut off may never finish booting, even after the partition heals.
+# They exit with `timeout_waiting_for_tables`. Remove this line to test that, and a power loss of all nodes.
+restartAll: false
 model: queue
 delivery: at-least-once # The broker requeues a message if its consumer disconnects before the ack.
 operations: [enqueue, dequeue]
