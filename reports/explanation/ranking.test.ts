@@ -86,6 +86,17 @@ t.test("a loss leads across checks, whose order and names stay", async (t) => {
   );
 });
 
+t.test("an anomaly that several checks report is shown once", async (t) => {
+  const puts = ["a", "b"].map((value) => ({ f: "put", given: { value, version: 0 } }));
+  const files = runOf(inTurn(...puts), {
+    "session-guarantees": { model: "versioned-kv" },
+    "conditional-writes": {},
+  });
+  const duplicate = { verdict: "invalid", anomalies: [{ kind: "duplicate-version" }] };
+  t.match(files.result.checks, [duplicate, duplicate]);
+  t.equal(viewModel(files).focuses.length, 1);
+});
+
 t.test("`Examined` counts the lost writes as lost, whatever the reads showed", async (t) => {
   for (const fate of ["undetermined", "confirmed"]) {
     const writes = { confirmed: 0, overwritten: 0, neverRead: 0, undetermined: 0, [fate]: 85 };

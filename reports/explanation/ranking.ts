@@ -38,10 +38,14 @@ export function worstCheck(checks: readonly CheckerResult[]): CheckerResult | un
  */
 export function shownAnomalies(checks: readonly CheckerResult[]): Shown[] {
   const leading = worstCheck(checks);
-  const found = checks
+  const reported = checks
     .toSorted((a, b) => Number(b === leading) - Number(a === leading))
     .flatMap((check) => rankedIn(check).map((anomaly) => ({ check, anomaly })))
     .filter(({ anomaly }) => anomaly.kind !== "too-little");
+  // Checkers that share a rule report the same anomaly. One without an operation may need its check's name to be told apart.
+  const found = groupBy(reported, ({ anomaly }) =>
+    anomaly.operation === undefined ? anomaly : JSON.stringify(anomaly),
+  ).map(([first]) => first);
   const crashes = found.filter(({ anomaly }) => anomaly.kind === "gave-up");
   const classOf = ({ check, anomaly }: Shown) => `${checks.indexOf(check)} ${countedAs(anomaly)}`;
   const firsts = groupBy(found, classOf)
