@@ -17,8 +17,9 @@ const truths: readonly (readonly [truth: string, run: readonly string[], begins:
     "invalid: Write skew",
   ],
   ["serializable prevents both", writeSkewAt("system"), "valid"],
-  ["ZooKeeper reads are fresh after a sync", ["zookeeper/system.yaml"], "valid"],
-  ["without a sync, each session's reads are monotonic", ["zookeeper/session.yaml"], "valid"],
+  // These use Debian 13's ZooKeeper, because the default run sometimes makes 3.8.0 lose writes (ZOOKEEPER-4643).
+  ["ZooKeeper reads are fresh after a sync", ["zookeeper/current-sync.yaml"], "valid"],
+  ["without a sync, each session's reads are monotonic", ["zookeeper/current.yaml"], "valid"],
   ["without a sync, reads can be stale", ["zookeeper/stale.yaml"], "invalid"],
   ["watches and ephemeral znodes follow the order of writes", ["zookeeper/recipes.yaml"], "valid"],
   [
