@@ -59,6 +59,8 @@ export type LookupResponse = {
   readonly values: object;
   /** `errorIf` matches it. Only the reads of a trial return such a response. */
   readonly isError?: true;
+  /** The headers that `errorIf` used for that match. */
+  readonly errorHeaders?: object;
   /** The login that the lookup used. Absent if the system has none. */
   readonly session?: number;
   /** It is a success, but nothing shows whether the system still knew the session. */

@@ -1,6 +1,7 @@
 import type { LookupResponse } from "../../interfaces/custom-operations.ts";
 import type { Completion, Invocation } from "../../interfaces/subject.ts";
 import {
+  headersUsedBy,
   isTransient,
   lookupCharsMax,
   reportsError,
@@ -73,10 +74,12 @@ export async function lookUp(
     (isError && observes === undefined)
   )
     return { type: "fail", error: summaryOf(outcome) };
+  const errorHeaders = isError && headersUsedBy(errorIf, values);
   const value: LookupResponse = {
     summary: observes === undefined ? summaryOf(outcome, lookupCharsMax) : "",
     values,
     ...(isError && { isError }),
+    ...(errorHeaders && { errorHeaders }),
     ...(session && (logIn?.login[0] || logIn?.loggedOut) && { session: session.number }),
     ...(problem && { isUnauthorized: true }),
     ...(mustGuessLoss(logIn) && Number(outcome.status) < 300 && { mayBeAnonymous: true }),

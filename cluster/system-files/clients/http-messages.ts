@@ -76,6 +76,19 @@ export function reportsError(errorIf: Template | null, seen: Values): boolean {
   return /^2/.test(String(seen["status"])) && isTrue((values) => isFilled(errorIf?.(values)), seen);
 }
 
+/** The headers that `errorIf` looks at in this response, or undefined if there are none. */
+export function headersUsedBy(errorIf: Template | null, seen: Values): object | undefined {
+  const used = new Map<string, unknown>();
+  const headers = new Proxy(Object(seen["headers"]), {
+    get(all, name) {
+      if (typeof name === "string" && Object.hasOwn(all, name)) used.set(name, all[name]);
+      return all[name];
+    },
+  });
+  reportsError(errorIf, { ...seen, headers });
+  return used.size > 0 ? Object.fromEntries(used) : undefined;
+}
+
 /** Whether `ok` takes a redirect itself for the success, so that there is no need to follow it. */
 export function acceptsRedirect(
   { ok }: Partial<Pick<RequestOperation, "ok">>,

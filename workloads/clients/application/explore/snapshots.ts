@@ -138,6 +138,9 @@ export class Snapshots {
     const seen = {
       status: Number(status) || undefined,
       ...(response.isError && { isError: response.isError }),
+      ...(response.errorHeaders && {
+        errorHeaders: this.#options.values.reduce(response.errorHeaders, trial.id),
+      }),
       ...this.#declared(lookupOf, response, trial.pair.kind === "sweep"),
     };
     if (status >= 400) return seen;

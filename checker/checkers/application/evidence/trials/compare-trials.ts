@@ -12,7 +12,12 @@ import { byDamage, damageOf, type Judgement } from "./damage.ts";
 import { failedFollowUp, faultJudge } from "./faults/judge-fault.ts";
 import { raceJudge } from "./judge-race.ts";
 import { causeOf, type ExplorationLine, hasFailed, originalOf, type PlannedPair } from "./lines.ts";
-import { beyondPartialWrite, failedOperation, partialRule } from "./partial-writes.ts";
+import {
+  beyondPartialWrite,
+  failedOperation,
+  partialRule,
+  progressDoubt,
+} from "./partial-writes.ts";
 import { newError } from "./reported-errors.ts";
 import { type Difference, differences, fieldOf, idText } from "./states.ts";
 
@@ -92,14 +97,16 @@ export function compareTrials(
       const mayHaveFailed =
         ambiguous && compare(unacknowledged(trial)).some((one) => !one.wrong[0] || one.doubt);
       const { nearest } = best;
-      const doubt = mayHaveFailed
-        ? describeAmbiguity(pair.operations[ambiguous.slot] ?? "")
-        : best.doubt && (newError(trial, nearest, learned) ?? best).doubt;
       const f = failedOperation(trial, pair);
       const beyond = f ? beyondPartialWrite(trial, compared, learned) : [];
       const partial = f && beyond.length === 0 ? originalOf(f, plan) : undefined;
       const isAccepted =
         f && [f, originalOf(f, plan)].some((one) => accept.includes(partialRule(one)));
+      const ownDoubt =
+        best.doubt ?? (isAccepted ? progressDoubt(beyond, trial, compared) : undefined);
+      const doubt = mayHaveFailed
+        ? describeAmbiguity(pair.operations[ambiguous.slot] ?? "")
+        : ownDoubt && (newError(trial, nearest, learned)?.doubt ?? ownDoubt);
       // The report must not lead with a difference that the file accepts.
       const lead = best.wrong.find((one) => isAccepted && beyond.includes(one)) ?? worst;
       const rest = best.wrong.filter((one) => one !== lead);

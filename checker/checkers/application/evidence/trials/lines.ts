@@ -110,6 +110,8 @@ export type Observation = {
   readonly body?: unknown;
   /** `errorIf` matches it. */
   readonly isError?: true;
+  /** The headers that `errorIf` used for that match. */
+  readonly errorHeaders?: unknown;
   /** By call: whether its `expect` is true. */
   readonly checks?: Readonly<Record<string, boolean>>;
   /** The `absent` of a rejected call is true. */

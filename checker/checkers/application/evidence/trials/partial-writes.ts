@@ -2,17 +2,17 @@
 // leaves another state, but all have one cause.
 import type { Learned, Observed } from "./controls.ts";
 import { isItem } from "./damage.ts";
-import { type PlannedPair, placeholdersIn } from "./lines.ts";
+import type { PlannedPair } from "./lines.ts";
+import { lossesIn } from "./losses.ts";
 import {
   type Difference,
   fieldOf,
   isWithin,
-  type Located,
   type Location,
   numberIn,
   type Place,
+  pathText,
   placeAt,
-  placesIn,
   placesWithin,
   type State,
 } from "./states.ts";
@@ -47,29 +47,20 @@ export function beyondPartialWrite(
   { varying }: Learned,
 ): Difference[] {
   const { reads, state } = trial;
-  const states = legal.map(
-    ({ nearest }) => new Map([...nearest.state].filter(([read]) => state.has(read))),
-  );
+  const states = legal.map(({ nearest }) => nearest.state);
   const isAsInSomeState = (one: Difference) =>
     legal.some(
       ({ nearest, all, wrong }) =>
         nearest.state.has(one.read) && ![...all, ...wrong].some((each) => overlaps(one, each)),
     );
-  /** Whether the trial's measure of a place is within the range of the legal states. */
-  const isInRange = ({ read, path }: Location, measure: (values: Place["values"]) => number) => {
-    const [own = 0, ...others] = [state, ...states].map((one) =>
-      measure(placeAt(one, read, path)?.values ?? []),
-    );
-    return Math.min(...others) <= own && own <= Math.max(...others);
-  };
+  const isInRange = rangeTest(trial, legal);
   const isHalfway = (one: Difference): boolean => {
     const isList = isItem(one) || one.observed.join() === "[…]";
+    const isColumn = !isList && one.observed.length > 1;
     if (!legal.every(({ nearest }) => hasOwnerOf(one, nearest, state))) return false;
-    if (!isList)
-      return (
-        totalName.test(one.path.at(-1) ?? "") &&
-        isInRange(one, (values) => numberIn(values.join() || "NaN"))
-      );
+    if (isColumn && !isInRange(one, (all) => all.length)) return false;
+    if (!isList && !isColumn)
+      return totalName.test(one.path.at(-1) ?? "") && isInRange(one, amountOf);
     // Items without unique values share a place, so each of their values is counted.
     return [state, ...states]
       .flatMap((each) => placesWithin(each, one))
@@ -81,25 +72,46 @@ export function beyondPartialWrite(
             ),
       );
   };
-  // An error may repeat the name of what is lost.
-  const workingIn = (one: Observed) =>
-    new Map([...one.state].filter(([read]) => state.has(read) && !one.reads[read]?.isError));
-  const lossTests = [
-    lossTest(state, states),
-    lossTest(
-      workingIn(trial),
-      legal.map(({ nearest }) => workingIn(nearest)),
-    ),
-  ];
-  const isLost = (place: Located) => lossTests.some((test) => test(place));
+  const isLost = lossesIn(
+    trial,
+    legal.map(({ nearest }) => nearest),
+  );
   return legal.flatMap(({ nearest, wrong }) =>
     wrong.filter(
       (one) =>
         reads[one.read]?.isStrict ||
         !(isAsInSomeState(one) || isHalfway(one)) ||
-        placesWithin(nearest.state, one).some(isLost),
+        isLost(nearest, one),
     ),
   );
+}
+
+/** Undefined unless only numbers are left, and each lies between its values in the legal states. Their names say nothing. */
+export function progressDoubt(
+  beyond: readonly Difference[],
+  trial: Observed,
+  legal: readonly Compared[],
+): string | undefined {
+  const isInRange = rangeTest(trial, legal);
+  const mayCount = (one: Difference) =>
+    !trial.reads[one.read]?.isStrict && one.path[0] === ".body" && isInRange(one, amountOf);
+  if (!beyond[0] || !beyond.every(mayCount)) return undefined;
+  return `${pathText(beyond[0].path)} may count the progress of the partial write. If it does, add that field's name to \`explore.accept\``;
+}
+
+/** Returns whether the trial's measure of a place is within the range of the legal states. */
+function rangeTest(trial: Observed, legal: readonly Compared[]) {
+  return ({ read, path }: Location, measure: (values: Place["values"]) => number): boolean => {
+    const [own = 0, ...others] = [trial, ...legal.map(({ nearest }) => nearest)].map(({ state }) =>
+      measure(placeAt(state, read, path)?.values ?? []),
+    );
+    return Math.min(...others) <= own && own <= Math.max(...others);
+  };
+}
+
+/** In SQL, the sum of no rows is null. */
+function amountOf(values: Place["values"]): number {
+  return values.join() === "null" ? 0 : numberIn(values.join() || "NaN");
 }
 
 /** Whether a control has the object or the list that a difference is in. An object may omit a list that is empty. */
@@ -111,26 +123,6 @@ function hasOwnerOf(difference: Difference, { state, reads }: Observed, seen: St
   return [...(own?.parts ?? [])].every(
     ([name, { values }]) => old.parts.has(name) || values.join() === "[…]",
   );
-}
-
-/** A move may stop halfway, but a unique value or an item that all legal states have must still be somewhere. */
-function lossTest(state: State, legal: readonly State[]): (place: Located) => boolean {
-  const [own = [], ...others] = [state, ...legal].map((one) => [...placesIn(one)]);
-  const hasLess = (count: (places: Located[]) => number) =>
-    others.every((one) => count(one) > count(own));
-  const keyOf = ({ path }: Location) => placeholdersIn(path.at(-1) ?? "");
-  const lacksItem = (key: string[]) =>
-    hasLess(
-      (places) => places.filter((one) => key.every((name) => keyOf(one).includes(name))).length,
-    );
-  // Many objects may mention one value, so its count says nothing.
-  const lacksValue = (name: string) =>
-    hasLess((places) => Number(places.some(({ values }) => values.join().includes(name))));
-  return (place) =>
-    (keyOf(place).length > 0 && lacksItem(keyOf(place))) ||
-    place.values.some(
-      (text) => placeholdersIn(text)[0] && [text, ...placeholdersIn(text)].some(lacksValue),
-    );
 }
 
 function overlaps(one: Location, other: Location): boolean {

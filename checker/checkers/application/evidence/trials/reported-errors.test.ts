@@ -1,34 +1,5 @@
 import t from "tap";
-import type { Op } from "../../../../history/history.ts";
-import { Exploration } from "./exploration.ts";
-
-const pair = { name: "pay@calls", kind: "sweep", operations: ["pay", "pay"] } as const;
-const errorIf = (body: Record<string, unknown>) => Boolean(body["error"] || body["errors"]);
-
-/** Each state is one body, or a list with a body for each read. In a text, ID stands for the id of the trial. */
-function judge(before: object, after: object, seen: object, accept: string[], isError = errorIf) {
-  const exploration = new Exploration("settled");
-  const push = (f: string, value: object) =>
-    exploration.push({ process: "nemesis", f, value } as Op);
-  push("exploration", { pairs: [pair], ignore: [], accept });
-  for (const [id, state] of [before, before, after, after, seen].entries()) {
-    const isControl = id < 4;
-    const calls = id < 2 ? [] : [{ slot: 0, outcome: isControl ? "ok" : "error" }];
-    const bodies = [JSON.parse(JSON.stringify(state).replaceAll("ID", `7${id}`))].flat();
-    const reads = { ...bodies.map((body) => ({ body, isOwn: true, isError: isError(body) })) };
-    push("trial", {
-      id,
-      pair: pair.name,
-      isControl,
-      calls,
-      ids: {},
-      ...(!isControl && { fault: "x" }),
-    });
-    push("snapshot", { trial: id, isSettled: true, reads });
-  }
-  const [deviation] = exploration.compare(pair).deviations;
-  return deviation ? (deviation.doubt ?? "wrong") : "legal";
-}
+import { judgeFault as judge } from "./testing/judge-fault.ts";
 
 const styles: Record<string, [(data: object) => object, (text: string) => object]> = {
   plain: [(data) => data, (error) => ({ error })],
@@ -76,7 +47,7 @@ for (const [style, [works, fails]] of Object.entries(styles))
   });
 
 t.test("a failed job is undecided until errorIf excludes it", async (t) => {
-  const accept = ["state=failed", "error=unfinished"];
+  const accept = ["state=failed", "error=unfinished", "result"];
   for (const result of [undefined, null, [], {}, { pages: 1 }]) {
     const [before, after] = [
       { state: "new", result },

@@ -93,7 +93,20 @@ function unlikeControls(
   );
   const unseen = values.find(({ controls }) => controls.length === 0);
   if (unseen) return unseen.difference;
-  // The error may be in a header, or in an ignored field.
+  const headersOf = ({ reads }: Observed) => JSON.stringify(reads[read]?.errorHeaders ?? {});
+  const hasSameHeaders = (controls: Observed[]) => {
+    const texts = [...new Set(controls.filter(isFailing).map(headersOf))];
+    const own = headersOf(trial);
+    return texts.length > 1 ? formsOf(texts).includes(formsOf([own]).join()) : texts[0] === own;
+  };
+  if (trial.reads[read]?.errorHeaders && !groups.some(hasSameHeaders))
+    return {
+      read,
+      path: [".headers"],
+      expected: [headersOf(nearest)],
+      observed: [headersOf(trial)],
+    };
+  // The error may be in an ignored field.
   const isKnown =
     isFailing(nearest) ||
     values.some(({ controls }) => controls.every(isFailing)) ||

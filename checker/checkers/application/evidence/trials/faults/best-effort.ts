@@ -8,6 +8,7 @@ import { type Difference, differences, fieldOf, placeAt, placesIn, type State } 
 /** The values that the controls have in each field, without the operation and with it. */
 export type Sides = Readonly<Record<"before" | "after", ReadonlyMap<string, readonly string[]>>> & {
   readonly start: State;
+  readonly end: State;
   /** The fields that the operation changes. */
   readonly effect: readonly Difference[];
 };
@@ -21,10 +22,16 @@ export function sidesOf({ orders, varying }: Learned): Sides {
     return values;
   };
   const effect = differences(stateOf(""), stateOf("0")).filter((one) => !varying.has(fieldOf(one)));
-  return { before: valuesIn(""), after: valuesIn("0"), start: stateOf(""), effect };
+  return {
+    before: valuesIn(""),
+    after: valuesIn("0"),
+    start: stateOf(""),
+    end: stateOf("0"),
+    effect,
+  };
 }
 
-type Context = {
+export type Context = {
   readonly f: string;
   readonly trial: Observed;
   readonly nearest: Observed;

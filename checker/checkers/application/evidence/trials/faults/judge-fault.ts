@@ -4,9 +4,10 @@
 // that no control has, such as `state: failed`, may be how the application handles the fault, so it leaves the trial undecided.
 import { groupBy } from "../../../../../base/group-by.ts";
 import type { Learned, Observed, Order } from "../controls.ts";
-import { damageOf, isItem, type Judge, mayBeHarmless } from "../damage.ts";
+import { damageOf, isItem, type Judge, type Judgement, mayBeHarmless } from "../damage.ts";
 import { type PlannedPair, resultRead } from "../lines.ts";
-import { errorName, isErrorWithoutData } from "../reported-errors.ts";
+import { lossesIn } from "../losses.ts";
+import { errorName, isErrorWithoutData, newError } from "../reported-errors.ts";
 import {
   type Difference,
   fieldOf,
@@ -14,13 +15,19 @@ import {
   lacking,
   numberIn,
   pathText,
-  placesIn,
   placesWithin,
 } from "../states.ts";
-import { bestEffortIn, hasVanished, type Sides, sidesOf, totalsOf } from "./best-effort.ts";
+import {
+  bestEffortIn,
+  type Context,
+  hasVanished,
+  type Sides,
+  sidesOf,
+  totalsOf,
+} from "./best-effort.ts";
+import { isRefundedTwice, newStates, replacesOldData, word } from "./recorded-failures.ts";
 import { varyingFieldCheck } from "./varying-fields.ts";
 
-const word = /^"[a-z][\w .:-]{0,30}"$/i;
 const logName = /attempt|retries|audit|history|(\b|_)(logs?|runs|deliveries)=/i;
 const feedName = /feed|activit|event|timeline|notification/i;
 const countName = /^(total|count)(_?(count|items|elements))?$/i;
@@ -34,7 +41,7 @@ export function faultJudge(
   accept: readonly string[],
 ): Judge {
   const sides = sidesOf(learned);
-  const has = (rule: string) => accept.includes(rule);
+  const controls = [...learned.orders.values()].map(([one]) => one);
   const isAccepted = (one: Difference) => isAcceptedBy(accept, one, sides);
   const checkVarying = varyingFieldCheck(learned);
   return (trial, nearest, compared) => {
@@ -59,55 +66,78 @@ export function faultJudge(
     const open = all.filter((one) => !excused.includes(one));
     const undone = open.filter((one) => !isNew(one, sides) && !isAccepted(one));
     // An order that says that it failed may well lack its tickets.
-    const certain = open.filter((one) => isCertain(one) || (!states[0] && undone.includes(one)));
+    const mayHaveGivenUp = states[0] ?? newError(trial, nearest, learned);
+    // Only the state before the operation tells older data from its own.
+    const isLost = learned.orders.has("") ? lossesIn(trial, controls) : () => false;
+    const certain = open.filter(
+      (one) =>
+        isCertain(one) || (undone.includes(one) && (!mayHaveGivenUp || isLost(nearest, one))),
+    );
     if (certain.length > 0)
       return { wrong: [...new Set([...certain, ...open.filter((one) => !isAccepted(one))])] };
 
-    const ask = (wrong: Difference[], why: string, rules: string[]) => ({
-      wrong,
-      excused,
-      doubt: `${why}. To accept it, add \`explore: { accept: ${JSON.stringify([...new Set(rules)])} }\``,
-    });
-    const numbers = open.filter((one) => damageOf(one) === "wrong-number" && isNew(one, sides));
-    const unusual = (states[0] && open[0] ? [...states, ...numbers] : open).filter(
-      (one) => !isAccepted(one),
-    );
-    // The advice to accept this would hide a lost job.
-    if (
-      trial.calls[0]?.outcome === "ok" &&
-      unusual.some(({ observed }) => pendingWord.test(observed.join()))
-    )
-      return {
-        wrong: unusual,
-        doubt:
-          "the work may be late, and not lost. To decide that, add a `drained` command that counts it",
-      };
-    if (unusual[0])
-      return ask(unusual, "no control has that value, so it may be intended", unusual.map(ruleFor));
-    // A retry that succeeds may leave its error message too, so a name alone says nothing about the work.
-    const excusesWork = (one: Difference) =>
-      [ruleFor(one), unfinishedRule(one)].some((rule) => rule !== nameOf(one) && has(rule));
-    if (undone[0] && !states.some(excusesWork))
-      return ask(
-        undone,
-        "the application may have recorded that it gave up",
-        states.map(unfinishedRule),
-      );
-    const entries = [
-      ...missing.filter(
-        (one) =>
-          !feedName.test(listRule(one)) &&
-          !logName.test(listRule(one)) &&
-          hasVanished(one, context),
-      ),
-      ...repeated,
-    ].filter((one) => !has(listRule(one)));
-    return ask(
-      entries,
-      "that list may be a log. If it is not, make its read `required`",
-      entries.map(listRule),
-    );
+    return { excused, ...doubtAbout({ states, open, undone, missing, repeated }, context, accept) };
   };
+}
+
+/** The differences of a trial by their kind. `open` has those that nothing excuses, and `undone` is a part of it. */
+type Sorted = Readonly<
+  Record<"states" | "open" | "undone" | "missing" | "repeated", readonly Difference[]>
+>;
+
+/** What a trial without certain damage still needs a rule for. With nothing in `wrong`, the file accepts it. */
+function doubtAbout(
+  { states, open, undone, missing, repeated }: Sorted,
+  context: Context,
+  accept: readonly string[],
+): Judgement {
+  const { trial, sides } = context;
+  const has = (rule: string) => accept.includes(rule);
+  const isAccepted = (one: Difference) => isAcceptedBy(accept, one, sides);
+  const ask = (wrong: readonly Difference[], why: string, rules: string[]) => ({
+    wrong,
+    doubt: `${why}. To accept it, add \`explore: { accept: ${JSON.stringify([...new Set(rules)])} }\``,
+  });
+  const others = open.filter(
+    (one) =>
+      (damageOf(one) === "wrong-number" && isNew(one, sides)) || replacesOldData(one, trial, sides),
+  );
+  const unusual = (states[0] && open[0] ? [...states, ...others] : open).filter(
+    (one) => !isAccepted(one),
+  );
+  // The advice to accept this would hide a lost job.
+  if (
+    trial.calls[0]?.outcome === "ok" &&
+    unusual.some(({ observed }) => pendingWord.test(observed.join()))
+  )
+    return {
+      wrong: unusual,
+      doubt:
+        "the work may be late, and not lost. To decide that, add a `drained` command that counts it",
+    };
+  if (unusual[0])
+    return ask(unusual, "no control has that value, so it may be intended", unusual.map(ruleFor));
+  // A retry that succeeds may leave its error message too, so a name alone says nothing about the work.
+  const excusesWork = (one: Difference) =>
+    [ruleFor(one), unfinishedRule(one)].some((rule) => rule !== nameOf(one) && has(rule));
+  if (undone[0] && !states.some(excusesWork))
+    return ask(
+      undone,
+      "the application may have recorded that it gave up",
+      states.map(unfinishedRule),
+    );
+  const entries = [
+    ...missing.filter(
+      (one) =>
+        !feedName.test(listRule(one)) && !logName.test(listRule(one)) && hasVanished(one, context),
+    ),
+    ...repeated,
+  ].filter((one) => !has(listRule(one)));
+  return ask(
+    entries,
+    "that list may be a log. If it is not, make its read `required`",
+    entries.map(listRule),
+  );
 }
 
 function isAcceptedBy(accept: readonly string[], one: Difference, sides: Sides): boolean {
@@ -173,31 +203,6 @@ function unfinishedRule(difference: Difference): string {
   return `${nameOf(difference)}=unfinished`;
 }
 
-/** The words, error messages and refunds that no control has in their fields. A refund is an entry with the opposite amount. */
-function newStates(
-  { state }: Observed,
-  { before, after }: Sides,
-  { varying }: Learned,
-): Difference[] {
-  return [...placesIn(state)].flatMap(({ read, path, values }) => {
-    const [field, name = "["] = [fieldOf({ read, path }), path.at(-1)];
-    const isRead = [before, after].some((side) => side.has(fieldOf({ read, path: [] })));
-    if (name.startsWith("[") || varying.has(field) || !isRead) return [];
-    const expected = after.get(field) ?? [];
-    const reverses = (text: string) =>
-      expected.some((one) => values.includes(one) && numberIn(one) === -numberIn(text));
-    return values
-      .filter(
-        (text) =>
-          word.test(text) ||
-          reverses(text) ||
-          (errorName.test(name) && /^"./.test(text) && text !== '""'),
-      )
-      .filter((text) => !expected.includes(text) && !before.get(field)?.includes(text))
-      .map((text) => ({ read, path, expected, observed: [text] }));
-  });
-}
-
 /** Whether the trial has a value here that no control has, such as a fallback. */
 function isNew(difference: Difference, { before, after }: Sides): boolean {
   const { read, path, expected, observed } = difference;
@@ -223,7 +228,7 @@ function isCounter(difference: Difference): boolean {
 /** Unreadable data, a broken promise, the loss of something that the operation does not touch, or a duplicate. */
 function isNeverIntended(
   difference: Difference,
-  { reads }: Observed,
+  trial: Observed,
   { before, after, effect }: Sides,
   states: readonly Difference[],
 ): boolean {
@@ -249,7 +254,8 @@ function isNeverIntended(
       0;
     const mostCount = Math.max(expected.length, dueCount);
     const isRepeated = mostCount > 0 && observed.length - markedCount > mostCount;
-    return reads[read]?.isStrict === true || (isItem(difference) && isRepeated);
+    if (marked.some((one) => isRefundedTwice(one, trial))) return true;
+    return trial.reads[read]?.isStrict === true || (isItem(difference) && isRepeated);
   }
   const [from = 0, to = 0, seen = 0] = [old, due, observed].map((one) => numberIn(one.join()));
   return (
