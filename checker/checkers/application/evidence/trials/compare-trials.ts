@@ -98,7 +98,7 @@ export function compareTrials(
         ambiguous && compare(unacknowledged(trial)).some((one) => !one.wrong[0] || one.doubt);
       const { nearest } = best;
       const f = failedOperation(trial, pair);
-      const beyond = f ? beyondPartialWrite(trial, compared, learned) : [];
+      const beyond = f ? beyondPartialWrite(trial, compared, learned, accept) : [];
       const partial = f && beyond.length === 0 ? originalOf(f, plan) : undefined;
       const isAccepted =
         f && [f, originalOf(f, plan)].some((one) => accept.includes(partialRule(one)));

@@ -1,50 +1,70 @@
 // Work that stops halfway may mix the legal states, but it must not lose what all of them have.
+import { groupBy } from "../../../../base/group-by.ts";
 import type { Observed } from "./controls.ts";
 import { placeholdersIn } from "./lines.ts";
-import { type Located, type Location, placesIn, placesWithin, type State } from "./states.ts";
+import { type Located, type Location, pathText, placesIn, placesWithin } from "./states.ts";
 
-/** Returns whether the trial has lost something that a control has at a place. */
-export function lossesIn(
-  trial: Observed,
-  legal: readonly Observed[],
-): (control: Observed, place: Location) => boolean {
-  const sharedIn = (one: Observed) =>
-    new Map([...one.state].filter(([read]) => trial.state.has(read)));
+/** Each returns whether the trial has lost something that a control has at a place. */
+export type Losses = {
+  /** A unique value or an object that no read shows any more. */
+  readonly isGone: (control: Observed, place: Location) => boolean;
+  /** An item that fewer lists have than in any legal state. */
+  readonly isUnlisted: (control: Observed, place: Location) => boolean;
+};
+
+export function lossesIn(trial: Observed, legal: readonly Observed[]): Losses {
   // In a read that works in all legal states, an error may be the record of a failed job.
   const isAbsent = (one: Observed, read: string) =>
-    isFailing(one, read) && legal.some((control) => isFailing(control, read));
+    isRefused(one, read) && legal.some((control) => isRefused(control, read));
+  const placesOf = (one: Observed) =>
+    [...placesIn(one.state)].filter(({ read }) => trial.state.has(read));
   // An error may repeat the name of what is lost.
-  const presentIn = (one: Observed) =>
-    new Map([...sharedIn(one)].filter(([read]) => !isAbsent(one, read)));
-  const tests = [sharedIn, presentIn].map((partOf) => lossTest(partOf(trial), legal.map(partOf)));
-  // After a rename, the object has one of its two names.
-  const lacksObject = legal.every((one) => presentIn(one).size > presentIn(trial).size);
-  return (control, place) =>
-    (lacksObject && !isAbsent(control, place.read) && isAbsent(trial, place.read)) ||
-    placesWithin(control.state, place).some((part) => tests.some((test) => test(part)));
-}
-
-function isFailing({ reads }: Observed, read: string): boolean {
-  const { isError, status = 200 } = reads[read] ?? {};
-  return isError === true || status >= 400;
-}
-
-/** A move may stop halfway, but a unique value or an item that all legal states have must still be somewhere. */
-function lossTest(state: State, legal: readonly State[]): (place: Located) => boolean {
-  const [own = [], ...others] = [state, ...legal].map((one) => [...placesIn(one)]);
+  const presentIn = (one: Observed) => placesOf(one).filter(({ read }) => !isAbsent(one, read));
+  const views = [placesOf, presentIn].map((view) => [trial, ...legal].map(view));
   const hasLess = (count: (places: Located[]) => number) =>
-    others.every((one) => count(one) > count(own));
+    views.some(([own = [], ...others]) => others.every((one) => count(one) > count(own)));
+
+  // Many objects may mention one value, so its count says nothing.
+  const lacksValue = (name: string) =>
+    hasLess((places) => Number(places.some(({ values }) => values.join().includes(name))));
+  const lacksObject = (control: Observed, read: string) => {
+    const fields = presentIn(control).filter(
+      (one) => one.read === read && one.path[0] && one.parts.size === 0,
+    );
+    return isAbsent(trial, read) && hasLess((places) => Number(hasCopyOf(fields, places)));
+  };
   const keyOf = ({ path }: Location) => placeholdersIn(path.at(-1) ?? "");
   const lacksItem = (key: string[]) =>
     hasLess(
       (places) => places.filter((one) => key.every((name) => keyOf(one).includes(name))).length,
     );
-  // Many objects may mention one value, so its count says nothing.
-  const lacksValue = (name: string) =>
-    hasLess((places) => Number(places.some(({ values }) => values.join().includes(name))));
-  return (place) =>
-    (keyOf(place).length > 0 && lacksItem(keyOf(place))) ||
-    place.values.some(
-      (text) => placeholdersIn(text)[0] && [text, ...placeholdersIn(text)].some(lacksValue),
+  return {
+    isGone: (control, place) =>
+      lacksObject(control, place.read) ||
+      placesWithin(control.state, place)
+        .flatMap(({ values }) => values)
+        .some(
+          (text) => placeholdersIn(text)[0] && [text, ...placeholdersIn(text)].some(lacksValue),
+        ),
+    isUnlisted: (control, place) =>
+      placesWithin(control.state, place)
+        .map(keyOf)
+        .some((key) => key[0] && lacksItem(key)),
+  };
+}
+
+function isRefused({ reads }: Observed, read: string): boolean {
+  const { isError, status = 200 } = reads[read] ?? {};
+  return isError === true || status >= 400;
+}
+
+/** Whether one read has all these fields, and the same value in some. A renamed object has that under its new name. */
+function hasCopyOf(fields: readonly Located[], places: readonly Located[]): boolean {
+  return [...groupBy(places, ({ read }) => read).values()].some((ofRead) => {
+    const values = new Map(ofRead.map((one) => [pathText(one.path), one.values.join()]));
+    return (
+      fields.every(({ path }) => values.has(pathText(path))) &&
+      fields.some((one) => values.get(pathText(one.path)) === one.values.join())
     );
+  });
 }

@@ -45,6 +45,7 @@ export function beyondPartialWrite(
   trial: Observed,
   legal: readonly Compared[],
   { varying }: Learned,
+  accept: readonly string[],
 ): Difference[] {
   const { reads, state } = trial;
   const states = legal.map(({ nearest }) => nearest.state);
@@ -56,11 +57,12 @@ export function beyondPartialWrite(
   const isInRange = rangeTest(trial, legal);
   const isHalfway = (one: Difference): boolean => {
     const isList = isItem(one) || one.observed.join() === "[…]";
+    const name = one.path.at(-1) ?? "";
     const isColumn = !isList && one.observed.length > 1;
     if (!legal.every(({ nearest }) => hasOwnerOf(one, nearest, state))) return false;
-    if (isColumn && !isInRange(one, (all) => all.length)) return false;
+    if (isColumn && states.every((each) => gapsIn(each, one) < gapsIn(state, one))) return false;
     if (!isList && !isColumn)
-      return totalName.test(one.path.at(-1) ?? "") && isInRange(one, amountOf);
+      return (totalName.test(name) || accept.includes(name.slice(1))) && isInRange(one, amountOf);
     // Items without unique values share a place, so each of their values is counted.
     return [state, ...states]
       .flatMap((each) => placesWithin(each, one))
@@ -72,7 +74,7 @@ export function beyondPartialWrite(
             ),
       );
   };
-  const isLost = lossesIn(
+  const { isGone, isUnlisted } = lossesIn(
     trial,
     legal.map(({ nearest }) => nearest),
   );
@@ -81,7 +83,8 @@ export function beyondPartialWrite(
       (one) =>
         reads[one.read]?.isStrict ||
         !(isAsInSomeState(one) || isHalfway(one)) ||
-        isLost(nearest, one),
+        isGone(nearest, one) ||
+        isUnlisted(nearest, one),
     ),
   );
 }
@@ -101,17 +104,28 @@ export function progressDoubt(
 
 /** Returns whether the trial's measure of a place is within the range of the legal states. */
 function rangeTest(trial: Observed, legal: readonly Compared[]) {
-  return ({ read, path }: Location, measure: (values: Place["values"]) => number): boolean => {
+  return (
+    { read, path }: Location,
+    measure: (values: Place["values"], isTrial: boolean) => number,
+  ): boolean => {
     const [own = 0, ...others] = [trial, ...legal.map(({ nearest }) => nearest)].map(({ state }) =>
-      measure(placeAt(state, read, path)?.values ?? []),
+      measure(placeAt(state, read, path)?.values ?? [], state === trial.state),
     );
     return Math.min(...others) <= own && own <= Math.max(...others);
   };
 }
 
-/** In SQL, the sum of no rows is null. */
-function amountOf(values: Place["values"]): number {
-  return values.join() === "null" ? 0 : numberIn(values.join() || "NaN");
+/** In SQL, the sum of no rows is null. A trial with that value is no progress, though. */
+function amountOf(values: Place["values"], isTrial: boolean): number {
+  return values.join() === "null" && !isTrial ? 0 : numberIn(values.join() || "NaN");
+}
+
+/** How many of the rows lack a field. */
+function gapsIn(state: State, { read, path }: Location): number {
+  const [rows = 0, filled = 0] = [path.slice(0, -1), path].map(
+    (one) => placeAt(state, read, one)?.values.length,
+  );
+  return rows - filled;
 }
 
 /** Whether a control has the object or the list that a difference is in. An object may omit a list that is empty. */

@@ -3,7 +3,7 @@
 import type { Learned, Observed } from "./controls.ts";
 import { placeholdersIn } from "./lines.ts";
 import { type Difference, fieldOf, type Place, placeAt, placesWithin } from "./states.ts";
-import { formsOf } from "./variation.ts";
+import { isLikeControls } from "./variation.ts";
 
 export const errorName: RegExp = /error|reason|failure|exception/i;
 const outcomeName = /state|status|code|message|msg/i;
@@ -82,7 +82,7 @@ function unlikeControls(
         const texts = controls.flatMap(({ state }) => placeAt(state, read, path)?.values ?? []);
         // Such as `Note 7 not found` and `Note 8 not found`.
         return varying.has(fieldOf({ read, path }))
-          ? formsOf(texts).includes(formsOf([text]).join())
+          ? isLikeControls(text, texts)
           : texts.includes(text);
       };
       const controls = groups.filter(isIn).flat();
@@ -94,11 +94,8 @@ function unlikeControls(
   const unseen = values.find(({ controls }) => controls.length === 0);
   if (unseen) return unseen.difference;
   const headersOf = ({ reads }: Observed) => JSON.stringify(reads[read]?.errorHeaders ?? {});
-  const hasSameHeaders = (controls: Observed[]) => {
-    const texts = [...new Set(controls.filter(isFailing).map(headersOf))];
-    const own = headersOf(trial);
-    return texts.length > 1 ? formsOf(texts).includes(formsOf([own]).join()) : texts[0] === own;
-  };
+  const hasSameHeaders = (controls: Observed[]) =>
+    isLikeControls(headersOf(trial), controls.filter(isFailing).map(headersOf));
   if (trial.reads[read]?.errorHeaders && !groups.some(hasSameHeaders))
     return {
       read,

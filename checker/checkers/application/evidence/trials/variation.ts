@@ -5,6 +5,7 @@ import { type Difference, isSameShape, lacking } from "./states.ts";
 export const shape = "(shape)";
 const anyValue = "(any value)";
 const zero = "(zero)";
+const wordPattern = /[\w+/=.-]+/g;
 
 /** What differs between two controls: the shape, any value, or the values of some forms. */
 export function aspectsOf({ expected, observed }: Difference): string[] {
@@ -30,9 +31,22 @@ export function isVariation(
   );
 }
 
+/** Whether a text differs from those of the controls only in words that vary among them, such as the id of a request. */
+export function isLikeControls(text: string, controls: readonly string[]): boolean {
+  const wordsOf = (one: string) => one.match(wordPattern) ?? [];
+  const alike = controls.filter((one) => formsOf([one])[0] === formsOf([text])[0]).map(wordsOf);
+  return (
+    alike.length > 0 &&
+    wordsOf(text).every((word, at) => {
+      const known = new Set(alike.map((words) => words[at]));
+      return known.size > 1 || known.has(word);
+    })
+  );
+}
+
 /** `<p>3 likes</p>` has the form `<p># likes</p>`. A long word may be a token that has no digit by chance. */
 export function formsOf(values: readonly string[]): string[] {
   return values
-    .map((text) => text.replace(/[\w+/=.-]+/g, (word) => (/\d|^.{16}/.test(word) ? "#" : word)))
+    .map((text) => text.replace(wordPattern, (word) => (/\d|^.{16}/.test(word) ? "#" : word)))
     .sort();
 }

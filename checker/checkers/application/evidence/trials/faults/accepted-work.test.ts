@@ -108,10 +108,84 @@ t.test("an error in a header must be that of a control", async (t) => {
   const failing = (text: string) => [{ error: true, errorHeaders: { "x-error": text } }];
   for (const [known, other] of [
     ["404", "500"],
+    ["404 (request ID)", "500 (request ID)"],
     ["No note ID", "No blob of note ID"],
   ] as const) {
     const left = (text: string) => judgeFault([{ a: 1 }], failing(known), failing(text), []);
     t.equal(left(known), "legal");
     t.match(left(other), /an error that no control has/);
   }
+});
+
+t.test("a failed job keeps each item that its list has before and after it", async (t) => {
+  for (const itemOf of [(name: string) => name, (name: string) => ({ name })]) {
+    const list = (text: string) => ({ v: [...text].map((name) => itemOf(name)) });
+    t.same(
+      ["ab", "abc", "ac", "bc", "a"].filter(
+        (seen) => judgeJob(list("ab"), list("abc"), list(seen)) === "legal",
+      ),
+      ["ab", "abc"],
+    );
+  }
+});
+
+t.test("an item that is in neither list, but still has a record, needs a rule", async (t) => {
+  for (const old of [{ title: "‹a›" }, {}]) {
+    const states = [
+      { ...old, open: ["‹a›"], paid: [] },
+      { title: "‹a›", open: [], paid: ["‹a›"] },
+      { title: "‹a›", open: [], paid: [] },
+    ] as const;
+    t.equal(judgeJob(...states), "undecided");
+    t.equal(judgeJob(...states, [...failedJob, "paid=incomplete"]), "legal");
+  }
+});
+
+t.test("only an object with the same fields counts as renamed", async (t) => {
+  const gone = { error: "not found" };
+  const left = (old: object, next: object) =>
+    judgeFault(
+      [{ state: "new" }, old, gone],
+      [{ state: "done" }, gone, next],
+      [{ state: "failed" }, gone, gone],
+      failedJob,
+    );
+  t.equal(left({ ok: true, ttl: 60 }, { ok: true, seat: 3 }), "legal");
+  t.equal(left({ name: "a", plan: "gold" }, { name: "b", plan: "gold" }), "wrong");
+});
+
+t.test("a refund counts against the operation's own debits", async (t) => {
+  const ledger = (...amounts: number[]) => ({
+    id: 1,
+    ...(amounts[0] && { rows: amounts.map((amount) => ({ amount })) }),
+  });
+  for (const old of [[], [-10]])
+    t.same(
+      [[10], [10, 10]].map((refunds) =>
+        judge(
+          ["amount=reversed"],
+          ledger(...old),
+          ledger(...old, -10),
+          ledger(...old, -10, ...refunds),
+        ),
+      ),
+      ["legal", "wrong"],
+    );
+});
+
+t.test("an accepted name excuses no other field, and a counter marks no duplicate", async (t) => {
+  for (const [name, note] of Object.entries({ failures: 1, lastError: "reset" })) {
+    const file = (url: unknown, value: unknown = 0) => ({ id: 1, url, [name]: value });
+    t.equal(judge([name], file(null), file("/a.png"), file("/undefined", note)), "undecided");
+  }
+  const charge = { of: "‹pay.a›", failures: 0 };
+  const charges = [[], [charge], [charge, { ...charge, failures: 1 }]];
+  t.equal(judge(["failures=unfinished"], ...charges.map((rows) => ({ id: 1, rows }))), "wrong");
+});
+
+t.test("a batch leaves no row without a field, and no total without a value", async (t) => {
+  const rows = [1, 2, 3].map((price) => ({ name: `n${price}`, price }));
+  const lists = [rows.slice(0, 1), rows, [...rows.slice(0, 2), { name: "n3" }]];
+  t.not(judge(batch, ...lists.map((rows) => ({ id: 1, rows }))), "legal");
+  t.not(judge(batch, ...[100, 0, null].map((balance) => ({ id: 1, balance }))), "legal");
 });

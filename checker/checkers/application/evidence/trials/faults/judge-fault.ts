@@ -12,6 +12,7 @@ import {
   type Difference,
   fieldOf,
   isWithin,
+  type Location,
   lacking,
   numberIn,
   pathText,
@@ -25,7 +26,13 @@ import {
   sidesOf,
   totalsOf,
 } from "./best-effort.ts";
-import { isRefundedTwice, newStates, replacesOldData, word } from "./recorded-failures.ts";
+import {
+  isInNeitherList,
+  isRefundedTwice,
+  newStates,
+  replacesOldData,
+  word,
+} from "./recorded-failures.ts";
 import { varyingFieldCheck } from "./varying-fields.ts";
 
 const logName = /attempt|retries|audit|history|(\b|_)(logs?|runs|deliveries)=/i;
@@ -56,6 +63,7 @@ export function faultJudge(
     const states = newStates(trial, sides, learned);
     const isCertain = (one: Difference) =>
       isNewError(one, trial, learned, sides) ||
+      states.some((each) => isWithin(each, one) && isRefundedTwice(each, trial, sides)) ||
       [one, ...lostWith(one, sides, learned, accept)].some((each) =>
         isNeverIntended(each, trial, sides, states),
       );
@@ -68,26 +76,30 @@ export function faultJudge(
     // An order that says that it failed may well lack its tickets.
     const mayHaveGivenUp = states[0] ?? newError(trial, nearest, learned);
     // Only the state before the operation tells older data from its own.
-    const isLost = learned.orders.has("") ? lossesIn(trial, controls) : () => false;
+    const isGone = learned.orders.has("") ? lossesIn(trial, controls).isGone : () => false;
     const certain = open.filter(
       (one) =>
-        isCertain(one) || (undone.includes(one) && (!mayHaveGivenUp || isLost(nearest, one))),
+        isCertain(one) || (undone.includes(one) && (!mayHaveGivenUp || isGone(nearest, one))),
     );
     if (certain.length > 0)
       return { wrong: [...new Set([...certain, ...open.filter((one) => !isAccepted(one))])] };
 
-    return { excused, ...doubtAbout({ states, open, undone, missing, repeated }, context, accept) };
+    const isExempt = (place: Location) =>
+      learned.varying.has(fieldOf(place)) || states.some((one) => isWithin(place, one));
+    const replaced = open.filter((one) => replacesOldData(one, context, isExempt));
+    const sorted = { states, open, replaced, missing, repeated };
+    return { excused, ...doubtAbout(sorted, context, accept) };
   };
 }
 
-/** The differences of a trial by their kind. `open` has those that nothing excuses, and `undone` is a part of it. */
+/** The differences of a trial by their kind. `open` has those that nothing excuses, and `replaced` is a part of it. */
 type Sorted = Readonly<
-  Record<"states" | "open" | "undone" | "missing" | "repeated", readonly Difference[]>
+  Record<"states" | "open" | "replaced" | "missing" | "repeated", readonly Difference[]>
 >;
 
 /** What a trial without certain damage still needs a rule for. With nothing in `wrong`, the file accepts it. */
 function doubtAbout(
-  { states, open, undone, missing, repeated }: Sorted,
+  { states, open, replaced, missing, repeated }: Sorted,
   context: Context,
   accept: readonly string[],
 ): Judgement {
@@ -98,13 +110,10 @@ function doubtAbout(
     wrong,
     doubt: `${why}. To accept it, add \`explore: { accept: ${JSON.stringify([...new Set(rules)])} }\``,
   });
-  const others = open.filter(
-    (one) =>
-      (damageOf(one) === "wrong-number" && isNew(one, sides)) || replacesOldData(one, trial, sides),
-  );
-  const unusual = (states[0] && open[0] ? [...states, ...others] : open).filter(
-    (one) => !isAccepted(one),
-  );
+  const numbers = open.filter((one) => damageOf(one) === "wrong-number" && isNew(one, sides));
+  const unusual = (
+    states[0] && open[0] ? [...new Set([...states, ...numbers, ...replaced])] : open
+  ).filter((one) => !isAccepted(one));
   // The advice to accept this would hide a lost job.
   if (
     trial.calls[0]?.outcome === "ok" &&
@@ -120,6 +129,7 @@ function doubtAbout(
   // A retry that succeeds may leave its error message too, so a name alone says nothing about the work.
   const excusesWork = (one: Difference) =>
     [ruleFor(one), unfinishedRule(one)].some((rule) => rule !== nameOf(one) && has(rule));
+  const undone = open.filter((one) => !isAccepted(one));
   if (undone[0] && !states.some(excusesWork))
     return ask(
       undone,
@@ -131,11 +141,14 @@ function doubtAbout(
       (one) =>
         !feedName.test(listRule(one)) && !logName.test(listRule(one)) && hasVanished(one, context),
     ),
+    ...undone.filter((one) => isInNeitherList(one, context)),
     ...repeated,
   ].filter((one) => !has(listRule(one)));
   return ask(
     entries,
-    "that list may be a log. If it is not, make its read `required`",
+    entries.some((one) => undone.includes(one))
+      ? "an item of failed work may belong in neither list"
+      : "that list may be a log. If it is not, make its read `required`",
     entries.map(listRule),
   );
 }
@@ -228,7 +241,7 @@ function isCounter(difference: Difference): boolean {
 /** Unreadable data, a broken promise, the loss of something that the operation does not touch, or a duplicate. */
 function isNeverIntended(
   difference: Difference,
-  trial: Observed,
+  { reads }: Observed,
   { before, after, effect }: Sides,
   states: readonly Difference[],
 ): boolean {
@@ -254,8 +267,7 @@ function isNeverIntended(
       0;
     const mostCount = Math.max(expected.length, dueCount);
     const isRepeated = mostCount > 0 && observed.length - markedCount > mostCount;
-    if (marked.some((one) => isRefundedTwice(one, trial))) return true;
-    return trial.reads[read]?.isStrict === true || (isItem(difference) && isRepeated);
+    return reads[read]?.isStrict === true || (isItem(difference) && isRepeated);
   }
   const [from = 0, to = 0, seen = 0] = [old, due, observed].map((one) => numberIn(one.join()));
   return (

@@ -1,17 +1,20 @@
 // An application may record that it gave up. That excuses the work which it left undone, but no damage to older data.
 import type { Learned, Observed } from "../controls.ts";
 import { isItem } from "../damage.ts";
+import { placeholdersIn } from "../lines.ts";
 import { errorName } from "../reported-errors.ts";
 import {
   type Difference,
   fieldOf,
+  type Location,
   lacking,
   numberIn,
   placeAt,
   placesIn,
+  placesWithin,
   type State,
 } from "../states.ts";
-import type { Sides } from "./best-effort.ts";
+import type { Context, Sides } from "./best-effort.ts";
 
 export const word: RegExp = /^"[a-z][\w .:-]{0,30}"$/i;
 
@@ -29,48 +32,77 @@ export function newStates(
     const reverses = (text: string) =>
       expected.some((one) => values.includes(one) && numberIn(one) === -numberIn(text));
     return values
-      .filter(
-        (text) =>
-          word.test(text) ||
-          reverses(text) ||
-          (path.some((key) => errorName.test(key)) &&
-            !/^(0|false|.….)$/.test(text) &&
-            !isEmpty(text)),
-      )
+      .filter((text) => word.test(text) || reverses(text) || isErrorAt(path, text))
       .filter((text) => !expected.includes(text) && !before.get(field)?.includes(text))
       .map((text) => ({ read, path, expected, observed: [text] }));
   });
 }
 
-/** Whether one of the `newStates` is an amount that has more refunds than debits. */
+/** A counter such as `failures` is no error, because it also grows if a retry succeeds. */
+function isErrorAt(path: readonly string[], text: string): boolean {
+  if (!path.some((key) => errorName.test(key)) || isEmpty(text)) return false;
+  return (
+    text.startsWith('"') || (/(error|code)$/i.test(path.join()) && /^(true|-?[1-9]\d*)$/.test(text))
+  );
+}
+
+/** Whether one of the `newStates` is an amount that has more refunds than the operation has debits. */
 export function isRefundedTwice(
   { read, path, observed }: Difference,
   { state }: Observed,
+  { start }: Sides,
 ): boolean {
-  const amounts = placeAt(state, read, path)?.values.map(numberIn) ?? [];
-  const countOf = (sign: number) =>
-    amounts.filter((one) => one === sign * numberIn(observed.join())).length;
-  return countOf(-1) > 0 && countOf(1) > countOf(-1);
+  const countIn = (one: State, amount: number) =>
+    placeAt(one, read, path)?.values.filter((text) => numberIn(text) === amount).length ?? 0;
+  const refund = numberIn(observed.join());
+  const debitCount = countIn(state, -refund);
+  return (
+    debitCount > 0 && countIn(state, refund) > Math.max(1, debitCount - countIn(start, -refund))
+  );
 }
 
 /** Whether an older value is gone, and the operation's own value has not taken its place. Undone work would have kept it. */
 export function replacesOldData(
   difference: Difference,
-  { state }: Observed,
-  { start, end }: Sides,
+  { trial, sides: { start, end } }: Context,
+  isExempt: (place: Location) => boolean,
 ): boolean {
-  const { read, path } = difference;
-  const contentIn = (one: State) => {
-    const place = placeAt(one, read, isItem(difference) ? path.slice(0, -1) : path);
-    const items = [...(place?.parts ?? [])].filter(([key]) => !key.startsWith("[id "));
-    const isList = place?.values.includes("[…]");
-    const values = isList ? items.flatMap(([, item]) => item.values) : (place?.values ?? []);
-    return values.filter((text) => !isEmpty(text) && (text !== "{…}" || items.length > 0));
-  };
-  const [old = [], due = [], seen = []] = [start, end, state].map(contentIn);
-  return (
-    lacking(old, seen).length > 0 &&
-    (seen.length < Math.min(old.length, due.length) || lacking(seen, [...old, ...due]).length > 0)
+  const list = isItem(difference) ? [{ ...difference, path: difference.path.slice(0, -1) }] : [];
+  const places = [...list, ...placesWithin(start, difference)];
+  return places.some((place) => {
+    const [old = [], due = [], seen = []] = [start, end, trial.state].map((one) =>
+      contentAt(one, place),
+    );
+    const gone = lacking(old, seen);
+    if (gone.length === 0 || isExempt(place)) return false;
+    return (
+      seen.length < Math.min(old.length, due.length) ||
+      lacking(seen, [...old, ...due]).length > 0 ||
+      lacking(gone, lacking(old, due)).length > 0
+    );
+  });
+}
+
+/** The items of a list, or else the values that are not empty. */
+function contentAt(state: State, { read, path }: Location): string[] {
+  const place = placeAt(state, read, path);
+  const parts = [...(place?.parts ?? [])].filter(([key]) => !key.startsWith("[id "));
+  const values = place?.values.includes("[…]")
+    ? parts.flatMap(([, item]) => item.values)
+    : (place?.values ?? []);
+  return values.filter((text) => !isEmpty(text) && (text !== "{…}" || parts.length > 0));
+}
+
+/** Whether a missing item has also left its old list. A failed order may belong in neither, but a moved file is lost. */
+export function isInNeitherList(difference: Difference, { trial, sides }: Context): boolean {
+  const key = difference.path.at(-1) ?? "";
+  if (!key.startsWith("[‹") || difference.observed.length >= difference.expected.length)
+    return false;
+  return [...placesIn(sides.start)].some(
+    ({ read, path, values }) =>
+      trial.state.has(read) &&
+      placeholdersIn(path.at(-1) ?? "").some((name) => key.includes(name)) &&
+      (placeAt(trial.state, read, path)?.values.length ?? 0) < values.length,
   );
 }
 
