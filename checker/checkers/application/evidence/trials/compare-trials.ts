@@ -12,6 +12,7 @@ import { byDamage, damageOf, type Judgement } from "./damage.ts";
 import { failedFollowUp, faultJudge } from "./faults/judge-fault.ts";
 import { raceJudge } from "./judge-race.ts";
 import { causeOf, type ExplorationLine, hasFailed, originalOf, type PlannedPair } from "./lines.ts";
+import { mixedRows } from "./mixed-rows.ts";
 import {
   beyondPartialWrite,
   failedOperation,
@@ -88,8 +89,14 @@ export function compareTrials(
       (order) => !learned.orders.has(order),
     );
     if (best && worst === undefined) {
-      const same = compared.find((one) => !one.wrong[0] && failsAlike(trial, one.nearest));
-      const failed = same && failedFollowUp(trial, orderOf(same.nearest), learned);
+      const alike = compared.filter((one) => !one.wrong[0] && failsAlike(trial, one.nearest));
+      const exact = alike.find((one) => !mixedRows(trial, one.nearest, learned));
+      const same = exact ?? alike[0];
+      const failed =
+        same &&
+        (exact
+          ? failedFollowUp(trial, orderOf(same.nearest), learned)
+          : mixedRows(trial, same.nearest, learned));
       if (failed) deviations.push({ trial, nearest: same.nearest, ...failed });
       else if (same) pass(trial, same.nearest, { excused: same.excused ?? [] });
     } else if (best && worst && unlearned.length === 0) {

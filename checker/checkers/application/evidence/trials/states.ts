@@ -10,6 +10,8 @@ export type Place = {
   readonly values: readonly string[];
   /** By `.field` or `[placeholders]`. `[id NAME]` has the items with that id of the trial, and `[]` all without a placeholder. */
   readonly parts: ReadonlyMap<string, Place>;
+  /** If several objects share the place: the value of each `.field` in each of them. */
+  readonly rows?: () => ReadonlyMap<string, string>[];
 };
 
 /** By read. The value of a read's place is its status. */
@@ -72,7 +74,8 @@ export function stateOf(
     const texts = values.map((one) => textOf(one, field)).sort();
     if (!values.some((one) => typeof one === "object")) return { values: texts, parts: noParts };
     const parts = new Map<string, Place>();
-    const fields = values.filter(isObject).flatMap((one) => Object.entries(one));
+    const objects = values.filter(isObject);
+    const fields = objects.flatMap((one) => Object.entries(one));
     for (const [name, same] of groupBy(fields, ([name]) => name))
       parts.set(
         `.${name}`,
@@ -91,7 +94,9 @@ export function stateOf(
         if (own.length > 0) parts.set(`[id ${name}]`, placeOf(own));
       }
     }
-    return { values: texts, parts };
+    const rowOf = (one: object) =>
+      new Map(Object.entries(one).map(([name, value]) => [`.${name}`, textOf(value, name)]));
+    return { values: texts, parts, ...(objects[1] && { rows: () => objects.map(rowOf) }) };
   }
 
   const rootOf = ({ status = 200, body = null }: Observation): Place => ({

@@ -1,0 +1,41 @@
+// List items without a unique value are compared field by field, so two of them could swap a value unnoticed.
+import { type Learned, type Observed, orderOf } from "./controls.ts";
+import { type Difference, fieldOf, type Located, lacking, placeAt, placesIn } from "./states.ts";
+
+/** Such a field only records the order of the items, which does not count. */
+const orderName = /(\.|_)(id|index|number|position|seq|sequence|version)$/i;
+
+/** Undefined unless the items of a list have the values of the control, but in other combinations. */
+export function mixedRows(
+  trial: Observed,
+  control: Observed,
+  { orders, varying }: Learned,
+): { differences: [Difference]; doubt: string } | undefined {
+  for (const place of placesIn(control.state)) {
+    const { read, path, parts, rows } = place;
+    const own = rows && placeAt(trial.state, read, path);
+    if (!own?.rows) continue;
+    const names = [...parts].flatMap(([name, { values }]) => {
+      const isFixed =
+        !orderName.test(name) && !varying.has(fieldOf({ read, path: [...path, name] }));
+      return isFixed && values.join() === own.parts.get(name)?.values.join() ? name : [];
+    });
+    const [due, seen] = [rowsIn(control, place, names), rowsIn(trial, place, names)];
+    const [expected, observed] = [lacking(due, seen), lacking(seen, due)];
+    if (!expected[0] || !observed[0]) continue;
+    const equals = orders.get(orderOf(control)) ?? [];
+    if (equals.some((one) => lacking(rowsIn(one, place, names), due)[0])) continue;
+    const doubt =
+      "only the combinations of their values differ. If a field just orders the items, add it to `explore.ignore`";
+    return { differences: [{ read, path, expected, observed }], doubt };
+  }
+  return undefined;
+}
+
+function rowsIn({ state }: Observed, { read, path }: Located, names: readonly string[]): string[] {
+  const rows = placeAt(state, read, path)?.rows?.() ?? [];
+  return rows.map(
+    (row) =>
+      `{${names.map((name) => `${name.slice(1)}: ${row.get(name) ?? "missing"}`).join(", ")}}`,
+  );
+}
