@@ -12,6 +12,7 @@ import { byDamage, damageOf, type Judgement } from "./damage.ts";
 import { failedFollowUp, faultJudge } from "./faults/judge-fault.ts";
 import { raceJudge } from "./judge-race.ts";
 import { causeOf, type ExplorationLine, hasFailed, originalOf, type PlannedPair } from "./lines.ts";
+import { unfinishedMove } from "./losses.ts";
 import { mixedRows } from "./mixed-rows.ts";
 import {
   beyondPartialWrite,
@@ -77,7 +78,7 @@ export function compareTrials(
       })
       .sort((a, b) => gradeOf(a) - gradeOf(b) || distanceOf(a) - distanceOf(b));
   const pass = (trial: Observed, nearest: Observed, how: Pick<Passed, "excused" | "isPartial">) => {
-    const error = newError(trial, nearest, learned);
+    const error = newError(trial, nearest, learned) ?? unfinishedMove(trial, learned);
     if (error) deviations.push({ trial, nearest, ...error });
     else passed.push({ ...trial, order: orderOf(nearest), ...how });
   };
@@ -90,13 +91,13 @@ export function compareTrials(
     );
     if (best && worst === undefined) {
       const alike = compared.filter((one) => !one.wrong[0] && failsAlike(trial, one.nearest));
-      const exact = alike.find((one) => !mixedRows(trial, one.nearest, learned));
+      const exact = alike.find((one) => !mixedRows(trial, one.nearest, learned, accept));
       const same = exact ?? alike[0];
       const failed =
         same &&
         (exact
           ? failedFollowUp(trial, orderOf(same.nearest), learned)
-          : mixedRows(trial, same.nearest, learned));
+          : mixedRows(trial, same.nearest, learned, accept));
       if (failed) deviations.push({ trial, nearest: same.nearest, ...failed });
       else if (same) pass(trial, same.nearest, { excused: same.excused ?? [] });
     } else if (best && worst && unlearned.length === 0) {

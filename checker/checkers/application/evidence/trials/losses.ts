@@ -1,12 +1,11 @@
 // Work that stops halfway may mix the legal states, but it must not lose what all of them have.
-import { groupBy } from "../../../../base/group-by.ts";
-import type { Observed } from "./controls.ts";
+import type { Learned, Observed } from "./controls.ts";
 import { placeholdersIn } from "./lines.ts";
-import { type Located, type Location, pathText, placesIn, placesWithin } from "./states.ts";
+import { type Difference, type Located, type Location, placesIn, placesWithin } from "./states.ts";
 
 /** Each returns whether the trial has lost something that a control has at a place. */
 export type Losses = {
-  /** A unique value or an object that no read shows any more. */
+  /** A unique value that no read shows any more. */
   readonly isGone: (control: Observed, place: Location) => boolean;
   /** An item that fewer lists have than in any legal state. */
   readonly isUnlisted: (control: Observed, place: Location) => boolean;
@@ -27,12 +26,6 @@ export function lossesIn(trial: Observed, legal: readonly Observed[]): Losses {
   // Many objects may mention one value, so its count says nothing.
   const lacksValue = (name: string) =>
     hasLess((places) => Number(places.some(({ values }) => values.join().includes(name))));
-  const lacksObject = (control: Observed, read: string) => {
-    const fields = presentIn(control).filter(
-      (one) => one.read === read && one.path[0] && one.parts.size === 0,
-    );
-    return isAbsent(trial, read) && hasLess((places) => Number(hasCopyOf(fields, places)));
-  };
   const keyOf = ({ path }: Location) => placeholdersIn(path.at(-1) ?? "");
   const lacksItem = (key: string[]) =>
     hasLess(
@@ -40,7 +33,6 @@ export function lossesIn(trial: Observed, legal: readonly Observed[]): Losses {
     );
   return {
     isGone: (control, place) =>
-      lacksObject(control, place.read) ||
       placesWithin(control.state, place)
         .flatMap(({ values }) => values)
         .some(
@@ -58,13 +50,26 @@ function isRefused({ reads }: Observed, read: string): boolean {
   return isError === true || status >= 400;
 }
 
-/** Whether one read has all these fields, and the same value in some. A renamed object has that under its new name. */
-function hasCopyOf(fields: readonly Located[], places: readonly Located[]): boolean {
-  return [...groupBy(places, ({ read }) => read).values()].some((ofRead) => {
-    const values = new Map(ofRead.map((one) => [pathText(one.path), one.values.join()]));
-    return (
-      fields.every(({ path }) => values.has(pathText(path))) &&
-      fields.some((one) => values.get(pathText(one.path)) === one.values.join())
+/** Undefined unless two reads take turns in showing an object, as with an old and a new name, and the trial has neither. */
+export function unfinishedMove(
+  trial: Observed,
+  { orders }: Learned,
+): { differences: [Difference]; doubt: string } | undefined {
+  const controls = [...orders.values()].map(([one]) => one);
+  const shows = (control: Observed, read: string) =>
+    control.state.has(read) && !isRefused(control, read);
+  const empty = [...trial.state.keys()].filter(
+    (read) => isRefused(trial, read) && controls.some((one) => isRefused(one, read)),
+  );
+  for (const read of empty) {
+    const other = empty.find((other) =>
+      controls.every((one) => shows(one, read) || shows(one, other)),
     );
-  });
+    if (other === undefined) continue;
+    return {
+      differences: [{ read, path: [".object"], expected: ["present"], observed: [] }],
+      doubt: `no control lacks both ${read} and ${other}. If these are unrelated objects, remove one of the reads`,
+    };
+  }
+  return undefined;
 }

@@ -30,3 +30,23 @@ t.test("the items may match any legal state, in any order", async (t) => {
     "legal",
   );
 });
+
+t.test(
+  "a foreign key or a nested field identifies an item, unless the other field is accepted",
+  async (t) => {
+    for (const keyOf of [
+      (at: number) => ({ product_id: at }),
+      (at: number) => ({ product: { sku: at } }),
+    ]) {
+      const [before = {}, after = {}, seen = {}] = [
+        [1, 1],
+        [5, 1],
+        [1, 5],
+      ].map((all) =>
+        [all.map((quantity, at) => ({ ...keyOf(at), quantity }))].map((lines) => ({ lines })),
+      );
+      t.match(judgeFault(before, after, seen, []), /combinations/);
+      t.equal(judgeFault(before, after, seen, ["quantity"]), "legal");
+    }
+  },
+);

@@ -1,24 +1,36 @@
 // List items without a unique value are compared field by field, so two of them could swap a value unnoticed.
 import { type Learned, type Observed, orderOf } from "./controls.ts";
-import { type Difference, fieldOf, type Located, lacking, placeAt, placesIn } from "./states.ts";
+import {
+  type Difference,
+  fieldOf,
+  type Located,
+  lacking,
+  nameOf,
+  placeAt,
+  placesIn,
+  placesWithin,
+} from "./states.ts";
 
 /** Such a field only records the order of the items, which does not count. */
-const orderName = /(\.|_)(id|index|number|position|seq|sequence|version)$/i;
+const orderName = /^\.id$|(\.|_)(index|number|position|seq|sequence|version)$/i;
 
 /** Undefined unless the items of a list have the values of the control, but in other combinations. */
 export function mixedRows(
   trial: Observed,
   control: Observed,
   { orders, varying }: Learned,
+  accept: readonly string[],
 ): { differences: [Difference]; doubt: string } | undefined {
   for (const place of placesIn(control.state)) {
-    const { read, path, parts, rows } = place;
+    const { read, path, rows } = place;
     const own = rows && placeAt(trial.state, read, path);
     if (!own?.rows) continue;
-    const names = [...parts].flatMap(([name, { values }]) => {
-      const isFixed =
-        !orderName.test(name) && !varying.has(fieldOf({ read, path: [...path, name] }));
-      return isFixed && values.join() === own.parts.get(name)?.values.join() ? name : [];
+    const names = placesWithin(control.state, place).flatMap((one) => {
+      const name = one.path.slice(path.length).join("");
+      const isExempt =
+        orderName.test(name) || varying.has(fieldOf(one)) || accept.includes(nameOf(one));
+      const isSame = one.values.join() === placeAt(trial.state, read, one.path)?.values.join();
+      return one.parts.size === 0 && !name.includes("[") && !isExempt && isSame ? name : [];
     });
     const [due, seen] = [rowsIn(control, place, names), rowsIn(trial, place, names)];
     const [expected, observed] = [lacking(due, seen), lacking(seen, due)];

@@ -9,6 +9,7 @@ import {
   fieldOf,
   isWithin,
   type Location,
+  nameOf,
   numberIn,
   type Place,
   pathText,
@@ -60,9 +61,9 @@ export function beyondPartialWrite(
     const name = one.path.at(-1) ?? "";
     const isColumn = !isList && one.observed.length > 1;
     if (!legal.every(({ nearest }) => hasOwnerOf(one, nearest, state))) return false;
-    if (isColumn && states.every((each) => gapsIn(each, one) < gapsIn(state, one))) return false;
+    if (isColumn && hasGaps(state, one) && !states.some((each) => hasGaps(each, one))) return false;
     if (!isList && !isColumn)
-      return (totalName.test(name) || accept.includes(name.slice(1))) && isInRange(one, amountOf);
+      return (totalName.test(name) || accept.includes(nameOf(one))) && isInRange(one, amountOf);
     // Items without unique values share a place, so each of their values is counted.
     return [state, ...states]
       .flatMap((each) => placesWithin(each, one))
@@ -120,12 +121,12 @@ function amountOf(values: Place["values"], isTrial: boolean): number {
   return values.join() === "null" && !isTrial ? 0 : numberIn(values.join() || "NaN");
 }
 
-/** How many of the rows lack a field. */
-function gapsIn(state: State, { read, path }: Location): number {
+/** Whether some of the rows lack a field. */
+function hasGaps(state: State, { read, path }: Location): boolean {
   const [rows = 0, filled = 0] = [path.slice(0, -1), path].map(
     (one) => placeAt(state, read, one)?.values.length,
   );
-  return rows - filled;
+  return filled < rows;
 }
 
 /** Whether a control has the object or the list that a difference is in. An object may omit a list that is empty. */

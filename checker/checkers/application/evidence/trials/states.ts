@@ -10,7 +10,7 @@ export type Place = {
   readonly values: readonly string[];
   /** By `.field` or `[placeholders]`. `[id NAME]` has the items with that id of the trial, and `[]` all without a placeholder. */
   readonly parts: ReadonlyMap<string, Place>;
-  /** If several objects share the place: the value of each `.field` in each of them. */
+  /** If several objects share the place: the value of each `.field` or `.field.inner` in each of them. */
   readonly rows?: () => ReadonlyMap<string, string>[];
 };
 
@@ -70,6 +70,14 @@ export function stateOf(
     return items.filter((_, at) => all[at] === id || numbers[at] === Number(id));
   }
 
+  function cellsOf(row: object, prefix = ""): [string, string][] {
+    return Object.entries(row).flatMap(([name, value]) =>
+      isObject(value)
+        ? cellsOf(value, `${prefix}.${name}`)
+        : [[`${prefix}.${name}`, textOf(value, name)]],
+    );
+  }
+
   function placeOf(values: readonly unknown[], field = ""): Place {
     const texts = values.map((one) => textOf(one, field)).sort();
     if (!values.some((one) => typeof one === "object")) return { values: texts, parts: noParts };
@@ -94,9 +102,11 @@ export function stateOf(
         if (own.length > 0) parts.set(`[id ${name}]`, placeOf(own));
       }
     }
-    const rowOf = (one: object) =>
-      new Map(Object.entries(one).map(([name, value]) => [`.${name}`, textOf(value, name)]));
-    return { values: texts, parts, ...(objects[1] && { rows: () => objects.map(rowOf) }) };
+    return {
+      values: texts,
+      parts,
+      ...(objects[1] && { rows: () => objects.map((one) => new Map(cellsOf(one))) }),
+    };
   }
 
   const rootOf = ({ status = 200, body = null }: Observation): Place => ({
@@ -220,6 +230,11 @@ export function isWithin(inner: Location, outer: Location): boolean {
 export function pathText(path: readonly string[]): string {
   const keys = path.map((key) => (key.startsWith("[‹") ? "[*]" : key));
   return keys.join("").slice(1) || "status";
+}
+
+/** The last field in a path, by which `explore.accept` names it. */
+export function nameOf({ path }: Location): string {
+  return pathText(path.filter((key) => key.startsWith(".")).slice(-1));
 }
 
 /** Names a place in the same way for all trials, and for all calls of one operation. */

@@ -31,7 +31,7 @@ export function isVariation(
   );
 }
 
-/** Whether a text differs from those of the controls only in words that vary among them, such as the id of a request. */
+/** Whether a string differs from those of the controls only in words that vary among them, such as the id of a request. */
 export function isLikeControls(text: string, controls: readonly string[]): boolean {
   const wordsOf = (one: string) => one.match(wordPattern) ?? [];
   const alike = controls.filter((one) => formsOf([one])[0] === formsOf([text])[0]).map(wordsOf);

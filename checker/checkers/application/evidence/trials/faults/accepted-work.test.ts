@@ -67,8 +67,10 @@ t.test("a debit has at most one refund", async (t) => {
 
 t.test("a rename may not lose its object, even if that has no unique value", async (t) => {
   const [here, gone] = [{ credits: 100 }, { error: "not found" }];
-  const left = (...seen: object[]) => judgeFault([here, gone], [gone, here], seen, batch);
-  t.same([left(here, here), left(gone, gone)], ["legal", "wrong"]);
+  const left = (...seen: object[]) =>
+    judgeFault([here, gone, here], [gone, here, here], [...seen, here], batch);
+  t.equal(left(here, here), "legal");
+  t.match(left(gone, gone), /no control lacks both/);
 });
 
 t.test("a batch may update some of the rows that look alike", async (t) => {
@@ -141,17 +143,14 @@ t.test("an item that is in neither list, but still has a record, needs a rule", 
   }
 });
 
-t.test("only an object with the same fields counts as renamed", async (t) => {
-  const gone = { error: "not found" };
-  const left = (old: object, next: object) =>
-    judgeFault(
-      [{ state: "new" }, old, gone],
-      [{ state: "done" }, gone, next],
-      [{ state: "failed" }, gone, gone],
-      failedJob,
-    );
-  t.equal(left({ ok: true, ttl: 60 }, { ok: true, seat: 3 }), "legal");
-  t.equal(left({ name: "a", plan: "gold" }, { name: "b", plan: "gold" }), "wrong");
+t.test("a failed job may have lost the object that it renames", async (t) => {
+  const [here, gone] = [{ plan: "gold" }, { error: "not found" }];
+  const states = [
+    [{ state: "new" }, here, gone],
+    [{ state: "done" }, gone, here],
+    [{ state: "failed" }, gone, gone],
+  ] as const;
+  t.match(judgeFault(...states, failedJob), /no control lacks both/);
 });
 
 t.test("a refund counts against the operation's own debits", async (t) => {
@@ -188,4 +187,33 @@ t.test("a batch leaves no row without a field, and no total without a value", as
   const lists = [rows.slice(0, 1), rows, [...rows.slice(0, 2), { name: "n3" }]];
   t.not(judge(batch, ...lists.map((rows) => ({ id: 1, rows }))), "legal");
   t.not(judge(batch, ...[100, 0, null].map((balance) => ({ id: 1, balance }))), "legal");
+});
+
+t.test("an item is in neither list if the new one is omitted while it is empty", async (t) => {
+  const job = { item: "‹a›" };
+  for (const to of [["‹a›"], "‹a›"])
+    t.equal(judgeJob({ from: ["‹a›"] }, { from: [], to, job }, { from: [], job }), "undecided");
+});
+
+t.test("a flag, a time or a status may record a failure", async (t) => {
+  const marks = { hasErrors: true, lastErrorAt: "2027-01-03T10:00:00Z", errorStatus: 502 };
+  for (const [name, mark] of Object.entries(marks)) {
+    const states = [
+      { a: 0, b: 0 },
+      { a: 1, b: 1 },
+      { a: 1, b: 0, [name]: mark },
+    ];
+    t.same(
+      [judge([], ...states), judge([`${name}=unfinished`], ...states)],
+      ["undecided", "legal"],
+    );
+  }
+});
+
+t.test("a batch may leave more rows without an optional field", async (t) => {
+  const rows = (...prices: number[]) => ({
+    id: 1,
+    rows: prices.map((price) => ({ kind: "row", ...(price && { price }) })),
+  });
+  t.equal(judge(batch, rows(1, 1, 0), rows(1, 1, 2, 0), rows(1, 1, 0, 0)), "legal");
 });

@@ -14,8 +14,8 @@ import {
   isWithin,
   type Location,
   lacking,
+  nameOf,
   numberIn,
-  pathText,
   placesWithin,
 } from "../states.ts";
 import {
@@ -209,7 +209,7 @@ function listRule(difference: Difference): string {
     /^(body|data|items|results|entries|records|rows|list|content)$/,
     ofRead ?? "$1",
   );
-  return `${name}=${observed.length < expected.length ? "incomplete" : "repeated"}`;
+  return `${name}=${observed.length > expected.length ? "repeated" : "incomplete"}`;
 }
 
 function unfinishedRule(difference: Difference): string {
@@ -277,10 +277,6 @@ function isNeverIntended(
     from !== to &&
     seen - to === to - from
   );
-}
-
-function nameOf({ path }: Difference): string {
-  return pathText(path.filter((key) => key.startsWith(".")).slice(-1));
 }
 
 function isNumberedState(difference: Difference): boolean {

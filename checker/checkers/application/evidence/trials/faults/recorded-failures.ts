@@ -6,6 +6,7 @@ import { errorName } from "../reported-errors.ts";
 import {
   type Difference,
   fieldOf,
+  type Located,
   type Location,
   lacking,
   numberIn,
@@ -40,10 +41,10 @@ export function newStates(
 
 /** A counter such as `failures` is no error, because it also grows if a retry succeeds. */
 function isErrorAt(path: readonly string[], text: string): boolean {
-  if (!path.some((key) => errorName.test(key)) || isEmpty(text)) return false;
-  return (
-    text.startsWith('"') || (/(error|code)$/i.test(path.join()) && /^(true|-?[1-9]\d*)$/.test(text))
-  );
+  if (!path.some((key) => errorName.test(key)) || isEmpty(text) || /^(0|false|.….)$/.test(text))
+    return false;
+  const isCounter = /^\d+$/.test(text) && /count|(error|failure|exception)s\b/i.test(path.join());
+  return !isCounter || /code$/i.test(path.join());
 }
 
 /** Whether one of the `newStates` is an amount that has more refunds than the operation has debits. */
@@ -93,17 +94,18 @@ function contentAt(state: State, { read, path }: Location): string[] {
   return values.filter((text) => !isEmpty(text) && (text !== "{…}" || parts.length > 0));
 }
 
-/** Whether a missing item has also left its old list. A failed order may belong in neither, but a moved file is lost. */
-export function isInNeitherList(difference: Difference, { trial, sides }: Context): boolean {
-  const key = difference.path.at(-1) ?? "";
-  if (!key.startsWith("[‹") || difference.observed.length >= difference.expected.length)
-    return false;
-  return [...placesIn(sides.start)].some(
-    ({ read, path, values }) =>
-      trial.state.has(read) &&
-      placeholdersIn(path.at(-1) ?? "").some((name) => key.includes(name)) &&
-      (placeAt(trial.state, read, path)?.values.length ?? 0) < values.length,
-  );
+/** Whether a missing unique value has also left its old place. A failed order may belong in neither, but a moved file is lost. */
+export function isInNeitherList(
+  difference: Difference,
+  { trial, nearest, sides }: Context,
+): boolean {
+  const missingOf = (places: Located[]) =>
+    places.flatMap(({ read, path, values }) => {
+      const own = placeAt(trial.state, read, path)?.values ?? [];
+      return trial.state.has(read) ? placeholdersIn(lacking(values, own).join()) : [];
+    });
+  const left = missingOf([...placesIn(sides.start)]);
+  return missingOf(placesWithin(nearest.state, difference)).some((name) => left.includes(name));
 }
 
 function isEmpty(text: string): boolean {
