@@ -45,7 +45,7 @@ export function isLikeControls(text: string, controls: readonly string[]): boole
 }
 
 /** `<p>3 likes</p>` has the form `<p># likes</p>`. A long word may be a token that has no digit by chance. */
-export function formsOf(values: readonly string[]): string[] {
+function formsOf(values: readonly string[]): string[] {
   return values
     .map((text) => text.replace(wordPattern, (word) => (/\d|^.{16}/.test(word) ? "#" : word)))
     .sort();
