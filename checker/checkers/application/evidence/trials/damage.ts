@@ -106,4 +106,7 @@ export type Judgement = {
   readonly excused?: readonly Difference[];
 };
 
+/** What keeps a trial from passing, although it compares equal to a legal state. With a `doubt`, it is no finding. */
+export type Flaw = { readonly differences: readonly [Difference]; readonly doubt?: string };
+
 export type Judge = (trial: Observed, nearest: Observed, all: readonly Difference[]) => Judgement;

@@ -1,7 +1,8 @@
 // Work that stops halfway may mix the legal states, but it must not lose what all of them have.
 import type { Learned, Observed } from "./controls.ts";
+import type { Flaw } from "./damage.ts";
 import { placeholdersIn } from "./lines.ts";
-import { type Difference, type Located, type Location, placesIn, placesWithin } from "./states.ts";
+import { type Located, type Location, placesIn, placesWithin } from "./states.ts";
 
 /** Each returns whether the trial has lost something that a control has at a place. */
 export type Losses = {
@@ -51,10 +52,7 @@ function isRefused({ reads }: Observed, read: string): boolean {
 }
 
 /** Undefined unless two reads take turns in showing an object, as with an old and a new name, and the trial has neither. */
-export function unfinishedMove(
-  trial: Observed,
-  { orders }: Learned,
-): { differences: [Difference]; doubt: string } | undefined {
+export function unfinishedMove(trial: Observed, { orders }: Learned): Flaw | undefined {
   const controls = [...orders.values()].map(([one]) => one);
   const shows = (control: Observed, read: string) =>
     control.state.has(read) && !isRefused(control, read);

@@ -1,7 +1,7 @@
 // List items without a unique value are compared field by field, so two of them could swap a value unnoticed.
 import { type Learned, type Observed, orderOf } from "./controls.ts";
+import type { Flaw } from "./damage.ts";
 import {
-  type Difference,
   fieldOf,
   type Located,
   lacking,
@@ -20,7 +20,7 @@ export function mixedRows(
   control: Observed,
   { orders, varying }: Learned,
   accept: readonly string[],
-): { differences: [Difference]; doubt: string } | undefined {
+): Flaw | undefined {
   for (const place of placesIn(control.state)) {
     const { read, path, rows } = place;
     const own = rows && placeAt(trial.state, read, path);

@@ -1,6 +1,7 @@
 // A response that `errorIf` matches may be a failing read, a deleted object, or the record of a failed job. Only an error that a
 // control has too can pass. For any other, the body only decides between a finding and a doubt.
 import type { Learned, Observed } from "./controls.ts";
+import type { Flaw } from "./damage.ts";
 import { placeholdersIn } from "./lines.ts";
 import { type Difference, fieldOf, type Place, placeAt, placesWithin } from "./states.ts";
 import { isLikeControls } from "./variation.ts";
@@ -53,11 +54,7 @@ function filledParts(place: Place | undefined): string[] {
 }
 
 /** Undefined unless a read has an error that no control has. */
-export function newError(
-  trial: Observed,
-  nearest: Observed,
-  learned: Learned,
-): { differences: [Difference]; doubt: string } | undefined {
+export function newError(trial: Observed, nearest: Observed, learned: Learned): Flaw | undefined {
   for (const read of trial.state.keys()) {
     if (!trial.reads[read]?.isError) continue;
     const difference = unlikeControls(read, trial, nearest, learned);

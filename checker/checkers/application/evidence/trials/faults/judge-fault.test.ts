@@ -1,8 +1,6 @@
 import t from "tap";
-import type { Op } from "../../../../../history/history.ts";
-import { Exploration } from "../exploration.ts";
+import { deviationOf } from "../testing/judge-fault.ts";
 
-const pair = { name: "pay@calls", kind: "sweep", operations: ["pay", "pay"] } as const;
 const order = (state: string) => ({ item: "‹pay.item›", state });
 const old = { item: "‹add.item›", state: "paid" };
 const before = {
@@ -35,29 +33,16 @@ function judge(
     controls = [before, before, after, after] as object[],
   } = {},
 ): string {
-  const exploration = new Exploration("settled");
-  const push = (f: string, value: object) =>
-    exploration.push({ process: "nemesis", f, value } as Op);
-  push("exploration", { pairs: [pair], ignore: [], accept, repeats });
-  for (const [id, bodies] of [...controls, state].entries()) {
-    const isControl = id < 4;
-    const calls = id < 2 ? [] : [{ slot: 0, outcome: isControl ? "ok" : outcome, isAmbiguous }];
+  const reads = [...controls, state].map((bodies, id) => {
     const more: typeof marks = {
       charges: { isStrict: true, promisedBy: [] },
-      ...(!isControl && marks),
+      ...(id === controls.length && marks),
     };
-    const reads = Object.entries(bodies).map(([read, body]) => [read, { body, ...more[read] }]);
-    push("trial", {
-      id,
-      pair: pair.name,
-      isControl,
-      calls,
-      ids: {},
-      ...(!isControl && { fault: "x" }),
-    });
-    push("snapshot", { trial: id, isSettled: true, reads: Object.fromEntries(reads) });
-  }
-  const [deviation] = exploration.compare(pair).deviations;
+    return Object.fromEntries(
+      Object.entries(bodies).map(([read, body]) => [read, { body, ...more[read] }]),
+    );
+  });
+  const deviation = deviationOf(reads, { outcome, isAmbiguous }, { accept, repeats });
   return deviation ? (deviation.doubt ? "undecided" : "wrong") : "legal";
 }
 

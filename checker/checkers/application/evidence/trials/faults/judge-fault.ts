@@ -4,7 +4,14 @@
 // that no control has, such as `state: failed`, may be how the application handles the fault, so it leaves the trial undecided.
 import { groupBy } from "../../../../../base/group-by.ts";
 import type { Learned, Observed, Order } from "../controls.ts";
-import { damageOf, isItem, type Judge, type Judgement, mayBeHarmless } from "../damage.ts";
+import {
+  damageOf,
+  type Flaw,
+  isItem,
+  type Judge,
+  type Judgement,
+  mayBeHarmless,
+} from "../damage.ts";
 import { type PlannedPair, resultRead } from "../lines.ts";
 import { lossesIn } from "../losses.ts";
 import { errorName, isErrorWithoutData, newError } from "../reported-errors.ts";
@@ -296,7 +303,7 @@ export function failedFollowUp(
   { followUp }: Observed,
   order: Order,
   { orders }: Learned,
-): { differences: [Difference]; doubt?: string } | undefined {
+): Flaw | undefined {
   const controls = orders.get(order)?.flatMap((one) => one.followUp ?? []) ?? [];
   if (!followUp?.problem || controls.length < 2 || controls.some(({ problem }) => problem))
     return undefined;
