@@ -221,11 +221,14 @@ function judge(evidence: Evidence, line: LineOf<CheckedValues, "drain">): CheckR
     ];
     const byClass = [...groupBy(found, ({ anomaly }) => anomaly.class)];
     const callsByClass = Object.fromEntries(byClass.map(([name, some]) => [name, indexesIn(some)]));
+    const uncheckedCalls = [...skips].flatMap(([call, skip]) =>
+      skip?.advice ? indexOf(call) : [],
+    );
     const text = `${plural(wrong.length, "object")} did not settle: ${worstFirst(anomalies)[0]?.reason}`;
     return {
       ...result("invalid", text),
       anomalies,
-      stats: { ...stats, failedCalls: indexesIn(found), callsByClass },
+      stats: { ...stats, failedCalls: indexesIn(found), callsByClass, uncheckedCalls },
     };
   }
   const why = excuse ?? "the system was still making progress. Raise the limit, or lower `rate`";

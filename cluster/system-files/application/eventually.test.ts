@@ -232,6 +232,15 @@ for (const [name, calls, state, expected, operations] of cases) {
   });
 }
 
+t.test("a failed check tells its unchecked calls from its failed ones", async (t) => {
+  const run = await open(t, { a: 2, b: 1, "*": 0 });
+  run.make("book a ok, book b ok, book c info");
+  await run.poll(true);
+
+  const { failedCalls, uncheckedCalls } = run.drain().stats ?? {};
+  t.same([failedCalls, uncheckedCalls], [[2], [4]]);
+});
+
 t.test("rounds record only changes, and a full round finds a late duplicate", async (t) => {
   const state = { a: 2, b: 0 };
   const run = await open(t, state);

@@ -137,9 +137,9 @@ function compare(route: Followed, ledger: Ledger, undecided?: ReadonlySet<number
   const owed = [...declared.keys()].filter((value) => owedOf(value) > 0);
   const shared = owed.find((value) => owedOf(value) > 1);
   const missing = owed.filter((value) => countOf(value) === 0);
-  const lost = missing.filter(
-    (value) => !declared.get(value)?.calls.some((call) => undecided?.has(call)),
-  );
+  const isDoubted = (value: string) =>
+    declared.get(value)?.calls.some((one) => undecided?.has(one));
+  const [doubted, lost] = [missing.filter(isDoubted), missing.filter((one) => !isDoubted(one))];
   const isUndecided = lost.length === 0 && missing.length > 0;
   return {
     name,
@@ -150,6 +150,7 @@ function compare(route: Followed, ledger: Ledger, undecided?: ReadonlySet<number
     isDeclared: route.declaredBy.size > 0,
     repeated: listed([...counts.keys()].filter((value) => isAtMostOnce && countOf(value) > 1)),
     missing: listed(isUndecided ? missing : lost),
+    ...(!isUndecided && doubted.length > 0 && { undecided: listed(doubted) }),
     ...(isUndecided && { acceptsLostSession: true }),
     ...(shared !== undefined && { shared: shown(shared) }),
     ...(problem !== undefined && { problem: shown(problem) }),

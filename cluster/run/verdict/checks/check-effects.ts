@@ -36,7 +36,8 @@ export function checkEffects(ops: readonly Op[], stage: DrainLine["stage"]): Che
       .flat()
       .flatMap(({ operation = [], related }) => [operation, related].flat());
     const anomalies = found.flatMap((all) => all.slice(0, examplesMax));
-    const stats = { stage, ...(failedCalls.length > 0 && { failedCalls }) };
+    const uncheckedCalls = record.undecided?.examples.flatMap(({ calls }) => calls) ?? [];
+    const stats = { stage, ...(failedCalls.length > 0 && { failedCalls, uncheckedCalls }) };
     return {
       ...result,
       verdict: "invalid",

@@ -23,12 +23,13 @@ const faults: Planned[] = [
 const plain = applicationRun(faults);
 const range = (from: number, to: number) => Array.from({ length: to - from }, (_, n) => from + n);
 
-function attribute(anomaly: Anomaly | Anomaly[], run = plain, logs: CheckedLog[] = []) {
+function attribute(anomaly: Anomaly | Anomaly[], run = plain, logs: CheckedLog[] = [], stats = {}) {
   const check = {
     checker: "c",
     verdict: "invalid",
     summary: "",
     anomalies: [anomaly].flat(),
+    stats,
     tookMs: 0,
   } as const;
   const checks = attributed([check], { ...run, logs: () => logs }, tableOf(run.load.ops));
@@ -125,6 +126,16 @@ t.test("an invariant leads to calls through its values, or else to a silent edge
 
   const queued = attribute(plain.failed(range(52, 300)), applicationRun(faults, { edges }));
   t.match(queued, { basis: "onset", faults: ["kill-3"] }, "a backlog is older than its fault");
+});
+
+t.test("calls that the check could not decide do not end a streak of failures", async (t) => {
+  const edges = [{ caller: "worker", callee: "db", perSecond: 9, silentAfter: "kill-1" }];
+  const run = applicationRun([[10, "kill", "db"]], { edges });
+  const decided = run.failed(range(4, 20).map((n) => 15 * n));
+  const uncheckedCalls = run.failed(range(60, 300).filter((n) => n % 15 > 0)).related;
+
+  t.match(attribute(decided, run, [], { uncheckedCalls }), { basis: "onset", faults: ["kill-1"] });
+  t.equal(attribute(decided, run).suspect, null, "successful calls do");
 });
 
 t.test("log lines match whole values, and are capped, masked and escaped", async (t) => {

@@ -149,7 +149,7 @@ function blame(check: CheckerResult, calls: Call[], windows: readonly Window[]):
   const isOutage = kind === "stuck" && since !== undefined;
   const atNodes = calls.filter(({ node }) => node === undefined || (nodes?.includes(node) ?? true));
   const failures = isOutage ? outageAt(since, atNodes) : failuresIn(check, calls);
-  const streak = isOutage ? failures : finalStreak(failures, calls);
+  const streak = isOutage ? failures : finalStreak(check, failures, calls);
   const silencing = windows.filter((one) => one.silences || one.unrecovered.length > 0);
   const first = isOutage ? streak[0]?.[0] : firstIncident(streak);
   if (first !== undefined) {

@@ -87,13 +87,19 @@ export function outageAt(sinceNs: number, calls: readonly Call[]): Failure[] {
 }
 
 /** The streak of failures that lasts until the end of the load, if most failures are in it. Otherwise empty. */
-export function finalStreak(failures: readonly Failure[], calls: readonly Call[]): Failure[] {
+export function finalStreak(
+  { stats }: Pick<CheckerResult, "stats">,
+  failures: readonly Failure[],
+  calls: readonly Call[],
+): Failure[] {
+  const unchecked = new Set([stats?.["uncheckedCalls"]].flat());
+  const succeeded = ({ isServed, op }: Call) => isServed && !unchecked.has(op.index);
   const failed = new Set(failures.flat());
   const [commonest] = groupBy([...failed], ({ op }) => op.f).sort((a, b) => b.length - a.length);
   let [sinceNs, gap] = [Number.POSITIVE_INFINITY, 0];
   for (const call of calls.toReversed()) {
     if (failed.has(call)) [sinceNs, gap] = [call.from, 0];
-    else if (call.isServed && call.op.f === commonest?.[0].op.f) gap += 1;
+    else if (succeeded(call) && call.op.f === commonest?.[0].op.f) gap += 1;
     if (gap === streakGap) break;
   }
   const streak = failures.filter(([first]) => first.from >= sinceNs);

@@ -288,7 +288,9 @@ t.test("a later effect of the same session proves a loss", async (t) => {
   for (const ref of ["lost", "served", "undecided"]) buy(ref);
   serve("served");
 
-  t.match(check()[0], { verdict: "invalid", anomalies: [{ operation: 0, count: 1 }] });
+  const [charges] = check();
+  t.match(charges, { verdict: "invalid", anomalies: [{ operation: 0, count: 1 }] });
+  t.same(charges?.stats?.["uncheckedCalls"], [4], "the last call may have lost its session");
 });
 
 for (const [working, delayMs, verdict] of [
