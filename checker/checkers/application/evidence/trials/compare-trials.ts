@@ -12,7 +12,6 @@ import { byDamage, damageOf, type Judgement } from "./damage.ts";
 import { failedFollowUp, faultJudge } from "./faults/judge-fault.ts";
 import { raceJudge } from "./judge-race.ts";
 import { causeOf, type ExplorationLine, hasFailed, originalOf, type PlannedPair } from "./lines.ts";
-import { unfinishedMove } from "./losses.ts";
 import { mixedRows } from "./mixed-rows.ts";
 import {
   beyondPartialWrite,
@@ -22,6 +21,7 @@ import {
 } from "./partial-writes.ts";
 import { newError } from "./reported-errors.ts";
 import { type Difference, differences, fieldOf, idText } from "./states.ts";
+import { unfinishedMove } from "./unfinished-move.ts";
 
 /** A trial that ended in no legal state. */
 export type Deviation = {
@@ -67,6 +67,8 @@ export function compareTrials(
   const { accept = [] } = plan;
   const { pair, learned, tests } = given;
   const judge = pair.kind === "sweep" ? faultJudge(pair, learned, accept) : raceJudge(learned);
+  // The name of a field accepts its values only after a fault.
+  const anyValue = pair.kind === "sweep" ? accept : [];
   const passed: Passed[] = [];
   const deviations: Deviation[] = [];
   const lacking = new Set<Order>();
@@ -91,13 +93,13 @@ export function compareTrials(
     );
     if (best && worst === undefined) {
       const alike = compared.filter((one) => !one.wrong[0] && failsAlike(trial, one.nearest));
-      const exact = alike.find((one) => !mixedRows(trial, one.nearest, learned, accept));
+      const exact = alike.find((one) => !mixedRows(trial, one.nearest, learned, anyValue));
       const same = exact ?? alike[0];
       const failed =
         same &&
         (exact
           ? failedFollowUp(trial, orderOf(same.nearest), learned)
-          : mixedRows(trial, same.nearest, learned, accept));
+          : mixedRows(trial, same.nearest, learned, anyValue));
       if (failed) deviations.push({ trial, nearest: same.nearest, ...failed });
       else if (same) pass(trial, same.nearest, { excused: same.excused ?? [] });
     } else if (best && worst && unlearned.length === 0) {

@@ -38,7 +38,12 @@ function compare(...bodies: object[]) {
     calls: [{ slot: 0, outcome: "ok" }],
     ids: {},
   };
-  push("exploration", { pairs: [pair], ignore: [], atMs: Date.UTC(2027, 0, 1, 9) });
+  push("exploration", {
+    pairs: [pair],
+    ignore: [],
+    accept: ["quantity"],
+    atMs: Date.UTC(2027, 0, 1, 9),
+  });
   for (const [id, body] of bodies.entries()) {
     push("trial", { ...line, id, isControl: id < bodies.length - 1 });
     push("snapshot", {
@@ -49,6 +54,13 @@ function compare(...bodies: object[]) {
   }
   return exploration.compare(pair);
 }
+
+t.test("an accepted field excuses nothing without a fault", async (t) => {
+  const cart = (...all: number[]) => ({
+    lines: all.map((quantity, at) => ({ sku: at, quantity })),
+  });
+  t.match(compare(cart(5, 2), cart(5, 2), cart(2, 5)).deviations[0]?.doubt, "combinations");
+});
 
 t.test("a control that has lost its value is no mere variation", async (t) => {
   t.match(compare([], ["‹a.text›"], []).learned.loss, "has ‹a.text› in only some");

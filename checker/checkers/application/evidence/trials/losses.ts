@@ -1,6 +1,5 @@
 // Work that stops halfway may mix the legal states, but it must not lose what all of them have.
-import type { Learned, Observed } from "./controls.ts";
-import type { Flaw } from "./damage.ts";
+import type { Observed } from "./controls.ts";
 import { placeholdersIn } from "./lines.ts";
 import { type Located, type Location, placesIn, placesWithin } from "./states.ts";
 
@@ -46,28 +45,7 @@ export function lossesIn(trial: Observed, legal: readonly Observed[]): Losses {
   };
 }
 
-function isRefused({ reads }: Observed, read: string): boolean {
+export function isRefused({ reads }: Observed, read: string): boolean {
   const { isError, status = 200 } = reads[read] ?? {};
   return isError === true || status >= 400;
-}
-
-/** Undefined unless two reads take turns in showing an object, as with an old and a new name, and the trial has neither. */
-export function unfinishedMove(trial: Observed, { orders }: Learned): Flaw | undefined {
-  const controls = [...orders.values()].map(([one]) => one);
-  const shows = (control: Observed, read: string) =>
-    control.state.has(read) && !isRefused(control, read);
-  const empty = [...trial.state.keys()].filter(
-    (read) => isRefused(trial, read) && controls.some((one) => isRefused(one, read)),
-  );
-  for (const read of empty) {
-    const other = empty.find((other) =>
-      controls.every((one) => shows(one, read) || shows(one, other)),
-    );
-    if (other === undefined) continue;
-    return {
-      differences: [{ read, path: [".object"], expected: ["present"], observed: [] }],
-      doubt: `no control lacks both ${read} and ${other}. If these are unrelated objects, remove one of the reads`,
-    };
-  }
-  return undefined;
 }

@@ -61,7 +61,7 @@ export function beyondPartialWrite(
     const name = one.path.at(-1) ?? "";
     const isColumn = !isList && one.observed.length > 1;
     if (!legal.every(({ nearest }) => hasOwnerOf(one, nearest, state))) return false;
-    if (isColumn && hasGaps(state, one) && !states.some((each) => hasGaps(each, one))) return false;
+    if (isColumn && hasNewGaps(state, states, one)) return false;
     if (!isList && !isColumn)
       return (totalName.test(name) || accept.includes(nameOf(one))) && isInRange(one, amountOf);
     // Items without unique values share a place, so each of their values is counted.
@@ -121,12 +121,14 @@ function amountOf(values: Place["values"], isTrial: boolean): number {
   return values.join() === "null" && !isTrial ? 0 : numberIn(values.join() || "NaN");
 }
 
-/** Whether some of the rows lack a field. */
-function hasGaps(state: State, { read, path }: Location): boolean {
-  const [rows = 0, filled = 0] = [path.slice(0, -1), path].map(
-    (one) => placeAt(state, read, one)?.values.length,
-  );
-  return filled < rows;
+/** Whether more rows lack a field than in any legal state. If the field is optional, each new row may lack it too. */
+function hasNewGaps(state: State, legal: readonly State[], { read, path }: Location): boolean {
+  const countIn = (one: State, at: readonly string[]) => placeAt(one, read, at)?.values.length ?? 0;
+  const rowsIn = (one: State) => countIn(one, path.slice(0, -1));
+  const gapsIn = (one: State) => rowsIn(one) - countIn(one, path);
+  const isOptional = legal.some((one) => gapsIn(one) > 0);
+  const excusedBy = (one: State) => (isOptional ? Math.max(0, rowsIn(state) - rowsIn(one)) : 0);
+  return legal.every((one) => gapsIn(state) > gapsIn(one) + excusedBy(one));
 }
 
 /** Whether a control has the object or the list that a difference is in. An object may omit a list that is empty. */

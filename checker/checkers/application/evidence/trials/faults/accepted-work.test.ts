@@ -70,7 +70,41 @@ t.test("a rename may not lose its object, even if that has no unique value", asy
   const left = (...seen: object[]) =>
     judgeFault([here, gone, here], [gone, here, here], [...seen, here], batch);
   t.equal(left(here, here), "legal");
-  t.match(left(gone, gone), /no control lacks both/);
+  t.match(left(gone, gone), /each control has the object/);
+});
+
+t.test("a move is undecided exactly if neither place has the object", async (t) => {
+  const [here, gone] = [{ credits: 100 }, { error: "not found" }];
+  const sources = [
+    [here, gone],
+    [{ user: here }, { user: null }],
+    [
+      { ok: true, user: here },
+      { ok: true, user: null },
+    ],
+  ];
+  const targets = [
+    [gone, here],
+    [{ credits: 5 }, here],
+    [{}, here],
+    [{ user: null }, { user: here }],
+    [{ rows: [] }, { rows: [here] }],
+  ];
+  for (const [full = {}, left = {}] of sources)
+    for (const [old = {}, filled = {}] of targets)
+      for (const accept of [batch, failedJob]) {
+        const job = (state: string) => ({ state: accept === batch ? "none" : state });
+        const after = (...seen: object[]) =>
+          judgeFault(
+            [full, old, job("new")],
+            [left, filled, job("done")],
+            [...seen, job("failed")],
+            accept,
+          );
+        const title = JSON.stringify([full, old, accept]);
+        t.not(after(left, old), "legal", title);
+        t.same([after(full, old), after(left, filled)], ["legal", "legal"], title);
+      }
 });
 
 t.test("a batch may update some of the rows that look alike", async (t) => {
@@ -150,7 +184,7 @@ t.test("a failed job may have lost the object that it renames", async (t) => {
     [{ state: "done" }, gone, here],
     [{ state: "failed" }, gone, gone],
   ] as const;
-  t.match(judgeFault(...states, failedJob), /no control lacks both/);
+  t.match(judgeFault(...states, failedJob), /each control has the object/);
 });
 
 t.test("a refund counts against the operation's own debits", async (t) => {
@@ -210,10 +244,23 @@ t.test("a flag, a time or a status may record a failure", async (t) => {
   }
 });
 
+t.test("the name of an object makes no counter of its error", async (t) => {
+  for (const name of ["user", "account", "discount"])
+    for (const mark of [{ errorStatus: 502 }, { failures: [{ status: 502 }] }]) {
+      const states = [
+        { a: 0, b: 0 },
+        { a: 1, b: 1 },
+        { a: 1, b: 0, ...mark },
+      ];
+      t.equal(judge([], ...states.map((one) => ({ [name]: one }))), "undecided", name);
+    }
+});
+
 t.test("a batch may leave more rows without an optional field", async (t) => {
   const rows = (...prices: number[]) => ({
     id: 1,
     rows: prices.map((price) => ({ kind: "row", ...(price && { price }) })),
   });
   t.equal(judge(batch, rows(1, 1, 0), rows(1, 1, 2, 0), rows(1, 1, 0, 0)), "legal");
+  t.equal(judge(batch, rows(1, 1, 1, 0), rows(2, 2, 2, 0), rows(2, 1, 0, 0)), "wrong");
 });

@@ -43,8 +43,9 @@ export function newStates(
 function isErrorAt(path: readonly string[], text: string): boolean {
   if (!path.some((key) => errorName.test(key)) || isEmpty(text) || /^(0|false|.….)$/.test(text))
     return false;
-  const isCounter = /^\d+$/.test(text) && /count|(error|failure|exception)s\b/i.test(path.join());
-  return !isCounter || /code$/i.test(path.join());
+  const name = path.at(-1) ?? "";
+  if (!/^\d+$/.test(text) || /(code|status)$/i.test(name)) return true;
+  return !/(?<!ac|dis)count|(error|failure|exception)s\b/i.test(path.join());
 }
 
 /** Whether one of the `newStates` is an amount that has more refunds than the operation has debits. */
