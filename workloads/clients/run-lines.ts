@@ -96,8 +96,8 @@ export type EffectsRecord = Omit<EffectRoute, "declaredBy"> & {
   readonly owed: number;
   readonly repeated: WrongEffects;
   readonly missing: WrongEffects;
-  /** Further missing effects, which a lost session may explain. */
-  readonly undecided?: WrongEffects;
+  /** The calls of further missing effects, which a lost session may explain. */
+  readonly undecidedCalls?: readonly number[];
   /** A value that several acknowledged calls declare. */
   readonly shared?: string;
   /** A lost session may explain every missing effect. */

@@ -97,6 +97,8 @@ type Evidence = {
   readonly wrong: readonly LookedUp[];
   /** The doubts that make the verdict unknown. */
   readonly undecided: readonly Skip[];
+  /** The indexes of the calls whose objects only a doubt explains. */
+  readonly undecidedCalls: readonly number[];
   /** Null for a call that was examined. */
   readonly skips: ReadonlyMap<RecordedCall, Skip | null>;
   readonly rules: LookupsLine["rules"];
@@ -146,7 +148,9 @@ function readEvidence(
   for (const doubt of doubts.toReversed())
     for (const call of callsAt(doubt.calls.map(indexOf))) skips.set(call, doubt);
   const undecided = doubts.filter(({ consequence }) => consequence === "unknown");
-  return { wrong: weighed.flatMap((one) => one.wrong ?? []), undecided, skips, rules };
+  const undecidedCalls = doubts.flatMap((one) => (one.isExcuse ? one.calls.map(indexOf) : []));
+  const wrong = weighed.flatMap((one) => one.wrong ?? []);
+  return { wrong, undecided, undecidedCalls, skips, rules };
 }
 
 function whyNoLookup(
@@ -195,7 +199,7 @@ function uncheckedIn({ skips, undecided, rules }: Evidence): { count: number; re
 }
 
 function judge(evidence: Evidence, line: LineOf<CheckedValues, "drain">): CheckResult {
-  const { wrong, undecided, skips } = evidence;
+  const { wrong, undecided, undecidedCalls, skips } = evidence;
   const { stage, outcome, limitMs, excuse, drained = [] } = line.value;
   const accounting = account(skips);
   const unchecked = uncheckedIn(evidence);
@@ -221,14 +225,11 @@ function judge(evidence: Evidence, line: LineOf<CheckedValues, "drain">): CheckR
     ];
     const byClass = [...groupBy(found, ({ anomaly }) => anomaly.class)];
     const callsByClass = Object.fromEntries(byClass.map(([name, some]) => [name, indexesIn(some)]));
-    const uncheckedCalls = [...skips].flatMap(([call, skip]) =>
-      skip?.advice ? indexOf(call) : [],
-    );
     const text = `${plural(wrong.length, "object")} did not settle: ${worstFirst(anomalies)[0]?.reason}`;
     return {
       ...result("invalid", text),
       anomalies,
-      stats: { ...stats, failedCalls: indexesIn(found), callsByClass, uncheckedCalls },
+      stats: { ...stats, failedCalls: indexesIn(found), callsByClass, undecidedCalls },
     };
   }
   const why = excuse ?? "the system was still making progress. Raise the limit, or lower `rate`";

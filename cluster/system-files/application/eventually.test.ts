@@ -232,13 +232,14 @@ for (const [name, calls, state, expected, operations] of cases) {
   });
 }
 
-t.test("a failed check tells its unchecked calls from its failed ones", async (t) => {
-  const run = await open(t, { a: 2, b: 1, "*": 0 });
-  run.make("book a ok, book b ok, book c info");
+t.test("a failed check tells its undecided calls from its failed ones", async (t) => {
+  const note = bookWith({ expect: "${status > 0}" }).book;
+  const run = await open(t, { a: 2, b: 1, "*": 0 }, { book, note });
+  run.make("book a ok, book b ok, book c info, note d ok");
   await run.poll(true);
 
-  const { failedCalls, uncheckedCalls } = run.drain().stats ?? {};
-  t.same([failedCalls, uncheckedCalls], [[2], [4]]);
+  const { failedCalls, undecidedCalls } = run.drain().stats ?? {};
+  t.same([failedCalls, undecidedCalls], [[2], [4]], "the note is unchecked, but looks right");
 });
 
 t.test("rounds record only changes, and a full round finds a late duplicate", async (t) => {

@@ -139,7 +139,8 @@ function compare(route: Followed, ledger: Ledger, undecided?: ReadonlySet<number
   const missing = owed.filter((value) => countOf(value) === 0);
   const isDoubted = (value: string) =>
     declared.get(value)?.calls.some((one) => undecided?.has(one));
-  const [doubted, lost] = [missing.filter(isDoubted), missing.filter((one) => !isDoubted(one))];
+  const lost = missing.filter((value) => !isDoubted(value));
+  const undecidedCalls = missing.filter(isDoubted).flatMap((one) => declared.get(one)?.calls ?? []);
   const isUndecided = lost.length === 0 && missing.length > 0;
   return {
     name,
@@ -150,7 +151,7 @@ function compare(route: Followed, ledger: Ledger, undecided?: ReadonlySet<number
     isDeclared: route.declaredBy.size > 0,
     repeated: listed([...counts.keys()].filter((value) => isAtMostOnce && countOf(value) > 1)),
     missing: listed(isUndecided ? missing : lost),
-    ...(!isUndecided && doubted.length > 0 && { undecided: listed(doubted) }),
+    ...(!isUndecided && undecidedCalls.length > 0 && { undecidedCalls }),
     ...(isUndecided && { acceptsLostSession: true }),
     ...(shared !== undefined && { shared: shown(shared) }),
     ...(problem !== undefined && { problem: shown(problem) }),

@@ -12,6 +12,8 @@ import {
 type Raised = Pick<Doubt, "code" | "consequence"> & {
   readonly calls: readonly RecordedCall[];
   readonly advice: string | undefined;
+  /** Without the doubt, the object would be wrong. Any other doubt questions a pass. */
+  readonly isExcuse: boolean;
 };
 
 /** `wrong` is the object under all assumptions, if they do not explain it even together. */
@@ -53,6 +55,7 @@ function raise(row: Doubt, object: LookedUp, run: RunFacts): Raised | undefined 
       code,
       consequence,
       calls,
+      isExcuse: row.assume !== undefined,
       advice: row.advice?.({ ...object, ...run, call, f: call.invocation.f }),
     }
   );

@@ -36,8 +36,8 @@ export function checkEffects(ops: readonly Op[], stage: DrainLine["stage"]): Che
       .flat()
       .flatMap(({ operation = [], related }) => [operation, related].flat());
     const anomalies = found.flatMap((all) => all.slice(0, examplesMax));
-    const uncheckedCalls = record.undecided?.examples.flatMap(({ calls }) => calls) ?? [];
-    const stats = { stage, ...(failedCalls.length > 0 && { failedCalls, uncheckedCalls }) };
+    const { undecidedCalls = [] } = record;
+    const stats = { stage, ...(failedCalls.length > 0 && { failedCalls, undecidedCalls }) };
     return {
       ...result,
       verdict: "invalid",

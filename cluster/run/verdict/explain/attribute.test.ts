@@ -132,9 +132,9 @@ t.test("calls that the check could not decide do not end a streak of failures", 
   const edges = [{ caller: "worker", callee: "db", perSecond: 9, silentAfter: "kill-1" }];
   const run = applicationRun([[10, "kill", "db"]], { edges });
   const decided = run.failed(range(4, 20).map((n) => 15 * n));
-  const uncheckedCalls = run.failed(range(60, 300).filter((n) => n % 15 > 0)).related;
+  const undecidedCalls = run.failed(range(60, 300).filter((n) => n % 15 > 0)).related;
 
-  t.match(attribute(decided, run, [], { uncheckedCalls }), { basis: "onset", faults: ["kill-1"] });
+  t.match(attribute(decided, run, [], { undecidedCalls }), { basis: "onset", faults: ["kill-1"] });
   t.equal(attribute(decided, run).suspect, null, "successful calls do");
 });
 

@@ -92,8 +92,8 @@ export function finalStreak(
   failures: readonly Failure[],
   calls: readonly Call[],
 ): Failure[] {
-  const unchecked = new Set([stats?.["uncheckedCalls"]].flat());
-  const succeeded = ({ isServed, op }: Call) => isServed && !unchecked.has(op.index);
+  const undecided = new Set([stats?.["undecidedCalls"]].flat());
+  const succeeded = ({ isServed, op }: Call) => isServed && !undecided.has(op.index);
   const failed = new Set(failures.flat());
   const [commonest] = groupBy([...failed], ({ op }) => op.f).sort((a, b) => b.length - a.length);
   let [sinceNs, gap] = [Number.POSITIVE_INFINITY, 0];

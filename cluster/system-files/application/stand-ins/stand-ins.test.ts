@@ -290,7 +290,7 @@ t.test("a later effect of the same session proves a loss", async (t) => {
 
   const [charges] = check();
   t.match(charges, { verdict: "invalid", anomalies: [{ operation: 0, count: 1 }] });
-  t.same(charges?.stats?.["uncheckedCalls"], [4], "the last call may have lost its session");
+  t.same(charges?.stats?.["undecidedCalls"], [4], "the last call may have lost its session");
 });
 
 for (const [working, delayMs, verdict] of [
