@@ -17,7 +17,7 @@ import {
   beyondPartialWrite,
   failedOperation,
   partialRule,
-  progressDoubt,
+  partialWriteDoubt,
 } from "./partial-writes.ts";
 import { newError } from "./reported-errors.ts";
 import { type Difference, differences, fieldOf, idText } from "./states.ts";
@@ -80,7 +80,7 @@ export function compareTrials(
       })
       .sort((a, b) => gradeOf(a) - gradeOf(b) || distanceOf(a) - distanceOf(b));
   const pass = (trial: Observed, nearest: Observed, how: Pick<Passed, "excused" | "isPartial">) => {
-    const error = newError(trial, nearest, learned) ?? unfinishedMove(trial, learned);
+    const error = newError(trial, nearest, learned) ?? unfinishedMove(trial, learned, anyValue);
     if (error) deviations.push({ trial, nearest, ...error });
     else passed.push({ ...trial, order: orderOf(nearest), ...how });
   };
@@ -113,7 +113,7 @@ export function compareTrials(
       const isAccepted =
         f && [f, originalOf(f, plan)].some((one) => accept.includes(partialRule(one)));
       const ownDoubt =
-        best.doubt ?? (isAccepted ? progressDoubt(beyond, trial, compared) : undefined);
+        best.doubt ?? (isAccepted ? partialWriteDoubt(beyond, trial, compared) : undefined);
       const doubt = mayHaveFailed
         ? describeAmbiguity(pair.operations[ambiguous.slot] ?? "")
         : ownDoubt && (newError(trial, nearest, learned)?.doubt ?? ownDoubt);

@@ -101,3 +101,9 @@ export function legalControls(trial: Trial, pair: PlannedPair, { orders }: Learn
 function valuesIn({ values, parts }: Place): string {
   return [...values, ...[...parts.values()].map(valuesIn)].join();
 }
+
+/** Whether a read got an error of any kind, which may only mean "not found". */
+export function isRefused({ reads }: Observed, read: string): boolean {
+  const { isError, status = 200 } = reads[read] ?? {};
+  return isError === true || status >= 400;
+}

@@ -1,5 +1,5 @@
 // Work that stops halfway may mix the legal states, but it must not lose what all of them have.
-import type { Observed } from "./controls.ts";
+import { isRefused, type Observed } from "./controls.ts";
 import { placeholdersIn } from "./lines.ts";
 import { type Located, type Location, placesIn, placesWithin } from "./states.ts";
 
@@ -43,9 +43,4 @@ export function lossesIn(trial: Observed, legal: readonly Observed[]): Losses {
         .map(keyOf)
         .some((key) => key[0] && lacksItem(key)),
   };
-}
-
-export function isRefused({ reads }: Observed, read: string): boolean {
-  const { isError, status = 200 } = reads[read] ?? {};
-  return isError === true || status >= 400;
 }

@@ -2,7 +2,7 @@
 // leaves another state, but all have one cause.
 import type { Learned, Observed } from "./controls.ts";
 import { isItem } from "./damage.ts";
-import type { PlannedPair } from "./lines.ts";
+import { type PlannedPair, placeholdersIn } from "./lines.ts";
 import { lossesIn } from "./losses.ts";
 import {
   type Difference,
@@ -57,12 +57,10 @@ export function beyondPartialWrite(
     );
   const isInRange = rangeTest(trial, legal);
   const isHalfway = (one: Difference): boolean => {
-    const isList = isItem(one) || one.observed.join() === "[…]";
     const name = one.path.at(-1) ?? "";
-    const isColumn = !isList && one.observed.length > 1;
     if (!legal.every(({ nearest }) => hasOwnerOf(one, nearest, state))) return false;
-    if (isColumn && hasNewGaps(state, states, one)) return false;
-    if (!isList && !isColumn)
+    if (isColumn(one) && hasNewGaps(state, states, one)) return false;
+    if (!isList(one) && !isColumn(one))
       return (totalName.test(name) || accept.includes(nameOf(one))) && isInRange(one, amountOf);
     // Items without unique values share a place, so each of their values is counted.
     return [state, ...states]
@@ -90,17 +88,32 @@ export function beyondPartialWrite(
   );
 }
 
-/** Undefined unless only numbers are left, and each lies between its values in the legal states. Their names say nothing. */
-export function progressDoubt(
+/** Undefined unless a partial write may explain each difference that `beyondPartialWrite` left. */
+export function partialWriteDoubt(
   beyond: readonly Difference[],
   trial: Observed,
   legal: readonly Compared[],
 ): string | undefined {
   const isInRange = rangeTest(trial, legal);
-  const mayCount = (one: Difference) =>
-    !trial.reads[one.read]?.isStrict && one.path[0] === ".body" && isInRange(one, amountOf);
-  if (!beyond[0] || !beyond.every(mayCount)) return undefined;
-  return `${pathText(beyond[0].path)} may count the progress of the partial write. If it does, add that field's name to \`explore.accept\``;
+  const states = legal.map(({ nearest }) => nearest.state);
+  const doubts = beyond.map((one) => {
+    const { read, path, observed } = one;
+    if (trial.reads[read]?.isStrict || path[0] !== ".body") return undefined;
+    // The name of such a number says nothing.
+    if (isInRange(one, amountOf))
+      return `${pathText(path)} may count the progress of the partial write. If it does, add that field's name to \`explore.accept\``;
+    const known = states.flatMap((each) => placeAt(each, read, path)?.values ?? []);
+    const mayBeCleared =
+      !isList(one) &&
+      rowsIn(trial.state, one) > 1 &&
+      isOptional(states, one) &&
+      hasNewGaps(trial.state, states, one) &&
+      observed.every((text) => known.includes(text) && !placeholdersIn(text)[0]);
+    return mayBeCleared
+      ? `more items lack ${pathText(path)} than in any control. If the operation clears it in some items and sets it in others, add it to \`explore.ignore\``
+      : undefined;
+  });
+  return doubts.includes(undefined) ? undefined : doubts[0];
 }
 
 /** Returns whether the trial's measure of a place is within the range of the legal states. */
@@ -121,14 +134,32 @@ function amountOf(values: Place["values"], isTrial: boolean): number {
   return values.join() === "null" && !isTrial ? 0 : numberIn(values.join() || "NaN");
 }
 
+function isList(difference: Difference): boolean {
+  return isItem(difference) || difference.observed.join() === "[…]";
+}
+
+/** A field of several rows that share a place. */
+function isColumn(difference: Difference): boolean {
+  return !isList(difference) && difference.observed.length > 1;
+}
+
 /** Whether more rows lack a field than in any legal state. If the field is optional, each new row may lack it too. */
-function hasNewGaps(state: State, legal: readonly State[], { read, path }: Location): boolean {
-  const countIn = (one: State, at: readonly string[]) => placeAt(one, read, at)?.values.length ?? 0;
-  const rowsIn = (one: State) => countIn(one, path.slice(0, -1));
-  const gapsIn = (one: State) => rowsIn(one) - countIn(one, path);
-  const isOptional = legal.some((one) => gapsIn(one) > 0);
-  const excusedBy = (one: State) => (isOptional ? Math.max(0, rowsIn(state) - rowsIn(one)) : 0);
-  return legal.every((one) => gapsIn(state) > gapsIn(one) + excusedBy(one));
+function hasNewGaps(state: State, legal: readonly State[], field: Location): boolean {
+  const excusedBy = (one: State) =>
+    isOptional(legal, field) ? Math.max(0, rowsIn(state, field) - rowsIn(one, field)) : 0;
+  return legal.every((one) => gapsIn(state, field) > gapsIn(one, field) + excusedBy(one));
+}
+
+function isOptional(legal: readonly State[], field: Location): boolean {
+  return legal.some((one) => gapsIn(one, field) > 0);
+}
+
+function gapsIn(state: State, field: Location): number {
+  return rowsIn(state, field) - (placeAt(state, field.read, field.path)?.values.length ?? 0);
+}
+
+function rowsIn(state: State, { read, path }: Location): number {
+  return placeAt(state, read, path.slice(0, -1))?.values.length ?? 0;
 }
 
 /** Whether a control has the object or the list that a difference is in. An object may omit a list that is empty. */

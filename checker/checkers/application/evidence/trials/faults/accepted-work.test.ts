@@ -107,6 +107,19 @@ t.test("a move is undecided exactly if neither place has the object", async (t) 
       }
 });
 
+t.test("a moved object may have an accepted value", async (t) => {
+  const job = { kind: "mail", attempts: 0, state: "open", preview: "a" };
+  for (const [rule, change] of Object.entries({
+    attempts: { attempts: 1 },
+    "state=failed": { state: "failed" },
+    preview: { preview: null },
+  })) {
+    const moved = (one: object) => [{ rows: [] }, { rows: [one] }];
+    const [before, after] = [moved(job).toReversed(), moved(job)];
+    t.equal(judgeFault(before, after, moved({ ...job, ...change }), [rule]), "legal", rule);
+  }
+});
+
 t.test("a batch may update some of the rows that look alike", async (t) => {
   const rows = (text: string) => ({ id: 1, rows: [...text].map((q) => (q === "-" ? {} : { q })) });
   t.same(
@@ -262,5 +275,8 @@ t.test("a batch may leave more rows without an optional field", async (t) => {
     rows: prices.map((price) => ({ kind: "row", ...(price && { price }) })),
   });
   t.equal(judge(batch, rows(1, 1, 0), rows(1, 1, 2, 0), rows(1, 1, 0, 0)), "legal");
-  t.equal(judge(batch, rows(1, 1, 1, 0), rows(2, 2, 2, 0), rows(2, 1, 0, 0)), "wrong");
+  t.equal(judge(batch, rows(1, 1, 1, 0), rows(2, 2, 2, 0), rows(2, 1, 0, 0)), "undecided");
+  t.equal(judge(batch, rows(1, 2, 3, 0), rows(0, 2, 3, 4), rows(0, 2, 3, 0)), "undecided");
+  t.equal(judge(batch, rows(1, 2, 0), rows(0, 2, 3), rows(0, 2, 0)), "undecided");
+  t.equal(judge(batch, rows(1, 1, 1), rows(2, 2, 2), rows(2, 1, 0)), "wrong", "it is not optional");
 });
