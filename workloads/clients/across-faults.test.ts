@@ -168,7 +168,7 @@ t.test("a waiter with its own timeout stays with the lock that is held", async (
   t.equal(verdictOf("mutex", impatient), "invalid");
 });
 
-t.test("a holder whose release failed goes on with a new lock", async (t) => {
+t.test("a holder whose release failed continues with a new lock", async (t) => {
   const store = lockService(false);
   const refusing: Store = (call, nowMs) =>
     call.f === "release" && nowMs > healMs && nowMs < healMs + 1000

@@ -5,8 +5,8 @@ import { KeySlots } from "./key-slots.ts";
 
 const write = { f: "write", weight: 1 };
 
-function slotsOf(shortLived: string) {
-  const keys = { count: 5, choose: "uniform", rotateAfterOps: 300, shortLived } as const;
+function slotsOf(shortLived: string, count = 5) {
+  const keys = { count, choose: "uniform", rotateAfterOps: 300, shortLived } as const;
   const slots = new KeySlots({ keys, operations: [write] }, createRng(1), () => undefined);
   const draw = (length: number) =>
     Array.from({ length }, () => {
@@ -19,7 +19,7 @@ function slotsOf(shortLived: string) {
 const slotOf = (key: string) => Number.parseInt(key.slice(1), 10);
 const isShortLived = (key: string) => slotOf(key) >= 5;
 
-t.test("short-lived keys get their share in turns, are skewed, and soon replaced", async (t) => {
+t.test("short-lived keys alternate with the others, are skewed, and soon replaced", async (t) => {
   const drawn = slotsOf("30%").draw(10_000);
   const short = drawn.filter(isShortLived);
   const usesOf = (keys: string[]) =>
@@ -34,6 +34,11 @@ t.test("short-lived keys get their share in turns, are skewed, and soon replaced
   t.equal(Math.max(...usesOf(short)), 24);
   t.equal(Math.max(...usesOf(drawn.filter((key) => !isShortLived(key)))), 300);
   t.ok(inSlot(5) > 3 * inSlot(9));
+});
+
+t.test("a load with many keys still has only five short-lived ones", async (t) => {
+  const slots = new Set(slotsOf("70%", 10).draw(2000).map(slotOf));
+  t.equal(slots.size, 10 + 5);
 });
 
 t.test("an outage uses no short-lived keys", async (t) => {

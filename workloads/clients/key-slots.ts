@@ -36,6 +36,8 @@ const outageRequestsMin = 10;
 /** The lives of short-lived keys, in turn. A key must outlast its first write by a few operations, whatever the concurrency. */
 const shortLives = [4, 8, 16, 24];
 const shortLifeMean = 13;
+/** Three transactions must meet on a key within its short life, which is rare if they have more keys to choose from. */
+const shortCountMax = 5;
 /** The two sets of keys take turns within this many operations. If they were mixed, fewer operations would conflict in each. */
 const roundOps = 200;
 
@@ -63,13 +65,13 @@ export class KeySlots {
     this.#onRetired = onRetired;
     this.#longCount = Math.max(...counts);
     this.#shortOps = Math.ceil((roundOps * permilleOf(shortLived)) / 1000);
+    const shortCount = this.#shortOps > 0 ? Math.min(this.#longCount, shortCountMax) : 0;
     const choosersOf = (count: number) => ({
       long: createKeyChooser({ ...keys, count }, rng),
-      short: createKeyChooser({ choose: "zipf", count: this.#shortOps > 0 ? count : 1 }, rng),
+      short: createKeyChooser({ choose: "zipf", count: Math.min(count, shortCount || 1) }, rng),
     });
     this.#choosers = new Map(counts.map((count) => [count, choosersOf(count)]));
-    const length = this.#longCount * (this.#shortOps > 0 ? 2 : 1);
-    this.#slots = Array.from({ length }, (_, index) => {
+    this.#slots = Array.from({ length: this.#longCount + shortCount }, (_, index) => {
       const life = this.#lifeOf(index, 0);
       return { index, life, generation: 0, operations: 0, key: keyName(index, 0) };
     });

@@ -38,7 +38,7 @@ export const storeKeys: KeySchemas = {
   ),
   shortLived: key(
     percentage,
-    "The share of the operations that use a second set of `count` keys. These keys have the distribution `zipf`, and are replaced after 4 to 24 uses. Default: none.",
+    "The share of the operations that use a second set of `count` keys, but at most five. These keys have the distribution `zipf`, and are replaced after 4 to 24 uses. Default: none.",
   ),
 };
 

@@ -18,7 +18,7 @@ export function withDamage(explained: Explained, anomaly: Anomaly, { bands }: Ru
   if (flip === undefined) return explained;
   const when = formatMoment(flip.from, 1);
   const clause = `a bit of ${flip.file} on ${flip.node} was flipped at ${when} (offset ${flip.offset})`;
-  // The damage must not be dropped for the length of the sentence.
+  // A long text is cut, but it must still mention the damage.
   const extended = (text: string): string =>
     joinClauses([[text.replace(/\.$/, ""), clause].filter(Boolean).join("; ")]);
   return {

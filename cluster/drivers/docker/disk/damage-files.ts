@@ -79,7 +79,7 @@ async function flipEarlyBit(
   return place === null ? [] : [{ action: "flip", file, ...place }];
 }
 
-/** The offsets of the blocks that are not all zeros. Preallocated space can also lie in the middle of a file. */
+/** The offsets of the blocks that are not all zeros. Preallocated space can also be in the middle of a file. */
 function blocksWithData(path: string): Promise<number[]> {
   const zeros = Buffer.alloc(blockBytes);
   const buffer = Buffer.alloc(chunkBytes);
