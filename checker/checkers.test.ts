@@ -7,6 +7,7 @@ import { transactionFunction } from "./contracts/refuse-foreign.ts";
 import type { Op } from "./history/history.ts";
 import { models } from "./models.ts";
 import { generateHistory } from "./testing/histories.ts";
+import { largeFeed } from "./testing/large-feed.ts";
 import { largeLog } from "./testing/large-log.ts";
 import { createRandom } from "./testing/random.ts";
 import {
@@ -70,7 +71,7 @@ for (const [name, checker] of Object.entries(checkers)) {
     const isTransactional = known?.includes(transactionFunction);
     const ops = isTransactional
       ? known?.includes("poll")
-        ? [...largeLog(100)]
+        ? [...(known.includes("watch") ? largeFeed(100) : largeLog(100))]
         : simulateTransactions(transactional, createRandom(11))
       : own === undefined
         ? generated.map(rename)

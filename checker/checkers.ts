@@ -2,6 +2,7 @@ import { checker as answers } from "./checkers/answers.ts";
 import { checker as eventually } from "./checkers/application/eventually.ts";
 import { checker as starts } from "./checkers/application/starts.ts";
 import { checker as trials } from "./checkers/application/trials.ts";
+import { checker as changeFeed } from "./checkers/collections/change-feed.ts";
 import { checker as counter } from "./checkers/collections/counter.ts";
 import { checker as partitionedLog } from "./checkers/collections/partitioned-log.ts";
 import { checker as queue } from "./checkers/collections/queue.ts";
@@ -34,6 +35,7 @@ const list: readonly Checker[] = [
   answers,
   bank,
   causal,
+  changeFeed,
   conditionalWrites,
   convergence,
   counter,

@@ -3,7 +3,8 @@ import { createRandom } from "./testing/random.ts";
 import { compareWithReference, referenced } from "./testing/reference.ts";
 
 // A quick sample of `npm run fuzz:checker`.
-const countOf = (name: string): number => (name === "partitioned-log" ? 100 : 1500);
+const countOf = (name: string): number =>
+  ({ "partitioned-log": 100, "change-feed": 100 })[name] ?? 1500;
 
 for (const name of referenced) {
   t.test(`${name} agrees with its reference in both directions`, async (t) => {

@@ -58,6 +58,8 @@ export type ModelEntry = {
   readonly required?: readonly string[];
   /** Whether each client keeps a consumer between its operations. `tryConsumers` then replaces `preflight`. */
   readonly hasConsumers?: true;
+  /** Whether extra clients watch the keys for the whole run. */
+  readonly hasWatchers?: true;
   /** Whether a key belongs to the client that acquired it. One client then runs all preflight steps of a key. */
   readonly hasHolders?: true;
   /** The operation that reads a key, which may be a transaction with one read. Absent if there is none. */
@@ -66,6 +68,8 @@ export type ModelEntry = {
   readonly absent?: unknown;
   /** For a model without reads: the operation that removes one element at a time, until it fails with `empty`. */
   readonly drain?: string;
+  /** Whether most operations fail until another one has created their key. */
+  readonly needsCreation?: true;
   /** The operations, or steps of a transaction, that replace everything that a key holds. */
   readonly overwrites?: readonly string[];
   /** Matches the keys that its generator derives from a workload's keys, and that no final read covers. */

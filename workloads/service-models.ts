@@ -2,10 +2,16 @@ import { isDeepStrictEqual } from "node:util";
 import { createRecords } from "./clients/generators/records.ts";
 import { createRemovableSet } from "./clients/generators/removable-set.ts";
 import { createZnodes } from "./clients/generators/znodes.ts";
+import { changeFeed } from "./feed-model.ts";
 import { partitionedLog } from "./log-model.ts";
 import { fails, loadOf, type ModelEntry, ok, onlyLinearizable, returns } from "./model-entry.ts";
 
-export type ServiceModelName = "znodes" | "records" | "partitioned-log" | "removable-set";
+export type ServiceModelName =
+  | "znodes"
+  | "records"
+  | "partitioned-log"
+  | "change-feed"
+  | "removable-set";
 
 const noKey = { ErrNoKey: "the znode does not exist" };
 const conditional = { ErrVersion: "the znode has a different version", ...noKey };
@@ -52,6 +58,7 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
       { keys: 5, rotateAfterOps: 600 },
     ),
     generator: createZnodes,
+    needsCreation: true,
     notReadBack: /^$|-(next|lock)$/,
     preflight: (v) => [
       returns("get", { value: null }),
@@ -91,6 +98,7 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
       { keys: 3, rotateAfterOps: 150 },
     ),
     generator: createRecords,
+    needsCreation: true,
     notReadBack: /-name$/,
     preflight: (v) => [
       { ...returns("append", { offset: 0 }), value: v(1) },
@@ -100,6 +108,7 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
     promises: onlyLinearizable([{ checker: "records", options: {} }], everywhere),
   },
   "partitioned-log": partitionedLog,
+  "change-feed": changeFeed,
   "removable-set": {
     summary: "a replicated set: add or remove one element, read all elements",
     chooseWhen:

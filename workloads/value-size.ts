@@ -14,6 +14,7 @@ export const sizedOperations: Readonly<Record<string, readonly string[]>> = {
   "list-append": ["txn"],
   "rw-register": ["txn"],
   "partitioned-log": ["send", "txn"],
+  "change-feed": ["put", "txn"],
   znodes: ["create", "create-ephemeral", "create-sequential", "set"],
 };
 

@@ -9,10 +9,9 @@ const longLifeOpsMin = 50;
  * A model's load as the default run uses it. Some bugs need a key with a long past, and others a key that is just being created.
  * `mayLag` means that each key is finally read through every node, so that each key costs more time.
  */
-export function variedLoad(load: Load, mayLag: boolean): Load {
+export function variedLoad({ load, needsCreation }: ModelEntry, mayLag: boolean): Load {
   const { keys, operations } = load;
   // Most short-lived keys would never meet the operation that creates them.
-  const needsCreation = operations.some(({ f }) => f === "create");
   if (needsCreation || (keys.rotateAfterOps ?? 0) < longLifeOpsMin) return load;
   if (!operations.every(({ f }) => f === "txn"))
     return { ...load, keys: { ...keys, shortLived: mayLag ? "10%" : "30%" } };

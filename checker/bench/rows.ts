@@ -186,6 +186,16 @@ const logRows: readonly Row[] = [100_000, million].map((operations) => ({
   },
 }));
 
+const feedRows: readonly Row[] = [100_000, million].map((operations) => ({
+  name: `change-feed, ${operations / 1000}k events`,
+  goal: { verdict: "valid", coldCpuMs: 10_000, memoryMb: 1024 },
+  what: {
+    kind: "run",
+    check: ["change-feed", "change-feed"],
+    shape: { model: "change-feed", operations, unknown: 0 },
+  },
+}));
+
 const csvRow: Row = {
   name: "reading a CSV of 200k rows",
   goal: { verdict: "valid", memoryMb: 200 },
@@ -236,6 +246,7 @@ export const rows: readonly Row[] = [
   ...runRows,
   ...causalRows,
   ...logRows,
+  ...feedRows,
   csvRow,
   ...streamedRows,
   ...searchRows,

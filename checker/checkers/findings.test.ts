@@ -103,6 +103,12 @@ const floods: Record<string, () => [CheckResult, Counts]> = {
     const ops = many(30, () => ({ ...put, type: "fail" }));
     return [check("answers", ops), { "wrong-answer": 30 }];
   },
+  "change-feed": () => {
+    const value = range(30).map((n) => ({ key: "k", value: n }));
+    const turns = inTurn({ f: "put", given: "a" }, { f: "watch" }, { f: "poll", value });
+    const ops = turns.map((op) => ({ ...op, process: 0 }));
+    return [check("change-feed", ops), { "phantom-event": 30 }];
+  },
   convergence: () => [
     check("convergence", divergedAndLost(), { model: "set" }),
     { diverged: 25, "lost-write": 60 },

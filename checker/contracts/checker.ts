@@ -92,8 +92,8 @@ export type CheckPart = {
   readonly text: string;
   /** What a history without witnesses lacks, and what to change, without a final period. */
   readonly lacking: string;
-  /** When a run needs a witness to be `valid`. `several-nodes`: if clients use several nodes. Default: never. */
-  readonly required?: "always" | "several-nodes";
+  /** When a run needs a witness to be `valid`. `several-nodes`: if clients use several nodes. `faults`: if it has faults. Default: never. */
+  readonly required?: "always" | "several-nodes" | "faults";
 };
 
 /** What other code needs to know about a checker, so that it compares no names. */
@@ -108,6 +108,8 @@ type CheckerTraits = {
   readonly parts?: (options: CheckOptions) => readonly CheckPart[];
   /** Set if it does not apply once a cluster has lost too much data to make progress. */
   readonly needsLiveness?: true;
+  /** Set if a run's `timeouts.recovery` is the default of its option `withinMs`. */
+  readonly waitsForRecovery?: true;
   /** Set if it takes the nodes' logs in the option `logs`. */
   readonly needsLogs?: true;
   /** Set if the history must say which client sent each operation. */

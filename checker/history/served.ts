@@ -6,6 +6,8 @@ export const observations: ReadonlySet<string | undefined> = new Set([
   ...refusals,
   "exists",
   "not-held",
+  // For change feeds: the store has discarded the changes after a position.
+  "history-gone",
 ]);
 
 /** Whether the store performed the operation, or rejected it because of its current contents. */

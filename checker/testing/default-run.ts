@@ -1,5 +1,6 @@
 import type { Op } from "../history/history.ts";
 import { type Load, loads, type Request } from "./default-loads.ts";
+import { largeFeed } from "./large-feed.ts";
 import { largeLog } from "./large-log.ts";
 import { createRandom } from "./random.ts";
 import type { Answer } from "./stores.ts";
@@ -93,7 +94,8 @@ export function writeDefaultRun(path: string, shape: RunShape): void {
   const out = new Output(path);
   const { model } = shape;
   out.line(JSON.stringify({ whitewater: 1, run: "generated", seed: 7, subject: "store", model }));
-  const ops = model === "partitioned-log" ? largeLog(shape.operations) : defaultRun(shape);
+  const large = { "partitioned-log": largeLog, "change-feed": largeFeed }[model];
+  const ops = large?.(shape.operations) ?? defaultRun(shape);
   for (const op of ops) out.line(JSON.stringify(op));
   out.close();
 }

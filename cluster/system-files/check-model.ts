@@ -22,6 +22,9 @@ export function* checkGuarantees(written: SystemConfig): Generator<Diagnostic> {
   }
   for (const name of optionKeys.filter((key) => key in written)) {
     const fitting = Object.keys(models).filter((one) => checkers[one]?.options?.[name]);
+    const allowed: unknown[] | undefined = Object(checkers[model]?.options[name]).enum;
+    if (allowed?.includes(written[name]) === false)
+      yield unexpected([name], `${allowed.join(" or ")} with model ${model}`, written[name]);
     if (fitting.includes(model)) continue;
     const message = `${name}: applies only to the model ${fitting.join(" or ")}, but the model is ${model}`;
     yield { path: [name], message, at: "key" };

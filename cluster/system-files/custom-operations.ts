@@ -132,9 +132,9 @@ function parseArgument(written: unknown): CustomArgument {
   return { kind: "earlier", f, path, ...(written["anyUser"] === true && { isOfAnyUser: true }) };
 }
 
-/** Outside a log, names such as `assign` and `subscribe` usually mean a write. */
+/** Outside a log or a feed, names such as `assign`, `subscribe` and `compact` usually mean a write. */
 function isNamedLikeRead(f: string): boolean {
-  return isReadOnly({ f }) && !(f in models["partitioned-log"].operations);
+  return isReadOnly({ f }) && f !== "compact" && !(f in models["partitioned-log"].operations);
 }
 
 /** Each operation belongs to the model, or is clearly meant as a custom operation. A misspelled name is neither. */

@@ -164,7 +164,7 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
   const mayLag = awaitedBy(checks).length > 0;
   const needsNoPause = (mayLag || isImmediate) && system.checks.length === 0;
   const { keys, operations, ratePerSecond } =
-    model === null ? customLoad : variedLoad(models[model].load, mayLag);
+    model === null ? customLoad : variedLoad(models[model], mayLag);
   const recovery = formatDuration(system.timeouts.recoveryMs ?? recoveryDefaultMs);
   // A suite's requests may keep failing because of its own leftovers, which proves nothing about the application.
   const ofService = system.suite ? [] : [{ checker: "recovery", within: recovery }];

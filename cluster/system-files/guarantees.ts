@@ -22,11 +22,15 @@ export const guaranteeKeys: KeySchemas = {
   ),
   delivery: key(
     oneOf(["exactly-once", "at-least-once"]),
-    "For a queue: whether a message may be delivered more than once. For a partitioned log: whether it may be stored at two offsets. Default: `exactly-once`, or `at-least-once` with `consistency: eventual`.",
+    "For a queue: whether a message may be delivered more than once. For a partitioned log: whether it may be stored at two offsets. For a change feed: whether a watcher may receive an event again. Default: `exactly-once`, or `at-least-once` for a queue or a log with `consistency: eventual`.",
   ),
   order: key(
-    oneOf(["fifo", "any"]),
-    "For a queue: whether messages are delivered in the order in which they were sent. Default: `fifo`, or `any` with `consistency: eventual`.",
+    oneOf(["fifo", "any", "total", "per-key"]),
+    "For a queue: whether messages are delivered in the order in which they were sent. Default: `fifo`, or `any` with `consistency: eventual`. For a change feed: whether events are in order across keys (`total`, the default) or `per-key`.",
+  ),
+  changes: key(
+    oneOf(["all", "latest"]),
+    "For a change feed: whether a watcher receives every change, or only the latest of each key. Default: `all`.",
   ),
   isolation: key(
     oneOf(["read-committed", "read-uncommitted"]),
@@ -84,6 +88,7 @@ export const guaranteeKeys: KeySchemas = {
 export const optionKeys = [
   "delivery",
   "order",
+  "changes",
   "isolation",
   "groups",
   "retention",

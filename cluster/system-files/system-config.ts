@@ -190,7 +190,8 @@ export type SystemConfig = MembershipConfig & {
   /** A consistency model, or an isolation level. */
   readonly consistency?: string;
   readonly delivery?: "exactly-once" | "at-least-once";
-  readonly order?: "fifo" | "any";
+  readonly order?: "fifo" | "any" | "total" | "per-key";
+  readonly changes?: "all" | "latest";
   readonly isolation?: "read-committed" | "read-uncommitted";
   readonly groups?: "exclusive" | "shared";
   readonly retention?: boolean;

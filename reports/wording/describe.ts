@@ -172,7 +172,7 @@ function stepsOf({ f }: PairedOperation, value: unknown): readonly MicroOperatio
 /** `r k1`, `append k2 v7`. */
 function describeStep([f, key, value]: MicroOperation): string {
   if (key === undefined) return formatValue(f);
-  return (f === "r" ? [f, key] : [f, key, value]).map(formatValue).join(" ");
+  return (f === "r" || f === "delete" ? [f, key] : [f, key, value]).map(formatValue).join(" ");
 }
 
 /** `k1 = v3`. For a list, shows only the end, where it grows: `k2 = [… v5 v7]`. */

@@ -56,6 +56,8 @@ export type Generator = {
   finalReads(which?: "all" | "main"): Invocation[];
   /** See `ModelGenerator.finalScripts`. Undefined if the model has none. */
   finalScripts(): ReadScript[][] | undefined;
+  /** Set if the model has watchers. */
+  readonly feed?: Pick<ModelGenerator, "keepHistory"> & Pick<Draws, "guarantees">;
   /** Replaces the other final reads: every client runs these operations, until it gets no more. */
   readonly finalTurn?: (caller: Caller) => Invocation | undefined;
 };
@@ -75,7 +77,8 @@ export function createGenerator(
   const { draw: drawKey, touched } = slots;
   const guarantees = check?.find(({ checker }) => checker === model)?.options;
   const draws = { rng: rng.fork("arguments"), uniqueValue, drawKey, functions, guarantees };
-  const withCustom = withCustomOperations(createModel(draws), custom, draws);
+  const own = createModel(draws);
+  const withCustom = withCustomOperations(own, custom, draws);
   const { nextStep } = withCustom;
   const modelGenerator = withSizes(withCustom);
   const chooseOperation = createOperationChooser(rng.fork("operations"), custom);
@@ -115,6 +118,7 @@ export function createGenerator(
     },
     writeTo: (target, caller, mix) => modelGenerator.owed?.(caller) ?? writeTo(target, caller, mix),
     nextStep,
+    ...(models[model as ModelName]?.hasWatchers && { feed: { ...own, guarantees } }),
     objectsOf: (call) => (slots.isReserved(call.key) ? [] : objectsOf(call, custom)),
     ...keyControls(slots, model, custom),
     observe: (caller, invocation, completion) => {

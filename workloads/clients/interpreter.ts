@@ -15,6 +15,7 @@ import { createReadBack, type ReadBackContext } from "./read-back.ts";
 import { withTwins } from "./repeated-calls.ts";
 import type { FinalReadsOutcome, LastWrites } from "./run-lines.ts";
 import { type ServeEachPlan, serveEach } from "./serve-each.ts";
+import { Watchers } from "./watchers.ts";
 import { createWorkers, type Worker, type Workers, type WorkersOptions } from "./workers.ts";
 
 type OperationCounts = {
@@ -104,10 +105,15 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
   const observed = { ...generator, observe };
   /** Set once the operations are no longer journaled. */
   let finalCounts: ReturnType<Workers["counts"]> | undefined;
-  const journal: typeof record = (line) => finalCounts ?? record(line);
+  const journal: typeof record = (line) => {
+    watchers?.record(line);
+    if (finalCounts === undefined) record(line);
+  };
   const single = createWorkers({ ...options, generator: observed, timeoutMs, record: journal });
   const workers = withTwins(single, rng.fork("twins"));
   const load = new Load({ workload, nodes, workers, generator, clock, rng });
+  const { feed } = generator;
+  const watchers = feed && new Watchers({ workers, feed, clock, nodes, rng: rng.fork("watchers") });
   const [{ threads }, pinned] = [load, new Map<NodeName, Worker>()];
   let running: Loop = load;
 
@@ -138,11 +144,11 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
   }
 
   return {
-    ...controlsOf(load),
+    ...controlsOf(load, watchers),
     serveEach: (plan) => serveEach({ ...workload, workers, pinned, generator, clock, nodes }, plan),
     extend: (onEnd) => {
       running = load;
-      load.extend(onEnd);
+      load.extend(beside(watchers, onEnd));
     },
     reopenClients: workers.reopen,
     stop: () => running.stop(),
@@ -165,7 +171,9 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
     runFinalReads: (withinMs, onEnd, context) => {
       const plan = { ...context, reads: generator.finalReads(), timeoutMs, withinMs };
       const read = generator.finalTurn ? finalTurns(generator.finalTurn, rng) : readBack;
-      running = read({ ...plan, workers, threads, clock, onEnd }, generator.finalScripts());
+      const start = (then: typeof onEnd) =>
+        read({ ...plan, workers, threads, clock, onEnd: then }, generator.finalScripts());
+      running = watchers?.catchUpAfter(start, plan, onEnd) ?? start(onEnd);
     },
     runLastWrites: (plan) => {
       finalCounts = workers.counts();
@@ -178,11 +186,17 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
   };
 }
 
+/** Starts the watchers, and returns the end of the load that they accompany. */
+function beside(watchers: Watchers | undefined, onEnd: () => void): () => void {
+  watchers?.start(onEnd);
+  return watchers?.stop ?? onEnd;
+}
+
 /** The methods that only the load implements. */
-function controlsOf(load: Load) {
+function controlsOf(load: Load, watchers: Watchers | undefined) {
   return {
-    start: (onEnd) => load.start(onEnd),
-    warmUp: (onEnd) => load.warmUp(onEnd),
+    start: (onEnd) => load.start(beside(watchers, onEnd)),
+    warmUp: (onEnd) => load.warmUp(beside(watchers, onEnd)),
     setRate: (perSecond) => load.setRate(perSecond),
     backOff: (isOn) => load.backOff(isOn),
     hasBackedOff: () => load.hasBackedOff,

@@ -74,9 +74,11 @@ export function parseWorkload(
     (nemesis.sequential === true || nemesis.endMs !== undefined);
   const varies = endsWithSchedule || written.phases?.some(({ until }) => until !== undefined);
   const check = written.check.map((one) => {
-    const known = checkers.get(one.checker ?? "")?.options ?? {};
-    const isRecovery = one.checker === "recovery" && recoveryMs !== undefined;
-    const filled = isRecovery ? { within: formatDuration(recoveryMs), ...one } : one;
+    const { options: known = {}, waitsForRecovery } = checkers.get(one.checker ?? "") ?? {};
+    const filled =
+      waitsForRecovery && recoveryMs !== undefined
+        ? { within: formatDuration(recoveryMs), ...one }
+        : one;
     return parseCheck(filled, { known, durationMs: varies ? Number.NaN : durationMs });
   });
   const own = written.model === undefined ? {} : { model: written.model };

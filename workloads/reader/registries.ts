@@ -40,7 +40,7 @@ export type Registries = {
   readonly faults: ReadonlyMap<string, Fault>;
   readonly checkers: ReadonlyMap<
     string,
-    Pick<Checker, "name" | "options" | "required" | "functions" | "linearizes">
+    Pick<Checker, "name" | "options" | "required" | "functions" | "linearizes" | "waitsForRecovery">
   >;
   readonly models: ReadonlyMap<string, Pick<Model, "name" | "functions">>;
   /** YAML text of the named schedules in `nemesis/schedules`. */

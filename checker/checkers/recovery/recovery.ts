@@ -43,6 +43,7 @@ export const createChecker = (isReadOnly: IsReadOnly): Checker => ({
   required: [],
   advice: "Send requests for the length of the limit before the next fault starts",
   needsLiveness: true,
+  waitsForRecovery: true,
   onlyCounts: true,
   check: (ops, options) => check(ops, options, isReadOnly),
 });

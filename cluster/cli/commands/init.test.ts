@@ -57,7 +57,7 @@ t.test("init workload writes a file that runs unchanged, and never overwrites on
 });
 
 const templates =
-  `6.5840 etcd etcd-helm etcd-lock etcd-members etcd-shards http jetstream maelstrom mariadb mongodb mysql nats patroni patroni-haproxy
+  `6.5840 etcd etcd-helm etcd-lock etcd-members etcd-shards etcd-watch http jetstream maelstrom mariadb mongodb mongodb-changes mysql nats patroni patroni-haproxy
 patroni-kubernetes postgres postgres-isolation program rabbitmq redis redis-cluster redis-streams zookeeper`.split(
     /\s/,
   );

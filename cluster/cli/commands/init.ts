@@ -67,6 +67,7 @@ const systems: ReadonlyMap<string, Template> = new Map([
     },
   ],
   ["etcd-lock", systemTemplate("etcd-lock", "client.py", "fenced.yaml")],
+  ["etcd-watch", systemTemplate("etcd-watch", "client.py")],
   ["etcd-shards", systemTemplate("etcd-shards", "client.py")],
   ["http", systemTemplate("http")],
   ["redis", systemTemplate("redis", "client.py")],
@@ -106,6 +107,7 @@ const systems: ReadonlyMap<string, Template> = new Map([
   ["mariadb", systemTemplate("mariadb", "client.py")],
   ["mysql", systemTemplate("mysql", "client.py", "repeatable-read.yaml")],
   ["mongodb", systemTemplate("mongodb", "client.py")],
+  ["mongodb-changes", systemTemplate("mongodb-changes", "client.py")],
   ["rabbitmq", systemTemplate("rabbitmq", "client.py")],
   ["program", systemTemplate("program", "client.mjs")],
   [

@@ -88,13 +88,15 @@ function join(
   node.on("data", (chunk) => {
     isClientsTurn = true;
     if (fate.isReplyLost) client.resetAndDestroy();
-    else client.write(chunk);
+    // A client that reads slowly must slow down the node, as it would without the proxy.
+    else if (!client.write(chunk)) node.pause();
   });
+  client.on("drain", () => node.resume());
   node.on("end", () => {
     if (fate.isReplyLost) client.resetAndDestroy();
     else client.end();
   });
-  // A dead node must not tryConnect like one that closed the connection gracefully.
+  // A dead node must not look like one that closed the connection gracefully.
   node.on("error", () => client.resetAndDestroy());
   client.on("error", () => client.destroy());
   client.on("close", () => node.destroy());

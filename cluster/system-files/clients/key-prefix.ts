@@ -1,4 +1,4 @@
-import { isMapping, listIn } from "../../../workloads/yaml/yaml-source.ts";
+import { isMapping, listIn, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { Client } from "../../interfaces/subject.ts";
 
 type Rename = (key: unknown) => string;
@@ -14,9 +14,26 @@ export function withKeyPrefix(client: Client, prefix: string): Client {
       const within = <Line extends { value?: unknown }>(line: Line, rename: Rename): Line =>
         custom || !line.value ? line : { ...line, value: renamed(f, line.value, rename) };
       const sent = { ...within(invocation, add), ...(key !== undefined && { key: add(key) }) };
-      client.invoke(sent, (completion) => done(within(completion, remove)));
+      client.invoke(sent, (completion) => {
+        const { value } = completion;
+        const isOfFeed = !custom && f === "poll" && Array.isArray(value);
+        done(
+          isOfFeed
+            ? { ...completion, value: ownEvents(value, prefix) }
+            : within(completion, remove),
+        );
+      });
     },
   };
+}
+
+/** A watch also receives the changes of other people's keys. */
+function ownEvents(events: readonly unknown[], prefix: string): unknown[] {
+  return events.flatMap((event) => {
+    const { key } = mappingIn(event);
+    if (typeof key !== "string") return [event];
+    return key.startsWith(prefix) ? { ...mappingIn(event), key: key.slice(prefix.length) } : [];
+  });
 }
 
 /** A malformed value is left unchanged, for the checker to reject. */

@@ -2,16 +2,18 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { checkers, messageOf, type Op } from "porcupine-ts";
 import { LogConsumers } from "../../../workloads/clients/generators/log-consumers.ts";
 import { finalLogReads } from "../../../workloads/clients/generators/log-reads.ts";
+import { checksFor, type ModelName, models } from "../../../workloads/models.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
 import { operationsOf, type System } from "../system.ts";
+import { feedScript } from "./feed-script.ts";
 import type { FirstCheck } from "./first-check.ts";
 
 const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 const pauseMs = 50;
 
 /**
- * The preflight check of a log. Offsets and the sizes of polls are unpredictable, so it records a short history through one node,
+ * The preflight check of a log or a feed. Positions and the sizes of polls are unpredictable, so it records a short history through one node,
  * and runs the checker on it. Null if that passes, and otherwise the reason why the system did not serve.
  */
 export async function tryConsumers(options: FirstCheck, round: number): Promise<string | null> {
@@ -20,7 +22,9 @@ export async function tryConsumers(options: FirstCheck, round: number): Promise<
   const untilMs = performance.now() + system.timeouts.startMs;
   const consumers = new LogConsumers();
   const ops: Op[] = [];
-  const steps = script(round, consumers, system);
+  const { hasWatchers } = models[system.model as ModelName];
+  const steps = hasWatchers ? feedScript(round, system) : script(round, consumers, system);
+  const goal = hasWatchers ? "deliver the last write" : "reach the last offset";
   for (let step = steps.next(); !step.done; ) {
     const invocation = step.value;
     const answered = await ask(node, invocation);
@@ -36,7 +40,7 @@ export async function tryConsumers(options: FirstCheck, round: number): Promise<
     consumers.observe(0, invocation, answered.completion);
     step = steps.next(value);
     if (step.value?.f !== "poll") continue;
-    if (performance.now() > untilMs) return `polls through ${node} did not reach the last offset`;
+    if (performance.now() > untilMs) return `polls through ${node} did not ${goal}`;
     await sleep(pauseMs);
   }
   check(system, ops);
@@ -68,11 +72,14 @@ function* script(
 }
 
 /** Throws if the history has an anomaly or a malformed response. `f` is its last operation. Without `f`, it must be complete. */
-function check({ placeOf, model, checkOptions }: System, ops: readonly Op[], f?: string): void {
+function check(system: System, ops: readonly Op[], f?: string): void {
+  const { placeOf, model, promise, checkOptions } = system;
+  const [promised] = checksFor(model as ModelName, promise);
+  const options = { ...Object(promised).options, ...checkOptions };
   let problem: string | undefined;
   try {
     // A copy, because checkers cache what they derive from an array.
-    const result = checkers[model]?.check([...ops], checkOptions, budget);
+    const result = checkers[model]?.check([...ops], options, budget);
     // The group polls only in the final reads, so a correct system is `vacuous` here.
     const isComplete = result?.verdict !== "unknown" && Number(result?.stats?.["polled"]) > 0;
     if (result?.verdict !== "invalid" && (f !== undefined || isComplete)) return;

@@ -47,6 +47,8 @@ export type ModelGenerator = {
   finalReads?(key: string): Invocation[];
   /** Stages of scripts that reveal the contents of these keys. The scripts of a stage may run concurrently. */
   finalScripts?(keys: readonly string[]): ReadScript[][];
+  /** While this is on, no operation discards the store's history. */
+  keepHistory?(isKept: boolean): void;
   /** Called when the key is rotated out and will not be chosen again. */
   forgetKey?(key: string): void;
 };

@@ -33,7 +33,7 @@ export const consistencyLevels: readonly ConsistencyLevel[] = [
 export const transactional: readonly ModelName[] = ["list-append", "rw-register"];
 
 const all = Object.keys(models) as ModelName[];
-const log = "partitioned-log";
+const [log, feed] = ["partitioned-log", "change-feed"] as const;
 /** A stale read shows in these. The consumer of a log may always lag. */
 const readable = all.filter((model) => models[model].read !== undefined && model !== log);
 const registers: readonly ModelName[] = ["versioned-kv", "kv", "register", "cas-register"];
@@ -46,6 +46,7 @@ const accumulating: readonly ModelName[] = [
   "bank",
   "records",
   log,
+  feed,
 ];
 const staleSnapshots = {
   keeps: ["serializable", "strong-read-committed"],
@@ -117,8 +118,12 @@ export const behaviors: Readonly<Record<string, Behavior>> = {
     models: ["queue"],
     keeps: "eventual",
   },
-  skips: { does: "skips messages between polls", switches: { defect: "skips" }, models: [log] },
-  rewinds: { does: "moves consumers back", switches: { defect: "rewinds" }, models: [log] },
+  skips: {
+    does: "skips messages between polls",
+    switches: { defect: "skips" },
+    models: [log, feed],
+  },
+  rewinds: { does: "moves consumers back", switches: { defect: "rewinds" }, models: [log, feed] },
   forgetsCommits: {
     does: "loses committed offsets",
     switches: { defect: "forgets-commits" },
@@ -132,7 +137,42 @@ export const behaviors: Readonly<Record<string, Behavior>> = {
   tears: {
     does: "stores only a part of a transaction",
     switches: { defect: "tears" },
-    models: [log],
+    models: [log, feed],
+  },
+  skipsCompacted: {
+    does: "resumes a watch in compacted history without an error",
+    switches: { defect: "hides-compaction" },
+    lateMs: 200,
+    models: [feed],
+  },
+  stallsWatches: {
+    does: "stops sending events",
+    switches: { defect: "stalls" },
+    lateMs: 200,
+    models: [feed],
+  },
+  mergesEvents: {
+    does: "sends only the latest change of each key",
+    switches: { compacts: "to-last" },
+    declares: { changes: "latest" },
+    lateMs: 200,
+    models: [feed],
+    keeps: "linearizable",
+  },
+  mergesWrongly: {
+    does: "sends only the first change of each key",
+    switches: { compacts: "to-first" },
+    declares: { changes: "latest" },
+    lateMs: 200,
+    models: [feed],
+  },
+  repeatsEvents: {
+    does: "moves consumers back",
+    switches: { defect: "rewinds" },
+    declares: { delivery: "at-least-once" },
+    lateMs: 200,
+    models: [feed],
+    keeps: "linearizable",
   },
   compacts: {
     does: "keeps only the last message of each key",

@@ -1,5 +1,6 @@
 import { groupBy } from "../../../checker/base/group-by.ts";
 import type { ModelName } from "../../models.ts";
+import { changeFeed } from "./change-feed.ts";
 import { partitionedLog } from "./partitioned-log.ts";
 import type { Context, Rule, Rules, Step } from "./rules.ts";
 
@@ -218,4 +219,5 @@ export const dataTypes: Readonly<Record<ModelName, Rules<never>>> = {
   znodes,
   records: { ...files, ...fileNames },
   "partitioned-log": partitionedLog,
+  "change-feed": changeFeed,
 };

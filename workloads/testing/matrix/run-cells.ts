@@ -44,9 +44,15 @@ function compare(trial: Trial): string[] {
     if (isQuick && transactional.includes(model) && !named.includes(level)) return [];
     const checks = checksAt(model, level).map((check) => ({
       ...check,
-      options: { ...check.options, ...behavior.declares },
+      options: {
+        ...check.options,
+        ...(checkers[check.checker]?.waitsForRecovery && { withinMs: recoveryMs }),
+        ...behavior.declares,
+      },
     }));
-    const steering = JSON.stringify(checks.filter(({ checker }) => checkers[checker]?.awaits));
+    const steering = JSON.stringify(
+      checks.filter(({ checker }) => checkers[checker]?.awaits ?? models[model].hasWatchers),
+    );
     const ops = runs.get(steering) ?? historyOf(trial, checks);
     runs.set(steering, ops);
     const results = checks.map(({ checker, options }) =>

@@ -1,4 +1,5 @@
 import { type CheckPart, checkers } from "porcupine-ts";
+import { kindsRequested } from "../../../../nemesis/plan/fault-kinds.ts";
 import { claimOfCheck } from "../../../../reports/claims/claims-of.ts";
 import type { AssertionResult, CheckerResult } from "../../../../reports/result.ts";
 import { checkName } from "../../../../reports/wording/check-name.ts";
@@ -92,9 +93,9 @@ function isAsked(
   { topology, workload, mayExceedLimits }: ClaimPlan,
 ): boolean {
   const entryCount = topology.entry?.length ?? workload.nodes;
-  return (
-    !mayExceedLimits && (required === "always" || (required === "several-nodes" && entryCount > 1))
-  );
+  if (mayExceedLimits || required === undefined) return false;
+  if (required === "faults") return kindsRequested(workload.nemesis, []).length > 0;
+  return required === "always" || entryCount > 1;
 }
 
 /** Gateways that read from the same replica agree, whatever the other replicas hold. */

@@ -1,0 +1,124 @@
+import { formatLimit } from "../base/plural.ts";
+import { quorumLossesIn } from "../checkers/evidence/excuses.ts";
+import { Stalls } from "../checkers/evidence/stalls.ts";
+import type { Op } from "../history/history.ts";
+import { checkedLines } from "../history/nemesis-lines.ts";
+import {
+  type Change,
+  type Entry,
+  type Feed,
+  hasHappened,
+  isOwed,
+  type Key,
+  precedes,
+  type Read,
+  type Watch,
+} from "./feed.ts";
+import type { Path, Rule } from "./paths.ts";
+import { changeText, type Violation, watcherOf } from "./violations.ts";
+
+/** The moments at which a fault began and was healed. */
+export type FaultSpan = { readonly from: number; readonly to: number };
+
+export function faultsIn(ops: readonly Op[]): FaultSpan[] {
+  const healed = checkedLines.named(ops, "healed").filter(({ value }) => !value.error);
+  const ends = new Map(healed.map(({ value, index }) => [value.id, index]));
+  const spanOf = (id: string, from: number) => ({ from, to: ends.get(id) ?? Infinity });
+  return checkedLines.named(ops, "inject").map(({ value, index }) => spanOf(value.id, index));
+}
+
+/** Says whether the system had the whole time limit between two lines, without a fault or a stall of the machine. */
+export type HadTime = (from: Op, to: Op) => boolean;
+
+export function timeLimitOf(ops: readonly Op[], limitMs: number): HadTime {
+  const calm = faultsIn(ops).reduce((last, { to }) => Math.max(last, to), -1);
+  const hasQuorum = quorumLossesIn(ops).every(({ toNs }) => toNs < Infinity);
+  const stalls = new Stalls(ops);
+  return ({ index, time: fromNs }, { time: toNs }) =>
+    hasQuorum &&
+    index > calm &&
+    toNs - fromNs >= limitMs * 1e6 &&
+    stalls.excuse({ fromNs, toNs }, limitMs, false) === undefined;
+}
+
+/** What a final watch lacks. `read` is the proof if the feed owes only the latest changes. */
+type Lack = { readonly key: Key; readonly change: Change | undefined; readonly read?: Read };
+
+/** Checks that the watches that are open after the load catch up. */
+export class CatchUp implements Rule {
+  readonly found: Violation[] = [];
+  /** The final watches that have everything, and did not just start. */
+  count: number = 0;
+  /** Set if a watch was behind, but had too little time. */
+  doubt: string | undefined;
+  /** The first final poll of the history. */
+  readonly start: Op | undefined;
+  readonly #feed: Feed;
+  readonly #hadTime: HadTime;
+  readonly #skipped: ReadonlyMap<Change, unknown>;
+
+  constructor(feed: Feed, hadTime: HadTime, skipped: ReadonlyMap<Change, unknown>) {
+    const polls = feed.watches.flatMap(({ final }) => final?.first.call ?? []);
+    [this.start] = polls.sort((a, b) => a.index - b.index);
+    this.#feed = feed;
+    this.#hadTime = hadTime;
+    this.#skipped = skipped;
+  }
+
+  leave(watch: Watch, path: Path): void {
+    if (watch.final === undefined) return;
+    const { hasEveryChange, withinMs } = this.#feed.promises;
+    const lacks = hasEveryChange ? this.#owedChanges(watch, path) : this.#staleKeys(watch, path);
+    if (lacks.length === 0) {
+      if (this.#feed.changes.some(path.receiptOf)) this.count++;
+      return;
+    }
+    const { first, last } = watch.final;
+    const isNews = (entry: Entry) => entry.change && path.receiptOf(entry.change) === entry;
+    const news = watch.entries.findLast(isNews)?.poll.end;
+    const since = news && news.index > first.call.index ? news : first.call;
+    const proven = lacks.find(({ read }) => !read || read.call.index > since.index);
+    const { key, change, read } = proven ?? (lacks[0] as Lack);
+    const what = changeText(change ?? { key, value: null, revision: NaN });
+    if (proven === undefined || !this.#hadTime(since, last.end)) {
+      this.doubt ??= `${watcherOf(watch)} still lacked ${what}, but the history ends too early to blame the system`;
+      return;
+    }
+    this.found.push({
+      name: "stalled-watch",
+      key,
+      reason: `${watcherOf(watch)} never received ${what}, although it stayed open for ${formatLimit(withinMs)} without faults`,
+      blamed: last.call,
+      related: [watch.call, change?.write.call ?? [], read?.call ?? []].flat(),
+      entries: [{ watch, at: watch.entries.length }],
+      missing: lacks.flatMap((one) => one.change ?? []),
+    });
+  }
+
+  /** A write with an unknown outcome may take effect even later, when a watch has stopped polling. */
+  readonly #isCertain = ({ outcome, write }: Change): boolean =>
+    outcome === "changed" || write.settled < Number(this.start?.index);
+
+  #owedChanges(watch: Watch, path: Path): Lack[] {
+    return this.#feed.changes
+      .filter((one) => !path.receiptOf(one) && isOwed(one, watch) && !this.#skipped.has(one))
+      .filter((one) => hasHappened(one) && this.#isCertain(one))
+      .map((change) => ({ key: change.key, change }));
+  }
+
+  #staleKeys(watch: Watch, path: Path): Lack[] {
+    return [...this.#feed.keys.values()].flatMap((key): Lack[] => {
+      const [read] = [...key.lastReads.values()].sort((a, b) => b.call.index - a.call.index);
+      if (read === undefined || read.call.index < key.lastWrite) return [];
+      const last = path.lastByKey[key.id]?.change;
+      if (read.value === null) {
+        const isStale = last && last.value !== null && key.deletions.every(this.#isCertain);
+        return isStale ? [{ key, change: undefined, read }] : [];
+      }
+      const change = key.puts.get(read.value);
+      if (change === undefined || path.receiptOf(change) || !this.#isCertain(change)) return [];
+      const isDue = change.write.call.index > watch.since || isOwed(change, watch);
+      return isDue && !(last && precedes(change, last)) ? [{ key, change, read }] : [];
+    });
+  }
+}

@@ -1,0 +1,122 @@
+import { checker as causal } from "../checkers/order/causal.ts";
+import { checker as linearizable } from "../checkers/order/linearizable.ts";
+import { checker as sessions } from "../checkers/order/session-guarantees.ts";
+import type { Budget, Checker, CheckResult } from "../contracts/checker.ts";
+import type { Op } from "../history/history.ts";
+import type { Operation } from "../history/operation.ts";
+import { toColumns } from "../history/operations-of.ts";
+import type { HadTime } from "./check-end.ts";
+import { byRevision, byTime, type Change, type Feed, hasHappened, type Read } from "./feed.ts";
+import { changeText, shorten, type Violation, watcherOf } from "./violations.ts";
+
+/** The checks of the keys as registers, by consistency level. `checkLastReads` covers convergence. */
+export const registerChecks: Readonly<Record<string, readonly Checker[]>> = {
+  linearizable: [linearizable],
+  causal: [causal, sessions],
+  session: [sessions],
+  eventual: [],
+};
+
+/** Checks the reads and the writes without the feed. A deletion writes null, and that of a missing key reads null. */
+export function checkRegisters(
+  ops: readonly Op[],
+  { changes, reads, promises }: Feed,
+  checks: readonly Checker[],
+  { onInvalid: _, ...budget }: Budget,
+): CheckResult[] {
+  const all: Operation[] = [];
+  const add = (call: Op, end: Op | null, own: Omit<Operation, "index" | "call" | "return">) =>
+    all.push({ index: call.index, call: call.index, return: end?.index ?? Infinity, ...own });
+  for (const { key, value, call, end } of reads) {
+    const process = Number(call.process);
+    add(call, end, {
+      process,
+      f: "read",
+      key: key.name,
+      input: null,
+      output: value,
+      outcome: "ok",
+    });
+  }
+  for (const { id, key, value: input, write, outcome } of changes) {
+    const { call, end } = write;
+    // The steps of a transaction have no order, so none of them belongs to the session.
+    const process =
+      call.key === undefined && !promises.isLinearizable ? ops.length + id : Number(call.process);
+    if (outcome === "unknown")
+      add(call, null, { process, f: "write", key: key.name, input, outcome: "open" });
+    else if (outcome === "changed")
+      add(call, end, { process, f: "write", key: key.name, input, outcome: "ok" });
+    else if (end?.type === "ok" && promises.isLinearizable)
+      add(call, end, { process, f: "read", key: key.name, input, output: null, outcome: "ok" });
+  }
+  const operations = toColumns(
+    all.sort((a, b) => a.call - b.call),
+    ops,
+  );
+  const options = { model: "register", order: "causal" };
+  return checks.flatMap((one) => one.checkOperations?.(operations, options, budget) ?? []);
+}
+
+/**
+ * Finds what the checks of registers cannot: that only a watcher saw a lost write, or that a weaker store never caught up.
+ * `start` is the first final poll.
+ */
+export function checkLastReads(feed: Feed, hadTime: HadTime, start: Op | undefined): Violation[] {
+  const { isLinearizable } = feed.promises;
+  const binds = (change: Change, { call }: Read): boolean => {
+    if (isLinearizable)
+      return change.outcome === "unknown" && Number(change.first?.poll.end.index) < call.index;
+    const known = change.outcome === "changed" ? change.write.end : change.first?.poll.end;
+    return !!known && !!start && hadTime(known.index > start.index ? known : start, call);
+  };
+  const found = isLinearizable ? [] : feed.reads.flatMap(phantomRead);
+  for (const key of feed.keys.values()) {
+    for (const read of key.lastReads.values()) {
+      const due = [...key.puts.values(), ...key.deletions].filter(
+        (one) => one.value !== read.value && hasHappened(one) && binds(one, read),
+      );
+      const lost = due.length === 0 ? undefined : laterThan(read, due);
+      if (lost !== undefined) found.push(lostChange(lost, read));
+    }
+  }
+  return found;
+}
+
+/** One of the changes that comes after everything that the read may have returned. */
+function laterThan({ key, value, end }: Read, changes: readonly Change[]): Change | undefined {
+  const sources = (value === null ? key.deletions : [key.puts.get(value) ?? []].flat()).filter(
+    ({ write }) => write.call.index < end.index,
+  );
+  if (sources.length === 0) return value === null ? changes[0] : undefined;
+  for (const order of [byRevision, byTime]) {
+    const last = sources.reduce((most, one) => Math.max(most, order.end(one)), -Infinity);
+    const later = changes.find((one) => last < order.start(one));
+    if (later !== undefined) return later;
+  }
+  return undefined;
+}
+
+function lostChange(change: Change, { key, value, call }: Read): Violation {
+  const { first, write } = change;
+  const proof = first ? `${watcherOf(first.watch)} received` : `op ${write.call.index} wrote`;
+  const result = value === null ? "found no key" : `returned the older value ${shorten(value)}`;
+  return {
+    name: "lost-change",
+    key,
+    reason: `${proof} ${changeText(change)}, but the last read of ${key.name} ${result}`,
+    blamed: call,
+    related: [write.call, first?.poll.call ?? []].flat(),
+    ...(first && { entries: [first] }),
+  };
+}
+
+function phantomRead({ key, value, call, end }: Read): Violation[] {
+  const put = key.puts.get(value);
+  if (value === null || (put && put.outcome !== "none" && put.write.call.index < end.index))
+    return [];
+  const reason = `a read of ${key.name} returned ${shorten(value)}, but no write may have stored that`;
+  return [
+    { name: "phantom-value", key, reason, blamed: call, related: put ? [put.write.call] : [] },
+  ];
+}

@@ -1,0 +1,173 @@
+import { HistoryError } from "../base/errors.ts";
+import { groupBy } from "../base/group-by.ts";
+import { fieldsOf, isObject } from "../base/json.ts";
+import type { Op } from "../history/history.ts";
+import {
+  type Change,
+  type Entry,
+  type Feed,
+  type Key,
+  type Poll,
+  refuseLine,
+  revisionIn,
+  valueIn,
+  type Watch,
+} from "./feed.ts";
+import { settle } from "./read-writes.ts";
+import { changeText, type Violation, watcherOf } from "./violations.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Adds the watches to a feed, and finds the write of each event. Returns the events that contradict their writes. */
+export function readWatches(ops: readonly Op[], feed: Feed): Violation[] {
+  const reader = new WatchReader(feed);
+  for (const op of ops) if (op.f === "watch" || op.f === "poll") reader.read(op);
+  return reader.found;
+}
+
+class WatchReader {
+  readonly found: Violation[] = [];
+  readonly #feed: Feed;
+  /** These two are by process. */
+  readonly #calls = new Map<Op["process"], Op>();
+  readonly #open = new Map<Op["process"], Watch>();
+  /** The entry that a watch from each position continues. */
+  readonly #positions = new Map<unknown, Entry>();
+  /** The deletions of a key by the revisions in their responses, before events fill in the others. */
+  readonly #deletions = new Map<Key, Map<number, Change[]>>();
+
+  constructor(feed: Feed) {
+    this.#feed = feed;
+  }
+
+  read(op: Op): void {
+    if (op.process === "nemesis") return;
+    if (op.type === "invoke") {
+      this.#calls.set(op.process, op);
+      return;
+    }
+    const call = this.#calls.get(op.process) as Op;
+    const watch = this.#open.get(op.process);
+    if (op.f === "poll" && op.type === "ok") {
+      this.#addPoll(watch, { call, end: op });
+      return;
+    }
+    if (watch !== undefined) watch.final = undefined;
+    this.#open.delete(op.process);
+    if (op.type === "ok") this.#addWatch(call, op);
+  }
+
+  #addWatch(call: Op, end: Op): void {
+    const after = fieldsOf(call.value)["after"] ?? undefined;
+    if (after !== undefined && typeof after !== "string" && typeof after !== "number")
+      refuseLine(call, 'a revision or a token as "after"', after);
+    const parent = this.#positions.get(after);
+    const floor = typeof after === "number" ? after : (parent?.watch.floor ?? NaN);
+    const watch: Watch = {
+      call,
+      end,
+      after,
+      parent,
+      since: after === undefined ? end.index : (parent?.watch.since ?? Infinity),
+      floor,
+      entries: [],
+      children: [],
+      highest: typeof after === "number" ? after : (parent?.watch.highest ?? -Infinity),
+      final: undefined,
+    };
+    parent?.watch.children.push(watch);
+    this.#feed.watches.push(watch);
+    this.#open.set(call.process, watch);
+  }
+
+  #addPoll(watch: Watch | undefined, poll: Poll): void {
+    const { call, end } = poll;
+    if (watch === undefined) refuseLine(call, "a successful watch of this client first", undefined);
+    if (!Array.isArray(end.value)) refuseLine(end, "a list of events", end.value);
+    if (fieldsOf(call.value)["final"] === true)
+      watch.final = { first: watch.final?.first ?? poll, last: poll };
+    for (const event of end.value) {
+      if (!isObject(event)) refuseLine(end, "an object as each event", event);
+      this.#addEntry(watch, poll, event);
+    }
+  }
+
+  #addEntry(watch: Watch, poll: Poll, event: Fields): void {
+    const { key: name, token = null, progress } = event;
+    const revision = revisionIn(poll.end, event["revision"]);
+    if (token !== null && typeof token !== "string")
+      refuseLine(poll.end, 'a string as "token"', event);
+    if ((progress === true) === (typeof name === "string"))
+      refuseLine(poll.end, 'an event with either a "key" or "progress": true', event);
+    const key = this.#feed.keys.get(name as string);
+    const change =
+      key && this.#changeOf({ key, value: valueIn(poll.end, event), revision }, watch, poll);
+    // An event without a write must not count as a progress notification.
+    if (progress !== true && change === undefined) return;
+    const entry = { watch, at: watch.entries.length, change, revision, poll };
+    watch.entries.push(entry);
+    if (change !== undefined) this.#receive(change, entry);
+    // After an entry that goes back, the path holds more than its revision says.
+    if (token !== null || revision >= watch.highest) this.#offer(token ?? revision, entry);
+    if (revision > watch.highest) watch.highest = revision;
+  }
+
+  /** The store cannot tell who resumes, so it owes what it owes to the oldest path with that position. */
+  #offer(position: string | number, entry: Entry): void {
+    const known = this.#positions.get(position);
+    if (known === undefined || entry.watch.since <= known.watch.since)
+      this.#positions.set(position, entry);
+  }
+
+  #changeOf(
+    event: Pick<Change, "key" | "value" | "revision">,
+    watch: Watch,
+    poll: Poll,
+  ): Change | undefined {
+    const { key, value, revision } = event;
+    const change = value === null ? this.#deletionOf(key, revision, poll) : key.puts.get(value);
+    const write = change?.write.call;
+    if (write !== undefined && write.index < poll.end.index && change?.outcome !== "none")
+      return change;
+    const what = changeText(event);
+    const why =
+      write === undefined
+        ? "no write may have done that"
+        : `op ${write.index} ${change?.outcome === "none" ? "failed" : "began only later"}`;
+    const reason = `${watcherOf(watch)} received ${what}, but ${why}`;
+    const related = write ? [write] : [];
+    this.found.push({ name: "phantom-event", key, reason, blamed: poll.call, related });
+    return undefined;
+  }
+
+  /** A deletion has no value, so only its revision or the lack of an alternative identifies it. */
+  #deletionOf(key: Key, revision: number, { end }: Poll): Change | undefined {
+    const known = this.#deletions.get(key) ?? groupBy(key.deletions, (one) => one.revision);
+    this.#deletions.set(key, known);
+    const [one, other] = Number.isNaN(revision)
+      ? key.deletions
+      : (known.get(revision)?.slice(0, 1) ?? known.get(NaN) ?? []);
+    if (one === undefined || other === undefined) return one;
+    const message = `op ${end.index}: the deletion of ${key.name} may be op ${one.write.call.index} or op ${other.write.call.index}. Delete a key only once, unless the responses and the events have revisions.`;
+    throw new HistoryError(message, { index: end.index });
+  }
+
+  #receive(change: Change, entry: Entry): void {
+    const { revision, watch, poll } = entry;
+    const { first, write, key } = change;
+    change.first ??= entry;
+    settle(write, poll.end);
+    if (Number.isNaN(change.revision)) change.revision = revision;
+    if (Number.isNaN(revision) || revision === change.revision) return;
+    const source = first?.revision === change.revision ? first : undefined;
+    const other = source ? watcherOf(source.watch) : `the response to op ${write.call.index}`;
+    this.found.push({
+      name: "conflicting-events",
+      key,
+      reason: `${watcherOf(watch)} received ${changeText({ ...change, revision })}, but ${other} had revision ${change.revision} for it`,
+      blamed: poll.call,
+      related: [write.call],
+      entries: source ? [source, entry] : [entry],
+    });
+  }
+}

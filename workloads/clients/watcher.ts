@@ -1,0 +1,84 @@
+import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
+import { mappingIn } from "../yaml/yaml-source.ts";
+import { eventsIn, isGone, type Position, positionAfter } from "./generators/feed-events.ts";
+import type { Worker } from "./workers.ts";
+
+/** `empty`: a poll without a change. `gone`: the store no longer has its position. `closed`: any other failure. */
+export type Outcome = "opened" | "events" | "empty" | "gone" | "closed";
+
+export type Perform = (worker: Worker, call: Invocation, then: (end: Completion) => void) => void;
+
+/** One client that follows a feed, and resumes after a failure. What it keeps decides how long a run waits, but no verdict. */
+export class Watcher {
+  readonly worker: Worker;
+  /** The last read of each key, after the load. */
+  reads: Map<string, unknown> = new Map();
+  /** The last event of each key since it started from now. Null also if it only awaits one. */
+  readonly values: Map<string, unknown> = new Map();
+  readonly #perform: Perform;
+  readonly #countCalls: () => number;
+  /** By key: the acknowledged changes minus the events. */
+  readonly #owed = new Map<string, number>();
+  /** The number of calls that had begun when it started from now. */
+  #since = Infinity;
+  /** The process whose watch is open. */
+  #process: number | undefined;
+  #position: Position | null = null;
+
+  constructor(worker: Worker, perform: Perform, countCalls: () => number) {
+    this.worker = worker;
+    this.#perform = perform;
+    this.#countCalls = countCalls;
+  }
+
+  get lacksEvents(): boolean {
+    return [...this.#owed.values()].some((count) => count > 0);
+  }
+
+  /** Takes an acknowledged change, and the number of calls that began before it. */
+  expect(key: string, earlierCalls: number): void {
+    if (earlierCalls < this.#since) return;
+    this.#owed.set(key, (this.#owed.get(key) ?? 0) + 1);
+    if (!this.values.has(key)) this.values.set(key, null);
+  }
+
+  /** Polls the watch, or opens it if the client has none. */
+  step(isFinal: boolean, then: (outcome: Outcome) => void): void {
+    const { process } = this.worker;
+    const isOpen = this.#process === process;
+    const poll = { f: "poll", ...(isFinal && { value: { final: true } }) };
+    const call = isOpen ? poll : { f: "watch", value: { after: this.#position } };
+    this.#perform(this.worker, call, (end) => {
+      this.#process = end.type === "ok" ? process : undefined;
+      if (isGone(end)) this.#position = null;
+      if (end.type !== "ok") then(isGone(end) ? "gone" : "closed");
+      else then(isOpen ? this.#receive(end.value) : this.#open());
+    });
+  }
+
+  read(key: string, then: (isServed: boolean) => void): void {
+    this.#perform(this.worker, { f: "get", key }, ({ type, value }) => {
+      if (type === "ok") this.reads.set(key, mappingIn(value)["value"]);
+      then(type === "ok");
+    });
+  }
+
+  #open(): Outcome {
+    if (this.#position !== null) return "opened";
+    this.#since = this.#countCalls();
+    this.values.clear();
+    this.#owed.clear();
+    return "opened";
+  }
+
+  #receive(polled: unknown): Outcome {
+    const events = eventsIn(polled);
+    this.#position = positionAfter(events, this.#position);
+    for (const { key, value } of events) {
+      if (key === undefined) continue;
+      this.values.set(key, value);
+      this.#owed.set(key, (this.#owed.get(key) ?? 0) - 1);
+    }
+    return events.some(({ key }) => key !== undefined) ? "events" : "empty";
+  }
+}

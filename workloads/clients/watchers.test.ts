@@ -1,0 +1,88 @@
+import { checkers, type Op } from "porcupine-ts";
+import t from "tap";
+import { checksFor } from "../models.ts";
+import type { Behavior } from "../testing/matrix/behaviors.ts";
+import { historyOf } from "../testing/matrix/run-cells.ts";
+import { runClients, type Sent } from "../testing/run-clients.ts";
+import type { CheckSpec } from "../workload.ts";
+
+const model = "change-feed";
+const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
+
+function run(switches: Behavior["switches"], durationMs: number) {
+  const behavior = { does: "", switches, models: [], lateMs: 200 };
+  const ops = historyOf(
+    { behavior, model, seed: 1, durationMs },
+    checksFor(model, "linearizable") as CheckSpec[],
+  );
+  return { ops, ...checkers[model]?.check(ops, { withinMs: 500 }, budget) };
+}
+
+const isCall = (f: string) => (op: Op) => op.type === "invoke" && op.f === f;
+
+t.test(
+  "watches resume at the point of a compaction, where a store may drop a deletion",
+  async (t) => {
+    const { anomalies = [] } = run({ defect: "compacts-deletion" }, 2500);
+
+    t.match(anomalies[0], { class: "skipped-event", reason: /skipped the deletion of/ });
+  },
+);
+
+t.test("the lasting watches end with final polls, and have caught up", async (t) => {
+  const { ops, verdict, witnesses = {} } = run({}, 300);
+  const lastWrite = ops.findLastIndex(isCall("put"));
+  const polls = ops.slice(lastWrite).filter(isCall("poll")).slice(-8);
+
+  t.equal(verdict, "valid");
+  t.ok(polls.length === 8 && polls.every(({ value }) => Object(value).final), "two rounds of four");
+  t.ok(Number(witnesses["caught-up"]) >= 3 && Number(witnesses["resumed"]) > 0);
+});
+
+/** A store whose polls each return one new event. */
+function respondWith(isDown: (sent: Sent) => boolean, numbered: boolean) {
+  let revision = 0;
+  return (sent: Sent) => {
+    if (isDown(sent)) return { type: "fail", error: "refused" } as const;
+    const position = numbered ? { revision: ++revision } : { token: `t${++revision}` };
+    const value =
+      sent.f === "poll" ? [{ key: "k0", value: "v", ...position }] : { changed: true, ...position };
+    return { type: "ok", value } as const;
+  };
+}
+
+t.test("a key is deleted again only if revisions tell its deletions apart", async (t) => {
+  const mostDeletions = (numbered: boolean) => {
+    const { sent } = runClients({
+      model,
+      respond: respondWith(() => false, numbered),
+      workload: { durationMs: 30_000 },
+    });
+    const keys = sent.filter(({ f }) => f === "delete").map(({ key }) => key);
+    return Math.max(...keys.map((key) => keys.filter((one) => one === key).length));
+  };
+
+  t.equal(mostDeletions(false), 1);
+  t.ok(mostDeletions(true) > 3);
+});
+
+t.test(
+  "a watcher resumes from its last position, and compactions wait for it in some outages",
+  async (t) => {
+    const isOutage = (atMs: number) => atMs % 4000 >= 2000;
+    const respond = respondWith(({ node, atMs }) => node === 1 && isOutage(atMs), true);
+    const { sent, ops } = runClients({
+      model,
+      respond,
+      workload: { durationMs: 40_000, ratePerSecond: 300 },
+    });
+    // Thread 10 is the first watcher, and uses the second node of this store.
+    const own = ops.filter(({ process }) => process === 10);
+    const failure = own.findIndex(({ type }) => type === "fail");
+    const compacted = sent.filter(({ f, atMs }) => f === "compact" && atMs % 4000 > 2200);
+    const outages = new Set(compacted.map(({ atMs }) => Math.floor(atMs / 4000))).size;
+
+    t.same(own[failure + 1]?.value, { after: Object(own[failure - 2]?.value)[0].revision });
+    t.ok(outages >= 2 && outages <= 8, `${outages} of 10 outages had compactions`);
+  },
+);
