@@ -132,7 +132,10 @@ export function precedes(earlier: Change, later: Change): boolean {
 /** Throws for a line that no client may write. The store is never blamed for it. */
 export function refuseLine({ index, f }: Op, expected: string, got: unknown): never {
   const shown = JSON.stringify(got)?.slice(0, 200) ?? "nothing";
-  throw new HistoryError(`op ${index}: ${f}: expected ${expected}, got ${shown}`, { index });
+  throw new HistoryError(
+    `op ${index}: the client wrote a malformed ${f}: expected ${expected}, got ${shown}`,
+    { index },
+  );
 }
 
 export function revisionIn(line: Op, revision: unknown): number {

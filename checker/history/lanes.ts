@@ -106,7 +106,10 @@ export class Lanes {
       const request = this.#inFlight.get(op.process);
       this.#inFlight.delete(op.process);
       this.#patient.delete(op.process);
-      if (request !== undefined && op.error !== clientNotReady) this.#route(request, op, former);
+      // A client can answer the poll of a watch with an empty list, even if the system is down.
+      const isLocal =
+        op.error === clientNotReady || (op.f === "poll" && !op.custom && isEmptyList(op.value));
+      if (request !== undefined && !isLocal) this.#route(request, op, former);
     }
   }
 
@@ -230,4 +233,8 @@ function functionIn({ of }: Lane, { f }: Op): string {
 function lastServed({ acknowledged, rejected }: Lane, f: string): Wait | undefined {
   const own = rejected.get(f);
   return own !== undefined && own.endNs > (acknowledged?.endNs ?? 0) ? own : acknowledged;
+}
+
+function isEmptyList(value: unknown): boolean {
+  return Array.isArray(value) && value.length === 0;
 }

@@ -1,4 +1,5 @@
 import t from "tap";
+import type { Op } from "./history.ts";
 import { clientNotReady } from "./lanes.ts";
 import { Outages } from "./outages.ts";
 
@@ -10,6 +11,21 @@ t.test("a client that is still starting is not the system's outage", async (t) =
       { ...request, index: 1, time: 1e9, type: "fail", error },
     ]).length;
   t.same([count("refused"), count(clientNotReady)], [1, 0]);
+});
+
+t.test("an empty poll of a watch does not end an outage of reads", async (t) => {
+  const outagesWith = (value: unknown[]) => {
+    const steps = [
+      { f: "get", type: "fail" },
+      { f: "poll", type: "ok", value },
+      { f: "get", type: "fail" },
+    ];
+    const ops = steps.flatMap((end) => [{ ...end, type: "invoke" }, end]);
+    return new Outages(() => true).read(
+      ops.map((op, index) => ({ ...op, index, time: index * 1e7, process: 0 }) as Op),
+    ).length;
+  };
+  t.same([outagesWith([]), outagesWith([{ key: "k" }])], [1, 2]);
 });
 
 t.test("a shard's outage ends when another shard serves its key", async (t) => {

@@ -21,10 +21,11 @@ export async function measurePublished(
   plan: Plan,
   run: RunStage,
 ): Promise<{ lines: string[]; code: number }> {
-  const control = { ...bug, name: `${bug.name}-control`, needsDamage: false };
+  const { system = bug.name } = bug;
+  const control = { ...bug, system: `${system}-control`, needsDamage: false };
   const lines = [`${bug.name}: ${bug.affected} (${bug.source})`];
   // This builds the images, so that no time includes a build.
-  for (const { name } of [bug, control]) {
+  for (const name of [system, control.system]) {
     const start = (seed: number) => run({ system: name, stage: "try", seed }, () => false);
     // An old release sometimes fails to form its cluster.
     if ((await start(1)) !== 0 && (await start(2)) !== 0)
@@ -61,7 +62,7 @@ export async function measurePublished(
 async function attempt(bug: PublishedBug, job: { stage: Stage; seed: number }, run: RunStage) {
   const times: number[] = [];
   const others = new Set<string>();
-  const code = await run({ ...job, system: bug.name }, (result, seconds) => {
+  const code = await run({ ...job, system: bug.system ?? bug.name }, (result, seconds) => {
     for (const { name, isBug } of findingsOf(result, bug)) {
       if (isBug) times.push(Math.round(seconds));
       else others.add(name);

@@ -8,6 +8,8 @@ import type { RunResult } from "../../../reports/result.ts";
 /** A row of `bugs.yaml`. Its system files are `published/NAME.yaml` and `published/NAME-control.yaml`. */
 export type PublishedBug = {
   readonly name: string;
+  /** The name of another row, whose system files it uses. */
+  readonly system?: string;
   readonly source: string;
   readonly affected: string;
   readonly control: string;
@@ -15,6 +17,8 @@ export type PublishedBug = {
   readonly classes: readonly string[];
   /** For a crash: what the node prints. */
   readonly prints?: string;
+  /** A regular expression for the anomaly's reason, if another bug of the release has the same class. */
+  readonly says?: string;
   /** Whether the anomaly counts only in a run that damaged a file. */
   readonly needsDamage?: boolean;
 };
@@ -38,7 +42,8 @@ export function findingsOf({ verdict, checks, faults }: Evidence, bug: Published
   const failed = checks.filter((check) => verdict === "invalid" && check.verdict === "invalid");
   return failed.flatMap(({ anomalies, stats, class: leading = [] }) => {
     const output = JSON.stringify([stats?.["lastLines"], anomalies.map(({ detail }) => detail)]);
-    const fits = hasCause && output.includes(bug.prints ?? "");
+    const isSaid = !bug.says || anomalies.some(({ reason }) => reason?.match(String(bug.says)));
+    const fits = hasCause && isSaid && output.includes(bug.prints ?? "");
     const names: string[] = anomalies.map((one) =>
       one.isolation ? classOfIsolation(one.isolation) : (one.class ?? classOfKind(one.kind)),
     );

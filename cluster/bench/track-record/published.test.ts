@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { checkers } from "porcupine-ts";
 import t from "tap";
 import { classes } from "../../../reports/explanation/anomaly-classes.ts";
 import { loadRegistries } from "../../registry/registry.ts";
@@ -72,6 +73,8 @@ t.test("a symptom is a class, with the output or the damage that its row asks fo
   const crash = showing({ kind: "gave-up" }, { lastLines: { n1: ["panic: no log"] } });
   t.ok(isBug(crash, { classes: ["gave-up"], prints: "no log" }));
   t.notOk(isBug(crash, { classes: ["gave-up"], prints: "no space" }));
+  const loss = showing({ kind: "lost-write", reason: "lost k1" });
+  t.same([isBug(loss, { says: "lost k\\d" }), isBug(loss, { says: "lost the" })], [true, false]);
   t.notOk(isBug(showing({ kind: "lost-write" }), { needsDamage: true }));
   t.notOk(isBug({ ...showing({ kind: "lost-write" }), verdict: "unknown" }, {}));
 });
@@ -110,12 +113,17 @@ t.test("a campaign is interrupted when one of its runs is enough", async (t) => 
 
 t.test("each row has known classes, and two valid system files", async (t) => {
   const { models } = await loadRegistries();
-  for (const { name, classes: named } of listPublishedBugs(true)) {
+  const known = Object.assign(
+    {},
+    classes,
+    ...Object.values(checkers).map((one) => one.anomalyClasses),
+  );
+  for (const { name, system: files = name, classes: named } of listPublishedBugs(true)) {
     t.ok(
-      named.every((one) => one in classes),
+      named.every((one) => one in known),
       name,
     );
-    for (const system of [name, `${name}-control`])
+    for (const system of [files, `${files}-control`])
       t.doesNotThrow(() => readSystem(publishedFile(system), models), system);
   }
 });

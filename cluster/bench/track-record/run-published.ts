@@ -29,7 +29,11 @@ export async function runPublished(args: string[]): Promise<number> {
   const root = join(projectRoot, "reports/runs", `published-${Date.now()}`);
   const codes = [];
   for (const bug of plan.bugs) {
-    const { lines, code } = await measurePublished(bug, plan, runStageIn(root));
+    const { lines, code } = await measurePublished(
+      bug,
+      plan,
+      runStageIn(join(root, bug.system ? bug.name : "")),
+    );
     console.log(`\n${lines.join("\n")}\n`);
     codes.push(code);
   }

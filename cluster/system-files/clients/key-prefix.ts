@@ -13,7 +13,9 @@ export function withKeyPrefix(client: Client, prefix: string): Client {
       const { f, key, custom } = invocation;
       const within = <Line extends { value?: unknown }>(line: Line, rename: Rename): Line =>
         custom || !line.value ? line : { ...line, value: renamed(f, line.value, rename) };
-      const sent = { ...within(invocation, add), ...(key !== undefined && { key: add(key) }) };
+      // Only the response to a poll has keys.
+      const request = f === "poll" ? invocation : within(invocation, add);
+      const sent = { ...request, ...(key !== undefined && { key: add(key) }) };
       client.invoke(sent, (completion) => {
         const { value } = completion;
         const isOfFeed = !custom && f === "poll" && Array.isArray(value);

@@ -26,3 +26,29 @@
   control: no damaged files
   classes: [lost-write, diverged]
   needsDamage: true
+- name: etcd-18089
+  source: https://github.com/etcd-io/etcd/issues/18089
+  affected: etcd 3.4.23, watches
+  control: etcd 3.5.16
+  classes: [skipped-event]
+  says: skipped the deletion
+- name: etcd-15271
+  system: etcd-18089
+  source: https://github.com/etcd-io/etcd/issues/15271
+  affected: etcd 3.4.23, watches
+  control: etcd 3.5.16
+  classes: [repeated-event, reordered-event]
+- name: etcd-17529
+  system: etcd-18089
+  source: https://github.com/etcd-io/etcd/issues/17529
+  affected: etcd 3.4.23, watches
+  control: etcd 3.5.16
+  # The keys begin with k, so this leaves out the deletions of issue 18089.
+  classes: [skipped-event, stalled-watch]
+  says: (skipped|never received) k
+- name: etcd-17780
+  system: etcd-18089
+  source: https://github.com/etcd-io/etcd/issues/17780
+  affected: etcd 3.4.23, compaction
+  control: etcd 3.5.16
+  classes: [backward-revision, shared-revision, conflicting-events]

@@ -1,0 +1,2 @@
+extends: ./etcd-18089.yaml
+image: [{ packages: [etcd-server], suite: trixie }]
