@@ -81,7 +81,7 @@ export class CatchUp implements Rule {
     const { key, change, read } = proven ?? (lacks[0] as Lack);
     const what = changeText(change ?? { key, value: null, revision: NaN });
     if (proven === undefined || !this.#hadTime(since, last.end)) {
-      this.doubt ??= `${watcherOf(watch)} still lacked ${what}, but the history ends too early to blame the system`;
+      this.doubt ??= `${watcherOf(watch)} still lacked ${what}`;
       return;
     }
     this.found.push({
@@ -108,7 +108,7 @@ export class CatchUp implements Rule {
 
   #staleKeys(watch: Watch, path: Path): Lack[] {
     return [...this.#feed.keys.values()].flatMap((key): Lack[] => {
-      const [read] = [...key.lastReads.values()].sort((a, b) => b.call.index - a.call.index);
+      const read = key.lastRead;
       if (read === undefined || read.call.index < key.lastWrite) return [];
       const last = path.lastByKey[key.id]?.change;
       if (read.value === null) {

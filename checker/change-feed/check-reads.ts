@@ -70,21 +70,33 @@ export function checkLastReads(feed: Feed, hadTime: HadTime, start: Op | undefin
     const known = change.outcome === "changed" ? change.write.end : change.first?.poll.end;
     return !!known && !!start && hadTime(known.index > start.index ? known : start, call);
   };
-  const found = isLinearizable ? [] : feed.reads.flatMap(phantomRead);
-  for (const key of feed.keys.values()) {
-    for (const read of key.lastReads.values()) {
-      const due = [...key.puts.values(), ...key.deletions].filter(
-        (one) => one.value !== read.value && hasHappened(one) && binds(one, read),
-      );
-      const lost = due.length === 0 ? undefined : laterThan(read, due);
-      if (lost !== undefined) found.push(lostChange(lost, read));
-    }
+  // Each client of a weaker store may read from another replica, and all of them must catch up.
+  const reads = feed.reads.filter((read) =>
+    isLinearizable ? read === read.key.lastRead : start && hadTime(start, read.call),
+  );
+  const lost = new Map<Change, Violation>();
+  for (const read of reads) {
+    const change = laterThan(read, (one) => binds(one, read));
+    if (change !== undefined) lost.set(change, lostChange(change, read));
   }
-  return found;
+  return [...lost.values(), ...(isLinearizable ? [] : feed.reads.flatMap(phantomRead))];
 }
 
-/** One of the changes that comes after everything that the read may have returned. */
-function laterThan({ key, value, end }: Read, changes: readonly Change[]): Change | undefined {
+/** Describes a key of a weaker store whose last read after the writes is still stale. Only time can tell if its change is lost. */
+export function findUnsettledKey({ keys, promises }: Feed): string | undefined {
+  for (const { lastRead, lastWrite } of promises.isLinearizable ? [] : keys.values()) {
+    if (lastRead === undefined || lastRead.call.index < lastWrite) continue;
+    const change = laterThan(lastRead, ({ outcome }) => outcome === "changed");
+    if (change !== undefined) return lostChange(change, lastRead).reason;
+  }
+  return undefined;
+}
+
+/** A change that is due, and comes after everything that the read may have returned. */
+function laterThan({ key, value, end }: Read, isDue: (one: Change) => boolean): Change | undefined {
+  const changes = [...key.puts.values(), ...key.deletions].filter(
+    (one) => one.value !== value && hasHappened(one) && isDue(one),
+  );
   const sources = (value === null ? key.deletions : [key.puts.get(value) ?? []].flat()).filter(
     ({ write }) => write.call.index < end.index,
   );
@@ -104,7 +116,7 @@ function lostChange(change: Change, { key, value, call }: Read): Violation {
   return {
     name: "lost-change",
     key,
-    reason: `${proof} ${changeText(change)}, but the last read of ${key.name} ${result}`,
+    reason: `${proof} ${changeText(change)}, but a final read of ${key.name} ${result}`,
     blamed: call,
     related: [write.call, first?.poll.call ?? []].flat(),
     ...(first && { entries: [first] }),

@@ -80,7 +80,7 @@ function columnOf(watch: Watch): string {
 
 function lineOf(entry: Entry, isWrong: boolean): Line {
   const { change, revision, watch, poll } = entry;
-  const what = change ? changeText({ ...change, revision: NaN }) : "progress";
+  const what = change ? changeText({ ...change, revision: NaN }) : "a new position";
   const cell = {
     text: `op ${poll.call.index}: ${what}`,
     ...(isWrong && { mark: "wrong" as const }),

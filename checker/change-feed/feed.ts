@@ -26,8 +26,8 @@ export type Key = {
   readonly deletions: Change[];
   /** The call of its last write. */
   lastWrite: number;
-  /** The last successful read through each node. */
-  readonly lastReads: Map<string | undefined, Read>;
+  /** The successful read that began last. */
+  lastRead: Read | undefined;
 };
 
 /** A put, a delete or a transaction. */
@@ -59,7 +59,7 @@ export type Read = {
 /** The store's revision, according to a response that changed nothing. */
 export type Sighting = Omit<Read, "value"> & { readonly revision: number };
 
-/** An event or a progress notification. `change` is undefined for the latter. */
+/** An event or a progress notification. `change` is undefined for the latter, and for an event without a write. */
 export type Entry = {
   readonly watch: Watch;
   /** Its place in the watch. */

@@ -21,7 +21,9 @@ type Fields = Readonly<Record<string, unknown>>;
 /** Adds the watches to a feed, and finds the write of each event. Returns the events that contradict their writes. */
 export function readWatches(ops: readonly Op[], feed: Feed): Violation[] {
   const reader = new WatchReader(feed);
-  for (const op of ops) if (op.f === "watch" || op.f === "poll") reader.read(op);
+  // Any unknown outcome ends a process, and with it its watch.
+  for (const op of ops)
+    if (op.f === "watch" || op.f === "poll" || op.type === "info") reader.read(op);
   return reader.found;
 }
 
@@ -102,13 +104,15 @@ class WatchReader {
     const key = this.#feed.keys.get(name as string);
     const change =
       key && this.#changeOf({ key, value: valueIn(poll.end, event), revision }, watch, poll);
-    // An event without a write must not count as a progress notification.
-    if (progress !== true && change === undefined) return;
-    const entry = { watch, at: watch.entries.length, change, revision, poll };
+    // An event of another key says nothing about the run's changes, but a watch may resume from it.
+    const stated = progress === true || change !== undefined ? revision : NaN;
+    const entry = { watch, at: watch.entries.length, change, revision: stated, poll };
     watch.entries.push(entry);
     if (change !== undefined) this.#receive(change, entry);
-    // After an entry that goes back, the path holds more than its revision says.
-    if (token !== null || revision >= watch.highest) this.#offer(token ?? revision, entry);
+    // After an entry that goes back, the path holds more than its position says.
+    const goesBack =
+      token === null ? !(revision >= watch.highest) : !change && this.#positions.has(token);
+    if (!goesBack) this.#offer(token ?? revision, entry);
     if (revision > watch.highest) watch.highest = revision;
   }
 

@@ -58,7 +58,7 @@ function keyOf({ keys, promises }: Feed, line: Op, name: unknown): Key {
     puts: new Map(),
     deletions: [],
     lastWrite: -1,
-    lastReads: new Map(),
+    lastRead: undefined,
   };
   keys.set(name, key);
   return key;
@@ -70,7 +70,7 @@ function addRead(feed: Feed, call: Op, end: Op): void {
   const read = { key, value: valueIn(end, end.value), call, end };
   const revision = revisionIn(end, end.value["revision"]);
   feed.reads.push(read);
-  key.lastReads.set(end.node, read);
+  key.lastRead = read;
   if (!Number.isNaN(revision)) feed.sightings.push({ key, call, end, revision });
 }
 

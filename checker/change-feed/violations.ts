@@ -7,7 +7,7 @@ export const feedClasses = {
     kind: "lost-write",
     title: "Lost change",
     meaning:
-      "A watcher received a change, or the store acknowledged it, but the last read of its key returned an older value.",
+      "A watcher received a change, or the store acknowledged it, but a final read of its key returned an older value.",
   },
   "skipped-event": {
     kind: "broken-watch",

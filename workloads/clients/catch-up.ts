@@ -1,5 +1,7 @@
+import { checkers } from "porcupine-ts";
 import type { Clock } from "../../cluster/interfaces/node-env.ts";
 import { Deadline } from "../../cluster/interfaces/utilities/deadline.ts";
+import type { KeyValues } from "./key-values.ts";
 import type { Watcher } from "./watcher.ts";
 
 type Options = {
@@ -7,12 +9,12 @@ type Options = {
   readonly clock: Clock;
   /** The options of the model's checker. */
   readonly guarantees: Readonly<Record<string, unknown>>;
-  /** The final read of every key that was written. */
-  readonly reads: ReadonlyMap<string, unknown>;
-  readonly withinMs: number;
+  /** Includes the final read of every key. */
+  readonly values: KeyValues;
   /** Runs an action later, unless the run has been stopped. */
   readonly after: (ms: number, action: () => void) => void;
-  readonly onEnd: () => void;
+  /** Gets the number of watchers that ended without an open watch. The checker cannot judge those. */
+  readonly onEnd: (closedCount: number) => void;
 };
 
 const roundMs = 250;
@@ -21,20 +23,25 @@ const marginMs = 1000;
 /** A feed that keeps repeating its events is given up after this many time limits. */
 const limitsMax = 4;
 
-/** Polls the watches in rounds, until they agree with the reads or none has received anything for `withinMs`. */
+/** Polls the watches in rounds, until they agree with the reads or none has received anything for the checker's time limit. */
 export function catchUp(options: Options): void {
-  const { watchers, clock, guarantees, reads, after, onEnd } = options;
-  const limitMs = options.withinMs + marginMs;
+  const { watchers, clock, guarantees, values, after, onEnd } = options;
+  const { default: usualMs } = Object(checkers["change-feed"]?.options["withinMs"]);
+  const limitMs = Number(guarantees["withinMs"] ?? usualMs) + marginMs;
+  const reads = new Map(values.lastReads);
+  const reopened = new Set<Watcher>();
   const whole = new Deadline(clock, limitsMax * limitMs);
   let silence = new Deadline(clock, limitMs);
   // Replicas that may lag are each read through their own watcher.
   const mayLag = (guarantees["consistency"] ?? "linearizable") !== "linearizable";
   for (const watcher of watchers) watcher.reads = new Map(mayLag ? [] : reads);
 
-  function differingKeys({ values, reads: own }: Watcher): string[] {
+  function differingKeys({ values: received, reads: own }: Watcher): string[] {
+    const isStale = (key: string): boolean =>
+      !values.mayHold(key, own.get(key)) ||
+      watchers.some((one) => one.reads.get(key) !== own.get(key));
     const differs = (key: string): boolean =>
-      (values.has(key) && values.get(key) !== own.get(key)) ||
-      (mayLag && (!own.has(key) || watchers.some((one) => one.reads.get(key) !== own.get(key))));
+      (received.has(key) && received.get(key) !== own.get(key)) || (mayLag && isStale(key));
     return [...reads.keys()].filter(differs);
   }
 
@@ -46,9 +53,10 @@ export function catchUp(options: Options): void {
 
   function poll(watcher: Watcher, then: (isOpen: boolean) => void): void {
     watcher.step(true, (outcome) => {
-      const isNews = outcome === "events" || outcome === "opened";
+      const isNews = outcome === "events" || (outcome === "opened" && !reopened.has(watcher));
       if (isNews) silence = new Deadline(clock, limitMs);
-      if (isNews && !whole.isDue()) after(0, () => poll(watcher, then));
+      if (outcome === "opened") reopened.add(watcher);
+      if ((isNews || outcome === "opened") && !whole.isDue()) after(0, () => poll(watcher, then));
       else if (outcome !== "empty") then(false);
       else readEach(watcher, differingKeys(watcher), () => then(true));
     });
@@ -64,7 +72,8 @@ export function catchUp(options: Options): void {
     const endRound = (isOpen: boolean): void => {
       if (ends.push(isOpen) < watchers.length) return;
       const isDone = !isFirst && !ends.includes(false) && !watchers.some(isBehind);
-      if ((silence === atStart && (isDone || isLate)) || whole.isDue()) onEnd();
+      if ((silence === atStart && (isDone || isLate)) || whole.isDue())
+        onEnd(ends.filter((one) => !one).length);
       else after(roundMs, () => runRound(false));
     };
     for (const watcher of watchers) poll(watcher, endRound);

@@ -118,7 +118,7 @@ export type FinalReadsOutcome = {
   readonly failed: number;
   /** In real time: the wait after which the failed reads were given up. */
   readonly wait?: Stretch;
-  /** How many reads of a queue or a partition were given up before its end. Absent if there were none. */
+  /** How many reads of a queue, a partition or a watch were given up before its end. Absent if there were none. */
   readonly undrained?: number;
 };
 

@@ -212,3 +212,11 @@ t.test("key distributions", async (t) => {
     { seed: 1 },
   );
 });
+
+t.test("a long resume token is no corrupt value", async (t) => {
+  const event = { key: "k1", token: "8".repeat(300) };
+  const polled = { type: "ok", value: [{ ...event, value: one }] } as const;
+
+  const { completion } = exchange({ f: "poll" }, polled, "change-feed");
+  t.same(completion?.value, [{ ...event, value: "v1:1000B" }]);
+});

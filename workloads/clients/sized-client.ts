@@ -29,6 +29,11 @@ function mapStrings<Value>(value: Value, convert: (text: string) => string): Val
   if (typeof value === "string") return convert(value) as Value;
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map((part) => mapStrings(part, convert)) as Value;
-  const entries = Object.entries(value).map(([name, part]) => [name, mapStrings(part, convert)]);
+  // The resume token of a feed is opaque, and may be long.
+  const isToken = (name: string): boolean => name === "token" && convert === compact;
+  const entries = Object.entries(value).map(([name, part]) => [
+    name,
+    isToken(name) ? part : mapStrings(part, convert),
+  ]);
   return Object.fromEntries(entries);
 }

@@ -1,21 +1,17 @@
 import { checkers, type Op } from "porcupine-ts";
 import t from "tap";
-import { checksFor } from "../models.ts";
 import type { Behavior } from "../testing/matrix/behaviors.ts";
 import { historyOf } from "../testing/matrix/run-cells.ts";
 import { runClients, type Sent } from "../testing/run-clients.ts";
-import type { CheckSpec } from "../workload.ts";
 
 const model = "change-feed";
 const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 
-function run(switches: Behavior["switches"], durationMs: number) {
+function run(switches: Behavior["switches"], durationMs: number, promises = {}) {
+  const options = { withinMs: 500, ...promises };
   const behavior = { does: "", switches, models: [], lateMs: 200 };
-  const ops = historyOf(
-    { behavior, model, seed: 1, durationMs },
-    checksFor(model, "linearizable") as CheckSpec[],
-  );
-  return { ops, ...checkers[model]?.check(ops, { withinMs: 500 }, budget) };
+  const ops = historyOf({ behavior, model, seed: 1, durationMs }, [{ checker: model, options }]);
+  return { ops, ...checkers[model]?.check(ops, options, budget) };
 }
 
 const isCall = (f: string) => (op: Op) => op.type === "invoke" && op.f === f;
@@ -84,5 +80,40 @@ t.test(
 
     t.same(own[failure + 1]?.value, { after: Object(own[failure - 2]?.value)[0].revision });
     t.ok(outages >= 2 && outages <= 8, `${outages} of 10 outages had compactions`);
+  },
+);
+
+t.test(
+  "a store that forgets acknowledged writes is found, even if its feed agrees with its reads",
+  async (t) => {
+    const { anomalies = [] } = run({ defect: "loses-all" }, 300, {
+      changes: "latest",
+      consistency: "eventual",
+    });
+
+    t.ok(anomalies.some((one) => one.class === "lost-change"));
+  },
+);
+
+t.test(
+  "compactions return although a node stays down, and its watcher leaves the reads incomplete",
+  async (t) => {
+    for (const fromMs of [1000, 2000, 3000, 4000]) {
+      const isDown = ({ node, atMs, f }: Sent) => node === 1 && f === "poll" && atMs > fromMs;
+      const workload = { durationMs: 30_000, ratePerSecond: 100 };
+      const { sent, interpreter, clock } = runClients({
+        model,
+        respond: respondWith(isDown, true),
+        workload,
+      });
+      t.ok(sent.some(({ f, atMs }) => f === "compact" && atMs > 25_000));
+      if (fromMs > 1000) continue;
+      let outcome: unknown;
+      interpreter.runFinalReads(1000, (own) => {
+        outcome = own;
+      });
+      clock.run(200_000);
+      t.ok(Object(outcome).undrained >= 2, "the watcher of that node, and the slow one");
+    }
   },
 );

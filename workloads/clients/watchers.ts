@@ -1,10 +1,9 @@
 import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
-import { mappingIn } from "../yaml/yaml-source.ts";
 import { catchUp } from "./catch-up.ts";
 import type { Loop } from "./closed-loop.ts";
 import type { Generator } from "./generator.ts";
-import { stepsOf } from "./generators/feed-events.ts";
+import { KeyValues } from "./key-values.ts";
 import type { ReadBackContext } from "./read-back.ts";
 import type { JournalLine } from "./recorder.ts";
 import type { FinalReadsOutcome } from "./run-lines.ts";
@@ -20,11 +19,12 @@ type Options = {
 };
 
 type OnRead = (outcome: FinalReadsOutcome) => void;
-type FinalPlan = ReadBackContext & { readonly withinMs: number };
 
 const [pollMs, retryMs] = [50, 250];
 /** The pause of the slow watcher, which outlasts some compactions and some faults. */
 const napMs = { least: 1000, most: 6000 };
+/** Compactions wait no longer for a watcher, because its node may never return. */
+const keptMsMax = 20_000;
 
 /**
  * Extra clients that keep their watches for the whole run. A regular client loses its watch at its first unknown outcome.
@@ -36,11 +36,11 @@ export class Watchers {
   readonly #all: readonly Watcher[];
   readonly #timers = new Set<Timer>();
   /** The watchers that have lost their watch, and have not received an event since. */
-  readonly #cutOff = new Set<Watcher>();
-  /** The calls in flight by process, with the number of those that began before them. */
-  readonly #calls = new Map<JournalLine["process"], { line: JournalLine; earlier: number }>();
-  readonly #lastReads = new Map<string, unknown>();
-  #callCount = 0;
+  readonly #cutOff = new Map<
+    Watcher,
+    { readonly untilNs: number; readonly keepsHistory: boolean }
+  >();
+  readonly #values = new KeyValues();
   #busyCount = 0;
   #onIdle: (() => void) | undefined;
   #isRunning = false;
@@ -50,20 +50,15 @@ export class Watchers {
     const group = { name: "", clients: 1, clientsMax: 1, route: "pinned", operations: [] } as const;
     this.#options = options;
     this.#all = [...nodes, nodes.at(-1)].map(
-      (home) => new Watcher(workers.add({ group, home }), this.#perform, () => this.#callCount),
+      (home) => new Watcher(workers.add({ group, home }), this.#perform, () => this.#values.calls),
     );
   }
 
   /** Takes every line of the clients. */
   record(line: JournalLine): void {
-    const { process, type, f, key, value } = line;
-    const call = this.#calls.get(process);
-    if (type === "invoke") this.#calls.set(process, { line, earlier: this.#callCount++ });
-    else this.#calls.delete(process);
-    if (type !== "ok" || call === undefined) return;
-    if (f === "get" && key !== undefined) this.#lastReads.set(key, mappingIn(value)["value"]);
-    for (const step of stepsOf(call.line, value).filter(({ hasChanged }) => hasChanged))
-      for (const watcher of this.#all) watcher.expect(step.key, call.earlier);
+    this.#values.record(line, (key, earlierCalls) => {
+      for (const watcher of this.#all) watcher.expect(key, earlierCalls);
+    });
   }
 
   /** Watches until `stop`. Then calls `onEnd` when no operation is in flight. */
@@ -82,24 +77,21 @@ export class Watchers {
   };
 
   /** Starts the final reads, and afterwards lets the watches catch up with them. */
-  catchUpAfter(read: (onEnd: OnRead) => Loop, plan: FinalPlan, onEnd: OnRead): Loop {
+  catchUpAfter(read: (onEnd: OnRead) => Loop, plan: ReadBackContext, onEnd: OnRead): Loop {
     const { clock, feed } = this.#options;
     let isStopped = false;
     const reading = read((outcome) => {
       const watchers = this.#all.filter(({ worker }) => !plan.isRetired?.(worker.team.home ?? ""));
       if (isStopped || outcome.failed > 0 || watchers.length === 0) return onEnd(outcome);
+      let undrained = 0;
       this.#isRunning = true;
-      this.#onIdle = () => onEnd(outcome);
-      const [guarantees, reads] = [feed.guarantees ?? {}, new Map(this.#lastReads)];
-      catchUp({
-        ...plan,
-        watchers,
-        clock,
-        guarantees,
-        reads,
-        after: this.#after,
-        onEnd: this.stop,
-      });
+      this.#onIdle = () => onEnd({ ...outcome, ...(undrained > 0 && { undrained }) });
+      const end = (closedCount: number): void => {
+        undrained = closedCount;
+        this.stop();
+      };
+      const [guarantees, values] = [feed.guarantees ?? {}, this.#values];
+      catchUp({ watchers, clock, guarantees, values, after: this.#after, onEnd: end });
     });
     const stop = (): void => {
       isStopped = true;
@@ -126,12 +118,14 @@ export class Watchers {
 
   /** Compactions would otherwise overtake every watcher that a fault cuts off, and excuse every watch that hangs. */
   #steerCompaction(watcher: Watcher, outcome: Outcome): void {
-    const { feed, rng } = this.#options;
-    if (outcome === "gone") feed.keepHistory?.(true);
-    else if (outcome === "closed" && this.#cutOff.size === 0) feed.keepHistory?.(rng.chance(1, 2));
-    if (outcome === "gone" || outcome === "closed") this.#cutOff.add(watcher);
-    else if (outcome === "events" && this.#cutOff.delete(watcher) && this.#cutOff.size === 0)
-      feed.keepHistory?.(false);
+    const { feed, rng, clock } = this.#options;
+    const waiting = () => [...this.#cutOff.values()].filter(({ untilNs }) => untilNs > clock.now());
+    if (outcome === "events") this.#cutOff.delete(watcher);
+    else if (outcome === "gone" || (outcome === "closed" && !this.#cutOff.has(watcher))) {
+      const keepsHistory = outcome === "gone" || (waiting()[0]?.keepsHistory ?? rng.chance(1, 2));
+      this.#cutOff.set(watcher, { untilNs: clock.now() + keptMsMax * 1e6, keepsHistory });
+    }
+    feed.keepHistory?.(waiting().some(({ keepsHistory }) => keepsHistory));
   }
 
   readonly #perform: Perform = (worker, call, then) => {

@@ -123,6 +123,10 @@ t.test("with tokens, a resume continues the watch that received the token", asyn
   t.same(classesOf([...writes, poll(event(null, "t2"), event("y", "t3"))]), []);
   t.same(classesOf([...writes, poll(event("y", "t3"))]), ["skipped-event"]);
   t.same(classesOf([...writes, poll(event("x", "t1"))]), ["repeated-event"]);
+  const foreign = [poll(event("theirs", "t9", "other")), watch("t9"), poll(event("y", "t3"))];
+  t.same(classesOf([...writes, ...foreign]), ["skipped-event"], "after another key's event");
+  const lagging = [poll(event(null, "t2")), watch("t2"), poll({ progress: true, token: "t1" })];
+  t.same(classesOf([...writes, ...lagging, watch("t1"), poll(event(null, "t2"))]), []);
 });
 
 t.test("watchers must agree on writes with an unknown outcome", async (t) => {
@@ -140,14 +144,36 @@ t.test("a watch that is behind is stalled only after the whole limit without fau
   const verdictOf = (...end: Step[]) => check([...three, get("y"), ...end]).verdict;
 
   t.equal(verdictOf(finalPoll(0, x), finalPoll(29)), "unknown");
+  t.equal(verdictOf(finalPoll(0, x), { ...get("y"), process: 1, type: "info" }), "valid", "closed");
   t.equal(verdictOf(fault("inject"), finalPoll(0, x), finalPoll(31)), "unknown");
   t.equal(verdictOf(finalPoll(0, x), stall, finalPoll(11)), "unknown");
   t.equal(verdictOf(fault("inject"), fault("healed"), finalPoll(0, x), finalPoll(31)), "invalid");
   t.equal(verdictOf(poll(x), { ...poll(), waitS: 31 }), "valid", "only final polls count");
 });
 
+t.test(
+  "every replica of a weaker store must catch up, whether or not the client names it",
+  async (t) => {
+    const start = [watch(), put("x", 2), put("y", 3), finalPoll(0, x, event("y", 3))];
+    const end = (waitS: number) => [{ ...get("x"), process: 2, waitS }, get("y")];
+
+    t.same(classesOf([...start, ...end(29)], { consistency: "eventual" }), []);
+    t.equal(check([...start, get("x")], { consistency: "eventual" }).verdict, "unknown");
+    t.same(classesOf([...start, ...end(31)], { consistency: "eventual" }), ["lost-change"]);
+  },
+);
+
 t.test("a pass counts the events that crossed a fault and a resume", async (t) => {
-  const steps = [watch(), put("x", 2), poll(x), fault("inject"), remove(true, 3), fault("healed")];
+  const lasting = { ...fault("inject"), value: { id: "slow-links-1" } };
+  const steps = [
+    watch(),
+    lasting,
+    put("x", 2),
+    poll(x),
+    fault("inject"),
+    remove(true, 3),
+    fault("healed"),
+  ];
   const end = [put("y", 4), get("y"), watch(2), finalPoll(0, gone, y)];
   const late = [
     put("y", 4),

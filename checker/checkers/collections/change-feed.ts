@@ -3,7 +3,12 @@ import { countWhile } from "../../base/numbers.ts";
 import { plural } from "../../base/plural.ts";
 import { CatchUp, type FaultSpan, faultsIn, timeLimitOf } from "../../change-feed/check-end.ts";
 import { EventRules } from "../../change-feed/check-events.ts";
-import { checkLastReads, checkRegisters, registerChecks } from "../../change-feed/check-reads.ts";
+import {
+  checkLastReads,
+  checkRegisters,
+  findUnsettledKey,
+  registerChecks,
+} from "../../change-feed/check-reads.ts";
 import { checkRevisions } from "../../change-feed/check-revisions.ts";
 import { explain } from "../../change-feed/explain.ts";
 import { type Feed, isOwed, type Promises } from "../../change-feed/feed.ts";
@@ -129,7 +134,11 @@ function check(ops: readonly Op[], options: CheckOptions, budget: Budget): Shown
   const verdict = mergeVerdicts(["valid", ...ofReads.map((one) => one.verdict)]);
   if (violations.length > 0 || verdict === "invalid")
     return { ...common, ...invalid(violations, ofReads, feed) };
-  if (catchUp.doubt !== undefined) return { ...common, verdict: "unknown", summary: catchUp.doubt };
+  const doubt = catchUp.doubt ?? (catchUp.start && findUnsettledKey(feed));
+  if (doubt !== undefined) {
+    const summary = `${doubt}; the history ends too early to blame the system`;
+    return { ...common, verdict: "unknown", summary };
+  }
   const open = ofReads.find((one) => one.verdict === verdict && verdict !== "valid");
   if (open !== undefined) return { ...common, verdict, summary: open.summary };
   if (polled === 0)
@@ -164,13 +173,16 @@ function invalid(
 /** Counts the events that a watcher was owed, so that their absence would have been a finding. */
 function witnessesOf({ watches }: Feed, faults: readonly FaultSpan[]) {
   const counts = { polled: 0, resumed: 0, "across-faults": 0, deletions: 0 };
+  // By fault: the first heal of that fault or a later one.
+  const heals = faults.map(({ to }) => to);
+  for (let at = heals.length - 2; at >= 0; at--) heals[at] = Math.min(...heals.slice(at, at + 2));
   for (const watch of watches) {
-    const next = faults[countWhile(faults.length, (at) => Number(faults[at]?.from) < watch.since)];
+    const heal = heals[countWhile(faults.length, (at) => Number(faults[at]?.from) < watch.since)];
     for (const { change } of watch.entries) {
       if (change === undefined || !isOwed(change, watch)) continue;
       counts.polled++;
       if (watch.after !== undefined) counts.resumed++;
-      if (change.write.call.index > Number(next?.to)) counts["across-faults"]++;
+      if (change.write.call.index > Number(heal)) counts["across-faults"]++;
       if (change.value === null) counts.deletions++;
     }
   }

@@ -77,7 +77,16 @@ class Definition {
   }
 
   isBehind(): boolean {
-    return this.#finalWatches().some((watch) => this.#lacks(watch, -1));
+    const isStale = (key: string) => {
+      const read = this.#reads.findLast(({ call }) => call.key === key);
+      const isDue = (one: Change) => one.says === "changed" && read && this.#isAfter(one, read);
+      return !this.#is.linearizable && this.#changes.some(isDue);
+    };
+    const watches = this.#finalWatches();
+    return (
+      watches.some((watch) => this.#lacks(watch, -1)) ||
+      (watches.length > 0 && ["a", "b"].some(isStale))
+    );
   }
 
   #follow({ call, end }: Call, stated: ReadonlyMap<Change, number>): void {
@@ -116,8 +125,9 @@ class Definition {
         ? one.event.revision === after && isHighest(one)
         : one.event.token === after,
     );
-    const oldest = Math.min(...sources.map(({ watch }) => watch.since));
-    const parent = sources.findLast(({ watch }) => watch.since === oldest);
+    const offers = sources.filter((one, at) => at === 0 || one.change || !one.event.token);
+    const oldest = Math.min(...offers.map(({ watch }) => watch.since));
+    const parent = offers.findLast(({ watch }) => watch.since === oldest);
     return {
       since: after === null ? end.index : oldest,
       floor: typeof after === "number" ? after : (parent?.watch.floor ?? NaN),
@@ -240,17 +250,26 @@ class Definition {
     );
   }
 
+  #sourcesOf(read: Call): Change[] {
+    const alike = this.#changes.filter(
+      (one) => one.key === read.call.key && one.value === resultOf(read),
+    );
+    return alike.filter((one) => one.says !== "none" && one.call.index < Number(read.end?.index));
+  }
+
+  #isAfter(change: Change, read: Call): boolean {
+    const sources = this.#sourcesOf(read);
+    return (
+      change.key === read.call.key &&
+      change.value !== resultOf(read) &&
+      (sources.every((one) => one.revision < change.revision) ||
+        sources.every((one) => this.#settled(one) < change.call.index))
+    );
+  }
+
   #areReadsRight(): boolean {
     const { linearizable } = this.#is;
-    const sourcesOf = (read: Call) =>
-      this.#changes.filter(
-        (one) =>
-          one.key === read.call.key &&
-          one.value === resultOf(read) &&
-          one.says !== "none" &&
-          one.call.index < Number(read.end?.index),
-      );
-    if (this.#reads.some((read) => resultOf(read) !== null && sourcesOf(read).length === 0))
+    if (this.#reads.some((read) => resultOf(read) !== null && this.#sourcesOf(read).length === 0))
       return false;
     const start = this.#start();
     const binds = (one: Change, { call }: Call) => {
@@ -258,25 +277,11 @@ class Definition {
       if (linearizable) return one.says === "unknown" && Number(known?.index) < call.index;
       return call.time - Math.max(Number(known?.time), Number(start?.time)) >= withinNs;
     };
+    const isLost = (one: Change, read: Call) => this.#isAfter(one, read) && binds(one, read);
     return ["a", "b"].every((key) => {
-      const read = this.#reads.findLast(
-        (one) =>
-          one.call.key === key &&
-          this.#reads.every(
-            (it) => it.call.key !== key || Number(it.end?.index) <= Number(one.end?.index),
-          ),
-      );
-      const isLost = (one: Change) =>
-        read &&
-        one.key === key &&
-        one.value !== resultOf(read) &&
-        binds(one, read) &&
-        (sourcesOf(read).every((it) => it.revision < one.revision) ||
-          sourcesOf(read).every((it) => this.#settled(it) < one.call.index));
-      return (
-        !this.#happened().some(isLost) &&
-        (!linearizable || isLinearizable(register, this.#registerOf(key)))
-      );
+      const reads = this.#reads.filter(({ call }) => call.key === key).slice(linearizable ? -1 : 0);
+      const hasLoss = this.#happened().some((one) => reads.some((read) => isLost(one, read)));
+      return !hasLoss && (!linearizable || isLinearizable(register, this.#registerOf(key)));
     });
   }
 

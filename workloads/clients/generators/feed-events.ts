@@ -38,16 +38,24 @@ export function isGone({ type, error }: Pick<Completion, "type" | "error">): boo
   return type === "fail" && error === "history-gone";
 }
 
-/** The keys of a write, and for each deletion whether the response says that it changed something. */
+/** What a write does to one key. `value` is null for a deletion. Only a response can say that nothing has changed. */
+export type WriteStep = {
+  readonly key: string;
+  readonly value: unknown;
+  readonly hasChanged: boolean;
+};
+
 export function stepsOf(
   { f, key, value }: { readonly f: string; readonly key?: unknown; readonly value?: unknown },
   response: unknown,
-): { readonly key: string; readonly isDeletion: boolean; readonly hasChanged: boolean }[] {
+): WriteStep[] {
   if (f !== "txn" && f !== "put" && f !== "delete") return [];
   const { changed } = mappingIn(response);
-  return (f === "txn" ? listIn(value).map(listIn) : [[f, key]]).map(([step, name], at) => ({
-    key: String(name),
-    isDeletion: step === "delete",
-    hasChanged: step === "put" || (f === "txn" ? listIn(changed)[at] : changed) !== false,
-  }));
+  return (f === "txn" ? listIn(value).map(listIn) : [[f, key, value]]).map(
+    ([step, name, own], at) => ({
+      key: String(name),
+      value: step === "delete" ? null : own,
+      hasChanged: step === "put" || (f === "txn" ? listIn(changed)[at] : changed) !== false,
+    }),
+  );
 }

@@ -69,7 +69,7 @@ export class FeedPositions {
   #receive(process: number, polled: unknown): void {
     let previous = this.#open.get(process) ?? null;
     for (const { key, position, hasRevision } of eventsIn(polled)) {
-      this.hasRevisions ||= hasRevision;
+      this.hasRevisions ||= hasRevision && key !== undefined;
       if (position === undefined || position === previous) continue;
       if (key !== undefined && previous !== null && !this.#seen.has(position)) {
         this.#seen.add(position);

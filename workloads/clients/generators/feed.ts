@@ -47,9 +47,9 @@ export function createFeed({ rng, uniqueValue, drawKey, functions }: Draws): Mod
       positions.observe(process, invocation, completion);
       const { type, value } = completion;
       const isNumbered = positions.hasRevisions && typeof mappingIn(value)["revision"] === "number";
-      for (const { key, isDeletion, hasChanged } of stepsOf(invocation, value)) {
+      for (const { key, value: written, hasChanged } of stepsOf(invocation, value)) {
         const isKnown = type === "fail" || (type === "ok" && (isNumbered || !hasChanged));
-        if (isDeletion && isKnown) undeletable.delete(key);
+        if (written === null && isKnown) undeletable.delete(key);
       }
     },
     keepHistory: (isKept) => {

@@ -19,8 +19,8 @@ from select import select
 
 HOST, PORT = os.environ["ADDRESS"].rsplit(":", 1)
 POLL_SECONDS = 0.02
-# A poll reads at most this much. The rest stays in the connection, so that a slow watcher slows down etcd's stream.
-POLL_BYTES = 256 * 1024
+# A poll stops reading when it has a whole line. The rest stays in the connection, so that a slow watcher slows down etcd's stream.
+READ_BYTES = 256 * 1024
 
 
 class NoEffect(Exception):
@@ -77,7 +77,7 @@ class Watch:
             raise NoEffect(created.decode())
 
     def receive(self):
-        data = self.link.recv(POLL_BYTES)
+        data = self.link.recv(READ_BYTES)
         if not data:
             raise NoEffect("the stream has ended")
         self.rest += data
@@ -91,7 +91,7 @@ class Watch:
         return result
 
     def poll(self):
-        if b"\n" not in self.rest and select([self.link], [], [], POLL_SECONDS)[0]:
+        while b"\n" not in self.rest and select([self.link], [], [], POLL_SECONDS)[0]:
             self.receive()
         events = []
         while b"\n" in self.rest:

@@ -41,7 +41,7 @@ export function checkAvailability(workload: Workload, load: Load): CheckerResult
   const stats = { withinMs: end.withinMs, finalReads: end.reads };
   const problem = problemOf(end);
   if (problem === null && end.reads?.undrained !== undefined) {
-    const summary = `the final reads are incomplete, because ${end.reads.undrained} of them kept getting responses, but never reached the end of the queue or partition`;
+    const summary = `the final reads are incomplete, because ${end.reads.undrained} of them never reached the end of their queue, partition or watch`;
     return [{ ...result("unknown", summary), stats }];
   }
   if (problem === null && end.heldWrites) {

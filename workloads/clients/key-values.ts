@@ -1,0 +1,41 @@
+import { mappingIn } from "../yaml/yaml-source.ts";
+import { stepsOf } from "./generators/feed-events.ts";
+import type { JournalLine } from "./recorder.ts";
+
+/** A value that a key may hold. `calls` is the number of calls that began before its acknowledgement. */
+type Candidate = { readonly value: unknown; readonly calls: number };
+
+const missing: readonly Candidate[] = [{ value: null, calls: 0 }];
+
+/** Follows the writes and the reads of a store with a feed. */
+export class KeyValues {
+  /** The number of calls so far. */
+  calls = 0;
+  readonly lastReads: Map<string, unknown> = new Map();
+  /** The calls in flight by process, with the number of those that began before them. */
+  readonly #open = new Map<JournalLine["process"], { line: JournalLine; earlier: number }>();
+  readonly #candidates = new Map<string, readonly Candidate[]>();
+
+  /** Takes every line of the clients. Calls `onChange` for each acknowledged change. */
+  record(line: JournalLine, onChange: (key: string, earlierCalls: number) => void): void {
+    const { process, type, f, key, value } = line;
+    const call = this.#open.get(process);
+    if (type === "invoke") this.#open.set(process, { line, earlier: this.calls++ });
+    else this.#open.delete(process);
+    if (call === undefined || type === "fail") return;
+    const isOk = type === "ok";
+    if (isOk && f === "get") this.lastReads.set(String(key), mappingIn(value)["value"]);
+    for (const step of stepsOf(call.line, value).filter(({ hasChanged }) => hasChanged)) {
+      const before = this.#candidates.get(step.key) ?? missing;
+      const kept = before.filter(({ calls }) => !isOk || calls > call.earlier);
+      const calls = isOk ? this.calls : Infinity;
+      this.#candidates.set(step.key, [...kept, { value: step.value, calls }]);
+      if (isOk) onChange(step.key, call.earlier);
+    }
+  }
+
+  /** False if an acknowledged write has replaced this value. */
+  mayHold(key: string, value: unknown): boolean {
+    return (this.#candidates.get(key) ?? missing).some((one) => one.value === value);
+  }
+}
