@@ -4,12 +4,17 @@ import { mappingIn } from "../../yaml/yaml-source.ts";
 import { eventsIn, isGone, type Position } from "./feed-events.ts";
 
 /** The position of an event, and the one from which a watch receives that event first. */
-type Point = { readonly position: Position; readonly previous: Position };
+type Point = {
+  readonly position: Position;
+  readonly previous: Position;
+  readonly isDeletion: boolean;
+};
 
 /** A watch from an old position repeats all later events in the history. */
 const recentMax = 200;
 /** A compaction leaves this many events, so that it does not overtake the watchers that keep up. */
 const keptMin = 50;
+const emptyPollsMax = 10;
 /** Only a watcher that lags by more than this can make an old position look new. */
 const seenMax = 100_000;
 
@@ -20,6 +25,7 @@ export class FeedPositions {
   readonly #rng: Rng;
   /** The latest position of each open watch, by process. Null until a watch from now receives one. */
   readonly #open = new Map<number, Position | null>();
+  readonly #pollsLeft = new Map<number, number>();
   readonly #seen = new Set<Position>();
   /** The points since the last compaction, oldest first. */
   #recent: Point[] = [];
@@ -36,6 +42,11 @@ export class FeedPositions {
     return this.#open.has(process);
   }
 
+  /** Whether its watch has had too few polls to show anything. A store may need a while to load old events. */
+  isWaiting(process: number): boolean {
+    return this.isWatching(process) && Number(this.#pollsLeft.get(process)) > 0;
+  }
+
   /** Null means that the watch starts now. */
   drawStart(): Position | null {
     const [last, earlier] = this.#compacted;
@@ -47,9 +58,12 @@ export class FeedPositions {
 
   /** Undefined if too few events have arrived since the last compaction. */
   drawCompaction(): Position | undefined {
-    const count = this.#recent.length - keptMin;
-    if (count <= 0) return undefined;
-    const point = this.#recent.splice(0, this.#rng.int(1, count)).at(-1) as Point;
+    const old = this.#recent.slice(0, -keptMin);
+    if (old.length === 0) return undefined;
+    // A compaction keeps the last put of a key, but not its deletion, so their boundaries take different code.
+    const deletions = this.#rng.chance(1, 2) ? old.filter(({ isDeletion }) => isDeletion) : [];
+    const point = this.#rng.pick(deletions.length > 0 ? deletions : old);
+    this.#recent.splice(0, old.indexOf(point) + 1);
     this.#compacted = [point, ...this.#compacted.slice(0, 1)];
     return point.position;
   }
@@ -62,22 +76,27 @@ export class FeedPositions {
     }
     if (f !== "watch" && f !== "poll" && completion.type !== "info") return;
     if (!isGone(completion)) this.#left = this.#open.get(process) ?? this.#left;
-    if (isOk) this.#open.set(process, mappingIn(value)["after"] as Position | null);
-    else this.#open.delete(process);
+    if (isOk) {
+      this.#open.set(process, mappingIn(value)["after"] as Position | null);
+      this.#pollsLeft.set(process, emptyPollsMax);
+    } else for (const byProcess of [this.#open, this.#pollsLeft]) byProcess.delete(process);
   }
 
   #receive(process: number, polled: unknown): void {
     let previous = this.#open.get(process) ?? null;
-    for (const { key, position, hasRevision } of eventsIn(polled)) {
+    let pollsLeft = Number(this.#pollsLeft.get(process)) - 1;
+    for (const { key, value, position, hasRevision } of eventsIn(polled)) {
       this.hasRevisions ||= hasRevision && key !== undefined;
+      if (key !== undefined) pollsLeft = 0;
       if (position === undefined || position === previous) continue;
       if (key !== undefined && previous !== null && !this.#seen.has(position)) {
         this.#seen.add(position);
-        this.#recent.push({ position, previous });
+        this.#recent.push({ position, previous, isDeletion: value === null });
       }
       previous = position;
     }
     this.#open.set(process, previous);
+    this.#pollsLeft.set(process, pollsLeft);
     this.#recent = this.#recent.slice(-recentMax);
     for (const position of this.#seen) {
       if (this.#seen.size <= seenMax) break;

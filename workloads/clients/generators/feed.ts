@@ -32,7 +32,10 @@ export function createFeed({ rng, uniqueValue, drawKey, functions }: Draws): Mod
   return {
     build(operation, key, { process }) {
       const { f, shape } = operation;
-      if (f === "poll" && positions.isWatching(process)) return { f };
+      if (
+        f === "poll" ? positions.isWatching(process) : f === "watch" && positions.isWaiting(process)
+      )
+        return { f: "poll" };
       if (f === "poll" || f === "watch")
         return { f: "watch", value: { after: positions.drawStart() } };
       if (f === "txn" && shape !== "read") return transaction(operation, key);
