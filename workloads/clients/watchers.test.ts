@@ -19,7 +19,7 @@ const isCall = (f: string) => (op: Op) => op.type === "invoke" && op.f === f;
 t.test(
   "watches resume at the point of a compaction, where a store may drop a deletion",
   async (t) => {
-    const { anomalies = [] } = run({ defect: "compacts-deletion" }, 1000);
+    const { anomalies = [] } = run({ defect: "compacts-deletion" }, 2500);
 
     t.match(anomalies[0], { class: "skipped-event", reason: /skipped the deletion of/ });
   },
