@@ -82,7 +82,7 @@ export function checkLastReads(feed: Feed, hadTime: HadTime, start: Op | undefin
   return [...lost.values(), ...(isLinearizable ? [] : feed.reads.flatMap(phantomRead))];
 }
 
-/** Describes a key of a weaker store whose last read after the writes is still stale. Only time can tell if its change is lost. */
+/** Describes a key of a weaker store whose last read after the writes is still stale. Only a later read can show that its change is lost. */
 export function findUnsettledKey({ keys, promises }: Feed): string | undefined {
   for (const { lastRead, lastWrite } of promises.isLinearizable ? [] : keys.values()) {
     if (lastRead === undefined || lastRead.call.index < lastWrite) continue;

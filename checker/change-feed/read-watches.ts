@@ -116,7 +116,7 @@ class WatchReader {
     if (revision > watch.highest) watch.highest = revision;
   }
 
-  /** The store cannot tell who resumes, so it owes what it owes to the oldest path with that position. */
+  /** The store does not know who resumes, so it owes what it owes to the oldest path with that position. */
   #offer(position: string | number, entry: Entry): void {
     const known = this.#positions.get(position);
     if (known === undefined || entry.watch.since <= known.watch.since)

@@ -68,7 +68,11 @@ t.test("collisions leave no long gap at a low rate", async (t) => {
 t.test("the rivals of every model write to one object", async (t) => {
   const workload = { collisions, durationMs: 30_000 };
   for (const model of Object.keys(models)) {
-    const all = collisionsIn(runClients({ model, workload }).sent);
+    // The lasting watchers of a feed poll at the same moments.
+    const isOfWatcher = ({ f }: { f: string }) => model === "change-feed" && /watch|poll/.test(f);
+    const all = collisionsIn(
+      runClients({ model, workload }).sent.filter((one) => !isOfWatcher(one)),
+    );
     const conflicts = all.filter(([first, ...rivals]) =>
       objectsOf(first).some((object) => rivals.some((one) => objectsOf(one).includes(object))),
     );

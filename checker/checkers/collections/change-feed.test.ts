@@ -67,7 +67,7 @@ const fault = (f: string): Step => ({ process: "nemesis", f, value: { id: "kill-
 const three = [watch(), put("x", 2), remove(true, 3), put("y", 4)];
 const [x, gone, y] = [event("x", 2), event(null, 3), event("y", 4)];
 
-t.test("a deletion that a resume skips is drawn between the writes and the events", async (t) => {
+t.test("a deletion that a resume skips is shown between the writes and the events", async (t) => {
   const compact = { process: 0, f: "compact", given: { before: 3 } };
   const { anomalies } = check([...three, poll(x), compact, watch(2), poll(y)]);
 

@@ -114,6 +114,7 @@ t.test("every guarantee of a system file has a claim", async (t) => {
     ...{
       delivery: ofCheck,
       order: ofCheck,
+      changes: ofCheck,
       isolation: ofCheck,
       groups: ofCheck,
       retention: ofCheck,
