@@ -110,8 +110,9 @@ class WatchReader {
     watch.entries.push(entry);
     if (change !== undefined) this.#receive(change, entry);
     // After an entry that goes back, the path holds more than its position says.
-    const goesBack =
-      token === null ? !(revision >= watch.highest) : !change && this.#positions.has(token);
+    const known = change ? undefined : this.#positions.get(token);
+    const isOld = known && (known.change !== undefined || known.watch.since <= watch.since);
+    const goesBack = token === null ? !(revision >= watch.highest) : isOld;
     if (!goesBack) this.#offer(token ?? revision, entry);
     if (revision > watch.highest) watch.highest = revision;
   }

@@ -13,8 +13,8 @@ type Options = {
   readonly values: KeyValues;
   /** Runs an action later, unless the run has been stopped. */
   readonly after: (ms: number, action: () => void) => void;
-  /** Gets the number of watchers that ended without an open watch. The checker cannot judge those. */
-  readonly onEnd: (closedCount: number) => void;
+  /** Gets the number of watchers whose last poll or read failed. The checker cannot judge those. */
+  readonly onEnd: (failedCount: number) => void;
 };
 
 const roundMs = 250;
@@ -45,20 +45,23 @@ export function catchUp(options: Options): void {
     return [...reads.keys()].filter(differs);
   }
 
-  function readEach(watcher: Watcher, keys: string[], then: () => void): void {
+  function readEach(watcher: Watcher, keys: string[], then: (isServed: boolean) => void): void {
     const key = keys.pop();
-    if (key === undefined) then();
-    else watcher.read(key, (isOk) => after(0, () => readEach(watcher, isOk ? keys : [], then)));
+    if (key === undefined) then(true);
+    else
+      watcher.read(key, (isOk) =>
+        isOk ? after(0, () => readEach(watcher, keys, then)) : then(false),
+      );
   }
 
-  function poll(watcher: Watcher, then: (isOpen: boolean) => void): void {
+  function poll(watcher: Watcher, then: (isServed: boolean) => void): void {
     watcher.step(true, (outcome) => {
       const isNews = outcome === "events" || (outcome === "opened" && !reopened.has(watcher));
       if (isNews) silence = new Deadline(clock, limitMs);
       if (outcome === "opened") reopened.add(watcher);
       if ((isNews || outcome === "opened") && !whole.isDue()) after(0, () => poll(watcher, then));
       else if (outcome !== "empty") then(false);
-      else readEach(watcher, differingKeys(watcher), () => then(true));
+      else readEach(watcher, differingKeys(watcher), then);
     });
   }
 
@@ -69,8 +72,8 @@ export function catchUp(options: Options): void {
     const isBehind = (watcher: Watcher): boolean =>
       differingKeys(watcher).length > 0 ||
       (guarantees["changes"] !== "latest" && watcher.lacksEvents);
-    const endRound = (isOpen: boolean): void => {
-      if (ends.push(isOpen) < watchers.length) return;
+    const endRound = (isServed: boolean): void => {
+      if (ends.push(isServed) < watchers.length) return;
       const isDone = !isFirst && !ends.includes(false) && !watchers.some(isBehind);
       if ((silence === atStart && (isDone || isLate)) || whole.isDue())
         onEnd(ends.filter((one) => !one).length);

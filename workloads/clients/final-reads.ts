@@ -3,7 +3,7 @@ import type { Invocation } from "../../cluster/interfaces/subject.ts";
 import { Deadline } from "../../cluster/interfaces/utilities/deadline.ts";
 import { type ClosedLoopOptions, type Loop, runClosedLoop } from "./closed-loop.ts";
 import type { FinalReadsOutcome } from "./run-lines.ts";
-import type { Worker } from "./workers.ts";
+import { pinnedGroup, type Worker } from "./workers.ts";
 
 export type FinalReadsOptions = Pick<ClosedLoopOptions, "workers" | "threads" | "clock"> & {
   readonly reads: readonly Invocation[];
@@ -30,13 +30,7 @@ export function addReaders(
   nodes: readonly string[],
 ): Worker[][] {
   const clients = Math.min(readersPerNodeMax, Math.ceil(threads.length / nodes.length));
-  const group = {
-    name: "",
-    clients,
-    clientsMax: clients,
-    route: "pinned",
-    operations: [],
-  } as const;
+  const group = pinnedGroup(clients);
   return nodes.map((home) => Array.from({ length: clients }, () => workers.add({ group, home })));
 }
 

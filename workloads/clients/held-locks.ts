@@ -3,7 +3,7 @@ import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.t
 import type { Invocation } from "../../cluster/interfaces/subject.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import type { Generator } from "./generator.ts";
-import { abandon, type Worker, type Workers } from "./workers.ts";
+import { abandon, pinnedGroup, type Worker, type Workers } from "./workers.ts";
 
 type Options = {
   readonly workers: Workers;
@@ -61,7 +61,7 @@ export class HeldLocks {
   start(): void {
     const { workers, nodes, workload } = this.#options;
     const { heldLocks = 0, operations } = workload;
-    const group = { name: "", clients: 1, clientsMax: 1, route: "pinned", operations } as const;
+    const group = pinnedGroup(1, operations);
     for (let at = 0; at < heldLocks; at++) {
       const lock = {
         key: this.#newKey(),

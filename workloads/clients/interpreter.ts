@@ -196,7 +196,8 @@ function beside(watchers: Watchers | undefined, onEnd: () => void): () => void {
 function controlsOf(load: Load, watchers: Watchers | undefined) {
   return {
     start: (onEnd) => load.start(beside(watchers, onEnd)),
-    warmUp: (onEnd) => load.warmUp(beside(watchers, onEnd)),
+    // The quick polls of the watchers would hide slow writes from the measurement of the rate.
+    warmUp: (onEnd) => load.warmUp(onEnd),
     setRate: (perSecond) => load.setRate(perSecond),
     backOff: (isOn) => load.backOff(isOn),
     hasBackedOff: () => load.hasBackedOff,

@@ -11,6 +11,7 @@ const missing: readonly Candidate[] = [{ value: null, calls: 0 }];
 export class KeyValues {
   /** The number of calls so far. */
   calls = 0;
+  readonly writtenKeys: Set<unknown> = new Set();
   readonly lastReads: Map<string, unknown> = new Map();
   /** The calls in flight by process, with the number of those that began before them. */
   readonly #open = new Map<JournalLine["process"], { line: JournalLine; earlier: number }>();
@@ -22,6 +23,8 @@ export class KeyValues {
     const call = this.#open.get(process);
     if (type === "invoke") this.#open.set(process, { line, earlier: this.calls++ });
     else this.#open.delete(process);
+    if (type === "invoke")
+      for (const step of stepsOf(line, undefined)) this.writtenKeys.add(step.key);
     if (call === undefined || type === "fail") return;
     const isOk = type === "ok";
     if (isOk && f === "get") this.lastReads.set(String(key), mappingIn(value)["value"]);

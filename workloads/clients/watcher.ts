@@ -1,9 +1,10 @@
 import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
 import { mappingIn } from "../yaml/yaml-source.ts";
 import { eventsIn, isGone, type Position, positionAfter } from "./generators/feed-events.ts";
+import type { KeyValues } from "./key-values.ts";
 import type { Worker } from "./workers.ts";
 
-/** `empty`: a poll without a change. `gone`: the store no longer has its position. `closed`: any other failure. */
+/** `empty`: a poll without a change of the run's keys. `gone`: the store no longer has its position. `closed`: any other failure. */
 export type Outcome = "opened" | "events" | "empty" | "gone" | "closed";
 
 export type Perform = (worker: Worker, call: Invocation, then: (end: Completion) => void) => void;
@@ -16,7 +17,9 @@ export class Watcher {
   /** The last event of each key since it started from now. Null also if it only awaits one. */
   readonly values: Map<string, unknown> = new Map();
   readonly #perform: Perform;
-  readonly #countCalls: () => number;
+  /** A read that times out ends its process, which must not close the watch. */
+  readonly #reader: Worker;
+  readonly #run: KeyValues;
   /** By key: the acknowledged changes minus the events. */
   readonly #owed = new Map<string, number>();
   /** The number of calls that had begun when it started from now. */
@@ -25,10 +28,11 @@ export class Watcher {
   #process: number | undefined;
   #position: Position | null = null;
 
-  constructor(worker: Worker, perform: Perform, countCalls: () => number) {
-    this.worker = worker;
+  constructor(own: Record<"worker" | "reader", Worker>, perform: Perform, run: KeyValues) {
+    this.worker = own.worker;
+    this.#reader = own.reader;
     this.#perform = perform;
-    this.#countCalls = countCalls;
+    this.#run = run;
   }
 
   get lacksEvents(): boolean {
@@ -57,7 +61,7 @@ export class Watcher {
   }
 
   read(key: string, then: (isServed: boolean) => void): void {
-    this.#perform(this.worker, { f: "get", key }, ({ type, value }) => {
+    this.#perform(this.#reader, { f: "get", key }, ({ type, value }) => {
       if (type === "ok") this.reads.set(key, mappingIn(value)["value"]);
       then(type === "ok");
     });
@@ -65,7 +69,7 @@ export class Watcher {
 
   #open(): Outcome {
     if (this.#position !== null) return "opened";
-    this.#since = this.#countCalls();
+    this.#since = this.#run.calls;
     this.values.clear();
     this.#owed.clear();
     return "opened";
@@ -74,11 +78,11 @@ export class Watcher {
   #receive(polled: unknown): Outcome {
     const events = eventsIn(polled);
     this.#position = positionAfter(events, this.#position);
-    for (const { key, value } of events) {
-      if (key === undefined) continue;
+    const own = events.filter(({ key }) => this.#run.writtenKeys.has(key));
+    for (const { key = "", value } of own) {
       this.values.set(key, value);
       this.#owed.set(key, (this.#owed.get(key) ?? 0) - 1);
     }
-    return events.some(({ key }) => key !== undefined) ? "events" : "empty";
+    return own.length > 0 ? "events" : "empty";
   }
 }

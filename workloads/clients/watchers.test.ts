@@ -1,5 +1,6 @@
 import { checkers, type Op } from "porcupine-ts";
 import t from "tap";
+import type { Completion } from "../../cluster/interfaces/subject.ts";
 import type { Behavior } from "../testing/matrix/behaviors.ts";
 import { historyOf } from "../testing/matrix/run-cells.ts";
 import { runClients, type Sent } from "../testing/run-clients.ts";
@@ -117,3 +118,35 @@ t.test(
     }
   },
 );
+
+t.test("a hung watch stays open until the end, whatever the reads and other keys do", async (t) => {
+  let [revision, timeouts] = [0, 0];
+  const respond = ({ f, atMs }: Sent): Completion => {
+    if (f === "get" && atMs > 2000 && timeouts++ % 20 === 0)
+      return { type: "info", error: "timeout" };
+    if (f === "poll")
+      return { type: "ok", value: [{ key: "heartbeat", value: "x", revision: ++revision }] };
+    return {
+      type: "ok",
+      value: { value: null, changed: f === "txn" ? [false, false, false] : false },
+    };
+  };
+  const { ops, interpreter, clock } = runClients({
+    model,
+    respond,
+    workload: { durationMs: 2000 },
+  });
+  let endMs = Number.NaN;
+  interpreter.runFinalReads(4000, () => {
+    endMs = clock.now() / 1e6;
+  });
+  clock.run(200_000);
+  const { anomalies = [] } = checkers[model]?.check(ops, {}, budget) ?? {};
+  const finals = new Set(
+    ops.filter(({ value }) => Object(value).final).map(({ process }) => process),
+  );
+
+  t.same([...finals], [10, 12, 14, 16], "the first process of each watcher");
+  t.equal(anomalies.filter((one) => one.class === "stalled-watch").length, 4);
+  t.ok(endMs < 40_000, `one time limit, not ${endMs} ms`);
+});

@@ -8,7 +8,7 @@ import type { ReadBackContext } from "./read-back.ts";
 import type { JournalLine } from "./recorder.ts";
 import type { FinalReadsOutcome } from "./run-lines.ts";
 import { type Outcome, type Perform, Watcher } from "./watcher.ts";
-import type { Workers } from "./workers.ts";
+import { pinnedGroup, type Team, type Workers } from "./workers.ts";
 
 type Options = {
   readonly workers: Workers;
@@ -47,11 +47,13 @@ export class Watchers {
 
   constructor(options: Options) {
     const { workers, nodes } = options;
-    const group = { name: "", clients: 1, clientsMax: 1, route: "pinned", operations: [] } as const;
+    const group = pinnedGroup();
     this.#options = options;
-    this.#all = [...nodes, nodes.at(-1)].map(
-      (home) => new Watcher(workers.add({ group, home }), this.#perform, () => this.#values.calls),
-    );
+    this.#all = [...nodes, nodes.at(-1)].map((home) => {
+      const team: Team = { group, home, keepsTimeout: true };
+      const own = { worker: workers.add(team), reader: workers.add(team) };
+      return new Watcher(own, this.#perform, this.#values);
+    });
   }
 
   /** Takes every line of the clients. */
@@ -86,8 +88,8 @@ export class Watchers {
       let undrained = 0;
       this.#isRunning = true;
       this.#onIdle = () => onEnd({ ...outcome, ...(undrained > 0 && { undrained }) });
-      const end = (closedCount: number): void => {
-        undrained = closedCount;
+      const end = (failedCount: number): void => {
+        undrained = failedCount;
         this.stop();
       };
       const [guarantees, values] = [feed.guarantees ?? {}, this.#values];

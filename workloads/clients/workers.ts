@@ -11,6 +11,8 @@ export type Team = {
   home: NodeName | undefined;
   /** Whether its clients outlast a change of the cluster's members, because they may hold locks. */
   readonly keepsClients?: true;
+  /** Whether its clients outlast a change of the timeout, because a new watch would hide one that hangs. */
+  readonly keepsTimeout?: true;
 };
 
 /** A thread and its current process. After an `info`, the thread continues as a new process. */
@@ -146,7 +148,7 @@ export function createWorkers(options: WorkersOptions): Workers {
       if (ms <= timeoutMs) return;
       timeoutMs = ms;
       // A client keeps the timeout that it was opened with.
-      for (const worker of list) retire(worker);
+      for (const worker of list) if (!worker.team.keepsTimeout) retire(worker);
     },
     reopen: () => {
       for (const worker of list.filter(({ team }) => !team.keepsClients)) {
@@ -160,6 +162,11 @@ export function createWorkers(options: WorkersOptions): Workers {
       for (const worker of list) worker.client?.close();
     },
   };
+}
+
+/** The group of extra clients that each stay with one node. */
+export function pinnedGroup(clients = 1, operations: ClientGroup["operations"] = []): ClientGroup {
+  return { name: "", clients, clientsMax: clients, route: "pinned", operations };
 }
 
 /** Ends the operation in flight, if there is one, with an unknown outcome. */

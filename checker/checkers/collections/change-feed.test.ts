@@ -125,6 +125,10 @@ t.test("with tokens, a resume continues the watch that received the token", asyn
   t.same(classesOf([...writes, poll(event("x", "t1"))]), ["repeated-event"]);
   const foreign = [poll(event("theirs", "t9", "other")), watch("t9"), poll(event("y", "t3"))];
   t.same(classesOf([...writes, ...foreign]), ["skipped-event"], "after another key's event");
+  const progress = { progress: true, token: "p" };
+  const young = [watch(null, 2), { ...poll(progress), process: 2 }, poll(progress), watch("p")];
+  const later = [put("z"), poll(event("z", "t4"))];
+  t.same(classesOf([...writes, ...young, ...later]), ["skipped-event"], "a token of two watches");
   const lagging = [poll(event(null, "t2")), watch("t2"), poll({ progress: true, token: "t1" })];
   t.same(classesOf([...writes, ...lagging, watch("t1"), poll(event(null, "t2"))]), []);
 });

@@ -125,11 +125,14 @@ class Definition {
         ? one.event.revision === after && isHighest(one)
         : one.event.token === after,
     );
-    const offers = sources.filter((one, at) => at === 0 || one.change || !one.event.token);
-    const oldest = Math.min(...offers.map(({ watch }) => watch.since));
-    const parent = offers.findLast(({ watch }) => watch.since === oldest);
+    let parent: Entry | undefined;
+    for (const one of sources) {
+      const isOlder = !parent || one.watch.since < parent.watch.since;
+      const isAsOld = isOlder || one.watch.since === parent?.watch.since;
+      if (one.change || !one.event.token ? isAsOld : isOlder && !parent?.change) parent = one;
+    }
     return {
-      since: after === null ? end.index : oldest,
+      since: after === null ? end.index : (parent?.watch.since ?? Infinity),
       floor: typeof after === "number" ? after : (parent?.watch.floor ?? NaN),
       path: parent ? [...parent.path, parent] : [],
       own: [],
