@@ -51,4 +51,4 @@
   source: https://github.com/etcd-io/etcd/issues/17780
   affected: etcd 3.4.23, compaction
   control: etcd 3.5.16
-  classes: [backward-revision, shared-revision, conflicting-events]
+  classes: [backward-revision, shared-revision]
