@@ -1,7 +1,7 @@
 import { type Change, type Entry, type Feed, isOwed, type Watch } from "./feed.ts";
 
 /** Writes to arrays, and undoes the writes when the walk leaves a watch. The arrays thus always describe one path. */
-export class Trail {
+class Trail {
   readonly #log: unknown[] = [];
 
   get length(): number {
