@@ -5,9 +5,9 @@ import t from "tap";
 // What each layer may import, besides itself. The first row that matches a file applies to it.
 // The folders in `cluster` are layers of their own, and `node` stands for Node's modules.
 const testbed = "checker interfaces nemesis workloads reports";
-const run = `${testbed} node traces custom-code system-files`;
+const run = `${testbed} node traces custom-code system-files explore`;
 const simulator = `${testbed} registry run built-in raft node-runtime custom-code`;
-const cli = `${testbed} node registry run campaign diagnose init drivers system-files custom-code`;
+const cli = `${testbed} node registry run explore campaign diagnose init drivers system-files custom-code`;
 const layers = [
   // porcupine-ts is a package of its own. Its core has no files, clocks or threads.
   [/^checker\/(node|fuzz|bench|mutation)\//, "node"],
@@ -29,10 +29,13 @@ const layers = [
   [/^cluster\/labs\//, "node checker interfaces run guests"],
   // The testbed knows no built-in system and no simulator. The command line passes them in.
   [/^cluster\/drivers\/docker\//, "node checker interfaces registry dockerode"],
-  [/^cluster\/drivers\//, "node checker interfaces registry"],
+  [/^cluster\/drivers\//, "node checker interfaces registry call-proxy"],
+  [/^cluster\/call-proxy\//, "node interfaces"],
   [/^cluster\/system-files\//, "node checker interfaces workloads"],
   [/^cluster\/custom-code\//, "node checker interfaces workloads system-files"],
-  [/^cluster\/run\//, run],
+  // An exploration decides without I/O. Its shell boots the application, and so belongs to the layer `run`.
+  [/^cluster\/(run|explore\/(stage|starts))\//, run],
+  [/^cluster\/explore\//, `${testbed} node`],
   [/^cluster\/diagnose\//, `${run} run`],
   [/^cluster\/init\//, `${run} run registry`],
   [/^cluster\/campaign\//, `${run} run diagnose`],
@@ -51,6 +54,7 @@ const unrestricted = /\.(test|bench)\.ts$|\/testing\/|^cluster\/bench\//;
 function layerOf(file) {
   const [part, folder, inner] = file.split("/");
   if (folder === "built-in" && ["raft", "node-runtime"].includes(inner)) return inner;
+  if (folder === "explore" && ["stage", "starts"].includes(inner)) return "run";
   return part === "cluster" ? folder : part;
 }
 
@@ -104,6 +108,7 @@ t.test("finds a forbidden import in every form", async (t) => {
     "cluster/drivers/process/a.ts": 'import Docker from "dockerode";',
     "cluster/simulator/a.ts": 'import { env } from "node:process";',
     "cluster/cli/a.ts": 'import { a } from "../built-in/a.ts";',
+    "cluster/explore/a.ts": 'import { a } from "./stage/a.ts";',
     "cluster/labs/a.ts": 'import { a } from "../cli/a.ts";',
     "cluster/new-layer/a.ts": "",
   };

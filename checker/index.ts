@@ -104,27 +104,6 @@ export {
   standingOfStart,
 } from "./checkers/application/evidence/start-lines.ts";
 /** @internal */
-export type { ExplorationStats } from "./checkers/application/evidence/trials/coverage.ts";
-/** @internal */
-export { Exploration } from "./checkers/application/evidence/trials/exploration.ts";
-/** @internal */
-export {
-  causeOf,
-  type FaultMethod,
-  type FollowUp,
-  hasFailed,
-  type Observation,
-  type OutageLine,
-  type PlannedFault,
-  type PlannedPair,
-  placeholder,
-  placeholdersIn,
-  resultRead,
-  type TracedCall,
-  type TrialCall,
-  type TrialLine,
-} from "./checkers/application/evidence/trials/lines.ts";
-/** @internal */
 export { standingOf } from "./checkers/application/evidence/weigh.ts";
 /** @internal */
 export { quorumLossesIn } from "./checkers/evidence/excuses.ts";
@@ -200,3 +179,24 @@ export { compareOffsets } from "./partitioned-log/offsets.ts";
 export { levels as isolationLevels } from "./transactions/levels.ts";
 /** @internal */
 export { assumptions as keyAssumptions } from "./transactions/orders/assumptions.ts";
+/** @internal */
+export type { ExplorationStats } from "./trials/coverage.ts";
+/** @internal */
+export { Exploration } from "./trials/exploration.ts";
+/** @internal */
+export {
+  causeOf,
+  type FaultMethod,
+  type FollowUp,
+  hasFailed,
+  type Observation,
+  type OutageLine,
+  type PlannedFault,
+  type PlannedPair,
+  placeholder,
+  placeholdersIn,
+  resultRead,
+  type TracedCall,
+  type TrialCall,
+  type TrialLine,
+} from "./trials/lines.ts";

@@ -8,7 +8,7 @@ import type {
   SnapshotLine,
   SweepLine,
   TrialLine,
-} from "../checkers/application/evidence/trials/lines.ts";
+} from "../trials/lines.ts";
 import type { Op } from "./history.ts";
 import { perHistory } from "./per-history.ts";
 

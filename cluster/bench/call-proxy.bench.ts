@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { fileURLToPath } from "node:url";
-import { ProxyCore } from "../drivers/agent/call-proxy/proxy-core.ts";
-import type { Exchange } from "../drivers/agent/call-proxy/testing/replay.ts";
+import { ProxyCore } from "../call-proxy/proxy-core.ts";
+import type { Exchange } from "../call-proxy/testing/replay.ts";
 import { check } from "./soak/requirements.ts";
 
 // Plays both sides of a recorded exchange, and repeats its last call. The proxy has its own process, as it has in a pod.
@@ -32,10 +32,7 @@ else {
 }
 
 async function measure(name: string): Promise<void> {
-  const file = new URL(
-    `../drivers/agent/call-proxy/testdata/exchanges/${name}.jsonl`,
-    import.meta.url,
-  );
+  const file = new URL(`../call-proxy/testdata/exchanges/${name}.jsonl`, import.meta.url);
   const exchange: Exchange = readFileSync(file, "utf8")
     .trim()
     .split("\n")

@@ -7,11 +7,11 @@ import type { Campaign } from "../../workloads/reader/load-campaign.ts";
 import { loadWorkload } from "../../workloads/reader/load-workload.ts";
 import { sampleVariants } from "../../workloads/reader/sample-variants.ts";
 import type { OnWarning } from "../../workloads/yaml/workload-error.ts";
+import { explorationOf, pairsIn, whyNotExplorable } from "../explore/plan/plan-exploration.ts";
 import type { ExploreSpec } from "../interfaces/exploration.ts";
 import type { Subject } from "../interfaces/subject.ts";
 import type { Variant } from "../interfaces/variants.ts";
 import { findByName } from "../run/planning/find-by-name.ts";
-import { explorationOf, pairsIn, whyNotExplorable } from "../run/planning/plan-exploration.ts";
 import { addSystem, type WithSystems } from "../run/prepare/with-system.ts";
 import { onlyCounts } from "../run/verdict/claims/unchecked.ts";
 

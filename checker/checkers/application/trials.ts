@@ -9,13 +9,13 @@ import { part, type ShownResult, withParts } from "../../contracts/parts.ts";
 import { exchangesOf } from "../../history/exchanges.ts";
 import type { Op } from "../../history/history.ts";
 import { checkedLines } from "../../history/nemesis-lines.ts";
-import { coverageOf, type ExplorationStats } from "./evidence/trials/coverage.ts";
-import { damageClasses } from "./evidence/trials/damage.ts";
-import { Exploration } from "./evidence/trials/exploration.ts";
-import { causeOf } from "./evidence/trials/lines.ts";
-import type { Standing } from "./evidence/trials/standing.ts";
-import { trialAnomalies } from "./evidence/trials/trial-anomalies.ts";
-import { describeDifference } from "./evidence/trials/trial-words.ts";
+import { coverageOf, type ExplorationStats } from "../../trials/coverage.ts";
+import { damageClasses } from "../../trials/damage.ts";
+import { Exploration } from "../../trials/exploration.ts";
+import { causeOf } from "../../trials/lines.ts";
+import type { Standing } from "../../trials/standing.ts";
+import { trialAnomalies } from "../../trials/trial-anomalies.ts";
+import { describeDifference } from "../../trials/trial-words.ts";
 
 const parts = [
   part("all-operations", "the effect of every write"),

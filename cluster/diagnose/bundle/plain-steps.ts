@@ -10,7 +10,7 @@ import type { ViewModel } from "../../../reports/view-model.ts";
 import { formatMoment, plural } from "../../../reports/wording/describe.ts";
 import { withVariantName } from "../../../reports/wording/variant.ts";
 import { listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
-import { isStartName } from "../../run/planning/plan-starts.ts";
+import { isStartName } from "../../explore/plan/plan-starts.ts";
 import { isExploration } from "../failure.ts";
 import { clientsIn } from "../shrink/failing-run.ts";
 

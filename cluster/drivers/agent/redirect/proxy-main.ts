@@ -1,11 +1,11 @@
 import { EventEmitter, once } from "node:events";
 import { connect, createServer } from "node:net";
+import { ProxyCore } from "../../../call-proxy/proxy-core.ts";
 import type { OpaqueEdge } from "../../../interfaces/named-calls.ts";
 import type { Address } from "../../../interfaces/node-env.ts";
 import { createTurns } from "../../in-turn.ts";
 import { answerTo, type RpcRequest } from "../../rpc.ts";
 import { type ProxyCalls, type ProxyCommand, proxyReadyPort } from "../agent-protocol.ts";
-import { ProxyCore } from "../call-proxy/proxy-core.ts";
 import { openPacketQueue } from "../packet-queue.ts";
 import { establishedSockets } from "../sockets.ts";
 import {

@@ -1,0 +1,163 @@
+import type { Op } from "../history/history.ts";
+import { checkedLines } from "../history/nemesis-lines.ts";
+import { type Comparison, compareTrials, type IsIgnored } from "./compare-trials.ts";
+import { type Learned, learn, type Observed, type Order } from "./controls.ts";
+import {
+  type ExplorationLine,
+  hasFailed,
+  type Observation,
+  type PlannedPair,
+  resultRead,
+  type SweepLine,
+  type Trial,
+} from "./lines.ts";
+import { Outages } from "./outages.ts";
+import { type Difference, differences, fieldOf, type Place, stateOf } from "./states.ts";
+import { isVariation, shape } from "./variation.ts";
+
+/** A value that varies among the controls of this many pairs is ignored in all. Two controls can agree by chance. */
+const witnessPairs = 2;
+
+/** Follows the lines of an exploration. The run uses it to choose its next trials, and the checker for the verdict. */
+export class Exploration {
+  plan: ExplorationLine = { pairs: [], ignore: [] };
+  readonly trials: Map<number, Trial> = new Map();
+  /** By pair. */
+  readonly sweeps: Map<string, SweepLine> = new Map();
+  readonly outages: Outages = new Outages(this.trials);
+  readonly #needsSettled: boolean;
+  /** By pair. The states themselves are large, so they are built again for each comparison. */
+  readonly #varying = new Map<string, Learned["varying"]>();
+  /** The trials that have a snapshot from the current boot. */
+  readonly #provisional = new Set<number>();
+  /** By kind of id. */
+  readonly #highest = new Map<string, number>();
+  /** The fields that all controls of some order have. */
+  readonly #fields = new Set<string>();
+  /** By pair: the reads that some snapshot of a control had. */
+  readonly #worked = new Map<string, Set<string>>();
+
+  constructor(snapshots: "settled" | "all") {
+    this.#needsSettled = snapshots === "settled";
+  }
+
+  push(op: Pick<Op, "process" | "f" | "value">): void {
+    const line = checkedLines.read(op);
+    if (line?.f === "exploration") this.plan = line.value;
+    else if (line?.f === "sweep") this.sweeps.set(line.value.pair, line.value);
+    else if (line?.f === "outage") {
+      this.outages.add(line.value);
+      this.#provisional.clear();
+      this.#varying.clear();
+    } else if (line?.f === "trial") {
+      this.trials.set(line.value.id, { ...line.value, reads: {}, isSettled: false });
+      for (const [name, id] of Object.entries(line.value.ids))
+        this.#highest.set(kindOf(name), Math.max(Number(id), this.#highest.get(kindOf(name)) ?? 0));
+    } else if (line?.f === "snapshot") {
+      const { trial: id, reads, ...rest } = line.value;
+      const trial = this.trials.get(id);
+      if (trial === undefined) return;
+      const usable = trial.isControl ? this.#withoutErrors(trial.pair, reads) : reads;
+      this.trials.set(id, { ...trial, ...rest, reads: { ...trial.reads, ...usable } });
+      this.#provisional.add(id);
+      this.outages.noteWorking(id);
+      this.#varying.delete(trial.pair);
+    }
+  }
+
+  /** A server error in a control is no legal state, because a race may have broken a list that all trials share. */
+  #withoutErrors(pair: string, reads: Trial["reads"]): Trial["reads"] {
+    const worked = this.#worked.get(pair) ?? new Set();
+    this.#worked.set(pair, worked);
+    const usable = { ...reads };
+    for (const [read, seen] of Object.entries(reads)) {
+      if (hasFailed(seen)) usable[read] = { problem: seen.problem ?? `status ${seen.status}` };
+      if (!isDown(seen)) worked.add(read);
+    }
+    return usable;
+  }
+
+  /** Describes a read that has worked for the controls of a pair, and now fails for all of them. */
+  lostRead({ name }: PlannedPair): string | undefined {
+    const controls = [...this.trials.values()].filter((one) => one.pair === name && one.isControl);
+    for (const read of this.#worked.get(name) ?? []) {
+      const seen = controls.flatMap(({ reads }) => reads[read] ?? []);
+      if (seen.every(isDown))
+        return `${read} worked at first, but no longer does: ${seen[0]?.problem ?? "`errorIf` matches it"}`;
+    }
+    return undefined;
+  }
+
+  compare(pair: PlannedPair): Comparison {
+    const learned = this.#learn(pair);
+    const tests = this.#observed(pair, false);
+    return compareTrials({ pair, learned, tests }, this.ignoredIn(pair), this.plan);
+  }
+
+  /** Whether a place, or one around it, varies without any race. */
+  ignoredIn(pair: PlannedPair): IsIgnored {
+    const varyingIn = (one: PlannedPair) => this.#varying.get(one.name) ?? this.#learn(one).varying;
+    const [own, all] = [varyingIn(pair), this.plan.pairs.map(varyingIn)];
+    return (difference) => {
+      const { read, path } = difference;
+      const field = fieldOf(difference);
+      // A list of other objects can have one of the trial's ids by chance.
+      if (path.at(-1)?.startsWith("[id ") && !this.#fields.has(field)) return true;
+      const outer = path.map((_, end) => fieldOf({ read, path: path.slice(0, end) }));
+      const varies = (aspect: string) =>
+        own.get(field)?.has(aspect) ||
+        (aspect !== shape &&
+          all.filter((one) => one.get(field)?.has(aspect)).length >= witnessPairs);
+      return outer.some((one) => own.get(one)?.has(shape)) || isVariation(difference, varies);
+    };
+  }
+
+  /** What the last call of each order changes, with its operation, as far as the pair has the controls for that. */
+  *effectsIn(comparison: Comparison): Generator<[f: string, effect: Difference[]]> {
+    for (const order of comparison.learned.orders.keys()) {
+      const effect = this.#effectOf(comparison, order);
+      if (effect) yield [comparison.pair.operations[order.endsWith("0") ? 0 : 1], effect];
+    }
+  }
+
+  #effectOf({ pair, learned: { orders } }: Comparison, order: Order): Difference[] | undefined {
+    const [before, after] = [orders.get(order.slice(0, -1) as Order)?.[0], orders.get(order)?.[0]];
+    if (before === undefined || after?.calls.at(-1)?.outcome !== "ok") return undefined;
+    // The lookup of a new object needs its id, so there is nothing to compare it with.
+    const absent: Place = { values: ["404"], parts: new Map() };
+    const created = [...after.state].filter(
+      ([read, { parts }]) => read !== resultRead && !before.reads[read] && parts.size > 0,
+    );
+    const state = new Map([...before.state, ...created.map(([read]) => [read, absent] as const)]);
+    const isIgnored = this.ignoredIn(pair);
+    return differences(state, after.state).filter((one) => !isIgnored(one));
+  }
+
+  #learn(pair: PlannedPair): Learned {
+    const learned = learn(this.#observed(pair, true));
+    this.#varying.set(pair.name, learned.varying);
+    for (const field of learned.fields.keys())
+      if (!learned.varying.get(field)?.has(shape)) this.#fields.add(field);
+    return learned;
+  }
+
+  #observed({ name }: PlannedPair, isControl: boolean): Observed[] {
+    return [...this.trials.values()]
+      .filter((one) => one.pair === name && one.isControl === isControl)
+      .filter((one) => one.isSettled || (!this.#needsSettled && this.#provisional.has(one.id)))
+      .map((trial) => ({
+        ...trial,
+        state: stateOf(trial, this.plan, (name) => this.#highest.get(kindOf(name)) ?? Infinity),
+      }));
+  }
+}
+
+/** For an object of the trial, an error may only mean that it was deleted. */
+function isDown(seen: Observation): boolean {
+  return hasFailed(seen) || (seen.isError === true && !seen.isOwn);
+}
+
+/** `comment#2` is the same kind of id as `comment`. */
+function kindOf(name: string): string {
+  return name.replace(/#\d/, "");
+}

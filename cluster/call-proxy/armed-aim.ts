@@ -1,0 +1,38 @@
+import type { Aim } from "../interfaces/named-calls.ts";
+import type { Call, Outcome, Side } from "./protocol.ts";
+
+/** An aim, with its count across all connections of the edge. */
+export class ArmedAim {
+  readonly aim: Aim;
+  readonly #counted = new Set<Call>();
+  isArmed = true;
+  /** Continues the call that this aim holds. */
+  onDisarm: (() => void) | undefined;
+
+  constructor(aim: Aim) {
+    this.aim = aim;
+  }
+
+  watches(side: Side): boolean {
+    const watched = this.aim.fault.endsWith("-after") ? "responses" : "requests";
+    return side === watched && this.#counted.size < this.aim.occurrence;
+  }
+
+  /** Counts the call if it matches, and returns whether it is the one to hit. */
+  count(call: Call, outcome?: Outcome): boolean {
+    const { name, marks, skipsEmpty, occurrence } = this.aim;
+    if (call.named.name !== name || (skipsEmpty && outcome?.isEmpty)) return false;
+    const seen = [...call.marks, ...(outcome?.marks ?? [])];
+    if (marks !== undefined && !marks.some((mark) => seen.includes(mark))) return false;
+    return this.#counted.add(call).size === occurrence;
+  }
+
+  uncount(call: Call): void {
+    if (this.watches("requests")) this.#counted.delete(call);
+  }
+
+  disarm(): void {
+    this.isArmed = false;
+    this.onDisarm?.();
+  }
+}

@@ -1,0 +1,75 @@
+import { markPattern, type NamedCall } from "../interfaces/named-calls.ts";
+import type { Pipe, Reading } from "./pipe.ts";
+import type { TlsAttempt } from "./tls-policy.ts";
+
+export type Side = "requests" | "responses";
+
+export type Protocol = {
+  readonly name: string;
+  /** The side that sends first. */
+  readonly opensWith: Side;
+  /** Matches within the first 16 bytes of that side, read as Latin-1. */
+  readonly opening: RegExp;
+  /** If either parser throws, the rest of the connection passes unread. */
+  read(wire: Wire): Record<Side, () => Reading>;
+};
+
+/** What the calls of one transaction share. */
+export type Transaction = { readonly marks: string[]; hasChangedData: boolean };
+
+export type Call = {
+  readonly named: NamedCall;
+  readonly marks: string[];
+  readonly transaction?: Transaction | undefined;
+};
+
+export type Outcome = { readonly marks: string[]; isEmpty: boolean; hasFailed?: boolean };
+
+/** One connection, as its protocol sees it. After a message that belongs to no call, the protocol releases the pipe. */
+export type Wire = Readonly<Record<Side, Pipe>> & {
+  readonly tls: TlsAttempt;
+  /** Waits for the first byte of a request, and withholds the request if a fault may hit it. */
+  awaitRequest(): Reading;
+  /** The same for a response. */
+  awaitResponse(): Reading;
+  /** From now on, the call awaits its response. */
+  open(call: Call): void;
+  /** The request is complete. If this returns true, it is still withheld, and the protocol must cause the call's `error`. */
+  send(call: Call): Reading<boolean>;
+  /** The response is complete. If this returns true, it is still withheld, and the protocol must replace it by a server error. */
+  complete(call: Call, outcome: Outcome): Reading<boolean>;
+  /** The callee asked for the call in another form, so this attempt is neither listed nor counted. */
+  forget(call: Call): void;
+  /** Ends the connection on both sides. */
+  cut(how: "reset" | "close"): void;
+};
+
+/** Its message is the `reason` of an opaque edge. */
+export class Unreadable extends Error {}
+
+export const usesTls = "it uses TLS";
+
+const marksMax = 16;
+const entriesMax = 50_000;
+
+export function addMarks(marks: string[], added: readonly string[]): string[] {
+  for (const mark of added) {
+    if (marks.includes(mark)) marks.splice(marks.indexOf(mark), 1);
+    if (marks.push(mark) > marksMax) marks.shift();
+  }
+  return marks;
+}
+
+export function scanMarks(marks: string[], source: Buffer | string): string[] {
+  return addMarks(marks, source.toString("latin1").match(markPattern) ?? []);
+}
+
+/** Keeps a list from growing for as long as a peer sends. */
+export function enqueue<T>(list: T[], entry: T): void {
+  if (list.push(entry) > entriesMax) throw new Unreadable("too many of its calls are in flight");
+}
+
+/** The same for a map, which loses its oldest entry. */
+export function remember<K, V>(map: Map<K, V>, key: K, value: V): void {
+  if (map.set(key, value).size > entriesMax) map.delete(map.keys().next().value as K);
+}

@@ -1,0 +1,80 @@
+import { connect, type Socket } from "node:net";
+import type { Aim, CallLog } from "../interfaces/named-calls.ts";
+import type { NodeName } from "../interfaces/node-env.ts";
+import { ArmedAim } from "./armed-aim.ts";
+import { CallBuffer } from "./call-buffer.ts";
+import { Listener } from "./listener.ts";
+import { relay } from "./relay.ts";
+
+export type Destination = {
+  readonly callee: string;
+  readonly host: string;
+  readonly port: number;
+  /** TLS is never declined, so no connection has to fail to show that it is required. */
+  readonly requiresTls?: boolean;
+};
+
+type Options = {
+  readonly caller: string;
+  readonly node: NodeName;
+  /** Opens a connection to the callee. A probe sends nothing. */
+  readonly connect?: (destination: Destination, isProbe: boolean) => Socket;
+};
+
+/** The proxy of one replica. It knows nothing of how connections are redirected to it. */
+export class ProxyCore {
+  readonly #options: Options;
+  readonly #log = new CallBuffer();
+  readonly #aims = new Map<string, ArmedAim>();
+  readonly #hosts = new Map<Listener, string>();
+  #connections = 0;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /** Returns the port on 127.0.0.1 that leads to the destination. */
+  listen(destination: Destination): Promise<number> {
+    const { caller, node } = this.#options;
+    const { callee, host, port, requiresTls = false } = destination;
+    const tls = { isRequired: requiresTls, toleratedFailures: 0 };
+    const listener = new Listener(
+      (isProbe) => this.#options.connect?.(destination, isProbe) ?? connect(port, host),
+      (from, to) =>
+        relay(from, to, {
+          origin: { caller, callee, node, connection: ++this.#connections },
+          log: this.#log,
+          tls,
+          aim: () => this.#aims.get(callee),
+          nowMs: () => performance.timeOrigin + performance.now(),
+        }),
+    );
+    this.#hosts.set(listener, host);
+    return listener.start();
+  }
+
+  takeLog(): CallLog {
+    return this.#log.take();
+  }
+
+  /** Either way, the edge's previous aim ends. */
+  setAim(aim: Aim, isArmed: boolean): void {
+    const previous = this.#aims.get(aim.callee);
+    if (isArmed) this.#aims.set(aim.callee, new ArmedAim(aim));
+    else this.#aims.delete(aim.callee);
+    previous?.disarm();
+  }
+
+  /** Ends the listeners, connections and probes of a host, whose address may go to a stranger. */
+  forget(host: string): void {
+    for (const [listener, its] of this.#hosts) {
+      if (its !== host) continue;
+      listener.close();
+      this.#hosts.delete(listener);
+    }
+  }
+
+  close(): void {
+    for (const listener of this.#hosts.keys()) listener.close();
+  }
+}

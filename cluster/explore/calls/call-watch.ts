@@ -1,0 +1,205 @@
+// Learns which calls between services belong to an operation. It runs the operation alone, and subtracts the idle traffic.
+
+import { type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
+import { edgeName } from "../../interfaces/calls.ts";
+import type { Aim, OpaqueEdge, SeenCall } from "../../interfaces/named-calls.ts";
+import type { CallAccess } from "../explorer-options.ts";
+import type { Conduct } from "../trials/send-trials.ts";
+import type { Group, TrialRunner } from "../trials/trial-runner.ts";
+
+export type LearnedCall = SeenCall & {
+  readonly occurrence: number;
+  /** Whether its request has a value of the trial. */
+  readonly isMarked: boolean;
+  /** How long after the operation's response it was seen. 0 if it came first. */
+  readonly lateMs: number;
+  /** For a call that is also idle traffic: where it has the trial's values. Otherwise only its rows tell it from a poll. */
+  readonly differsBy: "request" | "response" | "rows" | undefined;
+};
+
+/** `rare` were seen in only one of three runs. */
+export type Learned = {
+  readonly calls: readonly LearnedCall[];
+  readonly rare: readonly LearnedCall[];
+  readonly tookMs: number;
+};
+
+export const pollMs = 20;
+const idleMs = 2500;
+/** Queues often collect their jobs for a second. */
+const quietMs = 1200;
+const quietAfterDrainMs = 150;
+const busyMaxMs = 5000;
+
+export class CallWatch {
+  readonly access: CallAccess;
+  readonly #runner: TrialRunner;
+  /** By operation. */
+  readonly learned: Map<string, Learned> = new Map();
+  readonly #edges = new Set<string>();
+  /** The calls that may still come when an operation starts, so that its fault could hit the work of another. */
+  readonly #late = new Set<string>();
+  /** By call: whether it was always empty. */
+  #idle: Map<string, boolean> | undefined;
+  #opaque: readonly OpaqueEdge[] = [];
+
+  constructor(runner: TrialRunner, access: CallAccess) {
+    this.#runner = runner;
+    this.access = access;
+  }
+
+  mustStop(): boolean {
+    return this.#runner.mustStop();
+  }
+
+  /** The calls since the last time. */
+  *take(): Routine<SeenCall[]> {
+    const log = yield* this.access.takeLog();
+    if (typeof log === "string") {
+      this.#runner.problem ??= log;
+      return [];
+    }
+    this.#opaque = log.opaque;
+    const calls = log.calls.filter(({ kind }) => kind !== "upkeep");
+    for (const call of calls) this.#edges.add(edgeName(call));
+    return calls;
+  }
+
+  *setAim(aim: Aim, isArmed: boolean): Routine {
+    const problem = yield* this.access.setAim(aim, isArmed);
+    this.#runner.problem ??= problem;
+  }
+
+  *restart(call: SeenCall, aim: Aim): Routine {
+    const problem = yield* this.access.restart(call, aim);
+    this.#runner.problem ??= problem;
+  }
+
+  isIdle(call: SeenCall, marks: readonly string[]): boolean {
+    const isPoll = this.#idle?.get(keyOf(call));
+    return (
+      isPoll !== undefined &&
+      !call.hit &&
+      markedIn(call, marks) === "rows" &&
+      (call.isEmpty || !isPoll)
+    );
+  }
+
+  mayBeLeftOver(call: SeenCall): boolean {
+    return this.#late.has(keyOf(call));
+  }
+
+  /** Waits for the background work. Returns its calls, each with the time that it took to appear. */
+  *untilQuiet(marks: readonly string[]): Routine<[SeenCall, number][]> {
+    const { clock, drain } = this.#runner.options;
+    const startNs = clock.now();
+    const sinceMs = () => (clock.now() - startNs) / 1e6;
+    yield* this.#runner.drain();
+    const found: [SeenCall, number][] = [];
+    const endMs = sinceMs() + busyMaxMs;
+    const forMs = drain ? quietAfterDrainMs : quietMs;
+    do {
+      yield* sleep(2 * pollMs);
+      for (const call of yield* this.take())
+        if (!this.isIdle(call, marks)) found.push([call, sinceMs()]);
+    } while (!this.mustStop() && sinceMs() < Math.min(endMs, (found.at(-1)?.[1] ?? 0) + forMs));
+    return found;
+  }
+
+  /** The calls of one of a pair's operations. Undefined after an outage. */
+  *learn(group: Group, slot: 0 | 1): Routine<Learned | undefined> {
+    const f = group.pair.operations[slot];
+    if (this.learned.has(f)) return this.learned.get(f);
+    this.#idle ??= yield* this.#watchIdle();
+    const runs: LearnedCall[][] = [];
+    const isSame = (one: LearnedCall) => (other: LearnedCall) =>
+      keyOf(one) === keyOf(other) && one.occurrence === other.occurrence;
+    const recurs = (call: LearnedCall) => runs.filter((run) => run.some(isSame(call))).length > 1;
+    let tookMs = 0;
+    while (runs.length < 2 || (runs.length < 3 && !runs.flat().every(recurs))) {
+      const run: LearnedCall[] = [];
+      const sent = yield* this.#runner.send(group, {
+        order: `${slot}`,
+        isControl: true,
+        conduct: (...given) => this.#trace(run, slot, ...given),
+      });
+      if (sent === undefined || this.mustStop()) return undefined;
+      tookMs = Math.max(tookMs, sent.first?.tookMs ?? 0);
+      runs.push(run);
+    }
+    const all = runs.flat().filter((call, at, others) => others.findIndex(isSame(call)) === at);
+    const learned = { calls: all.filter(recurs), rare: all.filter((one) => !recurs(one)), tookMs };
+    this.learned.set(f, learned);
+    return learned;
+  }
+
+  /** The edges on which no fault can be aimed, each as a clause. */
+  leftOut(): string[] {
+    const used = [...this.learned.values()].flatMap(({ calls }) => calls.map(edgeName));
+    const advice = this.#runner.options.drain
+      ? ""
+      : ". If a worker makes them later, add `drained`";
+    return [
+      ...this.#opaque.map((edge) => `${edgeName(edge)} was not read, because ${edge.reason}`),
+      ...[...this.#edges]
+        .filter((edge) => !used.includes(edge) && !this.#runner.options.spec.only?.length)
+        .map((edge) => `no operation was seen to cause the calls on ${edge}${advice}`),
+    ];
+  }
+
+  *#trace(
+    run: LearnedCall[],
+    slot: number,
+    ...[send, marks]: Parameters<Conduct>
+  ): ReturnType<Conduct> {
+    yield* this.take();
+    const ofSetup = yield* this.untilQuiet(marks);
+    const sent = yield* send(slot);
+    const early = (yield* this.take()).filter((call) => !this.isIdle(call, marks));
+    const late = yield* this.untilQuiet(marks);
+    // With `drained`, each trial waits for its own work.
+    for (const [call] of this.#runner.options.drain ? ofSetup : [...ofSetup, ...late])
+      this.#late.add(keyOf(call));
+    run.length = 0;
+    for (const [call, lateMs] of [...early.map((one) => [one, 0] as const), ...late]) {
+      const occurrence = run.filter((one) => keyOf(one) === keyOf(call)).length + 1;
+      const differsBy = this.#idle?.has(keyOf(call)) ? markedIn(call, marks) : undefined;
+      run.push({
+        ...call,
+        occurrence,
+        lateMs,
+        differsBy,
+        isMarked: markedIn(call, marks) === "request",
+      });
+    }
+    return { sent: [sent] };
+  }
+
+  /** A `drained` command may make calls too, so it runs while the application is idle. */
+  *#watchIdle(): Routine<Map<string, boolean>> {
+    yield* this.take();
+    yield* this.untilQuiet([]);
+    yield* this.#runner.drain();
+    yield* sleep(idleMs);
+    const idle = new Map<string, boolean>();
+    for (const call of yield* this.take())
+      idle.set(keyOf(call), call.isEmpty && idle.get(keyOf(call)) !== false);
+    return idle;
+  }
+}
+
+function keyOf(call: SeenCall): string {
+  return `${edgeName(call)} ${call.name}`;
+}
+
+export function markedIn(call: SeenCall, marks: readonly string[]): LearnedCall["differsBy"] {
+  if (call.marks.some((one) => marks.includes(one))) return "request";
+  return call.responseMarks.some((one) => marks.includes(one)) ? "response" : "rows";
+}
+
+/** Aims at a learned call in the trial that has these marks. */
+export function aimAt(call: LearnedCall, fault: Aim["fault"], marks: readonly string[]): Aim {
+  const { caller, callee, name, occurrence, differsBy } = call;
+  const filter = differsBy && (differsBy === "rows" ? { skipsEmpty: true } : { marks });
+  return { caller, callee, name, occurrence, fault, ...filter };
+}

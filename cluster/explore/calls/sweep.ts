@@ -1,0 +1,152 @@
+// The sweep `pay@calls` learns the calls of `pay`, and then fails each one in a trial of its own. Its controls send `pay` without a
+// fault, or only prepare its objects. `pay@kills` has its own controls, because a restart may change what they show.
+import type { PlannedPair } from "porcupine-ts";
+import type { Routine } from "../../../nemesis/actor/interpreter.ts";
+import { nemesisLine } from "../../../workloads/clients/recorder.ts";
+import { isKillSweep } from "../plan/pairs.ts";
+import { planFaults, ranks, type Target } from "../plan/plan-faults.ts";
+import { repeatsMax, type Tester } from "../tester.ts";
+import type { Action } from "../trials/send-trials.ts";
+import type { Group, TrialRunner } from "../trials/trial-runner.ts";
+import type { CallWatch } from "./call-watch.ts";
+import { failCall } from "./fail-call.ts";
+
+const faultsPerBatch = 12;
+const orders = ["", "0"];
+/** How often a fault is tried if `--only` names it. */
+const namedCount = 4;
+
+export class Sweep implements Tester {
+  readonly group: Group;
+  readonly #runner: TrialRunner;
+  readonly #watch: CallWatch;
+  /** By name. Undefined until the calls are known. */
+  #targets: ReadonlyMap<string, Target> | undefined;
+  #queue: Target[] = [];
+  readonly #armed = new Set<string>();
+  /** By fault: how many batches have tried to repeat its difference. */
+  readonly #repeats = new Map<string, number>();
+  readonly #announced = new Set<string>();
+
+  constructor(pair: PlannedPair, runner: TrialRunner, watch: CallWatch) {
+    this.group = { pair, open: [], isKilling: isKillSweep(pair) };
+    this.#runner = runner;
+    this.#watch = watch;
+  }
+
+  /** Call once the operation's calls are known, so that the coverage also lists the faults that the budget does not reach. */
+  plan(): void {
+    const { pair } = this.group;
+    const { spec } = this.#runner.options;
+    const learned = this.#watch.learned.get(pair.operations[0]);
+    if (this.#targets || !learned) return;
+    const { targets, leftOut } = planFaults(this.group, learned, spec, this.#watch.access);
+    this.#targets = new Map(targets.map((one) => [one.planned.name, one]));
+    const named = targets.filter(({ planned }) => spec.only?.includes(planned.name));
+    const copies = named.flatMap((one) =>
+      Array<Target>(namedCount - 1).fill({ ...one, rank: ranks.other }),
+    );
+    this.#queue = [...targets, ...copies].sort((a, b) => a.rank - b.rank);
+    const faults = targets.map(({ planned }) => planned);
+    this.#runner.record(nemesisLine("sweep", { pair: pair.name, faults, leftOut }));
+  }
+
+  rank(): number {
+    if (this.#targets) return this.#queue[0]?.rank ?? Infinity;
+    if (this.group.isKilling) return ranks.kill;
+    // Only its calls show whether an operation has changed. Otherwise the writes that are known go first.
+    return this.#runner.options.spec.known?.length ? ranks.newCall + 0.4 : ranks.write + 0.5;
+  }
+
+  trialsLeft(): number {
+    return this.#queue.length;
+  }
+
+  *step(): Routine {
+    if (!(yield* this.#runner.prepare(this.group, ["0"]))) return;
+    if (this.#targets) yield* this.#runner.batch(this.group, orders, this.#nextBatch());
+    else yield* this.#watch.learn(this.group, 0);
+  }
+
+  *pursue(): Routine {
+    const runner = this.#runner;
+    while (!runner.mustStop()) {
+      const { deviations, recurring } = runner.seen.compare(this.group.pair);
+      const found = recurring.map(([{ trial }]) => String(trial.fault));
+      for (const name of found.filter((one) => !this.#announced.has(one))) {
+        runner.options.onProgress(`${name}: a difference recurs, and is a finding if it lasts`);
+        this.#announced.add(name);
+      }
+      // A difference gets one chance to recur even after the budget, because it would otherwise leave the run undecided.
+      const open = deviations.flatMap(({ trial: { fault = "" }, doubt }) => {
+        const most = doubt === undefined && runner.hasTime() ? repeatsMax : 1;
+        return found.includes(fault) || (this.#repeats.get(fault) ?? 0) >= most ? [] : fault;
+      });
+      if (open.length === 0) return;
+      const names = [...new Set(open)];
+      for (const name of names) this.#repeats.set(name, (this.#repeats.get(name) ?? 0) + 1);
+      yield* runner.batch(
+        this.group,
+        orders,
+        names.map((name) => this.#actionOf(name)),
+      );
+    }
+  }
+
+  *repeat(trial: number): Routine {
+    const { fault = "" } = this.#runner.seen.trials.get(trial) ?? {};
+    yield* this.#runner.batch(this.group, orders, [this.#actionOf(fault)]);
+  }
+
+  replan(): void {
+    const { seen, abandoned } = this.#runner;
+    const fatal = seen.outages.recurring().map(({ trial }) => trial.fault);
+    const complete = seen.compare(this.group.pair).tests.filter(({ id }) => !abandoned.has(id));
+    const others = [
+      ...complete.map(({ fault }) => fault),
+      ...this.#queue.map(({ planned }) => planned.name),
+    ];
+    const lost = [...(this.#targets?.values() ?? [])].filter(
+      ({ planned }) => !others.includes(planned.name),
+    );
+    // A fault that showed a difference comes first. The rest wait for the untried faults, which may cause more outages.
+    const again = lost.map((one) => ({
+      ...one,
+      rank: this.#repeats.delete(one.planned.name)
+        ? Math.floor(one.rank) - 0.1
+        : Math.max(one.rank, ranks.other + 0.5),
+    }));
+    this.#queue = [...this.#queue, ...again]
+      .filter(({ planned }) => !fatal.includes(planned.name))
+      .sort((a, b) => a.rank - b.rank);
+  }
+
+  /** A fault that does not fire gets a second, careful trial. */
+  *#nextBatch(): Generator<Action> {
+    const rank = Math.floor(this.rank());
+    for (let count = 0; count < faultsPerBatch && Math.floor(this.rank()) === rank; count++) {
+      if (count > 0 && !this.#runner.hasTime()) return;
+      const { name } = (this.#queue.shift() as Target).planned;
+      yield this.#actionOf(name);
+      if (!this.#hasFired(name)) yield this.#actionOf(name);
+    }
+  }
+
+  #hasFired(name: string): boolean {
+    return [...this.#runner.seen.trials.values()].some(
+      ({ fault, trace }) => fault === name && trace,
+    );
+  }
+
+  #actionOf(fault: string): Action {
+    const target = this.#targets?.get(fault) as Target;
+    const conduct = failCall(
+      target,
+      this.#armed.has(fault),
+      this.#watch,
+      this.#runner.options.clock,
+    );
+    this.#armed.add(fault);
+    return { order: "0", isControl: false, fault, conduct };
+  }
+}

@@ -1,0 +1,153 @@
+import { type CheckResult, checkers, type ExplorationStats } from "porcupine-ts";
+import t from "tap";
+import { exploreWallets, walletStore } from "./testing/explore-wallets.ts";
+import type { WalletShape } from "./testing/wallets.ts";
+
+const subject = walletStore(t);
+const plain = {
+  bug: "",
+  onError: "gives up",
+  feed: "envelope",
+  hasDrained: true,
+  cacheMs: 0,
+} as const;
+const run = (only: string, shape: Partial<WalletShape> = {}, of = subject) =>
+  exploreWallets(of, { ...plain, ...shape }, { only: only.split(",") });
+const faultsOf = ({ stats }: CheckResult) => (stats as ExplorationStats).faults ?? [];
+
+t.test("a correct application holds every fault, and its feed is a note", async (t) => {
+  const result = run("buy@calls,buy@kills,open@calls", { onError: "records it" });
+
+  t.match(result, { verdict: "valid", summary: /^25 of 25 faults held/ });
+  t.match(result.stats?.["bestEffort"], [/feed was out of step after 4 faults in buy/]);
+});
+
+t.test("each defect is found at its call", async (t) => {
+  for (const [bug, damage, fault] of [
+    ["no transaction", "wrong-number", "buy@api:db:INSERT orders:1:reset-after"],
+    ["repeats after a close", "extra-effect", "buy@api:db:COMMIT:1:close-after"],
+    ["hides the error", "lost-effect", "buy@api:db:COMMIT:1:reset-before"],
+    ["undoes a commit", "unreadable-data", "buy@api:db:COMMIT:1:reset-after"],
+    ["returns nothing", "lost-effect", "buy@api:db:SELECT orders:1:reset-after"],
+    ["loses the job", "unfinished-work", "buy@worker:db:UPDATE jobs:1:reset-after"],
+    ["crashes", "crashed-service", "buy@api:db:INSERT orders:1:conflict"],
+    ["leaks the pool", "stopped-working", "buy@api:db:INSERT orders:1:conflict"],
+    ["keeps the name", "blocked-name", "close@api:db:DELETE wallets:1:reset-after"],
+  ] as const) {
+    const found = [{ class: damage, detail: { pairs: [fault] } }];
+    t.match(run(`${fault.split("@")[0]}@calls`, { bug }).anomalies, found, bug);
+    t.match(run(fault, { bug }).anomalies, found, "its name repeats it");
+  }
+});
+
+t.test("an error that only errorIf shows is no pass", async (t) => {
+  for (const bug of ["flags the wallet", "flags the prices"] as const)
+    t.match(
+      run("buy@api:db:COMMIT:1:reset-after", { bug }),
+      { verdict: "unknown", summary: /errorIf/ },
+      bug,
+    );
+});
+
+t.test("a repeated step shares the finding of its original", async (t) => {
+  const { ops } = run("buy@api:db:COMMIT:1:reset-after", { bug: "undoes a commit" });
+  const lines = ops.filter(({ f }) => ["sweep", "trial", "snapshot"].includes(f));
+  const copyOf = <T>(value: T): T =>
+    JSON.parse(
+      JSON.stringify(value)
+        .replace(/\b(buy|open)\b/g, "$&Again")
+        .replace(/"(id|trial)":(\d+)/g, (_, key, id) => `"${key}":${Number(id) + 1000}`),
+    );
+  const findings = (repeats: object) => {
+    const both = ops.flatMap((op) => {
+      if (op.f === "explored") return [...copyOf(lines), op];
+      if (op.f !== "exploration") return op;
+      const plan = Object(op.value);
+      return { ...op, value: { ...plan, repeats, pairs: [...plan.pairs, ...copyOf(plan.pairs)] } };
+    });
+    return checkers["trials"]?.check(
+      both.map((op, index) => ({ ...op, index })),
+      {},
+      undefined as never,
+    ).anomalies.length;
+  };
+
+  t.equal(findings({}), 2);
+  t.equal(findings({ buyAgain: "buy", openAgain: "open" }), 1);
+});
+
+t.test("after an outage, the other faults are still tested", async (t) => {
+  const faults = faultsOf(run("buy@calls", { bug: "crashes", hasDrained: false }));
+
+  t.same(
+    faults.flatMap(({ status, how }) => (status === "held" ? [] : `${how} ${status}`)),
+    ["conflict broken"],
+  );
+});
+
+t.test("the file decides about new values and missing entries", async (t) => {
+  t.match(run("buy@calls", { onError: "records it" }, walletStore(t, { accept: [] })), {
+    verdict: "unknown",
+    summary: 'accept: ["state=failed"]',
+  });
+  t.equal(run("buy@calls", {}, walletStore(t, { required: true })).verdict, "invalid");
+});
+
+t.test("a spared service and a call that is gone prove nothing", async (t) => {
+  const spared = { excluded: ["worker"], unkillable: ["api"] };
+  const result = exploreWallets(subject, plain, { only: ["buy@calls", "buy@kills"] }, spared);
+
+  t.notMatch(
+    faultsOf(result)
+      .map(({ name }) => name)
+      .join(),
+    /worker|kill/,
+  );
+  t.match(result.summary, "`faults: false` spares worker → db");
+  t.match(run("buy@api:db:MERGE:1:reset-after"), {
+    verdict: "vacuous",
+    summary: /did not make the named call/,
+  });
+});
+
+t.test("a hold shows how two operations interleave", async (t) => {
+  t.match(run("buy+buy", { bug: "no transaction" }).anomalies[0]?.detail, {
+    headline: /balance was 90 instead of 80/,
+    calls: [
+      { who: "buy#2", text: "INSERT orders" },
+      { who: "buy#2", text: "UPDATE wallets" },
+      { who: "buy#2", text: "INSERT feed" },
+      { who: "buy", text: "INSERT orders", note: "was held until buy#2 had finished" },
+    ],
+  });
+  t.equal(run("buy+buy").verdict, "valid");
+});
+
+t.test("an interrupted run names the difference that it could not confirm", async (t) => {
+  const { ops } = run("buy@calls", { bug: "repeats after a close", hasDrained: false });
+  const early = ops.slice(
+    0,
+    ops.findIndex(({ value }) => Object(value).isSettled),
+  );
+
+  t.match(checkers["trials"]?.check(early, {}, undefined as never), {
+    verdict: "unknown",
+    summary: "--only 'buy@api:db:COMMIT:1:close-after'",
+  });
+});
+
+t.test("a cache may outlast `drained`", async (t) => {
+  t.equal(run("buy@api:db:INSERT feed:1:reset-before", { cacheMs: 2500 }).verdict, "valid");
+});
+
+t.test("a race with a difference has not held before its last snapshots", async (t) => {
+  const { ops } = run("buy+buy", { bug: "no transaction" });
+  const early = ops.slice(
+    0,
+    ops.findLastIndex(({ value }) => Object(value).isSettled === false) + 1,
+  );
+
+  t.match(checkers["trials"]?.check(early, {}, undefined as never).stats, {
+    pairs: [{ status: "untested" }],
+  });
+});

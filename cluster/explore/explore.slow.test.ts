@@ -1,0 +1,37 @@
+import t from "tap";
+import { exploreWallets, walletStore } from "./testing/explore-wallets.ts";
+import { documentStore, survey } from "./testing/survey.ts";
+import { walletChoices } from "./testing/wallets.ts";
+
+t.test("10,000 generated applications get no wrong verdict", { timeout: 0 }, async (t) => {
+  const outcomes = survey(documentStore(t), 1, 10_000);
+  for (const [outcome, seeds] of Object.entries(outcomes)) t.comment(`${outcome}: ${seeds.length}`);
+
+  t.same(outcomes["legal: invalid"], undefined);
+  t.same(outcomes["exposed: valid"], undefined);
+  t.ok(
+    [outcomes["legal: unknown"] ?? [], outcomes["legal: vacuous"] ?? []].flat().length < 700,
+    "only some of the applications with an indexing job are undecided",
+  );
+});
+
+t.test("faults find each planted bug, and nothing else", { timeout: 0 }, async (t) => {
+  const subject = walletStore(t);
+  const only = ["open@calls", "buy@calls", "buy@kills", "close@calls"];
+  for (const bug of walletChoices.bug)
+    for (const onError of walletChoices.onError)
+      for (const feed of walletChoices.feed)
+        for (const hasDrained of walletChoices.hasDrained) {
+          const shape = {
+            bug,
+            onError,
+            feed,
+            hasDrained,
+            cacheMs: walletChoices.cacheMs[feed === "list" ? 1 : 0],
+          };
+          // Without `drained`, an order that stays paid only has a state that no control has.
+          const isOpen = bug.startsWith("flags") || (bug === "loses the job" && !hasDrained);
+          const due = bug === "" ? "valid" : isOpen ? "unknown" : "invalid";
+          t.equal(exploreWallets(subject, shape, { only }).verdict, due, JSON.stringify(shape));
+        }
+});

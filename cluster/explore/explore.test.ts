@@ -1,0 +1,283 @@
+import type { ExplorationStats } from "porcupine-ts";
+import t from "tap";
+import { untestedTrials } from "../../reports/explanation/by-checker/trial-view.ts";
+import { pairsOf, setupsOf } from "./plan/pairs.ts";
+import { documentStore, exploreGenerated, survey } from "./testing/survey.ts";
+
+const subject = documentStore(t);
+const plain = {
+  onConflict: "waits",
+  bug: "",
+  list: "paged",
+  payments: "count",
+  work: "at once",
+  hasCache: false,
+  index: "",
+} as const;
+const run = (only: string, shape = {}, amend?: Parameters<typeof exploreGenerated>[3]) =>
+  exploreGenerated(subject, 1, { ...plain, only: only.split(" "), ...shape }, amend);
+
+t.test("generated applications get no wrong verdict", async (t) => {
+  t.same(
+    Object.keys(survey(subject, 41, 65))
+      .filter((one) => !one.endsWith("unknown"))
+      .sort(),
+    ["exposed: invalid", "legal: valid"],
+  );
+});
+
+t.test("a finding leads with its worst field, and groups the pairs that damage it", async (t) => {
+  const { anomalies } = run("pay+pay retry:pay unstar+unstar", { bug: "decides early" }).result;
+  const found = anomalies.map(
+    ({ detail }) =>
+      `${Object(detail).pairs.toSorted()}: ${Object(detail).headline.split(" when")[0]}`,
+  );
+
+  t.same(found.sort(), [
+    "pay+pay,retry:pay: body.payments was 2 instead of 1",
+    "unstar+unstar: body.stars was -1 instead of 0",
+  ]);
+  t.match(run("comment+comment rename+edit", { bug: "saves all fields" }).result.anomalies[0], {
+    class: "lost-effect",
+  });
+  t.match(run("rename+edit", { bug: "breaks late" }).result.anomalies, [
+    { class: "unreadable-data" },
+  ]);
+});
+
+t.test("a conflict is a note, and what varies is listed", async (t) => {
+  const { verdict, stats } = run("rename+edit", { onConflict: "409", times: "iso" }).result;
+  const { pairs, ignored } = stats as ExplorationStats;
+
+  t.equal(verdict, "valid");
+  t.match(pairs[0]?.notes, [/returned 409/]);
+  t.ok(ignored.varying.includes("body.etag in GET /docs/{create}"));
+  t.same(ignored.times, ["body.changed in GET /docs/{create}"]);
+});
+
+t.test("a write whose only field is ignored does not count as tested", async (t) => {
+  const { result } = run("pay+pay edit+edit", { bug: "decides early" }, ({ subject }) => ({
+    subject: { ...subject, explorable: { ...Object(subject.explorable), ignore: ["payments"] } },
+  }));
+
+  t.match(result, {
+    summary: /^1 of 2 pairs held/,
+    witnesses: { "all-operations": 0, "all-pairs": 0 },
+  });
+  t.same(result.stats?.["operations"], { pay: "unobserved", edit: "observed" });
+});
+
+t.test("calls in sequence, or an early end, prove nothing", async (t) => {
+  const serial = run("pay+pay", { bug: "decides early" }, ({ workload }) => ({
+    workload: { ...workload, trials: { ...workload.trials, serial: true } },
+  }));
+  const stopped = run("edit", { work: "background with drained" }, ({ clock }) => ({
+    isOver: () => clock.now() > 15e9,
+  }));
+
+  t.match(serial.result, { verdict: "vacuous", summary: /never overlapped/ });
+  t.match(stopped.result, { verdict: "unknown", summary: /before its last snapshots/ });
+});
+
+t.test("the budget ends the trials, and the rest is listed", async (t) => {
+  const { ops, result } = run("edit", {}, ({ workload }) => ({
+    workload: { ...workload, durationMs: 10_000 },
+  }));
+
+  t.ok(Number(ops.at(-1)?.time) < 15e9);
+  t.equal(result.stats?.["isShortened"], true);
+  t.match(result, { verdict: "valid", summary: /pairs not tested, .* the budget ended first/ });
+});
+
+t.test("a pair that got only its first races leaves the claim of all pairs open", async (t) => {
+  const summaryAfter = (durationMs: number) =>
+    run("edit+edit", {}, ({ workload }) => ({ workload: { ...workload, durationMs } })).result
+      .summary;
+
+  t.match(summaryAfter(1), "cut short the races of 1 tested pair, such as edit+edit");
+  t.notMatch(summaryAfter(600_000), "cut short");
+});
+
+t.test(
+  "a difference that does not recur, or an application that breaks, is undecided",
+  async (t) => {
+    const altered = (change: (trial: number, end: object) => { error?: string; value?: unknown }) =>
+      run("edit+edit", {}, ({ openClient, clock }) => ({
+        openClient: (...place) => ({
+          close: () => undefined,
+          invoke: (call, done) =>
+            openClient(...place).invoke(call, (end) => {
+              const changed = { ...end, ...change((call.lookup ?? call).journey?.id ?? 0, end) };
+              clock.setTimer(changed.error ? 10_000 : 0, () => done(changed));
+            }),
+        }),
+      })).result;
+    const hangs = { type: "info", error: "timeout", exchange: undefined };
+    const isRace = (trial: number, end: object) =>
+      trial > 4 && trial < 9 && Object(end).exchange?.request === "edit";
+    t.match(
+      altered((trial, end) => (isRace(trial, end) ? hangs : {})),
+      { verdict: "unknown", summary: /may deadlock/ },
+    );
+    const gone = { value: { values: { status: 404 } } };
+
+    t.match(
+      altered((trial, end) => (trial === 5 && !("exchange" in end) ? gone : {})),
+      { verdict: "unknown", summary: /did not recur/ },
+    );
+    t.match(
+      altered((trial) => (trial > 13 ? { type: "info", error: "timeout" } : {})),
+      { verdict: "unknown", summary: /stopped working/ },
+    );
+  },
+);
+
+t.test(
+  "a broken shared list needs a second boot, and work that never ends is undecided",
+  async (t) => {
+    const busy = run("pay+pay", { bug: "decides early", work: "background with drained" }, () => ({
+      runCheck: (_node, _run, done) => done({ output: "1" }),
+    }));
+
+    t.match(run("edit+edit", { bug: "breaks the list" }).result, {
+      verdict: "invalid",
+      summary: /kept failing for all trials .* \(2 of 2 boots\)/,
+    });
+    t.match(busy.result, { verdict: "unknown", summary: /did not drain/ });
+    t.notMatch(JSON.stringify(busy.ops), "hidden-", "a field with the name of a secret is masked");
+  },
+);
+
+t.test("a value that varies hides neither its neighbours nor their number", async (t) => {
+  for (const payments of ["receipts", "attribute", "page", "row"])
+    t.equal(run("pay+pay", { bug: "decides early", payments }).result.verdict, "invalid", payments);
+});
+
+t.test("a field that only measures the contention is undecided", async (t) => {
+  const { result } = run("pay+pay", { bug: "decides early" }, ({ openClient }) => ({
+    openClient: (...place) => ({
+      close: () => undefined,
+      invoke: (call, done) =>
+        openClient(...place).invoke(call, (end) =>
+          done(JSON.parse(JSON.stringify(end).replace('"payments"', '"queuedMs"'))),
+        ),
+    }),
+  }));
+
+  t.match(result, { verdict: "unknown", summary: /queuedMs was 2 .* `explore.ignore`/ });
+});
+
+t.test("a job that sees only the later of two atomic writes is undecided", async (t) => {
+  for (const [pair, index] of [
+    ["edit+edit", "each"],
+    ["rename+edit", "changes"],
+    ["star+unstar", "changes"],
+  ] as const)
+    t.match(run(pair, { index }).result, { verdict: "unknown", summary: /background job/ }, pair);
+});
+
+t.test("a quota that ends every boot is blamed on no race", async (t) => {
+  let used = 0;
+  const { result } = run("edit+edit", {}, ({ openClient, bootAgain }) => ({
+    bootAgain() {
+      used = 0;
+      return bootAgain();
+    },
+    openClient: (...place) => ({
+      close: () => undefined,
+      invoke: (call, done) =>
+        call.f === "create" && ++used > 5
+          ? done({ type: "info", error: "quota" })
+          : openClient(...place).invoke(call, done),
+    }),
+  }));
+
+  t.match(result, { verdict: "unknown", summary: /without any race or fault, .*quota/ });
+});
+
+t.test("an application that is still starting loses no pair", async (t) => {
+  const { result } = run("edit+edit", {}, ({ openClient, clock }) => ({
+    openClient: (...place) => ({
+      close: () => undefined,
+      invoke: (call, done) =>
+        clock.now() < 3e9
+          ? done({ type: "info", error: "500" })
+          : openClient(...place).invoke(call, done),
+    }),
+  }));
+
+  t.equal(result.verdict, "valid");
+});
+
+t.test("a list that fills up needs a later control of the same order", async (t) => {
+  t.match(exploreGenerated(subject, 2098), {
+    shape: { list: "oldest" },
+    result: { verdict: "valid" },
+  });
+});
+
+t.test("a server error that every deleted object gets is no outage", async (t) => {
+  const { result } = run("remove+remove", {}, ({ openClient }) => ({
+    openClient: (...place) => ({
+      close: () => undefined,
+      invoke: (call, done) =>
+        openClient(...place).invoke(call, (end) =>
+          done(JSON.parse(JSON.stringify(end).replace(":404,", ":500,"))),
+        ),
+    }),
+  }));
+
+  t.equal(result.verdict, "valid");
+});
+
+t.test("a repeated step gets its trials last", async (t) => {
+  const { ops } = run("pay+pay edit+edit", {}, ({ subject }) => ({
+    subject: {
+      ...subject,
+      explorable: { ...Object(subject.explorable), repeats: new Map([["pay", "edit"]]) },
+    },
+  }));
+  const sent = ops.flatMap(({ f, value }) => (f === "trial" ? Object(value).pair : []));
+
+  t.equal(sent.indexOf("pay+pay"), sent.lastIndexOf("edit+edit") + 1);
+});
+
+t.test("a write that fails on its own is announced, and counted next to a finding", async (t) => {
+  const lines: string[] = [];
+  const { result } = run(
+    "pay+pay edit+edit edit+star",
+    { bug: "decides early" },
+    ({ openClient }) => ({
+      onProgress: (line) => lines.push(line),
+      openClient(...given) {
+        const client = openClient(...given);
+        return {
+          ...client,
+          invoke: (call, done) =>
+            call.f === "star" ? done({ type: "info", error: "500" }) : client.invoke(call, done),
+        };
+      },
+    }),
+  );
+
+  t.match(lines.join("\n"), "edit+star is not tested, because star failed on its own: 500");
+  t.match(untestedTrials([{ ...result, checker: "trials" } as never]), [
+    /^1 of 3 pairs and faults, because star failed/,
+  ]);
+});
+
+t.test("the last setup of a pair has all steps before its first write", async (t) => {
+  const step = (name: string, of: string) => ({ name, http: `POST /${name}/\${${of}}` });
+  const site = [
+    { name: "site", http: "POST /sites", value: `\${body.id}` },
+    { ...step("owner", "site"), value: `\${body.id}` },
+    step("invite", "owner"),
+    ...["accept", "close", "remove"].map((name) => step(name, "site")),
+  ];
+  const application = Object(documentStore(t, { journeys: { site }, explore: {} }));
+  const setups = pairsOf(application, ["close+remove"]).flatMap((one) =>
+    setupsOf(one, application),
+  );
+
+  t.same(setups.at(-1), ["site", "owner", "invite", "accept"]);
+});

@@ -1,0 +1,36 @@
+import type { Routine } from "../../nemesis/actor/interpreter.ts";
+import type { Edge } from "../interfaces/calls.ts";
+import type { ExploreSpec } from "../interfaces/exploration.ts";
+import type { Aim, CallLog, SeenCall } from "../interfaces/named-calls.ts";
+import type { SenderOptions } from "./trials/send-trials.ts";
+import type { Snapshot } from "./trials/snapshots.ts";
+
+/** How trials act on the calls between services. A string says why Whitewater could not. */
+export type CallAccess = {
+  takeLog(): Routine<CallLog | string>;
+  setAim(aim: Aim, isArmed: boolean): Routine<string | undefined>;
+  /** Kills the caller of a held call, disarms the aim, and starts the caller again. */
+  restart(call: SeenCall, aim: Aim): Routine<string | undefined>;
+  mayFail(edge: Edge): boolean;
+  mayKill(service: string): boolean;
+};
+
+export type ExplorerOptions = SenderOptions & {
+  readonly spec: ExploreSpec;
+  readonly budgetMs: number;
+  readonly drainMs: number;
+  readonly restartMs: number;
+  /** Absent without the proxy. */
+  readonly calls: CallAccess | undefined;
+  /** Waits for the `drained` commands, and describes one that does not hold in time. Absent if there are none. */
+  readonly drain: (() => Routine<string | undefined>) | undefined;
+  /** What the commands and the stand-ins show now. */
+  readShared(): Routine<Snapshot>;
+  /** The commands in `check` that failed in the last of those, with the lines of their output. */
+  failedChecks(): { readonly text: string; readonly lines: readonly string[] }[];
+  /** Describes an exit in the current boot for which the application is to blame. */
+  crash(): string | undefined;
+  bootAgain(): Routine<string | undefined>;
+  isOver(): boolean;
+  onProgress(line: string): void;
+};

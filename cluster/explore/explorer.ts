@@ -1,0 +1,181 @@
+// An exploration learns what each write does on its own. It then sends two writes at once (`race.ts`), and fails the calls of one
+// write (`calls/sweep.ts`). Each trial has fresh objects. This file divides the budget, and the checker `trials` decides.
+import { causeOf, type TrialLine } from "porcupine-ts";
+import type { Routine } from "../../nemesis/actor/interpreter.ts";
+import { nemesisLine } from "../../workloads/clients/recorder.ts";
+import { createRng } from "../interfaces/utilities/rng.ts";
+import { CallWatch } from "./calls/call-watch.ts";
+import { Sweep } from "./calls/sweep.ts";
+import type { ExplorerOptions } from "./explorer-options.ts";
+import { plannedPairs, serialOrders } from "./plan/pairs.ts";
+import { ranks } from "./plan/plan-faults.ts";
+import { Race } from "./race.ts";
+import { repeatsMax, type Tester } from "./tester.ts";
+import { followUp } from "./trials/follow-up.ts";
+import { TrialRunner } from "./trials/trial-runner.ts";
+
+/** An application that keeps breaking for no known cause would lose its trials again and again. */
+const unexplainedMax = 3;
+
+export class Explorer {
+  readonly #runner: TrialRunner;
+  readonly #watch: CallWatch | undefined;
+  readonly #testers: readonly Tester[];
+  /** How much more time the sweeps have had than the races. */
+  #leadNs = 0;
+  #handledOutages = 0;
+  #isKilling = false;
+  readonly #failedChecks: ReturnType<ExplorerOptions["failedChecks"]> = [];
+  /** By fault or pair: how many batches have tried to repeat its outage. */
+  readonly #repeats = new Map<string, number>();
+
+  constructor(options: ExplorerOptions) {
+    const runner = new TrialRunner(options);
+    const watch = options.calls && new CallWatch(runner, options.calls);
+    const shared = {
+      runner,
+      watch,
+      rng: createRng(options.seed).fork("explore"),
+      hasEffect: new Map(),
+    };
+    this.#runner = runner;
+    this.#watch = watch;
+    this.#testers = shared.rng
+      .shuffle(plannedPairs(options, options.spec))
+      .flatMap((pair): Tester[] => {
+        if (pair.kind !== "sweep") return [new Race(pair, shared)];
+        return watch ? [new Sweep(pair, runner, watch)] : [];
+      });
+  }
+
+  *run(): Routine {
+    const runner = this.#runner;
+    const { explorable, isOver, clock } = runner.options;
+    const { ignore, accept } = explorable;
+    const pairs = this.#testers.map(({ group }) => group.pair);
+    const repeats = Object.fromEntries(explorable.repeats);
+    const atMs = Math.round(clock.wallMs());
+    runner.record(nemesisLine("exploration", { pairs, ignore, accept, repeats, atMs }));
+    const next = () => (runner.hasTime() ? this.#next() : undefined);
+    for (let tester = this.#next(); tester; tester = next()) {
+      yield* this.#step(tester);
+      if (next() === undefined) yield* this.#conclude();
+    }
+    yield* this.#conclude();
+    const end = {
+      skipped: runner.skipped,
+      unfinished: this.#open().map(({ group }) => group.pair.name),
+      doubts: [runner.problem ?? [], this.#unexplainedChecks()].flat(),
+      isCutShort: runner.problem !== undefined,
+      leftOut: this.#watch?.leftOut() ?? ["this run could not read the calls between services"],
+    };
+    if (!isOver()) runner.record(nemesisLine("explored", end));
+    runner.close();
+  }
+
+  /** Races and sweeps take turns. Kills wait for the last race. Repeated steps come last. */
+  #next(): Tester | undefined {
+    const { repeats } = this.#runner.options.explorable;
+    const all = this.#open().sort((a, b) => a.rank() - b.rank());
+    const originals = all.filter(
+      ({ group }) => !group.pair.operations.every((f) => repeats.has(f)),
+    );
+    const open = originals.some((one) => one.rank() < ranks.tested) ? originals : all;
+    const [race, sweep] = [open.find((one) => !isSweep(one)), open.find(isSweep)];
+    return race && (this.#leadNs >= 0 || sweep?.group.isKilling !== false) ? race : sweep;
+  }
+
+  #open(): Tester[] {
+    return this.#testers.filter(
+      (one) => one.rank() < Infinity && !(one.group.pair.name in this.#runner.skipped),
+    );
+  }
+
+  *#step(tester: Tester): Routine {
+    const { seen, options } = this.#runner;
+    const { isKilling = false, pair } = tester.group;
+    // A restart can heal what an earlier trial has left behind.
+    if (isKilling !== this.#isKilling) yield* this.#conclude();
+    this.#isKilling = isKilling;
+    const done = [...seen.trials.values()].filter(({ isControl }) => !isControl).length;
+    const left = this.#open().reduce((sum, one) => sum + one.trialsLeft(), 0);
+    options.onProgress(`${pair.name}: ${done} trials done, ${left} more planned`);
+    // The first batch of a pair finds most races, so its time counts less.
+    const weight = isSweep(tester) ? 1 : tester.rank() < 1 ? -1 / 3 : -2;
+    const startNs = options.clock.now();
+    yield* tester.step();
+    yield* tester.pursue();
+    yield* this.#pursueOutages();
+    for (const one of this.#testers) if (one instanceof Sweep) one.plan();
+    this.#leadNs += weight * (options.clock.now() - startNs);
+  }
+
+  /** Settles all trials. A late difference gets its new trials, and their wait, afterwards. */
+  *#conclude(): Routine {
+    while (!this.#runner.hasEnded()) {
+      const open = this.#testers.filter(({ group }) => group.open.length > 0);
+      if (open.length === 0) return;
+      yield* this.#settle();
+      for (const tester of open) yield* tester.pursue();
+      yield* this.#pursueOutages();
+    }
+  }
+
+  *#settle(): Routine {
+    const settled = yield* this.#runner.settle();
+    if (!this.#runner.mustStop()) this.#failedChecks.push(...this.#runner.options.failedChecks());
+    yield* followUp(settled, this.#runner);
+  }
+
+  /** The failed checks with a line that belongs to no trial with a difference. */
+  #unexplainedChecks(): string[] {
+    const { seen, options } = this.#runner;
+    if (this.#failedChecks.length === 0) return [];
+    const differing = seen.plan.pairs.flatMap((pair) =>
+      seen.compare(pair).deviations.map(({ trial }) => trial.id),
+    );
+    const isExplained = (line: string) =>
+      options.values.trialsIn(line).some((id) => differing.includes(id));
+    return this.#failedChecks
+      .filter(({ lines }) => !lines.every(isExplained))
+      .map(
+        ({ text }) =>
+          `${text}. No race or fault accounts for that. Make the command print a unique value of each wrong object`,
+      );
+  }
+
+  /** Repeats each suspect of an outage alone in a fresh boot, and then runs the control that `Outages` needs. */
+  *#pursueOutages(): Routine {
+    const runner = this.#runner;
+    const { outages } = runner.seen;
+    if (this.#handledOutages === runner.outageCount) return;
+    const testerOf = (name: string) =>
+      this.#testers.find(({ group }) => group.pair.name === name) as Tester;
+    const unexplained = () => outages.unexplained(outages.recurring());
+    const repeatsOf = (trial: TrialLine) => this.#repeats.get(causeOf(trial)) ?? 0;
+    // Two suspects get their chance even after the budget.
+    for (let count = 0; count < 2 ? !runner.hasEnded() : runner.hasTime(); count++) {
+      const [trial] = unexplained()
+        .map((one) => one.trial)
+        .sort((a, b) => repeatsOf(a) - repeatsOf(b));
+      if (trial === undefined || repeatsOf(trial) === repeatsMax) break;
+      this.#repeats.set(causeOf(trial), repeatsOf(trial) + 1);
+      yield* testerOf(trial.pair).repeat(trial.id);
+      yield* this.#settle();
+    }
+    for (const { trial, length } of outages.recurring())
+      if (!outages.proven().some((one) => one.trial.id === trial.id)) {
+        const { group } = testerOf(trial.pair);
+        const [order] = serialOrders(group.pair);
+        yield* runner.batch(group, Array(2 * length).fill(order), []);
+      }
+    if (new Set(unexplained().map((one) => one.lastTrial)).size >= unexplainedMax)
+      runner.problem ??= outages.doubt();
+    this.#handledOutages = runner.outageCount;
+    for (const tester of this.#testers) tester.replan();
+  }
+}
+
+function isSweep({ group }: Tester): boolean {
+  return group.pair.kind === "sweep";
+}

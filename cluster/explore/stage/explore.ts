@@ -1,0 +1,135 @@
+import assert from "node:assert/strict";
+import type { Observation } from "porcupine-ts";
+import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
+import type { CommandRecord } from "../../../workloads/clients/run-lines.ts";
+import { backlogLimits, drainDefaultMs } from "../../interfaces/timeouts.ts";
+import { Deadline } from "../../interfaces/utilities/deadline.ts";
+import { type DrainOptions, runAll } from "../../run/lifecycle/stages/application/drain.ts";
+import type { StagesOptions, TrialAccess } from "../../run/lifecycle/stages/stages-options.ts";
+import { describeCommand, holds } from "../../run/verdict/checks/check-commands.ts";
+import { rowsIn } from "../../system-files/application/find.ts";
+import { secretKey } from "../../system-files/archive/redact.ts";
+import { tokenName } from "../../system-files/system-secrets.ts";
+import { Explorer } from "../explorer.ts";
+import type { Snapshot } from "../trials/snapshots.ts";
+import { TrialValues } from "../trials/trial-values.ts";
+import { callAccess } from "./call-access.ts";
+
+export type ExploreOptions = DrainOptions &
+  Pick<StagesOptions, "subject" | "terms"> &
+  TrialAccess & {
+    readonly workload: Pick<StagesOptions["workload"], "trials" | "durationMs">;
+  };
+
+const pollMs = 100;
+
+/** The only stage of an exploration. It replaces the warm-up, the load and the final checks. */
+export function* explore(options: ExploreOptions): Routine {
+  const { subject, workload, actors } = options;
+  const { explorable, customOperations, commandChecks, timeouts } = subject;
+  assert(explorable !== undefined, "planning accepts only a system file");
+  const { drained = [], invariants = [] } = commandChecks ?? {};
+  const { drainMs = drainDefaultMs, restartMs = 0 } = timeouts ?? {};
+  const commands = explorable.commands.map((one) => ({ ...one, place: one.name, expect: "" }));
+  const values = new TrialValues((name) => secretKey.test(name) || tokenName.test(name));
+  let checked: CommandRecord[] = [];
+  /** Of earlier boots. */
+  let exitCount = 0;
+
+  function* readShared(): Routine<Snapshot> {
+    checked = yield* runAll(options, invariants);
+    const outputs = [...(yield* runAll(options, commands)), ...checked].map((one, at) => [
+      `the output of "${one.name}" in ${one.node}`,
+      {
+        ...observationOf(one),
+        ...(checked.includes(one) && { isStrict: true }),
+        ...(commands[at]?.isRequired && { isRequired: true }),
+      },
+    ]);
+    return { ...Object.fromEntries(outputs), ...(yield* readEffects(options)) };
+  }
+
+  yield* new Explorer({
+    ...options,
+    explorable,
+    customOperations,
+    values,
+    spec: workload.trials ?? {},
+    budgetMs: workload.durationMs,
+    drainMs,
+    restartMs,
+    recoveryMs: actors.recoveryMs,
+    recorder: actors.recorder,
+    calls: callAccess(options, restartMs),
+    drain: drained[0] && (() => drain(options, drainMs, () => crashSince(options, exitCount))),
+    readShared,
+    failedChecks: () =>
+      checked
+        .filter((one) => !holds(one))
+        .map((one) => ({
+          text: `"${one.name}" does not hold: ${describeCommand(one)}`,
+          lines: (one.output ?? "").split("\n"),
+        })),
+    crash: () => crashSince(options, exitCount),
+    bootAgain() {
+      exitCount = options.exits().length;
+      return options.bootAgain();
+    },
+    onProgress: (line) => options.onProgress?.(line),
+  }).run();
+}
+
+function crashSince({ exits }: ExploreOptions, count: number): string | undefined {
+  const exit = exits()
+    .slice(count)
+    .find(({ blame }) => blame === "system");
+  return exit && `${exit.node} exited (${exit.reason.split("\n")[0]})`;
+}
+
+/** Describes a `drained` command that does not hold. A new output is progress, so it starts the limit again. */
+function* drain(
+  options: ExploreOptions,
+  drainMs: number,
+  crash: () => unknown,
+): Routine<string | undefined> {
+  const { subject, clock } = options;
+  const longest = new Deadline(clock, backlogLimits.periods * drainMs);
+  const outputs = new Set<string>();
+  let deadline = longest;
+  for (;;) {
+    const isLast = deadline.isDue() || longest.isDue() || crash();
+    const busy = (yield* runAll(options, subject.commandChecks?.drained ?? [])).find(
+      (one) => !holds(one),
+    );
+    const text = busy && describeCommand(busy);
+    if (text === undefined || isLast) return text;
+    if (!outputs.has(text)) deadline = new Deadline(clock, drainMs);
+    outputs.add(text);
+    yield* sleep(pollMs);
+  }
+}
+
+function observationOf({ output, error }: CommandRecord): Observation {
+  return output === undefined ? { problem: `the command ${error}` } : { body: rowsIn(output) };
+}
+
+/** Lists each effect once for each time that it happened. Without `atMostOnce`, a repeat does no harm. */
+function* readEffects({ subject, readLedger }: ExploreOptions): Routine<Snapshot> {
+  const snapshot: Snapshot = {};
+  if (readLedger === undefined) return snapshot;
+  for (const { name, standIn, isAtMostOnce, declaredBy } of subject.effectRoutes ?? [])
+    snapshot[`the ${name} effects at ${standIn}`] = yield* resultOf<Observation>((done) =>
+      readLedger(standIn, (error, ledger) => {
+        const problem = error?.message ?? ledger?.problem;
+        const body = (ledger?.effects[name] ?? []).flatMap(([value, count]) =>
+          Array(isAtMostOnce ? count : 1).fill(value),
+        );
+        done(
+          problem === undefined
+            ? { body, isStrict: true, promisedBy: [...declaredBy.keys()] }
+            : { problem },
+        );
+      }),
+    );
+  return snapshot;
+}

@@ -1,0 +1,174 @@
+import type { PlannedPair, TracedCall, TrialCall, TrialLine } from "porcupine-ts";
+import { inParallel, type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
+import { newLine, type Recorder } from "../../../workloads/clients/recorder.ts";
+import type { Clock } from "../../interfaces/node-env.ts";
+import type { Client, Completion, Invocation } from "../../interfaces/subject.ts";
+import { type OwnCall, type TrialContext, TrialObjects } from "./trial-objects.ts";
+
+export type SenderOptions = TrialContext & {
+  readonly clock: Clock;
+  readonly recoveryMs: number;
+  readonly recorder: Recorder;
+  /** Opens a client of the entry's replica with this number, modulo their count. */
+  readonly openClient: (replica: number, process: number) => Client;
+};
+
+/** The slots to send, such as `10`. With `offsetMs`, the second starts that long after the first, and otherwise after its end. */
+export type Action = {
+  readonly order: string;
+  readonly isControl: boolean;
+  readonly offsetMs?: number;
+  readonly fault?: string;
+  readonly conduct?: Conduct;
+};
+
+/** Sends the calls of a prepared trial in its own way. `marks` are the numbers in the trial's values. */
+export type Conduct = (
+  send: (slot: number, replica?: number) => Routine<Sent>,
+  marks: readonly string[],
+) => Routine<{ readonly sent: readonly Sent[]; readonly trace?: readonly TracedCall[] }>;
+
+export type SentTrial = {
+  readonly objects: TrialObjects;
+  readonly action: Action;
+  readonly line: TrialLine;
+  /** How long its first call took, and why that was not acknowledged. */
+  readonly first: Pick<Sent, "tookMs" | "problem"> | undefined;
+};
+
+export type Sent = {
+  readonly call: TrialCall;
+  readonly tookMs: number;
+  readonly problem: string | undefined;
+};
+
+/** These statuses promise that a write had no effect, even if the system file has no `rejected`. */
+const conflicts = [409, 412];
+/** A timeout would only leave its trial undecided, so a call gets at least this long. */
+export const timeoutMinMs = 10_000;
+
+/** Sends the calls of trials. Each slot keeps its connection, because a new one would delay its call. */
+export class TrialSender {
+  /** What each trial did, in the order of their numbers. */
+  readonly actions: Action[] = [];
+  /** By operation: the shortest time that it took as the first call of a control. */
+  readonly fastestMs: Map<string, number> = new Map();
+  readonly #options: SenderOptions;
+  readonly #clients = new Map<string, { readonly client: Client; readonly process: number }>();
+  #processCount = 0;
+
+  constructor(options: SenderOptions) {
+    this.#options = options;
+  }
+
+  /** Returns a clause if the objects could not be prepared. */
+  *send(pair: PlannedPair, steps: readonly string[], action: Action): Routine<SentTrial | string> {
+    const objects = new TrialObjects(this.actions.push(action), pair, this.#options);
+    const refusal = yield* this.#logIn(objects);
+    if (refusal !== undefined) return refusal;
+    const setup: TrialCall[] = [];
+    for (const f of steps) {
+      const { call, problem } = yield* this.#call(objects.add(f), pair, 0);
+      if (problem !== undefined) return problem;
+      setup.push(call);
+    }
+    const one = objects.add(pair.operations[0]);
+    const other = pair.kind === "race" ? objects.add(pair.operations[1]) : one;
+    const { isControl, fault, conduct = plainly(action) } = action;
+    const { sent, trace } = yield* conduct(
+      (slot, replica) => this.#call(slot === 0 ? one : other, pair, slot, replica),
+      this.#options.values.marksOf(objects.id),
+    );
+    if (isControl && sent[0]?.call.outcome === "ok") {
+      const { f } = (sent[0].call.slot === 0 ? one : other).invocation;
+      this.fastestMs.set(f, Math.min(sent[0].tookMs, this.fastestMs.get(f) ?? Infinity));
+    }
+    objects.endNs = this.#options.clock.now();
+    const line = {
+      id: objects.id,
+      pair: pair.name,
+      isControl,
+      setup,
+      calls: sent.map(({ call }) => call),
+      ids: objects.ids(),
+      ...(fault !== undefined && { fault }),
+      ...(trace && { trace }),
+    };
+    return { objects, action, line, first: sent[0] };
+  }
+
+  close(): void {
+    for (const { client } of this.#clients.values()) client.close();
+  }
+
+  /** The calls of a sign-up must not count as those of the first operation. */
+  *#logIn({ id, user, pair }: TrialObjects): Routine<string | undefined> {
+    const { explorable, values } = this.#options;
+    if (!explorable.hasSessions) return undefined;
+    const { type, value, error } = yield* resultOf<Completion>((done) =>
+      this.#clientOf(0, 0).client.invoke({ f: pair.operations[0], user, onlyLogsIn: true }, done),
+    );
+    if (type !== "ok") return `the login failed: ${error}`;
+    if (explorable.hasFreshUsers) values.addUser(String(value), id);
+    return undefined;
+  }
+
+  *#call(own: OwnCall, { kind }: PlannedPair, slot: number, replica?: number): Routine<Sent> {
+    const { clock, recorder, customOperations } = this.#options;
+    const [index, startNs] = [recorder.count(), clock.now()];
+    const { type, value, error, exchange } = yield* this.invoke(own.invocation, slot, replica);
+    // An application that retries a lost commit may conflict with itself.
+    const isRejected =
+      type === "fail" || (kind !== "sweep" && conflicts.includes(exchange?.status ?? 0));
+    const outcome = type === "ok" ? "ok" : isRejected ? "rejected" : "error";
+    // The two copies of a retry are one call.
+    if (own.outcome !== "ok") own.outcome = outcome;
+    if (type === "ok") own.result ??= value;
+    const tookMs = (clock.now() - startNs) / 1e6;
+    const isUnanswered = outcome === "error" && tookMs > 0.9 * timeoutMinMs && !exchange?.status;
+    const isAmbiguous = type === "ok" && customOperations.get(own.invocation.f)?.isOkAmbiguous;
+    const marks = { ...(isUnanswered && { isUnanswered }), ...(isAmbiguous && { isAmbiguous }) };
+    return {
+      call: { slot, index, outcome, ...exchange, ...marks },
+      tookMs,
+      problem: type === "ok" ? undefined : `${own.invocation.f} failed on its own: ${error}`,
+    };
+  }
+
+  #clientOf(slot: number, replica: number) {
+    const known = this.#clients.get(`${slot} ${replica}`);
+    const process = known?.process ?? this.#processCount++;
+    const entry = known ?? { process, client: this.#options.openClient(replica, process) };
+    this.#clients.set(`${slot} ${replica}`, entry);
+    return entry;
+  }
+
+  *invoke(invocation: Invocation, slot: number, replica: number = slot): Routine<Completion> {
+    const { recorder } = this.#options;
+    const { f, key, custom = "write", user } = invocation;
+    const { client, process } = this.#clientOf(slot, replica);
+    recorder.record(newLine(process, "invoke", f, key, invocation));
+    const end = yield* resultOf<Completion>((done) =>
+      client.invoke({ ...invocation, isQuoted: true }, done),
+    );
+    recorder.record(newLine(process, end.type, f, key, { ...end, custom, user }));
+    if (end.type === "info") {
+      client.close();
+      this.#clients.delete(`${slot} ${replica}`);
+    }
+    return end;
+  }
+}
+
+function plainly({ order, offsetMs }: Action): Conduct {
+  return function* (send) {
+    const calls = [...order].map(function* (slot, at) {
+      if (at > 0 && offsetMs) yield* sleep(offsetMs);
+      return yield* send(Number(slot));
+    });
+    if (offsetMs !== undefined) return { sent: yield* inParallel(calls) };
+    const sent: Sent[] = [];
+    for (const call of calls) sent.push(yield* call);
+    return { sent };
+  };
+}

@@ -1,0 +1,216 @@
+import { hasFailed, type Observation, resultRead } from "porcupine-ts";
+import { inParallel, type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
+import { evaluate } from "../../../workloads/clients/application/examine-object.ts";
+import { dealt } from "../../../workloads/clients/application/lookup-sender.ts";
+import type { LookupResponse } from "../../interfaces/custom-operations.ts";
+import type { Client, Completion, Invocation } from "../../interfaces/subject.ts";
+import { Deadline } from "../../interfaces/utilities/deadline.ts";
+import { type SenderOptions, type SentTrial, timeoutMinMs } from "./send-trials.ts";
+import type { OwnCall, TrialObjects } from "./trial-objects.ts";
+import { readsOf, type TrialRead } from "./trial-reads.ts";
+
+export type Snapshot = Record<string, Observation>;
+
+const threadCount = 4;
+const attemptsMax = 3;
+const retryMs = 100;
+const pagesMax = 50;
+/** For one read, without the items of other trials. */
+const readCharsMax = 100_000;
+/** The calls of trials have the lower numbers. */
+const firstProcess = 1_000_000;
+
+/** Sends the reads around the objects of a trial. */
+export class Snapshots {
+  readonly #options: SenderOptions;
+  /** By replica and thread. */
+  readonly #clients = new Map<string, Client>();
+  #processCount = 0;
+  /** By read: for how long it has kept controls waiting in vain. */
+  readonly #wastedMs = new Map<string, number>();
+  /** The responses that are the same for all trials, while nothing is written. Each `shared` stands for one such time. */
+  readonly #common = new WeakMap<Snapshot, Snapshot>();
+
+  constructor(options: SenderOptions) {
+    this.#options = options;
+  }
+
+  /** Observes the trials of one pair from this position on. `shared` has what commands and stand-ins show of all trials. */
+  *takeAll(
+    trials: readonly SentTrial[],
+    from: number,
+    shared: Snapshot,
+    mustStop: () => boolean,
+  ): Routine<Map<SentTrial, Snapshot>> {
+    const taken = new Map<SentTrial, Snapshot>();
+    const models = trials.flatMap(({ action, objects }) =>
+      action.isControl && action.order === "0" ? objects : [],
+    );
+    for (const trial of trials.slice(from)) {
+      if (mustStop()) break;
+      const { order, isControl } = trial.action;
+      // The controls of one order take turns, so that the name of a replica is seen to vary.
+      const alike = trials.filter(
+        ({ action }) => action.order === order && action.isControl === isControl,
+      );
+      if (trial.objects.pair.kind === "sweep") trial.objects.predictResult(models);
+      taken.set(trial, yield* this.#take(trial, alike.indexOf(trial) % 2, shared));
+    }
+    return taken;
+  }
+
+  *#take(sent: SentTrial, replica: number, shared: Snapshot): Routine<Snapshot> {
+    const trial = sent.objects;
+    const common = this.#common.get(shared) ?? {};
+    this.#common.set(shared, common);
+    const reads = [...readsOf(trial, this.#options)];
+    const seen: Snapshot = Object.fromEntries(reads.map(([name]) => [name, {}]));
+    const read = this.#readUnlessHung.bind(this);
+    yield* inParallel(
+      dealt(reads, threadCount).map(function* (own, thread) {
+        for (const [name, one] of own) {
+          const place = `${replica} ${name}`;
+          const got = common[place] ?? (yield* read(name, one, sent, [replica, thread]));
+          seen[name] = {
+            ...got,
+            ...(one.isRequired && { isRequired: true }),
+            ...(one.isOwn && { isOwn: true }),
+          };
+          if (one.isCommon && !hasFailed(got)) common[place] = got;
+        }
+      }),
+    );
+    const { outcome, result, invocation } = trial.calls.at(-1) as OwnCall;
+    if (
+      trial.pair.kind === "sweep" &&
+      outcome === "ok" &&
+      this.#options.explorable.withResult.has(invocation.f)
+    )
+      seen[resultRead] = { body: result };
+    const reduced = Object.entries({ ...seen, ...shared }).map(([name, one]) => {
+      const body = this.#options.values.reduce(one.body ?? null, trial.id);
+      const problem = `the response has more than ${readCharsMax / 1000} kB. Ask for less`;
+      return [name, JSON.stringify(body).length > readCharsMax ? { problem } : { ...one, body }];
+    });
+    return Object.fromEntries(reduced);
+  }
+
+  /** Tries the reads again that have hung. */
+  retryAll(): void {
+    this.#wastedMs.clear();
+  }
+
+  close(): void {
+    for (const client of this.#clients.values()) client.close();
+  }
+
+  /** Hundreds of trials must not each wait for a read that hangs. */
+  *#readUnlessHung(
+    name: string,
+    read: TrialRead,
+    { objects, action }: SentTrial,
+    via: Via,
+  ): Routine<Observation> {
+    const { clock, recoveryMs } = this.#options;
+    const [startNs, wastedMs] = [clock.now(), this.#wastedMs.get(name) ?? 0];
+    if (wastedMs > recoveryMs) return { problem: "it failed for longer than `timeouts.recovery`" };
+    const seen = yield* this.#read(read, objects, via);
+    if (action.isControl)
+      this.#wastedMs.set(name, hasFailed(seen) ? wastedMs + (clock.now() - startNs) / 1e6 : 0);
+    return seen;
+  }
+
+  *#read(
+    { invocation, isPaged, lookupOf }: TrialRead,
+    trial: TrialObjects,
+    via: Via,
+  ): Routine<Observation> {
+    const ask = (page: number, offset: number) =>
+      this.#ask({ ...invocation, ...(isPaged && { page: { page, offset, cursor: null } }) }, via);
+    const response = yield* ask(1, 0);
+    if (typeof response === "string") return { problem: response };
+    const { status, body } = Object(response.values);
+    const seen = {
+      status: Number(status) || undefined,
+      ...(response.isError && { isError: response.isError }),
+      ...(response.errorHeaders && {
+        errorHeaders: this.#options.values.reduce(response.errorHeaders, trial.id),
+      }),
+      ...this.#declared(lookupOf, response, trial.pair.kind === "sweep"),
+    };
+    if (status >= 400) return seen;
+    // One varying token must not hide the rest of a page.
+    if (typeof body === "string") return { ...seen, body: body.split(/\n|(?=<\w)/) };
+    const items = isPaged ? itemsIn(body) : [];
+    for (let page = 2, last = JSON.stringify(items); last !== "[]"; page++) {
+      const next =
+        page > pagesMax
+          ? `the list has more than ${pagesMax} pages`
+          : yield* ask(page, items.length);
+      if (typeof next === "string") return { problem: next };
+      const { status, body } = Object(next.values);
+      if (status >= 500) return { status };
+      // After the last page, an API may refuse the request, or repeat that page.
+      const more = status >= 400 || JSON.stringify(itemsIn(body)) === last ? [] : itemsIn(body);
+      last = JSON.stringify(more);
+      items.push(...more);
+    }
+    return { ...seen, body };
+  }
+
+  /** What the expressions of these calls say about the response to their lookup. */
+  #declared(
+    calls: readonly OwnCall[],
+    response: LookupResponse,
+    hasFault: boolean,
+  ): Pick<Observation, "checks" | "isAbsent"> {
+    const checks: Record<string, boolean> = {};
+    let isAbsent = false;
+    for (const { label, invocation, outcome, result } of calls) {
+      const eventually = this.#options.customOperations.get(invocation.f)?.eventually;
+      const call = { ...invocation, result };
+      if (eventually && outcome === "ok")
+        checks[label] = evaluate(() => eventually.holds(call, response)) === true;
+      else if (
+        eventually &&
+        (outcome === "rejected" || (hasFault && outcome)) &&
+        eventually.declaresAbsent
+      )
+        isAbsent ||= evaluate(() => eventually.isAbsent(call, response)) === true;
+    }
+    return { ...(calls.length > 0 && { checks }), ...(isAbsent && { isAbsent }) };
+  }
+
+  /** A string says why there is no response. A server error counts as a response once it has persisted. */
+  *#ask(invocation: Invocation, via: Via): Routine<LookupResponse | string> {
+    const deadline = new Deadline(this.#options.clock, timeoutMinMs / 2);
+    for (let attempt = 1; ; attempt++) {
+      const client =
+        this.#clients.get(`${via}`) ??
+        this.#options.openClient(via[0], firstProcess + this.#processCount++);
+      this.#clients.set(`${via}`, client);
+      const { type, value, error, rejected } = yield* resultOf<Completion>((done) =>
+        client.invoke(invocation, done),
+      );
+      if (type !== "ok") {
+        client.close();
+        this.#clients.delete(`${via}`);
+      }
+      if (!invocation.lookup && (type === "ok" || rejected))
+        return { summary: "", values: { body: rejected ? { rejected: error } : value } };
+      const response = type === "ok" ? (value as LookupResponse) : (error ?? type);
+      const isError = typeof response === "string" || Object(response.values).status >= 500;
+      if (!isError || attempt === attemptsMax || (attempt > 1 && deadline.isDue())) return response;
+      yield* sleep((attempt - 1) * retryMs);
+    }
+  }
+}
+
+type Via = readonly [replica: number, thread: number];
+
+/** The list of a page, which later pages extend: the body, or the longest list in it. */
+export function itemsIn(body: unknown): unknown[] {
+  if (Array.isArray(body)) return body;
+  const lists = typeof body === "object" ? Object.values(body ?? {}).map(itemsIn) : [];
+  return lists.sort((a, b) => b.length - a.length)[0] ?? [];
+}

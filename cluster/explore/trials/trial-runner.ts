@@ -1,0 +1,341 @@
+// A batch is the trials of one pair that are observed together. Its controls come both before and after its tests, so that
+// anything which changes with a trial's age also varies among the controls.
+import {
+  causeOf,
+  Exploration,
+  hasFailed,
+  type OutageLine,
+  type PlannedPair,
+  type TrialLine,
+} from "porcupine-ts";
+import { type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
+import { type JournalLine, nemesisLine } from "../../../workloads/clients/recorder.ts";
+import { Deadline } from "../../interfaces/utilities/deadline.ts";
+import type { ExplorerOptions } from "../explorer-options.ts";
+import { setupsOf } from "../plan/pairs.ts";
+import { type Action, type SentTrial, TrialSender } from "./send-trials.ts";
+import { type Snapshot, Snapshots } from "./snapshots.ts";
+
+/** The trials of one pair. */
+export type Group = {
+  readonly pair: PlannedPair;
+  /** Its trials kill services. */
+  readonly isKilling?: boolean;
+  setup?: readonly string[];
+  /** The trials that still need their last snapshot. */
+  open: SentTrial[];
+};
+
+const pollMs = 250;
+const progressNs = 30e9;
+/** How many of a batch's last tests may have caused an outage. An exit may be noticed one trial late. */
+const suspectsMax: Record<OutageLine["kind"], number> = {
+  "unfinished-work": 1,
+  "crashed-service": 2,
+  "stopped-working": 2,
+  "unreadable-data": Infinity,
+};
+
+/** Sends and observes batches, and keeps the time. It records an outage, and boots again before the next batch. */
+export class TrialRunner {
+  readonly options: ExplorerOptions;
+  readonly seen: Exploration = new Exploration("all");
+  readonly sender: TrialSender;
+  /** By pair: why it could not be tried. */
+  readonly skipped: Record<string, string> = {};
+  /** Why the exploration cannot continue. */
+  problem: string | undefined;
+  /** The trials that an outage has cost their last snapshot. */
+  readonly abandoned: Set<number> = new Set();
+  outageCount = 0;
+  /** Whether the current boot has had an outage. */
+  isDamaged = false;
+  readonly #snapshots: Snapshots;
+  readonly #groups = new Set<Group>();
+  /** The reads that have worked for the controls of a pair. */
+  readonly #worked = new Set<string>();
+  readonly #start: Deadline;
+  readonly #endNs: number;
+  /** The time that the last snapshots will take. */
+  #reservedNs = 0;
+  /** The tests of the latest batch that had any. */
+  #suspects: TrialLine[] = [];
+
+  constructor(options: ExplorerOptions) {
+    this.options = options;
+    this.sender = new TrialSender(options);
+    this.#snapshots = new Snapshots(options);
+    this.#start = new Deadline(options.clock, options.recoveryMs);
+    this.#endNs = options.clock.now() + options.budgetMs * 1e6;
+  }
+
+  hasTime(): boolean {
+    const { clock, drain, drainMs, budgetMs } = this.options;
+    // The wait for the last trials overlaps with the snapshots of the first. It must not take all of a short budget.
+    const waitNs = drain ? 0 : Math.min(drainMs, budgetMs / 2) * 1e6;
+    return !this.hasEnded() && clock.now() + Math.max(this.#reservedNs, waitNs) < this.#endNs;
+  }
+
+  hasEnded(): boolean {
+    return this.options.isOver() || this.problem !== undefined;
+  }
+
+  /** Whether the current batch must end. */
+  mustStop(): boolean {
+    return this.hasEnded() || this.isDamaged;
+  }
+
+  /** Boots if necessary, and finds a setup after which the first call of each order succeeds. Returns whether trials can follow. */
+  *prepare(group: Group, orders: readonly string[]): Routine<boolean> {
+    yield* this.#bootIfDamaged();
+    if (group.setup || this.mustStop()) return !this.mustStop();
+    for (let isLast = false; ; ) {
+      const problem = yield* this.#open(group, orders);
+      if (problem === undefined || this.mustStop()) return !this.mustStop();
+      if (isLast) {
+        this.skipped[group.pair.name] = problem;
+        this.options.onProgress(`${group.pair.name} is not tested, because ${problem}`);
+        return false;
+      }
+      // This pair may be impossible. But the application may also still be starting, or recovering from an earlier trial.
+      const [known] = this.#groups;
+      yield* known ? this.#probe(known) : sleep(pollMs);
+      isLast = known !== undefined || this.#start.isDue();
+    }
+  }
+
+  /** Sends the first controls with each setup in turn. Returns why none worked. */
+  *#open(group: Group, orders: readonly string[]): Routine<string | undefined> {
+    let problem: string | undefined;
+    for (const setup of setupsOf(group.pair, this.options)) {
+      const opening: SentTrial[] = [];
+      for (const order of orders) {
+        if (!(yield* this.#isAlive())) return undefined;
+        const sent = yield* this.sender.send(group.pair, setup, { order, isControl: true });
+        const own = typeof sent === "string" ? sent : sent.first?.problem;
+        problem ??= own;
+        if (typeof sent === "string" || own !== undefined) break;
+        opening.push(sent);
+      }
+      if (opening.length < orders.length) continue;
+      group.setup = setup;
+      this.#groups.add(group);
+      for (const sent of opening) this.#keep(group, sent);
+      // The reads may never work again after the first test.
+      yield* this.#observeNew(group, 0);
+      return undefined;
+    }
+    return problem;
+  }
+
+  /** Sends the tests between controls in these orders. The controls that ended the previous batch also begin this one. */
+  *batch(group: Group, orders: readonly string[], tests: Iterable<Action>): Routine {
+    yield* this.#bootIfDamaged();
+    const count = group.open.length;
+    const known = group.open.flatMap(({ action }) => (action.isControl ? action.order : []));
+    for (const order of orders.filter((one) => !known.includes(one)))
+      this.#keep(group, yield* this.send(group, { order, isControl: true }));
+    if (group.pair.kind === "sweep" && group.open.length > count) yield* this.drain();
+    const suspects: TrialLine[] = [];
+    for (const action of tests) {
+      const sent = yield* this.send(group, action);
+      if (sent === undefined) return;
+      const hasMissed = action.fault !== undefined && sent.line.trace === undefined;
+      if (hasMissed) this.record(nemesisLine("trial", sent.line));
+      else {
+        this.#keep(group, sent);
+        suspects.push(sent.line);
+        this.#suspects = suspects;
+      }
+      if (group.isKilling || (hasMissed && sent.first?.problem)) yield* this.#probe(group);
+      // The next fault must not hit the recovery from this one.
+      if (action.fault !== undefined) yield* this.drain();
+      if (this.mustStop()) return;
+    }
+    for (const order of orders)
+      this.#keep(group, yield* this.send(group, { order, isControl: true }));
+    yield* this.#observeNew(group, count);
+  }
+
+  /** These calls have worked before, so it is an outage if they keep failing for `timeouts.recovery`. */
+  *send({ pair, setup = [], isKilling }: Group, action: Action): Routine<SentTrial | undefined> {
+    const { clock, recoveryMs, restartMs } = this.options;
+    const deadline = new Deadline(clock, recoveryMs + (isKilling ? restartMs : 0));
+    while (yield* this.#isAlive()) {
+      const isLast = deadline.isDue();
+      const sent = yield* this.sender.send(pair, setup, action);
+      const problem = typeof sent === "string" ? sent : action.isControl && sent.first?.problem;
+      if (!problem) return sent as SentTrial;
+      if (isLast)
+        yield* this.#fail("stopped-working", `the application stopped working (${problem})`);
+      else yield* sleep(pollMs);
+    }
+    return undefined;
+  }
+
+  *drain(): Routine {
+    const { drain } = this.options;
+    const pending = drain && !this.mustStop() && (yield* drain());
+    if ((yield* this.#isAlive()) && pending)
+      yield* this.#fail("unfinished-work", `the application did not drain (${pending})`);
+  }
+
+  /** Takes the snapshots that decide, with no call in flight. Returns their trials. */
+  *settle(): Routine<SentTrial[]> {
+    const { clock, drainMs, drain, onProgress } = this.options;
+    const endOf = ({ open }: Group) => open.at(-1)?.objects.endNs ?? 0;
+    const groups = [...this.#groups].filter(({ open }) => open.length > 0);
+    if (groups.length === 0) return [];
+    yield* this.drain();
+    this.#snapshots.retryAll();
+    onProgress(
+      drain
+        ? "observing the trials again"
+        : `observing each trial again ${drainMs / 1000}s after its end. To finish sooner, add \`drained\` or lower \`timeouts.drain\``,
+    );
+    let shared = { reads: {} as Snapshot, atNs: -Infinity };
+    let announcedNs = clock.now();
+    for (const [done, group] of groups.sort((a, b) => endOf(a) - endOf(b)).entries()) {
+      if (clock.now() > announcedNs + progressNs) {
+        onProgress(`observing the trials again: ${done} of ${groups.length} groups done`);
+        announcedNs = clock.now();
+      }
+      // `drained` knows nothing about caches.
+      const differs = drain && this.#differing(group).length > 0;
+      const wait = new Deadline(clock, drain && !differs ? 0 : drainMs, endOf(group));
+      if (differs && !wait.isDue())
+        onProgress(
+          `${group.pair.name}: waiting to see whether a difference outlasts \`timeouts.drain\``,
+        );
+      while (!wait.isDue() && (yield* this.#isAlive()))
+        yield* sleep(Math.min(pollMs, wait.leftMs()));
+      // Lists of all objects are slow by now, so one late response serves all older trials.
+      const isEarly = shared.atNs < endOf(group) + wait.allowedMs() * 1e6;
+      if ((isEarly || Object.values(shared.reads).some(hasFailed)) && !this.mustStop())
+        shared = { atNs: clock.now(), reads: yield* this.options.readShared() };
+      yield* this.#observe(group, 0, true, shared.reads);
+    }
+    this.#reservedNs = 0;
+    return groups.flatMap(({ open }) => open.splice(0));
+  }
+
+  /** Call after a later request to a trial's objects, so that a crash is blamed on that trial. */
+  *hasSurvived(trial: TrialLine): Routine<boolean> {
+    if (!trial.isControl) this.#suspects = [trial];
+    return yield* this.#isAlive();
+  }
+
+  record(line: JournalLine): void {
+    this.options.recorder.record(line);
+    this.seen.push(line);
+  }
+
+  close(): void {
+    this.sender.close();
+    this.#snapshots.close();
+  }
+
+  *#observeNew(group: Group, from: number): Routine {
+    const { clock, drain } = this.options;
+    yield* this.drain();
+    const startNs = clock.now();
+    yield* this.#observe(group, from, drain !== undefined);
+    if (!this.isDamaged) this.#reservedNs += clock.now() - startNs;
+    // A difference counts only after the wait in `settle`.
+    for (const id of drain ? this.#differing(group) : []) this.#recordChanges(id, {}, false);
+  }
+
+  /** The open trials of each race or fault with a difference. Without it, the others would count as evidence that all is well. */
+  #differing({ pair, open }: Group): number[] {
+    const tests = open.flatMap(({ line }) => (line.isControl ? [] : line));
+    const { deviations } = this.seen.compare(pair);
+    const causes = tests
+      .filter(({ id }) => deviations.some(({ trial }) => trial.id === id))
+      .map(causeOf);
+    return tests.flatMap((line) => (causes.includes(causeOf(line)) ? line.id : []));
+  }
+
+  /** A damaged application must not replace the snapshots that show what happened before. */
+  *#observe(group: Group, from: number, isSettled: boolean, known?: Snapshot): Routine {
+    const deadline = new Deadline(this.options.clock, this.options.recoveryMs);
+    for (let shared = known; !this.mustStop(); shared = undefined) {
+      const isLast = deadline.isDue();
+      shared ??= yield* this.options.readShared();
+      const taken = yield* this.#snapshots.takeAll(group.open, from, shared, () => this.mustStop());
+      if (!(yield* this.#isAlive())) return;
+      const lost = this.#lostRead(group, taken);
+      if (lost === undefined) {
+        for (const [{ line }, snapshot] of taken) this.#recordChanges(line.id, snapshot, isSettled);
+        return;
+      }
+      if (isLast) yield* this.#fail("unreadable-data", `${lost} kept failing for all trials`);
+      else yield* sleep(Math.min(deadline.leftMs(), this.options.recoveryMs / 3));
+    }
+  }
+
+  /** A shared read that has worked, and now gets a server error for all controls. The read of a deleted object may always get one. */
+  #lostRead({ pair }: Group, taken: ReadonlyMap<SentTrial, Snapshot>): string | undefined {
+    const reads = [...taken].flatMap(([{ action }, one]) =>
+      action.isControl ? Object.entries(one).filter(([, { isOwn }]) => !isOwn) : [],
+    );
+    for (const [read, seen] of reads)
+      if (!hasFailed(seen)) this.#worked.add(`${pair.name} ${read}`);
+    const alive = new Set(reads.flatMap(([read, { status = 0 }]) => (status < 500 ? read : [])));
+    return reads.find(
+      ([read]) => !alive.has(read) && this.#worked.has(`${pair.name} ${read}`),
+    )?.[0];
+  }
+
+  #recordChanges(trial: number, snapshot: Snapshot, isSettled: boolean): void {
+    const before = this.seen.trials.get(trial)?.reads ?? {};
+    const changed = Object.entries(snapshot).filter(
+      ([read, seen]) => JSON.stringify(seen) !== JSON.stringify(before[read]),
+    );
+    this.record(nemesisLine("snapshot", { trial, isSettled, reads: Object.fromEntries(changed) }));
+  }
+
+  *#probe(group: Group): Routine {
+    yield* this.send(group, { order: "0", isControl: true });
+  }
+
+  *#isAlive(): Routine<boolean> {
+    const crash = this.options.crash();
+    if (crash !== undefined) yield* this.#fail("crashed-service", crash);
+    return !this.mustStop();
+  }
+
+  *#fail(kind: OutageLine["kind"], reason: string): Routine {
+    // A dead proxy looks like an outage.
+    const log = this.options.calls && !this.mustStop() && (yield* this.options.calls.takeLog());
+    if (typeof log === "string") this.problem = log;
+    if (this.mustStop()) return;
+    const latest = new Map(this.#suspects.map((line) => [causeOf(line), line.id]));
+    const suspects = [...latest.values()].slice(-suspectsMax[kind]);
+    this.record(
+      nemesisLine("outage", { kind, reason, suspects, lastTrial: this.sender.actions.length }),
+    );
+    this.options.onProgress(reason);
+    if (suspects.length === 0) this.problem = this.seen.outages.doubt();
+    for (const { open } of this.#groups)
+      for (const { line } of open.splice(0)) this.abandoned.add(line.id);
+    this.#suspects = [];
+    this.#reservedNs = 0;
+    this.outageCount += 1;
+    this.isDamaged = true;
+  }
+
+  *#bootIfDamaged(): Routine {
+    if (!this.isDamaged || this.hasEnded()) return;
+    this.options.onProgress("booting again with empty data");
+    const problem = yield* this.options.bootAgain();
+    if (problem !== undefined) this.problem = `the application did not boot again: ${problem}`;
+    this.#snapshots.retryAll();
+    this.isDamaged = false;
+  }
+
+  #keep({ open }: Group, sent: SentTrial | undefined): void {
+    if (sent === undefined) return;
+    open.push(sent);
+    this.record(nemesisLine("trial", sent.line));
+  }
+}

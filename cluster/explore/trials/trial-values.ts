@@ -1,0 +1,103 @@
+import { placeholder, placeholdersIn } from "porcupine-ts";
+import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
+
+/** All values have seven digits, so that sizes do not vary. An expression may also use the number alone, or pad it with zeros. */
+const firstNumber = 7_310_001;
+const valuePattern = /user\d+x[\da-f]{6}|[vk]?(?<![\d.])0*(73\d{5})(?!\d)/gi;
+/** A field with such a name is an entry of a map by id, by value or by date. */
+const entryPattern = /^\d{2}|\d.*\d.*\d|^\d$/;
+
+type Owner = { readonly trial: number; readonly name: string };
+/** Whose values a part of a response has. */
+type Mentions = { own: number; foreign: number };
+
+/** Issues the unique values of all trials, and recognizes them in responses. */
+export class TrialValues {
+  readonly #owners = new Map<string, Owner>();
+  /** By trial and name: the keys of `#owners`. */
+  readonly #owned = new Map<number, Record<string, string>>();
+  readonly isSecretField: (name: string) => boolean;
+  #next = firstNumber;
+
+  constructor(isSecretField: (name: string) => boolean) {
+    this.isSecretField = isSecretField;
+  }
+
+  /** `name` is the same in all trials of a pair, such as `rename.title`. */
+  issue(prefix: "v" | "k", owner: Owner): string {
+    this.#add(String(this.#next), owner);
+    return `${prefix}${this.#next++}`;
+  }
+
+  addUser(name: string, trial: number): void {
+    this.#add(name, { trial, name: "user" });
+  }
+
+  marksOf(trial: number): string[] {
+    return Object.values(this.#owned.get(trial) ?? {}).filter(Number);
+  }
+
+  /** Replaces the values of any trial by those with the same names in this one. */
+  translate(text: string, trial: number): string {
+    return text.replace(valuePattern, (whole, number: string = whole) => {
+      const { name = "" } = this.#owners.get(number) ?? {};
+      return whole.replace(number, this.#owned.get(trial)?.[name] ?? number);
+    });
+  }
+
+  #add(text: string, owner: Owner): void {
+    this.#owners.set(text, owner);
+    this.#owned.set(owner.trial, { ...this.#owned.get(owner.trial), [owner.name]: text });
+  }
+
+  trialsIn(text: string): number[] {
+    return [...text.matchAll(valuePattern)].flatMap(
+      ([whole, number]) => this.#owners.get(number ?? whole.toLowerCase())?.trial ?? [],
+    );
+  }
+
+  /** Replaces the trial's values by placeholders, removes the list items of other trials, and masks secrets. */
+  reduce(value: unknown, trial: number, seen: Mentions = { own: 0, foreign: 0 }): unknown {
+    if (Array.isArray(value))
+      return Array.from(value).flatMap((item) => {
+        const inner = { own: 0, foreign: 0 };
+        const reduced = this.reduce(item, trial, inner);
+        seen.own += inner.own;
+        seen.foreign += inner.foreign;
+        return inner.foreign > 0 && inner.own === 0 ? [] : [reduced];
+      });
+    if (typeof value === "object" && value !== null)
+      return Object.fromEntries(
+        fieldsOf(value).map(([name, field]) => [
+          hideSecrets(name),
+          this.isSecretField(name)
+            ? masked(this.reduce(field, trial, seen))
+            : this.reduce(field, trial, seen),
+        ]),
+      );
+    if (typeof value !== "string" && !this.#owners.has(String(value))) return value;
+    const text = String(value).replace(valuePattern, (whole, number?: string) => {
+      const owner = this.#owners.get(number ?? whole.toLowerCase());
+      if (owner === undefined && number !== undefined) return whole;
+      seen[owner?.trial === trial ? "own" : "foreign"] += 1;
+      return owner?.trial === trial ? placeholder(owner.name) : "(of another trial)";
+    });
+    return hideSecrets(text);
+  }
+}
+
+/** The entries of a map become a list in the field `*`, so that they are reduced like items. */
+function fieldsOf(object: object): [string, unknown][] {
+  const all = Object.entries(object);
+  const entries = all.flatMap(([key, value]) => (entryPattern.test(key) ? { key, value } : []));
+  return entries.length === 0
+    ? all
+    : [...all.filter(([key]) => !entryPattern.test(key)), ["*", entries]];
+}
+
+/** A response can have a secret that no request has sent. A value of the trial is none. */
+function masked(value: unknown): unknown {
+  return JSON.parse(JSON.stringify(value), (_, part) =>
+    typeof part === "string" && part !== "" && placeholdersIn(part).length === 0 ? "***" : part,
+  );
+}
