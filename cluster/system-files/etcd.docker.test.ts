@@ -17,5 +17,6 @@ t.test("serializable reads of etcd are detected as stale", docker, async (t) => 
     runEtcd(t, "serializable.yaml", isolated),
   );
   t.equal(verdict, "invalid", sentence);
-  t.match(sentence, /stale read/i);
+  // A final read is stale too if its node has not caught up, and its writes then look lost.
+  t.match(sentence, /stale read|the final read by client \d+ lacks it/i);
 });
