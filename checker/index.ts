@@ -180,7 +180,7 @@ export { levels as isolationLevels } from "./transactions/levels.ts";
 /** @internal */
 export { assumptions as keyAssumptions } from "./transactions/orders/assumptions.ts";
 /** @internal */
-export type { ExplorationStats } from "./trials/coverage.ts";
+export type { ExplorationStats } from "./trials/conclude/stats.ts";
 /** @internal */
 export { Exploration } from "./trials/exploration.ts";
 /** @internal */

@@ -8,3 +8,4 @@ await import("./linearizability/certify.test.ts");
 await import("./linearizability/engines.test.ts");
 await import("./linearizability/fast-paths/fast-paths.test.ts");
 await import("./streaming/history-stream.test.ts");
+await import("./trials/decide/table.test.ts");

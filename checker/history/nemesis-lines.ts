@@ -5,6 +5,7 @@ import type {
   ExplorationLine,
   ExploredLine,
   OutageLine,
+  RestartLine,
   SnapshotLine,
   SweepLine,
   TrialLine,
@@ -39,6 +40,7 @@ export type CheckedValues = {
   readonly snapshot: SnapshotLine;
   readonly sweep: SweepLine;
   readonly outage: OutageLine;
+  readonly "service-restart": RestartLine;
   readonly explored: ExploredLine;
   readonly "start-writes": StartWritesLine;
   readonly "start-trial": StartLine;

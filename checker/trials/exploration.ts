@@ -1,19 +1,27 @@
 import type { Op } from "../history/history.ts";
 import { checkedLines } from "../history/nemesis-lines.ts";
-import { type Comparison, compareTrials, type IsIgnored } from "./compare-trials.ts";
-import { type Learned, learn, type Observed, type Order } from "./controls.ts";
+import type { IsIgnored } from "./compare/compare-states.ts";
+import { type Learned, learn, type Observed, type Order } from "./compare/controls.ts";
+import { type Difference, differences } from "./compare/differences.ts";
+import { isVariation, shape } from "./compare/variation.ts";
+import { type Comparison, compareTrials } from "./decide/compare-trials.ts";
+import { groundOf } from "./decide/scene.ts";
 import {
   type ExplorationLine,
+  familyOf,
   hasFailed,
   type Observation,
+  type PlannedFault,
   type PlannedPair,
   resultRead,
+  type SnapshotLine,
   type SweepLine,
   type Trial,
 } from "./lines.ts";
+import { fieldOf, type Place } from "./normalize/places.ts";
+import { stateOf } from "./normalize/states.ts";
+import { typed } from "./normalize/values.ts";
 import { Outages } from "./outages.ts";
-import { type Difference, differences, fieldOf, type Place, stateOf } from "./states.ts";
-import { isVariation, shape } from "./variation.ts";
 
 /** A value that varies among the controls of this many pairs is ignored in all. Two controls can agree by chance. */
 const witnessPairs = 2;
@@ -24,7 +32,7 @@ export class Exploration {
   readonly trials: Map<number, Trial> = new Map();
   /** By pair. */
   readonly sweeps: Map<string, SweepLine> = new Map();
-  readonly outages: Outages = new Outages(this.trials);
+  readonly outages: Outages = new Outages(this.trials, (trial) => this.familyOf(trial));
   readonly #needsSettled: boolean;
   /** By pair. The states themselves are large, so they are built again for each comparison. */
   readonly #varying = new Map<string, Learned["varying"]>();
@@ -43,26 +51,52 @@ export class Exploration {
 
   push(op: Pick<Op, "process" | "f" | "value">): void {
     const line = checkedLines.read(op);
-    if (line?.f === "exploration") this.plan = line.value;
-    else if (line?.f === "sweep") this.sweeps.set(line.value.pair, line.value);
-    else if (line?.f === "outage") {
-      this.outages.add(line.value);
-      this.#provisional.clear();
-      this.#varying.clear();
-    } else if (line?.f === "trial") {
-      this.trials.set(line.value.id, { ...line.value, reads: {}, isSettled: false });
-      for (const [name, id] of Object.entries(line.value.ids))
-        this.#highest.set(kindOf(name), Math.max(Number(id), this.#highest.get(kindOf(name)) ?? 0));
-    } else if (line?.f === "snapshot") {
-      const { trial: id, reads, ...rest } = line.value;
-      const trial = this.trials.get(id);
-      if (trial === undefined) return;
-      const usable = trial.isControl ? this.#withoutErrors(trial.pair, reads) : reads;
-      this.trials.set(id, { ...trial, ...rest, reads: { ...trial.reads, ...usable } });
-      this.#provisional.add(id);
-      this.outages.noteWorking(id);
-      this.#varying.delete(trial.pair);
+    switch (line?.f) {
+      case "exploration":
+        this.plan = line.value;
+        break;
+      case "sweep":
+        this.sweeps.set(line.value.pair, line.value);
+        break;
+      case "service-restart":
+        this.outages.restarts.push(line.value);
+        break;
+      case "outage":
+        this.outages.add(line.value);
+        this.#provisional.clear();
+        this.#varying.clear();
+        break;
+      case "trial":
+        this.trials.set(line.value.id, { ...line.value, reads: {}, isSettled: false });
+        for (const [name, id] of Object.entries(line.value.ids))
+          this.#highest.set(
+            kindOf(name),
+            Math.max(Number(id), this.#highest.get(kindOf(name)) ?? 0),
+          );
+        break;
+      case "snapshot":
+        this.#addSnapshot(line.value);
     }
+  }
+
+  #addSnapshot({ trial: id, reads, ...rest }: SnapshotLine): void {
+    const trial = this.trials.get(id);
+    if (trial === undefined) return;
+    const usable = trial.isControl ? this.#withoutErrors(trial.pair, reads) : reads;
+    this.trials.set(id, { ...trial, ...rest, reads: { ...trial.reads, ...usable } });
+    this.#provisional.add(id);
+    this.outages.noteWorking(id);
+    this.#varying.delete(trial.pair);
+  }
+
+  faultOf({ pair, fault }: Trial): PlannedFault | undefined {
+    return this.sweeps.get(pair)?.faults.find(({ name }) => name === fault);
+  }
+
+  /** A race is similar only to those of its own pair. */
+  familyOf(trial: Trial): string {
+    const fault = this.faultOf(trial);
+    return fault ? familyOf(fault) : trial.pair;
   }
 
   /** A server error in a control is no legal state, because a race may have broken a list that all trials share. */
@@ -90,8 +124,8 @@ export class Exploration {
 
   compare(pair: PlannedPair): Comparison {
     const learned = this.#learn(pair);
-    const tests = this.#observed(pair, false);
-    return compareTrials({ pair, learned, tests }, this.ignoredIn(pair), this.plan);
+    const ground = groundOf({ pair, plan: this.plan, learned, isIgnored: this.ignoredIn(pair) });
+    return compareTrials(this.#observed(pair, false), ground);
   }
 
   /** Whether a place, or one around it, varies without any race. */
@@ -121,10 +155,10 @@ export class Exploration {
   }
 
   #effectOf({ pair, learned: { orders } }: Comparison, order: Order): Difference[] | undefined {
-    const [before, after] = [orders.get(order.slice(0, -1) as Order)?.[0], orders.get(order)?.[0]];
+    const [before, after] = [orders.get(order.slice(0, -1))?.[0], orders.get(order)?.[0]];
     if (before === undefined || after?.calls.at(-1)?.outcome !== "ok") return undefined;
     // The lookup of a new object needs its id, so there is nothing to compare it with.
-    const absent: Place = { values: ["404"], parts: new Map() };
+    const absent: Place = { values: [typed("number", "404")], parts: new Map() };
     const created = [...after.state].filter(
       ([read, { parts }]) => read !== resultRead && !before.reads[read] && parts.size > 0,
     );
@@ -142,12 +176,15 @@ export class Exploration {
   }
 
   #observed({ name }: PlannedPair, isControl: boolean): Observed[] {
+    const normalize = (reads: Trial["reads"], { ids }: Trial) =>
+      stateOf({ reads, ids }, this.plan, (id) => this.#highest.get(kindOf(id)) ?? Infinity);
     return [...this.trials.values()]
       .filter((one) => one.pair === name && one.isControl === isControl)
       .filter((one) => one.isSettled || (!this.#needsSettled && this.#provisional.has(one.id)))
       .map((trial) => ({
         ...trial,
-        state: stateOf(trial, this.plan, (name) => this.#highest.get(kindOf(name)) ?? Infinity),
+        state: normalize(trial.reads, trial),
+        retried: normalize(trial.followUp?.effects ?? {}, trial),
       }));
   }
 }

@@ -1,4 +1,4 @@
-// What an exploration records in its history. The other files of this folder draw the conclusions.
+// What an exploration records in its history. The folders next to this file draw the conclusions.
 
 /** The line `exploration`, which comes first. */
 export type ExplorationLine = {
@@ -9,6 +9,10 @@ export type ExplorationLine = {
   readonly atMs?: number;
   /** What an application may record after a fault: `FIELD` for any value, or `FIELD=WORD`. */
   readonly accept?: readonly string[];
+  /** Whether `--only`, `--edge` or a shard has left pairs or faults out. */
+  readonly isPart?: boolean;
+  /** The names of the results that the user accepts. */
+  readonly baseline?: readonly string[];
   /** For each operation that only repeats a step of another journey, that step. */
   readonly repeats?: Readonly<Record<string, string>>;
 };
@@ -24,9 +28,38 @@ export type PlannedPair = {
   readonly operations: readonly [string, string];
 };
 
+/** Who does what in a trial. All trials of a pair have the same scenario. */
+export type Scenario = {
+  /** The operations that prepare the objects. */
+  readonly setup: readonly string[];
+  readonly actors: readonly Actor[];
+};
+
+type Actor = {
+  readonly f: string;
+  /** The number of its user within the trial. All actors have the user 0. */
+  readonly user: number;
+  /** The actor whose arguments it sends. That is its own position, unless it repeats another's request. */
+  readonly argumentsOf: number;
+};
+
+/** When the actors of a trial run. With only `order`, each waits for the response to the one before. */
+export type Schedule = {
+  /** The actors in the order of their starts, such as `10`. A control may leave some out. */
+  readonly order: string;
+  /** Each starts this long after the one before. */
+  readonly offsetMs?: number;
+  /** The first actor stops before this call, until the second has finished or `limitMs` has passed. */
+  readonly hold?: Pick<PlannedFault, "caller" | "callee" | "call" | "occurrence"> & {
+    readonly limitMs: number;
+  };
+  /** The name of a `PlannedFault`. */
+  readonly fault?: string;
+};
+
 /** After an `error`, the call may have happened or not. */
 export type TrialCall = {
-  /** Which of the pair's calls it is. */
+  /** The position of its actor. */
   readonly slot: number;
   /** The index of its invocation. */
   readonly index: number;
@@ -45,6 +78,9 @@ export type TrialLine = {
   readonly pair: string;
   /** A control sends some of the calls, one after the other. */
   readonly isControl: boolean;
+  /** Absent in the histories of commit ea1566a2. */
+  readonly scenario?: Scenario;
+  readonly schedule?: Schedule;
   /** The calls that prepared its objects. */
   readonly setup: readonly TrialCall[];
   /** In the order of their starts. */
@@ -102,7 +138,16 @@ export type OutageLine = {
 };
 
 /** A last request to a trial's objects: its own call again if that had no effect, or else the creation of the name that it freed. */
-export type FollowUp = { readonly f: string; readonly problem?: string | undefined };
+export type FollowUp = {
+  readonly f: string;
+  readonly problem?: string | undefined;
+  readonly isIdempotent?: boolean | undefined;
+  /** After a retry: the effects at the stand-ins. */
+  readonly effects?: Readonly<Record<string, Observation>>;
+};
+
+/** The line `service-restart`: a service has exited, and its restart policy covers that. `after` is the latest race or fault. */
+export type RestartLine = { readonly reason: string; readonly after?: number | undefined };
 
 /** The response to one read. It has a placeholder such as `‹edit.title›` for each value of the trial, and no items of other trials. */
 export type Observation = {
@@ -160,6 +205,11 @@ export const resultRead = "the result";
 /** What a trial tests. `--only` accepts this name. */
 export function causeOf({ fault, pair }: TrialLine): string {
   return fault ?? pair;
+}
+
+/** Faults of one family reach the same error handler, or the same lack of one. */
+export function familyOf({ caller, callee, how }: PlannedFault): string {
+  return `${caller}:${callee}:${/^(reset|close)/.test(how) ? "connection" : how}`;
 }
 
 /** The step that an operation repeats, or else its own name. */

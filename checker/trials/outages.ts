@@ -2,22 +2,27 @@
 //
 // It is a finding if it follows the same fault or pair in two boots, once with no other suspect. Some boot must also have worked for
 // twice as many trials. That is the control: a quota of 20 requests would end every boot at the same point.
+// A later outage of that kind after a similar fault has the same cause, and needs no boots of its own.
 import { groupBy } from "../base/group-by.ts";
-import { causeOf, type OutageLine, type Trial } from "./lines.ts";
+import { causeOf, type OutageLine, type RestartLine, type Trial } from "./lines.ts";
 
 /** One suspect of an outage. `length` is the number of trials in its boot. */
 type Suspicion = OutageLine & { readonly trial: Trial; readonly length: number };
 type Recurrence = Suspicion & { readonly count: number };
 
 export class Outages {
+  /** The exits that cost no boot. */
+  readonly restarts: RestartLine[] = [];
   readonly #trials: ReadonlyMap<number, Trial>;
+  readonly #familyOf: (trial: Trial) => string;
   readonly #lines: OutageLine[] = [];
   readonly #suspicions: Suspicion[] = [];
   /** The most trials after which a boot still worked. */
   #longest = 0;
 
-  constructor(trials: ReadonlyMap<number, Trial>) {
+  constructor(trials: ReadonlyMap<number, Trial>, familyOf: (trial: Trial) => string) {
     this.#trials = trials;
+    this.#familyOf = familyOf;
   }
 
   add(line: OutageLine): void {
@@ -46,25 +51,42 @@ export class Outages {
     return this.recurring().filter(({ length }) => 2 * length <= this.#longest);
   }
 
+  /** For each outage that nothing in `found` caused, its latest suspect that is similar to one of them. */
+  similar(found: readonly Recurrence[] = this.proven()): Recurrence[] {
+    const keyOf = ({ kind, trial }: Suspicion) => `${kind} ${this.#familyOf(trial)}`;
+    const alike = this.#notCausedBy(found).filter((one) => found.map(keyOf).includes(keyOf(one)));
+    const latest = new Map(alike.map((one) => [one.lastTrial, one]));
+    return [...latest.values()].map((one) => ({ ...one, count: 1 }));
+  }
+
   /** The suspects of the outages that nothing in `found` explains, the latest first. */
   unexplained(found: readonly Recurrence[] = this.proven()): Suspicion[] {
-    const causes = found.map(({ trial }) => causeOf(trial));
-    const explained = this.#suspicions.filter(({ trial }) => causes.includes(causeOf(trial)));
-    return this.#suspicions
-      .filter(({ suspects }) => !explained.some(({ trial }) => suspects.includes(trial.id)))
-      .reverse();
+    return this.#notCausedBy([...found, ...this.similar(found)]).reverse();
+  }
+
+  /** The families of faults that have brought a service down more than once. */
+  fatalFamilies(): string[] {
+    const restarted = this.restarts.flatMap(({ after = -1 }) => this.#trials.get(after) ?? []);
+    const twice = [...groupBy(restarted, this.#familyOf)].filter(([, all]) => all.length > 1);
+    const recurring = this.recurring().map(({ trial }) => this.#familyOf(trial));
+    return [...recurring, ...twice.map(([family]) => family)];
+  }
+
+  /** Describes an outage in a boot that has had only controls. */
+  unprovoked(): string | undefined {
+    const line = this.#lines.find(({ suspects }) => suspects.length === 0);
+    return line && `without any race or fault, ${line.reason}`;
   }
 
   /** Describes an unexplained outage. With `cause`, only one that followed it. */
   doubt(cause?: string): string | undefined {
-    const unprovoked = this.#lines.find(({ suspects }) => suspects.length === 0);
-    if (unprovoked && cause === undefined) return `without any race or fault, ${unprovoked.reason}`;
     const open = this.unexplained().find(
       ({ trial }) => (cause ?? causeOf(trial)) === causeOf(trial),
     );
-    return (
-      open && `after ${causeOf(open.trial)}, ${open.reason}, but no fresh boot confirmed that cause`
-    );
+    const text =
+      open &&
+      `after ${causeOf(open.trial)}, ${open.reason}, but no fresh boot confirmed that cause`;
+    return (cause === undefined && this.unprovoked()) || text;
   }
 
   bootsWith(cause: string): number {
@@ -72,6 +94,14 @@ export class Outages {
       (one) => causeOf(one) === cause && (one.fault ? one.trace : !one.isControl),
     );
     return new Set(own.map(({ id }) => this.#lines.findIndex((one) => id <= one.lastTrial))).size;
+  }
+
+  #notCausedBy(found: readonly Recurrence[]): Suspicion[] {
+    const causes = found.map(({ trial }) => causeOf(trial));
+    const explained = this.#suspicions.filter(({ trial }) => causes.includes(causeOf(trial)));
+    return this.#suspicions.filter(
+      ({ suspects }) => !explained.some(({ trial }) => suspects.includes(trial.id)),
+    );
   }
 
   #sinceBoot(trial: number): number {

@@ -2,6 +2,8 @@
 // workers and `--resume` need no rules for it.
 
 import { relative } from "node:path";
+import type { Notes } from "../../reports/campaign/campaign.ts";
+import { knownNames } from "../../reports/campaign/findings/notes.ts";
 import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
 import { loadWorkload } from "../../workloads/reader/load-workload.ts";
@@ -122,4 +124,11 @@ export function withTimeShare(
   const seconds = Math.max(1, Math.floor(Math.min(shareMs, budgetMs - spentMs) / 1000));
   const workload = { ...cell.workload, durationMs: seconds * 1000 };
   return { ...cell, workload, overrides: { duration: `${seconds}s` } };
+}
+
+/** The exploration accepts the entries that have the code of a result. The campaign itself counts those that name a pair or a fault. */
+export function withBaseline(cell: Cell, notes: Notes = {}): Cell {
+  const baseline = knownNames(notes).filter((name) => /^[^,]*, [a-z]+(-[a-z]+)+, /.test(name));
+  if (!cell.isExploration || baseline.length === 0) return cell;
+  return { ...cell, workload: { ...cell.workload, trials: { ...cell.workload.trials, baseline } } };
 }

@@ -15,7 +15,7 @@ import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.t
 import { runMany, stopReason } from "../run/execute/run-many.ts";
 import { cellNameOf, isDisturbed, runFolders, runLabel, skippedRun } from "./campaign-records.ts";
 import { earlyStops } from "./early-stops.ts";
-import { withTimeShare } from "./explorations.ts";
+import { withBaseline, withTimeShare } from "./explorations.ts";
 import { continuing } from "./explored-calls.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 import { type CampaignRecord, openRecord } from "./open-record.ts";
@@ -210,7 +210,11 @@ function jobRunner(request: CampaignRequest, record: CampaignRecord, track: Trac
     const executed =
       reason === null
         ? await track(
-            await continuing(timed, folder, record.earlierCampaigns),
+            await continuing(
+              withBaseline(timed, request.baseline),
+              folder,
+              record.earlierCampaigns,
+            ),
             (own) => elsewhere?.execute(cellRequest, own) ?? runJob(cellRequest, own),
           )
         : { run: skippedRun(cell, driver.name, reason) };

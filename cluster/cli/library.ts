@@ -4,6 +4,7 @@ import type { RunOutcome } from "../interfaces/run-outcome.ts";
 import { learnSecret } from "../interfaces/secrets/secrets.ts";
 import { withEnvironment } from "../interfaces/utilities/environment.ts";
 import { isSecretName } from "../system-files/system-secrets.ts";
+import { readTrials } from "./read-notes.ts";
 import { reviewRun } from "./review-run.ts";
 import { executeSingleRun, prepareSingleRun } from "./single-run.ts";
 import { runOrExploreStore } from "./store-exploration.ts";
@@ -111,21 +112,24 @@ export type ExploreOptions = Omit<
   readonly serial?: boolean;
   /** False: tries only races, without a proxy that reads and fails the calls between services. */
   readonly calls?: boolean;
+  /** The path of a baseline, whose results are accepted. */
+  readonly baseline?: string;
   /** Tries the crash points of a store, even if it has custom writes. */
   readonly crashPoints?: boolean;
 };
 
 /** Sends races and fails calls in an application, or tries the crash points of a store. Its result and its errors are those of `run`. */
-export function explore(
+export async function explore(
   system: string,
   { budget, only, edge, serial, calls, ...options }: ExploreOptions = {},
 ): Promise<RunOutcome> {
-  const trials = {
-    ...(only && { only }),
-    ...(edge && { edge }),
-    ...(serial && { serial }),
-    ...(calls === false && { calls }),
-  };
+  const trials = await readTrials({
+    only,
+    edge: edge || undefined,
+    serial,
+    calls,
+    baseline: options.baseline,
+  });
   const flags = { ...options, trials, ...(budget !== undefined && { duration: budget }) };
   return run(system, flags);
 }

@@ -1,10 +1,12 @@
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import type { Notes } from "../../reports/campaign/campaign.ts";
+import { knownNames } from "../../reports/campaign/findings/notes.ts";
 import { runsFolder } from "../../reports/store/runs-folder.ts";
 import { findSchemaProblems } from "../../workloads/yaml/schema-problems.ts";
 import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
 import { parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
+import type { ExploreSpec } from "../interfaces/exploration.ts";
 import { readNamed } from "../run/prepare/named-file.ts";
 
 /** This file is next to the campaigns' folder, because that folder is rarely committed to Git. */
@@ -30,6 +32,25 @@ export async function readNotes(flags: {
   const notes = existsSync(file) ? await read(file) : {};
   const baseline = flags.baseline === undefined ? {} : await read(flags.baseline);
   return { notes: { ...notes, ...baseline }, baseline };
+}
+
+/** The `trials` that the flags of `explore` describe. */
+export async function readTrials({
+  only,
+  edge,
+  serial,
+  calls,
+  baseline,
+}: Omit<ExploreSpec, "baseline"> & {
+  readonly baseline?: string | undefined;
+}): Promise<ExploreSpec> {
+  return {
+    ...(only && { only }),
+    ...(edge !== undefined && { edge }),
+    ...(serial && { serial }),
+    ...(calls === false && { calls }),
+    ...(baseline !== undefined && { baseline: knownNames(await read(baseline)) }),
+  };
 }
 
 async function read(name: string): Promise<Notes> {

@@ -29,7 +29,9 @@ export async function runOrExploreStore(
   if (!store) return runOnce(file, flags);
   const { trials: { only, ...others } = {}, duration = "10m", out, ...common } = flags;
   if (Object.keys(others).length > 0 || flags.keep)
-    throw new InputError("--edge, --serial, --no-calls and --keep do not apply to crash points");
+    throw new InputError(
+      "--edge, --serial, --no-calls, --baseline and --keep do not apply to crash points",
+    );
   const budgetMs = durationIn(duration);
   if (!budgetMs) throw new InputError(`budget: expected a time such as 10m, got ${duration}`);
   if (out !== undefined) await createRunDir({ run: "", out });

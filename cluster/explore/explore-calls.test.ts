@@ -15,11 +15,11 @@ const run = (only: string, shape: Partial<WalletShape> = {}, of = subject) =>
   exploreWallets(of, { ...plain, ...shape }, { only: only.split(",") });
 const faultsOf = ({ stats }: CheckResult) => (stats as ExplorationStats).faults ?? [];
 
-t.test("a correct application holds every fault, and its feed is a note", async (t) => {
+t.test("a correct application holds every fault, and its feed is a warning", async (t) => {
   const result = run("buy@calls,buy@kills,open@calls", { onError: "records it" });
 
   t.match(result, { verdict: "valid", summary: /^25 of 25 faults held/ });
-  t.match(result.stats?.["bestEffort"], [/feed was out of step after 4 faults in buy/]);
+  t.match(result.stats?.["bestEffort"], [/was 0 instead of 1 .*feed/]);
 });
 
 t.test("each defect is found at its call", async (t) => {
@@ -85,11 +85,79 @@ t.test("after an outage, the other faults are still tested", async (t) => {
   );
 });
 
+t.test("one missing error handler is one finding, and its faults go last", async (t) => {
+  for (const hasDrained of [true, false]) {
+    const result = run("buy@calls,open@calls,buy+buy", { bug: "exits on any reset", hasDrained });
+    const lines = result.ops.map(({ f, value }) => (f === "outage" ? f : Object(value).fault));
+    const third = lines.flatMap((line, at) => (line === "outage" ? at : []))[2];
+
+    t.match(result.anomalies, { length: 1, 0: { class: "crashed-service" } });
+    t.same(
+      lines.slice(third).filter((line) => /conflict/.test(line)),
+      [],
+      "the others are done",
+    );
+    t.same(
+      faultsOf(result).filter(({ status }) => !["held", "broken"].includes(status)),
+      [],
+    );
+    t.match(result.stats, { pairs: [{ status: "held" }] });
+    const broken = faultsOf(result).filter(({ status }) => status === "broken");
+    t.equal(lines.filter((line) => line === "outage").length, broken.length + 1, "one is repeated");
+  }
+});
+
+t.test("a settled result survives a new boot", async (t) => {
+  const fault = "buy@api:db:COMMIT:1:reset-before";
+  const { ops } = run("buy@calls", { bug: "crashes" });
+
+  t.equal(ops.filter(({ value }) => Object(value).fault === fault).length, 1);
+});
+
+t.test("an exit that a restart policy covers is a warning", async (t) => {
+  t.match(run("buy@calls", { bug: "exits on any reset", hasRestartPolicy: true, feed: "none" }), {
+    verdict: "valid",
+    summary: "1 warning",
+    stats: {
+      results: [{ name: "restarted-service, api:db:connection", text: /api exited.*6 exits/ }],
+    },
+  });
+});
+
+t.test("a retry that charges an older object again is a finding", async (t) => {
+  const fault = "buy@api:db:COMMIT:1:reset-before";
+
+  t.match(run(fault, { charges: "name" }), {
+    verdict: "invalid",
+    stats: { results: [{ code: "repeated-effect", text: "was 2 instead of 1 after a retry" }] },
+  });
+  t.match(run(fault, { charges: "item" }), {
+    verdict: "valid",
+    stats: { results: [{ code: "retried-effect" }, { code: "stray-effect" }] },
+  });
+});
+
+t.test("the history has the scenario and the schedule of each trial", async (t) => {
+  const trials = run("buy+buy").ops.flatMap(({ f, value }) => (f === "trial" ? Object(value) : []));
+
+  t.match(
+    trials.find(({ schedule }) => schedule.hold),
+    {
+      scenario: { setup: ["open"], actors: [0, 1].map((at) => ({ f: "buy", argumentsOf: at })) },
+      schedule: { order: "01", hold: { caller: "api", callee: "db", call: "INSERT orders" } },
+    },
+  );
+});
+
 t.test("the file decides about new values and missing entries", async (t) => {
   t.match(run("buy@calls", { onError: "records it" }, walletStore(t, { accept: [] })), {
     verdict: "unknown",
-    summary: 'accept: ["state=failed"]',
+    stats: { results: [{ name: "gave-up, buy, state=failed" }] },
   });
+  const baseline = [`${subject.name}, gave-up, buy, state=failed`];
+  const unruled = walletStore(t, { accept: [] });
+  const shape = { ...plain, onError: "records it" } as const;
+  t.equal(exploreWallets(unruled, shape, { only: ["buy@calls"], baseline }).verdict, "valid");
   t.equal(run("buy@calls", {}, walletStore(t, { required: true })).verdict, "invalid");
 });
 

@@ -1,7 +1,7 @@
 import type { ExplorationStats } from "porcupine-ts";
 import t from "tap";
 import { untestedTrials } from "../../reports/explanation/by-checker/trial-view.ts";
-import { pairsOf, setupsOf } from "./plan/pairs.ts";
+import { pairsOf, scenariosOf } from "./plan/pairs.ts";
 import { documentStore, exploreGenerated, survey } from "./testing/survey.ts";
 
 const subject = documentStore(t);
@@ -53,6 +53,23 @@ t.test("a conflict is a note, and what varies is listed", async (t) => {
   t.match(pairs[0]?.notes, [/returned 409/]);
   t.ok(ignored.varying.includes("body.etag in GET /docs/{create}"));
   t.same(ignored.times, ["body.changed in GET /docs/{create}"]);
+});
+
+t.test("a server error in a race, and a field with a few values, are warnings", async (t) => {
+  t.match(run("rename+edit", { onConflict: "500 before" }).result, {
+    verdict: "valid",
+    stats: {
+      results: [
+        {
+          outcome: "warning",
+          code: "server-error",
+          text: /returned status 500 in \d+ of 12 trials/,
+        },
+        { outcome: "warning", code: "server-error" },
+        { name: "unstable-field, server", text: /was "api-0" in \d and "api-1" in \d/ },
+      ],
+    },
+  });
 });
 
 t.test("a write whose only field is ignored does not count as tested", async (t) => {
@@ -164,7 +181,7 @@ t.test("a field that only measures the contention is undecided", async (t) => {
     }),
   }));
 
-  t.match(result, { verdict: "unknown", summary: /queuedMs was 2 .* `explore.ignore`/ });
+  t.match(result, { verdict: "unknown", summary: /queuedMs was 2 .* waited or was retried/ });
 });
 
 t.test("a job that sees only the later of two atomic writes is undecided", async (t) => {
@@ -276,7 +293,7 @@ t.test("the last setup of a pair has all steps before its first write", async (t
   ];
   const application = Object(documentStore(t, { journeys: { site }, explore: {} }));
   const setups = pairsOf(application, ["close+remove"]).flatMap((one) =>
-    setupsOf(one, application),
+    scenariosOf(one, application).map(({ setup }) => setup),
   );
 
   t.same(setups.at(-1), ["site", "owner", "invite", "accept"]);

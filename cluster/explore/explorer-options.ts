@@ -17,6 +17,8 @@ export type CallAccess = {
 
 export type ExplorerOptions = SenderOptions & {
   readonly spec: ExploreSpec;
+  /** The names of the accepted results, without that of the system. */
+  readonly baseline: readonly string[];
   readonly budgetMs: number;
   readonly drainMs: number;
   readonly restartMs: number;
@@ -30,6 +32,10 @@ export type ExplorerOptions = SenderOptions & {
   failedChecks(): { readonly text: string; readonly lines: readonly string[] }[];
   /** Describes an exit in the current boot for which the application is to blame. */
   crash(): string | undefined;
+  /** Describes each exit since the last call that a restart policy covers. */
+  takeRestarts(): string[];
+  /** What the stand-ins show now. */
+  readEffects(): Routine<Snapshot>;
   bootAgain(): Routine<string | undefined>;
   isOver(): boolean;
   onProgress(line: string): void;

@@ -50,12 +50,15 @@ export class Explorer {
 
   *run(): Routine {
     const runner = this.#runner;
-    const { explorable, isOver, clock } = runner.options;
+    const { explorable, isOver, clock, baseline, spec } = runner.options;
     const { ignore, accept } = explorable;
     const pairs = this.#testers.map(({ group }) => group.pair);
     const repeats = Object.fromEntries(explorable.repeats);
     const atMs = Math.round(clock.wallMs());
-    runner.record(nemesisLine("exploration", { pairs, ignore, accept, repeats, atMs }));
+    const isPart = Boolean(spec.only ?? spec.edge ?? spec.shard) || !this.#watch;
+    runner.record(
+      nemesisLine("exploration", { pairs, ignore, accept, baseline, isPart, repeats, atMs }),
+    );
     const next = () => (runner.hasTime() ? this.#next() : undefined);
     for (let tester = this.#next(); tester; tester = next()) {
       yield* this.#step(tester);
@@ -73,10 +76,12 @@ export class Explorer {
     runner.close();
   }
 
-  /** Races and sweeps take turns. Kills wait for the last race. Repeated steps come last. */
+  /** Races and sweeps take turns. Kills wait for the last race. Repeated steps follow, and fatal faults come last. */
   #next(): Tester | undefined {
     const { repeats } = this.#runner.options.explorable;
-    const all = this.#open().sort((a, b) => a.rank() - b.rank());
+    const sorted = this.#open().sort((a, b) => a.rank() - b.rank());
+    const all = sorted.filter((one) => one.rank() < ranks.fatal);
+    if (all.length === 0) return sorted[0];
     const originals = all.filter(
       ({ group }) => !group.pair.operations.every((f) => repeats.has(f)),
     );
@@ -94,8 +99,8 @@ export class Explorer {
   *#step(tester: Tester): Routine {
     const { seen, options } = this.#runner;
     const { isKilling = false, pair } = tester.group;
-    // A restart can heal what an earlier trial has left behind.
-    if (isKilling !== this.#isKilling) yield* this.#conclude();
+    // A restart can heal what an earlier trial has left behind, and an outage erases all that is not settled.
+    if (isKilling !== this.#isKilling || tester.rank() === ranks.fatal) yield* this.#conclude();
     this.#isKilling = isKilling;
     const done = [...seen.trials.values()].filter(({ isControl }) => !isControl).length;
     const left = this.#open().reduce((sum, one) => sum + one.trialsLeft(), 0);
@@ -103,10 +108,14 @@ export class Explorer {
     // The first batch of a pair finds most races, so its time counts less.
     const weight = isSweep(tester) ? 1 : tester.rank() < 1 ? -1 / 3 : -2;
     const startNs = options.clock.now();
-    yield* tester.step();
+    // Settling may have found an outage, which changes the plan.
+    if (tester.rank() < Infinity) yield* tester.step();
     yield* tester.pursue();
     yield* this.#pursueOutages();
-    for (const one of this.#testers) if (one instanceof Sweep) one.plan();
+    for (const sweep of this.#testers.filter((one) => one instanceof Sweep)) {
+      sweep.plan();
+      sweep.postpone(seen.outages.fatalFamilies());
+    }
     this.#leadNs += weight * (options.clock.now() - startNs);
   }
 

@@ -1,10 +1,11 @@
 // The pair `edit+rename` starts with the controls `edit, rename` and `rename, edit`. Four races follow, and then both controls
 // again. If a race leaves a third state, more races and controls show whether it recurs.
 import type { PlannedPair } from "porcupine-ts";
+import type { Schedule } from "porcupine-ts/internal";
 import type { Routine } from "../../nemesis/actor/interpreter.ts";
 import type { Rng } from "../interfaces/utilities/rng.ts";
 import type { CallWatch } from "./calls/call-watch.ts";
-import { holdsOf } from "./calls/hold-call.ts";
+import { holdCall, holdsOf } from "./calls/hold-call.ts";
 import { isDistant, serialOrders } from "./plan/pairs.ts";
 import { repeatsMax, type Tester } from "./tester.ts";
 import type { Action } from "./trials/send-trials.ts";
@@ -30,7 +31,10 @@ export class Race implements Tester {
   #hasRecurred = false;
 
   constructor(pair: PlannedPair, shared: Shared) {
-    this.group = { pair, open: [] };
+    const { watch, runner } = shared;
+    const conductOf = (schedule: Schedule) =>
+      watch && holdCall(pair, schedule, watch, runner.options.clock);
+    this.group = { pair, open: [], conductOf };
     this.#shared = shared;
   }
 
@@ -61,7 +65,7 @@ export class Race implements Tester {
   *pursue(): Routine {
     const { runner, hasEffect } = this.#shared;
     const { pair } = this.group;
-    while (this.group.setup && !runner.mustStop()) {
+    while (this.group.scenario && !runner.mustStop()) {
       const comparison = runner.seen.compare(pair);
       const { deviations, lacking, recurring, learned } = comparison;
       for (const [f, effect] of runner.seen.effectsIn(comparison))
@@ -112,8 +116,8 @@ export class Race implements Tester {
   }
 
   *#holds(): Routine<Action[]> {
-    const { watch, runner } = this.#shared;
-    return watch ? yield* holdsOf(this.group, watch, runner.options.clock) : [];
+    const { watch } = this.#shared;
+    return watch ? yield* holdsOf(this.group, watch) : [];
   }
 
   *#batch(orders: readonly string[], tests: readonly Action[]): Routine {

@@ -1,7 +1,13 @@
 import type { PhrasingContent } from "mdast";
 import { claimMarks, type WordedClaims } from "../claims/word-claims.ts";
 import type { Focus } from "../explanation/anomaly-view.ts";
-import { explorationIn, startsIn, tallyOf } from "../explanation/by-checker/trial-view.ts";
+import {
+  explorationIn,
+  howToAccept,
+  startsIn,
+  tallyOf,
+  trialResults,
+} from "../explanation/by-checker/trial-view.ts";
 import type { Evidence } from "../explanation/missing-evidence.ts";
 import { type LastWords, lastWords } from "../explanation/nodes/last-output.ts";
 import { groupBy } from "../group-by.ts";
@@ -229,7 +235,14 @@ function phaseTable(phases: ViewModel["phases"]): Block[] {
 }
 
 /** Undefined unless the run is an exploration. */
-function pairs({ checks }: RunResult): Block[] | undefined {
+function pairs(result: RunResult): Block[] | undefined {
+  const { checks } = result;
+  const results = trialResults(result).flatMap(([title, all]) => [
+    heading(2, text(title)),
+    list(
+      all.map((one) => [text(`${short(one.text)}. `), ...prose(`${one.advice} `), code(one.line)]),
+    ),
+  ]);
   const starts = startsIn(checks)?.faults?.map(({ name, status }) => [
     code(name),
     text(`: ${status}`),
@@ -245,6 +258,8 @@ function pairs({ checks }: RunResult): Block[] | undefined {
   ]);
   return (
     (rows ?? starts) && [
+      ...results,
+      ...(results[0] ? [paragraph(...prose(howToAccept))] : []),
       ...(rows?.[0] ? [heading(2, text("Pairs")), table([head, ...rows])] : []),
       ...(tallies[0] ? [heading(2, text("Faults at calls")), list(tallies)] : []),
       ...(ignored?.varying[0]

@@ -6,7 +6,7 @@ import { followAddress } from "./address/address.ts";
 import { stateOfHash } from "./address/hash.ts";
 import { AffectedCalls } from "./application/affected-calls.tsx";
 import { CallCoverage } from "./application/call-coverage.tsx";
-import { Pairs } from "./application/exploration.tsx";
+import { Pairs, TrialResults } from "./application/exploration.tsx";
 import { Services } from "./application/service-graph.tsx";
 import { Starts } from "./application/starts.tsx";
 import { AnomalySection } from "./core/anomaly.tsx";
@@ -90,6 +90,7 @@ export function App({ data }: { data: PageData }): VNode {
       {anomaly}
       <AffectedCalls data={data} onSelect={moves.select} />
       {view.diagnosis && <DiagnosisResults diagnosis={view.diagnosis} />}
+      <TrialResults result={result} />
       <Claims view={view} />
       {view.hasTraffic && <TrafficSection view={view} focus={view.focuses[position]} />}
       {explored?.faults && <CallCoverage stats={explored} />}

@@ -55,6 +55,7 @@ const trialsSchema = mapping("a mapping with only, serial or calls", {
   ),
   tested: key(trialNames, "The faults that held in earlier campaigns, oldest first. They go last."),
   known: key(trialNames, "The faults that earlier campaigns planned. Any others go first."),
+  baseline: key(trialNames, "The names of the results to accept, as a baseline has them."),
   shard: key(
     mapping(
       "a mapping with index and count",

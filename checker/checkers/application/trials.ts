@@ -2,20 +2,21 @@
 // the state of some serial order, which has each acknowledged call, no rejected call, and any call with an error.
 //
 // For example, `star, unstar` leaves 0 stars and `unstar, star` leaves 1. Both at once may leave 0 or 1, but not -1.
-// The same holds for one operation with a fault at one of its calls, with the allowances in `judge-fault.ts`.
+// The same holds for one operation with a fault at one of its calls, with the allowances in `trials/decide/table.ts`.
 import { plural } from "../../base/plural.ts";
 import type { Checker } from "../../contracts/checker.ts";
 import { part, type ShownResult, withParts } from "../../contracts/parts.ts";
 import { exchangesOf } from "../../history/exchanges.ts";
 import type { Op } from "../../history/history.ts";
 import { checkedLines } from "../../history/nemesis-lines.ts";
-import { coverageOf, type ExplorationStats } from "../../trials/coverage.ts";
-import { damageClasses } from "../../trials/damage.ts";
+import { damageClasses } from "../../trials/compare/differences.ts";
+import type { Standing } from "../../trials/conclude/coverage.ts";
+import { findingsOf } from "../../trials/conclude/findings.ts";
+import { resultsOf } from "../../trials/conclude/results.ts";
+import { type ExplorationStats, statsOf } from "../../trials/conclude/stats.ts";
+import { describeDifference } from "../../trials/conclude/words.ts";
 import { Exploration } from "../../trials/exploration.ts";
 import { causeOf } from "../../trials/lines.ts";
-import type { Standing } from "../../trials/standing.ts";
-import { trialAnomalies } from "../../trials/trial-anomalies.ts";
-import { describeDifference } from "../../trials/trial-words.ts";
 
 const parts = [
   part("all-operations", "the effect of every write"),
@@ -42,25 +43,18 @@ function check(ops: readonly Op[]): ShownResult {
   for (const op of ops) exploration.push(op);
   const comparisons = exploration.plan.pairs.map((pair) => exploration.compare(pair));
   const end = checkedLines.named(ops, "explored").at(-1)?.value;
-  const stats = coverageOf({ exploration, comparisons, end, completions });
-  const anomalies = trialAnomalies(exploration, comparisons, ops);
+  const run = { exploration, comparisons, end, completions };
+  const { anomalies, findings } = findingsOf(run, ops);
+  const stats = statsOf(run, resultsOf(run, findings));
   const { pairs, faults = [], leftOut = [] } = stats;
   const all = [...pairs, ...faults];
   const undecided = all.find(({ status }) => status === "undecided");
   const doubt =
     end?.doubts[0] ??
-    exploration.outages.doubt() ??
+    exploration.outages.unprovoked() ??
     (undecided && `${undecided.name}: ${undecided.reason}`) ??
     (end ? undefined : unsettledDifference(ops, all));
   const result = { anomalies, stats: { ...stats, ...(doubt && { doubt }) } };
-  const shareOf = (wanted: Standing["status"], groups: Record<string, readonly Standing[]>) =>
-    Object.entries(groups)
-      .filter(([, some]) => some.length > 0)
-      .map(
-        ([noun, some]) =>
-          `${some.filter(({ status }) => status === wanted).length} of ${plural(some.length, noun)}`,
-      )
-      .join(" and ");
   if (anomalies[0]) {
     const isTested = ({ status }: Standing) => status !== "untested";
     const tested = {
@@ -77,25 +71,34 @@ function check(ops: readonly Op[]): ShownResult {
   }
   if (end === undefined)
     return { ...result, verdict: "unknown", summary: "the run ended before its last snapshots" };
-  const [{ varying }, { bestEffort = [] }] = [stats.ignored, stats];
-  const partial = comparisons.flatMap(({ passed }) => passed.filter(({ isPartial }) => isPartial));
-  const exceptions = [
-    ...(partial[0] ? [plural(partial.length, "accepted partial write")] : []),
-    ...(varying[0] ? [plural(varying.length, "varying field")] : []),
-    ...(bestEffort[0]
-      ? [`${plural(bestEffort.length, "best-effort read")} (${bestEffort[0]})`]
-      : []),
-  ];
-  const ignored = exceptions[0] ? `, apart from ${exceptions.join(" and ")}` : "";
-  const summary = `${shareOf("held", { pair: pairs, fault: faults })} held in ${plural(stats.trials, "trial")} with ${plural(stats.controls, "control")}${ignored}`;
+  const summary = `${shareOf("held", { pair: pairs, fault: faults })} held in ${plural(stats.trials, "trial")} with ${plural(stats.controls, "control")}${exceptionsIn(stats)}`;
   return { ...result, verdict: "valid", summary, shown: witnessesIn(stats, end.unfinished ?? []) };
 }
 
+function shareOf(wanted: Standing["status"], groups: Record<string, readonly Standing[]>): string {
+  return Object.entries(groups)
+    .filter(([, some]) => some.length > 0)
+    .map(
+      ([noun, some]) =>
+        `${some.filter(({ status }) => status === wanted).length} of ${plural(some.length, noun)}`,
+    )
+    .join(" and ");
+}
+
+function exceptionsIn({ results = [], ignored }: ExplorationStats): string {
+  const counts = {
+    warning: results.filter(({ outcome }) => outcome === "warning").length,
+    "accepted result": results.filter(({ outcome }) => outcome === "accepted").length,
+    "varying field": ignored.varying.length,
+  };
+  const some = Object.entries(counts).flatMap(([noun, count]) =>
+    count ? plural(count, noun) : [],
+  );
+  return some[0] ? `, apart from ${some.join(" and ")}` : "";
+}
+
 /** After Ctrl-C, the user should still learn what the progress lines have announced. */
-function unsettledDifference(
-  ops: readonly Op[],
-  all: readonly (Standing & { name: string })[],
-): string | undefined {
+function unsettledDifference(ops: readonly Op[], all: readonly Standing[]): string | undefined {
   const early = new Exploration("all");
   for (const op of ops) early.push(op);
   const broken = all.filter(({ status }) => status === "broken").map(({ name }) => name);
@@ -139,10 +142,7 @@ function witnessesIn(
   };
 }
 
-function whatIsUntested(
-  all: readonly (Standing & { name: string })[],
-  noun: string,
-): string | undefined {
+function whatIsUntested(all: readonly Standing[], noun: string): string | undefined {
   const untested = all.filter(({ status }) => status === "untested");
   return (
     untested[0] &&

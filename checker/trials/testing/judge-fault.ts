@@ -1,5 +1,5 @@
 import type { Op } from "../../history/history.ts";
-import type { Deviation } from "../compare-trials.ts";
+import type { Deviation } from "../decide/compare-trials.ts";
 import { Exploration } from "../exploration.ts";
 
 const pair = { name: "pay@calls", kind: "sweep", operations: ["pay", "pay"] } as const;
@@ -32,7 +32,7 @@ export function deviationOf(
   return exploration.compare(pair).deviations[0];
 }
 
-/** Each state is one body, or a list with a body for each read. In a string, ID stands for the id of the trial. */
+/** Each state is one body, or a list with a body for each read. In a string, ID stands for the id of the trial. An undecided trial gives its code. */
 export function judgeFault(
   before: object,
   after: object,
@@ -52,5 +52,6 @@ export function judgeFault(
     };
   });
   const deviation = deviationOf(snapshots, { outcome: "error" }, { accept });
-  return deviation ? (deviation.doubt ?? "wrong") : "legal";
+  if (deviation === undefined) return "legal";
+  return deviation.doubt ? deviation.rulings[0].code : "wrong";
 }

@@ -4,6 +4,7 @@ import { durationIn } from "../../../workloads/yaml/units.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { driverFlag } from "../choose-driver.ts";
 import { addAccessFlags } from "../kubernetes-access.ts";
+import { readTrials } from "../read-notes.ts";
 import type { RunFlags } from "../single-run.ts";
 import { variantFlag } from "../terminal/inputs.ts";
 import { addOutputFlags, type OutputFlags } from "../terminal/output.ts";
@@ -31,6 +32,7 @@ export function declareExplore(command: Command): void {
       "--crash-points",
       "crash a store at its file operations (default without custom writes)",
     )
+    .option("--baseline <file>", "accept the results that this baseline file lists")
     .option("--serial", "send each race in sequence, so that any finding is a false alarm")
     .option(
       "--no-calls",
@@ -50,12 +52,13 @@ export function declareExplore(command: Command): void {
       async (system: string, { budget, only, edge, serial, calls, ...flags }: ExploreFlags) => {
         if (budget !== undefined && !durationIn(budget))
           throw new InputError(`--budget: expected a time such as 90s or 10m, got ${budget}`);
-        const trials = {
-          ...(only !== undefined && { only: only.split(",") }),
-          ...(edge !== undefined && { edge }),
-          ...(serial && { serial }),
-          ...(!calls && { calls }),
-        };
+        const trials = await readTrials({
+          only: only?.split(","),
+          edge,
+          serial,
+          calls,
+          baseline: flags.baseline,
+        });
         process.exitCode = await runCommand(system, { ...flags, duration: budget, trials });
       },
     );

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { type Argument, Command, type Option } from "commander";
+import { differenceRows, otherRows } from "porcupine-ts/internal";
 import { groupBy } from "../../../checker/base/group-by.ts";
 import { nodesSchema } from "../../../nemesis/targets/select-nodes.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
@@ -22,6 +23,7 @@ import { type KeyRow, keyRows } from "./key-rows.ts";
 const pages = [
   "cluster/docs/cli-reference.md",
   "cluster/docs/system-reference.md",
+  "cluster/docs/explore-results.md",
   "cluster/docs/maelstrom.md",
   "workloads/docs/workload-reference.md",
   "workloads/docs/campaign-reference.md",
@@ -61,6 +63,7 @@ export async function generatePages(): Promise<Map<string, string>> {
     ...fileRegions(registries),
     ...(await faultRegions(registries)),
     ...(await cliRegions()),
+    ...resultRegions(),
   };
   const unused = new Set(Object.keys(regions));
   const filled = pages.map((page): [string, string] => [
@@ -118,6 +121,20 @@ function fileRegions(registries: FullRegistries): Regions {
       ),
     ),
   };
+}
+
+function resultRegions(): Regions {
+  const tableOf = (rows: typeof differenceRows | typeof otherRows) =>
+    table(
+      ["Code", "When", "Result", "Example"],
+      Object.entries(rows).map(([code, row]) => [
+        `\`${code}\``,
+        row.meaning,
+        row.outcome,
+        row.example,
+      ]),
+    );
+  return { "results of differences": tableOf(differenceRows), "other results": tableOf(otherRows) };
 }
 
 /** Keys with many values, and the pages that explain each value. */

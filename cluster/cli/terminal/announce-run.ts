@@ -6,9 +6,11 @@ import { headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
 import type { Focus } from "../../../reports/explanation/anomaly-view.ts";
 import {
   callLines,
-  furtherDoubts,
+  howToAccept,
   isOfTrials,
+  testedShare,
   trialFindings,
+  trialResults,
   untestedTrials,
 } from "../../../reports/explanation/by-checker/trial-view.ts";
 import { describeCounts } from "../../../reports/explanation/class-counts.ts";
@@ -45,6 +47,7 @@ import { type Output, visiblePath } from "./output.ts";
 
 /** The report shows the rest of a larger anomaly. */
 export const operationsShownMax = 3;
+const resultsShownMax = 10;
 
 /** Prints a finished run: its claims, its first anomaly, the totals, which start with the `verdict` row, and the next steps. */
 export async function announceRun(
@@ -71,17 +74,21 @@ export async function announceRun(
   if (focus !== undefined) printAnomaly(output, focus, checks);
   else if (result.verdict === "invalid") output.paragraph(`\n${result.sentence}`, "  ");
   for (const text of focus ? describeEmptied(result) : []) output.paragraph(`\n${text}`, "  ");
-  printOtherTrials(output, checks);
+  printTrialResults(output, result);
   for (const { node, lines } of lastWords(checks).slice(0, 1)) {
     output.say([`\n  Last log lines of ${node}`, ...lines].join("\n    "));
   }
   const settings = visiblePath(join(runDir, "workload.yaml"));
   const held = result.verdict === "invalid" ? "" : `: ${tally}`;
+  const share = testedShare(checks);
   const unchecked = uncheckedReason(result, claimRows);
   const [page, logs] = [writtenPage(runDir), findSavedLogs(runDir)];
   output.say("");
   output.rows([
-    { ...verdict, text: verdict.text + held + uncheckedAside(result) },
+    {
+      ...verdict,
+      text: verdict.text + held + (share ? `; ${share}` : "") + uncheckedAside(result),
+    },
     ...(unchecked === "" ? [] : [{ label: "Unchecked", text: unchecked }]),
     ...(excluded === null ? [] : [{ label: "Excluded", text: excluded }]),
     ...[...describeBottleneck(result), ...describeOverload(result)].map(([label, text]) => ({
@@ -173,23 +180,32 @@ function printAnomaly(output: Output, focus: Focus, checks: readonly CheckerResu
   if (focus.suspect !== undefined) printSuspect(output, focus.suspect);
 }
 
-/** The lines above have the worst finding of an exploration, and its first doubt. */
-function printOtherTrials(output: Output, checks: RunResult["checks"]): void {
-  const [worst, ...further] = trialFindings(checks);
-  if (further.length > 0) output.say("\n  Further findings");
-  for (const { headline, pairs } of further) {
+/** The lines above have the details of an exploration's worst finding. */
+function printTrialResults(output: Output, result: RunResult): void {
+  const sections = trialResults(result);
+  for (const [title, all] of sections) {
+    output.say(`\n  ${title}`);
+    const isAccepted = title === "Accepted";
+    for (const { text, advice, line, only } of all.slice(0, resultsShownMax)) {
+      output.paragraph(isAccepted ? text : `${asSentence(text)} ${advice}`, "    ");
+      if (only && title === "Findings") output.say(`      --only ${shellWord(only)}`);
+      if (!isAccepted) output.say(`      ${line}`);
+    }
+    if (all.length > resultsShownMax)
+      output.say(`    The report has ${all.length - resultsShownMax} more.`);
+  }
+  if (sections.some(([title]) => title !== "Accepted")) output.paragraph(`\n${howToAccept}`, "  ");
+  const [worst, ...further] = trialFindings(result.checks);
+  const ofStarts = further.filter(({ pairs }) => pairs[0]?.startsWith("start:"));
+  if (ofStarts.length > 0) output.say("\n  Further findings");
+  for (const { headline, pairs } of ofStarts) {
     output.paragraph(printable(headline), "    ");
     output.say(`      --only ${shellWord(printable(pairs[0] ?? ""))}`);
   }
   // Without a finding, the claims say what was not tested.
-  const lists = {
-    "Also undecided": furtherDoubts(checks),
-    "Not tested": worst ? untestedTrials(checks) : [],
-  };
-  for (const [title, lines] of Object.entries(lists)) {
-    if (lines.length > 0) output.say(`\n  ${title}`);
-    for (const line of lines) output.paragraph(printable(line), "    ");
-  }
+  const untested = worst ? untestedTrials(result.checks) : [];
+  if (untested.length > 0) output.say("\n  Not tested");
+  for (const line of untested) output.paragraph(printable(line), "    ");
 }
 
 /** The sentence repeats the operations, so it is only for anomalies that a comparison cannot show. */

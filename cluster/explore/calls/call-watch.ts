@@ -1,5 +1,6 @@
 // Learns which calls between services belong to an operation. It runs the operation alone, and subtracts the idle traffic.
 
+import type { PlannedFault } from "porcupine-ts";
 import { type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { edgeName } from "../../interfaces/calls.ts";
 import type { Aim, OpaqueEdge, SeenCall } from "../../interfaces/named-calls.ts";
@@ -118,11 +119,8 @@ export class CallWatch {
     let tookMs = 0;
     while (runs.length < 2 || (runs.length < 3 && !runs.flat().every(recurs))) {
       const run: LearnedCall[] = [];
-      const sent = yield* this.#runner.send(group, {
-        order: `${slot}`,
-        isControl: true,
-        conduct: (...given) => this.#trace(run, slot, ...given),
-      });
+      const conduct: Conduct = (...given) => this.#trace(run, slot, ...given);
+      const sent = yield* this.#runner.send(group, { order: `${slot}`, isControl: true }, conduct);
       if (sent === undefined || this.mustStop()) return undefined;
       tookMs = Math.max(tookMs, sent.first?.tookMs ?? 0);
       runs.push(run);
@@ -131,6 +129,17 @@ export class CallWatch {
     const learned = { calls: all.filter(recurs), rare: all.filter((one) => !recurs(one)), tookMs };
     this.learned.set(f, learned);
     return learned;
+  }
+
+  /** The call of an operation that a schedule names. */
+  learnedCall(
+    f: string,
+    named: Pick<PlannedFault, "caller" | "callee" | "call" | "occurrence">,
+  ): LearnedCall | undefined {
+    const key = keyOf({ ...named, name: named.call });
+    return this.learned
+      .get(f)
+      ?.calls.find((one) => keyOf(one) === key && one.occurrence === named.occurrence);
   }
 
   /** The edges on which no fault can be aimed, each as a clause. */
@@ -188,7 +197,7 @@ export class CallWatch {
   }
 }
 
-function keyOf(call: SeenCall): string {
+function keyOf(call: Pick<SeenCall, "caller" | "callee" | "name">): string {
   return `${edgeName(call)} ${call.name}`;
 }
 

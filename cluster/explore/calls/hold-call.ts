@@ -1,5 +1,6 @@
 // A hold makes a race repeatable: one operation stops just before a write, and the other runs meanwhile.
-import type { TracedCall } from "porcupine-ts";
+import type { PlannedPair, TracedCall } from "porcupine-ts";
+import type { Schedule } from "porcupine-ts/internal";
 import { inParallel, type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { SeenCall } from "../../interfaces/named-calls.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
@@ -7,33 +8,23 @@ import type { Action, Conduct, Sent } from "../trials/send-trials.ts";
 import type { Group } from "../trials/trial-runner.ts";
 import { aimAt, type CallWatch, type LearnedCall, pollMs } from "./call-watch.ts";
 
-type Hold = {
-  readonly call: LearnedCall;
-  readonly slot: number;
-  /** The held operation comes first. */
-  readonly labels: readonly [string, string];
-  /** After this time, the other operation is taken to wait for a lock. */
-  readonly limitMs: number;
-};
-
 const holdsPerOperation = 4;
 const shownPerPart = 5;
 
 /** One race for each point at which one of the operations can be held. */
-export function* holdsOf(group: Group, watch: CallWatch, clock: Clock): Routine<Action[]> {
+export function* holdsOf(group: Group, watch: CallWatch): Routine<Action[]> {
   const [one, other] = group.pair.operations;
   const learned = [yield* watch.learn(group, 0), yield* watch.learn(group, 1)];
-  const second = one === other ? `${other}#2` : other;
   return learned.slice(0, one === other ? 1 : 2).flatMap((own, slot) => {
-    const labels = slot === 0 ? ([one, second] as const) : ([second, one] as const);
-    const limitMs = 200 + 3 * (learned[1 - slot]?.tookMs ?? 0);
+    // After this time, the other operation is taken to wait for a lock.
+    const limitMs = Math.round(200 + 3 * (learned[1 - slot]?.tookMs ?? 0));
     const calls = (own?.calls ?? []).filter(
       (call) => call.lateMs === 0 && watch.access.mayFail(call),
     );
-    return holdPoints(calls).map((call) => ({
+    return holdPoints(calls).map(({ caller, callee, name: call, occurrence }) => ({
       order: `${slot}${1 - slot}`,
       isControl: false,
-      conduct: holdCall({ call, slot, labels, limitMs }, watch, clock),
+      hold: { caller, callee, call, occurrence, limitMs },
     }));
   });
 }
@@ -61,7 +52,19 @@ function isWrite({ kind }: SeenCall): boolean {
   return kind === "write" || kind === "step";
 }
 
-function holdCall({ call, slot, labels, limitMs }: Hold, watch: CallWatch, clock: Clock): Conduct {
+/** Undefined unless the schedule has a hold. */
+export function holdCall(
+  { operations }: PlannedPair,
+  { order, hold }: Schedule,
+  watch: CallWatch,
+  clock: Clock,
+): Conduct | undefined {
+  const slot = Number(order[0]);
+  const call = hold && watch.learnedCall(operations[slot] ?? "", hold);
+  if (hold === undefined || call === undefined) return undefined;
+  const names = [operations[0], operations[1] + (operations[0] === operations[1] ? "#2" : "")];
+  const labels = slot === 0 ? names : names.toReversed();
+  const { limitMs } = hold;
   return function* (send, marks) {
     const aim = aimAt(call, "hold-before", marks);
     const sent: Sent[] = [];
@@ -73,9 +76,7 @@ function holdCall({ call, slot, labels, limitMs }: Hold, watch: CallWatch, clock
         isLast = Boolean(isDone()) || watch.mustStop();
         if (!isLast) yield* sleep(pollMs);
         const calls = yield* watch.take();
-        part.push(
-          ...calls.filter((one) => one.caller === call.caller && !watch.isIdle(one, marks)),
-        );
+        part.push(...calls.filter((one) => one.caller === aim.caller && !watch.isIdle(one, marks)));
       }
     }
 
@@ -109,7 +110,7 @@ type Parts = Record<"before" | "during" | "after", SeenCall[]> & { hasWaited?: b
 
 function traceOf(
   { before, during, after, hasWaited }: Parts,
-  [held, other]: Hold["labels"],
+  [held = "", other = ""]: readonly string[],
 ): TracedCall[] {
   const note = `was held until ${other} ${hasWaited ? "made no more progress" : "had finished"}`;
   const writesIn = (part: readonly SeenCall[]) => part.filter(isWrite).slice(0, shownPerPart);

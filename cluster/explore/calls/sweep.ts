@@ -1,12 +1,13 @@
 // The sweep `pay@calls` learns the calls of `pay`, and then fails each one in a trial of its own. Its controls send `pay` without a
 // fault, or only prepare its objects. `pay@kills` has its own controls, because a restart may change what they show.
 import type { PlannedPair } from "porcupine-ts";
+import { familyOf, type Schedule } from "porcupine-ts/internal";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import { isKillSweep } from "../plan/pairs.ts";
 import { planFaults, ranks, type Target } from "../plan/plan-faults.ts";
 import { repeatsMax, type Tester } from "../tester.ts";
-import type { Action } from "../trials/send-trials.ts";
+import type { Action, Conduct } from "../trials/send-trials.ts";
 import type { Group, TrialRunner } from "../trials/trial-runner.ts";
 import type { CallWatch } from "./call-watch.ts";
 import { failCall } from "./fail-call.ts";
@@ -29,7 +30,12 @@ export class Sweep implements Tester {
   readonly #announced = new Set<string>();
 
   constructor(pair: PlannedPair, runner: TrialRunner, watch: CallWatch) {
-    this.group = { pair, open: [], isKilling: isKillSweep(pair) };
+    this.group = {
+      pair,
+      open: [],
+      isKilling: isKillSweep(pair),
+      conductOf: (one) => this.#conductOf(one),
+    };
     this.#runner = runner;
     this.#watch = watch;
   }
@@ -49,6 +55,15 @@ export class Sweep implements Tester {
     this.#queue = [...targets, ...copies].sort((a, b) => a.rank - b.rank);
     const faults = targets.map(({ planned }) => planned);
     this.#runner.record(nemesisLine("sweep", { pair: pair.name, faults, leftOut }));
+  }
+
+  /** A fault like one that has brought a service down would only cost another boot, so it goes last. */
+  postpone(families: readonly string[]): void {
+    this.#queue = this.#queue
+      .map((one) =>
+        families.includes(familyOf(one.planned)) ? { ...one, rank: ranks.fatal } : one,
+      )
+      .sort((a, b) => a.rank - b.rank);
   }
 
   rank(): number {
@@ -85,23 +100,25 @@ export class Sweep implements Tester {
       if (open.length === 0) return;
       const names = [...new Set(open)];
       for (const name of names) this.#repeats.set(name, (this.#repeats.get(name) ?? 0) + 1);
-      yield* runner.batch(
-        this.group,
-        orders,
-        names.map((name) => this.#actionOf(name)),
-      );
+      yield* runner.batch(this.group, orders, names.map(actionOf));
     }
   }
 
   *repeat(trial: number): Routine {
     const { fault = "" } = this.#runner.seen.trials.get(trial) ?? {};
-    yield* this.#runner.batch(this.group, orders, [this.#actionOf(fault)]);
+    yield* this.#runner.batch(this.group, orders, [actionOf(fault)]);
   }
 
   replan(): void {
-    const { seen, abandoned } = this.#runner;
-    const fatal = seen.outages.recurring().map(({ trial }) => trial.fault);
-    const complete = seen.compare(this.group.pair).tests.filter(({ id }) => !abandoned.has(id));
+    const { seen } = this.#runner;
+    const recurring = seen.outages.recurring();
+    const fatal = [...recurring, ...seen.outages.similar(recurring)].map(
+      ({ trial }) => trial.fault,
+    );
+    // Settled results survive the outage, unless they still need to recur.
+    const { passed, recurring: found, deviations } = seen.compare(this.group.pair);
+    const decided = [...found.flat(), ...deviations.filter(({ doubt }) => doubt)];
+    const complete = [...passed, ...decided.map(({ trial }) => trial)];
     const others = [
       ...complete.map(({ fault }) => fault),
       ...this.#queue.map(({ planned }) => planned.name),
@@ -127,8 +144,8 @@ export class Sweep implements Tester {
     for (let count = 0; count < faultsPerBatch && Math.floor(this.rank()) === rank; count++) {
       if (count > 0 && !this.#runner.hasTime()) return;
       const { name } = (this.#queue.shift() as Target).planned;
-      yield this.#actionOf(name);
-      if (!this.#hasFired(name)) yield this.#actionOf(name);
+      yield actionOf(name);
+      if (!this.#hasFired(name)) yield actionOf(name);
     }
   }
 
@@ -138,15 +155,14 @@ export class Sweep implements Tester {
     );
   }
 
-  #actionOf(fault: string): Action {
-    const target = this.#targets?.get(fault) as Target;
-    const conduct = failCall(
-      target,
-      this.#armed.has(fault),
-      this.#watch,
-      this.#runner.options.clock,
-    );
+  #conductOf({ fault = "" }: Schedule): Conduct | undefined {
+    const target = this.#targets?.get(fault);
+    const isCareful = this.#armed.has(fault);
     this.#armed.add(fault);
-    return { order: "0", isControl: false, fault, conduct };
+    return target && failCall(target, isCareful, this.#watch, this.#runner.options.clock);
   }
+}
+
+function actionOf(fault: string): Action {
+  return { order: "0", isControl: false, fault };
 }

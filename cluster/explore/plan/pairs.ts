@@ -1,5 +1,6 @@
 // Which writes can meet at one object, and which calls prepare that object.
 import type { PlannedPair } from "porcupine-ts";
+import type { Scenario } from "porcupine-ts/internal";
 import type { CustomOperations } from "../../interfaces/custom-operations.ts";
 import type { Explorable, ExploreSpec } from "../../interfaces/exploration.ts";
 
@@ -101,11 +102,19 @@ function neededBy(operations: readonly string[], { explorable: { needs } }: Appl
   return [...needed].filter((f) => needs.has(f));
 }
 
+/** The scenarios that may test a pair, best first. A sweep has one actor, and a retry sends one request twice. */
+export function scenariosOf(pair: PlannedPair, application: Application): Scenario[] {
+  const actors = pair.operations
+    .slice(0, pair.kind === "sweep" ? 1 : 2)
+    .map((f, at) => ({ f, user: 0, argumentsOf: pair.kind === "race" ? at : 0 }));
+  return setupsOf(pair, application).map((setup) => ({ setup, actors }));
+}
+
 /**
  * The lists of calls that may prepare a pair, best first. A step may rely on an earlier one without naming it, as `unstar` does on
  * `star`. But a step between the two may also make the first impossible, as a rename does. Only a control can tell.
  */
-export function setupsOf({ operations: pair }: PlannedPair, application: Application): string[][] {
+function setupsOf({ operations: pair }: PlannedPair, application: Application): string[][] {
   const { customOperations: operations, explorable } = application;
   const stepsBefore = (f: string): readonly string[] => {
     const { steps = [f] } = operations.get(f)?.journey ?? {};

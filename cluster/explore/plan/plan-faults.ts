@@ -22,6 +22,7 @@ export const ranks = {
   other: 4,
   tested: 5,
   testedKill: 6,
+  fatal: 8,
 } as const;
 
 /** The faults of one sweep, and the calls that get none. */

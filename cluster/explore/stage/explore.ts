@@ -7,6 +7,7 @@ import { Deadline } from "../../interfaces/utilities/deadline.ts";
 import { type DrainOptions, runAll } from "../../run/lifecycle/stages/application/drain.ts";
 import type { StagesOptions, TrialAccess } from "../../run/lifecycle/stages/stages-options.ts";
 import { describeCommand, holds } from "../../run/verdict/checks/check-commands.ts";
+import type { ClassifiedExit } from "../../run/verdict/exits/classify-exit.ts";
 import { rowsIn } from "../../system-files/application/find.ts";
 import { secretKey } from "../../system-files/archive/redact.ts";
 import { tokenName } from "../../system-files/system-secrets.ts";
@@ -35,6 +36,9 @@ export function* explore(options: ExploreOptions): Routine {
   let checked: CommandRecord[] = [];
   /** Of earlier boots. */
   let exitCount = 0;
+  let restartCount = 0;
+  const { baseline = [] } = workload.trials ?? {};
+  const prefix = `${subject.name}, `;
 
   function* readShared(): Routine<Snapshot> {
     checked = yield* runAll(options, invariants);
@@ -55,6 +59,9 @@ export function* explore(options: ExploreOptions): Routine {
     customOperations,
     values,
     spec: workload.trials ?? {},
+    baseline: baseline.flatMap((name) =>
+      name.startsWith(prefix) ? name.slice(prefix.length) : [],
+    ),
     budgetMs: workload.durationMs,
     drainMs,
     restartMs,
@@ -71,6 +78,12 @@ export function* explore(options: ExploreOptions): Routine {
           lines: (one.output ?? "").split("\n"),
         })),
     crash: () => crashSince(options, exitCount),
+    readEffects: () => readEffects(options),
+    takeRestarts() {
+      const fresh = options.exits().filter(isRestarted).slice(restartCount);
+      restartCount += fresh.length;
+      return fresh.map(describeExit);
+    },
     bootAgain() {
       exitCount = options.exits().length;
       return options.bootAgain();
@@ -83,7 +96,16 @@ function crashSince({ exits }: ExploreOptions, count: number): string | undefine
   const exit = exits()
     .slice(count)
     .find(({ blame }) => blame === "system");
-  return exit && `${exit.node} exited (${exit.reason.split("\n")[0]})`;
+  return exit && describeExit(exit);
+}
+
+/** Whitewater itself restarts a service whose dependency it has killed. */
+function isRestarted({ blame, restartBecause }: ClassifiedExit): boolean {
+  return blame === "nobody" && restartBecause === undefined;
+}
+
+function describeExit({ node, reason }: ClassifiedExit): string {
+  return `${node} exited (${reason.split("\n")[0]})`;
 }
 
 /** Describes a `drained` command that does not hold. A new output is progress, so it starts the limit again. */

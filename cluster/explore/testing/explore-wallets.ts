@@ -39,6 +39,8 @@ export function exploreWallets(
   const clock = createVirtualClock();
   const wallets = new Wallets(shape, clock);
   const { proxy } = wallets;
+  const blame = shape.hasRestartPolicy ? "nobody" : "system";
+  const route = { name: "charge", standIn: "bank", isAtMostOnce: true, declaredBy: new Map() };
   const control = {
     calls: { proxy },
     capabilities: new Set(["kill"]),
@@ -51,13 +53,24 @@ export function exploreWallets(
   const { result, ops } = exploreVirtually(
     clock,
     () => ({
-      subject: shape.hasDrained ? subject : { ...subject, commandChecks: undefined },
+      subject: {
+        ...subject,
+        ...(!shape.hasDrained && { commandChecks: undefined }),
+        ...(shape.charges && { effectRoutes: [route as never] }),
+      },
+      readLedger(_standIn, done) {
+        const counts = [...new Set(wallets.charges)].map((value): [string, number] => [
+          value,
+          wallets.charges.filter((one) => one === value).length,
+        ]);
+        done(null, { effects: { charge: counts } });
+      },
       workload: { trials, durationMs: 3_600_000 },
       terms: { topology: { application: spared } } as ExploreOptions["terms"],
       control: () => control as unknown as Control,
       bootAgain: () => resultOf((done) => done(void wallets.boot())),
       exits: () =>
-        wallets.exits.map((reason) => ({ node: "api", reason, blame: "system" }) as ClassifiedExit),
+        wallets.exits.map((reason) => ({ node: "api", reason, blame }) as ClassifiedExit),
       runCheck: (_node, _run, done) => done({ output: `${wallets.pending().length}` }),
       openClient: () => ({
         invoke: (invocation, done) => new Interpreter(clock).spawn(wallets.serve(invocation, done)),

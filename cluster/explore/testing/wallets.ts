@@ -14,6 +14,7 @@ export const walletChoices = {
     "returns nothing",
     "loses the job",
     "crashes",
+    "exits on any reset",
     "leaks the pool",
     "keeps the name",
     "flags the wallet",
@@ -28,6 +29,10 @@ export const walletChoices = {
 } as const;
 export type WalletShape = {
   readonly [Name in keyof typeof walletChoices]: (typeof walletChoices)[Name][number];
+} & {
+  readonly hasRestartPolicy?: boolean;
+  /** Before its transaction, `buy` charges a card at a stand-in under this value. */
+  readonly charges?: "name" | "item";
 };
 
 type Order = {
@@ -54,6 +59,7 @@ export class Wallets {
   readonly proxy: FakeProxy;
   /** The reasons of the exits in all boots. */
   readonly exits: string[] = [];
+  readonly charges: string[] = [];
   isRunning = true;
   readonly #shape: WalletShape;
   readonly #clock: Clock;
@@ -125,11 +131,18 @@ export class Wallets {
   *#buy(wallet: Wallet, item: string): Routine<Response> {
     const { bug, onError } = this.#shape;
     const isStored = () => wallet.orders.some((one) => one.item === item);
+    if (this.#shape.charges) this.charges.push({ ...wallet, item }[this.#shape.charges]);
     let end = yield* this.#pay(wallet, item);
     if (end === "close-after" && bug === "repeats after a close")
       end = yield* this.#pay(wallet, item);
-    if (end === "conflict" && bug === "crashes") this.exits.push("unhandled rejection");
-    this.#isDown ||= end === "conflict" && (bug === "crashes" || bug === "leaks the pool");
+    const exits =
+      bug === "exits on any reset"
+        ? /reset|close/.test(end)
+        : end === "conflict" && bug === "crashes";
+    if (exits) this.exits.push("unhandled rejection");
+    this.#isDown ||= exits
+      ? !this.#shape.hasRestartPolicy
+      : end === "conflict" && bug === "leaks the pool";
     if (end === "killed") return { status: 502 };
     if (end !== "ok") {
       if (bug === "hides the error") return { status: 200, body: item };

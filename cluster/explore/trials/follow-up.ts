@@ -1,10 +1,12 @@
 // A fault can leave a lock or a folder behind that no read shows. So each trial ends with a write, after its last snapshot.
-import type { PlannedPair } from "porcupine-ts";
+import type { FollowUp, PlannedPair } from "porcupine-ts";
 import { type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { Deadline } from "../../interfaces/utilities/deadline.ts";
 import type { SentTrial } from "./send-trials.ts";
+import type { OwnCall } from "./trial-objects.ts";
 import type { TrialRunner } from "./trial-runner.ts";
 
 const retryMs = 1000;
@@ -18,7 +20,8 @@ export function* followUp(settled: readonly SentTrial[], runner: TrialRunner): R
     const own = settled.filter(({ objects }) => objects.pair === pair);
     const removes = [...seen.effectsIn(comparison)].some(([, effect]) =>
       effect.some(
-        ({ expected, observed }) => observed.length < expected.length || observed[0] === "404",
+        ({ expected, observed }) =>
+          observed.length < expected.length || observed[0]?.text === "404",
       ),
     );
     for (const order of removes ? ["", "0"] : [""]) {
@@ -27,58 +30,77 @@ export function* followUp(settled: readonly SentTrial[], runner: TrialRunner): R
       );
       const controls = own.filter(({ action }) => action.isControl && action.order === order);
       for (const trial of tests[0] ? [...controls.slice(0, 2), ...tests] : []) {
-        const invocation =
-          order === "" ? retryOf(trial, pair, runner) : creationOf(trial, pair, runner);
-        const hasWorked = invocation && (yield* send(trial, invocation, runner));
+        const hasWorked = yield* (order === "" ? retry : createAgain)(trial, pair, runner);
         if (!hasWorked && trial.action.isControl) break;
       }
     }
   }
 }
 
-/** An application may keep the error under the call's idempotency key, so such a retry gets new values. */
-function retryOf(
-  { objects }: SentTrial,
+/** The retry may repeat an outside effect of the failed call, so the stand-ins are read again. */
+function* retry(
+  trial: SentTrial,
   { operations: [f] }: PlannedPair,
-  { options }: TrialRunner,
-): Invocation | undefined {
-  return options.customOperations.get(f)?.isIdempotent
-    ? objects.add(f).invocation
-    : objects.calls.at(-1)?.invocation;
-}
-
-function creationOf(
-  { objects }: SentTrial,
-  { operations: [f] }: PlannedPair,
-  { options }: TrialRunner,
-): Invocation | undefined {
-  const needs = options.explorable.needs.get(f) ?? [];
-  return objects.calls.findLast(
-    ({ invocation }) => needs.includes(invocation.f) && invocation.value,
-  )?.invocation;
-}
-
-function* send(
-  { objects, action, line }: SentTrial,
-  invocation: Invocation,
   runner: TrialRunner,
 ): Routine<boolean> {
+  const { objects, action } = trial;
+  const { customOperations, values, readEffects } = runner.options;
+  const isIdempotent = customOperations.get(f)?.isIdempotent;
+  const { invocation } = objects.calls.at(-1) as OwnCall;
+  // An application may keep the error under the call's idempotency key, so the later attempts get new values.
+  const later = isIdempotent ? objects.add(f).invocation : invocation;
+  const last = yield* send(trial, invocation, later, runner);
+  const reads = runner.seen.trials.get(objects.id)?.reads ?? {};
+  if (!last || action.isControl || !Object.values(reads).some(({ promisedBy }) => promisedBy))
+    return record(trial, last, runner);
+  yield* runner.drain();
+  const effects = mapValues(yield* readEffects(), (seen) => ({
+    ...seen,
+    body: values.reduce(seen.body ?? null, objects.id),
+  }));
+  return record(trial, { ...last, isIdempotent, effects }, runner);
+}
+
+function* createAgain(
+  trial: SentTrial,
+  { operations: [f] }: PlannedPair,
+  runner: TrialRunner,
+): Routine<boolean> {
+  const needs = runner.options.explorable.needs.get(f) ?? [];
+  const { invocation } =
+    trial.objects.calls.findLast(
+      (one) => needs.includes(one.invocation.f) && one.invocation.value,
+    ) ?? {};
+  return record(trial, invocation && (yield* send(trial, invocation, invocation, runner)), runner);
+}
+
+/** Undefined after an outage. */
+function* send(
+  { objects, action, line }: SentTrial,
+  first: Invocation,
+  later: Invocation,
+  runner: TrialRunner,
+): Routine<FollowUp | undefined> {
   const { clock, recoveryMs } = runner.options;
   const deadline = new Deadline(clock, action.isControl ? 0 : recoveryMs, objects.endNs);
   for (let attempt = 1; !runner.mustStop(); attempt++) {
     const isLast = attempt > 1 && deadline.isDue();
-    const { type, exchange, error } = yield* runner.sender.invoke(invocation, 0);
-    if (type !== "ok" && !(yield* runner.hasSurvived(line))) return false;
-    const hasWorked = type === "ok";
-    if (hasWorked || isLast) {
-      const problem = exchange?.status ? `status ${exchange.status}` : (error ?? type);
-      const last = { f: invocation.f, ...(!hasWorked && { problem }) };
-      runner.record(
-        nemesisLine("snapshot", { trial: objects.id, isSettled: true, reads: {}, followUp: last }),
-      );
-      return hasWorked;
-    }
+    const { type, exchange, error } = yield* runner.sender.invoke(attempt === 1 ? first : later, 0);
+    if (type === "ok") return { f: first.f };
+    if (!(yield* runner.hasSurvived(line))) return undefined;
+    if (isLast)
+      return {
+        f: first.f,
+        problem: exchange?.status ? `status ${exchange.status}` : (error ?? type),
+      };
     yield* sleep(Math.min(retryMs, deadline.leftMs()));
   }
-  return false;
+  return undefined;
+}
+
+/** Returns whether the follow-up has worked. */
+function record({ line }: SentTrial, followUp: FollowUp | undefined, runner: TrialRunner): boolean {
+  if (followUp === undefined || runner.isDamaged) return false;
+  runner.record(nemesisLine("snapshot", { trial: line.id, isSettled: true, reads: {}, followUp }));
+  return followUp.problem === undefined;
 }

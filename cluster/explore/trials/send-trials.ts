@@ -1,4 +1,5 @@
 import type { PlannedPair, TracedCall, TrialCall, TrialLine } from "porcupine-ts";
+import type { Scenario, Schedule } from "porcupine-ts/internal";
 import { inParallel, type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { newLine, type Recorder } from "../../../workloads/clients/recorder.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
@@ -13,16 +14,9 @@ export type SenderOptions = TrialContext & {
   readonly openClient: (replica: number, process: number) => Client;
 };
 
-/** The slots to send, such as `10`. With `offsetMs`, the second starts that long after the first, and otherwise after its end. */
-export type Action = {
-  readonly order: string;
-  readonly isControl: boolean;
-  readonly offsetMs?: number;
-  readonly fault?: string;
-  readonly conduct?: Conduct;
-};
+export type Action = Schedule & { readonly isControl: boolean };
 
-/** Sends the calls of a prepared trial in its own way. `marks` are the numbers in the trial's values. */
+/** Carries out a schedule. `marks` are the numbers in the trial's values. */
 export type Conduct = (
   send: (slot: number, replica?: number) => Routine<Sent>,
   marks: readonly string[],
@@ -62,25 +56,30 @@ export class TrialSender {
   }
 
   /** Returns a clause if the objects could not be prepared. */
-  *send(pair: PlannedPair, steps: readonly string[], action: Action): Routine<SentTrial | string> {
+  *send(
+    pair: PlannedPair,
+    scenario: Scenario,
+    action: Action,
+    conduct: Conduct = plainly(action),
+  ): Routine<SentTrial | string> {
     const objects = new TrialObjects(this.actions.push(action), pair, this.#options);
     const refusal = yield* this.#logIn(objects);
     if (refusal !== undefined) return refusal;
     const setup: TrialCall[] = [];
-    for (const f of steps) {
+    for (const f of scenario.setup) {
       const { call, problem } = yield* this.#call(objects.add(f), pair, 0);
       if (problem !== undefined) return problem;
       setup.push(call);
     }
-    const one = objects.add(pair.operations[0]);
-    const other = pair.kind === "race" ? objects.add(pair.operations[1]) : one;
-    const { isControl, fault, conduct = plainly(action) } = action;
+    const own: OwnCall[] = [];
+    for (const { f, argumentsOf } of scenario.actors) own.push(own[argumentsOf] ?? objects.add(f));
+    const { isControl, ...schedule } = action;
     const { sent, trace } = yield* conduct(
-      (slot, replica) => this.#call(slot === 0 ? one : other, pair, slot, replica),
+      (slot, replica) => this.#call(own[slot] as OwnCall, pair, slot, replica),
       this.#options.values.marksOf(objects.id),
     );
     if (isControl && sent[0]?.call.outcome === "ok") {
-      const { f } = (sent[0].call.slot === 0 ? one : other).invocation;
+      const { f = "" } = scenario.actors[sent[0].call.slot] ?? {};
       this.fastestMs.set(f, Math.min(sent[0].tookMs, this.fastestMs.get(f) ?? Infinity));
     }
     objects.endNs = this.#options.clock.now();
@@ -88,10 +87,12 @@ export class TrialSender {
       id: objects.id,
       pair: pair.name,
       isControl,
+      scenario,
+      schedule,
       setup,
       calls: sent.map(({ call }) => call),
       ids: objects.ids(),
-      ...(fault !== undefined && { fault }),
+      ...(schedule.fault !== undefined && { fault: schedule.fault }),
       ...(trace && { trace }),
     };
     return { objects, action, line, first: sent[0] };
@@ -160,7 +161,7 @@ export class TrialSender {
   }
 }
 
-function plainly({ order, offsetMs }: Action): Conduct {
+function plainly({ order, offsetMs }: Schedule): Conduct {
   return function* (send) {
     const calls = [...order].map(function* (slot, at) {
       if (at > 0 && offsetMs) yield* sleep(offsetMs);

@@ -1,4 +1,5 @@
 import { type PlannedPair, placedLeaves, type TrialCall } from "porcupine-ts";
+import { suggests } from "porcupine-ts/internal";
 import type { CustomArgument, CustomOperation } from "../../interfaces/custom-operations.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
@@ -100,9 +101,7 @@ export class TrialObjects {
   ids(): Record<string, string> {
     const ids = this.calls
       .flatMap(({ label, result }) =>
-        placedLeaves(result, label).filter(
-          ({ path }) => path === label || /(id|key|ref|number|slug)$/i.test(path),
-        ),
+        placedLeaves(result, label).filter(({ path }) => path === label || suggests(path, "id")),
       )
       .filter(({ path }) => !this.#context.values.isSecretField(path.replace(/.*\./, "")))
       .map(({ path, leaf }) => [path, String(leaf)] as const)

@@ -8,12 +8,13 @@ import {
   type PlannedPair,
   type TrialLine,
 } from "porcupine-ts";
+import type { Scenario, Schedule } from "porcupine-ts/internal";
 import { type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { type JournalLine, nemesisLine } from "../../../workloads/clients/recorder.ts";
 import { Deadline } from "../../interfaces/utilities/deadline.ts";
 import type { ExplorerOptions } from "../explorer-options.ts";
-import { setupsOf } from "../plan/pairs.ts";
-import { type Action, type SentTrial, TrialSender } from "./send-trials.ts";
+import { scenariosOf } from "../plan/pairs.ts";
+import { type Action, type Conduct, type SentTrial, TrialSender } from "./send-trials.ts";
 import { type Snapshot, Snapshots } from "./snapshots.ts";
 
 /** The trials of one pair. */
@@ -21,7 +22,10 @@ export type Group = {
   readonly pair: PlannedPair;
   /** Its trials kill services. */
   readonly isKilling?: boolean;
-  setup?: readonly string[];
+  /** Set once its setup has worked. */
+  scenario?: Scenario;
+  /** Undefined for a schedule without a hold or a fault. */
+  conductOf(schedule: Schedule): Conduct | undefined;
   /** The trials that still need their last snapshot. */
   open: SentTrial[];
 };
@@ -45,8 +49,6 @@ export class TrialRunner {
   readonly skipped: Record<string, string> = {};
   /** Why the exploration cannot continue. */
   problem: string | undefined;
-  /** The trials that an outage has cost their last snapshot. */
-  readonly abandoned: Set<number> = new Set();
   outageCount = 0;
   /** Whether the current boot has had an outage. */
   isDamaged = false;
@@ -88,7 +90,7 @@ export class TrialRunner {
   /** Boots if necessary, and finds a setup after which the first call of each order succeeds. Returns whether trials can follow. */
   *prepare(group: Group, orders: readonly string[]): Routine<boolean> {
     yield* this.#bootIfDamaged();
-    if (group.setup || this.mustStop()) return !this.mustStop();
+    if (group.scenario || this.mustStop()) return !this.mustStop();
     for (let isLast = false; ; ) {
       const problem = yield* this.#open(group, orders);
       if (problem === undefined || this.mustStop()) return !this.mustStop();
@@ -107,18 +109,18 @@ export class TrialRunner {
   /** Sends the first controls with each setup in turn. Returns why none worked. */
   *#open(group: Group, orders: readonly string[]): Routine<string | undefined> {
     let problem: string | undefined;
-    for (const setup of setupsOf(group.pair, this.options)) {
+    for (const scenario of scenariosOf(group.pair, this.options)) {
       const opening: SentTrial[] = [];
       for (const order of orders) {
         if (!(yield* this.#isAlive())) return undefined;
-        const sent = yield* this.sender.send(group.pair, setup, { order, isControl: true });
+        const sent = yield* this.sender.send(group.pair, scenario, { order, isControl: true });
         const own = typeof sent === "string" ? sent : sent.first?.problem;
         problem ??= own;
         if (typeof sent === "string" || own !== undefined) break;
         opening.push(sent);
       }
       if (opening.length < orders.length) continue;
-      group.setup = setup;
+      group.scenario = scenario;
       this.#groups.add(group);
       for (const sent of opening) this.#keep(group, sent);
       // The reads may never work again after the first test.
@@ -158,12 +160,17 @@ export class TrialRunner {
   }
 
   /** These calls have worked before, so it is an outage if they keep failing for `timeouts.recovery`. */
-  *send({ pair, setup = [], isKilling }: Group, action: Action): Routine<SentTrial | undefined> {
+  *send(
+    group: Group,
+    action: Action,
+    conduct: Conduct | undefined = group.conductOf(action),
+  ): Routine<SentTrial | undefined> {
+    const { pair, scenario, isKilling } = group;
     const { clock, recoveryMs, restartMs } = this.options;
     const deadline = new Deadline(clock, recoveryMs + (isKilling ? restartMs : 0));
     while (yield* this.#isAlive()) {
       const isLast = deadline.isDue();
-      const sent = yield* this.sender.send(pair, setup, action);
+      const sent = yield* this.sender.send(pair, scenario as Scenario, action, conduct);
       const problem = typeof sent === "string" ? sent : action.isControl && sent.first?.problem;
       if (!problem) return sent as SentTrial;
       if (isLast)
@@ -299,6 +306,8 @@ export class TrialRunner {
   }
 
   *#isAlive(): Routine<boolean> {
+    for (const reason of this.options.takeRestarts())
+      this.record(nemesisLine("service-restart", { reason, after: this.#suspects.at(-1)?.id }));
     const crash = this.options.crash();
     if (crash !== undefined) yield* this.#fail("crashed-service", crash);
     return !this.mustStop();
@@ -316,8 +325,7 @@ export class TrialRunner {
     );
     this.options.onProgress(reason);
     if (suspects.length === 0) this.problem = this.seen.outages.doubt();
-    for (const { open } of this.#groups)
-      for (const { line } of open.splice(0)) this.abandoned.add(line.id);
+    for (const { open } of this.#groups) open.length = 0;
     this.#suspects = [];
     this.#reservedNs = 0;
     this.outageCount += 1;

@@ -13,10 +13,15 @@ function isFixed(note: string): boolean {
   return /^\s*(mended|fixed)\b/i.test(note);
 }
 
+/** The names that the notes mark as known. */
+export function knownNames(notes: Notes): string[] {
+  return Object.entries(notes).flatMap(([name, note]) => (isFixed(note) ? [] : name));
+}
+
 /** Whether the notes mark this finding as known. */
 export function isKnown(name: string | undefined, notes: Notes = {}): boolean {
   if (name === undefined) return false;
-  return Object.entries(notes).some(([noted, note]) => mayBe(name, noted) && !isFixed(note));
+  return knownNames(notes).some((noted) => mayBe(name, noted));
 }
 
 export function isKnownRun(run: CampaignRun, notes?: Notes): boolean {

@@ -1,6 +1,6 @@
 import type { Anomaly, ExplorationStats } from "porcupine-ts";
 import { groupBy } from "../../group-by.ts";
-import type { CheckerResult } from "../../result.ts";
+import type { CheckerResult, RunResult } from "../../result.ts";
 import { asSentence, firstFew, plural, printable, truncated } from "../../wording/describe.ts";
 
 export type TrialDetail = Extract<Anomaly["detail"], { readonly kind: "trial" }>;
@@ -50,15 +50,53 @@ export function trialFindings(checks: readonly CheckerResult[]): TrialDetail[] {
   );
 }
 
-/** One line for each undecided pair or operation, apart from the one in the summary. */
-export function furtherDoubts(checks: readonly CheckerResult[]): string[] {
-  const { pairs = [], faults = [], doubt = "" } = explorationIn(checks) ?? {};
-  const open = [...pairs, ...faults].filter(({ status }) => status === "undecided");
-  const ownerOf = (name: string) => name.split("@")[0];
-  return open
-    .filter((one) => open.find(({ name }) => ownerOf(name) === ownerOf(one.name)) === one)
-    .filter(({ reason = "" }) => !doubt.endsWith(reason))
-    .map(({ name, reason }) => `${name}: ${reason}`);
+/** One result of an exploration. `line` is the entry of a baseline that accepts it. */
+export type ResultView = Record<"code" | "text" | "advice" | "line", string> & {
+  readonly only: string | undefined;
+};
+
+const outcomeTitles = {
+  finding: "Findings",
+  undecided: "Undecided",
+  warning: "Warnings",
+  accepted: "Accepted",
+};
+
+export const howToAccept =
+  "To accept a result, add its line to a file, and pass that file to `--baseline`.";
+
+/** The results by the titles of their outcomes, the worst first. */
+export function trialResults({
+  checks,
+  subject,
+}: Pick<RunResult, "checks" | "subject">): [title: string, results: ResultView[]][] {
+  return groupBy(explorationIn(checks)?.results ?? [], ({ outcome }) => outcome).map((same) => [
+    outcomeTitles[same[0].outcome],
+    same.map(({ code, name, text, advice, causes, outcome }) => {
+      const where = outcome === "finding" ? causes.slice(1) : causes;
+      const key = `${subject}, ${name}`;
+      const isPlain = /^\w[^:#]*$/.test(key) && printable(key) === key;
+      return {
+        code,
+        text: printable(
+          where[0] ? `${text}; ${where === causes ? "seen" : "also"} in ${firstFew(where)}` : text,
+        ),
+        advice: asSentence(advice),
+        line: `${isPlain ? key : JSON.stringify(key)}: accepted`,
+        only: causes[0] && printable(causes[0]),
+      };
+    }),
+  ]);
+}
+
+/** Such as "28 of 105 pairs and 3 of 40 faults tested". Undefined unless the run is an exploration. */
+export function testedShare(checks: readonly CheckerResult[]): string | undefined {
+  const { pairs = [], faults = [] } = explorationIn(checks) ?? {};
+  const shares = Object.entries({ pair: pairs, fault: faults }).flatMap(([noun, all]) => {
+    const count = all.filter(({ status }) => status !== "untested").length;
+    return all.length > 0 ? `${count} of ${plural(all.length, noun)}` : [];
+  });
+  return shares[0] && `${shares.join(" and ")} tested`;
 }
 
 /** How many pairs and faults were not tested for each of the most common reasons. */
@@ -93,8 +131,7 @@ export function trialDiff({
   const [first] = differences;
   const sentences = [
     failure && asSentence(failure),
-    accept &&
-      `The call got an error, and only a part of it took effect. If your API allows that, add "${accept}" to explore.accept.`,
+    accept && "The call got an error, and only a part of it took effect.",
     first && !first.field.includes(first.read) && `The difference is in ${first.read}.`,
     nearest && `The nearest legal state is that of ${nearest}.`,
     more > 0 && `It differs in ${plural(more, "more field")}.`,

@@ -8,7 +8,7 @@ import { FoldedList, tones } from "./exploration.tsx";
 
 /** Each operation's calls, and what each fault at them did. */
 export function CallCoverage({
-  stats: { faults = [], leftOut = [], bestEffort = [] },
+  stats: { faults = [], leftOut = [], bestEffort = [], results },
 }: {
   readonly stats: ExplorationStats;
 }): VNode {
@@ -22,7 +22,7 @@ export function CallCoverage({
           <OperationCalls faults={own} />
         </details>
       ))}
-      <FoldedList title="Best-effort reads" lines={bestEffort} />
+      <FoldedList title="Best-effort reads" lines={results ? [] : bestEffort} />
       <FoldedList title="Without faults" lines={leftOut} />
     </Section>
   );

@@ -1,6 +1,11 @@
 import type { ExplorationStats } from "porcupine-ts";
 import type { VNode } from "preact";
-import type { TrialDiff } from "../../explanation/by-checker/trial-view.ts";
+import {
+  howToAccept,
+  type TrialDiff,
+  trialResults,
+} from "../../explanation/by-checker/trial-view.ts";
+import type { RunResult } from "../../result.ts";
 import { plural } from "../../wording/describe.ts";
 import { prose } from "../shared/prose.tsx";
 import { numeric, Section, Table } from "../shared/table.tsx";
@@ -72,9 +77,36 @@ function DiffTable({ diff: { caption, head, rows } }: { readonly diff: TrialDiff
   );
 }
 
+/** The findings, the undecided results and the warnings, each with the line that accepts it. */
+export function TrialResults({ result }: { readonly result: RunResult }): VNode | null {
+  const sections = trialResults(result);
+  if (sections.length === 0) return null;
+  const counts = sections.map(([title, { length }]) => `${title}: ${length}`);
+  return (
+    <Section id="results" title="Results" note={counts.join(" · ")}>
+      {sections.map(([title, all]) => (
+        <Table key={title} caption={title} head={["Code", "What happened", "Line for a baseline"]}>
+          {all.map(({ code, text, advice, line }) => (
+            <tr key={line}>
+              <td>
+                <code class="nowrap">{code}</code>
+              </td>
+              <td>{prose(`${text}. ${advice}`)}</td>
+              <td>
+                <code>{line}</code>
+              </td>
+            </tr>
+          ))}
+        </Table>
+      ))}
+      <p>{prose(howToAccept)}</p>
+    </Section>
+  );
+}
+
 /** What an exploration tested, and what it left out of its comparisons. */
 export function Pairs({
-  stats: { pairs, trials, controls, ignored },
+  stats: { pairs, trials, controls, ignored, guesses = [] },
 }: {
   readonly stats: ExplorationStats;
 }): VNode {
@@ -105,6 +137,7 @@ export function Pairs({
       {whyIgnored.map(([kind, title]) => (
         <FoldedList key={kind} title={title} lines={ignored[kind]} />
       ))}
+      <FoldedList title="Guesses from names" lines={guesses} />
     </Section>
   );
 }

@@ -1,0 +1,102 @@
+// The differences between a trial and one legal state.
+import { groupBy } from "../../base/group-by.ts";
+import { fieldOf, type Location, parentOf, placesIn, valuesAt } from "../normalize/places.ts";
+import { idText } from "../normalize/states.ts";
+import { phrase, textOf } from "../normalize/values.ts";
+import { type Learned, type Observed, orderOf } from "./controls.ts";
+import { byDamage, type Difference, damageOf, differences } from "./differences.ts";
+
+export type IsIgnored = (difference: Difference) => boolean;
+
+/** Such as the TTL of a key that never expires, or the invoice `INV-0`. */
+const noValue = /^(-1|"[A-Z]+-0+")$/;
+
+export function compareStates(
+  trial: Observed,
+  control: Observed,
+  learned: Learned,
+  isIgnored: IsIgnored,
+): Difference[] {
+  // A call with an error may have created an object whose id the trial never learned.
+  const unknownIds = Object.keys(control.ids).filter((name) => !(name in trial.ids));
+  const needsUnknownId = ({ path, expected }: Difference) =>
+    unknownIds.some(
+      (name) => path.includes(`[id ${name}]`) || textOf(expected).includes(idText(name)),
+    );
+  const found = differences(control.state, trial.state).filter(
+    (one) => !isIgnored(one) && !needsUnknownId(one) && !isTrace(one, trial),
+  );
+  const unlike = trial.fault
+    ? unlikeVarying(trial, learned.orders.get(orderOf(control)), learned)
+    : [];
+  const fields = found.map(fieldOf);
+  return [
+    ...found.sort(byDamage),
+    ...unlike.filter((one) => !fields.includes(fieldOf(one))),
+    ...failedChecks(trial, learned),
+  ];
+}
+
+/** A call whose `absent` is true may leave traces. */
+function isTrace(difference: Difference, { reads, fault }: Observed): boolean {
+  const { isAbsent, isStrict } = reads[difference.read] ?? {};
+  // After a fault, an order may be absent although its price has left the wallet.
+  const isOwn = !fault || isAbsent || ["", "404"].includes(textOf(difference.expected));
+  return (
+    Object.values(reads).some((one) => one.isAbsent) &&
+    isOwn &&
+    !isStrict &&
+    !["unreadable-data", "lost-effect"].includes(damageOf(difference))
+  );
+}
+
+/** The `expect` expressions that are false, although they held in every control that sent the whole pair. */
+function failedChecks({ reads, calls, fault }: Observed, { orders }: Learned): Difference[] {
+  const controls = (fault ? ["0"] : ["01", "10"]).flatMap((order) => orders.get(order) ?? []);
+  if (controls.length === 0 || calls.some(({ outcome }) => outcome !== "ok")) return [];
+  const [expected, observed] = [phrase("true"), phrase("false")];
+  return Object.entries(reads).flatMap(([read, { checks = {} }]) =>
+    Object.keys(checks)
+      .filter((call) => !checks[call] && controls.every((one) => one.reads[read]?.checks?.[call]))
+      .map((call) => ({
+        read,
+        path: [`.expect of ${call}`],
+        expected,
+        observed,
+        source: "expect",
+      })),
+  );
+}
+
+/** After a fault, a varying field must still equal the same id, and must not be what a program writes when it has no value. */
+function unlikeVarying(
+  trial: Observed,
+  equals: readonly Observed[] = [],
+  { varying }: Learned,
+): Difference[] {
+  const textAt = ({ state }: Observed, place: Location) =>
+    valuesAt(state, place).length === 1 ? textOf(valuesAt(state, place)) : "";
+  const fields = placesIn(equals[0]?.state ?? new Map())
+    .filter((place) => varying.has(fieldOf(place)))
+    .map(({ read, path }) => ({
+      read,
+      path,
+      all: equals.map((one) => textAt(one, { read, path })),
+    }))
+    .filter(({ all }) => new Set(all).size > 1 && all.every((one) => one && !noValue.test(one)));
+  const ownerOf = (place: Location) => JSON.stringify(parentOf(place));
+  return [...groupBy(fields, ({ all }) => all.join()).values()].flatMap((equal) => {
+    const ids = equal.filter((one) => one.path.at(-1) === ".id");
+    return equal.flatMap(({ read, path, all }) => {
+      const seen = textAt(trial, { read, path });
+      // An object's own id and its number may only advance together.
+      const target = ids.map(ownerOf).includes(ownerOf({ read, path })) ? undefined : ids[0];
+      const id = target && textAt(trial, target);
+      if (!seen || (id ? id === seen : !noValue.test(seen))) return [];
+      const [due, other] = id
+        ? [`the value of ${fieldOf(target)}`, `(another id: ${seen})`]
+        : [`a value such as ${all[0]}`, `(${seen})`];
+      return { read, path, expected: phrase(due), observed: phrase(other) };
+    });
+  });
+}

@@ -1,0 +1,132 @@
+// The controls of a pair say which states are legal, and which fields cannot be compared.
+import { groupBy } from "../../base/group-by.ts";
+import { plural } from "../../base/plural.ts";
+import type { PlannedPair, Trial } from "../lines.ts";
+import {
+  fieldOf,
+  isItem,
+  type Located,
+  type Location,
+  placesIn,
+  placesWithin,
+  type State,
+  valuesAt,
+} from "../normalize/places.ts";
+import { isContainer, marksOf, textOf } from "../normalize/values.ts";
+import { differences } from "./differences.ts";
+import { aspectsOf, isUnstable } from "./variation.ts";
+
+/** `retried` is the state of the outside effects after its follow-up. */
+export type Observed = Trial & { readonly state: State; readonly retried: State };
+
+/** The actors that a control runs, such as `10` for the second and then the first. */
+export type Order = string;
+type Equals = readonly [Observed, ...Observed[]];
+
+/** What the controls of one pair show. */
+export type Learned = {
+  /** Each order that has at least two controls with the same outcomes. */
+  readonly orders: ReadonlyMap<Order, Equals>;
+  /** The first control of each order. */
+  readonly controls: readonly Observed[];
+  /** The fields that differ among the controls of an order. Each has its aspects that do. */
+  readonly varying: ReadonlyMap<string, ReadonlySet<string>>;
+  /** The varying places that are not like a random token, each with its values. */
+  readonly unstable: readonly (Location & { readonly texts: readonly string[] })[];
+  /** Describes damage to the controls themselves. */
+  readonly loss: string | undefined;
+  /** One place of each field. */
+  readonly fields: ReadonlyMap<string, Located>;
+};
+
+export function orderOf({ calls }: Trial): Order {
+  return calls.map(({ slot }) => slot).join("");
+}
+
+export function learn(all: readonly Observed[]): Learned {
+  const orders = new Map<Order, Equals>();
+  for (const [order, same] of groupBy(all, orderOf)) {
+    // A control in which a call failed by chance would make the loss of that call legal.
+    const alike = groupBy(same, ({ calls }) => calls.map(({ outcome }) => outcome).join());
+    const [usual = []] = [...alike.values()].sort((a, b) => b.length - a.length);
+    const [first, ...others] = usual.toSorted((a, b) => b.state.size - a.state.size);
+    if (first && others[0]) orders.set(order, [first, ...others]);
+  }
+  const varying = new Map<string, Set<string>>();
+  const unstable = [...orders.values()].flatMap((equals) => {
+    const found = equals.slice(1).flatMap(({ state }) => differences(equals[0].state, state));
+    for (const one of found)
+      varying.set(fieldOf(one), new Set([...(varying.get(fieldOf(one)) ?? []), ...aspectsOf(one)]));
+    return [...groupBy(found, fieldOf).values()].flatMap(([one]) =>
+      unstableAt(one as Location, equals, orders.get("")),
+    );
+  });
+  const controls = [...orders.values()].map(([first]) => first);
+  const places = controls.flatMap(({ state }) => placesIn(state));
+  const fields = new Map(places.map((place) => [fieldOf(place), place]));
+  const loss = [...orders.values()].flatMap(damageTo)[0];
+  return { orders, controls, varying, unstable, fields, loss };
+}
+
+function unstableAt(
+  { read, path }: Location,
+  equals: Equals,
+  starts?: Equals,
+): Learned["unstable"] {
+  // A list of other objects can have one of the trial's ids by chance.
+  if (path.some((key) => key.startsWith("[id "))) return [];
+  const textIn = ({ state }: Observed) => {
+    const values = valuesAt(state, { read, path });
+    const isCount = isItem({ read, path }) && values.every(isContainer);
+    return isCount ? plural(values.length, "item") : textOf(values) || "missing";
+  };
+  const texts = equals.filter(({ state }) => state.has(read)).map(textIn);
+  const [atStart, other] = new Set(starts === equals ? [] : starts?.map(textIn));
+  return isUnstable(texts, other ? undefined : atStart) ? [{ read, path, texts }] : [];
+}
+
+/** Describes an error or a unique value that only some equal controls have. Its fields would otherwise just count as varying. */
+function damageTo(equals: Equals): string[] {
+  return [...equals[0].state.keys()].flatMap((read) => {
+    const seen = equals.filter(({ state }) => state.has(read));
+    if (new Set(seen.map(({ reads }) => !reads[read]?.isError)).size > 1)
+      return `\`errorIf\` matches ${read} in only some of the controls, so that read cannot be compared`;
+    // A list of all objects may have only the latest ones.
+    const marks = (equals[0].reads[read]?.isOwn ? seen : []).map(({ state }) =>
+      marksOf(placesWithin(state, { read, path: [] }).flatMap(({ values }) => values)),
+    );
+    const lost = marks.flat().find((mark) => marks.some((own) => !own.includes(mark)));
+    return lost
+      ? `${read} has ${lost} in only some of the controls, so a race or a fault may have damaged other objects than its own`
+      : [];
+  });
+}
+
+/** The orders that send every acknowledged call of a trial, and no rejected one. */
+export function ordersFor({ calls }: Pick<Trial, "calls">, { kind }: PlannedPair): Order[] {
+  if (kind !== "race") {
+    if (calls.some(({ outcome }) => outcome === "ok")) return ["0"];
+    return calls.some(({ outcome }) => outcome === "error") ? ["0", ""] : [""];
+  }
+  return ["01", "10", "0", "1", ""].filter((order) =>
+    calls.every(({ slot, outcome }) => outcome !== (order.includes(`${slot}`) ? "rejected" : "ok")),
+  );
+}
+
+/** One control for each state that the trial may end in. A control may also send a rejected call, if it did not succeed there either. */
+export function legalControls(trial: Trial, pair: PlannedPair, { orders }: Learned): Observed[] {
+  const rejected = trial.calls.flatMap(({ slot, outcome }) => (outcome === "rejected" ? slot : []));
+  const failsAlike = ({ calls }: Trial) =>
+    calls.length === 2 &&
+    calls.every(({ slot, outcome }) => outcome !== "ok" || !rejected.includes(slot));
+  const own = ordersFor(trial, pair);
+  return [...orders].flatMap(([order, [one]]) =>
+    own.includes(order) || failsAlike(one) ? one : [],
+  );
+}
+
+/** Whether a read got an error of any kind, which may only mean "not found". */
+export function isRefused({ reads }: Observed, read: string): boolean {
+  const { isError, status = 200 } = reads[read] ?? {};
+  return isError === true || status >= 400;
+}

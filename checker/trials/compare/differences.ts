@@ -1,0 +1,128 @@
+import type { AnomalyClassText } from "../../contracts/checker.ts";
+import type { OutageLine } from "../lines.ts";
+import { isItem, type Location, type Place, type State } from "../normalize/places.ts";
+import { isSameShape, marksOf, numberOf, textOf, type Values } from "../normalize/values.ts";
+
+export type Difference = Location & {
+  readonly expected: Values;
+  readonly observed: Values;
+  /** Present if it comes from something else than a comparison of two places. */
+  readonly source?: "expect" | "errorIf" | "rows" | "move" | "retry" | "name" | "retried effect";
+};
+
+/** The outermost places that differ, in the reads that both states have. */
+export function differences(expected: State, observed: State): Difference[] {
+  return [...expected].flatMap(([read, place]) =>
+    observed.has(read) ? between({ read, path: [] }, place, observed.get(read)) : [],
+  );
+}
+
+function between({ read, path }: Location, one?: Place, other?: Place): Difference[] {
+  const [expected = [], observed = []] = [one?.values, other?.values];
+  const own = textOf(expected) === textOf(observed) ? [] : [{ read, path, expected, observed }];
+  if (own[0] && (path.length === 0 || !isSameShape(expected, observed))) return own;
+  if (!one || !other || one.parts === other.parts) return own;
+  const parts = withChangedItem(one.parts, other.parts);
+  const inner = [...new Set([...one.parts.keys(), ...parts.keys()])].flatMap((key) =>
+    between({ read, path: [...path, key] }, one.parts.get(key), parts.get(key)),
+  );
+  return [...own, ...inner];
+}
+
+/** If one item is missing and one is new, they are one item with another value. This gives the new one the expected key. */
+function withChangedItem(expected: Place["parts"], observed: Place["parts"]): Place["parts"] {
+  const onlyIn = (one: Place["parts"], other: Place["parts"]) =>
+    [...one.keys()].filter((key) => key.startsWith("[‹") && !other.has(key));
+  const [missing, added] = [onlyIn(expected, observed), onlyIn(observed, expected)];
+  if (missing.length !== 1 || added.length !== 1) return observed;
+  return new Map(
+    [...observed].map(([key, place]) => [key === added[0] ? missing.join() : key, place]),
+  );
+}
+
+/** How many more values the trial has at this place. */
+export function growthOf({ expected, observed }: Difference): number {
+  return observed.length - expected.length;
+}
+
+export type Damage =
+  | OutageLine["kind"]
+  | "blocked-name"
+  | "lost-effect"
+  | "extra-effect"
+  | "impossible-state"
+  | "wrong-number";
+
+/** The worst comes first. */
+export const damageClasses: Readonly<Record<Damage, AnomalyClassText>> = {
+  "unreadable-data": {
+    title: "Unreadable data",
+    meaning:
+      "A read fails with a server error. It works in the controls, which have no race and no fault.",
+  },
+  "lost-effect": {
+    title: "Lost effect",
+    meaning:
+      "A value or an object is missing. It is there in the controls, which have no race and no fault.",
+  },
+  "crashed-service": {
+    title: "Crashed service",
+    meaning: "A service exits after this trial, also in a fresh boot.",
+  },
+  "stopped-working": {
+    title: "Outage",
+    meaning: "Requests for fresh objects keep failing after this trial, also in a fresh boot.",
+  },
+  "unfinished-work": {
+    title: "Unfinished work",
+    meaning: "Background work stays pending after this trial, also in a fresh boot.",
+  },
+  "extra-effect": {
+    title: "Extra data",
+    meaning:
+      "The trial has data that the controls lack. A call took effect twice, left a trace, or failed to delete it.",
+  },
+  "impossible-state": {
+    title: "Impossible state",
+    meaning: "The calls left a state that they never leave without a race or a fault.",
+  },
+  "blocked-name": {
+    title: "Blocked name",
+    meaning: "An object is gone, but its name cannot be used again. In the controls, it can.",
+  },
+  "wrong-number": {
+    title: "Wrong number",
+    meaning: "A count or a sum differs from what the calls leave without a race or a fault.",
+  },
+};
+
+/** What a difference looks like. Reports and baselines name a finding after it. */
+export function damageOf(difference: Difference): Damage {
+  const { path, expected, observed, source } = difference;
+  if (source === "name" || source === "retry") return "blocked-name";
+  if (path.length === 0) return statusDamage(numberOf(expected), numberOf(observed));
+  if (isItem(difference) && growthOf(difference) !== 0)
+    return growthOf(difference) < 0 ? "lost-effect" : "extra-effect";
+  if (marksOf(expected).some((one) => !marksOf(observed).includes(one))) return "lost-effect";
+  const isNumeric = [...expected, ...observed].every(({ number }) => !Number.isNaN(number));
+  return isNumeric ? "wrong-number" : "impossible-state";
+}
+
+function statusDamage(due: number, seen: number): Damage {
+  if (seen >= 500) return "unreadable-data";
+  if (seen < 400) return "extra-effect";
+  return due < 400 ? "lost-effect" : "impossible-state";
+}
+
+export function rankOf(damage: Damage): number {
+  return Object.keys(damageClasses).indexOf(damage);
+}
+
+/** The worst comes first. A field of the object says more than the same damage in a list. */
+export function byDamage(one: Difference, other: Difference): number {
+  return (
+    rankOf(damageOf(one)) - rankOf(damageOf(other)) ||
+    Number(isItem(one)) - Number(isItem(other)) ||
+    one.path.length - other.path.length
+  );
+}

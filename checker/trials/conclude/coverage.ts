@@ -1,0 +1,175 @@
+// What an exploration has tested. A pair or a fault counts only if its damage could have shown.
+import { groupBy } from "../../base/group-by.ts";
+import { plural } from "../../base/plural.ts";
+import type { Observed } from "../compare/controls.ts";
+import type { Difference } from "../compare/differences.ts";
+import type { Comparison } from "../decide/compare-trials.ts";
+import type { PlannedFault, PlannedPair, Trial } from "../lines.ts";
+import { fieldOf } from "../normalize/places.ts";
+import type { Run, TrialResult } from "./results.ts";
+
+export type Standing = {
+  readonly name: string;
+  readonly status: "held" | "broken" | "undecided" | "untested";
+  /** For the last two: a clause that says why. */
+  readonly reason?: string;
+};
+
+export type Coverage = {
+  readonly trials: number;
+  readonly controls: number;
+  readonly operations: Readonly<Record<string, "observed" | "unobserved" | "untested">>;
+  /** `trials` is without the controls, and `notes` has the responses that no control got. */
+  readonly pairs: readonly (PlannedPair &
+    Standing & {
+      readonly trials: number;
+      readonly differing: number;
+      readonly notes: readonly string[];
+    })[];
+  readonly faults?: readonly (PlannedFault &
+    Standing & { readonly operation: string; readonly hasFired: boolean })[];
+  /** The edges, operations and calls that got no faults, each as a clause. */
+  readonly leftOut?: readonly string[];
+  /** Whether the budget ended before the first trial of some pair or fault. */
+  readonly isShortened: boolean;
+};
+
+/** By operation: what it changes in the controls. */
+type Effects = ReadonlyMap<string, readonly Difference[]>;
+
+export function coverageOf(run: Run, results: readonly TrialResult[]): Coverage {
+  const { exploration, comparisons, end } = run;
+  const effects = new Map<string, Difference[]>();
+  for (const [f, effect] of comparisons.flatMap((one) => [...exploration.effectsIn(one)]))
+    effects.set(f, [...(effects.get(f) ?? []), ...effect]);
+  const seenOf = (f: string) => (effects.get(f)?.length ? "observed" : "unobserved");
+  const trials = [...exploration.trials.values()];
+  const controls = trials.filter(({ isControl }) => isControl).length;
+  const armed = new Set(trials.map(({ fault }) => fault));
+  const sweeps = comparisons
+    .filter(({ pair }) => pair.kind === "sweep")
+    .sort((a, b) => (a.pair.name < b.pair.name ? -1 : 1));
+  const faults = sweeps.flatMap((one) => faultsOf(one, run, results));
+  const leftOut = sweeps.flatMap(
+    ({ pair }) =>
+      exploration.sweeps.get(pair.name)?.leftOut ??
+      `the calls of ${pair.operations[0]} were not learned, because ${whyUntried(pair, run)}`,
+  );
+  const isUntried = ({ pair: { name }, tests }: Comparison) =>
+    tests.length === 0 && !exploration.sweeps.has(name) && !end?.skipped[name];
+  return {
+    trials: trials.length - controls,
+    controls,
+    isShortened: faults.some(({ name }) => !armed.has(name)) || comparisons.some(isUntried),
+    operations: Object.fromEntries(
+      comparisons
+        .flatMap(({ pair }) => pair.operations)
+        .map((f) => [f, effects.has(f) ? seenOf(f) : "untested"]),
+    ),
+    faults,
+    leftOut: [...new Set([...(end?.leftOut ?? []), ...leftOut])],
+    pairs: comparisons
+      .filter((one) => !sweeps.includes(one))
+      .map((one) => ({
+        ...one.pair,
+        ...standingOf(one.pair.name, results, () =>
+          one.passed[0] ? whyBlind(one, effects, run) : whyUntried(one.pair, run),
+        ),
+        trials: one.tests.length,
+        differing: one.deviations.length,
+        notes: notesOn(one),
+      })),
+  };
+}
+
+function standingOf(
+  name: string,
+  results: readonly TrialResult[],
+  whyUntested: () => string | undefined,
+): Standing {
+  const own = results.filter(({ causes }) => causes.includes(name));
+  const [worst] = own;
+  if (worst?.outcome === "finding") return { name, status: "broken" };
+  if (worst?.outcome === "undecided")
+    return { name, status: "undecided", reason: `${worst.text}. ${worst.advice}` };
+  // An outage leaves no snapshot.
+  const reason = own.some(({ code }) => code === "outage") ? undefined : whyUntested();
+  return reason === undefined ? { name, status: "held" } : { name, status: "untested", reason };
+}
+
+function whyUntried({ name }: PlannedPair, { end }: Run): string {
+  return end?.skipped[name] ?? `the ${end && !end.isCutShort ? "budget" : "run"} ended first`;
+}
+
+/** A fault counts only if it fired, and if the trial's reads could have shown whether the operation happened. */
+function faultsOf(comparison: Comparison, run: Run, results: readonly TrialResult[]) {
+  const { pair, passed } = comparison;
+  const [operation] = pair.operations;
+  const { exploration } = run;
+  const effect = [...exploration.effectsIn(comparison)].flatMap(([, changed]) => changed);
+  const armed = groupBy([...exploration.trials.values()], ({ fault }) => fault);
+  // After an error, an effect at a stand-in may be there or not.
+  const shows = ({ state, reads, calls }: Observed) =>
+    effect.some(
+      ({ read }) => state.has(read) && (calls[0]?.outcome === "ok" || !reads[read]?.promisedBy),
+    );
+
+  function whyUntested(name: string, hasFired: boolean): string | undefined {
+    const own = passed.filter(({ fault }) => fault === name);
+    if (own.length === 0)
+      return armed.has(name) && !hasFired ? "the fault never fired" : whyUntried(pair, run);
+    if (own.some(shows)) return undefined;
+    return effect.length === 0
+      ? `no read shows a lasting effect of ${operation}. Add one to \`explore.reads\``
+      : `${operation} returned no result, and every read of its object needs one. Add a list to \`explore.reads\``;
+  }
+
+  return (exploration.sweeps.get(pair.name)?.faults ?? []).map((fault) => {
+    const hasFired = armed.get(fault.name)?.some(({ trace }) => trace) === true;
+    const standing = standingOf(fault.name, results, () => whyUntested(fault.name, hasFired));
+    return { ...fault, operation, hasFired, ...standing };
+  });
+}
+
+function whyBlind(
+  { pair, learned, passed }: Comparison,
+  effects: Effects,
+  run: Run,
+): string | undefined {
+  const isIgnored = run.exploration.ignoredIn(pair);
+  // A deletion leaves no field behind, and hides those of the other call.
+  const isGone = (read: string) =>
+    [...learned.orders.values()].some(
+      ([one]) => one.calls.length === 2 && one.state.get(read)?.parts.size === 0,
+    );
+  const shows = (one: Difference) =>
+    !isIgnored(one) &&
+    (learned.fields.has(fieldOf(one)) || one.observed.length === 0 || isGone(one.read));
+  const unseen = pair.operations.find((f) => !effects.get(f)?.some(shows));
+  if (unseen !== undefined)
+    return effects.has(unseen)
+      ? `no read shows a lasting effect of ${unseen} in a field that is compared. Add one to \`explore.reads\``
+      : `${unseen} was not tried on its own`;
+  const overlaps = ({ calls: [first, second] }: Trial) =>
+    first && second && second.index < (run.completions.get(first.index)?.index ?? Infinity);
+  const served = passed.filter(({ calls }) => calls.some(({ outcome }) => outcome === "ok"));
+  if (served.length === 0) return "no call was acknowledged";
+  return pair.kind === "retry" || served.some(overlaps) ? undefined : "the calls never overlapped";
+}
+
+/** Responses decide nothing, because two deletions may both succeed. */
+function notesOn({ pair, learned, tests }: Comparison): string[] {
+  const responsesOf = ({ calls }: Trial) =>
+    calls
+      .toSorted((a, b) => a.slot - b.slot)
+      .map(({ slot, status, outcome }) => `${pair.operations[slot]} returned ${status ?? outcome}`)
+      .join(" and ");
+  const usual = [...learned.orders.values()].flat().map(responsesOf);
+  const isOdd = (trial: Trial) =>
+    pair.kind === "race"
+      ? !usual.includes(responsesOf(trial))
+      : trial.calls.some(({ outcome }) => outcome === "error");
+  return [...groupBy(tests.filter(isOdd), responsesOf)].map(
+    ([text, some]) => `${text} in ${some.length} of ${plural(tests.length, "trial")}`,
+  );
+}

@@ -1,0 +1,160 @@
+import { groupBy } from "../../base/group-by.ts";
+import { plural } from "../../base/plural.ts";
+import type { Anomaly } from "../../contracts/anomaly.ts";
+import { type Story, type StoryEvent, storyOf } from "../../contracts/story.ts";
+import type { Op } from "../../history/history.ts";
+import { byDamage, type Damage, damageOf, rankOf } from "../compare/differences.ts";
+import type { Comparison, Deviation } from "../decide/compare-trials.ts";
+import { isKnownFinding } from "../decide/result-names.ts";
+import type { Exploration } from "../exploration.ts";
+import {
+  causeOf,
+  type PlannedFault,
+  type PlannedPair,
+  type Trial,
+  type TrialCall,
+} from "../lines.ts";
+import { fieldOf } from "../normalize/places.ts";
+import type { Run, Seen } from "./results.ts";
+import {
+  describeDifference,
+  describeFault,
+  describeOrder,
+  describePair,
+  inWords,
+} from "./words.ts";
+
+/** What one pair or fault did in `count` of its `total` trials. An outage has no `deviation`. */
+type Found = Pick<Seen, "code" | "name" | "isAccepted"> & {
+  readonly pair: PlannedPair;
+  readonly trial: Trial;
+  readonly damage: Damage;
+  readonly symptom: string;
+  readonly count: number;
+  readonly total: number;
+  readonly deviation?: Deviation;
+};
+
+const differencesMax = 8;
+
+/** One anomaly for each name of a finding, with all races or faults that cause it. The worst comes first. */
+export function findingsOf(
+  { exploration, comparisons }: Run,
+  ops: readonly Op[],
+): { anomalies: Anomaly[]; findings: Seen[] } {
+  const byLead = ({ deviation: one }: Found, { deviation: other }: Found) =>
+    one && other ? byDamage(one.differences[0], other.differences[0]) : 0;
+  const found = comparisons
+    .flatMap((one) => [...wrongStates(one), ...outagesOf(one.pair, exploration)])
+    .sort(
+      (a, b) =>
+        rankOf(a.damage) - rankOf(b.damage) ||
+        byLead(a, b) ||
+        b.count / b.total - a.count / a.total ||
+        b.count - a.count,
+    );
+  const byName = groupBy(
+    found.filter(({ isAccepted }) => !isAccepted),
+    ({ name }) => name,
+  );
+  return {
+    anomalies: [...byName.values()].map((same) => anomalyOf(same, exploration, ops)),
+    findings: found.map((one) => {
+      const { code, name, isAccepted = false, trial } = one;
+      return { code, name, isAccepted, cause: causeOf(trial), text: headlineOf(one, exploration) };
+    }),
+  };
+}
+
+function wrongStates({ pair, tests, recurring }: Comparison): Found[] {
+  return recurring.map((all) => {
+    const field = fieldOf(all[0].differences[0]);
+    // A race with a hold also shows how the calls interleaved.
+    const deviation =
+      all.find((one) => one.trial.trace && fieldOf(one.differences[0]) === field) ?? all[0];
+    const { trial, rulings } = deviation;
+    const { code, name, difference } = rulings[0];
+    const total = tests.filter(({ fault }) => fault === trial.fault).length;
+    const [damage, symptom] = [damageOf(difference), describeDifference(difference)];
+    return { code, name, pair, trial, deviation, damage, symptom, count: all.length, total };
+  });
+}
+
+function outagesOf(pair: PlannedPair, exploration: Exploration): Found[] {
+  const { outages, plan } = exploration;
+  return [...outages.proven(), ...outages.similar()]
+    .filter(({ trial }) => trial.pair === pair.name)
+    .map(({ trial, kind: damage, reason: symptom, count }) => {
+      const name = `${damage}, ${trial.fault ? exploration.familyOf(trial) : "race"}`;
+      const isAccepted = isKnownFinding(name, damage, trial, plan);
+      const total = outages.bootsWith(causeOf(trial));
+      return { code: "outage", name, isAccepted, pair, trial, damage, symptom, count, total };
+    });
+}
+
+function shareOf({ count, total, deviation }: Found): string {
+  return `${count} of ${plural(total, deviation ? "trial" : "boot")}`;
+}
+
+function headlineOf(found: Found, exploration: Exploration): string {
+  const { pair, trial, symptom } = found;
+  const fault = exploration.faultOf(trial);
+  return `${symptom} when ${fault ? describeFault(fault, pair) : describePair(pair)} (${shareOf(found)})`;
+}
+
+function anomalyOf(same: readonly Found[], exploration: Exploration, ops: readonly Op[]): Anomaly {
+  const first = same[0] as Found;
+  const { name, code, pair, trial, damage, deviation } = first;
+  const [lead, ...others] = deviation?.differences ?? [];
+  const [fault, headline] = [exploration.faultOf(trial), headlineOf(first, exploration)];
+  const [operation = 0, ...related] = trial.calls.map(({ index }) => index);
+  return {
+    kind: damage === "lost-effect" || damage === "unreadable-data" ? "lost-write" : "custom",
+    class: damage,
+    time: ops[operation]?.time ?? 0,
+    operation,
+    related,
+    reason: headline.includes(lead?.read ?? "") ? headline : `${headline}, in ${lead?.read}`,
+    detail: {
+      kind: "trial",
+      headline,
+      share: shareOf(first),
+      trial: trial.id,
+      pairs: [...new Set(same.map((one) => causeOf(one.trial)))],
+      ...(code === "partial-write" && { accept: `${name.replace(/.*, /, "")}=partial` }),
+      field: lead ? fieldOf(lead) : damage,
+      ...(deviation && { nearest: describeOrder(deviation.nearest, pair) }),
+      ...(trial.trace && { calls: trial.trace }),
+      ...(fault && { fault: parametersOf(fault) }),
+      differences: (deviation?.differences ?? []).slice(0, differencesMax).map(inWords),
+      more: Math.max(0, others.length + 1 - differencesMax),
+    },
+    story: requestsOf(trial, ops),
+  };
+}
+
+function parametersOf({ caller, callee, call, occurrence, how, evenIfEmpty }: PlannedFault) {
+  return {
+    caller,
+    callee,
+    call,
+    how,
+    ...(occurrence > 1 && { occurrence }),
+    ...(evenIfEmpty && { evenIfEmpty }),
+  };
+}
+
+function requestsOf({ id, setup, calls }: Trial, ops: readonly Op[]): Story {
+  const eventOf = ({ index, request, status, outcome }: TrialCall): StoryEvent => {
+    const { time, process, f, value = {} } = ops[index] as Op;
+    return {
+      time,
+      who: `client ${process}`,
+      text: `${f}: ${request ?? JSON.stringify(value)} → ${status ?? outcome}`,
+    };
+  };
+  return storyOf(`The requests of trial ${id}`, [
+    ...setup.map(eventOf),
+    ...calls.map((call): StoryEvent => ({ ...eventOf(call), mark: "wrong" })),
+  ]);
+}

@@ -1,0 +1,222 @@
+// All that an exploration saw, grouped by cause. The verdict and the status of each pair and fault follow from this list.
+import { groupBy } from "../../base/group-by.ts";
+import { plural } from "../../base/plural.ts";
+import type { Op } from "../../history/history.ts";
+import { problemOf } from "../decide/accept-rules.ts";
+import type { Comparison } from "../decide/compare-trials.ts";
+import type { Ruling } from "../decide/judge.ts";
+import { isInBaseline, placeName, readName, whoIn } from "../decide/result-names.ts";
+import { type Code, type Row, table } from "../decide/table.ts";
+import type { Exploration } from "../exploration.ts";
+import { causeOf, type ExploredLine, originalOf, type Trial } from "../lines.ts";
+import { isItem, type Located, listNameOf, nameOf, placesIn } from "../normalize/places.ts";
+import { type OtherCode, otherRows } from "./other-rows.ts";
+import { describeDifference } from "./words.ts";
+
+const rows: Readonly<Record<Code | OtherCode, Row>> = {
+  ...table,
+  ...otherRows,
+};
+
+export type TrialResult = Pick<Ruling, "outcome" | "name"> & {
+  readonly code: keyof typeof rows;
+  /** What happened, as a clause. */
+  readonly text: string;
+  readonly advice: string;
+  /** The pairs and faults in which it happened. */
+  readonly causes: readonly string[];
+};
+
+export type Run = {
+  readonly exploration: Exploration;
+  readonly comparisons: readonly Comparison[];
+  readonly end: ExploredLine | undefined;
+  /** The completion of each invocation, by its index. */
+  readonly completions: ReadonlyMap<number, Op | null>;
+};
+
+/** One occurrence of a result. Those with a `trial` are counted. */
+export type Seen = Pick<TrialResult, "code" | "name" | "text"> & {
+  readonly cause?: string | undefined;
+  readonly trial?: number;
+  readonly isAccepted?: boolean;
+};
+
+const order = ["finding", "undecided", "warning", "accepted"];
+/** An application can have dozens of these, which must not bury a crash. */
+const minor = ["unstable-field", "best-effort"];
+
+/** A pair or fault with a finding lists no doubts next to it. */
+export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
+  const { exploration, comparisons } = run;
+  const outcomeOf = ({ code, name, isAccepted }: Seen) =>
+    isAccepted || isInBaseline(name, exploration.plan) ? "accepted" : rows[code].outcome;
+  const broken = findings.filter((one) => outcomeOf(one) === "finding").map(({ cause }) => cause);
+  const others = [
+    ...comparisons.flatMap((one) => [
+      ...ruledIn(one, run),
+      ...openIn(one, run),
+      ...warningsIn(one, run),
+    ]),
+    ...restartsIn(exploration),
+    ...unusedRules(run),
+  ].filter((one) => outcomeOf(one) !== "undecided" || !broken.includes(one.cause));
+  const tests = groupBy(
+    comparisons.flatMap((one) => one.tests),
+    causeOf,
+  );
+  return [...groupBy([...findings, ...others], (one) => `${outcomeOf(one)} ${one.name}`).values()]
+    .map((same): TrialResult => {
+      const first = same[0] as Seen;
+      const { code, name, text } = first;
+      const causes = [...new Set(same.flatMap(({ cause }) => cause ?? []))];
+      const count = new Set(same.flatMap(({ trial }) => trial ?? [])).size;
+      const total = causes.flatMap((cause) => tests.get(cause) ?? []).length;
+      const share = count > 0 ? ` in ${count} of ${plural(total, "trial")}` : "";
+      return {
+        code,
+        outcome: outcomeOf(first),
+        name,
+        text: text + share,
+        advice: rows[code].advice,
+        causes,
+      };
+    })
+    .sort(
+      (a, b) =>
+        order.indexOf(a.outcome) - order.indexOf(b.outcome) ||
+        minor.indexOf(a.code) - minor.indexOf(b.code),
+    );
+}
+
+function ruledIn(
+  { pair, passed, deviations, recurring }: Comparison,
+  { exploration }: Run,
+): Seen[] {
+  const seenOf = (trial: Trial, { code, name, outcome, difference }: Ruling): Seen => {
+    const text = describeDifference(difference);
+    const where = text.includes(difference.read)
+      ? ""
+      : ` (${readName(difference, exploration.plan)})`;
+    const isAccepted = outcome === "accepted";
+    return { code, name, text: text + where, cause: causeOf(trial), trial: trial.id, isAccepted };
+  };
+  const unconfirmed = deviations.filter((one) => !recurring.flat().includes(one));
+  return [
+    ...unconfirmed.flatMap(({ trial, rulings, doubt }): Seen[] => {
+      if (doubt) return rulings.map((one) => seenOf(trial, one));
+      const place = placeName(rulings[0].difference, exploration.plan);
+      const name = `no-recurrence, ${whoIn(pair, exploration.plan)}, ${place}`;
+      return [{ ...seenOf(trial, rulings[0]), code: "no-recurrence", name }];
+    }),
+    ...passed.flatMap((trial) => trial.rulings.map((one) => seenOf(trial, one))),
+  ];
+}
+
+/** What keeps trials from being compared. */
+function openIn(comparison: Comparison, { exploration, end }: Run): Seen[] {
+  const { pair, tests, passed, deviations, lacking, learned } = comparison;
+  const seenOf = (code: Seen["code"], text: string, trial: Trial): Seen => ({
+    code,
+    text,
+    name: `${code}, ${pair.name}`,
+    cause: causeOf(trial),
+  });
+  const outages = exploration.outages.unexplained().filter(({ trial }) => trial.pair === pair.name);
+  const lost = exploration.lostRead(pair) ?? learned.loss;
+  const decided = [...passed, ...deviations.map(({ trial }) => trial)].map(({ id }) => id);
+  const open = end ? tests.filter(({ id }) => !decided.includes(id)) : [];
+  const lack =
+    lacking[0] === undefined
+      ? "a read failed on only one side"
+      : "no two controls had the same outcomes";
+  const hung = tests.filter(({ fault, calls }) => !fault && calls.some((one) => one.isUnanswered));
+  const counted = (code: Seen["code"], text: string, some: readonly Trial[]) =>
+    some.map((trial) => ({ ...seenOf(code, text, trial), trial: trial.id }));
+  return [
+    ...outages.map(({ trial }) =>
+      seenOf("unconfirmed-outage", `${exploration.outages.doubt(causeOf(trial))}`, trial),
+    ),
+    ...(lost
+      ? tests.map((trial) => seenOf("unreliable-read", lost, trial))
+      : counted("not-compared", lack, open)),
+    ...counted("no-response", "a call got no response", hung.length > 1 ? hung : []),
+  ];
+}
+
+function warningsIn({ pair, tests, learned }: Comparison, { exploration: { plan } }: Run): Seen[] {
+  const usual = [...learned.orders.values()].flat().flatMap(({ calls }) => calls);
+  const errors = (pair.kind === "sweep" ? [] : tests).flatMap(({ id, calls }) =>
+    calls
+      .filter(({ status = 0, outcome }) => status >= 500 && outcome === "error")
+      .filter(
+        ({ status, slot }) => !usual.some((one) => one.status === status && one.slot === slot),
+      )
+      .map(({ slot, status }): Seen => {
+        const f = originalOf(pair.operations[slot] ?? "", plan);
+        const text = `${f} returned status ${status}`;
+        return {
+          code: "server-error",
+          name: `server-error, race, ${f}`,
+          text,
+          cause: pair.name,
+          trial: id,
+        };
+      }),
+  );
+  const unstable = learned.unstable.map((place): Seen => {
+    const values = [...groupBy(place.texts, (text) => text)].map(
+      ([text, { length }]) => `${text.slice(0, 60)} in ${length}`,
+    );
+    return {
+      code: "unstable-field",
+      name: `unstable-field, ${isItem(place) ? listNameOf(place) : nameOf(place)}`,
+      text: `${placeName(place, plan)} was ${values.join(" and ")} of ${place.texts.length} equal controls`,
+      cause: pair.name,
+    };
+  });
+  return [...errors, ...unstable];
+}
+
+function restartsIn(exploration: Exploration): Seen[] {
+  const all = exploration.outages.restarts.map(({ reason, after = -1 }) => {
+    const trial = exploration.trials.get(after);
+    return {
+      reason,
+      cause: trial && causeOf(trial),
+      family: trial ? exploration.familyOf(trial) : "idle",
+    };
+  });
+  return [...groupBy(all, ({ family }) => family)].flatMap(([family, same]) =>
+    same.map(
+      ({ reason, cause }): Seen => ({
+        code: "restarted-service",
+        name: `restarted-service, ${family}`,
+        text: `${reason}, and was restarted (${plural(same.length, "exit")})`,
+        cause,
+      }),
+    ),
+  );
+}
+
+function unusedRules({ exploration: { plan }, comparisons }: Run): Seen[] {
+  if (!plan.accept?.length) return [];
+  const names = new Set(
+    comparisons.flatMap(placesOf).flatMap((one) => [nameOf(one), listNameOf(one)]),
+  );
+  return plan.accept.flatMap((rule): Seen[] => {
+    // A run of some trials does not see the fields of the others.
+    const problem = problemOf(rule, plan, plan.isPart ? undefined : names);
+    const text = `the rule \`${rule}\` of \`explore.accept\` ${problem}`;
+    return problem ? [{ code: "unused-rule", name: `unused-rule, ${rule}`, text }] : [];
+  });
+}
+
+/** At least one place of each field in the snapshots of a pair. */
+export function placesOf({ learned, passed, deviations }: Comparison): Located[] {
+  const differing = [
+    ...passed.filter(({ rulings }) => rulings[0]),
+    ...deviations.map(({ trial }) => trial),
+  ];
+  return [...learned.fields.values(), ...differing.flatMap(({ state }) => placesIn(state))];
+}

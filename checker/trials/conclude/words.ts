@@ -1,0 +1,73 @@
+import { type Difference, growthOf } from "../compare/differences.ts";
+import {
+  type FaultMethod,
+  type PlannedFault,
+  type PlannedPair,
+  resultRead,
+  type Trial,
+} from "../lines.ts";
+import { isItem, pathText } from "../normalize/places.ts";
+import { lacking, type Values } from "../normalize/values.ts";
+
+const valueCharsMax = 120;
+
+export function inWords(
+  difference: Difference,
+): Record<"read" | "field" | "expected" | "observed", string> {
+  const { read, path, expected, observed } = difference;
+  if (isItem(difference) && growthOf(difference) !== 0) {
+    const key = path.at(-1)?.slice(1, -1).replace(/^id /, "the id of ");
+    const field = `the number of items${key ? ` with ${key}` : ""} in ${path.length === 2 ? read : pathText(path.slice(0, -1))}`;
+    return { read, field, expected: `${expected.length}`, observed: `${observed.length}` };
+  }
+  const textOf = (values: Values): string => {
+    const text = values.map((one) => one.text).join(", ") || "missing";
+    return text.length > valueCharsMax ? `${text.slice(0, valueCharsMax)}…` : text;
+  };
+  const field =
+    path[0] === undefined || path[0] === ".outcome"
+      ? `the ${pathText(path)} of ${read}`
+      : pathText(path);
+  return {
+    read,
+    field: read === resultRead ? field.replace("body", "result") : field,
+    expected: textOf(lacking(expected, observed)),
+    observed: textOf(lacking(observed, expected)),
+  };
+}
+
+export function describeDifference(difference: Difference): string {
+  const { field, expected, observed } = inWords(difference);
+  const retry = difference.source === "retried effect" ? " after a retry" : "";
+  return `${field} was ${observed} instead of ${expected}${retry}`;
+}
+
+export function describePair({ kind, operations: [one, other] }: PlannedPair): string {
+  if (kind === "retry") return `one ${one} call was sent twice`;
+  return one === other ? `two ${one} calls ran at once` : `${one} and ${other} ran at once`;
+}
+
+export function describeOrder({ calls }: Trial, { kind, operations }: PlannedPair): string {
+  if (kind === "sweep")
+    return calls[0] ? `${operations[0]} without a fault` : `the objects before ${operations[0]}`;
+  const names = calls.map(({ slot }) =>
+    slot === 1 && operations[0] === operations[1] ? `${operations[1]}#2` : operations[slot],
+  );
+  return names.length === 1 ? `${names[0]} alone` : names.join(", then ") || "neither call";
+}
+
+/** Such as "the response to COMMIT 91bc (api → db) was lost during pay". */
+export function describeFault(fault: PlannedFault, { operations: [f] }: PlannedPair): string {
+  const { caller, callee, occurrence, how } = fault;
+  const call = `${fault.call} (${caller} → ${callee}${occurrence > 1 ? `, occurrence ${occurrence}` : ""})`;
+  const clauses: Record<FaultMethod, string> = {
+    "reset-before": `the connection was reset before ${call}`,
+    "reset-after": `the response to ${call} was lost`,
+    "close-after": `the connection closed without a response to ${call}`,
+    unavailable: `${call} got status 503`,
+    "error-after": `${call} got status 500 after it took effect`,
+    conflict: `${call} failed with a conflict`,
+    "kill-after": `${caller} was killed after ${call}`,
+  };
+  return `${clauses[how]} during ${f}`;
+}

@@ -1,0 +1,75 @@
+// The rules of `explore.accept`, such as `state=failed`. Each accepts some results of the table.
+import { type Difference, growthOf } from "../compare/differences.ts";
+import { type ExplorationLine, originalOf } from "../lines.ts";
+import { isItem, listNameOf, nameOf, placesWithin } from "../normalize/places.ts";
+import { isWord, lacking, marksOf } from "../normalize/values.ts";
+import type { Labelled } from "./labels.ts";
+import { isSign, reverses } from "./recorded-failures.ts";
+import type { Scene } from "./scene.ts";
+import type { Code } from "./table.ts";
+
+export function isAcceptedByRule(difference: Labelled, code: Code, scene: Scene): boolean {
+  const { plan, partial, nearest, signs } = scene;
+  const { accept = [] } = plan;
+  const has = (rule: string | undefined) => rule !== undefined && accept.includes(rule);
+  const isPartial = (rule: string) =>
+    rule.endsWith("=partial") && originalOf(rule.replace(/=.*/, ""), plan) === partial;
+  if (!difference.source && accept.some(isPartial)) return true;
+  if (!scene.hasFault) return false;
+  const [name, list] = [nameOf(difference), listNameOf(difference)];
+  switch (code) {
+    case "repeated-entry":
+    case "repeated-data":
+      return isItem(difference) && growthOf(difference) > 0 && has(`${list}=repeated`);
+    case "vanished-data":
+      return has(`${list}=incomplete`);
+    case "lost-data": {
+      // A list without unique values may be derived from the state, like a list of `actions`.
+      const values = placesWithin(nearest.state, difference).flatMap((one) => one.values);
+      return has(name) && !isItem(difference) && marksOf(values).length === 0;
+    }
+    case "gave-up":
+    case "new-value":
+    case "noisy-number":
+    case "partial-write":
+    case "illegal-state": {
+      const isNew = difference.label === "new";
+      const rules = [name, valueRule(difference, scene), ...(isNew ? newRules(difference) : [])];
+      // A retry that succeeds may leave its error message too, so a name alone says nothing about the work.
+      const ofWork = signs.flatMap((one) => [valueRule(one, scene), `${nameOf(one)}=unfinished`]);
+      const isWork = code === "gave-up" && !isSign(difference, scene);
+      return [...rules, ...(isWork ? ofWork : [])].some(has);
+    }
+    default:
+      return false;
+  }
+}
+
+/** Such as `state=failed` or `amount=reversed`. Undefined unless the trial has a word or a refund here. */
+export function valueRule(difference: Difference, { known }: Scene): string | undefined {
+  const [value, ...others] = lacking(difference.observed, difference.expected);
+  if (!value || others.some(({ text }) => text !== value.text)) return undefined;
+  if (reverses(value, known(difference))) return `${nameOf(difference)}=reversed`;
+  return isWord(value) ? `${nameOf(difference)}=${JSON.parse(value.text)}` : undefined;
+}
+
+function newRules(difference: Difference): string[] {
+  const [value] = lacking(difference.observed, difference.expected);
+  return ["unfinished", value?.number].map((end) => `${nameOf(difference)}=${end}`);
+}
+
+/** Describes a rule that can accept nothing. `names` has the fields and lists of all snapshots, if the run has seen them. */
+export function problemOf(
+  rule: string,
+  { pairs }: ExplorationLine,
+  names: ReadonlySet<string> | undefined,
+): string | undefined {
+  const [, name, value] = /^([^=\s.]+)(?:=([^=\s"'][^=]*))?$/.exec(rule) ?? [];
+  if (name === undefined) return "is not of the form NAME or NAME=VALUE";
+  if (names === undefined) return undefined;
+  const isKnown =
+    value === "partial"
+      ? pairs.some(({ operations }) => operations.includes(name))
+      : names.has(name);
+  return isKnown ? undefined : `names no ${value === "partial" ? "write" : "field"} of this run`;
+}

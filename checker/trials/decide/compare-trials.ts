@@ -1,0 +1,88 @@
+// Judges each trial of a pair, and confirms a finding by its recurrence.
+import { groupBy } from "../../base/group-by.ts";
+import {
+  type Learned,
+  type Observed,
+  type Order,
+  orderOf,
+  ordersFor,
+} from "../compare/controls.ts";
+import { type Difference, damageOf } from "../compare/differences.ts";
+import { causeOf, type PlannedPair } from "../lines.ts";
+import { fieldOf } from "../normalize/places.ts";
+import { failsAlike, isOpen, judge, type Ruling, unacknowledged } from "./judge.ts";
+import type { Ground } from "./scene.ts";
+import { table } from "./table.ts";
+
+/** A trial that ended in no legal state. */
+export type Deviation = {
+  readonly trial: Observed;
+  /** The control with the nearest legal state. */
+  readonly nearest: Observed;
+  readonly rulings: readonly [Ruling, ...Ruling[]];
+  /** Those that are neither accepted nor warnings. The worst comes first. */
+  readonly differences: readonly [Difference, ...Difference[]];
+  /** Present if it is undecided: the advice of its row. */
+  readonly doubt?: string | undefined;
+};
+
+/** A trial that ended in the state of `order`, apart from its warnings and accepted results. */
+type Passed = Observed & { readonly order: Order; readonly rulings: readonly Ruling[] };
+
+export type Comparison = {
+  readonly pair: PlannedPair;
+  readonly learned: Learned;
+  readonly tests: readonly Observed[];
+  /** The others are `deviations`, or lack a control or a response. */
+  readonly passed: readonly Passed[];
+  readonly deviations: readonly Deviation[];
+  /** The orders whose controls some trial still needs. */
+  readonly lacking: readonly Order[];
+  /** For each class of damage and each fault, the deviations that share a field, if it recurred between new controls. */
+  readonly recurring: readonly (readonly [Deviation, ...Deviation[]])[];
+};
+
+export function compareTrials(tests: readonly Observed[], ground: Ground): Comparison {
+  const { pair, learned } = ground;
+  const [passed, deviations, lacking] = [[] as Passed[], [] as Deviation[], new Set<Order>()];
+  for (const trial of tests) {
+    const { scene, rulings = [] } = judge(trial, ground) ?? {};
+    const [worst, ...rest] = rulings;
+    const unlearned = ordersFor(unacknowledged(trial), pair).filter(
+      (one) => !learned.orders.has(one),
+    );
+    if (scene && !rulings.some(isOpen)) {
+      if (failsAlike({ scene, rulings }))
+        passed.push({ ...trial, order: orderOf(scene.nearest), rulings });
+    } else if (scene && worst && unlearned.length === 0)
+      deviations.push(deviationOf(trial, scene.nearest, [worst, ...rest]));
+    else for (const order of unlearned) lacking.add(order);
+  }
+  const alike = groupBy(
+    deviations.filter(({ doubt }) => doubt === undefined),
+    (one) => `${damageOf(one.differences[0])} ${causeOf(one.trial)}`,
+  );
+  const recurring = [...alike.values()].flatMap((all) => recurrenceIn(all, learned));
+  return { pair, learned, tests, passed, deviations, lacking: [...lacking], recurring };
+}
+
+function deviationOf(trial: Observed, nearest: Observed, rulings: Deviation["rulings"]): Deviation {
+  const [worst, ...rest] = rulings;
+  const others = rest.filter(isOpen).map(({ difference }) => difference);
+  const doubt = worst.outcome === "undecided" ? table[worst.code].advice : undefined;
+  return { trial, nearest, rulings, differences: [worst.difference, ...others], doubt };
+}
+
+/** The controls between and after the deviations rule out a state that only drifts, such as the first page of a growing list. */
+function recurrenceIn(alike: readonly Deviation[], { orders }: Learned): Comparison["recurring"] {
+  const controls = [...orders.values()].flat().map(({ id }) => id);
+  for (const [at, first] of alike.entries()) {
+    const field = fieldOf(first.differences[0]);
+    const recurs = ({ trial, nearest, differences }: Deviation) =>
+      differences.some((one) => fieldOf(one) === field) &&
+      controls.some((id) => first.trial.id < id && id < trial.id) &&
+      orders.get(orderOf(nearest))?.some(({ id }) => trial.id < id);
+    if (alike.some(recurs)) return [[first, ...alike.toSpliced(at, 1)]];
+  }
+  return [];
+}

@@ -1,0 +1,63 @@
+// Each difference from a legal state gets one label.
+import { groupBy } from "../../base/group-by.ts";
+import { type Difference, damageOf, growthOf } from "../compare/differences.ts";
+import { resultRead } from "../lines.ts";
+import { fieldOf, isItem, isWithin, valuesAt } from "../normalize/places.ts";
+import { countOf, isEmpty, lacking, numberOf } from "../normalize/values.ts";
+import { isRefundedTwice, reverses } from "./recorded-failures.ts";
+import type { Scene } from "./scene.ts";
+
+/** `not applied`: the place is as in another control, or lacks what the calls add. So only a part of their work is there. */
+export type Label = "lost" | "repeated" | "new" | "not applied";
+export type Labelled = Difference & { readonly label: Label };
+
+export function labelled(difference: Difference, scene: Scene): Labelled {
+  return { ...difference, label: labelOf(difference, scene) };
+}
+
+function labelOf(difference: Difference, scene: Scene): Label {
+  const { hasFault, before, losses, nearest } = scene;
+  if (difference.source) return difference.source === "retried effect" ? "repeated" : "new";
+  // Only the state before the operation tells older data from its own.
+  if ((!hasFault || before.size > 0) && losses.isLost(difference, nearest.state)) return "lost";
+  if (isRepeated(difference, scene)) return "repeated";
+  return isNew(difference, scene) ? "new" : "not applied";
+}
+
+/** The most values that any control has at a place. */
+export function mostAt(difference: Difference, { learned }: Scene): number {
+  const counts = learned.controls.map(({ state }) => valuesAt(state, difference).length);
+  return Math.max(difference.expected.length, ...counts);
+}
+
+/** An item is there more often than in any control, or a number has taken its step twice. */
+function isRepeated(difference: Difference, scene: Scene): boolean {
+  const signs = scene.signs.filter((one) => isWithin(one, difference));
+  if (signs.some((one) => isRefundedTwice(one, scene))) return true;
+  if (isItem(difference) && growthOf(difference) > 0) {
+    // A log may have a further entry about the failure.
+    const notes = signs.filter((sign) =>
+      sign.observed.some((one) => one.type === "text" || reverses(one, scene.known(sign))),
+    );
+    const noted = Math.max(0, ...[...groupBy(notes, fieldOf).values()].map(({ length }) => length));
+    const most = mostAt(difference, scene);
+    return most > 0 && difference.observed.length - noted > most;
+  }
+  const [from = 0, to = 0] = [scene.before, scene.after].map((one) =>
+    numberOf(valuesAt(one, difference)),
+  );
+  const isStep = difference.path.length > 0 && from !== to;
+  return isStep && numberOf(difference.observed) - to === to - from;
+}
+
+/** The trial has a value here that no control has, such as a fallback. */
+function isNew(difference: Difference, { known }: Scene): boolean {
+  const { read, path, expected, observed } = difference;
+  const isEmptyResult =
+    read === resultRead && observed.every((one) => isEmpty(one) || one.text === "0");
+  if (path[0] !== ".body" || isEmptyResult || damageOf(difference) === "lost-effect") return false;
+  const added = lacking(observed, expected);
+  // One id in a list has replaced another, as when a post has the wrong category.
+  if (isItem(difference) && added.length === observed.length && expected.length > 0) return false;
+  return added.length > 0 && added.every((one) => countOf(known(difference), one) === 0);
+}

@@ -1,0 +1,97 @@
+// An application may record that it gave up. That may explain the work which it left undone, but no damage to older data.
+import type { Observed } from "../compare/controls.ts";
+import type { Difference } from "../compare/differences.ts";
+import { suggests } from "../normalize/names.ts";
+import {
+  fieldOf,
+  isItem,
+  isWithin,
+  type Located,
+  type Location,
+  nameOf,
+  parentOf,
+  placeAt,
+  placesIn,
+  placesWithin,
+  type State,
+  valuesAt,
+} from "../normalize/places.ts";
+import { countOf, isContainer, isEmpty, isWord, lacking, type Value } from "../normalize/values.ts";
+import type { Ground, Scene } from "./scene.ts";
+
+/** The words, errors and refunds that no control has in their fields. A refund is an entry with the opposite amount. */
+export function signsIn(trial: Observed, nearest: Observed, ground: Ground): Difference[] {
+  const { known, learned, plan, isIgnored } = ground;
+  const isSign = (place: Located, value: Value) =>
+    isWord(value) ||
+    reverses(
+      value,
+      place.values.filter((one) => countOf(known(place), one) > 0),
+    ) ||
+    ((plan.accept?.includes(`${nameOf(place)}=unfinished`) ||
+      place.path.some((key) => suggests(key, "error"))) &&
+      !(isEmpty(value) || isContainer(value) || ["0", "false"].includes(value.text)));
+  return placesIn(trial.state).flatMap((place) => {
+    const { read, path, values } = place;
+    const isCompared = known({ read, path: [] })[0] && !learned.varying.has(fieldOf(place));
+    if (!isCompared || path.length === 0 || isItem(place)) return [];
+    const expected = lacking(valuesAt(nearest.state, place), values);
+    return values
+      .filter((value) => countOf(known(place), value) === 0 && isSign(place, value))
+      .map((value) => ({ read, path, expected, observed: [value] }))
+      .filter((one) => !isIgnored(one));
+  });
+}
+
+export function reverses({ number }: Value, debits: readonly Value[]): boolean {
+  return number !== 0 && debits.some((one) => one.number === -number);
+}
+
+/** Whether all new values of a difference are signs. */
+export function isSign(difference: Difference, { signs }: Pick<Scene, "signs">): boolean {
+  const own = signs.filter((one) => fieldOf(one) === fieldOf(difference));
+  const added = lacking(difference.observed, difference.expected);
+  return (
+    added.length > 0 &&
+    lacking(
+      added,
+      own.flatMap(({ observed }) => observed),
+    ).length === 0
+  );
+}
+
+/** Whether a sign is an amount that has more refunds than the operation has debits. */
+export function isRefundedTwice(sign: Difference, { trial, before }: Scene): boolean {
+  const countIn = (state: State, amount: number) =>
+    valuesAt(state, sign).filter(({ number }) => number === amount).length;
+  const refund = Number(sign.observed[0]?.number);
+  const debits = countIn(trial.state, -refund);
+  return (
+    debits > 0 && countIn(trial.state, refund) > Math.max(1, debits - countIn(before, -refund))
+  );
+}
+
+/** Whether an older value is gone, and the operation's own value has not taken its place. Undone work would have kept it. */
+export function replacesOldData(difference: Difference, scene: Scene): boolean {
+  const { trial, before, after, learned, signs } = scene;
+  const list = isItem(difference) ? [parentOf(difference)] : [];
+  return [...list, ...placesWithin(before, difference)].some((place) => {
+    if (learned.varying.has(fieldOf(place)) || signs.some((one) => isWithin(place, one)))
+      return false;
+    const [old = [], due = [], seen = []] = [before, after, trial.state].map((one) =>
+      contentAt(one, place),
+    );
+    const gone = lacking(old, seen);
+    const isShort = seen.length < Math.min(old.length, due.length);
+    const isOdd = lacking(seen, [...old, ...due])[0] ?? lacking(gone, lacking(old, due))[0];
+    return gone.length > 0 && (isShort || isOdd !== undefined);
+  });
+}
+
+/** The items of a list, or else the values that are not empty. */
+function contentAt(state: State, location: Location): Value[] {
+  const { values = [], parts = new Map<string, never>() } = placeAt(state, location) ?? {};
+  const inner = [...parts].flatMap(([key, part]) => (key.startsWith("[id ") ? [] : part.values));
+  const all = values.some(({ type }) => type === "list") ? inner : values;
+  return all.filter((one) => !isEmpty(one) && (one.type !== "object" || inner.length > 0));
+}

@@ -1,0 +1,66 @@
+// Users keep these names in their baselines, so they must not change. A name is `CODE, OPERATION, SUBJECT`.
+import { type Damage, type Difference, damageClasses, damageOf } from "../compare/differences.ts";
+import {
+  causeOf,
+  type ExplorationLine,
+  originalOf,
+  type PlannedPair,
+  type Trial,
+} from "../lines.ts";
+import { suggests } from "../normalize/names.ts";
+import { isItem, type Location, listNameOf, nameOf, pathText } from "../normalize/places.ts";
+import { valueRule } from "./accept-rules.ts";
+import type { Labelled } from "./labels.ts";
+import { isSign } from "./recorded-failures.ts";
+import type { Scene } from "./scene.ts";
+import { type Code, table } from "./table.ts";
+
+export function resultName(difference: Labelled, code: Code, scene: Scene): string {
+  const { pair, plan, partial, signs } = scene;
+  if (code === "partial-write") return `${code}, ${partial}`;
+  const who = whoIn(pair, plan);
+  if (table[code].outcome === "finding")
+    return `${damageOf(difference)}, ${who}, ${placeName(difference, plan)}`;
+  const named = code === "gave-up" && !isSign(difference, scene) ? signs[0] : difference;
+  return `${code}, ${who}, ${subjectOf(named ?? difference, scene)}`;
+}
+
+/** The faults of one operation share their results, and so do all races. */
+export function whoIn({ kind, operations }: PlannedPair, plan: ExplorationLine): string {
+  return kind === "sweep" ? originalOf(operations[0], plan) : "race";
+}
+
+export function placeName(place: Location, plan: ExplorationLine): string {
+  return `${pathText(place.path).replaceAll(/#\d/g, "")} in ${readName(place, plan)}`;
+}
+
+/** A request without its body. A repeated step has the name of its original. */
+export function readName({ read }: Location, plan: ExplorationLine): string {
+  return read.replaceAll(/#\d| \{".*/gs, "").replace(/\w+/g, (word) => originalOf(word, plan));
+}
+
+/** The application's word for a failure is the same with and without undone work. */
+export function isInBaseline(name: string, { baseline = [] }: ExplorationLine): boolean {
+  return baseline.includes(name) || baseline.includes(name.replace(/^new-value/, "gave-up"));
+}
+
+/** A campaign names a finding after its damage and its pair or fault. */
+export function isKnownFinding(
+  name: string,
+  damage: Damage,
+  trial: Trial,
+  plan: ExplorationLine,
+): boolean {
+  const ofCampaign = `${damageClasses[damage].title.toLowerCase()}, ${causeOf(trial)}`;
+  return isInBaseline(name, plan) || isInBaseline(ofCampaign, plan);
+}
+
+/** One field shows in many reads, so only its name counts. The text of an error differs from fault to fault. */
+function subjectOf(difference: Difference, scene: Scene): string {
+  const { read, path } = difference;
+  if (path[0] !== ".body" || scene.trial.reads[read]?.isStrict)
+    return readName(difference, scene.plan);
+  if (isItem(difference)) return listNameOf(difference);
+  const name = nameOf(difference);
+  return (!suggests(name, "error") && valueRule(difference, scene)) || name;
+}

@@ -1,0 +1,115 @@
+import t from "tap";
+import { createRandom } from "../../testing/random.ts";
+import { sweepSize } from "../../testing/sweeps.ts";
+import { exploreGenerated } from "../testing/explore-generated.ts";
+import { applicationOf, type Behaviour, behaviours } from "../testing/generated-applications.ts";
+import { table } from "./table.ts";
+
+const all = Object.entries(behaviours);
+const verdicts = { finding: "invalid", undecided: "unknown", warning: "valid" };
+const caseOf = (seed: number) => {
+  const [title, behaviour] = all[seed % all.length] as [string, Behaviour];
+  return { title, behaviour, application: applicationOf(createRandom(seed)) };
+};
+
+t.test("each behaviour gets the result of its row, under any names", async (t) => {
+  const [codes, wrong] = [new Set<string>(), [] as string[]];
+  for (let seed = 0; seed < sweepSize(10_000); seed++) {
+    const { title, behaviour, application } = caseOf(seed);
+    const { verdict, results } = exploreGenerated(application, behaviour);
+    const due = behaviour.due(application.names);
+    const isAlarm = behaviour.isCorrect ? verdict === "invalid" : verdict === "valid";
+    if (
+      isAlarm ||
+      results[0]?.code !== due ||
+      verdict !== (due ? verdicts[table[due].outcome] : "valid")
+    )
+      wrong.push(`seed ${seed} ${title}: ${verdict}, ${results[0]?.name}`);
+    if (due) codes.add(due);
+  }
+  t.same(wrong.slice(0, 20), []);
+  t.same([...codes].sort(), Object.keys(table).sort(), "each row has a case");
+});
+
+t.test("the names of its results accept a behaviour, and no other damage", async (t) => {
+  for (const [seed, [title, behaviour]] of all.entries()) {
+    const { application } = caseOf(seed);
+    const baseline = exploreGenerated(application, behaviour).results.map(({ name }) => name);
+    const { results } = exploreGenerated(application, behaviour, { baseline });
+    t.same(
+      results.filter(({ outcome }) => outcome !== "accepted"),
+      [],
+      title,
+    );
+
+    const other = behaviours[behaviour.isRace ? "miscounts in a race" : "breaks its promise"];
+    if (other && other !== behaviour)
+      t.not(exploreGenerated(application, other, { baseline }).verdict, "valid", title);
+  }
+});
+
+t.test("an accepted failure accepts no other word, and no new number next to it", async (t) => {
+  const { application } = caseOf(1);
+  const leaving = (change: object, baseline: string[] = []) =>
+    exploreGenerated(
+      application,
+      { due: () => undefined, world: ({ before }) => ({ ...before, ...change }) },
+      { baseline },
+    );
+  const baseline = leaving({ state: "failed" })
+    .results.slice(0, 1)
+    .map(({ name }) => name);
+
+  t.same(baseline, [`gave-up, act, ${application.names.state}=failed`]);
+  t.same(
+    [{ state: "failed" }, { state: "lost" }, { state: "failed", count: 3 }].map(
+      (one) => leaving(one, baseline).verdict,
+    ),
+    ["valid", "unknown", "unknown"],
+  );
+});
+
+t.test("a baseline may name a finding as a campaign does", async (t) => {
+  const verdictWith = (name: string) =>
+    exploreGenerated(caseOf(1).application, behaviours["loses a value in a race"] as Behaviour, {
+      baseline: [name],
+    }).verdict;
+
+  t.same(["lost effect, retry:act", "extra data, retry:act"].map(verdictWith), [
+    "valid",
+    "invalid",
+  ]);
+});
+
+t.test("a rule that is malformed or names nothing gets a warning", async (t) => {
+  const { application } = caseOf(1);
+  const accept = [
+    `${application.names.state}=failed`,
+    "act=partial",
+    "stat=failed",
+    "pay=partial",
+    "a == b",
+  ];
+  const warned = (isPart: boolean) =>
+    exploreGenerated(application, behaviours["rolls back"] as Behaviour, {
+      accept,
+      isPart,
+    }).results.map(({ name }) => name);
+
+  t.same(
+    warned(false),
+    ["stat=failed", "pay=partial", "a == b"].map((one) => `unused-rule, ${one}`),
+  );
+  t.same(warned(true), ["unused-rule, a == b"]);
+});
+
+t.test("the guesses match whole words, and are listed", async (t) => {
+  const listed = (count: string) => {
+    const { application } = caseOf(1);
+    const renamed = { ...application, names: { ...application.names, count } };
+    return `${exploreGenerated(renamed, behaviours["rolls back"] as Behaviour).stats?.["guesses"]}`;
+  };
+
+  t.match(listed("queued_ms"), "waited or was retried: id, queued_ms");
+  t.notMatch(listed("conversions"), "conversions");
+});

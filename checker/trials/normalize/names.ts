@@ -1,0 +1,73 @@
+// All that Whitewater guesses from a name. Ids and times help to normalize a response. Any other guess can only turn a finding
+// into an undecided result, so no name grants a pass.
+import type { Value } from "./values.ts";
+
+type Guess = {
+  /** Matches the words of a name, in lower case and with spaces between them. */
+  readonly words: RegExp;
+  /** The guess matters only for such values. */
+  readonly types: readonly Value["type"][];
+  readonly meaning: string;
+};
+
+type Role = "id" | "time" | "measure" | "version" | "log" | "error";
+
+const guesses: Readonly<Record<Role, Guess>> = {
+  id: {
+    words: /\b(id|[cgu]?uid|sid|key|h?ref|number|slug)$/,
+    types: ["number", "text"],
+    meaning: "may identify an object",
+  },
+  time: {
+    words:
+      /\b([acm]?time|date|datetime|(time)?stamp|expir(es?|ed|y|ation)|until|since|updated)\b|. at$/,
+    types: ["time"],
+    meaning: "may be a time, if it is a number",
+  },
+  measure: {
+    words:
+      /\b(duration|elapsed|latency|took|attempts?|retries)\b|. ms$|^id$|(partition|shard|worker) ?id$/,
+    types: ["number"],
+    meaning: "may record that a call waited or was retried",
+  },
+  version: {
+    words: /\b(version|revision)\b/,
+    types: ["number"],
+    meaning: "may grow with a retry",
+  },
+  log: {
+    words: /\b(attempts?|retries|audits?|history|logs?|runs|deliveries)\b/,
+    types: ["list"],
+    meaning: "may have an entry for each attempt",
+  },
+  error: {
+    words: /\b(errors?|reason|failures?|exceptions?)\b/,
+    types: ["number", "text", "boolean", "time"],
+    meaning: "may record a failure",
+  },
+};
+
+/** The fields in which a list item has its own id. The last is that of a table's row. */
+export const ownIdNames: readonly string[] = ["id", "key", "column1"];
+
+export function suggests(name: string, role: Role): boolean {
+  return guesses[role].words.test(wordsOf(name));
+}
+
+/** Whether a field is `id`, or refers to one, as `authorId` does. */
+export function isReference(name: string): boolean {
+  return /\bid$/.test(wordsOf(name));
+}
+
+/** What Whitewater guesses about a field that has this value. The trial has masked a secret before it was recorded. */
+export function guessesAbout(name: string, { type, text }: Value): string[] {
+  return Object.values(guesses)
+    .filter(({ words, types }) => types.includes(type) && words.test(wordsOf(name)))
+    .map(({ meaning }) => meaning)
+    .concat(text === '"***"' ? "may be a secret" : []);
+}
+
+/** `lastHTTPError2` and `last_http_error` have the same words. */
+function wordsOf(name: string): string {
+  return (name.match(/[A-Z]+(?![a-z])|[A-Z]?[a-z]+/g) ?? []).join(" ").toLowerCase();
+}
