@@ -1,6 +1,6 @@
 import t from "tap";
 import { compareFeeds } from "../testing/compare-feeds.ts";
-import { feedPromises } from "../testing/references/change-feed.ts";
+import { feedPromises } from "../testing/references/feed-store.ts";
 import { feedClasses } from "./violations.ts";
 
 const timeout = 1_800_000;

@@ -12,6 +12,7 @@ import {
   type Key,
   precedes,
   type Read,
+  sourcesOf,
   type Watch,
 } from "./feed.ts";
 import type { Path, Rule } from "./paths.ts";
@@ -68,6 +69,7 @@ export class CatchUp implements Rule {
   leave(watch: Watch, path: Path): void {
     if (watch.final === undefined) return;
     const { hasEveryChange, withinMs } = this.#feed.promises;
+    for (const key of this.#feed.keys.values()) this.#compareWithRead(key, path);
     const lacks = hasEveryChange ? this.#owedChanges(watch, path) : this.#staleKeys(watch, path);
     if (lacks.length === 0) {
       if (this.#feed.changes.some(path.receiptOf)) this.count++;
@@ -93,6 +95,31 @@ export class CatchUp implements Rule {
       entries: [{ watch, at: watch.entries.length }],
       missing: lacks.flatMap((one) => one.change ?? []),
     });
+  }
+
+  /** Real time cannot order two concurrent writes, but the feed and the reads must still agree on the later one. */
+  #compareWithRead({ id, lastRead: read }: Key, path: Path): void {
+    const entry = path.lastByKey[id];
+    const last = entry?.change;
+    if (!read || !last || last.value === read.value || last.write.settled > read.call.index) return;
+    const sources = sourcesOf(read).filter(({ outcome }) => outcome !== "none");
+    // The checks of the reads find a value that time alone shows to be old.
+    if (sources.every(({ write }) => write.settled < last.write.call.index)) return;
+    if (!sources.every((one) => path.receiptOf(one) || precedes(one, last))) return;
+    const kept = sources.findLast(path.receiptOf) ?? (sources.at(-1) as Change);
+    const reason = `${watcherOf(entry.watch)} ended with ${changeText(last)}, but the store kept ${changeText(kept)}, which the feed has before that`;
+    const [start, known] = [this.start as Op, (last.first as Entry).poll.end];
+    const isDue = this.#hadTime(known.index > start.index ? known : start, read.call);
+    if (!this.#feed.promises.isLinearizable && !isDue) this.doubt ??= reason;
+    else
+      this.found.push({
+        name: "diverged-watch",
+        key: last.key,
+        reason,
+        blamed: read.call,
+        related: [kept.write.call, last.write.call, entry.poll.call],
+        entries: [path.receiptOf(kept) ?? [], entry].flat(),
+      });
   }
 
   /** A write with an unknown outcome may take effect even later, when a watch has stopped polling. */

@@ -69,7 +69,9 @@ export class EventRules implements Rule {
     const { isExactlyOnce } = this.#feed.promises;
     const receipt = path.receiptOf(change);
     if (receipt !== undefined || change.revision <= watch.floor) {
-      const when = receipt ? "a second time" : "although it had asked for later changes";
+      const again =
+        receipt?.watch === watch ? "a second time" : "again, after a resume from a later position";
+      const when = receipt ? again : "although it had asked for later changes";
       if (isExactlyOnce) this.#add("repeated-event", entry, when, receipt);
       return;
     }

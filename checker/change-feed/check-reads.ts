@@ -6,7 +6,15 @@ import type { Op } from "../history/history.ts";
 import type { Operation } from "../history/operation.ts";
 import { toColumns } from "../history/operations-of.ts";
 import type { HadTime } from "./check-end.ts";
-import { byRevision, byTime, type Change, type Feed, hasHappened, type Read } from "./feed.ts";
+import {
+  byRevision,
+  byTime,
+  type Change,
+  type Feed,
+  hasHappened,
+  type Read,
+  sourcesOf,
+} from "./feed.ts";
 import { changeText, shorten, type Violation, watcherOf } from "./violations.ts";
 
 /** The checks of the keys as registers, by consistency level. `checkLastReads` covers convergence. */
@@ -93,13 +101,12 @@ export function findUnsettledKey({ keys, promises }: Feed): string | undefined {
 }
 
 /** A change that is due, and comes after everything that the read may have returned. */
-function laterThan({ key, value, end }: Read, isDue: (one: Change) => boolean): Change | undefined {
+function laterThan(read: Read, isDue: (one: Change) => boolean): Change | undefined {
+  const { key, value } = read;
   const changes = [...key.puts.values(), ...key.deletions].filter(
     (one) => one.value !== value && hasHappened(one) && isDue(one),
   );
-  const sources = (value === null ? key.deletions : [key.puts.get(value) ?? []].flat()).filter(
-    ({ write }) => write.call.index < end.index,
-  );
+  const sources = sourcesOf(read);
   if (sources.length === 0) return value === null ? changes[0] : undefined;
   for (const order of [byRevision, byTime]) {
     const last = sources.reduce((most, one) => Math.max(most, order.end(one)), -Infinity);

@@ -129,6 +129,12 @@ export function precedes(earlier: Change, later: Change): boolean {
   return earlier.revision < later.revision || earlier.write.settled < later.write.call.index;
 }
 
+/** The changes that a read may have returned. */
+export function sourcesOf({ key, value, end }: Read): Change[] {
+  const alike = value === null ? key.deletions : [key.puts.get(value) ?? []].flat();
+  return alike.filter(({ write }) => write.call.index < end.index);
+}
+
 /** Throws for a line that no client may write. The store is never blamed for it. */
 export function refuseLine({ index, f }: Op, expected: string, got: unknown): never {
   const shown = JSON.stringify(got)?.slice(0, 200) ?? "nothing";

@@ -44,6 +44,12 @@ export const feedClasses = {
     title: "Reordered event",
     meaning: "A watcher received a change after a later one.",
   },
+  "diverged-watch": {
+    kind: "broken-watch",
+    title: "Diverged watch",
+    meaning:
+      "The feed and the store ordered two writes of a key differently. A cache that follows the feed stays wrong.",
+  },
   "repeated-event": {
     kind: "duplicate",
     title: "Repeated event",

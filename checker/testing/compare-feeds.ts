@@ -1,7 +1,7 @@
 import { checker } from "../checkers/collections/change-feed.ts";
 import { createRandom } from "./random.ts";
-import { generateFeed, reference } from "./references/change-feed.ts";
-import { simulateFeed } from "./references/feed-store.ts";
+import { reference } from "./references/change-feed.ts";
+import { generateFeed, simulateFeed } from "./references/feed-store.ts";
 import { unlimited } from "./script.ts";
 
 export type FeedComparison = {

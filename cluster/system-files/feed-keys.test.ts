@@ -22,11 +22,16 @@ function read(t: Test, keys: object = {}) {
 }
 
 /** Runs the preflight check as on an existing cluster. `tamper` changes the events of each poll. */
-async function preflight(t: Test, tamper: (events: object[]) => object[]): Promise<string[]> {
+async function preflight(
+  t: Test,
+  tamper: (events: object[]) => object[],
+  refuses = false,
+): Promise<string[]> {
   const store = new ReplicatedStore("change-feed", {});
   const sent: string[] = [];
   const serve = (one: Invocation): Completion => {
     sent.push(one.f);
+    if (refuses && Object(one.value).after) return { type: "fail", error: "history-gone" };
     const end = store.serve({ ...one, process: 0, node: "n1", nowMs: 0 });
     return one.f === "poll" ? { ...end, value: tamper(end.value as object[]) } : end;
   };
@@ -94,4 +99,11 @@ t.test("the preflight check blames the client for events that are malformed", as
     name: "InputError",
     message: /"revision" or a "token"/,
   });
+});
+
+t.test("the preflight check refuses a feed that cannot resume", async (t) => {
+  await t.rejects(
+    preflight(t, (events) => events, true),
+    { name: "InputError", message: /a feed that can resume/ },
+  );
 });

@@ -2,7 +2,8 @@ import t from "tap";
 import type { CheckOptions } from "../../contracts/checker.ts";
 import type { Op } from "../../history/history.ts";
 import { compareFeeds } from "../../testing/compare-feeds.ts";
-import { feedPromises } from "../../testing/references/change-feed.ts";
+import { readOps } from "../../testing/read-ops.ts";
+import { feedPromises } from "../../testing/references/feed-store.ts";
 import { unlimited } from "../../testing/script.ts";
 import { checker } from "./change-feed.ts";
 
@@ -228,4 +229,24 @@ t.test("a malformed response is an error at its line, and no anomaly", async (t)
 
 t.test("generated histories agree with the reference, and a correct store passes", async (t) => {
   for (const promises of feedPromises) t.same(compareFeeds(promises, 40).differences, []);
+});
+
+t.test("the feed and the store must agree on the later of two concurrent puts", async (t) => {
+  const classesAfter = (kept: string) => {
+    const steps = [watch(), put("x"), { ...put("y"), process: 2 }];
+    const ops = historyOf([
+      ...steps,
+      poll(event("x", "1"), event("y", "2")),
+      get(kept),
+      finalPoll(),
+    ]);
+    // The second put begins before the first has ended. A user's file has no header.
+    const lines = ops.toSpliced(3, 2, ops[4] as Op, ops[3] as Op);
+    const { ops: read } = readOps(
+      lines.map((one, index) => JSON.stringify({ ...one, index, time: index })).join("\n"),
+    );
+    return checker.check(read, {}, unlimited).anomalies.map((one) => one.class);
+  };
+
+  t.same([classesAfter("y"), classesAfter("x")], [[], ["diverged-watch"]]);
 });

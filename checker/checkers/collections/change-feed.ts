@@ -39,7 +39,7 @@ const withinMsDefault = 30_000;
 const parts: readonly CheckPart[] = [
   {
     ...part("resumed", "events after a resume"),
-    lacking: "no resumed watch received an event. Add `watch` and `poll` to `operations`",
+    lacking: "no watch that resumed from a position received an event",
     required: "always",
   },
   {

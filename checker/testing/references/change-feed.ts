@@ -4,26 +4,13 @@ import type { Operation } from "../../history/operation.ts";
 import { model as register } from "../../models/register.ts";
 import { isLinearizable } from "../brute-force.ts";
 import type { Case, Reference } from "../reference.ts";
-import { feedDefects, simulateFeed } from "./feed-store.ts";
+import { feedPromises, generateFeed } from "./feed-store.ts";
 
 type Call = { readonly call: Op; readonly end: Op | undefined };
 type Change = Call & { key: string; value: unknown; says: string; revision: number };
 type Event = { key?: string; value?: unknown; revision?: number; token?: string };
 type Entry = { change: Change | undefined; event: Event; poll: Op; watch: Watch; path: Entry[] };
 type Watch = { since: number; floor: number; path: Entry[]; own: Entry[]; finals: Call[] };
-
-export const feedPromises: readonly Record<string, string>[] = ["total", "per-key"].flatMap(
-  (order) =>
-    ["exactly-once", "at-least-once"].flatMap((delivery) =>
-      ["all", "latest"].map((changes) => ({ order, delivery, changes })),
-    ),
-);
-
-export function generateFeed(random: Parameters<Reference["generate"]>[0], promises: object): Case {
-  const options = { ...promises, ...(random.chance(0.3) && { consistency: "eventual" }) };
-  const defect = random.chance(0.85) ? random.pick(feedDefects) : null;
-  return { ops: simulateFeed(random, options, defect), options };
-}
 
 export const reference: Reference = {
   generate: (random) => generateFeed(random, random.pick(feedPromises)),
@@ -72,7 +59,7 @@ class Definition {
       this.#doWatchersAgree() &&
       this.#areRevisionsRight() &&
       this.#areReadsRight() &&
-      !this.#finalWatches().some((watch) => this.#hasStalled(watch))
+      !this.#finalWatches().some((watch) => this.#hasStalled(watch) || this.#diverges(watch, true))
     );
   }
 
@@ -84,7 +71,7 @@ class Definition {
     };
     const watches = this.#finalWatches();
     return (
-      watches.some((watch) => this.#lacks(watch, -1)) ||
+      watches.some((watch) => this.#lacks(watch, -1) || this.#diverges(watch, false)) ||
       (watches.length > 0 && ["a", "b"].some(isStale))
     );
   }
@@ -332,6 +319,31 @@ class Definition {
     );
   }
 
+  #lastChange(watch: Watch, key: string): Change | undefined {
+    const news = [...watch.path, ...watch.own].filter(
+      (one) => one.change?.key === key && one.path.every((it) => it.change !== one.change),
+    );
+    return news.slice(-1).find((one) => isOwed(one.change as Change, one.watch))?.change;
+  }
+
+  #diverges(watch: Watch, needsTime: boolean): boolean {
+    const received = [...watch.path, ...watch.own].map(({ change }) => change);
+    return ["a", "b"].some((key) => {
+      const read = this.#reads.findLast(({ call }) => call.key === key);
+      const last = this.#lastChange(watch, key);
+      if (!read || !last || last.value === resultOf(read)) return false;
+      const sources = this.#sourcesOf(read);
+      const waitedNs =
+        read.call.time - Math.max(Number(this.#start()?.time), Number(this.#receiptOf(last)?.time));
+      return (
+        this.#settled(last) < read.call.index &&
+        sources.some((one) => !(this.#settled(one) < last.call.index)) &&
+        sources.every((one) => received.includes(one) || this.#precedes(one, last)) &&
+        (this.#is.linearizable || !needsTime || waitedNs >= withinNs)
+      );
+    });
+  }
+
   /** Only reads that began after `from` count. */
   #lacks(watch: Watch, from: number): boolean {
     const path = [...watch.path, ...watch.own];
@@ -343,10 +355,7 @@ class Definition {
     return ["a", "b"].some((key) => {
       const read = this.#reads.findLast(({ call }) => call.key === key);
       if (read === undefined || read.call.index < from) return false;
-      const news = path.filter(
-        (one) => one.change?.key === key && one.path.every((it) => it.change !== one.change),
-      );
-      const last = news.slice(-1).find((one) => isOwed(one.change as Change, one.watch))?.change;
+      const last = this.#lastChange(watch, key);
       const put = this.#changes.find((one) => one.value !== null && one.value === resultOf(read));
       const deletions = this.#changes.filter((one) => one.key === key && one.value === null);
       if (put === undefined)

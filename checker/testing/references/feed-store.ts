@@ -1,8 +1,9 @@
 import type { CheckOptions } from "../../contracts/checker.ts";
 import type { Op } from "../../history/history.ts";
 import type { Random } from "../random.ts";
+import type { Case } from "../reference.ts";
 
-export const feedDefects = [
+const feedDefects = [
   "skips",
   "skips-deletions",
   "repeats",
@@ -18,6 +19,7 @@ export const feedDefects = [
   "denies",
   "reads-stale",
   "tears",
+  "misorders",
 ] as const;
 
 type Defect = (typeof feedDefects)[number];
@@ -32,6 +34,19 @@ const [writers, watchers] = [
   [0, 1],
   [2, 3],
 ];
+
+export const feedPromises: readonly Record<string, string>[] = ["total", "per-key"].flatMap(
+  (order) =>
+    ["exactly-once", "at-least-once"].flatMap((delivery) =>
+      ["all", "latest"].map((changes) => ({ order, delivery, changes })),
+    ),
+);
+
+export function generateFeed(random: Random, promises: object): Case {
+  const options = { ...promises, ...(random.chance(0.3) && { consistency: "eventual" }) };
+  const defect = random.chance(0.85) ? random.pick(feedDefects) : null;
+  return { ops: simulateFeed(random, options, defect), options };
+}
 
 /** A short history of a store that keeps the promises in `options`, unless it has a defect. */
 export function simulateFeed(random: Random, options: CheckOptions, defect: Defect | null): Op[] {
@@ -51,6 +66,8 @@ class FeedStore {
   readonly #cursors = new Map<number, Cursor>();
   readonly #positions: (string | number)[] = [];
   readonly #undeletable = new Set<string>();
+  /** The keys that were written since the last response to a write. */
+  readonly #overlaps = new Set<string>();
   /** Writes whose clients have given up. */
   readonly #late: (() => void)[] = [];
   #revision = 1;
@@ -102,6 +119,7 @@ class FeedStore {
       yield;
       this.#line(process, call, result);
       this.#observe(call, result);
+      if (writers.includes(thread)) this.#overlaps.clear();
       if (result.type !== "ok") this.#cursors.delete(process);
       if (result.type === "info") process += 4;
       yield;
@@ -154,7 +172,10 @@ class FeedStore {
     for (const [at, [, name, written = null]] of order) {
       if (!changed[at] || (at > 0 && this.#strikes("tears"))) continue;
       this.#log.push({ key: name, value: written, revision });
-      if (!this.#strikes("forgets")) this.#data.set(name, written);
+      // Of two concurrent writes, the data may keep the one that the feed has first.
+      const isOvertaken = this.#defect === "misorders" && this.#overlaps.has(name);
+      if (!this.#strikes("forgets") && !isOvertaken) this.#data.set(name, written);
+      this.#overlaps.add(name);
     }
     const numbered = this.#has.responseRevisions && { revision };
     return { type: "ok", value: { changed: f === "txn" ? changed : changed[0], ...numbered } };

@@ -7,7 +7,8 @@ import { InputError } from "../../interfaces/errors.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
 import { operationsOf, type System } from "../system.ts";
 
-type Steps<Result = void> = Generator<Invocation, Result, unknown>;
+/** A poll says what it waits for. */
+type Steps<Result = void> = Generator<Invocation & { readonly awaits?: string }, Result, unknown>;
 
 /** Watches each kind of write, and resumes once. It waits for each event, so that a feed has nothing to merge. */
 export function* feedScript(round: number, system: System): Steps {
@@ -40,6 +41,8 @@ export function* feedScript(round: number, system: System): Steps {
 function* pollUntil(key: string, value: string | null): Steps<FeedEvent[]> {
   const events: FeedEvent[] = [];
   while (!events.some((one) => one.key === key && one.value === value))
-    events.push(...eventsIn(yield { f: "poll" }));
+    events.push(
+      ...eventsIn(yield { f: "poll", awaits: value === null ? "a deletion" : "the last put" }),
+    );
   return events;
 }

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { checkers, messageOf, type Op } from "porcupine-ts";
+import { isGone } from "../../../workloads/clients/generators/feed-events.ts";
 import { LogConsumers } from "../../../workloads/clients/generators/log-consumers.ts";
 import { finalLogReads } from "../../../workloads/clients/generators/log-reads.ts";
 import { checksFor, type ModelName, models } from "../../../workloads/models.ts";
@@ -24,15 +25,18 @@ export async function tryConsumers(options: FirstCheck, round: number): Promise<
   const ops: Op[] = [];
   const { hasWatchers } = models[system.model as ModelName];
   const steps = hasWatchers ? feedScript(round, system) : script(round, consumers, system);
-  const goal = hasWatchers ? "deliver the last write" : "reach the last offset";
   for (let step = steps.next(); !step.done; ) {
-    const invocation = step.value;
+    const { awaits, ...invocation }: Invocation & { readonly awaits?: string } = step.value;
     const answered = await ask(node, invocation);
     signal.throwIfAborted();
     const { type, error, value } = answered.completion;
     const opening = ops.findLast(({ f }) => f === "assign" || f === "subscribe")?.f;
     const question = JSON.stringify([opening, invocation, value]).replaceAll(`first-${round}`, "");
     onStep?.(question, node, invocation, answered);
+    if (isGone(answered.completion) && Object(invocation.value).after)
+      throw new InputError(
+        `${system.placeOf(["operations"])}: watch: the feed refused to resume from the position that it had just returned. The model ${system.model} needs a feed that can resume`,
+      );
     if (type !== "ok") return `${invocation.f}: ${type} "${error}" from ${node}`;
     for (const line of [{ type: "invoke" } as const, { type, value }])
       ops.push({ ...invocation, ...line, process: 0, index: ops.length, time: ops.length });
@@ -40,6 +44,7 @@ export async function tryConsumers(options: FirstCheck, round: number): Promise<
     consumers.observe(0, invocation, answered.completion);
     step = steps.next(value);
     if (step.value?.f !== "poll") continue;
+    const goal = hasWatchers ? `deliver ${awaits ?? "the last write"}` : "reach the last offset";
     if (performance.now() > untilMs) return `polls through ${node} did not ${goal}`;
     await sleep(pauseMs);
   }

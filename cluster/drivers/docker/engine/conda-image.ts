@@ -47,7 +47,7 @@ ENV PATH=${prefix}/bin:$PATH
     if (end.code === "ENOENT") throw new Error("micromamba is not installed");
     if (end.failed)
       throw new Error(
-        `micromamba failed: ${plainText(end.stderr.replace(/\s+/g, " ")).slice(0, 500)}`,
+        `micromamba failed: ${plainText((end.stderr.trim() || "it gave no reason. Look the packages up with `micromamba search`").replace(/\s+/g, " ")).slice(0, 500)}`,
       );
     await writeFile(join(folder, "Dockerfile"), dockerfile);
     const ignore = (path: string) => path === join(folder, "env/include") || path.endsWith(".a");
