@@ -72,6 +72,26 @@ t.test("a server error in a race, and a field with a few values, are warnings", 
   });
 });
 
+t.test("a job that runs twice in some controls is a warning with its values", async (t) => {
+  const { result } = run("edit+edit", {}, ({ openClient }) => ({
+    openClient: (...place) => ({
+      close: () => undefined,
+      invoke: (call, done) =>
+        openClient(...place).invoke(call, (end) => {
+          const mails = Number(call.lookup?.journey?.id) % 3 === 0 ? 2 : 1;
+          done(JSON.parse(JSON.stringify(end).replace('"etag"', `"mails":${mails},"etag"`)));
+        }),
+    }),
+  }));
+
+  const { results = [] } = result.stats as ExplorationStats;
+  t.equal(result.verdict, "valid");
+  t.match(
+    results.find(({ name }) => name === "unstable-field, mails")?.text,
+    /was \d in \d and \d in \d of/,
+  );
+});
+
 t.test("a write whose only field is ignored does not count as tested", async (t) => {
   const { result } = run("pay+pay edit+edit", { bug: "decides early" }, ({ subject }) => ({
     subject: { ...subject, explorable: { ...Object(subject.explorable), ignore: ["payments"] } },

@@ -92,7 +92,8 @@ export const table: Readonly<Record<Code, Rule>> = {
   },
   "retried-effect": {
     outcome: "warning",
-    meaning: "A retry repeats an outside effect that has only the operation's own values",
+    meaning:
+      "A retry repeats an outside effect, the operation is not `idempotent`, and no earlier step made the object",
     example: "A sign-up fails after its email, and the second try sends another.",
     advice: "If clients may retry this operation, make it `idempotent`",
     applies: (one, scene) => one.source === "retried effect" && isOwnRetry(one, scene),
@@ -131,8 +132,7 @@ export const table: Readonly<Record<Code, Rule>> = {
   },
   "vanished-data": {
     outcome: "undecided",
-    meaning:
-      "The operation moves data, and neither place has it. This replaces a warning or an accepted result",
+    meaning: "The operation moves data, and neither place has it",
     example: "A concert has left the drafts, and the public list lacks it.",
     advice: "If the new place is no mere log, make its read `required`",
     applies: ({ source }) => source === "move",
@@ -186,7 +186,7 @@ export const table: Readonly<Record<Code, Rule>> = {
   },
   "gave-up": {
     outcome: "undecided",
-    meaning: "After a fault, work is *not applied* next to a new word, error or refund",
+    meaning: "After a fault, work is *not applied*, and some read has a new word, error or refund",
     example: "An order has `state: failed`, and no tickets.",
     advice:
       "The application may have recorded that it gave up. If the work may only be late, add `drained`",

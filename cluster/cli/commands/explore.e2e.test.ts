@@ -71,6 +71,25 @@ t.test("the stored run is checked and reported offline, and has no secret", asyn
   t.notOk(read(run, "history.jsonl").includes(secret));
 });
 
+t.test("the printed line accepts its result", async (t) => {
+  const args = ["explore", "system.yaml", ...local, "--only", "like+like"];
+  const { stdout: first } = await command(1, ...args, "--out", "out/first");
+  const [line = ""] = first.match(/blog, wrong-number.*: accepted/) ?? [];
+  t.match(first, /Verdict +INVALID.*1 of 1 pair tested/);
+  t.ok(read("out/first/report.md").includes(line));
+
+  writeFileSync(join(folder, "accepted.yaml"), line);
+  const { stdout } = await command(
+    0,
+    ...args,
+    "--baseline",
+    "accepted.yaml",
+    "--out",
+    "out/second",
+  );
+  t.match(stdout, /Accepted\s+\[\S+\] body.likes was.*--baseline accepted.yaml/s);
+});
+
 t.test("`repro` and a bundle repeat only the worst pair, and `shrink` refuses", async (t) => {
   t.match((await command(64, "shrink", run)).stderr, /cannot be shrunk.*--only/s);
   await command(1, "repro", run, "--runs", "1");

@@ -185,11 +185,10 @@ function printTrialResults(output: Output, result: RunResult): void {
   const sections = trialResults(result);
   for (const [title, all] of sections) {
     output.say(`\n  ${title}`);
-    const isAccepted = title === "Accepted";
-    for (const { text, advice, line, only } of all.slice(0, resultsShownMax)) {
-      output.paragraph(isAccepted ? text : `${asSentence(text)} ${advice}`, "    ");
-      if (only && title === "Findings") output.say(`      --only ${shellWord(only)}`);
-      if (!isAccepted) output.say(`      ${line}`);
+    for (const { code, text, line, only } of all.slice(0, resultsShownMax)) {
+      output.paragraph(`[${code}] ${text}`, "    ");
+      if (only) output.say(`      --only ${shellWord(only)}`);
+      if (title !== "Accepted") output.say(`      ${line}`);
     }
     if (all.length > resultsShownMax)
       output.say(`    The report has ${all.length - resultsShownMax} more.`);

@@ -3,6 +3,7 @@ import { groupBy } from "../../group-by.ts";
 import type { CheckerResult, RunResult } from "../../result.ts";
 import { asSentence, firstFew, plural, printable, truncated } from "../../wording/describe.ts";
 
+type TrialResult = NonNullable<ExplorationStats["results"]>[number];
 export type TrialDetail = Extract<Anomaly["detail"], { readonly kind: "trial" }>;
 
 /** The fields in which a trial differs from the nearest legal state. */
@@ -50,8 +51,11 @@ export function trialFindings(checks: readonly CheckerResult[]): TrialDetail[] {
   );
 }
 
-/** One result of an exploration. `line` is the entry of a baseline that accepts it. */
-export type ResultView = Record<"code" | "text" | "advice" | "line", string> & {
+/** One result of an exploration. `line` is the entry of a baseline that accepts it, and `only` repeats a finding. */
+type ResultView = {
+  readonly code: string;
+  readonly text: string;
+  readonly line: string;
   readonly only: string | undefined;
 };
 
@@ -72,21 +76,28 @@ export function trialResults({
 }: Pick<RunResult, "checks" | "subject">): [title: string, results: ResultView[]][] {
   return groupBy(explorationIn(checks)?.results ?? [], ({ outcome }) => outcome).map((same) => [
     outcomeTitles[same[0].outcome],
-    same.map(({ code, name, text, advice, causes, outcome }) => {
-      const where = outcome === "finding" ? causes.slice(1) : causes;
-      const key = `${subject}, ${name}`;
-      const isPlain = /^\w[^:#]*$/.test(key) && printable(key) === key;
-      return {
-        code,
-        text: printable(
-          where[0] ? `${text}; ${where === causes ? "seen" : "also"} in ${firstFew(where)}` : text,
-        ),
-        advice: asSentence(advice),
-        line: `${isPlain ? key : JSON.stringify(key)}: accepted`,
-        only: causes[0] && printable(causes[0]),
-      };
-    }),
+    same.map((one) => viewOf(one, subject)),
   ]);
+}
+
+function viewOf(
+  { code, name, text, advice, causes, outcome }: TrialResult,
+  subject: string,
+): ResultView {
+  const [first, ...others] = causes;
+  const sentences = [
+    asSentence(text),
+    first && `Seen in ${first}${others[0] ? ` and ${others.length} more` : ""}`,
+    outcome !== "accepted" && advice,
+  ];
+  const key = `${subject}, ${name}`;
+  const isPlain = /^\w((?!: | #).)*[^:]$/.test(key) && printable(key) === key;
+  return {
+    code,
+    text: printable(`${sentences.filter(Boolean).join(". ")}.`),
+    line: `${isPlain ? key : printable(JSON.stringify(key))}: accepted`,
+    only: outcome === "finding" && first ? printable(first) : undefined,
+  };
 }
 
 /** Such as "28 of 105 pairs and 3 of 40 faults tested". Undefined unless the run is an exploration. */

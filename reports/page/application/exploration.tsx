@@ -85,13 +85,18 @@ export function TrialResults({ result }: { readonly result: RunResult }): VNode 
   return (
     <Section id="results" title="Results" note={counts.join(" · ")}>
       {sections.map(([title, all]) => (
-        <Table key={title} caption={title} head={["Code", "What happened", "Line for a baseline"]}>
-          {all.map(({ code, text, advice, line }) => (
+        <Table
+          key={title}
+          class="records"
+          caption={title}
+          head={["Code", "What happened", "Line for a baseline"]}
+        >
+          {all.map(({ code, text, line }) => (
             <tr key={line}>
               <td>
                 <code class="nowrap">{code}</code>
               </td>
-              <td>{prose(`${text}. ${advice}`)}</td>
+              <td>{prose(text)}</td>
               <td>
                 <code>{line}</code>
               </td>
