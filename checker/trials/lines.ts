@@ -131,6 +131,8 @@ export type SweepLine = {
 export type OutageLine = {
   readonly kind: "crashed-service" | "stopped-working" | "unfinished-work" | "unreadable-data";
   readonly reason: string;
+  /** The service that crashed. */
+  readonly service?: string | undefined;
   /** The latest trial of each fault or pair that may have caused it. */
   readonly suspects: readonly number[];
   /** The number of the last trial that was started. */

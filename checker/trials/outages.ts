@@ -51,12 +51,13 @@ export class Outages {
     return this.recurring().filter(({ length }) => 2 * length <= this.#longest);
   }
 
-  /** For each outage that nothing in `found` caused, its latest suspect that is similar to one of them. */
+  /** The outages with one suspect that are like one in `found`, but follow another fault. */
   similar(found: readonly Recurrence[] = this.proven()): Recurrence[] {
-    const keyOf = ({ kind, trial }: Suspicion) => `${kind} ${this.#familyOf(trial)}`;
-    const alike = this.#notCausedBy(found).filter((one) => found.map(keyOf).includes(keyOf(one)));
-    const latest = new Map(alike.map((one) => [one.lastTrial, one]));
-    return [...latest.values()].map((one) => ({ ...one, count: 1 }));
+    const keyOf = ({ kind, service, trial }: Suspicion) =>
+      [kind, service, this.#familyOf(trial)].join();
+    return this.#notCausedBy(found)
+      .filter((one) => one.suspects.length === 1 && found.map(keyOf).includes(keyOf(one)))
+      .map((one) => ({ ...one, count: 1 }));
   }
 
   /** The suspects of the outages that nothing in `found` explains, the latest first. */
@@ -78,15 +79,10 @@ export class Outages {
     return line && `without any race or fault, ${line.reason}`;
   }
 
-  /** Describes an unexplained outage. With `cause`, only one that followed it. */
-  doubt(cause?: string): string | undefined {
-    const open = this.unexplained().find(
-      ({ trial }) => (cause ?? causeOf(trial)) === causeOf(trial),
-    );
-    const text =
-      open &&
-      `after ${causeOf(open.trial)}, ${open.reason}, but no fresh boot confirmed that cause`;
-    return (cause === undefined && this.unprovoked()) || text;
+  /** Describes an unexplained outage. */
+  doubt(): string | undefined {
+    const [open] = this.unexplained();
+    return this.unprovoked() ?? (open && describeSuspicion(open));
   }
 
   bootsWith(cause: string): number {
@@ -107,4 +103,8 @@ export class Outages {
   #sinceBoot(trial: number): number {
     return trial - (this.#lines.at(-1)?.lastTrial ?? 0);
   }
+}
+
+export function describeSuspicion({ trial, reason }: Suspicion): string {
+  return `after ${causeOf(trial)}, ${reason}, but no fresh boot confirmed that cause`;
 }

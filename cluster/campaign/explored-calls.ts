@@ -38,7 +38,9 @@ export function exploredAfter(
         .split("+")
         .some(isRemoved),
   );
-  const holds = (name: string) => hasHeld(name, all, known);
+  const results = explorationIn(checks)?.results ?? [];
+  const accepted = results.flatMap(({ outcome, causes }) => (outcome === "accepted" ? causes : []));
+  const holds = (name: string) => hasHeld(name, all, known) && !accepted.includes(name);
   return {
     held: [...held].slice(-namesMax),
     open: [...open].slice(-namesMax),

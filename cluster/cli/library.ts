@@ -121,16 +121,21 @@ export type ExploreOptions = Omit<
 /** Sends races and fails calls in an application, or tries the crash points of a store. Its result and its errors are those of `run`. */
 export async function explore(
   system: string,
-  { budget, only, edge, serial, calls, ...options }: ExploreOptions = {},
+  { budget, only, edge, serial, calls, baseline, ...options }: ExploreOptions = {},
 ): Promise<RunOutcome> {
   const trials = await readTrials({
     only,
     edge: edge || undefined,
     serial,
     calls,
-    baseline: options.baseline,
+    baseline,
   });
-  const flags = { ...options, trials, ...(budget !== undefined && { duration: budget }) };
+  const flags = {
+    ...options,
+    trials,
+    baselineFile: baseline,
+    ...(budget !== undefined && { duration: budget }),
+  };
   return run(system, flags);
 }
 

@@ -108,10 +108,16 @@ t.test("one missing error handler is one finding, and its faults go last", async
 });
 
 t.test("a settled result survives a new boot", async (t) => {
-  const fault = "buy@api:db:COMMIT:1:reset-before";
-  const { ops } = run("buy@calls", { bug: "crashes" });
+  const fault = "buy@api:db:INSERT feed:1:reset-after";
+  const { ops, anomalies } = run("buy@calls", { bug: "crashes", charges: "name" });
 
   t.equal(ops.filter(({ value }) => Object(value).fault === fault).length, 1);
+  t.ok(
+    anomalies.some(({ detail }) =>
+      Object(detail).pairs.includes("buy@api:db:COMMIT:1:reset-before"),
+    ),
+    "a trial that has lost its retry is repeated",
+  );
 });
 
 t.test("an exit that a restart policy covers is a warning", async (t) => {
@@ -127,7 +133,7 @@ t.test("an exit that a restart policy covers is a warning", async (t) => {
 t.test("a retry that charges an older object again is a finding", async (t) => {
   const fault = "buy@api:db:COMMIT:1:reset-before";
 
-  t.match(run(fault, { charges: "name" }), {
+  t.match(run(fault, { charges: "name", hasDrained: false }), {
     verdict: "invalid",
     stats: { results: [{ code: "repeated-effect", text: "was 2 instead of 1 after a retry" }] },
   });

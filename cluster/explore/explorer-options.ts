@@ -31,7 +31,7 @@ export type ExplorerOptions = SenderOptions & {
   /** The commands in `check` that failed in the last of those, with the lines of their output. */
   failedChecks(): { readonly text: string; readonly lines: readonly string[] }[];
   /** Describes an exit in the current boot for which the application is to blame. */
-  crash(): string | undefined;
+  crash(): { readonly reason: string; readonly service: string } | undefined;
   /** Describes each exit since the last call that a restart policy covers. */
   takeRestarts(): string[];
   /** What the stand-ins show now. */

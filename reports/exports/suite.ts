@@ -13,6 +13,7 @@ import { type ClaimDigest, claimDigest } from "../campaign/files/claim-digest.ts
 import { isKnownRun } from "../campaign/findings/notes.ts";
 import { claimsOf } from "../claims/claims-of.ts";
 import type { AnomalyClass } from "../explanation/anomaly-classes.ts";
+import { explorationIn } from "../explanation/by-checker/trial-view.ts";
 import { worstClass } from "../explanation/classify.ts";
 import { runOutcome } from "../outcome.ts";
 import type { RunResult } from "../result.ts";
@@ -77,6 +78,12 @@ export function suiteOfRun(
           repeat: result.repeat,
           ...(skipped.length > 0 && { "skipped faults": skipped.join(", ") }),
           ...untestedProperties(claimDigest(claimsOf(result))),
+          ...Object.fromEntries(
+            (explorationIn(result.checks)?.results ?? []).map((one) => [
+              `${one.outcome} ${one.name}`,
+              one.text,
+            ]),
+          ),
           ...provenance,
         },
         report: "report.html",

@@ -84,8 +84,10 @@ function outagesOf(pair: PlannedPair, exploration: Exploration): Found[] {
   const { outages, plan } = exploration;
   return [...outages.proven(), ...outages.similar()]
     .filter(({ trial }) => trial.pair === pair.name)
-    .map(({ trial, kind: damage, reason: symptom, count }) => {
-      const name = `${damage}, ${trial.fault ? exploration.familyOf(trial) : "race"}`;
+    .map(({ trial, kind: damage, reason: symptom, count, service }) => {
+      const name = [damage, trial.fault ? exploration.familyOf(trial) : "race", service ?? []]
+        .flat()
+        .join(", ");
       const isAccepted = isKnownFinding(name, damage, trial, plan);
       const total = outages.bootsWith(causeOf(trial));
       return { code: "outage", name, isAccepted, pair, trial, damage, symptom, count, total };

@@ -10,6 +10,7 @@ import { type Code, type Row, table } from "../decide/table.ts";
 import type { Exploration } from "../exploration.ts";
 import { causeOf, type ExploredLine, originalOf, type Trial } from "../lines.ts";
 import { isItem, type Located, listNameOf, nameOf, placesIn } from "../normalize/places.ts";
+import { describeSuspicion } from "../outages.ts";
 import { type OtherCode, otherRows } from "./other-rows.ts";
 import { describeDifference } from "./words.ts";
 
@@ -134,9 +135,7 @@ function openIn(comparison: Comparison, { exploration, end }: Run): Seen[] {
   const counted = (code: Seen["code"], text: string, some: readonly Trial[]) =>
     some.map((trial) => ({ ...seenOf(code, text, trial), trial: trial.id }));
   return [
-    ...outages.map(({ trial }) =>
-      seenOf("unconfirmed-outage", `${exploration.outages.doubt(causeOf(trial))}`, trial),
-    ),
+    ...outages.map((one) => seenOf("unconfirmed-outage", describeSuspicion(one), one.trial)),
     ...(lost
       ? tests.map((trial) => seenOf("unreliable-read", lost, trial))
       : counted("not-compared", lack, open)),

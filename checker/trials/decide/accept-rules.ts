@@ -1,6 +1,6 @@
 // The rules of `explore.accept`, such as `state=failed`. Each accepts some results of the table.
-import { type Difference, growthOf } from "../compare/differences.ts";
-import { type ExplorationLine, originalOf } from "../lines.ts";
+import type { Difference } from "../compare/differences.ts";
+import type { ExplorationLine } from "../lines.ts";
 import { isItem, listNameOf, nameOf, placesWithin } from "../normalize/places.ts";
 import { isWord, lacking, marksOf } from "../normalize/values.ts";
 import type { Labelled } from "./labels.ts";
@@ -9,18 +9,15 @@ import type { Scene } from "./scene.ts";
 import type { Code } from "./table.ts";
 
 export function isAcceptedByRule(difference: Labelled, code: Code, scene: Scene): boolean {
-  const { plan, partial, nearest, signs } = scene;
+  const { plan, nearest, signs } = scene;
   const { accept = [] } = plan;
   const has = (rule: string | undefined) => rule !== undefined && accept.includes(rule);
-  const isPartial = (rule: string) =>
-    rule.endsWith("=partial") && originalOf(rule.replace(/=.*/, ""), plan) === partial;
-  if (!difference.source && accept.some(isPartial)) return true;
   if (!scene.hasFault) return false;
   const [name, list] = [nameOf(difference), listNameOf(difference)];
   switch (code) {
     case "repeated-entry":
     case "repeated-data":
-      return isItem(difference) && growthOf(difference) > 0 && has(`${list}=repeated`);
+      return has(isItem(difference) ? `${list}=repeated` : name);
     case "vanished-data":
       return has(`${list}=incomplete`);
     case "lost-data": {
@@ -64,7 +61,7 @@ export function problemOf(
   { pairs }: ExplorationLine,
   names: ReadonlySet<string> | undefined,
 ): string | undefined {
-  const [, name, value] = /^([^=\s.]+)(?:=([^=\s"'][^=]*))?$/.exec(rule) ?? [];
+  const [, name, value] = /^([^=]*[^=\s])(?:=([^=\s"'][^=]*))?$/.exec(rule) ?? [];
   if (name === undefined) return "is not of the form NAME or NAME=VALUE";
   if (names === undefined) return undefined;
   const isKnown =

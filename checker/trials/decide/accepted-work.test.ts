@@ -242,7 +242,12 @@ t.test("an item is in neither list if the new one is omitted while it is empty",
 });
 
 t.test("a flag, a time or a status may record a failure", async (t) => {
-  const marks = { hasErrors: true, lastErrorAt: "2027-01-03T10:00:00Z", errorStatus: 502 };
+  const marks = {
+    hasErrors: true,
+    lastErrorAt: "2027-01-03T10:00:00Z",
+    errorStatus: 502,
+    why: "Error: reset (db)",
+  };
   for (const [name, mark] of Object.entries(marks)) {
     const states = [
       { a: 0, b: 0 },

@@ -5,12 +5,13 @@ import {
   fieldOf,
   isInList,
   isItem,
+  itemsAt,
   parentOf,
   placeAt,
   type State,
   valuesAt,
 } from "../normalize/places.ts";
-import { marksOf } from "../normalize/values.ts";
+import { lacking, marksOf, numberOf } from "../normalize/values.ts";
 import type { Scene } from "./scene.ts";
 
 /** As in an ordinary run, an effect at a stand-in is due only after an acknowledged call that declares it. */
@@ -33,6 +34,21 @@ export function isMissingEntry(difference: Difference, scene: Scene): boolean {
   );
 }
 
+/** Whether a number in the envelope of a list only follows its missing or repeated `entries`. */
+export function isTotalOf(
+  total: Difference,
+  entries: readonly Difference[],
+  scene: Scene,
+): boolean {
+  if (entries[0] === undefined || isInList(total)) return false;
+  const states = [scene.before, scene.nearest.state, scene.trial.state];
+  const numbers = states.map((state) => numberOf(valuesAt(state, total)));
+  const [old = 0, due = 0, seen = 0] = numbers;
+  if (entries.every((one) => growthOf(one) < 0)) return (seen - old) * (due - seen) >= 0;
+  const list = parentOf(entries[0]);
+  return states.every((state, at) => itemsAt(state, list).length === numbers[at]);
+}
+
 function hasHappened({ trial, differences, before, effect }: Scene): boolean {
   const fields = differences.map(fieldOf);
   const shows = (read: string) =>
@@ -44,7 +60,7 @@ function hasHappened({ trial, differences, before, effect }: Scene): boolean {
   );
 }
 
-function isNewEntry(difference: Difference, { trial, nearest, before }: Scene): boolean {
+function isNewEntry(difference: Difference, { trial, nearest, before, learned }: Scene): boolean {
   const { read, path, observed } = difference;
   const { isRequired, isStrict } = trial.reads[read] ?? {};
   if (isRequired || isStrict || read === resultRead || growthOf(difference) >= 0) return false;
@@ -56,10 +72,10 @@ function isNewEntry(difference: Difference, { trial, nearest, before }: Scene): 
     ),
   );
   // An old entry may embed the object, and so get another key when that is renamed.
-  const sizeIn = (state: State) =>
-    [...(placeAt(state, parentOf(difference))?.parts ?? [])].flatMap(([key, { values }]) =>
-      key.startsWith("[‹") ? values : [],
-    ).length;
-  const keepsOld = observed.length >= valuesAt(before, difference).length;
+  const sizeIn = (state: State) => itemsAt(state, parentOf(difference), "[‹").length;
+  const old = valuesAt(before, difference);
+  const keepsOld = learned.varying.has(fieldOf(difference))
+    ? observed.length >= old.length
+    : lacking(old, observed).length === 0;
   return !isInObject && keepsOld && sizeIn(trial.state) >= sizeIn(before);
 }

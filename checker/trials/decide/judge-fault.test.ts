@@ -325,3 +325,46 @@ t.test("a partial write may start an omitted list, but no object", async (t) => 
   t.equal(judgeBox("error", [{ title: "‹x›" }, ...boxes], ["pay=partial"]), "legal");
   t.equal(judgeBox("error", [{}, ...boxes], ["pay=partial"]), "wrong");
 });
+
+t.test("a repeated entry excuses the length of its list, and no other number", async (t) => {
+  const judgeFrom = (start: number) =>
+    judgeBox(
+      "ok",
+      [[], [1], [1, 1]].map((log) => ({ n: start + log.length, log })),
+      ["log=repeated"],
+    );
+  t.same([judgeFrom(0), judgeFrom(5)], ["legal", "wrong"]);
+});
+
+t.test("a best-effort list must keep its older items", async (t) => {
+  const [old, whole, seen] = [["a"], ["a", "b"], ["b"]].map((tags, at) => ({ n: at && 1, tags }));
+  const controls = [old, old, whole, whole] as object[];
+  t.equal(judge("ok", seen as object, {}, { controls, accept: ["tags=incomplete"] }), "wrong");
+});
+
+t.test("the name of a field accepts a number that took its step twice", async (t) => {
+  const boxes = [0, 1, 2].map((attemptcount) => ({ attemptcount }));
+  t.same([judgeBox("ok", boxes, []), judgeBox("ok", boxes, ["attemptcount"])], ["wrong", "legal"]);
+});
+
+t.test("with an accepted partial write, a finding leads with the rest", async (t) => {
+  const [start, end, seen] = [
+    [null, []],
+    ["‹pay.a›", [1]],
+    [null, [1, 1]],
+  ].map(([title, rows]) => ({ box: { body: { id: 1, title, rows } } }));
+  const snapshots = [start, start, end, end, seen] as object[];
+  const found = deviationOf(snapshots, { outcome: "error" }, { accept: ["pay=partial"] });
+  t.equal(found?.rulings[0].code, "repeated-data");
+});
+
+t.test("requests that differ only in their bodies have their own results", async (t) => {
+  const nameIn = (query: string) => {
+    const snapshots = [200, 200, 200, 200, 500].map((status) => ({
+      [`POST /graphql {"query":"${query}"}`]: { status },
+    }));
+    return deviationOf(snapshots, { outcome: "ok" }, { accept: [] })?.rulings[0].name;
+  };
+  t.match(nameIn("feed"), /^unreadable-data, pay, status in POST \/graphql [\da-f]{4}$/);
+  t.not(nameIn("feed"), nameIn("invoice"));
+});

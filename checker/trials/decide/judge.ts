@@ -1,17 +1,18 @@
 // Finds the legal state that is most favourable to a trial, and rules on each difference from it.
 import { compareStates } from "../compare/compare-states.ts";
 import { legalControls, type Observed } from "../compare/controls.ts";
-import { type Difference, damageOf, growthOf } from "../compare/differences.ts";
+import { type Difference, damageOf } from "../compare/differences.ts";
 import { hiddenDifferences } from "../compare/hidden-differences.ts";
 import { hasFailed } from "../lines.ts";
-import { isInList, isItem, valuesAt } from "../normalize/places.ts";
-import { numberOf } from "../normalize/values.ts";
+import { isItem, nameOf } from "../normalize/places.ts";
+import { textOf } from "../normalize/values.ts";
 import { isAcceptedByRule } from "./accept-rules.ts";
+import { isTotalOf } from "./best-effort.ts";
 import { type Labelled, labelled } from "./labels.ts";
 import { lossesIn } from "./losses.ts";
 import { failedOperation, hasNewGaps, isHalfway } from "./partial-writes.ts";
 import { isSign, signsIn } from "./recorded-failures.ts";
-import { isInBaseline, isKnownFinding, resultName } from "./result-names.ts";
+import { acceptsPartial, isInBaseline, isKnownFinding, resultName } from "./result-names.ts";
 import type { Ground, Scene } from "./scene.ts";
 import { type Code, codeOf, type Outcome, table } from "./table.ts";
 
@@ -39,13 +40,13 @@ export function judge(trial: Observed, ground: Ground): Reading | undefined {
   if (best === undefined) return undefined;
   if (gradeOf(best) < grades.finding) {
     const tied = readings.filter((one) => gradeOf(one) === gradeOf(best));
-    return withBaseline(ranked(tied.map(withHidden))[0] as Reading);
+    return ranked(tied.map(withHidden))[0];
   }
   const [other] = trial.calls.some(({ isAmbiguous }) => isAmbiguous)
     ? readingsOf(unacknowledged(trial), ground)
     : [];
   const mayHaveFailed = other && gradeOf(other) < grades.finding;
-  return withBaseline(mayHaveFailed ? read({ ...best.scene, mayHaveFailed }) : best);
+  return mayHaveFailed ? read({ ...best.scene, mayHaveFailed }) : best;
 }
 
 /** The trial if its ambiguous responses were errors. */
@@ -77,14 +78,20 @@ function readingsOf(trial: Observed, ground: Ground): Reading[] {
   const equal = scenes.filter(({ differences }) => differences.length === 0);
   const readings = ranked((equal[0] ? equal : scenes).map(read));
   const partial = readings[0]?.rulings.some(isOpen) && failedOperation(readings[0].scene);
-  const open = partial ? readings.flatMap(({ rulings }) => rulings.filter(isOpen)) : [];
-  if (!partial || !open.every(({ difference }) => isHalfway(difference, scenes))) return readings;
-  return ranked(scenes.map((scene) => read({ ...scene, partial })));
+  if (!partial) return readings;
+  const isBeyond = (one: Ruling) => isOpen(one) && !isHalfway(one.difference, scenes);
+  if (!readings.some(({ rulings }) => rulings.some(isBeyond)))
+    return ranked(scenes.map((scene) => read({ ...scene, partial })));
+  if (!acceptsPartial(partial, ground.plan)) return readings;
+  // The report must not lead with a difference that the user accepts.
+  return readings.map(({ scene, rulings }) =>
+    worstFirst(scene, [...rulings.filter(isBeyond), ...rulings.filter((one) => !isBeyond(one))]),
+  );
 }
 
 function read(scene: Scene): Reading {
   const first = scene.differences.map((one) => ruleOn(one, scene));
-  const rulings = first.map((one) => entryCountedBy(one, first, scene) ?? one);
+  const rulings = first.map((one) => leaderOf(one, first, scene) ?? one);
   const doubted = rulings.filter(({ code }) => code === "gave-up" || code === "new-value");
   // The signs lead, also from inside a new item. They form one result with the undone work that they may explain.
   const code = doubted.some((one) => one.code === "gave-up") ? "gave-up" : "new-value";
@@ -100,15 +107,16 @@ function ruleOn(given: Difference, scene: Scene, chosen?: Code): Ruling {
   const { outcome } = table[code];
   const isAccepted =
     isAcceptedByRule(difference, code, scene) ||
-    (outcome !== "finding" && isInBaseline(name, scene.plan)) ||
-    (!difference.source && isInBaseline(`partial-write, ${scene.partial}`, scene.plan));
+    (!difference.source && acceptsPartial(scene.partial, scene.plan)) ||
+    (outcome === "finding"
+      ? isKnownFinding(name, damageOf(difference), scene.trial, scene.plan)
+      : isInBaseline(name, scene.plan));
   return { difference, code, name, outcome: isAccepted ? "accepted" : outcome };
 }
 
-/** The total in the envelope of a list shares the result of that list's entries, if it only follows them. */
-function entryCountedBy(total: Ruling, all: readonly Ruling[], scene: Scene): Ruling | undefined {
-  const { difference } = total;
-  if (isInList(difference) || damageOf(difference) !== "wrong-number") return undefined;
+/** A difference shares the result of another if it only follows that one. */
+function leaderOf(own: Ruling, all: readonly Ruling[], scene: Scene): Ruling | undefined {
+  const { difference } = own;
   const entries = all.filter(
     ({ difference: one, code, outcome }) =>
       one.read === difference.read &&
@@ -116,24 +124,37 @@ function entryCountedBy(total: Ruling, all: readonly Ruling[], scene: Scene): Ru
       (["best-effort", "repeated-entry"].includes(code) ||
         (code === "repeated-data" && outcome === "accepted")),
   );
-  const growth = entries.reduce((sum, one) => sum + growthOf(one.difference), 0);
-  const [old, due, seen] = [
-    numberOf(valuesAt(scene.before, difference)),
-    numberOf(difference.expected),
-    numberOf(difference.observed),
-  ];
-  const follows = seen - due === growth || (growth < 0 && (seen - old) * (due - seen) >= 0);
-  return follows && entries[0] ? { ...entries[0], difference } : undefined;
+  // Another read shows the same field of an accepted finding.
+  const isSame = ({ difference: one, code, outcome }: Ruling) =>
+    outcome === "accepted" &&
+    code === own.code &&
+    one.read !== difference.read &&
+    !isItem(one) &&
+    nameOf(one) === nameOf(difference) &&
+    textOf([...one.expected, ...one.observed]) ===
+      textOf([...difference.expected, ...difference.observed]);
+  const leader = isTotalOf(
+    difference,
+    entries.map((one) => one.difference),
+    scene,
+  )
+    ? entries[0]
+    : all.find((one) => own.outcome === "finding" && one.difference.path[0] && isSame(one));
+  return leader && { ...leader, difference };
 }
 
 /** Adds the differences that matter only if the trial is no finding. */
 function withHidden({ scene, rulings }: Reading): Reading {
   const { trial, nearest, learned, losses, partial } = scene;
   const states = learned.controls.map(({ state }) => state);
+  // A message to a stand-in may mention data, but is no place for it.
+  const isEntry = (one: Difference) => isItem(one) && !trial.reads[one.read]?.promisedBy;
   const hasVanished = ({ difference, code }: Ruling) =>
     code === "best-effort"
-      ? isItem(difference) && losses.isInNeither(difference, nearest.state, true)
-      : difference.label === "not applied" && losses.isInNeither(difference, nearest.state, false);
+      ? isEntry(difference) && losses.isInNeither(difference, nearest.state, true)
+      : code !== "stray-effect" &&
+        difference.label === "not applied" &&
+        losses.isInNeither(difference, nearest.state, false);
   const moved = rulings.filter(
     (one) =>
       ((scene.hasFault || partial) && hasVanished(one)) ||
@@ -145,15 +166,6 @@ function withHidden({ scene, rulings }: Reading): Reading {
   ];
   const others = rulings.filter((one) => one.outcome !== "warning" || !moved.includes(one));
   return worstFirst(scene, [...hidden.map((one) => ruleOn(one, scene)), ...others]);
-}
-
-/** A finding is named after its worst difference, so its entry in a baseline accepts the whole trial. */
-function withBaseline(reading: Reading): Reading {
-  const { scene, rulings } = reading;
-  const [lead] = rulings;
-  if (lead?.outcome !== "finding") return reading;
-  const isKnown = isKnownFinding(lead.name, damageOf(lead.difference), scene.trial, scene.plan);
-  return isKnown ? { scene, rulings: [{ ...lead, outcome: "accepted" }] } : reading;
 }
 
 function worstFirst(scene: Scene, rulings: readonly Ruling[]): Reading {

@@ -6,6 +6,7 @@ import {
   fieldOf,
   isItem,
   isWithin,
+  itemsAt,
   type Located,
   type Location,
   nameOf,
@@ -19,11 +20,12 @@ import {
 import { countOf, isContainer, isEmpty, isWord, lacking, type Value } from "../normalize/values.ts";
 import type { Ground, Scene } from "./scene.ts";
 
-/** The words, errors and refunds that no control has in their fields. A refund is an entry with the opposite amount. */
+/** The words, errors and refunds that no control has in their fields. Any text in a field that is usually empty may be an error. A refund is an entry with the opposite amount. */
 export function signsIn(trial: Observed, nearest: Observed, ground: Ground): Difference[] {
   const { known, learned, plan, isIgnored } = ground;
   const isSign = (place: Located, value: Value) =>
     isWord(value) ||
+    (value.type === "text" && !isEmpty(value) && known(place).every(isEmpty)) ||
     reverses(
       value,
       place.values.filter((one) => countOf(known(place), one) > 0),
@@ -90,8 +92,7 @@ export function replacesOldData(difference: Difference, scene: Scene): boolean {
 
 /** The items of a list, or else the values that are not empty. */
 function contentAt(state: State, location: Location): Value[] {
-  const { values = [], parts = new Map<string, never>() } = placeAt(state, location) ?? {};
-  const inner = [...parts].flatMap(([key, part]) => (key.startsWith("[id ") ? [] : part.values));
-  const all = values.some(({ type }) => type === "list") ? inner : values;
-  return all.filter((one) => !isEmpty(one) && (one.type !== "object" || inner.length > 0));
+  const { values = [], parts } = placeAt(state, location) ?? {};
+  const all = values.some(({ type }) => type === "list") ? itemsAt(state, location) : values;
+  return all.filter((one) => !isEmpty(one) && (one.type !== "object" || parts?.size));
 }

@@ -34,9 +34,22 @@ export function placeName(place: Location, plan: ExplorationLine): string {
   return `${pathText(place.path).replaceAll(/#\d/g, "")} in ${readName(place, plan)}`;
 }
 
-/** A request without its body. A repeated step has the name of its original. */
+/** A request, with a hash in place of its body. A repeated step has the name of its original. */
 export function readName({ read }: Location, plan: ExplorationLine): string {
-  return read.replaceAll(/#\d| \{".*/gs, "").replace(/\w+/g, (word) => originalOf(word, plan));
+  const hashOf = (body: string) =>
+    [...body].reduce((hash, one) => (hash * 31 + one.charCodeAt(0)) % 65_521, 0).toString(16);
+  return read
+    .replaceAll(/#\d/g, "")
+    .replace(/\w+/g, (word) => originalOf(word, plan))
+    .replace(/ \{".*/s, (body) => ` ${hashOf(body).padStart(4, "0")}`);
+}
+
+/** Whether a rule or the baseline accepts the partial writes of an operation. */
+export function acceptsPartial(f: string | undefined, plan: ExplorationLine): boolean {
+  const named = (plan.accept ?? []).flatMap((rule) => /^(.*)=partial$/.exec(rule)?.[1] ?? []);
+  return (
+    named.some((one) => originalOf(one, plan) === f) || isInBaseline(`partial-write, ${f}`, plan)
+  );
 }
 
 /** The application's word for a failure is the same with and without undone work. */

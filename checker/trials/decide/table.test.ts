@@ -34,7 +34,12 @@ t.test("each behaviour gets the result of its row, under any names", async (t) =
 t.test("the names of its results accept a behaviour, and no other damage", async (t) => {
   for (const [seed, [title, behaviour]] of all.entries()) {
     const { application } = caseOf(seed);
-    const baseline = exploreGenerated(application, behaviour).results.map(({ name }) => name);
+    // An accepted finding may uncover the doubts next to it.
+    const baseline: string[] = [];
+    for (const _ of [1, 2])
+      baseline.push(
+        ...exploreGenerated(application, behaviour, { baseline }).results.map(({ name }) => name),
+      );
     const { results } = exploreGenerated(application, behaviour, { baseline });
     t.same(
       results.filter(({ outcome }) => outcome !== "accepted"),
@@ -67,6 +72,22 @@ t.test("an accepted failure accepts no other word, and no new number next to it"
     ),
     ["valid", "unknown", "unknown"],
   );
+});
+
+t.test("an accepted finding hides no other damage in its trial", async (t) => {
+  const { application } = caseOf(1);
+  const losing = behaviours["clears an older value"] as Behaviour;
+  const baseline = exploreGenerated(application, losing).results.map(({ name }) => name);
+  const verdictWith = (change: object, more = {}) =>
+    exploreGenerated(
+      application,
+      { ...losing, ...more, world: (one) => ({ ...losing.world(one), ...change }) },
+      { baseline },
+    ).verdict;
+
+  t.equal(verdictWith({}), "valid");
+  t.equal(verdictWith({ parts: [] }), "invalid");
+  t.equal(verdictWith({}, { followUp: { problem: "status 409" } }), "invalid");
 });
 
 t.test("a baseline may name a finding as a campaign does", async (t) => {

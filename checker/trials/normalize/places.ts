@@ -24,6 +24,13 @@ export function valuesAt(state: State, location: Location): Values {
   return placeAt(state, location)?.values ?? [];
 }
 
+/** The items of a list whose keys start with `prefix`. Those under `[id NAME]` are also under `[]`. */
+export function itemsAt(state: State, list: Location, prefix = "["): Values {
+  return [...(placeAt(state, list)?.parts ?? [])].flatMap(([key, { values }]) =>
+    key.startsWith(prefix) && !key.startsWith("[id ") ? values : [],
+  );
+}
+
 export function placesIn(state: State): Located[] {
   return [...state.keys()].flatMap((read) => placesWithin(state, { read, path: [] }));
 }

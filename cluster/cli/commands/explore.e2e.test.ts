@@ -77,6 +77,8 @@ t.test("the printed line accepts its result", async (t) => {
   const [line = ""] = first.match(/blog, wrong-number.*: accepted/) ?? [];
   t.match(first, /Verdict +INVALID.*1 of 1 pair tested/);
   t.ok(read("out/first/report.md").includes(line));
+  t.ok((await command(1, "check", "out/first")).stdout.includes(line));
+  t.match(read("out/first/junit.xml"), 'name="finding wrong-number, race');
 
   writeFileSync(join(folder, "accepted.yaml"), line);
   const { stdout } = await command(

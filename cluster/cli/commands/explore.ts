@@ -15,6 +15,7 @@ type ExploreFlags = RunFlags &
     readonly budget?: string;
     readonly only?: string;
     readonly edge?: string;
+    readonly baseline?: string;
     readonly serial?: true;
     readonly calls: boolean;
   };
@@ -49,7 +50,10 @@ export function declareExplore(command: Command): void {
     .option("--keep", "leave the application running; `whitewater clean RUN` removes it")
     .addHelpText("after", "\nExample:\n  whitewater explore system.yaml --budget 3m")
     .action(
-      async (system: string, { budget, only, edge, serial, calls, ...flags }: ExploreFlags) => {
+      async (
+        system: string,
+        { budget, only, edge, serial, calls, baseline, ...flags }: ExploreFlags,
+      ) => {
         if (budget !== undefined && !durationIn(budget))
           throw new InputError(`--budget: expected a time such as 90s or 10m, got ${budget}`);
         const trials = await readTrials({
@@ -57,9 +61,14 @@ export function declareExplore(command: Command): void {
           edge,
           serial,
           calls,
-          baseline: flags.baseline,
+          baseline,
         });
-        process.exitCode = await runCommand(system, { ...flags, duration: budget, trials });
+        process.exitCode = await runCommand(system, {
+          ...flags,
+          duration: budget,
+          trials,
+          baselineFile: baseline,
+        });
       },
     );
   addAccessFlags(command);

@@ -6,11 +6,10 @@ import { headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
 import type { Focus } from "../../../reports/explanation/anomaly-view.ts";
 import {
   callLines,
-  howToAccept,
+  explorationIn,
   isOfTrials,
   testedShare,
   trialFindings,
-  trialResults,
   untestedTrials,
 } from "../../../reports/explanation/by-checker/trial-view.ts";
 import { describeCounts } from "../../../reports/explanation/class-counts.ts";
@@ -44,10 +43,10 @@ import { findSavedLogs } from "../../run/lifecycle/saved/saved-logs.ts";
 import { type Row, verbatimRow } from "./layout.ts";
 import { printNextSteps } from "./next-steps.ts";
 import { type Output, visiblePath } from "./output.ts";
+import { printTrialResults } from "./trial-results.ts";
 
 /** The report shows the rest of a larger anomaly. */
 export const operationsShownMax = 3;
-const resultsShownMax = 10;
 
 /** Prints a finished run: its claims, its first anomaly, the totals, which start with the `verdict` row, and the next steps. */
 export async function announceRun(
@@ -74,7 +73,7 @@ export async function announceRun(
   if (focus !== undefined) printAnomaly(output, focus, checks);
   else if (result.verdict === "invalid") output.paragraph(`\n${result.sentence}`, "  ");
   for (const text of focus ? describeEmptied(result) : []) output.paragraph(`\n${text}`, "  ");
-  printTrialResults(output, result);
+  printTrials(output, result);
   for (const { node, lines } of lastWords(checks).slice(0, 1)) {
     output.say([`\n  Last log lines of ${node}`, ...lines].join("\n    "));
   }
@@ -181,23 +180,14 @@ function printAnomaly(output: Output, focus: Focus, checks: readonly CheckerResu
 }
 
 /** The lines above have the details of an exploration's worst finding. */
-function printTrialResults(output: Output, result: RunResult): void {
-  const sections = trialResults(result);
-  for (const [title, all] of sections) {
-    output.say(`\n  ${title}`);
-    for (const { code, text, line, only } of all.slice(0, resultsShownMax)) {
-      output.paragraph(`[${code}] ${text}`, "    ");
-      if (only) output.say(`      --only ${shellWord(only)}`);
-      if (title !== "Accepted") output.say(`      ${line}`);
-    }
-    if (all.length > resultsShownMax)
-      output.say(`    The report has ${all.length - resultsShownMax} more.`);
-  }
-  if (sections.some(([title]) => title !== "Accepted")) output.paragraph(`\n${howToAccept}`, "  ");
+function printTrials(output: Output, result: RunResult): void {
+  printTrialResults(output, result);
   const [worst, ...further] = trialFindings(result.checks);
-  const ofStarts = further.filter(({ pairs }) => pairs[0]?.startsWith("start:"));
-  if (ofStarts.length > 0) output.say("\n  Further findings");
-  for (const { headline, pairs } of ofStarts) {
+  // Interrupted starts have no results, and neither have the runs of earlier versions.
+  const listed = explorationIn(result.checks)?.results?.flatMap(({ causes }) => causes) ?? [];
+  const others = further.filter(({ pairs }) => !listed.includes(pairs[0] ?? ""));
+  if (others.length > 0) output.say("\n  Further findings");
+  for (const { headline, pairs } of others) {
     output.paragraph(printable(headline), "    ");
     output.say(`      --only ${shellWord(printable(pairs[0] ?? ""))}`);
   }

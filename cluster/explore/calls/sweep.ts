@@ -7,6 +7,7 @@ import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import { isKillSweep } from "../plan/pairs.ts";
 import { planFaults, ranks, type Target } from "../plan/plan-faults.ts";
 import { repeatsMax, type Tester } from "../tester.ts";
+import { followedOrders } from "../trials/follow-up.ts";
 import type { Action, Conduct } from "../trials/send-trials.ts";
 import type { Group, TrialRunner } from "../trials/trial-runner.ts";
 import type { CallWatch } from "./call-watch.ts";
@@ -115,8 +116,11 @@ export class Sweep implements Tester {
     const fatal = [...recurring, ...seen.outages.similar(recurring)].map(
       ({ trial }) => trial.fault,
     );
-    // Settled results survive the outage, unless they still need to recur.
-    const { passed, recurring: found, deviations } = seen.compare(this.group.pair);
+    // Settled results survive the outage, unless they still need to recur, or lack their follow-up.
+    const comparison = seen.compare(this.group.pair);
+    const { recurring: found, deviations } = comparison;
+    const followed = followedOrders(comparison, seen);
+    const passed = comparison.passed.filter((one) => one.followUp || !followed.includes(one.order));
     const decided = [...found.flat(), ...deviations.filter(({ doubt }) => doubt)];
     const complete = [...passed, ...decided.map(({ trial }) => trial)];
     const others = [
@@ -141,7 +145,9 @@ export class Sweep implements Tester {
   /** A fault that does not fire gets a second, careful trial. */
   *#nextBatch(): Generator<Action> {
     const rank = Math.floor(this.rank());
-    for (let count = 0; count < faultsPerBatch && Math.floor(this.rank()) === rank; count++) {
+    // An outage can be noticed one trial late, so a likely cause must be its only suspect.
+    const most = rank === ranks.fatal ? 1 : faultsPerBatch;
+    for (let count = 0; count < most && Math.floor(this.rank()) === rank; count++) {
       if (count > 0 && !this.#runner.hasTime()) return;
       const { name } = (this.#queue.shift() as Target).planned;
       yield actionOf(name);

@@ -12,6 +12,7 @@ import { rowsIn } from "../../system-files/application/find.ts";
 import { secretKey } from "../../system-files/archive/redact.ts";
 import { tokenName } from "../../system-files/system-secrets.ts";
 import { Explorer } from "../explorer.ts";
+import type { ExplorerOptions } from "../explorer-options.ts";
 import type { Snapshot } from "../trials/snapshots.ts";
 import { TrialValues } from "../trials/trial-values.ts";
 import { callAccess } from "./call-access.ts";
@@ -92,11 +93,17 @@ export function* explore(options: ExploreOptions): Routine {
   }).run();
 }
 
-function crashSince({ exits }: ExploreOptions, count: number): string | undefined {
+function crashSince(
+  { exits, terms }: ExploreOptions,
+  count: number,
+): ReturnType<ExplorerOptions["crash"]> {
   const exit = exits()
     .slice(count)
     .find(({ blame }) => blame === "system");
-  return exit && describeExit(exit);
+  if (exit === undefined) return undefined;
+  const roles = Object.entries(terms.topology.roles ?? {});
+  const [service = exit.node] = roles.find(([, nodes]) => nodes.includes(exit.node)) ?? [];
+  return { reason: describeExit(exit), service };
 }
 
 /** Whitewater itself restarts a service whose dependency it has killed. */

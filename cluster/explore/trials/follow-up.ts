@@ -1,5 +1,5 @@
 // A fault can leave a lock or a folder behind that no read shows. So each trial ends with a write, after its last snapshot.
-import type { FollowUp, PlannedPair } from "porcupine-ts";
+import type { Exploration, FollowUp, PlannedPair } from "porcupine-ts";
 import { type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
@@ -14,17 +14,12 @@ const retryMs = 1000;
 /** Retries each operation that had no effect, and creates each object again whose name is free. Two controls do the same first. */
 export function* followUp(settled: readonly SentTrial[], runner: TrialRunner): Routine {
   const { seen } = runner;
+  const retried: SentTrial[] = [];
   for (const pair of new Set(settled.map(({ objects }) => objects.pair))) {
     if (pair.kind !== "sweep") continue;
     const comparison = seen.compare(pair);
     const own = settled.filter(({ objects }) => objects.pair === pair);
-    const removes = [...seen.effectsIn(comparison)].some(([, effect]) =>
-      effect.some(
-        ({ expected, observed }) =>
-          observed.length < expected.length || observed[0]?.text === "404",
-      ),
-    );
-    for (const order of removes ? ["", "0"] : [""]) {
+    for (const order of followedOrders(comparison, seen)) {
       const tests = own.filter(({ line }) =>
         comparison.passed.some((one) => one.id === line.id && one.order === order),
       );
@@ -33,32 +28,60 @@ export function* followUp(settled: readonly SentTrial[], runner: TrialRunner): R
         const hasWorked = yield* (order === "" ? retry : createAgain)(trial, pair, runner);
         if (!hasWorked && trial.action.isControl) break;
       }
+      if (order === "") retried.push(...tests);
     }
   }
+  yield* readEffectsAgain(retried, runner);
 }
 
-/** The retry may repeat an outside effect of the failed call, so the stand-ins are read again. */
+/** A trial gets a follow-up if it has ended in the state of one of these orders. */
+export function followedOrders(
+  comparison: ReturnType<Exploration["compare"]>,
+  seen: Exploration,
+): string[] {
+  const removes = [...seen.effectsIn(comparison)].some(([, effect]) =>
+    effect.some(
+      ({ expected, observed }) => observed.length < expected.length || observed[0]?.text === "404",
+    ),
+  );
+  return removes ? ["", "0"] : [""];
+}
+
 function* retry(
   trial: SentTrial,
   { operations: [f] }: PlannedPair,
   runner: TrialRunner,
 ): Routine<boolean> {
-  const { objects, action } = trial;
-  const { customOperations, values, readEffects } = runner.options;
-  const isIdempotent = customOperations.get(f)?.isIdempotent;
+  const { objects } = trial;
+  const isIdempotent = runner.options.customOperations.get(f)?.isIdempotent;
   const { invocation } = objects.calls.at(-1) as OwnCall;
   // An application may keep the error under the call's idempotency key, so the later attempts get new values.
   const later = isIdempotent ? objects.add(f).invocation : invocation;
   const last = yield* send(trial, invocation, later, runner);
-  const reads = runner.seen.trials.get(objects.id)?.reads ?? {};
-  if (!last || action.isControl || !Object.values(reads).some(({ promisedBy }) => promisedBy))
-    return record(trial, last, runner);
+  return record(trial, last && { ...last, isIdempotent }, runner);
+}
+
+/** A retry may repeat an outside effect of the failed call, also through a background job. */
+function* readEffectsAgain(retried: readonly SentTrial[], runner: TrialRunner): Routine {
+  const { clock, drain, drainMs, onProgress, readEffects, values } = runner.options;
+  const trialOf = ({ line }: SentTrial) => runner.seen.trials.get(line.id);
+  const own = retried.filter((one) => {
+    const { followUp, reads = {} } = trialOf(one) ?? {};
+    return followUp && Object.values(reads).some(({ promisedBy }) => promisedBy);
+  });
+  if (own.length === 0 || runner.mustStop()) return;
+  onProgress("waiting for the outside effects of the retries");
+  const wait = new Deadline(clock, drain ? 0 : drainMs);
+  while (!wait.isDue() && !runner.mustStop()) yield* sleep(Math.min(retryMs, wait.leftMs()));
   yield* runner.drain();
-  const effects = mapValues(yield* readEffects(), (seen) => ({
-    ...seen,
-    body: values.reduce(seen.body ?? null, objects.id),
-  }));
-  return record(trial, { ...last, isIdempotent, effects }, runner);
+  const all = yield* readEffects();
+  for (const trial of own) {
+    const effects = mapValues(all, (one) => ({
+      ...one,
+      body: values.reduce(one.body ?? null, trial.line.id),
+    }));
+    record(trial, { ...(trialOf(trial)?.followUp as FollowUp), effects }, runner);
+  }
 }
 
 function* createAgain(

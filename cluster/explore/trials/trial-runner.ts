@@ -309,11 +309,11 @@ export class TrialRunner {
     for (const reason of this.options.takeRestarts())
       this.record(nemesisLine("service-restart", { reason, after: this.#suspects.at(-1)?.id }));
     const crash = this.options.crash();
-    if (crash !== undefined) yield* this.#fail("crashed-service", crash);
+    if (crash !== undefined) yield* this.#fail("crashed-service", crash.reason, crash.service);
     return !this.mustStop();
   }
 
-  *#fail(kind: OutageLine["kind"], reason: string): Routine {
+  *#fail(kind: OutageLine["kind"], reason: string, service?: string): Routine {
     // A dead proxy looks like an outage.
     const log = this.options.calls && !this.mustStop() && (yield* this.options.calls.takeLog());
     if (typeof log === "string") this.problem = log;
@@ -321,7 +321,13 @@ export class TrialRunner {
     const latest = new Map(this.#suspects.map((line) => [causeOf(line), line.id]));
     const suspects = [...latest.values()].slice(-suspectsMax[kind]);
     this.record(
-      nemesisLine("outage", { kind, reason, suspects, lastTrial: this.sender.actions.length }),
+      nemesisLine("outage", {
+        kind,
+        reason,
+        service,
+        suspects,
+        lastTrial: this.sender.actions.length,
+      }),
     );
     this.options.onProgress(reason);
     if (suspects.length === 0) this.problem = this.seen.outages.doubt();

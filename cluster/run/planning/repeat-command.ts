@@ -23,8 +23,8 @@ export type PlanFlags = {
   readonly keepGoing?: boolean;
   /** Explores a system file instead of running its default workload. `duration` is then the budget. */
   readonly trials?: ExploreSpec | undefined;
-  /** The file that has the names in `trials.baseline`. */
-  readonly baseline?: string | undefined;
+  /** The `--baseline` of `explore`. That of a campaign may name the very finding that a command must repeat. */
+  readonly baselineFile?: string | undefined;
 };
 
 const valueFlags = ["variant", "nodes", "nemesis", "duration", "bug", "image", "base"] as const;
@@ -55,7 +55,7 @@ export function repeatCommand(options: {
   if (trials?.edge) words.push("--edge", trials.edge);
   if (trials?.serial) words.push("--serial");
   if (trials?.calls === false) words.push("--no-calls");
-  if (trials && flags.baseline) words.push("--baseline", flags.baseline);
+  if (flags.baselineFile) words.push("--baseline", flags.baselineFile);
   // A campaign passes its flags to all runs, but `explore` lacks those about faults.
   if (flags.skipUnsupported && !trials) words.push("--skip-unsupported");
   if (flags.keepGoing && !trials) words.push("--keep-going");

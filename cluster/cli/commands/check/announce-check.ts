@@ -6,6 +6,7 @@ import { formatCount, printable, withClients } from "../../../../reports/wording
 import { exitCodes } from "../../terminal/exit-code.ts";
 import { verdictRow } from "../../terminal/layout.ts";
 import type { Output } from "../../terminal/output.ts";
+import { printTrialResults } from "../../terminal/trial-results.ts";
 import { explanationOf } from "./explanation.ts";
 import { type StoredVerdict, storedRows } from "./stored-verdict.ts";
 
@@ -55,6 +56,10 @@ export function announceCheck(output: Output, checked: Checked): void {
     output.paragraph(named(line.trimStart()), " ".repeat(line.search(/\S|$/)));
   }
   if (isNamed) return;
+  printTrialResults(output, {
+    checks: [{ ...result, checker, tookMs: 0 }],
+    subject: stored?.subject ?? "SYSTEM",
+  });
   // A reader may drop operations that its checker ignores, and only the accounting has those.
   const count = accounting ? totalOf(accounting) : facts?.operationCount;
   const took = checkMs === null ? "" : `, checked in ${formatCount(Math.round(checkMs))} ms`;

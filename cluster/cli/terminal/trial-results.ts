@@ -1,0 +1,24 @@
+import { howToAccept, trialResults } from "../../../reports/explanation/by-checker/trial-view.ts";
+import { shellWord } from "../../../reports/wording/pasteable.ts";
+import type { Output } from "./output.ts";
+
+const resultsShownMax = 10;
+
+/** Prints the findings, the undecided results and the warnings of an exploration. */
+export function printTrialResults(
+  output: Output,
+  result: Parameters<typeof trialResults>[0],
+): void {
+  const sections = trialResults(result);
+  for (const [title, all] of sections) {
+    output.say(`\n  ${title}`);
+    for (const { code, text, line, only } of all.slice(0, resultsShownMax)) {
+      output.paragraph(`[${code}] ${text}`, "    ");
+      if (only) output.say(`      --only ${shellWord(only)}`);
+      if (title !== "Accepted") output.say(`      ${line}`);
+    }
+    if (all.length > resultsShownMax)
+      output.say(`    The report has ${all.length - resultsShownMax} more.`);
+  }
+  if (sections.some(([title]) => title !== "Accepted")) output.paragraph(`\n${howToAccept}`, "  ");
+}
