@@ -13,6 +13,8 @@ export type ExplorationLine = {
   readonly isPart?: boolean;
   /** The names of the results that the user accepts. */
   readonly baseline?: readonly string[];
+  /** The forced orders that `--only` names. */
+  readonly replays?: readonly string[];
   /** For each operation that only repeats a step of another journey, that step. */
   readonly repeats?: Readonly<Record<string, string>>;
 };
@@ -49,12 +51,20 @@ export type Schedule = {
   readonly order: string;
   /** Each starts this long after the one before. */
   readonly offsetMs?: number;
-  /** The first actor stops before this call, until the second has finished or `limitMs` has passed. */
-  readonly hold?: Pick<PlannedFault, "caller" | "callee" | "call" | "occurrence"> & {
-    readonly limitMs: number;
-  };
+  /** All actors use the same replica. Otherwise each has its own, if there are enough. */
+  readonly isOnOneReplica?: boolean;
+  readonly hold?: Hold;
   /** The name of a `PlannedFault`. */
   readonly fault?: string;
+};
+
+/** A forced order: the first actor stops before this call, until the second has finished or is blocked. */
+export type Hold = Pick<PlannedFault, "caller" | "callee" | "call" | "occurrence"> & {
+  /**
+   * Where the second actor was blocked, and then where the first was, while the response to that call was withheld. Each is
+   * `CALL:OCCURRENCE`, or `unknown` for a wait outside any call. Absent until the order has happened.
+   */
+  readonly blocked?: readonly string[];
 };
 
 /** After an `error`, the call may have happened or not. */
@@ -91,6 +101,10 @@ export type TrialLine = {
   readonly fault?: string;
   /** Present if a fault or a hold has hit its call: the calls between services around that one. */
   readonly trace?: readonly TracedCall[];
+  /** Why its forced order did not happen, as a clause. */
+  readonly miss?: string;
+  /** In a forced order: the write that followed the other actor's, and may so have relied on older data. */
+  readonly lateWrite?: { readonly f: string; readonly call: string };
 };
 
 /** `who` is the edge, or in a race the operation. `note` says what Whitewater did to the call. */
@@ -188,6 +202,8 @@ export type SnapshotLine = {
 export type ExploredLine = {
   /** By pair: why it could not be tried. */
   readonly skipped: Readonly<Record<string, string>>;
+  /** The planned pairs whose writes turned out to share no object, table or key. */
+  readonly unrelated?: readonly string[];
   /** The pairs that still had trials planned. */
   readonly unfinished?: readonly string[];
   /** Signs of damage that no trial accounts for, each as a clause. */
@@ -207,6 +223,30 @@ export const resultRead = "the result";
 /** What a trial tests. `--only` accepts this name. */
 export function causeOf({ fault, pair }: TrialLine): string {
   return fault ?? pair;
+}
+
+/** Such as `edit+star@star:api:db:COMMIT 91bc:1`. Empty for a schedule without a hold. */
+export function orderName(pair: PlannedPair, { order, hold }: Schedule = { order: "" }): string {
+  if (hold === undefined) return "";
+  const { caller, callee, call, occurrence } = hold;
+  return `${pair.name}@${[pair.operations[Number(order[0])], caller, callee, call, occurrence].join(":")}`;
+}
+
+/** Adds the blocked calls to the name of an order that has happened, so that a replay need not guess them. */
+export function exactName(pair: PlannedPair, schedule: Schedule | undefined): string | undefined {
+  const { blocked } = schedule?.hold ?? {};
+  const ending = blocked?.map((call) => `:blocks:${call}`).join("") || ":free";
+  return blocked && orderName(pair, schedule) + ending;
+}
+
+/** The reverse of `exactName`. The name may also be that of an order alone. */
+export function partsOfName(name: string): { order: string; blocked: string[] | undefined } {
+  const [order = "", ...blocked] = name.replace(/:free$/, "").split(":blocks:");
+  return { order, blocked: order === name ? undefined : blocked };
+}
+
+export function replaysOf(pair: PlannedPair, { replays = [] }: ExplorationLine): string[] {
+  return replays.filter((name) => name.startsWith(`${pair.name}@`));
 }
 
 /** Faults of one family reach the same error handler, or the same lack of one. */

@@ -4,6 +4,8 @@ const callsMax = 20_000;
 
 /** Keeps the latest calls until the run takes them. */
 export class CallBuffer {
+  /** Each describes the oldest call that a connection has in flight. */
+  readonly pending: Set<() => SeenCall[]> = new Set();
   readonly #ring: SeenCall[] = [];
   readonly #hits: SeenCall[] = [];
   readonly #opaque = new Map<string, OpaqueEdge>();
@@ -23,6 +25,7 @@ export class CallBuffer {
     this.#added = 0;
     const calls = [...this.#ring.splice(0), ...this.#hits.splice(0)];
     calls.sort((a, b) => a.atMs - b.atMs);
-    return { calls, dropped, opaque: [...this.#opaque.values()] };
+    const pending = [...this.pending].flatMap((describe) => describe());
+    return { calls, pending, dropped, opaque: [...this.#opaque.values()] };
   }
 }

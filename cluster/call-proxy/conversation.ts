@@ -98,13 +98,13 @@ export class Conversation implements Wire {
 
   *awaitRequest(): Reading {
     yield* this.requests.peek();
-    if (this.#context.aim()?.watches("requests")) this.requests.withhold();
+    if (this.#aim()?.watches("requests")) this.requests.withhold();
   }
 
   *awaitResponse(): Reading {
     yield* this.responses.peek();
     // The aim may be younger than the request, as for a worker that blocks on an empty queue.
-    const armed = this.#context.aim();
+    const armed = this.#aim();
     if (!armed?.watches("responses")) return;
     const [next] = this.#inFlight.keys();
     if (next?.named.name === armed.aim.name) this.responses.withhold();
@@ -112,8 +112,9 @@ export class Conversation implements Wire {
 
   open(call: Call): void {
     this.#inFlight.set(call, this.#context.nowMs());
+    this.#context.log.pending.add(this.#oldest);
     // The body of another call may be a stream.
-    if (this.#context.aim()?.aim.name !== call.named.name) this.requests.release();
+    if (this.#aim()?.aim.name !== call.named.name) this.requests.release();
     if (call.transaction !== undefined)
       addMarks(call.marks, addMarks(call.transaction.marks, call.marks.splice(0)));
   }
@@ -142,14 +143,14 @@ export class Conversation implements Wire {
   }
 
   forget(call: Call): void {
-    this.#inFlight.delete(call);
-    this.#context.aim()?.uncount(call);
+    this.#land(call);
+    this.#aim()?.uncount(call);
     this.responses.release();
   }
 
   /** A message that has partly passed uses up its occurrence, so that the fault does not hit another call in its place. */
   #aimAt(side: Side, call: Call, outcome?: Outcome): ArmedAim | undefined {
-    const armed = this.#context.aim();
+    const armed = this.#aim();
     if (!armed?.watches(side) || !this.#inFlight.has(call)) return undefined;
     const isDue = armed.count(call, outcome) && this[side].isWithholding;
     return isDue && canHit(armed.aim.fault, call.named) ? armed : undefined;
@@ -177,19 +178,39 @@ export class Conversation implements Wire {
   }
 
   #list(call: Call, outcome?: Outcome, hit?: SeenCall["hit"]): void {
-    const atMs = this.#inFlight.get(call);
-    if (atMs === undefined) return;
+    if (!this.#inFlight.has(call)) return;
+    this.#context.log.add({ ...this.#describe(call, outcome), ...(hit !== undefined && { hit }) });
+    this.#land(call);
+  }
+
+  #land(call: Call): void {
     this.#inFlight.delete(call);
-    this.#context.log.add({
+    if (this.#inFlight.size === 0) this.#context.log.pending.delete(this.#oldest);
+  }
+
+  readonly #oldest = (): SeenCall[] => {
+    const [call] = this.#inFlight.keys();
+    return call ? [this.#describe(call)] : [];
+  };
+
+  #describe(call: Call, outcome?: Outcome): SeenCall {
+    const atMs = this.#inFlight.get(call) as number;
+    return {
       atMs,
+      tookMs: this.#context.nowMs() - atMs,
       marks: call.marks,
       responseMarks: outcome?.marks ?? [],
       isEmpty: outcome?.isEmpty ?? false,
       ...(outcome?.hasFailed && { hasFailed: true }),
       ...this.#context.origin,
       ...call.named,
-      ...(hit !== undefined && { hit }),
-    });
+    };
+  }
+
+  #aim(): ArmedAim | undefined {
+    const armed = this.#context.aim();
+    const own = this.#context.origin.connection;
+    return (armed?.aim.connection ?? own) === own ? armed : undefined;
   }
 
   #waitingPipes(): Pipe[] {

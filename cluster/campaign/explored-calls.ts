@@ -21,6 +21,11 @@ export function exploredAfter(
   const held = new Set(tested);
   const open = new Set(known.filter((name) => !held.has(name)));
   const faults = trialStats(checks).flatMap((one) => one.faults ?? []);
+  const { orders = [] } = explorationIn(checks) ?? {};
+  for (const { name, status } of orders) {
+    held.delete(name);
+    if (status === "held") held.add(name);
+  }
   for (const { name, status } of faults) {
     if (status === "untested" && held.has(name)) continue;
     held.delete(name);

@@ -108,6 +108,8 @@ export type ExploreOptions = Omit<
   readonly only?: readonly string[];
   /** Fails only the calls on this edge, such as `api:db`, and sends no races. */
   readonly edge?: string;
+  /** Tries only the races, and no faults. */
+  readonly races?: boolean;
   /** Sends each race in sequence, so that any finding is a false alarm. */
   readonly serial?: boolean;
   /** False: tries only races, without a proxy that reads and fails the calls between services. */
@@ -121,11 +123,12 @@ export type ExploreOptions = Omit<
 /** Sends races and fails calls in an application, or tries the crash points of a store. Its result and its errors are those of `run`. */
 export async function explore(
   system: string,
-  { budget, only, edge, serial, calls, baseline, ...options }: ExploreOptions = {},
+  { budget, only, edge, races, serial, calls, baseline, ...options }: ExploreOptions = {},
 ): Promise<RunOutcome> {
   const trials = await readTrials({
     only,
     edge: edge || undefined,
+    races,
     serial,
     calls,
     baseline,

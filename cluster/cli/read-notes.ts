@@ -38,6 +38,7 @@ export async function readNotes(flags: {
 export async function readTrials({
   only,
   edge,
+  races,
   serial,
   calls,
   baseline,
@@ -47,6 +48,7 @@ export async function readTrials({
   return {
     ...(only && { only }),
     ...(edge !== undefined && { edge }),
+    ...(races && { races }),
     ...(serial && { serial }),
     ...(calls === false && { calls }),
     ...(baseline !== undefined && { baseline: knownNames(await read(baseline)) }),

@@ -30,7 +30,7 @@ export async function runOrExploreStore(
   const { trials: { only, ...others } = {}, duration = "10m", out, ...common } = flags;
   if (Object.keys(others).length > 0 || flags.keep)
     throw new InputError(
-      "--edge, --serial, --no-calls, --baseline and --keep do not apply to crash points",
+      "--edge, --races, --serial, --no-calls, --baseline and --keep do not apply to crash points",
     );
   const budgetMs = durationIn(duration);
   if (!budgetMs) throw new InputError(`budget: expected a time such as 10m, got ${duration}`);

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from "node:path";
 import type { Anomaly } from "porcupine-ts";
 import { namesIn } from "../../reports/campaign/cells.ts";
 import { symptomsOf } from "../../reports/campaign/files/digest.ts";
-import { trialFindings } from "../../reports/explanation/by-checker/trial-view.ts";
+import { repeatedBy, trialFindings } from "../../reports/explanation/by-checker/trial-view.ts";
 import { leadingAnomaly } from "../../reports/explanation/classify.ts";
 import { readNemesisLines } from "../../reports/nodes/read-recordings.ts";
 import { readTable } from "../../reports/operations/read-table.ts";
@@ -84,14 +84,14 @@ export function isExploration(workload: Mapping): boolean {
 
 /** The pairs of an exploration are independent, so one is enough to repeat its finding. */
 function withWorstPair(workload: Mapping, { checks }: RunResult): Mapping {
-  const only = trialFindings(checks)[0]?.pairs.slice(0, 1);
+  const [worst] = trialFindings(checks);
   const {
     shard: _shard,
     tested: _tested,
     known: _known,
     ...trials
   } = mappingIn(workload["trials"]);
-  return only ? { ...workload, trials: { ...trials, only } } : workload;
+  return worst ? { ...workload, trials: { ...trials, only: [repeatedBy(worst)] } } : workload;
 }
 
 /** The anomaly may have needed the rounds that were added to a starved run. */

@@ -90,6 +90,7 @@ export class CallProxies {
     for (const edge of logs.flatMap(({ opaque }) => opaque)) this.#opaque.set(edgeName(edge), edge);
     return {
       calls: logs.flatMap(({ calls }) => calls.map(masked)).sort((a, b) => a.atMs - b.atMs),
+      pending: logs.flatMap(({ pending = [] }) => pending.map(masked)),
       dropped: logs.reduce((sum, { dropped }) => sum + dropped, 0),
       opaque: [...this.#opaque.values()],
     };
@@ -97,9 +98,11 @@ export class CallProxies {
 
   async #setAim({ name, ...rest }: Aim, isArmed: boolean): Promise<void> {
     const aim = { ...rest, name: unmasked.get(name) ?? name };
-    if (isArmed) this.#aims.set(edgeName(aim), aim);
+    if (isArmed && aim.node === undefined) this.#aims.set(edgeName(aim), aim);
     else this.#aims.delete(edgeName(aim));
-    const replicas = [...this.#callers].filter(({ service }) => service === aim.caller);
+    const replicas = [...this.#callers].filter(
+      ({ service, node }) => service === aim.caller && node === (aim.node ?? node),
+    );
     await this.#askEach(replicas, (ask) => ask("aim", { aim, isArmed }));
   }
 }

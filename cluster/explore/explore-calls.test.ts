@@ -150,7 +150,7 @@ t.test("the history has the scenario and the schedule of each trial", async (t) 
     trials.find(({ schedule }) => schedule.hold),
     {
       scenario: { setup: ["open"], actors: [0, 1].map((at) => ({ f: "buy", argumentsOf: at })) },
-      schedule: { order: "01", hold: { caller: "api", callee: "db", call: "INSERT orders" } },
+      schedule: { order: "01", hold: { caller: "api", callee: "db", call: "COMMIT", blocked: [] } },
     },
   );
 });

@@ -1,7 +1,6 @@
 import type { ExplorationStats } from "porcupine-ts";
 import t from "tap";
 import { untestedTrials } from "../../reports/explanation/by-checker/trial-view.ts";
-import { pairsOf, scenariosOf } from "./plan/pairs.ts";
 import { documentStore, exploreGenerated, survey } from "./testing/survey.ts";
 
 const subject = documentStore(t);
@@ -151,7 +150,7 @@ t.test(
       })).result;
     const hangs = { type: "info", error: "timeout", exchange: undefined };
     const isRace = (trial: number, end: object) =>
-      trial > 4 && trial < 9 && Object(end).exchange?.request === "edit";
+      trial > 5 && trial < 10 && Object(end).exchange?.request === "edit";
     t.match(
       altered((trial, end) => (isRace(trial, end) ? hangs : {})),
       { verdict: "unknown", summary: /may deadlock/ },
@@ -159,11 +158,11 @@ t.test(
     const gone = { value: { values: { status: 404 } } };
 
     t.match(
-      altered((trial, end) => (trial === 5 && !("exchange" in end) ? gone : {})),
+      altered((trial, end) => (trial === 6 && !("exchange" in end) ? gone : {})),
       { verdict: "unknown", summary: /did not recur/ },
     );
     t.match(
-      altered((trial) => (trial > 13 ? { type: "info", error: "timeout" } : {})),
+      altered((trial) => (trial > 14 ? { type: "info", error: "timeout" } : {})),
       { verdict: "unknown", summary: /stopped working/ },
     );
   },
@@ -223,7 +222,7 @@ t.test("a quota that ends every boot is blamed on no race", async (t) => {
     openClient: (...place) => ({
       close: () => undefined,
       invoke: (call, done) =>
-        call.f === "create" && ++used > 5
+        call.f === "create" && ++used > 6
           ? done({ type: "info", error: "quota" })
           : openClient(...place).invoke(call, done),
     }),
@@ -301,20 +300,4 @@ t.test("a write that fails on its own is announced, and counted next to a findin
   t.match(untestedTrials([{ ...result, checker: "trials" } as never]), [
     /^1 of 3 pairs and faults, because star failed/,
   ]);
-});
-
-t.test("the last setup of a pair has all steps before its first write", async (t) => {
-  const step = (name: string, of: string) => ({ name, http: `POST /${name}/\${${of}}` });
-  const site = [
-    { name: "site", http: "POST /sites", value: `\${body.id}` },
-    { ...step("owner", "site"), value: `\${body.id}` },
-    step("invite", "owner"),
-    ...["accept", "close", "remove"].map((name) => step(name, "site")),
-  ];
-  const application = Object(documentStore(t, { journeys: { site }, explore: {} }));
-  const setups = pairsOf(application, ["close+remove"]).flatMap((one) =>
-    scenariosOf(one, application).map(({ setup }) => setup),
-  );
-
-  t.same(setups.at(-1), ["site", "owner", "invite", "accept"]);
 });

@@ -5,13 +5,16 @@ import type { Routine } from "../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../../workloads/clients/recorder.ts";
 import { createRng } from "../interfaces/utilities/rng.ts";
 import { CallWatch } from "./calls/call-watch.ts";
+import { OwnCalls } from "./calls/own-calls.ts";
 import { Sweep } from "./calls/sweep.ts";
 import type { ExplorerOptions } from "./explorer-options.ts";
-import { plannedPairs, serialOrders } from "./plan/pairs.ts";
+import { isOrderName, plannedPairs, serialOrders } from "./plan/pairs.ts";
 import { ranks } from "./plan/plan-faults.ts";
+import { tiers } from "./plan/plan-orders.ts";
 import { Race } from "./race.ts";
 import { repeatsMax, type Tester } from "./tester.ts";
 import { followUp } from "./trials/follow-up.ts";
+import { Setups } from "./trials/setups.ts";
 import { TrialRunner } from "./trials/trial-runner.ts";
 
 /** An application that keeps breaking for no known cause would lose its trials again and again. */
@@ -32,19 +35,22 @@ export class Explorer {
   constructor(options: ExplorerOptions) {
     const runner = new TrialRunner(options);
     const watch = options.calls && new CallWatch(runner, options.calls);
+    const own = watch && new OwnCalls(watch);
+    const setups = new Setups(runner, own);
     const shared = {
       runner,
-      watch,
+      setups,
+      own,
       rng: createRng(options.seed).fork("explore"),
       hasEffect: new Map(),
     };
     this.#runner = runner;
     this.#watch = watch;
     this.#testers = shared.rng
-      .shuffle(plannedPairs(options, options.spec))
+      .shuffle(plannedPairs(options, options.spec, own !== undefined))
       .flatMap((pair): Tester[] => {
         if (pair.kind !== "sweep") return [new Race(pair, shared)];
-        return watch ? [new Sweep(pair, runner, watch)] : [];
+        return watch ? [new Sweep(pair, runner, watch, setups)] : [];
       });
   }
 
@@ -55,10 +61,10 @@ export class Explorer {
     const pairs = this.#testers.map(({ group }) => group.pair);
     const repeats = Object.fromEntries(explorable.repeats);
     const atMs = Math.round(clock.wallMs());
-    const isPart = Boolean(spec.only ?? spec.edge ?? spec.shard) || !this.#watch;
-    runner.record(
-      nemesisLine("exploration", { pairs, ignore, accept, baseline, isPart, repeats, atMs }),
-    );
+    const isPart = Boolean(spec.only ?? spec.edge ?? spec.shard ?? spec.races) || !this.#watch;
+    const replays = spec.only?.filter(isOrderName) ?? [];
+    const plan = { pairs, ignore, accept, baseline, isPart, replays, repeats, atMs };
+    runner.record(nemesisLine("exploration", plan));
     const next = () => (runner.hasTime() ? this.#next() : undefined);
     for (let tester = this.#next(); tester; tester = next()) {
       yield* this.#step(tester);
@@ -67,6 +73,9 @@ export class Explorer {
     yield* this.#conclude();
     const end = {
       skipped: runner.skipped,
+      unrelated: this.#testers.flatMap((one) =>
+        one instanceof Race && one.isUnrelated ? one.group.pair.name : [],
+      ),
       unfinished: this.#open().map(({ group }) => group.pair.name),
       doubts: [runner.problem ?? [], this.#unexplainedChecks()].flat(),
       isCutShort: runner.problem !== undefined,
@@ -105,17 +114,16 @@ export class Explorer {
     const done = [...seen.trials.values()].filter(({ isControl }) => !isControl).length;
     const left = this.#open().reduce((sum, one) => sum + one.trialsLeft(), 0);
     options.onProgress(`${pair.name}: ${done} trials done, ${left} more planned`);
-    // The first batch of a pair finds most races, so its time counts less.
-    const weight = isSweep(tester) ? 1 : tester.rank() < 1 ? -1 / 3 : -2;
+    // The first tier finds most races, so it gets nine tenths of the time. The later tiers get a third.
+    const weight = isSweep(tester) ? 1 : tester.rank() < tiers.shared ? -1 / 9 : -2;
     const startNs = options.clock.now();
     // Settling may have found an outage, which changes the plan.
     if (tester.rank() < Infinity) yield* tester.step();
     yield* tester.pursue();
     yield* this.#pursueOutages();
-    for (const sweep of this.#testers.filter((one) => one instanceof Sweep)) {
-      sweep.plan();
+    for (const one of this.#testers) one.plan();
+    for (const sweep of this.#testers.filter((one) => one instanceof Sweep))
       sweep.postpone(seen.outages.fatalFamilies());
-    }
     this.#leadNs += weight * (options.clock.now() - startNs);
   }
 

@@ -1,88 +1,136 @@
-// The pair `edit+rename` starts with the controls `edit, rename` and `rename, edit`. Four races follow, and then both controls
-// again. If a race leaves a third state, more races and controls show whether it recurs.
-import type { PlannedPair } from "porcupine-ts";
-import type { Schedule } from "porcupine-ts/internal";
+// The pair `edit+rename` starts with the controls `edit, rename` and `rename, edit`, which also show the calls of both. Each of those
+// calls is then held in a trial of its own. If a trial leaves a third state, more trials and controls show whether it recurs.
+import type { PlannedPair, TrialLine } from "porcupine-ts";
+import { orderName } from "porcupine-ts/internal";
 import type { Routine } from "../../nemesis/actor/interpreter.ts";
 import type { Rng } from "../interfaces/utilities/rng.ts";
-import type { CallWatch } from "./calls/call-watch.ts";
-import { holdCall, holdsOf } from "./calls/hold-call.ts";
-import { isDistant, serialOrders } from "./plan/pairs.ts";
+import { ForcedOrders } from "./calls/forced-orders.ts";
+import type { OwnCalls } from "./calls/own-calls.ts";
+import { inConflict } from "./plan/conflicts.ts";
+import { isCandidate, isDistant, serialOrders } from "./plan/pairs.ts";
+import { tiers } from "./plan/plan-orders.ts";
 import { repeatsMax, type Tester } from "./tester.ts";
 import type { Action } from "./trials/send-trials.ts";
+import type { Setups } from "./trials/setups.ts";
 import type { Group, TrialRunner } from "./trials/trial-runner.ts";
 
 type Shared = {
   readonly runner: TrialRunner;
-  readonly watch: CallWatch | undefined;
+  readonly setups: Setups;
+  /** Absent without the proxy. */
+  readonly own: OwnCalls | undefined;
   readonly rng: Rng;
   /** For each operation that has had controls of its own: whether they showed its effect. */
   readonly hasEffect: Map<string, boolean>;
 };
 
-/** The number of batches, if the budget allows. With the proxy, the second one holds calls. */
-const rounds = 3;
 const racesPerBatch = 4;
+/** How many controls of one order may try to get equal outcomes. */
+const controlsMax = 8;
 
 export class Race implements Tester {
   readonly group: Group;
+  /** For a candidate: whether its writes share no table or key. Undefined until their calls are known. */
+  isUnrelated: boolean | undefined;
   readonly #shared: Shared;
+  readonly #forced: ForcedOrders | undefined;
+  /** Its place within a tier, from 0 to less than 1. */
+  readonly #place: number;
+  #isOpened = false;
+  /** The number of batches of unforced races so far. */
   #round = 0;
-  #repeats = 0;
+  /** By forced order, or by the order of a control: how many batches have pursued it. */
+  readonly #repeats = new Map<string, number>();
   #hasRecurred = false;
+  #isFatal = false;
 
   constructor(pair: PlannedPair, shared: Shared) {
-    const { watch, runner } = shared;
-    const conductOf = (schedule: Schedule) =>
-      watch && holdCall(pair, schedule, watch, runner.options.clock);
-    this.group = { pair, open: [], conductOf };
+    const { own, runner, setups } = shared;
+    const { options } = runner;
+    this.group = {
+      pair,
+      open: [],
+      scenarios: () => setups.scenariosOf(pair),
+      conductOf: (action) => this.#forced?.conductOf(action),
+    };
     this.#shared = shared;
+    this.#forced = own && new ForcedOrders(this.group, runner, own);
+    this.isUnrelated = isCandidate(pair, options, options.spec.only) ? undefined : false;
+    // Two changes of one object conflict more often than two creations, which return results.
+    const creations = pair.operations.filter((f) => options.explorable.withResult.has(f)).length;
+    const distance = isDistant(pair, options) ? 1.5 : 0;
+    const usual = this.isUnrelated === undefined ? 0.9 : (creations + distance) / 4;
+    const isTested = options.spec.tested?.some((name) => name.startsWith(`${pair.name}@`));
+    this.#place = isTested ? 0.95 : usual;
   }
 
   rank(): number {
+    if (this.isUnrelated || this.#isFatal) return Infinity;
     // A difference that an outage has erased comes first.
-    if (this.#round === 0 && this.#hasRecurred) return -1;
-    // Two changes of one object conflict more often than two creations, which return results.
-    const [{ options }, { pair }] = [this.#shared.runner, this.group];
-    const creations = pair.operations.filter((f) => options.explorable.withResult.has(f)).length;
-    const distance = isDistant(pair, options) ? 1.5 : 0;
-    return this.#round < rounds ? this.#round + (creations + distance) / 4 : Infinity;
+    if (!this.#isOpened) return this.#hasRecurred ? -1 : this.#place;
+    if (this.#hasRecurred) return Infinity;
+    return Math.min(this.#forced?.tier() ?? Infinity, this.#unforcedTier()) + this.#place;
   }
 
   trialsLeft(): number {
-    return (rounds - this.#round) * racesPerBatch;
+    return (this.#forced?.count() ?? 0) + (this.#unforcedTier() < Infinity ? racesPerBatch : 0);
+  }
+
+  plan(): void {
+    if (this.isUnrelated !== undefined) return;
+    const [one, other] = this.group.pair.operations.map((f) => this.#shared.own?.usualCalls(f));
+    if (one && other) this.isUnrelated = !inConflict(one, other);
   }
 
   *step(): Routine {
-    const orders = serialOrders(this.group.pair);
-    if (!(yield* this.#shared.runner.prepare(this.group, orders))) return;
-    const holds = this.#round === 1 ? yield* this.#holds() : [];
-    const alone = this.#round === 0 ? this.#ordersAlone() : [];
-    if (holds[0] || !this.#hasRecurred || this.#round === 0)
-      yield* this.#batch([...alone, ...orders], holds[0] ? holds : this.#races());
-    if (!this.#shared.runner.isDamaged) this.#round += 1;
+    const { runner } = this.#shared;
+    const { group } = this;
+    const orders = serialOrders(group.pair);
+    if (!(yield* runner.prepare(group, orders))) return;
+    if (!this.#isOpened) yield* this.#forced?.learn() ?? [];
+    this.plan();
+    this.#isOpened = !runner.isDamaged;
+    const tier = this.#forced?.tier() ?? Infinity;
+    if (runner.mustStop() || this.isUnrelated) return;
+    if (this.#forced && tier < this.#unforcedTier()) {
+      // One control of each order is enough for the first tier. A second one shows what varies.
+      const { learned } = runner.seen.compare(group.pair);
+      const second = orders.filter((one) => tier > tiers.durable && !learned.orders.has(one));
+      yield* runner.batch(group, [...this.#ordersAlone(), ...second], this.#forced.nextBatch());
+    } else {
+      yield* runner.batch(group, [...this.#ordersAlone(), ...orders], this.#races());
+      if (!runner.isDamaged) this.#round += 1;
+    }
   }
 
   *pursue(): Routine {
     const { runner, hasEffect } = this.#shared;
-    const { pair } = this.group;
-    while (this.group.scenario && !runner.mustStop()) {
-      const comparison = runner.seen.compare(pair);
+    const { group } = this;
+    while (group.scenario && !runner.mustStop()) {
+      const comparison = runner.seen.compare(group.pair);
       const { deviations, lacking, recurring, learned } = comparison;
       for (const [f, effect] of runner.seen.effectsIn(comparison))
         hasEffect.set(f, hasEffect.get(f) || effect.length > 0);
-      if (recurring.length > 0) return this.#conclude();
-      if (deviations.length + lacking.length === 0 || this.#repeats === repeatsMax) return;
+      if (recurring[0] && !this.#hasRecurred)
+        runner.options.onProgress(
+          `${group.pair.name}: a difference recurs, and is a finding if it lasts`,
+        );
+      this.#hasRecurred = recurring.length > 0;
+      if (this.#hasRecurred) return;
+      const wanted = lacking.filter((order) => this.#mayRepeat(`control ${order}`, controlsMax));
+      if (wanted.length > 0) {
+        yield* runner.batch(group, [], wanted.map(controlOf));
+        continue;
+      }
       // A difference gets one chance to recur even after the budget, because it would otherwise leave the run undecided.
-      if (this.#repeats > 0 && !runner.hasTime()) return;
-      this.#repeats += 1;
-      const hasErrors = deviations.some(({ trial }) =>
-        trial.calls.some(({ outcome }) => outcome !== "ok"),
-      );
-      const orders = new Set([
-        ...lacking,
-        ...(hasErrors ? learned.orders.keys() : serialOrders(pair)),
-      ]);
-      yield* this.#batch([...orders], this.#races(deviations[0]?.trial.id));
+      const open = deviations.find(({ trial, doubt }) => {
+        const name = orderName(group.pair, trial.schedule);
+        return this.#mayRepeat(name, runner.hasTime() && !(name && doubt) ? repeatsMax : 1);
+      });
+      if (open === undefined) return;
+      const hasErrors = open.trial.calls.some(({ outcome }) => outcome !== "ok");
+      const orders = hasErrors ? [...learned.orders.keys()] : serialOrders(group.pair);
+      yield* runner.batch(group, orders, this.#again(open.trial));
     }
   }
 
@@ -90,73 +138,86 @@ export class Race implements Tester {
     const { runner } = this.#shared;
     const { pair } = this.group;
     // Any race of the trial's batch may be the cause.
-    const actions = runner.sender.actions.slice(0, trial);
-    const batch = actions.slice(actions.findLastIndex(({ isControl }) => isControl) + 1);
-    yield* runner.batch(this.group, serialOrders(pair), batch);
+    const lines = [...runner.seen.trials.values()].filter(({ id }) => id <= trial);
+    const start = lines.findLastIndex((one) => one.isControl || one.pair !== pair.name) + 1;
+    yield* runner.batch(this.group, serialOrders(pair), lines.slice(start).map(copyOf));
   }
 
   replan(): void {
     const { runner, hasEffect } = this.#shared;
     const { pair } = this.group;
-    if (runner.seen.outages.recurring().some(({ trial }) => trial.pair === pair.name))
-      this.#round = rounds;
-    else if (this.#round > 0 && runner.seen.compare(pair).tests.length === 0) {
-      [this.#round, this.#repeats] = [0, 0];
+    const { tests, recurring } = runner.seen.compare(pair);
+    this.#isFatal = runner.seen.outages.recurring().some(({ trial }) => trial.pair === pair.name);
+    this.#forced?.replan(tests);
+    this.#repeats.clear();
+    if (tests.every(({ schedule }) => schedule?.hold)) this.#round = 0;
+    if (this.#isOpened && (tests.length === 0 || (this.#hasRecurred && !recurring[0]))) {
+      [this.#isOpened, this.#round] = [false, 0];
       hasEffect.clear();
     }
   }
 
-  /** Only the holds are left, which show the interleaving that does the damage. */
-  #conclude(): void {
-    const { onProgress } = this.#shared.runner.options;
-    if (!this.#hasRecurred)
-      onProgress(`${this.group.pair.name}: a difference recurs, and is a finding if it lasts`);
-    this.#hasRecurred = true;
-    if (this.#round > 1) this.#round = rounds;
+  /** If an operation has no call to hold, the pair gets a batch of unforced races in each tier. */
+  #unforcedTier(): number {
+    if (this.#forced?.isReplay) return Infinity;
+    const tier = this.#round + (this.#forced?.holdsBoth() ? tiers.unforced : 0);
+    return tier <= tiers.unforced ? tier : Infinity;
   }
 
-  *#holds(): Routine<Action[]> {
-    const { watch } = this.#shared;
-    return watch ? yield* holdsOf(this.group, watch) : [];
+  /** Counts an attempt, unless there have been enough. */
+  #mayRepeat(name: string, most: number): boolean {
+    const count = this.#repeats.get(name) ?? 0;
+    if (count < most) this.#repeats.set(name, count + 1);
+    return count < most;
   }
 
-  *#batch(orders: readonly string[], tests: readonly Action[]): Routine {
-    const { runner } = this.#shared;
-    const serial = tests.map(({ order }) => ({ order, isControl: false }));
-    if (!runner.mustStop())
-      yield* runner.batch(this.group, orders, runner.options.spec.serial ? serial : tests);
+  /** A difference recurs only if a control lies between its two trials. */
+  #again(trial: TrialLine): Action[] {
+    const { open, pair } = this.group;
+    const hasControl = open.some(({ line }) => line.isControl && line.id > trial.id);
+    const between = hasControl ? [] : serialOrders(pair).slice(0, 1).map(controlOf);
+    const copy = copyOf(trial);
+    return [...between, copy, ...(copy.hold ? [] : [copy, ...this.#races()])];
   }
 
   /** The further controls that show what a new operation changes. A write with itself has the best setup for that. */
   #ordersAlone(): string[] {
     const { pair } = this.group;
-    const { hasEffect } = this.#shared;
+    const { hasEffect, runner } = this.#shared;
     const [one, other] = pair.operations;
     const isNew = (f: string) => (one === other ? !hasEffect.get(f) : !hasEffect.has(f));
     if (!pair.operations.some(isNew)) return [];
-    return (one === other ? ["", "0"] : ["", "0", "1"]).filter(
-      (order) => !serialOrders(pair).includes(order),
-    );
+    const { orders } = runner.seen.compare(pair).learned;
+    return (one === other ? ["", "0"] : ["", "0", "1"]).filter((order) => !orders.has(order));
   }
 
   /**
    * Each call goes first twice: once with no lead, and once with a part of its usual time. A retry also follows the response.
-   * Two copies of the trial `again` come first.
+   * Half of the races share a replica, and with it the application's memory.
    */
-  #races(again = 0): Action[] {
+  #races(): Action[] {
     const { runner, rng } = this.#shared;
     const { kind, operations } = this.group.pair;
-    const withLead = (order: string, f: string): Action => {
-      const usualMs = runner.sender.fastestMs.get(f) ?? 0;
-      return { order, isControl: false, offsetMs: Math.floor((usualMs * rng.int(5, 80)) / 100) };
-    };
-    const copy = runner.sender.actions[again - 1];
-    return [
-      ...(copy ? [copy, copy] : []),
-      { order: "01", isControl: false, offsetMs: 0 },
-      { order: "10", isControl: false, offsetMs: 0 },
-      withLead("01", operations[0]),
-      kind === "retry" ? { order: "01", isControl: false } : withLead("10", operations[1]),
+    const leadOf = (f: string) =>
+      Math.floor(((runner.sender.fastestMs.get(f) ?? 0) * rng.int(5, 80)) / 100);
+    const schedules = [
+      { order: "01", offsetMs: 0 },
+      { order: "10", offsetMs: 0 },
+      kind === "retry" ? { order: "01" } : { order: "10", offsetMs: leadOf(operations[1]) },
+      { order: "01", offsetMs: leadOf(operations[0]) },
     ];
+    return schedules.map((schedule, at) => ({
+      ...(runner.options.spec.serial ? { order: schedule.order } : schedule),
+      ...((at + this.#round) % 2 === 1 && { isOnOneReplica: true }),
+      isControl: false,
+    }));
   }
+}
+
+function controlOf(order: string): Action {
+  return { order, isControl: true };
+}
+
+function copyOf({ schedule = { order: "01" } }: TrialLine): Action {
+  return { ...schedule, isControl: false };
 }

@@ -7,6 +7,8 @@ export type Tester = {
   /** The lowest goes next. Infinity if nothing is left. */
   rank(): number;
   trialsLeft(): number;
+  /** Uses what any batch has learned about the calls of its operations. */
+  plan(): void;
   /** Runs the next batch. */
   step(): Routine;
   /** Adds batches while a difference lacks its controls or its recurrence. */

@@ -38,11 +38,13 @@ export type Explorable = {
 
 /** The key `trials` of a workload. */
 export type ExploreSpec = {
-  /** Names of pairs, operations or faults. Default: all. */
+  /** Names of pairs, operations, forced orders or faults. Default: all. */
   readonly only?: readonly string[] | undefined;
   /** `CALLER:CALLEE`. Only its calls get faults, and no races are sent. */
   readonly edge?: string | undefined;
-  /** The faults that held in earlier runs, the oldest first. They go last. */
+  /** Tries only the races, with the proxy. */
+  readonly races?: boolean | undefined;
+  /** The faults and forced orders that held in earlier runs, the oldest first. They go last. */
   readonly tested?: readonly string[] | undefined;
   /** The faults that earlier runs planned. Any others go first. */
   readonly known?: readonly string[] | undefined;

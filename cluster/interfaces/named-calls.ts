@@ -52,6 +52,8 @@ export type SeenCall = Edge &
     readonly connection: number;
     /** When the request arrived, on the machine's wall clock, with a fraction. */
     readonly atMs: number;
+    /** How long it had been in flight when it was listed. */
+    readonly tookMs?: number;
     /** The matches of `markPattern` in the request, and in the earlier requests and responses of its transaction. At most the last 16. */
     readonly marks: readonly string[];
     readonly responseMarks: readonly string[];
@@ -73,6 +75,10 @@ export type Aim = Edge & {
   readonly marks?: readonly string[];
   /** For a fault after the call: an empty call does not match. */
   readonly skipsEmpty?: boolean;
+  /** Only this replica changes its aim. */
+  readonly node?: NodeName;
+  /** Only a call on this connection of that replica matches. */
+  readonly connection?: number;
 };
 
 /** Traffic that the proxy passes without reading it. `reason` is a clause, such as `it uses TLS`. */
@@ -81,6 +87,8 @@ export type OpaqueEdge = Edge & { readonly reason: string };
 export type CallLog = {
   /** Since the previous log, in the order of `atMs`. */
   readonly calls: readonly SeenCall[];
+  /** The oldest call of each connection that awaits a response. A later log lists it again. */
+  readonly pending?: readonly SeenCall[];
   /** How many older calls a full buffer has dropped since then. It never drops one with `hit`. */
   readonly dropped: number;
   /** Since the boot. */

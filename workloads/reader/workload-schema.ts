@@ -48,12 +48,16 @@ export const afterKeys: KeySchemas = {
 
 const trialNames = { title: "a list of names", type: "array", items: { type: "string" } };
 const trialsSchema = mapping("a mapping with only, serial or calls", {
-  only: key(trialNames, "The writes, pairs or faults to try. Default: all."),
+  only: key(trialNames, "The writes, pairs, forced orders or faults to try. Default: all."),
   edge: key(
     { title: "CALLER:CALLEE", type: "string" },
     "Fails only the calls on this edge, and sends no races.",
   ),
-  tested: key(trialNames, "The faults that held in earlier campaigns, oldest first. They go last."),
+  races: key(boolean, "Whether only the races are tried, and no faults.", false),
+  tested: key(
+    trialNames,
+    "The faults and forced orders that held in earlier campaigns, oldest first. They go last.",
+  ),
   known: key(trialNames, "The faults that earlier campaigns planned. Any others go first."),
   baseline: key(trialNames, "The names of the results to accept, as a baseline has them."),
   shard: key(

@@ -41,8 +41,10 @@ function check(ops: readonly Op[]): ShownResult {
   const completions = new Map(exchangesOf(ops).map(({ call, end }) => [call.index, end]));
   const exploration = new Exploration("settled");
   for (const op of ops) exploration.push(op);
-  const comparisons = exploration.plan.pairs.map((pair) => exploration.compare(pair));
   const end = checkedLines.named(ops, "explored").at(-1)?.value;
+  const comparisons = exploration.plan.pairs
+    .filter(({ name }) => !end?.unrelated?.includes(name))
+    .map((pair) => exploration.compare(pair));
   const run = { exploration, comparisons, end, completions };
   const { anomalies, findings } = findingsOf(run, ops);
   const stats = statsOf(run, resultsOf(run, findings));
@@ -113,7 +115,7 @@ function unsettledDifference(ops: readonly Op[], all: readonly Standing[]): stri
 }
 
 function witnessesIn(
-  { operations, pairs, faults = [], leftOut = [], ignored, trials }: ExplorationStats,
+  { operations, pairs, orders = [], faults = [], leftOut = [], ignored, trials }: ExplorationStats,
   unfinished: readonly string[],
 ) {
   const names = Object.keys(operations);
@@ -125,10 +127,10 @@ function witnessesIn(
     const some = names.filter((f) => operations[f] === status);
     return some[0] ? `${lack} ${some.join(", ")}` : [];
   });
-  // The later races of a pair hold its writes, and so find the narrow windows.
   const brief = pairs.filter(({ name, status }) => status === "held" && unfinished.includes(name));
   const pairGaps = [
     whatIsUntested(pairs, "pair") ?? [],
+    whatIsUntested(orders, "forced order") ?? [],
     brief[0]
       ? `the budget cut short the races of ${plural(brief.length, "tested pair")}, such as ${brief[0].name}`
       : [],

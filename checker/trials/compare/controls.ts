@@ -27,6 +27,8 @@ type Equals = readonly [Observed, ...Observed[]];
 export type Learned = {
   /** Each order that has at least two controls with the same outcomes. */
   readonly orders: ReadonlyMap<Order, Equals>;
+  /** The control of each order that has only one. It can show that a trial is legal, but not that it is illegal. */
+  readonly singles: readonly Observed[];
   /** The first control of each order. */
   readonly controls: readonly Observed[];
   /** The fields that differ among the controls of an order. Each has its aspects that do. */
@@ -45,7 +47,8 @@ export function orderOf({ calls }: Trial): Order {
 
 export function learn(all: readonly Observed[]): Learned {
   const orders = new Map<Order, Equals>();
-  for (const [order, same] of groupBy(all, orderOf)) {
+  const byOrder = groupBy(all, orderOf);
+  for (const [order, same] of byOrder) {
     // A control in which a call failed by chance would make the loss of that call legal.
     const alike = groupBy(same, ({ calls }) => calls.map(({ outcome }) => outcome).join());
     const [usual = []] = [...alike.values()].sort((a, b) => b.length - a.length);
@@ -65,7 +68,13 @@ export function learn(all: readonly Observed[]): Learned {
   const places = controls.flatMap(({ state }) => placesIn(state));
   const fields = new Map(places.map((place) => [fieldOf(place), place]));
   const loss = [...orders.values()].flatMap(damageTo)[0];
-  return { orders, controls, varying, unstable, fields, loss };
+  const singles = [...byOrder.values()].filter(({ length }) => length === 1).flat();
+  return { orders, singles, controls, varying, unstable, fields, loss };
+}
+
+/** The controls that show how the application usually responds. */
+export function usualControls({ orders, singles }: Learned): Observed[] {
+  return [...orders.values(), singles].flat();
 }
 
 function unstableAt(

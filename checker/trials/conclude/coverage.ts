@@ -1,11 +1,18 @@
 // What an exploration has tested. A pair or a fault counts only if its damage could have shown.
 import { groupBy } from "../../base/group-by.ts";
 import { plural } from "../../base/plural.ts";
-import type { Observed } from "../compare/controls.ts";
+import { type Observed, usualControls } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
 import type { Comparison } from "../decide/compare-trials.ts";
-import type { PlannedFault, PlannedPair, Trial } from "../lines.ts";
-import { fieldOf } from "../normalize/places.ts";
+import {
+  orderName,
+  type PlannedFault,
+  type PlannedPair,
+  partsOfName,
+  replaysOf,
+  type Trial,
+} from "../lines.ts";
+import { fieldOf, placesIn } from "../normalize/places.ts";
 import type { Run, TrialResult } from "./results.ts";
 
 export type Standing = {
@@ -26,6 +33,8 @@ export type Coverage = {
       readonly differing: number;
       readonly notes: readonly string[];
     })[];
+  /** The forced orders that were tried. */
+  readonly orders?: readonly Standing[];
   readonly faults?: readonly (PlannedFault &
     Standing & { readonly operation: string; readonly hasFired: boolean })[];
   /** The edges, operations and calls that got no faults, each as a clause. */
@@ -66,14 +75,19 @@ export function coverageOf(run: Run, results: readonly TrialResult[]): Coverage 
         .flatMap(({ pair }) => pair.operations)
         .map((f) => [f, effects.has(f) ? seenOf(f) : "untested"]),
     ),
+    orders: comparisons.flatMap((one) => ordersOf(one, run)),
     faults,
     leftOut: [...new Set([...(end?.leftOut ?? []), ...leftOut])],
     pairs: comparisons
       .filter((one) => !sweeps.includes(one))
       .map((one) => ({
         ...one.pair,
-        ...standingOf(one.pair.name, results, () =>
-          one.passed[0] ? whyBlind(one, effects, run) : whyUntried(one.pair, run),
+        ...standingOf(
+          one.pair.name,
+          results,
+          () =>
+            whyNotReplayed(one, run) ??
+            (one.passed[0] ? whyBlind(one, effects, run) : whyUntried(one.pair, run)),
         ),
         trials: one.tests.length,
         differing: one.deviations.length,
@@ -99,6 +113,33 @@ function standingOf(
 
 function whyUntried({ name }: PlannedPair, { end }: Run): string {
   return end?.skipped[name] ?? `the ${end && !end.isCutShort ? "budget" : "run"} ended first`;
+}
+
+function ordersOf(comparison: Comparison, run: Run): Standing[] {
+  const { pair, tests, passed, recurring } = comparison;
+  const nameOf = ({ schedule }: Trial) => orderName(pair, schedule);
+  const tried = [...run.exploration.trials.values()].filter(
+    (one) => one.pair === pair.name && one.schedule?.hold,
+  );
+  return [...groupBy(tried, nameOf)].map(([name, same]): Standing => {
+    const countIn = (some: readonly Trial[]) => some.filter((one) => nameOf(one) === name).length;
+    if (countIn(recurring.flat().map(({ trial }) => trial)) > 0) return { name, status: "broken" };
+    if (countIn(tests) === 0)
+      return { name, status: "untested", reason: same.at(-1)?.miss ?? whyUntried(pair, run) };
+    return { name, status: countIn(passed) === countIn(tests) ? "held" : "undecided" };
+  });
+}
+
+/** A replay must not pass because its hold did not fire. */
+function whyNotReplayed(comparison: Comparison, run: Run): string | undefined {
+  const named = replaysOf(comparison.pair, run.exploration.plan).map(
+    (one) => partsOfName(one).order,
+  );
+  if (named.length === 0) return undefined;
+  const orders = ordersOf(comparison, run);
+  const missed = orders.filter(({ status }) => status === "untested");
+  if (missed.length === orders.length) return missed[0]?.reason ?? "no order could be forced";
+  return missed.find(({ name }) => named.includes(name))?.reason;
 }
 
 /** A fault counts only if it fired, and if the trial's reads could have shown whether the operation happened. */
@@ -139,12 +180,13 @@ function whyBlind(
   const isIgnored = run.exploration.ignoredIn(pair);
   // A deletion leaves no field behind, and hides those of the other call.
   const isGone = (read: string) =>
-    [...learned.orders.values()].some(
-      ([one]) => one.calls.length === 2 && one.state.get(read)?.parts.size === 0,
+    usualControls(learned).some(
+      (one) => one.calls.length === 2 && one.state.get(read)?.parts.size === 0,
     );
+  const ofSingles = learned.singles.flatMap(({ state }) => placesIn(state).map(fieldOf));
+  const fields = new Set([...learned.fields.keys(), ...ofSingles]);
   const shows = (one: Difference) =>
-    !isIgnored(one) &&
-    (learned.fields.has(fieldOf(one)) || one.observed.length === 0 || isGone(one.read));
+    !isIgnored(one) && (fields.has(fieldOf(one)) || one.observed.length === 0 || isGone(one.read));
   const unseen = pair.operations.find((f) => !effects.get(f)?.some(shows));
   if (unseen !== undefined)
     return effects.has(unseen)
@@ -164,7 +206,7 @@ function notesOn({ pair, learned, tests }: Comparison): string[] {
       .toSorted((a, b) => a.slot - b.slot)
       .map(({ slot, status, outcome }) => `${pair.operations[slot]} returned ${status ?? outcome}`)
       .join(" and ");
-  const usual = [...learned.orders.values()].flat().map(responsesOf);
+  const usual = usualControls(learned).map(responsesOf);
   const isOdd = (trial: Trial) =>
     pair.kind === "race"
       ? !usual.includes(responsesOf(trial))

@@ -5,10 +5,13 @@ import { type Story, type StoryEvent, storyOf } from "../../contracts/story.ts";
 import type { Op } from "../../history/history.ts";
 import { byDamage, type Damage, damageOf, rankOf } from "../compare/differences.ts";
 import type { Comparison, Deviation } from "../decide/compare-trials.ts";
-import { isKnownFinding } from "../decide/result-names.ts";
+import { isKnownFinding, lateWriteName } from "../decide/result-names.ts";
 import type { Exploration } from "../exploration.ts";
 import {
   causeOf,
+  type ExplorationLine,
+  exactName,
+  orderName,
   type PlannedFault,
   type PlannedPair,
   type Trial,
@@ -25,7 +28,7 @@ import {
 } from "./words.ts";
 
 /** What one pair or fault did in `count` of its `total` trials. An outage has no `deviation`. */
-type Found = Pick<Seen, "code" | "name" | "isAccepted"> & {
+type Found = Pick<Seen, "code" | "name" | "isAccepted" | "only"> & {
   readonly pair: PlannedPair;
   readonly trial: Trial;
   readonly damage: Damage;
@@ -44,8 +47,15 @@ export function findingsOf(
 ): { anomalies: Anomaly[]; findings: Seen[] } {
   const byLead = ({ deviation: one }: Found, { deviation: other }: Found) =>
     one && other ? byDamage(one.differences[0], other.differences[0]) : 0;
+  const nameOf = ({ trial }: Deviation) => lateWriteName(trial, exploration.plan);
+  const names = comparisons.flatMap(({ recurring }) => [...new Set(recurring.flat().map(nameOf))]);
+  // Several orders of a pair may do the same damage. The call that explains the most pairs is its likely cause.
+  const weightOf = (one: Deviation) => names.filter((name) => name && name === nameOf(one)).length;
   const found = comparisons
-    .flatMap((one) => [...wrongStates(one), ...outagesOf(one.pair, exploration)])
+    .flatMap((one) => [
+      ...wrongStates(one, exploration.plan, weightOf),
+      ...outagesOf(one.pair, exploration),
+    ])
     .sort(
       (a, b) =>
         rankOf(a.damage) - rankOf(b.damage) ||
@@ -60,23 +70,43 @@ export function findingsOf(
   return {
     anomalies: [...byName.values()].map((same) => anomalyOf(same, exploration, ops)),
     findings: found.map((one) => {
-      const { code, name, isAccepted = false, trial } = one;
-      return { code, name, isAccepted, cause: causeOf(trial), text: headlineOf(one, exploration) };
+      const { code, name, isAccepted = false, trial, only } = one;
+      const text = headlineOf(one, exploration);
+      return { code, name, isAccepted, cause: causeOf(trial), text, only };
     }),
   };
 }
 
-function wrongStates({ pair, tests, recurring }: Comparison): Found[] {
+function wrongStates(
+  { pair, tests, recurring }: Comparison,
+  plan: ExplorationLine,
+  weightOf: (one: Deviation) => number,
+): Found[] {
+  const orderOf = ({ fault, schedule }: Trial) => fault ?? orderName(pair, schedule);
   return recurring.map((all) => {
     const field = fieldOf(all[0].differences[0]);
-    // A race with a hold also shows how the calls interleaved.
-    const deviation =
-      all.find((one) => one.trial.trace && fieldOf(one.differences[0]) === field) ?? all[0];
+    const countOf = ({ trial }: Deviation) =>
+      all.filter((one) => orderOf(one.trial) === orderOf(trial)).length;
+    // An order that has recurred is the best to replay.
+    const [deviation = all[0]] = all
+      .filter((one) => one.trial.trace && fieldOf(one.differences[0]) === field)
+      .sort((a, b) => countOf(b) - countOf(a));
+    const [cause = deviation] = all.toSorted((a, b) => weightOf(b) - weightOf(a));
     const { trial, rulings } = deviation;
     const { code, name, difference } = rulings[0];
-    const total = tests.filter(({ fault }) => fault === trial.fault).length;
-    const [damage, symptom] = [damageOf(difference), describeDifference(difference)];
-    return { code, name, pair, trial, deviation, damage, symptom, count: all.length, total };
+    const total = tests.filter((one) => orderOf(one) === orderOf(trial)).length;
+    return {
+      code,
+      name: lateWriteName(cause.trial, plan) ?? name,
+      only: exactName(pair, trial.schedule),
+      pair,
+      trial,
+      deviation,
+      damage: damageOf(difference),
+      symptom: describeDifference(difference),
+      count: countOf(deviation),
+      total,
+    };
   });
 }
 
@@ -106,7 +136,8 @@ function headlineOf(found: Found, exploration: Exploration): string {
 
 function anomalyOf(same: readonly Found[], exploration: Exploration, ops: readonly Op[]): Anomaly {
   const first = same[0] as Found;
-  const { name, code, pair, trial, damage, deviation } = first;
+  const { name, pair, trial, damage, deviation, only } = first;
+  const [prefix, f, call] = name.split(", ");
   const [lead, ...others] = deviation?.differences ?? [];
   const [fault, headline] = [exploration.faultOf(trial), headlineOf(first, exploration)];
   const [operation = 0, ...related] = trial.calls.map(({ index }) => index);
@@ -123,7 +154,9 @@ function anomalyOf(same: readonly Found[], exploration: Exploration, ops: readon
       share: shareOf(first),
       trial: trial.id,
       pairs: [...new Set(same.map((one) => causeOf(one.trial)))],
-      ...(code === "partial-write" && { accept: `${name.replace(/.*, /, "")}=partial` }),
+      ...(only && { only }),
+      ...(prefix === "late-write" && { lateWrite: `${call} in ${f}` }),
+      ...(prefix === "partial-write" && { accept: `${f}=partial` }),
       field: lead ? fieldOf(lead) : damage,
       ...(deviation && { nearest: describeOrder(deviation.nearest, pair) }),
       ...(trial.trace && { calls: trial.trace }),

@@ -11,6 +11,7 @@ export type OtherCode =
   | "server-error"
   | "unstable-field"
   | "restarted-service"
+  | "changed-order"
   | "unused-rule";
 
 export const otherRows: Readonly<Record<OtherCode, Row>> = {
@@ -68,6 +69,12 @@ export const otherRows: Readonly<Record<OtherCode, Row>> = {
     meaning: "A service exits, and its restart policy covers that",
     example: "With `restart: unless-stopped`, a service exits on each database error.",
     advice: "Each exit also fails the other requests of that service, so handle the error",
+  },
+  "changed-order": {
+    outcome: "warning",
+    meaning: "The forced order that `--only` names no longer happens",
+    example: "A fix has added `FOR UPDATE` to a query.",
+    advice: "That is usual after a fix. From now on, give `--only` the name of the pair",
   },
   "unused-rule": {
     outcome: "warning",

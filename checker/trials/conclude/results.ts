@@ -2,13 +2,22 @@
 import { groupBy } from "../../base/group-by.ts";
 import { plural } from "../../base/plural.ts";
 import type { Op } from "../../history/history.ts";
+import { usualControls } from "../compare/controls.ts";
 import { problemOf } from "../decide/accept-rules.ts";
 import type { Comparison } from "../decide/compare-trials.ts";
 import type { Ruling } from "../decide/judge.ts";
 import { isInBaseline, placeName, readName, whoIn } from "../decide/result-names.ts";
 import { type Code, type Row, table } from "../decide/table.ts";
 import type { Exploration } from "../exploration.ts";
-import { causeOf, type ExploredLine, originalOf, type Trial } from "../lines.ts";
+import {
+  causeOf,
+  type ExploredLine,
+  exactName,
+  orderName,
+  originalOf,
+  replaysOf,
+  type Trial,
+} from "../lines.ts";
 import { isItem, type Located, listNameOf, nameOf, placesIn } from "../normalize/places.ts";
 import { describeSuspicion } from "../outages.ts";
 import { type OtherCode, otherRows } from "./other-rows.ts";
@@ -26,6 +35,8 @@ export type TrialResult = Pick<Ruling, "outcome" | "name"> & {
   readonly advice: string;
   /** The pairs and faults in which it happened. */
   readonly causes: readonly string[];
+  /** For the finding of a forced order: the name with which `--only` replays it. */
+  readonly only?: string | undefined;
 };
 
 export type Run = {
@@ -37,7 +48,7 @@ export type Run = {
 };
 
 /** One occurrence of a result. Those with a `trial` are counted. */
-export type Seen = Pick<TrialResult, "code" | "name" | "text"> & {
+export type Seen = Pick<TrialResult, "code" | "name" | "text" | "only"> & {
   readonly cause?: string | undefined;
   readonly trial?: number;
   readonly isAccepted?: boolean;
@@ -58,6 +69,7 @@ export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
       ...ruledIn(one, run),
       ...openIn(one, run),
       ...warningsIn(one, run),
+      ...changedOrders(one, run),
     ]),
     ...restartsIn(exploration),
     ...unusedRules(run),
@@ -69,7 +81,7 @@ export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
   return [...groupBy([...findings, ...others], (one) => `${outcomeOf(one)} ${one.name}`).values()]
     .map((same): TrialResult => {
       const first = same[0] as Seen;
-      const { code, name, text } = first;
+      const { code, name, text, only } = first;
       const causes = [...new Set(same.flatMap(({ cause }) => cause ?? []))];
       const count = new Set(same.flatMap(({ trial }) => trial ?? [])).size;
       const total = causes.flatMap((cause) => tests.get(cause) ?? []).length;
@@ -81,6 +93,7 @@ export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
         text: text + share,
         advice: rows[code].advice,
         causes,
+        ...(only && { only }),
       };
     })
     .sort(
@@ -144,7 +157,7 @@ function openIn(comparison: Comparison, { exploration, end }: Run): Seen[] {
 }
 
 function warningsIn({ pair, tests, learned }: Comparison, { exploration: { plan } }: Run): Seen[] {
-  const usual = [...learned.orders.values()].flat().flatMap(({ calls }) => calls);
+  const usual = usualControls(learned).flatMap(({ calls }) => calls);
   const errors = (pair.kind === "sweep" ? [] : tests).flatMap(({ id, calls }) =>
     calls
       .filter(({ status = 0, outcome }) => status >= 500 && outcome === "error")
@@ -175,6 +188,21 @@ function warningsIn({ pair, tests, learned }: Comparison, { exploration: { plan 
     };
   });
   return [...errors, ...unstable];
+}
+
+function changedOrders({ pair, tests }: Comparison, { exploration }: Run): Seen[] {
+  const names = tests.flatMap(({ schedule }) => [
+    orderName(pair, schedule),
+    exactName(pair, schedule),
+  ]);
+  return replaysOf(pair, exploration.plan)
+    .filter((name) => tests[0] && !names.includes(name))
+    .map((name) => ({
+      code: "changed-order",
+      name: `changed-order, ${pair.name}`,
+      text: `the order ${name} no longer happens, so Whitewater tried the other orders of the pair`,
+      cause: pair.name,
+    }));
 }
 
 function restartsIn(exploration: Exploration): Seen[] {

@@ -10,8 +10,9 @@ import {
 import { type Difference, damageOf } from "../compare/differences.ts";
 import { causeOf, type PlannedPair } from "../lines.ts";
 import { fieldOf } from "../normalize/places.ts";
-import { failsAlike, isOpen, judge, type Ruling, unacknowledged } from "./judge.ts";
-import type { Ground } from "./scene.ts";
+import { failsAlike, isOpen, judge, type Reading, type Ruling, unacknowledged } from "./judge.ts";
+import { isInBaseline, lateWriteName } from "./result-names.ts";
+import { type Ground, groundOf } from "./scene.ts";
 import { table } from "./table.ts";
 
 /** A trial that ended in no legal state. */
@@ -42,11 +43,12 @@ export type Comparison = {
   readonly recurring: readonly (readonly [Deviation, ...Deviation[]])[];
 };
 
-export function compareTrials(tests: readonly Observed[], ground: Ground): Comparison {
+export function compareTrials(tests: readonly Observed[], given: Ground): Comparison {
+  const ground = withAcceptedCalls(tests, given);
   const { pair, learned } = ground;
   const [passed, deviations, lacking] = [[] as Passed[], [] as Deviation[], new Set<Order>()];
   for (const trial of tests) {
-    const { scene, rulings = [] } = judge(trial, ground) ?? {};
+    const { scene, rulings = [] } = likeSingle(trial, ground) ?? judge(trial, ground) ?? {};
     const [worst, ...rest] = rulings;
     const unlearned = ordersFor(unacknowledged(trial), pair).filter(
       (one) => !learned.orders.has(one),
@@ -64,6 +66,30 @@ export function compareTrials(tests: readonly Observed[], ground: Ground): Compa
   );
   const recurring = [...alike.values()].flatMap((all) => recurrenceIn(all, learned));
   return { pair, learned, tests, passed, deviations, lacking: [...lacking], recurring };
+}
+
+/** Most races equal a control with the same outcomes, and then need no second one. */
+function likeSingle(trial: Observed, ground: Ground): Reading | undefined {
+  const isTwin = ({ calls }: Observed) =>
+    calls.length === 2 &&
+    calls.every((one) =>
+      trial.calls.some(({ slot, outcome }) => slot === one.slot && outcome === one.outcome),
+    );
+  const twins = ground.learned.singles.filter(isTwin);
+  const orders = new Map(twins.map((one) => [orderOf(one), [one] as const]));
+  const learned = { ...ground.learned, orders, controls: twins };
+  const reading = twins[0] && judge(trial, groundOf({ ...ground, learned }));
+  return reading?.rulings.length === 0 && failsAlike(reading) ? reading : undefined;
+}
+
+/** A baseline that accepts a call accepts its damage, also if another schedule of the pair causes that. */
+function withAcceptedCalls(tests: readonly Observed[], ground: Ground): Ground {
+  const { plan } = ground;
+  const damage = tests
+    .filter((trial) => isInBaseline(lateWriteName(trial, plan) ?? "", plan))
+    .flatMap((trial) => judge(trial, ground)?.rulings ?? [])
+    .flatMap(({ name, outcome }) => (outcome === "finding" ? name : []));
+  return { ...ground, plan: { ...plan, baseline: [...(plan.baseline ?? []), ...damage] } };
 }
 
 function deviationOf(trial: Observed, nearest: Observed, rulings: Deviation["rulings"]): Deviation {

@@ -25,6 +25,11 @@ export function resultName(difference: Labelled, code: Code, scene: Scene): stri
   return `${code}, ${who}, ${subjectOf(named ?? difference, scene)}`;
 }
 
+/** One call can damage other fields in each pair, so the findings of forced orders have its name. */
+export function lateWriteName({ lateWrite }: Trial, plan: ExplorationLine): string | undefined {
+  return lateWrite && `late-write, ${originalOf(lateWrite.f, plan)}, ${lateWrite.call}`;
+}
+
 /** The faults of one operation share their results, and so do all races. */
 export function whoIn({ kind, operations }: PlannedPair, plan: ExplorationLine): string {
   return kind === "sweep" ? originalOf(operations[0], plan) : "race";

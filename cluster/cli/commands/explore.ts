@@ -16,6 +16,7 @@ type ExploreFlags = RunFlags &
     readonly only?: string;
     readonly edge?: string;
     readonly baseline?: string;
+    readonly races?: true;
     readonly serial?: true;
     readonly calls: boolean;
   };
@@ -26,8 +27,9 @@ export function declareExplore(command: Command): void {
     .option("--budget <time>", "the time for the trials, without the boot (default: 10m)")
     .option(
       "--only <names>",
-      "try only these writes, pairs, faults or crash points, such as star,edit+rename,pay@calls",
+      "try only these writes, pairs, orders, faults or crash points, such as star,edit+rename,pay@calls",
     )
+    .option("--races", "try only the races, and no faults")
     .option("--edge <caller:callee>", "fail only the calls on this edge, and send no races")
     .option(
       "--crash-points",
@@ -37,7 +39,7 @@ export function declareExplore(command: Command): void {
     .option("--serial", "send each race in sequence, so that any finding is a false alarm")
     .option(
       "--no-calls",
-      "try only races, without a proxy that reads and fails the calls between services",
+      "try only unforced races, without a proxy that holds and fails the calls between services",
     )
     .option(
       "--seed <number>",
@@ -52,13 +54,14 @@ export function declareExplore(command: Command): void {
     .action(
       async (
         system: string,
-        { budget, only, edge, serial, calls, baseline, ...flags }: ExploreFlags,
+        { budget, only, edge, races, serial, calls, baseline, ...flags }: ExploreFlags,
       ) => {
         if (budget !== undefined && !durationIn(budget))
           throw new InputError(`--budget: expected a time such as 90s or 10m, got ${budget}`);
         const trials = await readTrials({
           only: only?.split(","),
           edge,
+          races,
           serial,
           calls,
           baseline,

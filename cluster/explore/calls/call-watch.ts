@@ -1,6 +1,5 @@
 // Learns which calls between services belong to an operation. It runs the operation alone, and subtracts the idle traffic.
 
-import type { PlannedFault } from "porcupine-ts";
 import { type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { edgeName } from "../../interfaces/calls.ts";
 import type { Aim, OpaqueEdge, SeenCall } from "../../interfaces/named-calls.ts";
@@ -22,7 +21,6 @@ export type LearnedCall = SeenCall & {
 export type Learned = {
   readonly calls: readonly LearnedCall[];
   readonly rare: readonly LearnedCall[];
-  readonly tookMs: number;
 };
 
 export const pollMs = 20;
@@ -31,12 +29,15 @@ const idleMs = 2500;
 const quietMs = 1200;
 const quietAfterDrainMs = 150;
 const busyMaxMs = 5000;
+const stillTriesMax = 8;
 
 export class CallWatch {
   readonly access: CallAccess;
   readonly #runner: TrialRunner;
   /** By operation. */
   readonly learned: Map<string, Learned> = new Map();
+  /** The calls that were in flight at the last `take`. */
+  pending: readonly SeenCall[] = [];
   readonly #edges = new Set<string>();
   /** The calls that may still come when an operation starts, so that its fault could hit the work of another. */
   readonly #late = new Set<string>();
@@ -61,6 +62,7 @@ export class CallWatch {
       return [];
     }
     this.#opaque = log.opaque;
+    this.pending = log.pending ?? [];
     const calls = log.calls.filter(({ kind }) => kind !== "upkeep");
     for (const call of calls) this.#edges.add(edgeName(call));
     return calls;
@@ -90,6 +92,15 @@ export class CallWatch {
     return this.#late.has(keyOf(call));
   }
 
+  /** Waits briefly for a gap between any calls. Polls may leave none. */
+  *untilStill(forMs: number): Routine {
+    yield* this.take();
+    for (let count = 0; count < stillTriesMax; count++) {
+      yield* sleep(forMs);
+      if ((yield* this.take()).every(({ isEmpty }) => isEmpty)) return;
+    }
+  }
+
   /** Waits for the background work. Returns its calls, each with the time that it took to appear. */
   *untilQuiet(marks: readonly string[]): Routine<[SeenCall, number][]> {
     const { clock, drain } = this.#runner.options;
@@ -107,63 +118,45 @@ export class CallWatch {
     return found;
   }
 
-  /** The calls of one of a pair's operations. Undefined after an outage. */
-  *learn(group: Group, slot: 0 | 1): Routine<Learned | undefined> {
-    const f = group.pair.operations[slot];
-    if (this.learned.has(f)) return this.learned.get(f);
+  /** Adds the calls of a sweep's operation to `learned`, unless there is an outage. */
+  *learn(group: Group): Routine {
+    const [f] = group.pair.operations;
+    if (this.learned.has(f)) return;
     this.#idle ??= yield* this.#watchIdle();
     const runs: LearnedCall[][] = [];
     const isSame = (one: LearnedCall) => (other: LearnedCall) =>
       keyOf(one) === keyOf(other) && one.occurrence === other.occurrence;
     const recurs = (call: LearnedCall) => runs.filter((run) => run.some(isSame(call))).length > 1;
-    let tookMs = 0;
     while (runs.length < 2 || (runs.length < 3 && !runs.flat().every(recurs))) {
       const run: LearnedCall[] = [];
-      const conduct: Conduct = (...given) => this.#trace(run, slot, ...given);
-      const sent = yield* this.#runner.send(group, { order: `${slot}`, isControl: true }, conduct);
-      if (sent === undefined || this.mustStop()) return undefined;
-      tookMs = Math.max(tookMs, sent.first?.tookMs ?? 0);
+      const conduct: Conduct = (...given) => this.#trace(run, ...given);
+      const sent = yield* this.#runner.send(group, { order: "0", isControl: true }, conduct);
+      if (sent === undefined || this.mustStop()) return;
       runs.push(run);
     }
     const all = runs.flat().filter((call, at, others) => others.findIndex(isSame(call)) === at);
-    const learned = { calls: all.filter(recurs), rare: all.filter((one) => !recurs(one)), tookMs };
-    this.learned.set(f, learned);
-    return learned;
-  }
-
-  /** The call of an operation that a schedule names. */
-  learnedCall(
-    f: string,
-    named: Pick<PlannedFault, "caller" | "callee" | "call" | "occurrence">,
-  ): LearnedCall | undefined {
-    const key = keyOf({ ...named, name: named.call });
-    return this.learned
-      .get(f)
-      ?.calls.find((one) => keyOf(one) === key && one.occurrence === named.occurrence);
+    this.learned.set(f, { calls: all.filter(recurs), rare: all.filter((one) => !recurs(one)) });
   }
 
   /** The edges on which no fault can be aimed, each as a clause. */
   leftOut(): string[] {
     const used = [...this.learned.values()].flatMap(({ calls }) => calls.map(edgeName));
+    const { only, races } = this.#runner.options.spec;
     const advice = this.#runner.options.drain
       ? ""
       : ". If a worker makes them later, add `drained`";
     return [
       ...this.#opaque.map((edge) => `${edgeName(edge)} was not read, because ${edge.reason}`),
       ...[...this.#edges]
-        .filter((edge) => !used.includes(edge) && !this.#runner.options.spec.only?.length)
+        .filter((edge) => !used.includes(edge) && !only?.length && !races)
         .map((edge) => `no operation was seen to cause the calls on ${edge}${advice}`),
     ];
   }
 
-  *#trace(
-    run: LearnedCall[],
-    slot: number,
-    ...[send, marks]: Parameters<Conduct>
-  ): ReturnType<Conduct> {
+  *#trace(run: LearnedCall[], ...[send, marks]: Parameters<Conduct>): ReturnType<Conduct> {
     yield* this.take();
     const ofSetup = yield* this.untilQuiet(marks);
-    const sent = yield* send(slot);
+    const sent = yield* send(0);
     const early = (yield* this.take()).filter((call) => !this.isIdle(call, marks));
     const late = yield* this.untilQuiet(marks);
     // With `drained`, each trial waits for its own work.
@@ -197,7 +190,7 @@ export class CallWatch {
   }
 }
 
-function keyOf(call: Pick<SeenCall, "caller" | "callee" | "name">): string {
+export function keyOf(call: Pick<SeenCall, "caller" | "callee" | "name">): string {
   return `${edgeName(call)} ${call.name}`;
 }
 

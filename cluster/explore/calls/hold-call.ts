@@ -1,132 +1,229 @@
-// A hold makes a race repeatable: one operation stops just before a write, and the other runs meanwhile.
-import type { PlannedPair, TracedCall } from "porcupine-ts";
-import type { Schedule } from "porcupine-ts/internal";
+// A forced order holds one request at a call, and runs the other until it ends or is blocked. If that one waits for a lock of the
+// first, the first goes on, and the response to the blocked call is withheld until the first ends or is blocked in turn.
+import type { PlannedPair, TracedCall, TrialLine } from "porcupine-ts";
+import type { Hold } from "porcupine-ts/internal";
 import { inParallel, type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
-import type { SeenCall } from "../../interfaces/named-calls.ts";
+import type { Aim, SeenCall } from "../../interfaces/named-calls.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
-import type { Action, Conduct, Sent } from "../trials/send-trials.ts";
-import type { Group } from "../trials/trial-runner.ts";
-import { aimAt, type CallWatch, type LearnedCall, pollMs } from "./call-watch.ts";
+import { isWrite, labelOf, lateWriteIn } from "../plan/conflicts.ts";
+import type { Conduct, Conducted, Sent } from "../trials/send-trials.ts";
+import { markedIn } from "./call-watch.ts";
+import { idOf, type NumberedCall, numbered, type OwnCalls, stillMs } from "./own-calls.ts";
 
-const holdsPerOperation = 4;
+export type Order = {
+  readonly pair: PlannedPair;
+  /** The actor that is held. */
+  readonly slot: number;
+  readonly hold: Hold;
+  /** By actor: its calls in a control. */
+  readonly calls: readonly (readonly NumberedCall[])[];
+  /** The trial first waits for the background work of its setup. */
+  readonly isCareful: boolean;
+};
+
+/** A request, with its calls so far. */
+type Actor = {
+  readonly slot: number;
+  readonly f: string;
+  readonly label: string;
+  readonly calls: SeenCall[];
+  sent?: Sent;
+  /** The call at which it was found to wait. */
+  blockedAt?: NumberedCall | "unknown" | undefined;
+  /** Whether it has waited for so long that an error may be a timeout. */
+  hasWaitedLong?: boolean;
+};
+
+const pollMs = 4;
+const carefulMs = 200;
+/** A call or a request is taken to wait for a lock after this many times its usual duration, but not before the minimum. */
+const slowFactor = 4;
+const slowMinMs = { write: 40, read: 150, request: 250 };
+/** Both waits together stay below the timeout of a trial's request. */
+const waitMaxMs = 4000;
+/** Few timeouts of a transaction or a client are shorter. */
+const longWaitMs = 900;
 const shownPerPart = 5;
 
-/** One race for each point at which one of the operations can be held. */
-export function* holdsOf(group: Group, watch: CallWatch): Routine<Action[]> {
-  const [one, other] = group.pair.operations;
-  const learned = [yield* watch.learn(group, 0), yield* watch.learn(group, 1)];
-  return learned.slice(0, one === other ? 1 : 2).flatMap((own, slot) => {
-    // After this time, the other operation is taken to wait for a lock.
-    const limitMs = Math.round(200 + 3 * (learned[1 - slot]?.tookMs ?? 0));
-    const calls = (own?.calls ?? []).filter(
-      (call) => call.lateMs === 0 && watch.access.mayFail(call),
+export function holdCall(order: Order, own: OwnCalls, clock: Clock): Conduct {
+  return (send, marks) => new ForcedOrder(order, own, clock, marks).run(send);
+}
+
+class ForcedOrder {
+  readonly #order: Order;
+  readonly #own: OwnCalls;
+  readonly #clock: Clock;
+  readonly #marks: readonly string[];
+  readonly #aim: Aim;
+  readonly #actors: readonly [held: Actor, other: Actor];
+  /** The calls that the report shows. */
+  readonly #trace: TracedCall[] = [];
+  #hit: SeenCall | undefined;
+  #miss: string | undefined;
+
+  constructor(order: Order, own: OwnCalls, clock: Clock, marks: readonly string[]) {
+    const { caller, callee, call: name, occurrence } = order.hold;
+    const { operations } = order.pair;
+    const actorOf = (slot: number): Actor => {
+      const f = operations[slot] as string;
+      return { slot, f, label: slot === 1 && f === operations[0] ? `${f}#2` : f, calls: [] };
+    };
+    [this.#order, this.#own, this.#clock, this.#marks] = [order, own, clock, marks];
+    this.#aim = { caller, callee, name, occurrence, fault: "hold-before" };
+    this.#actors = [actorOf(order.slot), actorOf(1 - order.slot)];
+  }
+
+  *run(send: Parameters<Conduct>[0]): Routine<Conducted> {
+    const { watch } = this.#own;
+    const [held, other] = this.#actors;
+    function* operate(actor: Actor): Routine {
+      actor.sent = yield* send(actor.slot);
+    }
+    yield* watch.untilStill(this.#order.isCareful ? carefulMs : stillMs);
+    yield* watch.setAim(this.#aim, true);
+    yield* inParallel([operate(held), this.#overtake(operate(other))]);
+    const sent = this.#actors.flatMap((actor) => actor.sent ?? []);
+    const late = this.#actors.find(
+      (one) => one.hasWaitedLong && one.sent?.call.outcome === "error",
     );
-    return holdPoints(calls).map(({ caller, callee, name: call, occurrence }) => ({
-      order: `${slot}${1 - slot}`,
-      isControl: false,
-      hold: { caller, callee, call, occurrence, limitMs },
-    }));
-  });
-}
+    const miss = this.#miss ?? (late && `${late.f} timed out during the hold`);
+    if (miss !== undefined) return { sent, miss };
+    this.#showRest(yield* watch.take());
+    const blocked = [other, held].flatMap(({ blockedAt }) => (blockedAt ? nameOf(blockedAt) : []));
+    const lateWrite = this.#lateWrite();
+    const hold = { ...this.#order.hold, blocked };
+    return { sent, trace: this.#trace, hold, ...(lateWrite && { lateWrite }) };
+  }
 
-/** The durable writes, the first write of each transaction, and the start of each transaction that reads before it writes. */
-export function holdPoints(calls: readonly LearnedCall[]): LearnedCall[] {
-  const canAim = ({ differsBy = "request" }: LearnedCall) => differsBy === "request";
-  const writes = calls
-    .filter((call) => isWrite(call) && canAim(call))
-    .filter(({ kind }, at, all) => kind === "write" || all[at - 1]?.kind !== "step")
-    .slice(0, holdsPerOperation);
-  // An ORM may load a list again, and delete what its older copy lacks. At its first write, it has already decided.
-  const reloads = writes.flatMap((write) => {
-    const earlier = calls
-      .slice(0, calls.indexOf(write))
-      .filter((one) => one.connection === write.connection);
-    const first = earlier[earlier.findLastIndex(({ kind }) => kind !== "read") + 1];
-    return write.kind === "step" && first && canAim(first) ? first : [];
-  });
-  const firstRead = calls.find(({ kind }) => kind === "read");
-  return [...writes, ...reloads.filter((one) => one !== firstRead).slice(0, holdsPerOperation)];
-}
-
-function isWrite({ kind }: SeenCall): boolean {
-  return kind === "write" || kind === "step";
-}
-
-/** Undefined unless the schedule has a hold. */
-export function holdCall(
-  { operations }: PlannedPair,
-  { order, hold }: Schedule,
-  watch: CallWatch,
-  clock: Clock,
-): Conduct | undefined {
-  const slot = Number(order[0]);
-  const call = hold && watch.learnedCall(operations[slot] ?? "", hold);
-  if (hold === undefined || call === undefined) return undefined;
-  const names = [operations[0], operations[1] + (operations[0] === operations[1] ? "#2" : "")];
-  const labels = slot === 0 ? names : names.toReversed();
-  const { limitMs } = hold;
-  return function* (send, marks) {
-    const aim = aimAt(call, "hold-before", marks);
-    const sent: Sent[] = [];
-    const parts: Parts = { before: [], during: [], after: [] };
-    const isHeld = () => parts.before.some(({ hit }) => hit);
-
-    function* collect(part: SeenCall[], isDone: () => unknown): Routine {
-      for (let isLast = false; !isLast; ) {
-        isLast = Boolean(isDone()) || watch.mustStop();
-        if (!isLast) yield* sleep(pollMs);
-        const calls = yield* watch.take();
-        part.push(...calls.filter((one) => one.caller === aim.caller && !watch.isIdle(one, marks)));
-      }
+  *#overtake(sending: Routine): Routine {
+    const { watch } = this.#own;
+    const [held] = this.#actors;
+    while (!this.#hit && !held.sent && !watch.mustStop()) {
+      yield* sleep(pollMs);
+      yield* this.#collect(held);
     }
+    this.#show(held, held.calls.slice(-shownPerPart));
+    if (this.#hit) yield* inParallel([sending, this.#release(this.#hit)]);
+    else this.#miss = `${held.f} did not make that call`;
+    yield* watch.setAim(this.#aim, false);
+  }
 
-    // Both use one replica, because the proxy of another would hold the second operation too.
-    function* operate(at: number): Routine {
-      sent[at] = yield* send(at === 0 ? slot : 1 - slot, 0);
-    }
-
-    function* release(): Routine {
-      const untilNs = clock.now() + limitMs * 1e6;
-      yield* collect(parts.during, () => !isHeld() || sent[1] || clock.now() > untilNs);
-      parts.hasWaited = sent[1] === undefined;
-      yield* watch.setAim(aim, false);
-    }
-
-    function* overtake(): Routine {
-      yield* collect(parts.before, () => isHeld() || sent[0]);
-      yield* inParallel([release(), operate(1)]);
-    }
-
-    yield* watch.take();
+  *#release(hit: SeenCall): Routine {
+    const { watch } = this.#own;
+    const [held, other] = this.#actors;
+    yield* this.#follow(other, held, 0);
+    if (held.sent)
+      this.#miss = held.hasWaitedLong
+        ? `${held.f} timed out during the hold`
+        : `${held.f} did not wait for that call, so it may be background work`;
+    const { blockedAt } = other;
+    const call = blockedAt === "unknown" ? undefined : blockedAt;
+    const writes = other.calls.filter(isWrite).slice(0, shownPerPart);
+    this.#show(
+      other,
+      [...(writes[0] ? writes : other.calls.slice(-shownPerPart)), call ?? []].flat(),
+    );
+    const end = call ? `was blocked at ${labelOf(call)}` : "made no more progress";
+    const note = `was held until ${other.label} ${blockedAt ? end : "had finished"}`;
+    this.#trace.push({ who: held.label, text: hit.text, note });
+    held.calls.push(hit);
+    if (call === undefined) return yield* watch.setAim(this.#aim, false);
+    const { caller, callee, name, node, connection } = call;
+    const aim: Aim = { caller, callee, name, node, connection, occurrence: 1, fault: "hold-after" };
+    // On the same edge of the same replica, the new aim also ends the hold.
     yield* watch.setAim(aim, true);
-    yield* inParallel([operate(0), overtake()]);
-    yield* collect(parts.after, () => true);
-    return { sent, ...(isHeld() && { trace: traceOf(parts, labels) }) };
-  };
+    if (node !== hit.node || callee !== hit.callee)
+      yield* watch.setAim({ ...this.#aim, node: hit.node }, false);
+    const count = held.calls.length;
+    yield* this.#follow(held, other, 1);
+    this.#show(held, held.calls.slice(count).filter(isWrite).slice(0, shownPerPart));
+    yield* watch.setAim(aim, false);
+  }
+
+  /** Lets an actor run until it ends or is blocked. A replay knows where that happens, and otherwise waits as long as it can. */
+  *#follow(actor: Actor, waiting: Actor, turn: number): Routine {
+    const { watch } = this.#own;
+    const { blocked } = this.#order.hold;
+    const startNs = this.#clock.now();
+    const sinceMs = () => (this.#clock.now() - startNs) / 1e6;
+    const slowMs = Math.max(slowMinMs.request, slowFactor * (this.#own.usualMs(actor.f) ?? 0));
+    const stallMs = blocked && blocked[turn] !== "unknown" ? Infinity : slowMs;
+    const mayBlock = (call: NumberedCall) => !blocked || blocked[turn] === nameOf(call);
+    for (let activeMs = 0; !actor.sent && !actor.blockedAt && !watch.mustStop(); ) {
+      yield* sleep(pollMs);
+      if (yield* this.#collect(actor)) activeMs = sinceMs();
+      const isStalled = sinceMs() > Math.min(waitMaxMs, activeMs + stallMs);
+      const call = watch.pending
+        .flatMap((one) => numbered([...actor.calls, one]).slice(-1))
+        .find((one) => mayBlock(one) && this.#isSlow(actor, one));
+      if (!actor.sent) actor.blockedAt = call ?? (isStalled ? "unknown" : undefined);
+    }
+    waiting.hasWaitedLong ||= sinceMs() > longWaitMs;
+    // The error may be a short lock timeout, of the database or of the application.
+    if (actor.sent)
+      actor.hasWaitedLong ||=
+        sinceMs() > slowMs ||
+        actor.calls.some(({ hasFailed, tookMs = 0 }) => hasFailed && tookMs > slowMinMs.write / 4);
+  }
+
+  #isSlow({ f }: Actor, call: NumberedCall): boolean {
+    const minMs = isWrite(call) ? slowMinMs.write : slowMinMs.read;
+    const usualMs = this.#own.usualMs(f, call) ?? Infinity;
+    return (call.tookMs ?? 0) > Math.max(minMs, slowFactor * usualMs);
+  }
+
+  /** Only one actor runs at a time, so the new calls are its own or background work. Returns whether it has made progress. */
+  *#collect(actor: Actor): Routine<boolean> {
+    const count = actor.calls.length;
+    for (const call of yield* this.#own.watch.take()) {
+      // The aim is armed in all replicas, so it may also stop the other actor.
+      if (call.hit === "hold-before" && this.#hit)
+        yield* this.#own.watch.setAim({ ...this.#aim, node: call.node }, false);
+      else if (call.hit === "hold-before") this.#hit = call;
+      if (call !== this.#hit && call.hit !== "hold-after" && this.#isOwn(actor, call))
+        actor.calls.push(call);
+    }
+    // A request that polls for a lock makes calls, but no progress.
+    const fresh = numbered(actor.calls).slice(count);
+    return fresh.some((call) => this.#own.usualMs(actor.f, call) !== undefined);
+  }
+
+  #isOwn({ f }: Actor, call: SeenCall): boolean {
+    const isKnown = this.#own.usualMs(f, { ...call, occurrence: 1 }) !== undefined;
+    return isKnown || markedIn(call, this.#marks) === "request";
+  }
+
+  #show({ label }: Actor, calls: readonly SeenCall[]): void {
+    this.#trace.push(...calls.map(({ text }) => ({ who: label, text })));
+  }
+
+  /** If both were running at the end, only its connection shows whose call it is. */
+  #showRest(calls: readonly SeenCall[]): void {
+    const [held, other] = this.#actors;
+    const withheld = typeof other.blockedAt === "object" ? other.blockedAt : undefined;
+    const [actor, last] = withheld ? [other, withheld] : [held, this.#hit];
+    const isAlone = !(withheld ? held : other).blockedAt;
+    const own = calls.filter(
+      (one) => isAlone || (one.node === last?.node && one.connection === last.connection),
+    );
+    const writes = own.filter((one) => isWrite(one) && !one.hit && this.#isOwn(actor, one));
+    this.#show(actor, writes.slice(0, shownPerPart));
+  }
+
+  /** The actor that was stopped last writes last. */
+  #lateWrite(): TrialLine["lateWrite"] {
+    const { calls, hold } = this.#order;
+    const [held, other] = this.#actors;
+    const actor = [held, other].find(({ blockedAt }) => typeof blockedAt === "object") ?? held;
+    const stop =
+      typeof actor.blockedAt === "object" ? actor.blockedAt : { ...hold, name: hold.call };
+    const [own = [], others = []] = [calls[actor.slot], calls[1 - actor.slot]];
+    const at = own.findIndex((call) => idOf(call) === idOf(stop));
+    const write = lateWriteIn(own, Math.max(0, at), others);
+    return write && { f: actor.f, call: labelOf(write) };
+  }
 }
 
-/** The calls before, during and after the hold. */
-type Parts = Record<"before" | "during" | "after", SeenCall[]> & { hasWaited?: boolean };
-
-function traceOf(
-  { before, during, after, hasWaited }: Parts,
-  [held = "", other = ""]: readonly string[],
-): TracedCall[] {
-  const note = `was held until ${other} ${hasWaited ? "made no more progress" : "had finished"}`;
-  const writesIn = (part: readonly SeenCall[]) => part.filter(isWrite).slice(0, shownPerPart);
-  const hit = before.filter((one) => one.hit);
-  // Once both run again, only its connection shows whose call it is.
-  const rest = after.filter(({ connection }) => !hasWaited || connection === hit[0]?.connection);
-  return [
-    ...before
-      .filter((one) => !one.hit)
-      .slice(-shownPerPart)
-      .map(({ text }) => ({ who: held, text })),
-    ...(writesIn(during)[0] ? writesIn(during) : during.slice(-shownPerPart)).map(({ text }) => ({
-      who: other,
-      text,
-    })),
-    ...hit.map(({ text }) => ({ who: held, text, note })),
-    ...writesIn(rest).map(({ text }) => ({ who: held, text })),
-  ];
+function nameOf(call: NumberedCall | "unknown"): string {
+  return call === "unknown" ? call : `${call.name}:${call.occurrence}`;
 }

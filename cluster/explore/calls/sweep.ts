@@ -9,6 +9,7 @@ import { planFaults, ranks, type Target } from "../plan/plan-faults.ts";
 import { repeatsMax, type Tester } from "../tester.ts";
 import { followedOrders } from "../trials/follow-up.ts";
 import type { Action, Conduct } from "../trials/send-trials.ts";
+import type { Setups } from "../trials/setups.ts";
 import type { Group, TrialRunner } from "../trials/trial-runner.ts";
 import type { CallWatch } from "./call-watch.ts";
 import { failCall } from "./fail-call.ts";
@@ -30,11 +31,12 @@ export class Sweep implements Tester {
   readonly #repeats = new Map<string, number>();
   readonly #announced = new Set<string>();
 
-  constructor(pair: PlannedPair, runner: TrialRunner, watch: CallWatch) {
+  constructor(pair: PlannedPair, runner: TrialRunner, watch: CallWatch, setups: Setups) {
     this.group = {
       pair,
       open: [],
       isKilling: isKillSweep(pair),
+      scenarios: () => setups.scenariosOf(pair),
       conductOf: (one) => this.#conductOf(one),
     };
     this.#runner = runner;
@@ -81,7 +83,7 @@ export class Sweep implements Tester {
   *step(): Routine {
     if (!(yield* this.#runner.prepare(this.group, ["0"]))) return;
     if (this.#targets) yield* this.#runner.batch(this.group, orders, this.#nextBatch());
-    else yield* this.#watch.learn(this.group, 0);
+    else yield* this.#watch.learn(this.group);
   }
 
   *pursue(): Routine {

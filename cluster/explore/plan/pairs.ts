@@ -1,21 +1,16 @@
-// Which writes can meet at one object, and which calls prepare that object.
+// Which writes can meet at one object.
 import type { PlannedPair } from "porcupine-ts";
-import type { Scenario } from "porcupine-ts/internal";
-import type { CustomOperations } from "../../interfaces/custom-operations.ts";
-import type { Explorable, ExploreSpec } from "../../interfaces/exploration.ts";
+import type { ExploreSpec } from "../../interfaces/exploration.ts";
+import { type Application, isNeeded, neededBy } from "./steps.ts";
 
-export type Application = {
-  readonly customOperations: CustomOperations;
-  readonly explorable: Explorable;
-};
-
-/** The part of the pairs that one exploration tries. */
+/** The part of the pairs that one exploration tries. With the proxy, that includes those that may only share a table. */
 export function plannedPairs(
   application: Application,
-  { only, edge, shard }: ExploreSpec,
+  { only, edge, races, shard }: ExploreSpec,
+  hasProxy: boolean,
 ): PlannedPair[] {
-  const all = pairsOf(application, only).filter(
-    ({ kind }) => edge === undefined || kind === "sweep",
+  const all = pairsOf(application, only, hasProxy).filter(({ kind }) =>
+    kind === "sweep" ? !races : edge === undefined,
   );
   // The two sweeps of an operation stay together, because both need its calls.
   const unitOf = ({ name }: PlannedPair) => name.split("@")[0];
@@ -33,25 +28,53 @@ export function isKillSweep({ name }: PlannedPair): boolean {
   return name.endsWith("@kills");
 }
 
+/** Whether an entry of `--only` names a forced order, such as `edit+star@star:api:db:COMMIT 91bc:1`. */
+export function isOrderName(name: string): boolean {
+  return /^[^@]*[+:][^@]*@/.test(name);
+}
+
+/** The names of pairs and operations that the entries of `--only` stand for. */
+function wantedBy(only: readonly string[]): string[] {
+  return only.map((name) =>
+    isOrderName(name)
+      ? name.replace(/@.*/s, "")
+      : name.replace(/@.*:kill-after$/, "@kills").replace(/@.*:.*/, "@calls"),
+  );
+}
+
+function namesOf({ name }: PlannedPair): string[] {
+  return [name, name.split("+").reverse().join("+")];
+}
+
+/** Whether `--only` asks for all orders of the pair, and not only for some that it names. */
+export function isWhole(pair: PlannedPair, only: readonly string[] = []): boolean {
+  return !only[0] || [...namesOf(pair), ...pair.operations].some((name) => only.includes(name));
+}
+
 /** Each write with itself, each two writes that share an object, the retry of each idempotent write, and two sweeps of each write. */
-export function pairsOf(application: Application, only: readonly string[] = []): PlannedPair[] {
+export function pairsOf(
+  application: Application,
+  only: readonly string[] = [],
+  withCandidates = false,
+): PlannedPair[] {
   const { customOperations: operations } = application;
   const writes = [...operations].flatMap(([f, { isReadOnly }]) => (isReadOnly ? [] : f));
-  const meets = (one: string, other: string) =>
-    [other, ...neededBy([other], application)]
-      .flatMap((f) => objectsOf(f, application))
-      .some((object) => objectsOf(one, application).includes(object));
-  const races = writes.flatMap((one, at) =>
-    writes
-      .slice(at)
-      .filter((other) => other === one || meets(one, other) || meets(other, one))
-      .map(
-        (other): PlannedPair => ({
-          name: `${one}+${other}`,
-          kind: "race",
-          operations: [one, other],
-        }),
-      ),
+  const all = writes.flatMap((one, at) =>
+    writes.slice(at).map(
+      (other): PlannedPair => ({
+        name: `${one}+${other}`,
+        kind: "race",
+        operations: [one, other],
+      }),
+    ),
+  );
+  const journeyOf = (f: string) => operations.get(f)?.journey?.name;
+  const races = all.filter((pair) => !isCandidate(pair, application, only));
+  const candidates = all.filter(
+    (pair) =>
+      withCandidates &&
+      isCandidate(pair, application, only) &&
+      journeyOf(pair.operations[0]) === journeyOf(pair.operations[1]),
   );
   const retries = writes
     .filter((f) => operations.get(f)?.isIdempotent)
@@ -61,18 +84,27 @@ export function pairsOf(application: Application, only: readonly string[] = []):
       (part): PlannedPair => ({ name: `${f}@${part}`, kind: "sweep", operations: [f, f] }),
     ),
   );
-  // The name of a fault stands for its sweep.
-  const wanted = only.map((name) =>
-    name.replace(/@.*:kill-after$/, "@kills").replace(/@.*:.*/, "@calls"),
+  const wanted = wantedBy(only);
+  return [...races, ...retries, ...sweeps, ...candidates].filter(
+    (pair) =>
+      only.length === 0 ||
+      [...namesOf(pair), ...pair.operations].some((name) => wanted.includes(name)),
   );
-  const namesOf = ({ name, operations: both }: PlannedPair) => [
-    name,
-    name.split("+").reverse().join("+"),
-    ...both,
-  ];
-  return [...races, ...retries, ...sweeps].filter(
-    (pair) => only.length === 0 || namesOf(pair).some((name) => wanted.includes(name)),
-  );
+}
+
+/** The file shows no object that the two writes share, and the user has not named them. So only their calls can make them a pair. */
+export function isCandidate(
+  pair: PlannedPair,
+  application: Application,
+  only: readonly string[] = [],
+): boolean {
+  const [one, other] = pair.operations;
+  const meets = (first: string, second: string) =>
+    [second, ...neededBy([second], application)]
+      .flatMap((f) => objectsOf(f, application))
+      .some((object) => objectsOf(first, application).includes(object));
+  const isNamed = wantedBy(only).some((name) => namesOf(pair).includes(name));
+  return !(one === other || isNamed || meets(one, other) || meets(other, one));
 }
 
 /** Whether the two writes meet only through a parent, as the edit of a post and the edit of its comment do. */
@@ -88,59 +120,4 @@ export function isDistant(
 function objectsOf(f: string, application: Application): readonly string[] {
   const needs = application.explorable.needs.get(f) ?? [];
   return needs.length > 0 || isNeeded(f, application) ? needs : ["user"];
-}
-
-function isNeeded(f: string, { explorable }: Application): boolean {
-  return [...explorable.needs.values()].some((needs) => needs.includes(f));
-}
-
-/** The operations whose values these need, directly or not. */
-function neededBy(operations: readonly string[], { explorable: { needs } }: Application): string[] {
-  // A set also visits the entries that are added during the loop.
-  const needed = new Set(operations.flatMap((f) => needs.get(f) ?? []));
-  for (const f of needed) for (const one of needs.get(f) ?? []) needed.add(one);
-  return [...needed].filter((f) => needs.has(f));
-}
-
-/** The scenarios that may test a pair, best first. A sweep has one actor, and a retry sends one request twice. */
-export function scenariosOf(pair: PlannedPair, application: Application): Scenario[] {
-  const actors = pair.operations
-    .slice(0, pair.kind === "sweep" ? 1 : 2)
-    .map((f, at) => ({ f, user: 0, argumentsOf: pair.kind === "race" ? at : 0 }));
-  return setupsOf(pair, application).map((setup) => ({ setup, actors }));
-}
-
-/**
- * The lists of calls that may prepare a pair, best first. A step may rely on an earlier one without naming it, as `unstar` does on
- * `star`. But a step between the two may also make the first impossible, as a rename does. Only a control can tell.
- */
-function setupsOf({ operations: pair }: PlannedPair, application: Application): string[][] {
-  const { customOperations: operations, explorable } = application;
-  const stepsBefore = (f: string): readonly string[] => {
-    const { steps = [f] } = operations.get(f)?.journey ?? {};
-    return steps.slice(0, steps.indexOf(f));
-  };
-  const needed = neededBy(pair, application);
-  const earlier = [...pair, ...needed].flatMap(stepsBefore);
-  const isRelated = (f: string) =>
-    !isNeeded(f, application) && neededBy([f], application).every((one) => needed.includes(one));
-  const choices = [
-    earlier.filter((f) => isRelated(f) && !pair.includes(f)),
-    stepsBefore(pair[0]).filter(isRelated),
-    earlier,
-    [],
-    // A related step may itself rely on an unrelated one.
-    stepsBefore(pair[0]),
-  ].map((steps) => {
-    const chosen = new Set([...steps, ...neededBy([...steps, ...pair], application)]);
-    const ordered: string[] = [];
-    const add = (f: string): void => {
-      if (!chosen.delete(f)) return;
-      for (const one of [...stepsBefore(f), ...(explorable.needs.get(f) ?? [])]) add(one);
-      ordered.push(f);
-    };
-    for (const f of chosen) add(f);
-    return ordered;
-  });
-  return [...new Map(choices.map((setup) => [setup.join(), setup])).values()];
 }

@@ -90,9 +90,9 @@ export function checkExploration(
         `expected a write or a pair (${firstFew(names)}), got ${wanted}${didYouMean(wanted, names)}`,
       );
   const isPossible = ({ kind }: PlannedPair) =>
-    kind === "sweep" ? trialNeeds(trials).length > 0 : !ends;
+    kind === "sweep" ? trialNeeds(trials).length > 0 && !trials?.races : !ends;
   if (others && !pairsIn(subject, others.only).some(isPossible))
     throw refuse(
-      "no trial is left. `--edge` excludes races, and `--serial` and `--no-calls` exclude faults",
+      "no trial is left. `--edge` excludes races, and `--races`, `--serial` and `--no-calls` exclude faults",
     );
 }

@@ -12,12 +12,12 @@ export function isStartName(name: string): boolean {
 
 /** The starts to interrupt, each as `start:SERVICE` or as the name of one write. */
 export function wantedStarts(
-  { only, serial, calls, edge, shard }: ExploreSpec,
+  { only, serial, calls, edge, races, shard }: ExploreSpec,
   subject: Subject,
 ): string[] {
   if (only?.length) return only.filter(isStartName);
   // Each shard would need its own controls, and a boot is slow.
-  if (serial || calls === false || edge || (shard && shard.index > 1)) return [];
+  if (serial || calls === false || edge || races || (shard && shard.index > 1)) return [];
   return (subject.explorable?.starts ?? []).map((service) => `start:${service}`);
 }
 

@@ -17,6 +17,7 @@ export class FakeProxy implements CallProxy {
   readonly kills: Record<string, number> = {};
   readonly #clock: Clock;
   #log: SeenCall[] = [];
+  readonly #pending = new Set<SeenCall>();
   #armed: { readonly aim: Aim; count: number } | undefined;
 
   constructor(clock: Clock) {
@@ -24,7 +25,8 @@ export class FakeProxy implements CallProxy {
   }
 
   takeLog(done: Parameters<CallProxy["takeLog"]>[0]): void {
-    done(null, { calls: this.#log.splice(0), dropped: 0, opaque: [] });
+    const pending = [...this.#pending].map((call) => this.#timed(call));
+    done(null, { calls: this.#log.splice(0), pending, dropped: 0, opaque: [] });
   }
 
   setAim(aim: Aim, isArmed: boolean, done: (error: null) => void): void {
@@ -33,37 +35,58 @@ export class FakeProxy implements CallProxy {
   }
 
   /** `effect` runs if the request arrives. */
-  *call(
+  call(
     caller: string,
     name: string,
     kind: NamedCall["kind"],
     effect?: () => void,
     isEmpty = false,
   ): Routine<CallEnd> {
-    yield* sleep(2);
-    const [armed, kills] = [this.#armed, this.kills[caller]];
-    const matches =
-      armed?.aim.caller === caller && armed.aim.name === name && !(armed.aim.skipsEmpty && isEmpty);
-    const hit = matches && ++armed.count === armed.aim.occurrence ? armed.aim.fault : undefined;
-    const place = { caller, callee: "db", node: caller, connection: 1, atMs: this.#clock.wallMs() };
-    const named = {
-      name,
-      text: name,
-      kind,
-      ...(kind === "step" && { error: "conflict" as const }),
-    };
-    this.#log.push({
-      ...place,
-      ...named,
-      marks: [],
-      responseMarks: [],
-      isEmpty,
-      ...(hit && { hit }),
+    return this.exchange({ caller, name, kind, isEmpty }, function* () {
+      effect?.();
+      yield* sleep(0);
+      return undefined;
     });
-    if (hit === undefined || hit.endsWith("after")) effect?.();
-    if (!hit?.startsWith("hold")) return hit ?? "ok";
-    while (this.#armed === armed) yield* sleep(5);
-    if (hit === "hold-before") effect?.();
-    return this.kills[caller] === kills ? "ok" : "killed";
+  }
+
+  /** `serve` may wait, and says how the call went. */
+  *exchange(
+    given: Pick<SeenCall, "caller" | "name" | "kind"> & Partial<SeenCall>,
+    serve: () => Routine<Partial<SeenCall> | undefined>,
+  ): Routine<CallEnd> {
+    yield* sleep(2);
+    const { caller, name, kind } = given;
+    const kills = this.kills[caller];
+    const call: SeenCall = {
+      ...{ callee: "db", node: caller, connection: 1, atMs: this.#clock.wallMs(), text: name },
+      ...{ marks: [], responseMarks: [], isEmpty: false },
+      ...(kind === "step" && { error: "conflict" as const }),
+      ...given,
+    };
+    const before = yield* this.#hit(call, false);
+    if (before && before !== "hold-before") return before;
+    this.#pending.add(call);
+    const served = { ...call, ...(yield* serve()) };
+    this.#pending.delete(call);
+    const after = yield* this.#hit(served, true);
+    if (!before && !after) this.#log.push(this.#timed(served));
+    if (after && after !== "hold-after") return after;
+    return (before ?? after) && this.kills[caller] !== kills ? "killed" : "ok";
+  }
+
+  *#hit(call: SeenCall, isAfter: boolean): Routine<CallFault | undefined> {
+    const armed = this.#armed;
+    if (armed?.aim.fault.endsWith("after") !== isAfter) return undefined;
+    const { caller, name, skipsEmpty, connection = call.connection, fault } = armed.aim;
+    const isNamed = caller === call.caller && name === call.name && connection === call.connection;
+    if (!isNamed || (skipsEmpty && call.isEmpty) || ++armed.count !== armed.aim.occurrence)
+      return undefined;
+    this.#log.push({ ...this.#timed(call), hit: fault });
+    while (fault.startsWith("hold") && this.#armed === armed) yield* sleep(1);
+    return fault;
+  }
+
+  #timed(call: SeenCall): SeenCall {
+    return { ...call, tookMs: this.#clock.wallMs() - call.atMs };
   }
 }

@@ -1,4 +1,4 @@
-import type { PlannedPair, TracedCall, TrialCall, TrialLine } from "porcupine-ts";
+import type { PlannedPair, TrialCall, TrialLine } from "porcupine-ts";
 import type { Scenario, Schedule } from "porcupine-ts/internal";
 import { inParallel, type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { newLine, type Recorder } from "../../../workloads/clients/recorder.ts";
@@ -18,9 +18,13 @@ export type Action = Schedule & { readonly isControl: boolean };
 
 /** Carries out a schedule. `marks` are the numbers in the trial's values. */
 export type Conduct = (
-  send: (slot: number, replica?: number) => Routine<Sent>,
+  send: (slot: number) => Routine<Sent>,
   marks: readonly string[],
-) => Routine<{ readonly sent: readonly Sent[]; readonly trace?: readonly TracedCall[] }>;
+) => Routine<Conducted>;
+
+/** `hold` is that of the schedule, with the calls that were blocked. */
+export type Conducted = Pick<TrialLine, "trace" | "miss" | "lateWrite"> &
+  Pick<Schedule, "hold"> & { readonly sent: readonly Sent[] };
 
 export type SentTrial = {
   readonly objects: TrialObjects;
@@ -43,8 +47,8 @@ export const timeoutMinMs = 10_000;
 
 /** Sends the calls of trials. Each slot keeps its connection, because a new one would delay its call. */
 export class TrialSender {
-  /** What each trial did, in the order of their numbers. */
-  readonly actions: Action[] = [];
+  /** The number of the latest trial. */
+  count = 0;
   /** By operation: the shortest time that it took as the first call of a control. */
   readonly fastestMs: Map<string, number> = new Map();
   readonly #options: SenderOptions;
@@ -62,7 +66,7 @@ export class TrialSender {
     action: Action,
     conduct: Conduct = plainly(action),
   ): Routine<SentTrial | string> {
-    const objects = new TrialObjects(this.actions.push(action), pair, this.#options);
+    const objects = new TrialObjects(++this.count, pair, this.#options);
     const refusal = yield* this.#logIn(objects);
     if (refusal !== undefined) return refusal;
     const setup: TrialCall[] = [];
@@ -74,8 +78,8 @@ export class TrialSender {
     const own: OwnCall[] = [];
     for (const { f, argumentsOf } of scenario.actors) own.push(own[argumentsOf] ?? objects.add(f));
     const { isControl, ...schedule } = action;
-    const { sent, trace } = yield* conduct(
-      (slot, replica) => this.#call(own[slot] as OwnCall, pair, slot, replica),
+    const { sent, hold, ...seen } = yield* conduct(
+      (slot) => this.#call(own[slot] as OwnCall, pair, slot, action.isOnOneReplica ? 0 : slot),
       this.#options.values.marksOf(objects.id),
     );
     if (isControl && sent[0]?.call.outcome === "ok") {
@@ -88,12 +92,12 @@ export class TrialSender {
       pair: pair.name,
       isControl,
       scenario,
-      schedule,
+      schedule: { ...schedule, ...(hold && { hold }) },
       setup,
       calls: sent.map(({ call }) => call),
       ids: objects.ids(),
       ...(schedule.fault !== undefined && { fault: schedule.fault }),
-      ...(trace && { trace }),
+      ...seen,
     };
     return { objects, action, line, first: sent[0] };
   }

@@ -41,6 +41,7 @@ export class Snapshots {
     from: number,
     shared: Snapshot,
     mustStop: () => boolean,
+    isSerial: boolean,
   ): Routine<Map<SentTrial, Snapshot>> {
     const taken = new Map<SentTrial, Snapshot>();
     const models = trials.flatMap(({ action, objects }) =>
@@ -54,12 +55,12 @@ export class Snapshots {
         ({ action }) => action.order === order && action.isControl === isControl,
       );
       if (trial.objects.pair.kind === "sweep") trial.objects.predictResult(models);
-      taken.set(trial, yield* this.#take(trial, alike.indexOf(trial) % 2, shared));
+      taken.set(trial, yield* this.#take(trial, alike.indexOf(trial) % 2, shared, isSerial));
     }
     return taken;
   }
 
-  *#take(sent: SentTrial, replica: number, shared: Snapshot): Routine<Snapshot> {
+  *#take(sent: SentTrial, replica: number, shared: Snapshot, isSerial: boolean): Routine<Snapshot> {
     const trial = sent.objects;
     const common = this.#common.get(shared) ?? {};
     this.#common.set(shared, common);
@@ -67,7 +68,7 @@ export class Snapshots {
     const seen: Snapshot = Object.fromEntries(reads.map(([name]) => [name, {}]));
     const read = this.#readUnlessHung.bind(this);
     yield* inParallel(
-      dealt(reads, threadCount).map(function* (own, thread) {
+      dealt(reads, isSerial ? 1 : threadCount).map(function* (own, thread) {
         for (const [name, one] of own) {
           const place = `${replica} ${name}`;
           const got = common[place] ?? (yield* read(name, one, sent, [replica, thread]));

@@ -4,7 +4,7 @@ import type { CustomArgument, CustomOperation } from "../../interfaces/custom-op
 import type { Invocation } from "../../interfaces/subject.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
-import type { Application } from "../plan/pairs.ts";
+import type { Application } from "../plan/steps.ts";
 import type { TrialValues } from "./trial-values.ts";
 
 /** A call of a trial. A control leaves some unsent, but still looks for their values. */

@@ -1,6 +1,6 @@
 import type { SnapshotRead } from "../../interfaces/exploration.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
-import type { Application } from "../plan/pairs.ts";
+import type { Application } from "../plan/steps.ts";
 import type { OwnCall, TrialObjects } from "./trial-objects.ts";
 
 export type TrialRead = {

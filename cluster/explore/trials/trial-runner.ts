@@ -8,12 +8,11 @@ import {
   type PlannedPair,
   type TrialLine,
 } from "porcupine-ts";
-import type { Scenario, Schedule } from "porcupine-ts/internal";
+import type { Scenario } from "porcupine-ts/internal";
 import { type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { type JournalLine, nemesisLine } from "../../../workloads/clients/recorder.ts";
 import { Deadline } from "../../interfaces/utilities/deadline.ts";
 import type { ExplorerOptions } from "../explorer-options.ts";
-import { scenariosOf } from "../plan/pairs.ts";
 import { type Action, type Conduct, type SentTrial, TrialSender } from "./send-trials.ts";
 import { type Snapshot, Snapshots } from "./snapshots.ts";
 
@@ -24,8 +23,10 @@ export type Group = {
   readonly isKilling?: boolean;
   /** Set once its setup has worked. */
   scenario?: Scenario;
-  /** Undefined for a schedule without a hold or a fault. */
-  conductOf(schedule: Schedule): Conduct | undefined;
+  /** Those that may test it, best first. */
+  scenarios(): Routine<Scenario[]>;
+  /** Undefined for an action that needs no proxy. */
+  conductOf(action: Action): Conduct | undefined;
   /** The trials that still need their last snapshot. */
   open: SentTrial[];
 };
@@ -109,11 +110,12 @@ export class TrialRunner {
   /** Sends the first controls with each setup in turn. Returns why none worked. */
   *#open(group: Group, orders: readonly string[]): Routine<string | undefined> {
     let problem: string | undefined;
-    for (const scenario of scenariosOf(group.pair, this.options)) {
+    for (const scenario of yield* group.scenarios()) {
       const opening: SentTrial[] = [];
       for (const order of orders) {
-        if (!(yield* this.#isAlive())) return undefined;
-        const sent = yield* this.sender.send(group.pair, scenario, { order, isControl: true });
+        if (!(yield* this.isAlive())) return undefined;
+        const action = { order, isControl: true };
+        const sent = yield* this.sender.send(group.pair, scenario, action, group.conductOf(action));
         const own = typeof sent === "string" ? sent : sent.first?.problem;
         problem ??= own;
         if (typeof sent === "string" || own !== undefined) break;
@@ -142,14 +144,17 @@ export class TrialRunner {
     for (const action of tests) {
       const sent = yield* this.send(group, action);
       if (sent === undefined) return;
-      const hasMissed = action.fault !== undefined && sent.line.trace === undefined;
+      const hasMissed = Boolean(action.fault ?? action.hold) && sent.line.trace === undefined;
       if (hasMissed) this.record(nemesisLine("trial", sent.line));
-      else {
-        this.#keep(group, sent);
+      else this.#keep(group, sent);
+      // A forced order that has timed out may still have done damage.
+      if (!action.isControl && (!hasMissed || sent.line.calls.length > 1)) {
         suspects.push(sent.line);
         this.#suspects = suspects;
       }
-      if (group.isKilling || (hasMissed && sent.first?.problem)) yield* this.#probe(group);
+      // If no control follows, a failure is the only sign of an outage.
+      const isUnwatched = hasMissed || orders.length === 0;
+      if (group.isKilling || (isUnwatched && sent.first?.problem)) yield* this.#probe(group);
       // The next fault must not hit the recovery from this one.
       if (action.fault !== undefined) yield* this.drain();
       if (this.mustStop()) return;
@@ -168,7 +173,7 @@ export class TrialRunner {
     const { pair, scenario, isKilling } = group;
     const { clock, recoveryMs, restartMs } = this.options;
     const deadline = new Deadline(clock, recoveryMs + (isKilling ? restartMs : 0));
-    while (yield* this.#isAlive()) {
+    while (yield* this.isAlive()) {
       const isLast = deadline.isDue();
       const sent = yield* this.sender.send(pair, scenario as Scenario, action, conduct);
       const problem = typeof sent === "string" ? sent : action.isControl && sent.first?.problem;
@@ -183,7 +188,7 @@ export class TrialRunner {
   *drain(): Routine {
     const { drain } = this.options;
     const pending = drain && !this.mustStop() && (yield* drain());
-    if ((yield* this.#isAlive()) && pending)
+    if ((yield* this.isAlive()) && pending)
       yield* this.#fail("unfinished-work", `the application did not drain (${pending})`);
   }
 
@@ -193,6 +198,8 @@ export class TrialRunner {
     const endOf = ({ open }: Group) => open.at(-1)?.objects.endNs ?? 0;
     const groups = [...this.#groups].filter(({ open }) => open.length > 0);
     if (groups.length === 0) return [];
+    const last = groups.find(({ open }) => open.at(-1)?.line === this.#suspects.at(-1));
+    if (last) yield* this.#probe(last);
     yield* this.drain();
     this.#snapshots.retryAll();
     onProgress(
@@ -208,19 +215,23 @@ export class TrialRunner {
         announcedNs = clock.now();
       }
       // `drained` knows nothing about caches.
-      const differs = drain && this.#differing(group).length > 0;
+      const differs = this.#differing(group).length > 0;
       const wait = new Deadline(clock, drain && !differs ? 0 : drainMs, endOf(group));
-      if (differs && !wait.isDue())
+      if (drain && differs && !wait.isDue())
         onProgress(
           `${group.pair.name}: waiting to see whether a difference outlasts \`timeouts.drain\``,
         );
-      while (!wait.isDue() && (yield* this.#isAlive()))
+      while (!wait.isDue() && (yield* this.isAlive()))
         yield* sleep(Math.min(pollMs, wait.leftMs()));
       // Lists of all objects are slow by now, so one late response serves all older trials.
       const isEarly = shared.atNs < endOf(group) + wait.allowedMs() * 1e6;
       if ((isEarly || Object.values(shared.reads).some(hasFailed)) && !this.mustStop())
         shared = { atNs: clock.now(), reads: yield* this.options.readShared() };
-      yield* this.#observe(group, 0, true, shared.reads);
+      // Concurrent reads can disturb each other, so they never decide a difference. A read may also count as a view, so the
+      // controls are read as often as the tests.
+      yield* this.#observe(group, 0, true, shared.reads, differs);
+      if (!differs && this.#differing(group).length > 0)
+        yield* this.#observe(group, 0, true, undefined, true);
     }
     this.#reservedNs = 0;
     return groups.flatMap(({ open }) => open.splice(0));
@@ -229,7 +240,7 @@ export class TrialRunner {
   /** Call after a later request to a trial's objects, so that a crash is blamed on that trial. */
   *hasSurvived(trial: TrialLine): Routine<boolean> {
     if (!trial.isControl) this.#suspects = [trial];
-    return yield* this.#isAlive();
+    return yield* this.isAlive();
   }
 
   record(line: JournalLine): void {
@@ -263,13 +274,20 @@ export class TrialRunner {
   }
 
   /** A damaged application must not replace the snapshots that show what happened before. */
-  *#observe(group: Group, from: number, isSettled: boolean, known?: Snapshot): Routine {
+  *#observe(
+    group: Group,
+    from: number,
+    isSettled: boolean,
+    known?: Snapshot,
+    isSerial = false,
+  ): Routine {
+    const mustStop = () => this.mustStop();
     const deadline = new Deadline(this.options.clock, this.options.recoveryMs);
     for (let shared = known; !this.mustStop(); shared = undefined) {
       const isLast = deadline.isDue();
       shared ??= yield* this.options.readShared();
-      const taken = yield* this.#snapshots.takeAll(group.open, from, shared, () => this.mustStop());
-      if (!(yield* this.#isAlive())) return;
+      const taken = yield* this.#snapshots.takeAll(group.open, from, shared, mustStop, isSerial);
+      if (!(yield* this.isAlive())) return;
       const lost = this.#lostRead(group, taken);
       if (lost === undefined) {
         for (const [{ line }, snapshot] of taken) this.#recordChanges(line.id, snapshot, isSettled);
@@ -305,7 +323,7 @@ export class TrialRunner {
     yield* this.send(group, { order: "0", isControl: true });
   }
 
-  *#isAlive(): Routine<boolean> {
+  *isAlive(): Routine<boolean> {
     for (const reason of this.options.takeRestarts())
       this.record(nemesisLine("service-restart", { reason, after: this.#suspects.at(-1)?.id }));
     const crash = this.options.crash();
@@ -326,7 +344,7 @@ export class TrialRunner {
         reason,
         service,
         suspects,
-        lastTrial: this.sender.actions.length,
+        lastTrial: this.sender.count,
       }),
     );
     this.options.onProgress(reason);

@@ -53,6 +53,7 @@ export function repeatCommand(options: {
   }
   if (trials?.only) words.push("--only", trials.only.join(","));
   if (trials?.edge) words.push("--edge", trials.edge);
+  if (trials?.races) words.push("--races");
   if (trials?.serial) words.push("--serial");
   if (trials?.calls === false) words.push("--no-calls");
   if (flags.baselineFile) words.push("--baseline", flags.baselineFile);

@@ -51,6 +51,11 @@ export function trialFindings(checks: readonly CheckerResult[]): TrialDetail[] {
   );
 }
 
+/** The name with which `--only` repeats a finding. */
+export function repeatedBy({ only, pairs: [first = ""] }: TrialDetail): string {
+  return only ?? first;
+}
+
 /** One result of an exploration. `line` is the entry of a baseline that accepts it, and `only` repeats a finding. */
 type ResultView = {
   readonly code: string;
@@ -81,7 +86,7 @@ export function trialResults({
 }
 
 function viewOf(
-  { code, name, text, advice, causes, outcome }: TrialResult,
+  { code, name, text, advice, causes, outcome, only }: TrialResult,
   subject: string,
 ): ResultView {
   const [first, ...others] = causes;
@@ -96,7 +101,7 @@ function viewOf(
     code,
     text: printable(`${sentences.filter(Boolean).join(". ")}.`),
     line: `${isPlain ? key : printable(JSON.stringify(key))}: accepted`,
-    only: outcome === "finding" && first ? printable(first) : undefined,
+    only: outcome === "finding" && first ? printable(only ?? first) : undefined,
   };
 }
 
@@ -137,6 +142,7 @@ export function trialDiff({
   more,
   calls = [],
   fault,
+  lateWrite,
   pairs: [, ...others],
 }: TrialDetail): TrialDiff {
   const [first] = differences;
@@ -146,7 +152,11 @@ export function trialDiff({
     first && !first.field.includes(first.read) && `The difference is in ${first.read}.`,
     nearest && `The nearest legal state is that of ${nearest}.`,
     more > 0 && `It differs in ${plural(more, "more field")}.`,
-    others.length > 0 && `${accept ? "Such" : "The same"} damage also follows ${firstFew(others)}.`,
+    lateWrite && `The likely cause is ${lateWrite}, which came after the other request's write.`,
+    others.length > 0 &&
+      (lateWrite
+        ? `That call also does damage in ${firstFew(others)}.`
+        : `${accept ? "Such" : "The same"} damage also follows ${firstFew(others)}.`),
   ];
   return {
     caption: printable(sentences.filter(Boolean).join(" ")),

@@ -1,6 +1,7 @@
 import { leftOutClaim } from "../../../../reports/claims/claim.ts";
 import {
   explorationIn,
+  repeatedBy,
   trialFindings,
 } from "../../../../reports/explanation/by-checker/trial-view.ts";
 import { validSentence } from "../../../../reports/explanation/run-sentence.ts";
@@ -47,14 +48,15 @@ export async function resultOf(
   const { roles, zones } = labelsOf(plan.terms.topology);
   const variant = subject.source?.variant;
   const { vacuousCodes: _, ...judged } = maskResult(of.judged);
-  const broken = [...new Set(trialFindings(judged.checks).flatMap(({ pairs }) => pairs))];
+  const findings = trialFindings(judged.checks);
+  const broken = [...new Set(findings.flatMap(({ pairs }) => pairs))];
   const { pairs = [], faults = [] } = explorationIn(judged.checks) ?? {};
   const undecided = [...pairs, ...faults].flatMap(({ name, status }) =>
     status === "undecided" ? name : [],
   );
   // The command cannot name a campaign's part or its order, so it might never reach the undecided trial.
   const ofCampaign = broken[0] ? broken : undecided.slice(0, 1);
-  const repeated = plan.repeatsAllFindings ? ofCampaign : broken.slice(0, 1);
+  const repeated = plan.repeatsAllFindings ? ofCampaign : findings.slice(0, 1).map(repeatedBy);
   return {
     whitewater: 1,
     run: plan.run,

@@ -1,0 +1,155 @@
+import type { TrialLine } from "porcupine-ts";
+import { exactName, orderName, partsOfName, replaysOf } from "porcupine-ts/internal";
+import type { Routine } from "../../../nemesis/actor/interpreter.ts";
+import { isWhole, serialOrders } from "../plan/pairs.ts";
+import { type PlannedOrder, planOrders, tiers } from "../plan/plan-orders.ts";
+import type { Action, Conduct } from "../trials/send-trials.ts";
+import type { Group, TrialRunner } from "../trials/trial-runner.ts";
+import { holdCall } from "./hold-call.ts";
+import { idOf, type NumberedCall, type OwnCalls } from "./own-calls.ts";
+
+const ordersPerBatch = 16;
+/** How often an order is tried if `--only` names it. */
+const replayCount = 10;
+
+/** The forced orders of one pair that are still to be tried. */
+export class ForcedOrders {
+  /** Whether only the orders that `--only` names are left. */
+  isReplay = false;
+  readonly #group: Group;
+  readonly #runner: TrialRunner;
+  readonly #own: OwnCalls;
+  /** By actor: its calls in the first two controls in which it went first. */
+  readonly #runs: NumberedCall[][][] = [[], []];
+  /** By actor: the calls that are its own. */
+  #calls: NumberedCall[][] = [];
+  #planned: PlannedOrder[] = [];
+  #queue: PlannedOrder[] = [];
+
+  constructor(group: Group, runner: TrialRunner, own: OwnCalls) {
+    this.#group = group;
+    this.#runner = runner;
+    this.#own = own;
+  }
+
+  /** Undefined for a race without a hold. */
+  conductOf({ order, hold, isControl }: Action): Conduct | undefined {
+    const { pair, scenario } = this.#group;
+    const slot = Number(order[0]);
+    if (hold) {
+      const name = orderName(pair, { order, hold });
+      const isCareful = this.#lines().some(
+        ({ miss, schedule }) => miss && orderName(pair, schedule) === name,
+      );
+      const forced = { pair, slot, hold, calls: this.#calls, isCareful };
+      return holdCall(forced, this.#own, this.#runner.options.clock);
+    }
+    const [f, runs] = [pair.operations[slot], this.#runs[slot]];
+    if (!isControl || !f || !runs || (scenario && runs.length === 2)) return undefined;
+    // Until the pair has a scenario, an earlier control belongs to a setup that has failed.
+    return this.#own.tracing(f, order, (calls) => runs.splice(0, scenario ? 0 : Infinity, calls));
+  }
+
+  /** Call after the first controls. A call that is unusual for its operation needs a second one, because it may be background work. */
+  *learn(): Routine {
+    const { pair } = this.#group;
+    const { spec } = this.#runner.options;
+    const isSure = (slot: number) => {
+      const [run = [], second] = this.#runs[slot] ?? [];
+      const writes = (calls: NumberedCall[]) => calls.filter(({ kind }) => kind === "write").length;
+      return (
+        second ||
+        (this.#own.usualCalls(pair.operations[slot] ?? "") &&
+          writes(run) === writes(this.#callsOf(slot)))
+      );
+    };
+    const unsure = serialOrders(pair).filter((order) => !isSure(Number(order[0])));
+    if (unsure[0])
+      yield* this.#runner.batch(
+        this.#group,
+        [],
+        unsure.map((order) => ({ order, isControl: true })),
+      );
+    this.#calls = [0, pair.kind === "race" ? 1 : 0].map((slot) => this.#callsOf(slot));
+    this.#planned = planOrders(pair, this.#calls, spec.tested).sort((a, b) => a.rank - b.rank);
+    const named = this.#named();
+    this.isReplay = !isWhole(pair, spec.only);
+    this.#queue = [...named, ...(this.isReplay ? [] : this.#planned)];
+    if (this.isReplay && named.length < this.#replays().length * replayCount) this.#tryAll();
+  }
+
+  /** Infinity if no order is left. */
+  tier(): number {
+    return Math.floor(this.#queue[0]?.rank ?? Infinity);
+  }
+
+  count(): number {
+    return this.#queue.length;
+  }
+
+  holdsBoth(): boolean {
+    return this.#calls.every((calls) => calls.some(({ kind }) => kind === "write"));
+  }
+
+  /** An order that does not happen gets a second, careful trial. */
+  *nextBatch(): Generator<Action> {
+    const tier = this.tier();
+    for (let count = 0; count < ordersPerBatch && this.tier() === tier; count++) {
+      if (count > 0 && tier > tiers.durable && !this.#runner.hasTime()) return;
+      const { schedule } = this.#queue.shift() as PlannedOrder;
+      yield { ...schedule, isControl: false };
+      if (this.#lines().at(-1)?.miss) yield { ...schedule, isControl: false };
+    }
+    const { pair } = this.#group;
+    const happened = this.#lines().flatMap(({ schedule, miss }) =>
+      miss ? [] : [exactName(pair, schedule), orderName(pair, schedule)],
+    );
+    const isChanged = this.#replays().some((name) => !happened.includes(name));
+    if (this.isReplay && this.#queue.length === 0 && isChanged) this.#tryAll();
+  }
+
+  /** Plans the orders again that have no trial among these. */
+  replan(tests: readonly TrialLine[]): void {
+    const kept = tests.map(({ schedule }) => orderName(this.#group.pair, schedule));
+    const all = this.isReplay ? this.#named() : this.#planned;
+    this.#queue = all.filter(({ name }) => !kept.includes(name));
+  }
+
+  #tryAll(): void {
+    this.#runner.options.onProgress(
+      `${this.#group.pair.name}: the application's calls have changed, so Whitewater tries all orders of this pair`,
+    );
+    this.isReplay = false;
+    this.#queue = [...this.#planned];
+  }
+
+  #callsOf(slot: number): NumberedCall[] {
+    const [first = [], second = []] = this.#runs[slot] ?? [];
+    const usual = this.#own.usualCalls(this.#group.pair.operations[slot] ?? "") ?? [];
+    const confirmed = new Set([...second, ...usual].map(idOf));
+    const { mayFail } = this.#own.watch.access;
+    return first.filter((call) => confirmed.has(idOf(call)) && mayFail(call));
+  }
+
+  #replays(): string[] {
+    return replaysOf(this.#group.pair, this.#runner.seen.plan);
+  }
+
+  /** The trials of the orders that `--only` names. */
+  #named(): PlannedOrder[] {
+    return this.#replays().flatMap((wanted) => {
+      const { order, blocked } = partsOfName(wanted);
+      const found = this.#planned.find(({ name }) => name === order);
+      const hold = found?.schedule.hold && { ...found.schedule.hold, ...(blocked && { blocked }) };
+      if (found === undefined || hold === undefined) return [];
+      const schedule = { ...found.schedule, hold };
+      return Array<PlannedOrder>(replayCount).fill({ name: order, schedule, rank: tiers.durable });
+    });
+  }
+
+  #lines(): TrialLine[] {
+    return [...this.#runner.seen.trials.values()].filter(
+      ({ pair }) => pair === this.#group.pair.name,
+    );
+  }
+}

@@ -1,0 +1,89 @@
+// Learns from the controls which calls an operation makes before its response. Unlike `CallWatch.learn`, it costs no trials.
+import type { Routine } from "../../../nemesis/actor/interpreter.ts";
+import type { SeenCall } from "../../interfaces/named-calls.ts";
+import type { Conduct, Sent } from "../trials/send-trials.ts";
+import { type CallWatch, keyOf } from "./call-watch.ts";
+
+export type NumberedCall = SeenCall & { readonly occurrence: number };
+
+type Tally = { count: number; totalMs: number };
+type Known = Tally & { readonly calls: Map<string, Tally & { readonly call: NumberedCall }> };
+
+/** Background work that starts right after the setup would otherwise pass for a part of the operation. */
+export const stillMs = 10;
+
+export class OwnCalls {
+  readonly watch: CallWatch;
+  /** By operation. */
+  readonly #known = new Map<string, Known>();
+
+  constructor(watch: CallWatch) {
+    this.watch = watch;
+  }
+
+  /** Sends a control, and reports the calls of its first operation, `f`. */
+  tracing(f: string, order: string, onCalls: (calls: NumberedCall[]) => void): Conduct {
+    const [first = 0, ...others] = [...order].map(Number);
+    const trace = this.#trace.bind(this);
+    return function* (send) {
+      const sent = [yield* trace(f, send(first), onCalls)];
+      for (const slot of others) sent.push(yield* send(slot));
+      return { sent };
+    };
+  }
+
+  /** The calls that at least two runs of the operation had, and at least half of all. Undefined before its second run. */
+  usualCalls(f: string): NumberedCall[] | undefined {
+    const known = this.#known.get(f);
+    if (known === undefined || known.count < 2) return undefined;
+    const least = Math.max(2, known.count / 2);
+    return [...known.calls.values()].flatMap(({ call, count }) => (count >= least ? call : []));
+  }
+
+  /** The mean time of the operation, or of one of its calls. Undefined if no control had that call. */
+  usualMs(f: string, call?: NumberedCall): number | undefined {
+    const known = this.#known.get(f);
+    const tally = call ? known?.calls.get(idOf(call)) : known;
+    return tally && tally.totalMs / tally.count;
+  }
+
+  *#trace(
+    f: string,
+    sending: Routine<Sent>,
+    onCalls: (calls: NumberedCall[]) => void,
+  ): Routine<Sent> {
+    yield* this.watch.untilStill(stillMs);
+    const sent = yield* sending;
+    // A worker's long poll may end during the operation, but it began earlier.
+    const seen = (yield* this.watch.take()).filter(({ tookMs = 0 }) => tookMs <= sent.tookMs);
+    if (sent.problem !== undefined) return sent;
+    const calls = numbered(seen);
+    const known = this.#known.get(f) ?? { count: 0, totalMs: 0, calls: new Map() };
+    this.#known.set(f, counted(known, sent.tookMs));
+    for (const call of calls) {
+      const tally = known.calls.get(idOf(call)) ?? { call, count: 0, totalMs: 0 };
+      known.calls.set(idOf(call), counted(tally, call.tookMs ?? 0));
+    }
+    onCalls(calls);
+    return sent;
+  }
+}
+
+function counted<Some extends Tally>(tally: Some, tookMs: number): Some {
+  return { ...tally, count: tally.count + 1, totalMs: tally.totalMs + tookMs };
+}
+
+export function numbered(calls: readonly SeenCall[]): NumberedCall[] {
+  const counts = new Map<string, number>();
+  return calls.map((call) => {
+    const occurrence = (counts.get(keyOf(call)) ?? 0) + 1;
+    counts.set(keyOf(call), occurrence);
+    return { ...call, occurrence };
+  });
+}
+
+export function idOf(
+  call: Pick<NumberedCall, "caller" | "callee" | "name" | "occurrence">,
+): string {
+  return `${keyOf(call)}:${call.occurrence}`;
+}

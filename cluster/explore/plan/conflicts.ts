@@ -1,0 +1,54 @@
+// Which tables, keys and paths two calls share. That is read from their names and texts, so it only sets priorities and names.
+import type { SeenCall } from "../../interfaces/named-calls.ts";
+
+export function isWrite({ kind }: SeenCall): boolean {
+  return kind === "write" || kind === "step";
+}
+
+/** The verb and the table, such as `UPDATE posts`. The hash is left out, because it changes with each new column. */
+export function labelOf({ name }: Pick<SeenCall, "name">): string {
+  return name.replace(/ [\da-f]{4}$/, "");
+}
+
+/** A commit, or the `EXEC` of Redis, lists the writes of its transaction. */
+function targetsOf(call: SeenCall): string[] {
+  const [, listed] = /^(?:COMMIT|EXEC) \((.*)/.exec(call.text) ?? [];
+  const labels = listed?.replace(/\)$/, "").split(", ") ?? [labelOf(call)];
+  // The paths under `/charges` name the same objects.
+  return labels.map((label) => label.replace(/.* /, "").replace(/^(\/[^/]*).*/, "$1"));
+}
+
+/** Whether the call uses a table, a key or a path that one of the others writes. */
+export function usesWritesOf(call: SeenCall, others: readonly SeenCall[]): boolean {
+  const used = [...targetsOf(call), ...call.text.split(/[\s"`(),.]+/)];
+  return others.some(
+    (one) =>
+      isWrite(one) &&
+      one.callee === call.callee &&
+      targetsOf(one).some((target) => used.includes(target)),
+  );
+}
+
+export function inConflict(one: readonly SeenCall[], other: readonly SeenCall[]): boolean {
+  return (
+    one.some((call) => usesWritesOf(call, other)) || other.some((call) => usesWritesOf(call, one))
+  );
+}
+
+/**
+ * The first write from the call at this position on, preferably to a table that the other operation writes too. A commit stands
+ * for the writes of its transaction.
+ */
+export function lateWriteIn(
+  calls: readonly SeenCall[],
+  from: number,
+  others: readonly SeenCall[],
+): SeenCall | undefined {
+  const isCommit = (call: SeenCall | undefined) => call?.name.startsWith("COMMIT");
+  const { connection } = calls[from] ?? {};
+  const endsEarlier = (call: SeenCall, at: number) =>
+    at < from && call.connection === connection && call.kind === "write";
+  const start = isCommit(calls[from]) ? calls.findLastIndex(endsEarlier) + 1 : from;
+  const writes = calls.slice(start).filter((call) => isWrite(call) && !isCommit(call));
+  return writes.find((call) => usesWritesOf(call, others)) ?? writes[0];
+}
