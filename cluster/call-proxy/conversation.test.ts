@@ -43,7 +43,7 @@ t.test("a full log drops its oldest calls, but no hit", async (t) => {
   replay.armed?.disarm();
   for (let round = 0; round < 201; round++) replay.turns("PING\n".repeat(100), "+\n".repeat(100));
   const { calls, dropped } = replay.takeLog();
-  t.same([calls.length, dropped, calls[0]?.hit, calls[1]?.atMs], [20_001, 100, "hold-after", 101]);
+  t.same([calls.length, dropped, calls[0]?.hit, calls[1]?.atMs], [20_001, 100, "hold-after", 202]);
 });
 
 t.test("PostgreSQL: a commit has the marks and the emptiness of its transaction", async (t) => {

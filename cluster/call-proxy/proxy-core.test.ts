@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import t, { type Test } from "tap";
+import type { SeenCall } from "../interfaces/named-calls.ts";
 import { startProxy } from "./testing/start-proxy.ts";
 
 const host = "127.0.0.1";
@@ -41,6 +42,31 @@ t.test("a half-close waits for a held call, and leaves the other direction open"
   callee.end("+PONG\r\n");
   t.equal(await read(caller), "+PONG\r\n");
 });
+
+t.test(
+  "a call in flight is pending, and an aim can hold the response on its connection",
+  async (t) => {
+    const { proxy, open } = await start(t);
+    const [[first, firstCallee], [second, secondCallee]] = [await open(), await open()];
+    first.write("PING\r\n");
+    await read(firstCallee);
+    second.write("PING\r\n");
+    await read(secondCallee);
+    const { pending = [] } = proxy.core.takeLog();
+    t.match(pending, [{ name: "PING" }, { name: "PING" }]);
+
+    const { caller, callee, name, connection } = pending[1] as SeenCall;
+    const aim = { caller, callee, name, connection, occurrence: 1, fault: "hold-after" } as const;
+    proxy.core.setAim(aim, true);
+    firstCallee.write("+PONG\r\n");
+    t.equal(await read(first), "+PONG\r\n");
+    secondCallee.write("+PONG\r\n");
+    await proxy.awaitHit();
+    t.same([second.bytesRead, proxy.core.takeLog().pending], [0, []]);
+    proxy.core.setAim(aim, false);
+    t.equal(await read(second), "+PONG\r\n");
+  },
+);
 
 t.test("a reset is an RST, and a close is a FIN", async (t) => {
   const { proxy, open } = await start(t);

@@ -1,5 +1,6 @@
 import { type CheckResult, checkers, type ExplorationStats } from "porcupine-ts";
 import t from "tap";
+import { acceptsAllCrashes } from "../run/verdict/checks/node-exits.ts";
 import { exploreWallets, walletStore } from "./testing/explore-wallets.ts";
 import type { WalletShape } from "./testing/wallets.ts";
 
@@ -105,6 +106,20 @@ t.test("one missing error handler is one finding, and its faults go last", async
     const broken = faultsOf(result).filter(({ status }) => status === "broken");
     t.equal(lines.filter((line) => line === "outage").length, broken.length + 1, "one is repeated");
   }
+});
+
+t.test("the line of a crash also accepts its exits", async (t) => {
+  const accepts = (...baseline: string[]) => {
+    const result = exploreWallets(
+      subject,
+      { ...plain, bug: "crashes" },
+      { only: ["buy@calls"], baseline },
+    );
+    return acceptsAllCrashes([{ ...result, checker: "trials" } as never]);
+  };
+
+  t.notOk(accepts());
+  t.ok(accepts(`${subject.name}, crashed-service, api:db:conflict, api`));
 });
 
 t.test("a settled result survives a new boot", async (t) => {

@@ -301,3 +301,12 @@ t.test("a write that fails on its own is announced, and counted next to a findin
     /^1 of 3 pairs and faults, because star failed/,
   ]);
 });
+
+t.test("a step called `page` hides the number of the page", async (t) => {
+  const site = [{ name: "page", http: "POST /pages", value: `\${body.id}` }];
+  const explore = { reads: [`GET /pages/\${page}`] };
+
+  t.match(documentStore(t, { journeys: { site }, explore }).explorable?.reads, [
+    { needs: ["page"], isPaged: false },
+  ]);
+});

@@ -7,7 +7,16 @@ export type Difference = Location & {
   readonly expected: Values;
   readonly observed: Values;
   /** Present if it comes from something else than a comparison of two places. */
-  readonly source?: "expect" | "errorIf" | "rows" | "move" | "retry" | "name" | "retried effect";
+  readonly source?:
+    | "expect"
+    | "errorIf"
+    | "rows"
+    | "move"
+    | "retry"
+    | "name"
+    | "retried effect"
+    | "time"
+    | "text";
 };
 
 /** The outermost places that differ, in the reads that both states have. */

@@ -52,6 +52,20 @@ export function isUnstable(texts: readonly string[], atStart: string | undefined
   return distinct.length < 4 && (distinct.length < texts.length || distinct.includes(`${atStart}`));
 }
 
+/** The whole numbers in a text that has other variable words too. `column` is the same for that place in all texts of its form. */
+export function numbersIn(text: string): { column: string; text: string }[] {
+  const form = formOf(text);
+  if (form.split("#").length < 3) return [];
+  return [...text.matchAll(wordPattern)].flatMap(({ 0: word, index }, at) =>
+    /^-?\d{1,9}(\.\d+)?$/.test(word)
+      ? {
+          column: `${at} ${form}`,
+          text: formOf(text.slice(0, index)) + word + formOf(text.slice(index + word.length)),
+        }
+      : [],
+  );
+}
+
 function hasZero(values: Values): boolean {
   return values.some(({ type, number }) => type === "number" && number === 0);
 }

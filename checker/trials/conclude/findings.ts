@@ -17,7 +17,7 @@ import {
   type Trial,
   type TrialCall,
 } from "../lines.ts";
-import { fieldOf } from "../normalize/places.ts";
+import { fieldOf, pathText } from "../normalize/places.ts";
 import type { Run, Seen } from "./results.ts";
 import {
   describeDifference,
@@ -72,7 +72,8 @@ export function findingsOf(
     findings: found.map((one) => {
       const { code, name, isAccepted = false, trial, only } = one;
       const text = headlineOf(one, exploration);
-      return { code, name, isAccepted, cause: causeOf(trial), text, only };
+      const path = one.deviation && pathText(one.deviation.differences[0].path);
+      return { code, name, isAccepted, cause: causeOf(trial), text, only, path };
     }),
   };
 }

@@ -62,7 +62,7 @@ export const otherRows: Readonly<Record<OtherCode, Row>> = {
     meaning: "Equal controls leave a few different values in a field, which is then not compared",
     example: "A job runs twice in one of four controls.",
     advice:
-      "The application may race with its own background work. If the field varies on purpose, add it to `explore.ignore`",
+      "The application may race with its own background work, or reuse ids. If a field of the body varies on purpose, add it to `explore.ignore`",
   },
   "restarted-service": {
     outcome: "warning",

@@ -18,7 +18,14 @@ import {
   replaysOf,
   type Trial,
 } from "../lines.ts";
-import { isItem, type Located, listNameOf, nameOf, placesIn } from "../normalize/places.ts";
+import {
+  isItem,
+  type Located,
+  listNameOf,
+  nameOf,
+  pathText,
+  placesIn,
+} from "../normalize/places.ts";
 import { describeSuspicion } from "../outages.ts";
 import { type OtherCode, otherRows } from "./other-rows.ts";
 import { describeDifference } from "./words.ts";
@@ -52,8 +59,11 @@ export type Seen = Pick<TrialResult, "code" | "name" | "text" | "only"> & {
   readonly cause?: string | undefined;
   readonly trial?: number;
   readonly isAccepted?: boolean;
+  /** The path of its worst difference. */
+  readonly path?: string | undefined;
 };
 
+const pathsMax = 8;
 const order = ["finding", "undecided", "warning", "accepted"];
 /** An application can have dozens of these, which must not bury a crash. */
 const minor = ["unstable-field", "best-effort"];
@@ -86,11 +96,16 @@ export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
       const count = new Set(same.flatMap(({ trial }) => trial ?? [])).size;
       const total = causes.flatMap((cause) => tests.get(cause) ?? []).length;
       const share = count > 0 ? ` in ${count} of ${plural(total, "trial")}` : "";
+      // One name can cover different damage, which the user must see before accepting it.
+      const [, ...paths] = new Set(same.flatMap(({ path }) => path ?? []));
+      const further = paths[0]
+        ? `. Other trials differ in ${paths.slice(0, pathsMax).join(", ")}`
+        : "";
       return {
         code,
         outcome: outcomeOf(first),
         name,
-        text: text + share,
+        text: text + share + further,
         advice: rows[code].advice,
         causes,
         ...(only && { only }),
@@ -113,7 +128,16 @@ function ruledIn(
       ? ""
       : ` (${readName(difference, exploration.plan)})`;
     const isAccepted = outcome === "accepted";
-    return { code, name, text: text + where, cause: causeOf(trial), trial: trial.id, isAccepted };
+    const path = code === "partial-write" ? pathText(difference.path) : undefined;
+    return {
+      code,
+      name,
+      text: text + where,
+      cause: causeOf(trial),
+      trial: trial.id,
+      isAccepted,
+      path,
+    };
   };
   const unconfirmed = deviations.filter((one) => !recurring.flat().includes(one));
   return [

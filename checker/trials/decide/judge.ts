@@ -1,10 +1,11 @@
 // Finds the legal state that is most favourable to a trial, and rules on each difference from it.
 import { compareStates } from "../compare/compare-states.ts";
-import { legalControls, type Observed } from "../compare/controls.ts";
+import { legalControls, type Observed, orderOf } from "../compare/controls.ts";
 import { type Difference, damageOf } from "../compare/differences.ts";
 import { hiddenDifferences } from "../compare/hidden-differences.ts";
+import { maskedChanges } from "../compare/masked-changes.ts";
 import { hasFailed } from "../lines.ts";
-import { isItem, nameOf } from "../normalize/places.ts";
+import { isItem, nameOf, placesIn } from "../normalize/places.ts";
 import { textOf } from "../normalize/values.ts";
 import { isAcceptedByRule } from "./accept-rules.ts";
 import { isTotalOf } from "./best-effort.ts";
@@ -147,6 +148,7 @@ function leaderOf(own: Ruling, all: readonly Ruling[], scene: Scene): Ruling | u
 function withHidden({ scene, rulings }: Reading): Reading {
   const { trial, nearest, learned, losses, partial } = scene;
   const states = learned.controls.map(({ state }) => state);
+  const equals = learned.orders.get(orderOf(nearest)) ?? [];
   // A message to a stand-in may mention data, but is no place for it.
   const isEntry = (one: Difference) => isItem(one) && !trial.reads[one.read]?.promisedBy;
   const hasVanished = ({ difference, code }: Ruling) =>
@@ -162,6 +164,7 @@ function withHidden({ scene, rulings }: Reading): Reading {
   );
   const hidden = [
     ...hiddenDifferences(trial, nearest, learned, scene.isExempt),
+    ...placesIn(nearest.state).flatMap((one) => maskedChanges(one, trial, equals, scene.isIgnored)),
     ...moved.map(({ difference }): Difference => ({ ...difference, source: "move" })),
   ];
   const others = rulings.filter((one) => one.outcome !== "warning" || !moved.includes(one));

@@ -33,6 +33,7 @@ export type Code =
   | "stray-effect"
   | "failed-check"
   | "mixed-rows"
+  | "shifted-time"
   | "vanished-data"
   | "noisy-number"
   | "later-state"
@@ -130,6 +131,13 @@ export const table: Readonly<Record<Code, Rule>> = {
     advice: "If a field only orders the items, add it to `explore.ignore`",
     applies: ({ source }) => source === "rows",
   },
+  "shifted-time": {
+    outcome: "undecided",
+    meaning: "A time is more than ten minutes from those of the controls, but on the same day",
+    example: "A meeting has its new start, and its old end.",
+    advice: "If the time only says when to try again, add it to `explore.ignore`",
+    applies: ({ source }) => source === "time",
+  },
   "vanished-data": {
     outcome: "undecided",
     meaning: "The operation moves data, and neither place has it",
@@ -150,8 +158,9 @@ export const table: Readonly<Record<Code, Rule>> = {
     meaning: "After a race, lists only lack the state between the two calls",
     example: "After two quick edits, a job indexes the second title twice.",
     advice: "A background job may have seen only the later call",
-    applies: (_, scene) =>
+    applies: ({ source }, scene) =>
       !scene.hasFault &&
+      !source &&
       showsLaterState(
         scene.differences.filter((one) => !isNoisy(one, scene)),
         scene,
@@ -204,14 +213,15 @@ export const table: Readonly<Record<Code, Rule>> = {
     outcome: "finding",
     meaning: "An operation got an error, and each field is between its old and its new value",
     example: "An import has stored two of five rows.",
-    advice: "Use one transaction, unless your API allows partial writes",
+    advice: "Use one transaction. The line below accepts every partial write of this operation",
     applies: (_, { partial }) => partial,
   },
   "illegal-state": {
     outcome: "finding",
     meaning: "Any other difference",
     example: "Two likes at once count as one.",
-    advice: "Read and write in one statement, or lock the row first",
+    advice:
+      "For a race, read and write in one statement, or lock the row first. For a fault, look for an ignored error",
     applies: () => true,
   },
 };
@@ -221,9 +231,9 @@ export function codeOf(difference: Labelled, scene: Scene): Code {
   return codes.find((code) => table[code].applies(difference, scene)) as Code;
 }
 
-function isNoisy(difference: Difference, { hasFault }: Scene): boolean {
+function isNoisy(difference: Difference, { pair }: Scene): boolean {
   const name = nameOf(difference);
-  const mayGrow = suggests(name, "measure") || (hasFault && suggests(name, "version"));
+  const mayGrow = suggests(name, "measure") || (pair.kind !== "race" && suggests(name, "version"));
   return mayGrow && !isItem(difference) && damageOf(difference) === "wrong-number";
 }
 

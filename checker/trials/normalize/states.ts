@@ -35,7 +35,10 @@ export function stateOf(
       (rest, [name, id]) => rest.replaceAll(id, idText(name)),
       String(value).replace(timePattern, (time) => timeText(time, field, atMs)),
     );
-    if (text.startsWith(anyTime)) return typed("time", text);
+    if (text.startsWith(anyTime)) {
+      const ms = msOf(String(value).match(timePattern)?.[0] ?? "");
+      return { ...typed("time", text), ...(ms > 0 && { ms }) };
+    }
     if (typeof value === "string") return typed("text", JSON.stringify(text));
     return typed(value === null ? "null" : (typeof value as "number" | "boolean"), text);
   }
@@ -93,13 +96,7 @@ function withId(items: readonly unknown[], id: string, highest: number): unknown
 
 /** Times near the run are equal. Others keep their distance, so that a subscription which is extended twice still differs. */
 function timeText(time: string, field: string, atMs: number | undefined): string {
-  const isNumber = /^[\d.]+$/.test(time);
-  const ms = isNumber
-    ? Number(time.slice(0, 10)) * 1000
-    : Date.parse(
-        time.match(/^\d{4}-..-..(.\d\d:\d\d)?/)?.[0].replace(/.(\d\d:\d\d)/, "T$1Z") ??
-          `${time} GMT`,
-      );
+  const [isNumber, ms] = [/^[\d.]+$/.test(time), msOf(time)];
   // No usual period or time zone is near this rounding point.
   const days = Math.floor((ms - (atMs ?? ms)) / dayMs + 0.43) || 0;
   // A date without a time stands for its midnight.
@@ -107,6 +104,15 @@ function timeText(time: string, field: string, atMs: number | undefined): string
   return isNumber && Math.abs(days) > 2 && !suggests(field, "time")
     ? time
     : `${anyTime} ${plural(Math.abs(days), "day")} ${days > 0 ? "ahead" : "ago"})`;
+}
+
+/** To the minute. A time without a zone counts as UTC. */
+function msOf(time: string): number {
+  if (/^[\d.]+$/.test(time)) return Number(time.slice(0, 10)) * 1000;
+  const iso = time.match(/^\d{4}-..-..(.\d\d:\d\d)?/)?.[0].replace(/.(\d\d:\d\d)/, "T$1Z");
+  const [, sign = "+", hours = 0, minutes = 0] = /:.*([+-])(\d\d):?(\d\d)?$/.exec(time) ?? [];
+  const zoneMs = Number(`${sign}1`) * (60 * Number(hours) + Number(minutes)) * 60_000;
+  return Date.parse(iso ?? `${time} GMT`) - zoneMs;
 }
 
 function without(ignore: readonly string[], value: unknown, path = ""): unknown {

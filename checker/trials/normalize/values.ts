@@ -10,6 +10,8 @@ export type Value = {
   readonly marks: readonly string[];
   /** NaN unless it is a number. Decimals often come as strings. */
   readonly number: number;
+  /** For a time, whose text is rounded to days. */
+  readonly ms?: number;
 };
 
 /** Sorted by their texts. */

@@ -29,6 +29,9 @@ export type World = {
   count: number;
   parts: Row[];
   seats: number[];
+  /** The hour of a meeting, and the count in a link that also has the trial's id. */
+  hour: number;
+  likes: number;
   /** A secondary list, and the two ends of a move. */
   entries: Row[];
   from: Row[];
@@ -65,11 +68,11 @@ export function applicationOf(random: Random): Application {
   const moved = { [names.label]: random.below(2) === 0 ? "‹make.item›" : "Blue Train" };
   const before = {
     ...{ title: "‹make.title›", state: "open", count: 100, parts: [], seats: [1, 1] },
-    ...{ entries: [], from: [moved], to: [], charges: [] },
+    ...{ entries: [], from: [moved], to: [], charges: [], hour: 10, likes: 2 },
   };
   const after = {
     ...{ title: "‹make.title›", state: "done", count: 110, parts: [own], seats: [1, 2] },
-    ...{ entries: [own], from: [], to: [moved], charges: ["‹make.title›"] },
+    ...{ entries: [own], from: [], to: [moved], charges: ["‹make.title›"], hour: 10, likes: 2 },
   };
   return { names, hasEnvelopes: random.below(2) === 0, before, after };
 }
@@ -88,6 +91,8 @@ export function readsOf(
   const object = {
     id: trial,
     etag: `a${trial}f`,
+    ends: `2027-03-01T${world.hour}:00:00Z`,
+    link: `<a href="/posts/${trial}">${world.likes} likes`,
     [names.title]: world.title,
     [names.state]: world.state,
     [names.count]: world.count,
@@ -219,6 +224,12 @@ export const behaviours: Readonly<Record<string, Behaviour>> = {
     followUp: { ...chargedTwice("‹act.text›"), isIdempotent: true },
   },
   "swaps two rows": { due: () => "mixed-rows", world: done(() => ({ seats: [2, 1] })) },
+  "moves a time by hours": { due: () => "shifted-time", world: done(() => ({ hour: 14 })) },
+  "miscounts next to an id": {
+    isRace: true,
+    due: () => "illegal-state",
+    world: done(() => ({ likes: 1 })),
+  },
   "drops what it moves": { due: () => "vanished-data", world: done(() => ({ to: [] })) },
   "drops what it moves, and fails": {
     due: () => "vanished-data",

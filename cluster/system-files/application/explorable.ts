@@ -62,12 +62,11 @@ export function convertExplorable(written: SystemConfig, context: Context): Expl
           path,
           message: `reads: expected ${isProgram ? "" : "either `http`, or "}both \`in\` and \`run\``,
         });
-      const isPaged = variablesIn(request).some((name) => name === "page" || name === "offset");
       reads.push({
         f: "",
         request: at,
         needs: namesIn(request),
-        isPaged,
+        isPaged: variablesIn(request).some((name) => isPageName(name, operations)),
         isRequired,
         source: sourceOf(partsOf(request)),
       });
@@ -86,6 +85,11 @@ export function convertExplorable(written: SystemConfig, context: Context): Expl
     starts: written.explore?.starts,
     ignore: written.explore?.ignore ?? [],
   };
+}
+
+/** A step with such a name hides the variable. */
+function isPageName(name: string, operations: ReadonlyMap<string, unknown>): boolean {
+  return (name === "page" || name === "offset") && !operations.has(name);
 }
 
 function partsOf({ http, tcp, headers, body, form }: RequestConfig): unknown[] {

@@ -1,5 +1,6 @@
 import type { Anomaly } from "porcupine-ts";
 import { exitDetail } from "../../../../reports/explanation/anomaly-detail.ts";
+import { explorationIn } from "../../../../reports/explanation/by-checker/trial-view.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import type { Exit } from "../../../interfaces/exits.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
@@ -34,6 +35,13 @@ export function exitsResult(
   const summary = anomalies.map(({ observed }) => observed).join("; ");
   const stats = Object.keys(lastLines).length === 0 ? {} : { stats: { lastLines } };
   return { checker: "exits", verdict: "invalid", summary, anomalies, ...stats, tookMs: 0 };
+}
+
+/** Whether a baseline accepts the crash of an exploration, which has left no other outage unexplained. */
+export function acceptsAllCrashes(checks: readonly CheckerResult[]): boolean {
+  const { results = [], doubt } = explorationIn(checks) ?? {};
+  const crashes = results.filter(({ name }) => /^(crashed-service|unconfirmed-outage),/.test(name));
+  return !doubt && crashes.length > 0 && crashes.every(({ outcome }) => outcome === "accepted");
 }
 
 /** How often nodes crashed and were restarted, for the run's statistics. */

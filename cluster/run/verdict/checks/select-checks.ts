@@ -11,7 +11,7 @@ import { checkPhases, endedInWarmUp } from "./check-phases.ts";
 import { checkRestarts, failedRestarts, isPartOf } from "./failed-restarts.ts";
 import { checkIntegrity, hasTokens } from "./integrity.ts";
 import { namedMoments } from "./named-moments.ts";
-import { exitsResult } from "./node-exits.ts";
+import { acceptsAllCrashes, exitsResult } from "./node-exits.ts";
 
 type Run = RunEvidence & CheckedRange;
 type Earlier = readonly CheckerResult[];
@@ -51,7 +51,8 @@ const table: readonly Entry[] = [
   entry(["checkProtocol", "isWhole"], (run, earlier) =>
     run.checkProtocol(namedMoments(earlier, run.ops)),
   ),
-  entry(["crashes", "isWhole"], ({ load, crashes }) => {
+  entry(["crashes", "isWhole"], ({ load, crashes }, earlier) => {
+    if (acceptsAllCrashes(earlier)) return [];
     const failed = failedRestarts(load);
     const own = load.exits.filter((exit) => !failed.some((restart) => isPartOf(restart, exit)));
     // A fault that could not be healed may have stopped the node itself. A membership change is no such excuse.
