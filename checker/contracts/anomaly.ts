@@ -179,7 +179,7 @@ export type AnomalyDetail =
       /** For a forced order: the name with which `--only` replays it. */
       readonly only?: string;
       /** The call that does the damage in all those pairs, such as "UPDATE posts in edit". */
-      readonly lateWrite?: string;
+      readonly lateCall?: string;
       /** For a partial write: the entry of `explore.accept` that allows it. */
       readonly accept?: string;
       /** The calls that leave the nearest legal state, such as "edit, then rename". An outage has no state. */

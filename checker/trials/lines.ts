@@ -103,8 +103,8 @@ export type TrialLine = {
   readonly trace?: readonly TracedCall[];
   /** Why its forced order did not happen, as a clause. */
   readonly miss?: string;
-  /** In a forced order: the write that followed the other actor's, and may so have relied on older data. */
-  readonly lateWrite?: { readonly f: string; readonly call: string };
+  /** In a forced order: the call that followed the other actor's writes, and may so have relied on older data. */
+  readonly lateCall?: { readonly f: string; readonly call: string };
 };
 
 /** `who` is the edge, or in a race the operation. `note` says what Whitewater did to the call. */

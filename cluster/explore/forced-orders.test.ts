@@ -25,13 +25,21 @@ t.test("a correct application passes every order, whatever its locks", async (t)
 t.test("all pairs that one stale write damages are one finding", async (t) => {
   const { anomalies, stats } = run("star+edit,comment+edit,star+comment", { bug: "stale row" });
 
-  t.match(anomalies, { length: 1, 0: { detail: { lateWrite: "UPDATE posts in edit" } } });
+  t.match(anomalies, { length: 1, 0: { detail: { lateCall: "UPDATE posts in edit" } } });
   t.same(Object(anomalies[0]?.detail).pairs.toSorted(), ["comment+edit", "star+edit"]);
-  t.match(stats, { results: [{ name: "late-write, edit, UPDATE posts", only: /:blocks:/ }] });
+  t.match(stats, { results: [{ name: "late-call, edit, UPDATE posts", only: /:blocks:/ }] });
+});
+
+t.test("an order in which a call fails does not excuse its loss", async (t) => {
+  t.match(run("star+archive", { bug: "stale row" }), {
+    verdict: "invalid",
+    summary: /stars was 0/,
+  });
+  t.equal(run("star+archive,archive+archive").verdict, "valid");
 });
 
 t.test("one line of a baseline accepts that call, and no other", async (t) => {
-  const baseline = [`${subject.name}, late-write, edit, UPDATE posts`];
+  const baseline = [`${subject.name}, late-call, edit, UPDATE posts`];
 
   t.equal(run("star+edit,comment+edit", { bug: "stale row" }, { baseline }).verdict, "valid");
   t.equal(run("comment+comment", { bug: "stale count" }, { baseline }).verdict, "invalid");

@@ -129,9 +129,18 @@ export function legalControls(trial: Trial, pair: PlannedPair, { orders }: Learn
     calls.length === 2 &&
     calls.every(({ slot, outcome }) => outcome !== "ok" || !rejected.includes(slot));
   const own = ordersFor(trial, pair);
-  return [...orders].flatMap(([order, [one]]) =>
+  const all = [...orders].flatMap(([order, [one]]) =>
     own.includes(order) || failsAlike(one) ? one : [],
   );
+  // A control in which an acknowledged call fails would excuse its loss. But two deletions can succeed only in a race.
+  const whole = all.filter((one) => acknowledgesAll(one, trial));
+  return whole[0] ? whole : all;
+}
+
+/** Whether each call that succeeded in the trial did so in the control too. */
+export function acknowledgesAll(control: Trial, { calls }: Trial): boolean {
+  const acknowledged = control.calls.flatMap(({ slot, outcome }) => (outcome === "ok" ? slot : []));
+  return calls.every(({ slot, outcome }) => outcome !== "ok" || acknowledged.includes(slot));
 }
 
 /** Whether a read got an error of any kind, which may only mean "not found". */

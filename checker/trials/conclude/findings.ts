@@ -5,7 +5,7 @@ import { type Story, type StoryEvent, storyOf } from "../../contracts/story.ts";
 import type { Op } from "../../history/history.ts";
 import { byDamage, type Damage, damageOf, rankOf } from "../compare/differences.ts";
 import type { Comparison, Deviation } from "../decide/compare-trials.ts";
-import { isKnownFinding, lateWriteName } from "../decide/result-names.ts";
+import { isKnownFinding, lateCallName } from "../decide/result-names.ts";
 import type { Exploration } from "../exploration.ts";
 import {
   causeOf,
@@ -47,7 +47,7 @@ export function findingsOf(
 ): { anomalies: Anomaly[]; findings: Seen[] } {
   const byLead = ({ deviation: one }: Found, { deviation: other }: Found) =>
     one && other ? byDamage(one.differences[0], other.differences[0]) : 0;
-  const nameOf = ({ trial }: Deviation) => lateWriteName(trial, exploration.plan);
+  const nameOf = ({ trial }: Deviation) => lateCallName(trial, exploration.plan);
   const names = comparisons.flatMap(({ recurring }) => [...new Set(recurring.flat().map(nameOf))]);
   // Several orders of a pair may do the same damage. The call that explains the most pairs is its likely cause.
   const weightOf = (one: Deviation) => names.filter((name) => name && name === nameOf(one)).length;
@@ -98,7 +98,7 @@ function wrongStates(
     const total = tests.filter((one) => orderOf(one) === orderOf(trial)).length;
     return {
       code,
-      name: lateWriteName(cause.trial, plan) ?? name,
+      name: lateCallName(cause.trial, plan) ?? name,
       only: exactName(pair, trial.schedule),
       pair,
       trial,
@@ -156,7 +156,7 @@ function anomalyOf(same: readonly Found[], exploration: Exploration, ops: readon
       trial: trial.id,
       pairs: [...new Set(same.map((one) => causeOf(one.trial)))],
       ...(only && { only }),
-      ...(prefix === "late-write" && { lateWrite: `${call} in ${f}` }),
+      ...(prefix === "late-call" && { lateCall: `${call} in ${f}` }),
       ...(prefix === "partial-write" && { accept: `${f}=partial` }),
       field: lead ? fieldOf(lead) : damage,
       ...(deviation && { nearest: describeOrder(deviation.nearest, pair) }),

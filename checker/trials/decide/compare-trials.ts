@@ -1,6 +1,7 @@
 // Judges each trial of a pair, and confirms a finding by its recurrence.
 import { groupBy } from "../../base/group-by.ts";
 import {
+  acknowledgesAll,
   type Learned,
   type Observed,
   type Order,
@@ -11,7 +12,7 @@ import { type Difference, damageOf } from "../compare/differences.ts";
 import { causeOf, type PlannedPair } from "../lines.ts";
 import { fieldOf } from "../normalize/places.ts";
 import { failsAlike, isOpen, judge, type Reading, type Ruling, unacknowledged } from "./judge.ts";
-import { isInBaseline, lateWriteName } from "./result-names.ts";
+import { isInBaseline, lateCallName } from "./result-names.ts";
 import { type Ground, groundOf } from "./scene.ts";
 import { table } from "./table.ts";
 
@@ -46,26 +47,36 @@ export type Comparison = {
 export function compareTrials(tests: readonly Observed[], given: Ground): Comparison {
   const ground = withAcceptedCalls(tests, given);
   const { pair, learned } = ground;
-  const [passed, deviations, lacking] = [[] as Passed[], [] as Deviation[], new Set<Order>()];
-  for (const trial of tests) {
-    const { scene, rulings = [] } = likeSingle(trial, ground) ?? judge(trial, ground) ?? {};
-    const [worst, ...rest] = rulings;
-    const unlearned = ordersFor(unacknowledged(trial), pair).filter(
-      (one) => !learned.orders.has(one),
-    );
-    if (scene && !rulings.some(isOpen)) {
-      if (failsAlike({ scene, rulings }))
-        passed.push({ ...trial, order: orderOf(scene.nearest), rulings });
-    } else if (scene && worst && unlearned.length === 0)
-      deviations.push(deviationOf(trial, scene.nearest, [worst, ...rest]));
-    else for (const order of unlearned) lacking.add(order);
-  }
+  const all = tests.map((trial) => compareTrial(trial, ground));
+  const passed = all.flatMap((one) => one.passed ?? []);
+  const deviations = all.flatMap((one) => one.deviation ?? []);
+  const lacking = new Set(all.flatMap((one) => one.lacking ?? []));
   const alike = groupBy(
     deviations.filter(({ doubt }) => doubt === undefined),
     (one) => `${damageOf(one.differences[0])} ${causeOf(one.trial)}`,
   );
   const recurring = [...alike.values()].flatMap((all) => recurrenceIn(all, learned));
   return { pair, learned, tests, passed, deviations, lacking: [...lacking], recurring };
+}
+
+function compareTrial(
+  trial: Observed,
+  ground: Ground,
+): { passed?: Passed; deviation?: Deviation; lacking?: Order[] } {
+  const { pair, learned } = ground;
+  const { scene, rulings = [] } = likeSingle(trial, ground) ?? judge(trial, ground) ?? {};
+  const [worst, ...rest] = rulings;
+  const lacking = ordersFor(unacknowledged(trial), pair).filter((one) => !learned.orders.has(one));
+  if (scene === undefined) return { lacking };
+  if (worst && isOpen(worst))
+    return lacking.length > 0
+      ? { lacking }
+      : { deviation: deviationOf(trial, scene.nearest, [worst, ...rest]) };
+  // An order without controls may still show that the nearest one is not legal.
+  if (pair.kind === "race" && lacking.length > 0 && !acknowledgesAll(scene.nearest, trial))
+    return { lacking };
+  const passed = { ...trial, order: orderOf(scene.nearest), rulings };
+  return failsAlike({ scene, rulings }) ? { passed } : {};
 }
 
 /** Most races equal a control with the same outcomes, and then need no second one. */
@@ -86,7 +97,7 @@ function likeSingle(trial: Observed, ground: Ground): Reading | undefined {
 function withAcceptedCalls(tests: readonly Observed[], ground: Ground): Ground {
   const { plan } = ground;
   const damage = tests
-    .filter((trial) => isInBaseline(lateWriteName(trial, plan) ?? "", plan))
+    .filter((trial) => isInBaseline(lateCallName(trial, plan) ?? "", plan))
     .flatMap((trial) => judge(trial, ground)?.rulings ?? [])
     .flatMap(({ name, outcome }) => (outcome === "finding" ? name : []));
   return { ...ground, plan: { ...plan, baseline: [...(plan.baseline ?? []), ...damage] } };

@@ -26,8 +26,8 @@ export function resultName(difference: Labelled, code: Code, scene: Scene): stri
 }
 
 /** One call can damage other fields in each pair, so the findings of forced orders have its name. */
-export function lateWriteName({ lateWrite }: Trial, plan: ExplorationLine): string | undefined {
-  return lateWrite && `late-write, ${originalOf(lateWrite.f, plan)}, ${lateWrite.call}`;
+export function lateCallName({ lateCall }: Trial, plan: ExplorationLine): string | undefined {
+  return lateCall && `late-call, ${originalOf(lateCall.f, plan)}, ${lateCall.call}`;
 }
 
 /** The faults of one operation share their results, and so do all races. */

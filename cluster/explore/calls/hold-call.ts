@@ -5,7 +5,7 @@ import type { Hold } from "porcupine-ts/internal";
 import { inParallel, type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { Aim, SeenCall } from "../../interfaces/named-calls.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
-import { isWrite, labelOf, lateWriteIn } from "../plan/conflicts.ts";
+import { firstWriteFrom, isWrite, labelOf } from "../plan/conflicts.ts";
 import type { Conduct, Conducted, Sent } from "../trials/send-trials.ts";
 import { markedIn } from "./call-watch.ts";
 import { idOf, type NumberedCall, numbered, type OwnCalls, stillMs } from "./own-calls.ts";
@@ -90,9 +90,9 @@ class ForcedOrder {
     if (miss !== undefined) return { sent, miss };
     this.#showRest(yield* watch.take());
     const blocked = [other, held].flatMap(({ blockedAt }) => (blockedAt ? nameOf(blockedAt) : []));
-    const lateWrite = this.#lateWrite();
+    const lateCall = this.#lateCall();
     const hold = { ...this.#order.hold, blocked };
-    return { sent, trace: this.#trace, hold, ...(lateWrite && { lateWrite }) };
+    return { sent, trace: this.#trace, hold, ...(lateCall && { lateCall }) };
   }
 
   *#overtake(sending: Routine): Routine {
@@ -210,17 +210,15 @@ class ForcedOrder {
     this.#show(actor, writes.slice(0, shownPerPart));
   }
 
-  /** The actor that was stopped last writes last. */
-  #lateWrite(): TrialLine["lateWrite"] {
-    const { calls, hold } = this.#order;
-    const [held, other] = this.#actors;
-    const actor = [held, other].find(({ blockedAt }) => typeof blockedAt === "object") ?? held;
-    const stop =
-      typeof actor.blockedAt === "object" ? actor.blockedAt : { ...hold, name: hold.call };
-    const [own = [], others = []] = [calls[actor.slot], calls[1 - actor.slot]];
-    const at = own.findIndex((call) => idOf(call) === idOf(stop));
-    const write = lateWriteIn(own, Math.max(0, at), others);
-    return write && { f: actor.f, call: labelOf(write) };
+  /** The call that was blocked last, or else the first write after the hold. */
+  #lateCall(): TrialLine["lateCall"] {
+    const { calls, hold, slot } = this.#order;
+    for (const { f, blockedAt } of this.#actors)
+      if (typeof blockedAt === "object") return { f, call: labelOf(blockedAt) };
+    const [own = [], others = []] = [calls[slot], calls[1 - slot]];
+    const at = own.findIndex((call) => idOf(call) === idOf({ ...hold, name: hold.call }));
+    const write = firstWriteFrom(own, at, others);
+    return write && { f: this.#actors[0].f, call: labelOf(write) };
   }
 }
 

@@ -39,7 +39,7 @@ export function inConflict(one: readonly SeenCall[], other: readonly SeenCall[])
  * The first write from the call at this position on, preferably to a table that the other operation writes too. A commit stands
  * for the writes of its transaction.
  */
-export function lateWriteIn(
+export function firstWriteFrom(
   calls: readonly SeenCall[],
   from: number,
   others: readonly SeenCall[],

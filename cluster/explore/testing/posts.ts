@@ -13,7 +13,7 @@ import { FakeProxy } from "./fake-proxy.ts";
 import { documentStore, exploreVirtually } from "./survey.ts";
 
 export type PostsShape = {
-  /** `edit` saves the whole row, or `comment` recounts with the snapshot from before its wait. */
+  /** `edit` and `archive` save the whole row, or `comment` recounts with the snapshot from before its wait. */
   readonly bug?: "stale row" | "stale count";
   /** `edit` locks its row when it reads it, or all writes share a lock in the application. */
   readonly fix?: "for update" | "mutex";
@@ -122,7 +122,7 @@ class Posts {
       rate: { stars: post.row.stars + 5 },
       unstar: { stars: Math.max(0, post.row.stars - 1) },
       comment: { commentCount: count },
-      archive: { isArchived: true },
+      archive: { ...(bug === "stale row" && read), isArchived: true },
       edit: { ...(bug === "stale row" && read), title: text },
     };
     const wasArchived = post.row.isArchived;

@@ -23,7 +23,7 @@ export type Conduct = (
 ) => Routine<Conducted>;
 
 /** `hold` is that of the schedule, with the calls that were blocked. */
-export type Conducted = Pick<TrialLine, "trace" | "miss" | "lateWrite"> &
+export type Conducted = Pick<TrialLine, "trace" | "miss" | "lateCall"> &
   Pick<Schedule, "hold"> & { readonly sent: readonly Sent[] };
 
 export type SentTrial = {

@@ -142,7 +142,7 @@ export function trialDiff({
   more,
   calls = [],
   fault,
-  lateWrite,
+  lateCall,
   pairs: [, ...others],
 }: TrialDetail): TrialDiff {
   const [first] = differences;
@@ -152,9 +152,9 @@ export function trialDiff({
     first && !first.field.includes(first.read) && `The difference is in ${first.read}.`,
     nearest && `The nearest legal state is that of ${nearest}.`,
     more > 0 && `It differs in ${plural(more, "more field")}.`,
-    lateWrite && `The likely cause is ${lateWrite}, which came after the other request's write.`,
+    lateCall && `The likely cause is ${lateCall}, which came after the other request's write.`,
     others.length > 0 &&
-      (lateWrite
+      (lateCall
         ? `That call also does damage in ${firstFew(others)}.`
         : `${accept ? "Such" : "The same"} damage also follows ${firstFew(others)}.`),
   ];
