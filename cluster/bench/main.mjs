@@ -7,9 +7,17 @@ const real = "boot nodes throughput disk redis-cluster application suite kuberne
 
 /** The arguments of Node.js for each benchmark. */
 const benchmarks = new Map([
-  ...[...real, "start", "openapi", "learn", "recording", "explore", "call-proxy", "lab"].map(
-    (name) => [name, [...source, `cluster/bench/${name}.bench.ts`]],
-  ),
+  ...[
+    ...real,
+    "start",
+    "openapi",
+    "learn",
+    "recording",
+    "explore",
+    "first-races",
+    "call-proxy",
+    "lab",
+  ].map((name) => [name, [...source, `cluster/bench/${name}.bench.ts`]]),
   ["sim", [...heap, "--expose-gc", "--always-sparkplug", "dist/cluster/bench/sim.bench.bundle.js"]],
   ["search", ["--import=tsx", "cluster/bench/search/main.ts"]],
   ["compare-search", ["--import=tsx", "cluster/bench/search/compare.ts"]],

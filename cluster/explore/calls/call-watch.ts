@@ -41,6 +41,7 @@ export class CallWatch {
   readonly #edges = new Set<string>();
   /** The calls that may still come when an operation starts, so that its fault could hit the work of another. */
   readonly #late = new Set<string>();
+  readonly #polls = new Set<string>();
   /** By call: whether it was always empty. */
   #idle: Map<string, boolean> | undefined;
   #opaque: readonly OpaqueEdge[] = [];
@@ -79,12 +80,12 @@ export class CallWatch {
   }
 
   isIdle(call: SeenCall, marks: readonly string[]): boolean {
-    const isPoll = this.#idle?.get(keyOf(call));
+    const isAlwaysEmpty = this.#idle?.get(keyOf(call));
     return (
-      isPoll !== undefined &&
+      isAlwaysEmpty !== undefined &&
       !call.hit &&
       markedIn(call, marks) === "rows" &&
-      (call.isEmpty || !isPoll)
+      (call.isEmpty || !isAlwaysEmpty)
     );
   }
 
@@ -97,8 +98,16 @@ export class CallWatch {
     yield* this.take();
     for (let count = 0; count < stillTriesMax; count++) {
       yield* sleep(forMs);
-      if ((yield* this.take()).every(({ isEmpty }) => isEmpty)) return;
+      const calls = yield* this.take();
+      for (const call of calls.filter(({ isEmpty }) => isEmpty)) this.#polls.add(keyOf(call));
+      if (calls.every(({ isEmpty }) => isEmpty)) return;
     }
+  }
+
+  /** Whether the call has found nothing, as it also does while no request is in flight. */
+  isPoll(call: SeenCall): boolean {
+    const isKnown = this.#polls.has(keyOf(call)) || this.#idle?.get(keyOf(call)) === true;
+    return isKnown && call.isEmpty && call.marks.length === 0;
   }
 
   /** Waits for the background work. Returns its calls, each with the time that it took to appear. */

@@ -50,26 +50,13 @@ export class ForcedOrders {
     return this.#own.tracing(f, order, (calls) => runs.splice(0, scenario ? 0 : Infinity, calls));
   }
 
-  /** Call after the first controls. A call that is unusual for its operation needs a second one, because it may be background work. */
+  /** Call after the first controls. */
   *learn(): Routine {
     const { pair } = this.#group;
     const { spec } = this.#runner.options;
-    const isSure = (slot: number) => {
-      const [run = [], second] = this.#runs[slot] ?? [];
-      const writes = (calls: NumberedCall[]) => calls.filter(({ kind }) => kind === "write").length;
-      return (
-        second ||
-        (this.#own.usualCalls(pair.operations[slot] ?? "") &&
-          writes(run) === writes(this.#callsOf(slot)))
-      );
-    };
-    const unsure = serialOrders(pair).filter((order) => !isSure(Number(order[0])));
-    if (unsure[0])
-      yield* this.#runner.batch(
-        this.#group,
-        [],
-        unsure.map((order) => ({ order, isControl: true })),
-      );
+    const unsure = serialOrders(pair).filter((order) => !this.#isSure(Number(order[0])));
+    const controls = unsure.map((order) => ({ order, isControl: true }));
+    if (controls[0]) yield* this.#runner.batch(this.#group, [], controls);
     this.#calls = [0, pair.kind === "race" ? 1 : 0].map((slot) => this.#callsOf(slot));
     this.#planned = planOrders(pair, this.#calls, spec.tested).sort((a, b) => a.rank - b.rank);
     const named = this.#named();
@@ -123,12 +110,22 @@ export class ForcedOrders {
     this.#queue = [...this.#planned];
   }
 
+  /** A write that is unusual for its operation may be background work, so it needs a second control. */
+  #isSure(slot: number): boolean {
+    const [first = [], second] = this.#runs[slot] ?? [];
+    const usual = this.#own.usualCalls(this.#group.pair.operations[slot] ?? "")?.map(idOf);
+    const writes = first.filter((call) => call.kind === "write" && !this.#own.watch.isPoll(call));
+    return Boolean(second ?? (usual && writes.every((call) => usual.includes(idOf(call)))));
+  }
+
   #callsOf(slot: number): NumberedCall[] {
     const [first = [], second = []] = this.#runs[slot] ?? [];
     const usual = this.#own.usualCalls(this.#group.pair.operations[slot] ?? "") ?? [];
     const confirmed = new Set([...second, ...usual].map(idOf));
-    const { mayFail } = this.#own.watch.access;
-    return first.filter((call) => confirmed.has(idOf(call)) && mayFail(call));
+    const { watch } = this.#own;
+    return first.filter(
+      (call) => confirmed.has(idOf(call)) && watch.access.mayFail(call) && !watch.isPoll(call),
+    );
   }
 
   #replays(): string[] {

@@ -5,7 +5,7 @@ import type { Hold } from "porcupine-ts/internal";
 import { inParallel, type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { Aim, SeenCall } from "../../interfaces/named-calls.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
-import { firstWriteFrom, isWrite, labelOf } from "../plan/conflicts.ts";
+import { firstWriteFrom, isCommit, isWrite, labelOf } from "../plan/conflicts.ts";
 import type { Conduct, Conducted, Sent } from "../trials/send-trials.ts";
 import { markedIn } from "./call-watch.ts";
 import { idOf, type NumberedCall, numbered, type OwnCalls, stillMs } from "./own-calls.ts";
@@ -167,6 +167,8 @@ class ForcedOrder {
   }
 
   #isSlow({ f }: Actor, call: NumberedCall): boolean {
+    // A slow commit waits for the disk.
+    if (isCommit(call)) return false;
     const minMs = isWrite(call) ? slowMinMs.write : slowMinMs.read;
     const usualMs = this.#own.usualMs(f, call) ?? Infinity;
     return (call.tookMs ?? 0) > Math.max(minMs, slowFactor * usualMs);

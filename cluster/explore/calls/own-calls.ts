@@ -37,7 +37,9 @@ export class OwnCalls {
     const known = this.#known.get(f);
     if (known === undefined || known.count < 2) return undefined;
     const least = Math.max(2, known.count / 2);
-    return [...known.calls.values()].flatMap(({ call, count }) => (count >= least ? call : []));
+    return [...known.calls.values()].flatMap(({ call, count }) =>
+      count >= least && !this.watch.isPoll(call) ? call : [],
+    );
   }
 
   /** The mean time of the operation, or of one of its calls. Undefined if no control had that call. */

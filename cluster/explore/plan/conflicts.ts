@@ -5,6 +5,10 @@ export function isWrite({ kind }: SeenCall): boolean {
   return kind === "write" || kind === "step";
 }
 
+export function isCommit(call: SeenCall | undefined): boolean {
+  return call?.name.startsWith("COMMIT") === true;
+}
+
 /** The verb and the table, such as `UPDATE posts`. The hash is left out, because it changes with each new column. */
 export function labelOf({ name }: Pick<SeenCall, "name">): string {
   return name.replace(/ [\da-f]{4}$/, "");
@@ -44,7 +48,6 @@ export function firstWriteFrom(
   from: number,
   others: readonly SeenCall[],
 ): SeenCall | undefined {
-  const isCommit = (call: SeenCall | undefined) => call?.name.startsWith("COMMIT");
   const { connection } = calls[from] ?? {};
   const endsEarlier = (call: SeenCall, at: number) =>
     at < from && call.connection === connection && call.kind === "write";
