@@ -8,7 +8,7 @@ import { isRefundedTwice, reverses } from "./recorded-failures.ts";
 import type { Scene } from "./scene.ts";
 
 /** `not applied`: the place is as in another control, or lacks what the calls add. So only a part of their work is there. */
-export type Label = "lost" | "repeated" | "new" | "not applied";
+type Label = "lost" | "repeated" | "new" | "not applied";
 export type Labelled = Difference & { readonly label: Label };
 
 export function labelled(difference: Difference, scene: Scene): Labelled {
