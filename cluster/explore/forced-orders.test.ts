@@ -124,6 +124,16 @@ t.test("a setup has the steps that matter, and none that makes a call fail", asy
   t.same(setupOf("star+unstar"), ["create"]);
 });
 
+t.test("a fault or a stand-in keeps the steps on the same objects", async (t) => {
+  const charging = { ...subject, effectRoutes: [{} as never] };
+  const setupOf = (of: typeof subject, only: string) =>
+    trialsOf(explorePosts(of, {}, { only: [only], races: false }))[0]?.scenario?.setup;
+
+  t.same(setupOf(subject, "archive@calls"), ["create", "star", "comment"]);
+  t.same(setupOf(charging, "archive+archive"), ["create", "star", "comment"]);
+  t.same(setupOf(subject, "archive+archive"), ["create"]);
+});
+
 t.test("writes that share only a table are a pair, and any two can be named", async (t) => {
   const names = (only: string) => statsOf(run(only)).pairs.map(({ name }) => name);
 

@@ -70,6 +70,7 @@ export function* explore(options: ExploreOptions): Routine {
     recorder: actors.recorder,
     calls: callAccess(options, restartMs),
     drain: drained[0] && (() => drain(options, drainMs, () => crashSince(options, exitCount))),
+    hasSharedChecks: Boolean(invariants[0] ?? subject.effectRoutes?.[0]),
     readShared,
     failedChecks: () =>
       checked

@@ -44,6 +44,10 @@ export class Setups {
 
   *#stepsOf(f: string, pair: PlannedPair): Routine<Steps> {
     const all = earlierSteps(f, this.#runner.options);
+    // A fault can destroy older data, so a sweep gets as much of it as its objects can have.
+    const related = relatedSteps(f, this.#runner.options);
+    if (pair.kind === "sweep" && all[0] && (yield* this.#writesAfter(f, related, pair)))
+      return related;
     if (all.length === 0 || this.#found.has(f)) return this.#found.get(f) ?? [];
     const working = yield* this.#working(f, all, pair);
     const steps = working ? yield* this.#reduced(f, working, pair) : all;
@@ -83,12 +87,13 @@ export class Setups {
       const writes = yield* writesAfter(f, steps, pair);
       return writes !== undefined && due.every((write) => writes.includes(write));
     }
-    // If the changes cannot be seen, any step on the same objects may matter.
-    const related = relatedSteps(f, this.#runner.options);
-    const least = due[0] ? [] : all.filter((step) => related.includes(step));
+    // Any step on the same objects may matter if the changes cannot be seen, or if a check may use its values.
+    const { options } = this.#runner;
+    const related = due[0] && !options.hasSharedChecks ? [] : relatedSteps(f, options);
+    const least = all.filter((step) => related.includes(step));
     if (least.length === all.length || (yield* suffices(least))) return least;
     let steps = all;
-    for (const step of due[0] ? all.toReversed() : []) {
+    for (const step of due[0] ? all.filter((one) => !least.includes(one)).reverse() : []) {
       const fewer = this.#without(step, steps);
       if (fewer.length === steps.length - 1 && (yield* suffices(fewer))) steps = fewer;
     }
