@@ -68,7 +68,6 @@ export class Race implements Tester {
     if (this.isUnrelated || this.#isFatal) return Infinity;
     // A difference that an outage has erased comes first.
     if (!this.#isOpened) return this.#hasRecurred ? -1 : this.#place;
-    if (this.#hasRecurred) return Infinity;
     return Math.min(this.#forced?.tier() ?? Infinity, this.#unforcedTier()) + this.#place;
   }
 
@@ -116,14 +115,17 @@ export class Race implements Tester {
           `${group.pair.name}: a difference recurs, and is a finding if it lasts`,
         );
       this.#hasRecurred = recurring.length > 0;
-      if (this.#hasRecurred) return;
       const wanted = lacking.filter((order) => this.#mayRepeat(`control ${order}`, controlsMax));
       if (wanted.length > 0) {
         yield* runner.batch(group, [], wanted.map(controlOf));
         continue;
       }
+      // Next to a finding, only another kind of damage needs to recur.
+      const unconfirmed = deviations.filter(
+        (one) => !(recurring.flat().includes(one) || (recurring[0] && one.doubt)),
+      );
       // A difference gets one chance to recur even after the budget, because it would otherwise leave the run undecided.
-      const open = deviations.find(({ trial, doubt }) => {
+      const open = unconfirmed.find(({ trial, doubt }) => {
         const name = orderName(group.pair, trial.schedule);
         return this.#mayRepeat(name, runner.hasTime() && !(name && doubt) ? repeatsMax : 1);
       });
@@ -159,7 +161,7 @@ export class Race implements Tester {
 
   /** If an operation has no call to hold, the pair gets a batch of unforced races in each tier. */
   #unforcedTier(): number {
-    if (this.#forced?.isReplay) return Infinity;
+    if (this.#forced?.isReplay || this.#hasRecurred) return Infinity;
     const tier = this.#round + (this.#forced?.holdsBoth() ? tiers.unforced : 0);
     return tier <= tiers.unforced ? tier : Infinity;
   }
