@@ -30,7 +30,7 @@ export type PlannedPair = {
   readonly operations: readonly [string, string];
 };
 
-/** Who does what in a trial. All trials of a pair have the same scenario. */
+/** Who does what in a trial. A trial with another setup replaces the earlier ones of its pair. */
 export type Scenario = {
   /** The operations that prepare the objects. */
   readonly setup: readonly string[];
@@ -245,8 +245,14 @@ export function partsOfName(name: string): { order: string; blocked: string[] | 
   return { order, blocked: order === name ? undefined : blocked };
 }
 
+/** The orders of this pair that `--only` names. It may have the two operations the other way round. */
 export function replaysOf(pair: PlannedPair, { replays = [] }: ExplorationLine): string[] {
-  return replays.filter((name) => name.startsWith(`${pair.name}@`));
+  const reversed = `${pair.name.split("+").reverse().join("+")}@`;
+  return replays
+    .map((name) =>
+      name.startsWith(reversed) ? `${pair.name}@${name.slice(reversed.length)}` : name,
+    )
+    .filter((name) => name.startsWith(`${pair.name}@`));
 }
 
 /** Faults of one family reach the same error handler, or the same lack of one. */

@@ -1,6 +1,6 @@
 import { type CheckResult, checkers, type ExplorationStats } from "porcupine-ts";
 import t from "tap";
-import { acceptsAllCrashes } from "../run/verdict/checks/node-exits.ts";
+import { acceptedCrashes } from "../run/verdict/checks/node-exits.ts";
 import { exploreWallets, walletStore } from "./testing/explore-wallets.ts";
 import type { WalletShape } from "./testing/wallets.ts";
 
@@ -115,11 +115,11 @@ t.test("the line of a crash also accepts its exits", async (t) => {
       { ...plain, bug: "crashes" },
       { only: ["buy@calls"], baseline },
     );
-    return acceptsAllCrashes([{ ...result, checker: "trials" } as never]);
+    return acceptedCrashes([{ ...result, checker: "trials" } as never]);
   };
 
-  t.notOk(accepts());
-  t.ok(accepts(`${subject.name}, crashed-service, api:db:conflict, api`));
+  t.same(accepts(), []);
+  t.same(accepts(`${subject.name}, crashed-service, api:db:conflict, api`), ["api"]);
 });
 
 t.test("a settled result survives a new boot", async (t) => {

@@ -94,6 +94,11 @@ t.test("after a fix, a replay tries all orders and says so", async (t) => {
   t.match(run(staleRow), { verdict: "valid", stats: { trials: 10, results: { length: 0 } } });
 });
 
+t.test("a replay never passes without its order", async (t) => {
+  t.equal(run(staleRow.replace("star+edit", "edit+star"), { bug: "stale row" }).verdict, "invalid");
+  t.equal(run(`${staleRow},archive+archive`, { lockTimeoutMs: 30 }).verdict, "vacuous");
+});
+
 t.test("a lock timeout during the hold leaves the order untested", async (t) => {
   const shape = { lockTimeoutMs: 30, bug: "stale row" } as const;
 
@@ -122,6 +127,13 @@ t.test("a setup has the steps that matter, and none that makes a call fail", asy
   t.same(setupOf("edit+edit"), ["create"]);
   t.same(setupOf("unstar+edit"), ["create", "star"]);
   t.same(setupOf("star+unstar"), ["create"]);
+});
+
+t.test("a write without an effect gets its steps back", async (t) => {
+  const result = run("unstar+edit", { bug: "stale row", alwaysUpdates: true });
+
+  t.match(result, { verdict: "invalid", summary: /stars was 1 instead of 0/ });
+  t.equal(run("unstar+edit", { alwaysUpdates: true }).verdict, "valid");
 });
 
 t.test("a fault or a stand-in keeps the steps on the same objects", async (t) => {

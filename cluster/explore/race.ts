@@ -33,7 +33,7 @@ export class Race implements Tester {
   /** For a candidate: whether its writes share no table or key. Undefined until their calls are known. */
   isUnrelated: boolean | undefined;
   readonly #shared: Shared;
-  readonly #forced: ForcedOrders | undefined;
+  #forced: ForcedOrders | undefined;
   /** Its place within a tier, from 0 to less than 1. */
   readonly #place: number;
   #isOpened = false;
@@ -110,6 +110,7 @@ export class Race implements Tester {
       const { deviations, lacking, recurring, learned } = comparison;
       for (const [f, effect] of runner.seen.effectsIn(comparison))
         hasEffect.set(f, hasEffect.get(f) || effect.length > 0);
+      if (deviations.length === 0 && this.#startsOver()) return;
       if (recurring[0] && !this.#hasRecurred)
         runner.options.onProgress(
           `${group.pair.name}: a difference recurs, and is a finding if it lasts`,
@@ -142,7 +143,8 @@ export class Race implements Tester {
     // Any race of the trial's batch may be the cause.
     const lines = [...runner.seen.trials.values()].filter(({ id }) => id <= trial);
     const start = lines.findLastIndex((one) => one.isControl || one.pair !== pair.name) + 1;
-    yield* runner.batch(this.group, serialOrders(pair), lines.slice(start).map(copyOf));
+    if (yield* runner.prepare(this.group, serialOrders(pair)))
+      yield* runner.batch(this.group, serialOrders(pair), lines.slice(start).map(copyOf));
   }
 
   replan(): void {
@@ -157,6 +159,21 @@ export class Race implements Tester {
       [this.#isOpened, this.#round] = [false, 0];
       hasEffect.clear();
     }
+  }
+
+  /** A write without an effect may lack a step. The pair then gets another scenario, which replaces its trials. */
+  #startsOver(): boolean {
+    const { runner, own, setups, hasEffect } = this.#shared;
+    const { group } = this;
+    const widened = group.pair.operations.filter(
+      (f) => hasEffect.get(f) === false && setups.widen(f),
+    );
+    if (widened.length === 0) return false;
+    for (const f of widened) hasEffect.delete(f);
+    group.scenario = undefined;
+    this.#forced = own && new ForcedOrders(group, runner, own);
+    [this.#isOpened, this.#round] = [false, 0];
+    return true;
   }
 
   /** If an operation has no call to hold, the pair gets a batch of unforced races in each tier. */

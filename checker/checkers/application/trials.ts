@@ -16,7 +16,7 @@ import { resultsOf } from "../../trials/conclude/results.ts";
 import { type ExplorationStats, statsOf } from "../../trials/conclude/stats.ts";
 import { describeDifference } from "../../trials/conclude/words.ts";
 import { Exploration } from "../../trials/exploration.ts";
-import { causeOf } from "../../trials/lines.ts";
+import { causeOf, replaysOf } from "../../trials/lines.ts";
 
 const parts = [
   part("all-operations", "the effect of every write"),
@@ -70,6 +70,13 @@ function check(ops: readonly Op[]): ShownResult {
   if (!all.some(({ status }) => status === "held")) {
     const why = all[0]?.reason ?? leftOut[0] ?? "the history has no trials";
     return { ...result, verdict: "vacuous", summary: `nothing was tested, because ${why}` };
+  }
+  const unplayed = pairs.find(
+    (pair) => pair.status === "untested" && replaysOf(pair, exploration.plan)[0],
+  );
+  if (unplayed) {
+    const summary = `${unplayed.name} was not replayed, because ${unplayed.reason}`;
+    return { ...result, verdict: "vacuous", summary };
   }
   if (end === undefined)
     return { ...result, verdict: "unknown", summary: "the run ended before its last snapshots" };

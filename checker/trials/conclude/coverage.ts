@@ -13,7 +13,7 @@ import {
   type Trial,
 } from "../lines.ts";
 import { fieldOf, placesIn } from "../normalize/places.ts";
-import type { Run, TrialResult } from "./results.ts";
+import { changedReplays, type Run, type TrialResult } from "./results.ts";
 
 export type Standing = {
   readonly name: string;
@@ -125,7 +125,11 @@ function ordersOf(comparison: Comparison, run: Run): Standing[] {
     const countIn = (some: readonly Trial[]) => some.filter((one) => nameOf(one) === name).length;
     if (countIn(recurring.flat().map(({ trial }) => trial)) > 0) return { name, status: "broken" };
     if (countIn(tests) === 0)
-      return { name, status: "untested", reason: same.at(-1)?.miss ?? whyUntried(pair, run) };
+      return {
+        name,
+        status: "untested",
+        reason: same.at(-1)?.miss ?? "its trial got no last snapshot",
+      };
     return { name, status: countIn(passed) === countIn(tests) ? "held" : "undecided" };
   });
 }
@@ -136,6 +140,8 @@ function whyNotReplayed(comparison: Comparison, run: Run): string | undefined {
     (one) => partsOfName(one).order,
   );
   if (named.length === 0) return undefined;
+  if (changedReplays(comparison, run)[0] && run.end?.unfinished?.includes(comparison.pair.name))
+    return "its order has changed, and the budget ended before all others were tried";
   const orders = ordersOf(comparison, run);
   const missed = orders.filter(({ status }) => status === "untested");
   if (missed.length === orders.length) return missed[0]?.reason ?? "no order could be forced";

@@ -214,19 +214,22 @@ function warningsIn({ pair, tests, learned }: Comparison, { exploration: { plan 
   return [...errors, ...unstable];
 }
 
-function changedOrders({ pair, tests }: Comparison, { exploration }: Run): Seen[] {
+/** The orders that `--only` names, and that did not happen as named. */
+export function changedReplays({ pair, tests }: Comparison, { exploration }: Run): string[] {
   const names = tests.flatMap(({ schedule }) => [
     orderName(pair, schedule),
     exactName(pair, schedule),
   ]);
-  return replaysOf(pair, exploration.plan)
-    .filter((name) => tests[0] && !names.includes(name))
-    .map((name) => ({
-      code: "changed-order",
-      name: `changed-order, ${pair.name}`,
-      text: `the order ${name} no longer happens, so Whitewater tried the other orders of the pair`,
-      cause: pair.name,
-    }));
+  return replaysOf(pair, exploration.plan).filter((name) => tests[0] && !names.includes(name));
+}
+
+function changedOrders(comparison: Comparison, run: Run): Seen[] {
+  return changedReplays(comparison, run).map((name) => ({
+    code: "changed-order",
+    name: `changed-order, ${comparison.pair.name}`,
+    text: `the order ${name} no longer happens, so Whitewater went on with all orders of the pair`,
+    cause: comparison.pair.name,
+  }));
 }
 
 function restartsIn(exploration: Exploration): Seen[] {

@@ -51,9 +51,12 @@ export function compareTrials(tests: readonly Observed[], given: Ground): Compar
   const passed = all.flatMap((one) => one.passed ?? []);
   const deviations = all.flatMap((one) => one.deviation ?? []);
   const lacking = new Set(all.flatMap((one) => one.lacking ?? []));
+  // An order always does the same damage, so another field has another cause.
+  const isForced = tests.some(({ schedule }) => schedule?.hold);
   const alike = groupBy(
     deviations.filter(({ doubt }) => doubt === undefined),
-    (one) => `${damageOf(one.differences[0])} ${causeOf(one.trial)}`,
+    ({ differences: [lead], trial }) =>
+      `${damageOf(lead)} ${causeOf(trial)} ${isForced && fieldOf(lead)}`,
   );
   const recurring = [...alike.values()].flatMap((all) => recurrenceIn(all, learned));
   return { pair, learned, tests, passed, deviations, lacking: [...lacking], recurring };
@@ -99,7 +102,7 @@ function withAcceptedCalls(tests: readonly Observed[], ground: Ground): Ground {
   const damage = tests
     .filter((trial) => isInBaseline(lateCallName(trial, plan) ?? "", plan))
     .flatMap((trial) => judge(trial, ground)?.rulings ?? [])
-    .flatMap(({ name, outcome }) => (outcome === "finding" ? name : []));
+    .flatMap(({ name, code }) => (table[code].outcome === "finding" ? name : []));
   return { ...ground, plan: { ...plan, baseline: [...(plan.baseline ?? []), ...damage] } };
 }
 

@@ -70,7 +70,9 @@ export function isKnownFinding(
   plan: ExplorationLine,
 ): boolean {
   const ofCampaign = `${damageClasses[damage].title.toLowerCase()}, ${causeOf(trial)}`;
-  return isInBaseline(name, plan) || isInBaseline(ofCampaign, plan);
+  return [name, ofCampaign, lateCallName(trial, plan) ?? name].some((one) =>
+    isInBaseline(one, plan),
+  );
 }
 
 /** One field shows in many reads, so only its name counts. The text of an error differs from fault to fault. */

@@ -11,6 +11,7 @@ import { idOf, type NumberedCall, type OwnCalls } from "./own-calls.ts";
 const ordersPerBatch = 16;
 /** How often an order is tried if `--only` names it. */
 const replayCount = 10;
+const changedCount = 3;
 
 /** The forced orders of one pair that are still to be tried. */
 export class ForcedOrders {
@@ -86,13 +87,20 @@ export class ForcedOrders {
       const { schedule } = this.#queue.shift() as PlannedOrder;
       yield { ...schedule, isControl: false };
       if (this.#lines().at(-1)?.miss) yield { ...schedule, isControl: false };
+      if (this.isReplay && this.#hasChanged()) return this.#tryAll();
     }
+  }
+
+  /** Whether a named order has had a few trials, and none went as named. */
+  #hasChanged(): boolean {
     const { pair } = this.#group;
-    const happened = this.#lines().flatMap(({ schedule, miss }) =>
-      miss ? [] : [exactName(pair, schedule), orderName(pair, schedule)],
-    );
-    const isChanged = this.#replays().some((name) => !happened.includes(name));
-    if (this.isReplay && this.#queue.length === 0 && isChanged) this.#tryAll();
+    return this.#replays().some((name) => {
+      const { order, blocked } = partsOfName(name);
+      const own = this.#lines().filter(({ schedule }) => orderName(pair, schedule) === order);
+      const isAsNamed = ({ schedule, miss }: TrialLine) =>
+        !miss && (!blocked || exactName(pair, schedule) === name);
+      return own.length >= changedCount && !own.some(isAsNamed);
+    });
   }
 
   /** Plans the orders again that have no trial among these. */

@@ -41,7 +41,7 @@ const slowFactor = 4;
 const slowMinMs = { write: 40, read: 150, request: 250 };
 /** Both waits together stay below the timeout of a trial's request. */
 const waitMaxMs = 4000;
-/** Few timeouts of a transaction or a client are shorter. */
+/** Few timeouts of a transaction or a client are shorter. A wait for a request's usual time is no long one. */
 const longWaitMs = 900;
 const shownPerPart = 5;
 
@@ -148,7 +148,8 @@ class ForcedOrder {
     const sinceMs = () => (this.#clock.now() - startNs) / 1e6;
     const slowMs = Math.max(slowMinMs.request, slowFactor * (this.#own.usualMs(actor.f) ?? 0));
     const stallMs = blocked && blocked[turn] !== "unknown" ? Infinity : slowMs;
-    const mayBlock = (call: NumberedCall) => !blocked || blocked[turn] === nameOf(call);
+    const mayBlock = (call: NumberedCall) =>
+      !isOnConnection(call, waiting.blockedAt) && (!blocked || blocked[turn] === nameOf(call));
     for (let activeMs = 0; !actor.sent && !actor.blockedAt && !watch.mustStop(); ) {
       yield* sleep(pollMs);
       if (yield* this.#collect(actor)) activeMs = sinceMs();
@@ -158,7 +159,9 @@ class ForcedOrder {
         .find((one) => mayBlock(one) && this.#isSlow(actor, one));
       if (!actor.sent) actor.blockedAt = call ?? (isStalled ? "unknown" : undefined);
     }
-    waiting.hasWaitedLong ||= sinceMs() > longWaitMs;
+    waiting.hasWaitedLong ||= sinceMs() > Math.max(longWaitMs, slowMs);
+    if (actor.blockedAt === "unknown" && slowMs > waitMaxMs)
+      this.#miss = `${actor.f} took longer than the longest hold`;
     // The error may be a short lock timeout, of the database or of the application.
     if (actor.sent)
       actor.hasWaitedLong ||=
@@ -205,9 +208,7 @@ class ForcedOrder {
     const withheld = typeof other.blockedAt === "object" ? other.blockedAt : undefined;
     const [actor, last] = withheld ? [other, withheld] : [held, this.#hit];
     const isAlone = !(withheld ? held : other).blockedAt;
-    const own = calls.filter(
-      (one) => isAlone || (one.node === last?.node && one.connection === last.connection),
-    );
+    const own = calls.filter((one) => isAlone || isOnConnection(one, last));
     const writes = own.filter((one) => isWrite(one) && !one.hit && this.#isOwn(actor, one));
     this.#show(actor, writes.slice(0, shownPerPart));
   }
@@ -222,6 +223,10 @@ class ForcedOrder {
     const write = firstWriteFrom(own, at, others);
     return write && { f: this.#actors[0].f, call: labelOf(write) };
   }
+}
+
+function isOnConnection(call: SeenCall, of: SeenCall | "unknown" | undefined): boolean {
+  return typeof of === "object" && call.node === of.node && call.connection === of.connection;
 }
 
 function nameOf(call: NumberedCall | "unknown"): string {

@@ -53,5 +53,7 @@ export function firstWriteFrom(
     at < from && call.connection === connection && call.kind === "write";
   const start = isCommit(calls[from]) ? calls.findLastIndex(endsEarlier) + 1 : from;
   const writes = calls.slice(start).filter((call) => isWrite(call) && !isCommit(call));
-  return writes.find((call) => usesWritesOf(call, others)) ?? writes[0];
+  const shared = writes.filter((call) => usesWritesOf(call, others));
+  // An insertion overwrites nothing.
+  return shared.find(({ name }) => !name.startsWith("INSERT")) ?? shared[0] ?? writes[0];
 }

@@ -18,6 +18,8 @@ export class Setups {
   readonly #own: OwnCalls | undefined;
   /** By operation: the earlier steps that it needs, apart from those whose values it uses. */
   readonly #found = new Map<string, Steps>();
+  /** By operation: the steps on its own objects that `#found` lacks. */
+  readonly #dropped = new Map<string, Steps>();
   /** The operations that have failed with every setup, although others work. */
   readonly #doubted = new Set<string>();
 
@@ -42,6 +44,14 @@ export class Setups {
     return [...distinct.values()].map((setup) => ({ setup, actors }));
   }
 
+  /** Call if an operation has no effect, as when `reopen` updates an open issue. Returns whether its setup gets steps back. */
+  widen(f: string): boolean {
+    const dropped = this.#dropped.get(f) ?? [];
+    this.#dropped.delete(f);
+    if (dropped[0]) this.#found.set(f, [...(this.#found.get(f) ?? []), ...dropped]);
+    return dropped.length > 0;
+  }
+
   *#stepsOf(f: string, pair: PlannedPair): Routine<Steps> {
     const all = earlierSteps(f, this.#runner.options);
     // A fault can destroy older data, so a sweep gets as much of it as its objects can have.
@@ -51,6 +61,8 @@ export class Setups {
     if (all.length === 0 || this.#found.has(f)) return this.#found.get(f) ?? [];
     const working = yield* this.#working(f, all, pair);
     const steps = working ? yield* this.#reduced(f, working, pair) : all;
+    const dropped = related.filter((one) => working?.steps.includes(one) && !steps.includes(one));
+    this.#dropped.set(f, dropped);
     // The application may still be starting, or recovering from a trial.
     if (working || this.#doubted.has(f)) this.#found.set(f, steps);
     else if (this.#found.size > 0) this.#doubted.add(f);

@@ -37,11 +37,12 @@ export function exitsResult(
   return { checker: "exits", verdict: "invalid", summary, anomalies, ...stats, tookMs: 0 };
 }
 
-/** Whether a baseline accepts the crash of an exploration, which has left no other outage unexplained. */
-export function acceptsAllCrashes(checks: readonly CheckerResult[]): boolean {
+/** The services whose crashes a baseline accepts, if the exploration has left no outage unexplained. */
+export function acceptedCrashes(checks: readonly CheckerResult[]): string[] {
   const { results = [], doubt } = explorationIn(checks) ?? {};
   const crashes = results.filter(({ name }) => /^(crashed-service|unconfirmed-outage),/.test(name));
-  return !doubt && crashes.length > 0 && crashes.every(({ outcome }) => outcome === "accepted");
+  const isExplained = !doubt && crashes.every(({ outcome }) => outcome === "accepted");
+  return isExplained ? crashes.map(({ name }) => name.replace(/.*, /, "")) : [];
 }
 
 /** How often nodes crashed and were restarted, for the run's statistics. */

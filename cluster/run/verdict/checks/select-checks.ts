@@ -11,7 +11,7 @@ import { checkPhases, endedInWarmUp } from "./check-phases.ts";
 import { checkRestarts, failedRestarts, isPartOf } from "./failed-restarts.ts";
 import { checkIntegrity, hasTokens } from "./integrity.ts";
 import { namedMoments } from "./named-moments.ts";
-import { acceptsAllCrashes, exitsResult } from "./node-exits.ts";
+import { acceptedCrashes, exitsResult } from "./node-exits.ts";
 
 type Run = RunEvidence & CheckedRange;
 type Earlier = readonly CheckerResult[];
@@ -51,8 +51,7 @@ const table: readonly Entry[] = [
   entry(["checkProtocol", "isWhole"], (run, earlier) =>
     run.checkProtocol(namedMoments(earlier, run.ops)),
   ),
-  entry(["crashes", "isWhole"], ({ load, crashes }, earlier) => {
-    if (acceptsAllCrashes(earlier)) return [];
+  entry(["crashes", "isWhole"], ({ load, crashes, topology }, earlier) => {
     const failed = failedRestarts(load);
     const own = load.exits.filter((exit) => !failed.some((restart) => isPartOf(restart, exit)));
     // A fault that could not be healed may have stopped the node itself. A membership change is no such excuse.
@@ -60,7 +59,8 @@ const table: readonly Entry[] = [
     const untilNs = unhealed?.injectedAt ?? Number.POSITIVE_INFINITY;
     const others = crashes.map((exit) => classifyExit(exit));
     const exits = [...own.filter(({ atNs }) => atNs < untilNs), ...others];
-    const all = exits.filter(({ blame }) => blame === "system");
+    const accepted = acceptedCrashes(earlier).flatMap((one) => topology.roles?.[one] ?? one);
+    const all = exits.filter(({ blame, node }) => blame === "system" && !accepted.includes(node));
     return all.length === 0 ? [] : [exitsResult(all, { isUp: load.ops.length > 0 })];
   }),
   entry(["logTails", "isWhole"], async ({ load, logTails }) =>
