@@ -44,7 +44,7 @@ export const feedPromises: readonly Record<string, string>[] = ["total", "per-ke
 
 export function generateFeed(random: Random, promises: object): Case {
   const options = { ...promises, ...(random.chance(0.3) && { consistency: "eventual" }) };
-  const defect = random.chance(0.85) ? random.pick(feedDefects) : null;
+  const defect = random.chance(0.95) ? random.pick(feedDefects) : null;
   return { ops: simulateFeed(random, options, defect), options };
 }
 
