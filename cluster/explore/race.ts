@@ -25,6 +25,7 @@ type Shared = {
 };
 
 const racesPerBatch = 4;
+const lastPlace = 0.95;
 /** How many controls of one order may try to get equal outcomes. */
 const controlsMax = 8;
 
@@ -59,13 +60,14 @@ export class Race implements Tester {
     // Two changes of one object conflict more often than two creations, which return results.
     const creations = pair.operations.filter((f) => options.explorable.withResult.has(f)).length;
     const distance = isDistant(pair, options) ? 1.5 : 0;
-    const usual = this.isUnrelated === undefined ? 0.9 : (creations + distance) / 4;
     const isTested = options.spec.tested?.some((name) => name.startsWith(`${pair.name}@`));
-    this.#place = isTested ? 0.95 : usual;
+    this.#place = isTested ? lastPlace : (creations + distance) / 4;
   }
 
   rank(): number {
     if (this.isUnrelated || this.#isFatal) return Infinity;
+    // The other pairs show the calls of a candidate for free.
+    if (this.isUnrelated === undefined && !this.#isOpened) return lastPlace;
     // A difference that an outage has erased comes first.
     if (!this.#isOpened) return this.#hasRecurred ? -1 : this.#place;
     return Math.min(this.#forced?.tier() ?? Infinity, this.#unforcedTier()) + this.#place;
