@@ -17,7 +17,6 @@ import {
   type SnapshotLine,
   type SweepLine,
   type Trial,
-  type TrialLine,
 } from "./lines.ts";
 import { fieldOf, type Place } from "./normalize/places.ts";
 import { stateOf } from "./normalize/states.ts";
@@ -39,8 +38,6 @@ export class Exploration {
   readonly #varying = new Map<string, Learned["varying"]>();
   /** The trials that have a snapshot from the current boot. */
   readonly #provisional = new Set<number>();
-  /** By pair. */
-  readonly #setups = new Map<string, string>();
   /** By kind of id. */
   readonly #highest = new Map<string, number>();
   /** The fields that all controls of some order have. */
@@ -70,7 +67,6 @@ export class Exploration {
         this.#varying.clear();
         break;
       case "trial":
-        this.#dropOtherSetups(line.value);
         this.trials.set(line.value.id, { ...line.value, reads: {}, isSettled: false });
         for (const [name, id] of Object.entries(line.value.ids))
           this.#highest.set(
@@ -81,15 +77,6 @@ export class Exploration {
       case "snapshot":
         this.#addSnapshot(line.value);
     }
-  }
-
-  /** Only trials with the same setup can be compared, so a new one replaces the earlier trials of its pair. */
-  #dropOtherSetups({ pair, scenario }: TrialLine): void {
-    const [known, setup] = [this.#setups.get(pair), `${scenario?.setup}`];
-    this.#setups.set(pair, setup);
-    if (known === undefined || known === setup) return;
-    for (const [id, trial] of this.trials) if (trial.pair === pair) this.trials.delete(id);
-    this.#worked.delete(pair);
   }
 
   #addSnapshot({ trial: id, reads, ...rest }: SnapshotLine): void {

@@ -30,7 +30,7 @@ export type PlannedPair = {
   readonly operations: readonly [string, string];
 };
 
-/** Who does what in a trial. A trial with another setup replaces the earlier ones of its pair. */
+/** Who does what in a trial. All trials of a pair have the same scenario. */
 export type Scenario = {
   /** The operations that prepare the objects. */
   readonly setup: readonly string[];
@@ -204,6 +204,8 @@ export type ExploredLine = {
   readonly skipped: Readonly<Record<string, string>>;
   /** The planned pairs whose writes turned out to share no object, table or key. */
   readonly unrelated?: readonly string[];
+  /** The operations that write after their response, where no forced order reaches. */
+  readonly lateWriters?: readonly string[];
   /** The pairs that still had trials planned. */
   readonly unfinished?: readonly string[];
   /** Signs of damage that no trial accounts for, each as a clause. */

@@ -26,8 +26,6 @@ export type ExplorerOptions = SenderOptions & {
   readonly calls: CallAccess | undefined;
   /** Waits for the `drained` commands, and describes one that does not hold in time. Absent if there are none. */
   readonly drain: (() => Routine<string | undefined>) | undefined;
-  /** Whether a `check` or a stand-in examines the data of all trials, and may so rely on any step. */
-  readonly hasSharedChecks: boolean;
   /** What the commands and the stand-ins show now. */
   readShared(): Routine<Snapshot>;
   /** The commands in `check` that failed in the last of those, with the lines of their output. */

@@ -23,6 +23,7 @@ const unexplainedMax = 3;
 export class Explorer {
   readonly #runner: TrialRunner;
   readonly #watch: CallWatch | undefined;
+  readonly #own: OwnCalls | undefined;
   readonly #testers: readonly Tester[];
   /** How much more time the sweeps have had than the races. */
   #leadNs = 0;
@@ -46,6 +47,7 @@ export class Explorer {
     };
     this.#runner = runner;
     this.#watch = watch;
+    this.#own = own;
     this.#testers = shared.rng
       .shuffle(plannedPairs(options, options.spec, own !== undefined))
       .flatMap((pair): Tester[] => {
@@ -76,6 +78,7 @@ export class Explorer {
       unrelated: this.#testers.flatMap((one) =>
         one instanceof Race && one.isUnrelated ? one.group.pair.name : [],
       ),
+      lateWriters: this.#own?.lateWriters() ?? [],
       unfinished: this.#open().map(({ group }) => group.pair.name),
       doubts: [runner.problem ?? [], this.#unexplainedChecks()].flat(),
       isCutShort: runner.problem !== undefined,

@@ -91,12 +91,26 @@ t.test("after a fix, a replay tries all orders and says so", async (t) => {
     t.equal(statsOf(result).orders?.length, 6);
   }
   t.equal(run("star+edit@star:api:db:COMMIT 0000:1:free", { bug: "stale row" }).verdict, "invalid");
-  t.match(run(staleRow), { verdict: "valid", stats: { trials: 10, results: { length: 0 } } });
+  t.match(run(staleRow), {
+    verdict: "valid",
+    stats: { orders: { length: 6 }, results: { length: 0 } },
+  });
 });
 
 t.test("a replay never passes without its order", async (t) => {
   t.equal(run(staleRow.replace("star+edit", "edit+star"), { bug: "stale row" }).verdict, "invalid");
   t.equal(run(`${staleRow},archive+archive`, { lockTimeoutMs: 30 }).verdict, "vacuous");
+});
+
+t.test("a replay that does no damage goes on with the other orders", async (t) => {
+  const harmless = "star+edit@edit:api:db:SELECT posts 0a0a:1:free";
+
+  t.equal(run(harmless, { bug: "stale row" }).verdict, "invalid");
+});
+
+t.test("the summary names the writes that follow a response", async (t) => {
+  t.match(run("create+create", { hasJob: true }).stats?.["lateWriters"], ["create"]);
+  t.same(run("star+star").stats?.["lateWriters"], []);
 });
 
 t.test("a lock timeout during the hold leaves the order untested", async (t) => {
@@ -111,10 +125,12 @@ t.test("a lock timeout during the hold leaves the order untested", async (t) => 
 });
 
 t.test("a job that takes the hold costs one careful trial", async (t) => {
-  const result = run("star+edit", { hasJob: true, bug: "stale row" });
+  const hold = { call: "COMMIT c0c0" };
 
-  t.match(racesOf(result)[0], { miss: /star did not wait for that call/ });
-  t.match(result.anomalies, [{ detail: { only: staleRow } }]);
+  t.match(racesOf(run("star+star", { hasJob: true })), [
+    { schedule: { hold }, miss: /star did not wait for that call/ },
+    { schedule: { hold: { ...hold, blocked: ["UPDATE posts 5a5a:1"] } } },
+  ]);
 });
 
 t.test("reads that disturb each other decide nothing", async (t) => {
@@ -124,26 +140,9 @@ t.test("reads that disturb each other decide nothing", async (t) => {
 t.test("a setup has the steps that matter, and none that makes a call fail", async (t) => {
   const setupOf = (pair: string) => trialsOf(run(pair))[0]?.scenario?.setup;
 
-  t.same(setupOf("edit+edit"), ["create"]);
-  t.same(setupOf("unstar+edit"), ["create", "star"]);
-  t.same(setupOf("star+unstar"), ["create"]);
-});
-
-t.test("a write without an effect gets its steps back", async (t) => {
-  const result = run("unstar+edit", { bug: "stale row", alwaysUpdates: true });
-
-  t.match(result, { verdict: "invalid", summary: /stars was 1 instead of 0/ });
-  t.equal(run("unstar+edit", { alwaysUpdates: true }).verdict, "valid");
-});
-
-t.test("a fault or a stand-in keeps the steps on the same objects", async (t) => {
-  const charging = { ...subject, effectRoutes: [{} as never] };
-  const setupOf = (of: typeof subject, only: string) =>
-    trialsOf(explorePosts(of, {}, { only: [only], races: false }))[0]?.scenario?.setup;
-
-  t.same(setupOf(subject, "archive@calls"), ["create", "star", "comment"]);
-  t.same(setupOf(charging, "archive+archive"), ["create", "star", "comment"]);
-  t.same(setupOf(subject, "archive+archive"), ["create"]);
+  t.same(setupOf("edit+edit"), ["create", "star", "comment", "unstar"]);
+  t.same(setupOf("star+unstar"), ["create", "comment"]);
+  t.same(setupOf("rate+rate"), [], "no step changes what it writes");
 });
 
 t.test("writes that share only a table are a pair, and any two can be named", async (t) => {

@@ -25,6 +25,7 @@ type Shared = {
 };
 
 const racesPerBatch = 4;
+const roundsMax = 3;
 const lastPlace = 0.95;
 /** How many controls of one order may try to get equal outcomes. */
 const controlsMax = 8;
@@ -34,7 +35,7 @@ export class Race implements Tester {
   /** For a candidate: whether its writes share no table or key. Undefined until their calls are known. */
   isUnrelated: boolean | undefined;
   readonly #shared: Shared;
-  #forced: ForcedOrders | undefined;
+  readonly #forced: ForcedOrders | undefined;
   /** Its place within a tier, from 0 to less than 1. */
   readonly #place: number;
   #isOpened = false;
@@ -112,7 +113,6 @@ export class Race implements Tester {
       const { deviations, lacking, recurring, learned } = comparison;
       for (const [f, effect] of runner.seen.effectsIn(comparison))
         hasEffect.set(f, hasEffect.get(f) || effect.length > 0);
-      if (deviations.length === 0 && this.#startsOver()) return;
       if (recurring[0] && !this.#hasRecurred)
         runner.options.onProgress(
           `${group.pair.name}: a difference recurs, and is a finding if it lasts`,
@@ -132,6 +132,7 @@ export class Race implements Tester {
         const name = orderName(group.pair, trial.schedule);
         return this.#mayRepeat(name, runner.hasTime() && !(name && doubt) ? repeatsMax : 1);
       });
+      if (deviations.length === 0) this.#forced?.notePass();
       if (open === undefined) return;
       const hasErrors = open.trial.calls.some(({ outcome }) => outcome !== "ok");
       const orders = hasErrors ? [...learned.orders.keys()] : serialOrders(group.pair);
@@ -145,8 +146,7 @@ export class Race implements Tester {
     // Any race of the trial's batch may be the cause.
     const lines = [...runner.seen.trials.values()].filter(({ id }) => id <= trial);
     const start = lines.findLastIndex((one) => one.isControl || one.pair !== pair.name) + 1;
-    if (yield* runner.prepare(this.group, serialOrders(pair)))
-      yield* runner.batch(this.group, serialOrders(pair), lines.slice(start).map(copyOf));
+    yield* runner.batch(this.group, serialOrders(pair), lines.slice(start).map(copyOf));
   }
 
   replan(): void {
@@ -163,26 +163,14 @@ export class Race implements Tester {
     }
   }
 
-  /** A write without an effect may lack a step. The pair then gets another scenario, which replaces its trials. */
-  #startsOver(): boolean {
-    const { runner, own, setups, hasEffect } = this.#shared;
-    const { group } = this;
-    const widened = group.pair.operations.filter(
-      (f) => hasEffect.get(f) === false && setups.widen(f),
-    );
-    if (widened.length === 0) return false;
-    for (const f of widened) hasEffect.delete(f);
-    group.scenario = undefined;
-    this.#forced = own && new ForcedOrders(group, runner, own);
-    [this.#isOpened, this.#round] = [false, 0];
-    return true;
-  }
-
   /** If an operation has no call to hold, the pair gets a batch of unforced races in each tier. */
   #unforcedTier(): number {
     if (this.#forced?.isReplay || this.#hasRecurred) return Infinity;
-    const tier = this.#round + (this.#forced?.holdsBoth() ? tiers.unforced : 0);
-    return tier <= tiers.unforced ? tier : Infinity;
+    const { operations } = this.group.pair;
+    // Only unforced races reach the writes that follow a response.
+    const isLate = this.#shared.own?.lateWriters().some((f) => operations.includes(f));
+    if (!this.#forced?.holdsBoth()) return this.#round < roundsMax ? this.#round : Infinity;
+    return this.#round < (isLate ? roundsMax : 1) ? tiers.unforced + this.#round : Infinity;
   }
 
   /** Counts an attempt, unless there have been enough. */

@@ -121,10 +121,9 @@ function unsettledDifference(ops: readonly Op[], all: readonly Standing[]): stri
   );
 }
 
-function witnessesIn(
-  { operations, pairs, orders = [], faults = [], leftOut = [], ignored, trials }: ExplorationStats,
-  unfinished: readonly string[],
-) {
+function witnessesIn(stats: ExplorationStats, unfinished: readonly string[]) {
+  const { operations, pairs, orders = [], lateWriters = [] } = stats;
+  const { faults = [], leftOut = [], ignored, trials } = stats;
   const names = Object.keys(operations);
   const lacks = {
     unobserved: "no snapshot showed an effect of",
@@ -138,6 +137,9 @@ function witnessesIn(
   const pairGaps = [
     whatIsUntested(pairs, "pair") ?? [],
     whatIsUntested(orders, "forced order") ?? [],
+    lateWriters[0]
+      ? `no order held the writes after the response of ${lateWriters.join(", ")}`
+      : [],
     brief[0]
       ? `the budget cut short the races of ${plural(brief.length, "tested pair")}, such as ${brief[0].name}`
       : [],

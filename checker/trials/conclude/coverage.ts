@@ -13,7 +13,7 @@ import {
   type Trial,
 } from "../lines.ts";
 import { fieldOf, placesIn } from "../normalize/places.ts";
-import { changedReplays, type Run, type TrialResult } from "./results.ts";
+import type { Run, TrialResult } from "./results.ts";
 
 export type Standing = {
   readonly name: string;
@@ -35,6 +35,8 @@ export type Coverage = {
     })[];
   /** The forced orders that were tried. */
   readonly orders?: readonly Standing[];
+  /** The operations whose writes after the response were not held. */
+  readonly lateWriters?: readonly string[];
   readonly faults?: readonly (PlannedFault &
     Standing & { readonly operation: string; readonly hasFired: boolean })[];
   /** The edges, operations and calls that got no faults, each as a clause. */
@@ -76,6 +78,7 @@ export function coverageOf(run: Run, results: readonly TrialResult[]): Coverage 
         .map((f) => [f, effects.has(f) ? seenOf(f) : "untested"]),
     ),
     orders: comparisons.flatMap((one) => ordersOf(one, run)),
+    lateWriters: end?.lateWriters ?? [],
     faults,
     leftOut: [...new Set([...(end?.leftOut ?? []), ...leftOut])],
     pairs: comparisons
@@ -140,8 +143,8 @@ function whyNotReplayed(comparison: Comparison, run: Run): string | undefined {
     (one) => partsOfName(one).order,
   );
   if (named.length === 0) return undefined;
-  if (changedReplays(comparison, run)[0] && run.end?.unfinished?.includes(comparison.pair.name))
-    return "its order has changed, and the budget ended before all others were tried";
+  if (run.end?.unfinished?.includes(comparison.pair.name))
+    return "the budget ended before all orders of the pair were tried";
   const orders = ordersOf(comparison, run);
   const missed = orders.filter(({ status }) => status === "untested");
   if (missed.length === orders.length) return missed[0]?.reason ?? "no order could be forced";

@@ -215,7 +215,7 @@ function warningsIn({ pair, tests, learned }: Comparison, { exploration: { plan 
 }
 
 /** The orders that `--only` names, and that did not happen as named. */
-export function changedReplays({ pair, tests }: Comparison, { exploration }: Run): string[] {
+function changedReplays({ pair, tests }: Comparison, { exploration }: Run): string[] {
   const names = tests.flatMap(({ schedule }) => [
     orderName(pair, schedule),
     exactName(pair, schedule),

@@ -7,14 +7,16 @@ const resultsShownMax = 10;
 /** Prints the findings, the undecided results and the warnings of an exploration. */
 export function printTrialResults(
   output: Output,
-  result: Parameters<typeof trialResults>[0],
+  result: Parameters<typeof trialResults>[0] & { readonly seed?: number | undefined },
 ): void {
   const sections = trialResults(result);
+  // The seed chooses the arguments, which a finding may need.
+  const seed = result.seed === undefined ? "" : ` --seed ${result.seed}`;
   for (const [title, all] of sections) {
     output.say(`\n  ${title}`);
     for (const { code, text, line, only } of all.slice(0, resultsShownMax)) {
       output.paragraph(`[${code}] ${text}`, "    ");
-      if (only) output.say(`      --only ${shellWord(only)}`);
+      if (only) output.say(`      --only ${shellWord(only)}${seed}`);
       if (title !== "Accepted") output.say(`      ${line}`);
     }
     if (all.length > resultsShownMax)

@@ -93,15 +93,18 @@ export class CallWatch {
     return this.#late.has(keyOf(call));
   }
 
-  /** Waits briefly for a gap between any calls. Polls may leave none. */
-  *untilStill(forMs: number): Routine {
+  /** Waits briefly for a gap between any calls, which polls may not leave. Returns the calls that had rows meanwhile. */
+  *untilStill(forMs: number): Routine<SeenCall[]> {
+    const busy: SeenCall[] = [];
     yield* this.take();
     for (let count = 0; count < stillTriesMax; count++) {
       yield* sleep(forMs);
       const calls = yield* this.take();
       for (const call of calls.filter(({ isEmpty }) => isEmpty)) this.#polls.add(keyOf(call));
-      if (calls.every(({ isEmpty }) => isEmpty)) return;
+      if (calls.every(({ isEmpty }) => isEmpty)) break;
+      busy.push(...calls.filter(({ isEmpty }) => !isEmpty));
     }
+    return busy;
   }
 
   /** Whether the call has found nothing, as it also does while no request is in flight. */

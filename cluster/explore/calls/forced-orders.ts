@@ -110,9 +110,15 @@ export class ForcedOrders {
     this.#queue = all.filter(({ name }) => !kept.includes(name));
   }
 
-  #tryAll(): void {
+  /** An incomplete fix may only have moved the race to another call. */
+  notePass(): void {
+    if (this.isReplay && this.#queue.length === 0) this.#tryAll("that order does no damage");
+  }
+
+  #tryAll(reason = "the application's calls have changed"): void {
+    const { name } = this.#group.pair;
     this.#runner.options.onProgress(
-      `${this.#group.pair.name}: the application's calls have changed, so Whitewater tries all orders of this pair`,
+      `${name}: ${reason}, so Whitewater tries all orders of this pair`,
     );
     this.isReplay = false;
     this.#queue = [...this.#planned];

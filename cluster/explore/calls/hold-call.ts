@@ -111,20 +111,18 @@ class ForcedOrder {
   *#release(hit: SeenCall): Routine {
     const { watch } = this.#own;
     const [held, other] = this.#actors;
+    const startNs = this.#clock.now();
     yield* this.#follow(other, held, 0);
+    const heldMs = Math.round((this.#clock.now() - startNs) / 1e6);
     if (held.sent)
       this.#miss = held.hasWaitedLong
         ? `${held.f} timed out during the hold`
         : `${held.f} did not wait for that call, so it may be background work`;
     const { blockedAt } = other;
     const call = blockedAt === "unknown" ? undefined : blockedAt;
-    const writes = other.calls.filter(isWrite).slice(0, shownPerPart);
-    this.#show(
-      other,
-      [...(writes[0] ? writes : other.calls.slice(-shownPerPart)), call ?? []].flat(),
-    );
+    this.#show(other, [aroundWrites(other.calls), call ?? []].flat());
     const end = call ? `was blocked at ${labelOf(call)}` : "made no more progress";
-    const note = `was held until ${other.label} ${blockedAt ? end : "had finished"}`;
+    const note = `was held until ${other.label} ${blockedAt ? end : "had finished"} (${heldMs} ms)`;
     this.#trace.push({ who: held.label, text: hit.text, note });
     held.calls.push(hit);
     if (call === undefined) return yield* watch.setAim(this.#aim, false);
@@ -223,6 +221,14 @@ class ForcedOrder {
     const write = firstWriteFrom(own, at, others);
     return write && { f: this.#actors[0].f, call: labelOf(write) };
   }
+}
+
+/** The writes, and the last calls before them, which may have read old data. */
+function aroundWrites(calls: readonly SeenCall[]): SeenCall[] {
+  const first = calls.findIndex(isWrite);
+  if (first < 0) return calls.slice(-shownPerPart);
+  const writes = calls.filter(isWrite).slice(0, shownPerPart);
+  return [...calls.slice(0, first).slice(-3), ...writes];
 }
 
 function isOnConnection(call: SeenCall, of: SeenCall | "unknown" | undefined): boolean {

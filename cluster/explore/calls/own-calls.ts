@@ -1,6 +1,7 @@
 // Learns from the controls which calls an operation makes before its response. Unlike `CallWatch.learn`, it costs no trials.
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import type { SeenCall } from "../../interfaces/named-calls.ts";
+import { isWrite } from "../plan/conflicts.ts";
 import type { Conduct, Sent } from "../trials/send-trials.ts";
 import { type CallWatch, keyOf } from "./call-watch.ts";
 
@@ -11,11 +12,15 @@ type Known = Tally & { readonly calls: Map<string, Tally & { readonly call: Numb
 
 /** Background work that starts right after the setup would otherwise pass for a part of the operation. */
 export const stillMs = 10;
+/** The first runs of an operation wait this long for writes after its response. */
+const lateMs = 100;
+const lateRuns = 3;
 
 export class OwnCalls {
   readonly watch: CallWatch;
   /** By operation. */
   readonly #known = new Map<string, Known>();
+  readonly #lateCounts = new Map<string, number>();
 
   constructor(watch: CallWatch) {
     this.watch = watch;
@@ -40,6 +45,11 @@ export class OwnCalls {
     return [...known.calls.values()].flatMap(({ call, count }) =>
       count >= least && !this.watch.isPoll(call) ? call : [],
     );
+  }
+
+  /** The operations that were seen to write soon after their response. No order holds those writes. */
+  lateWriters(): string[] {
+    return [...this.#lateCounts].flatMap(([f, count]) => (count > 1 ? f : []));
   }
 
   /** The mean time of the operation, or of one of its calls. Undefined if no control had that call. */
@@ -67,6 +77,8 @@ export class OwnCalls {
       known.calls.set(idOf(call), counted(tally, call.tookMs ?? 0));
     }
     onCalls(calls);
+    if (known.count < lateRuns && (yield* this.watch.untilStill(lateMs)).some(isWrite))
+      this.#lateCounts.set(f, (this.#lateCounts.get(f) ?? 0) + 1);
     return sent;
   }
 }

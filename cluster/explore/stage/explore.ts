@@ -70,7 +70,6 @@ export function* explore(options: ExploreOptions): Routine {
     recorder: actors.recorder,
     calls: callAccess(options, restartMs),
     drain: drained[0] && (() => drain(options, drainMs, () => crashSince(options, exitCount))),
-    hasSharedChecks: Boolean(invariants[0] ?? subject.effectRoutes?.[0]),
     readShared,
     failedChecks: () =>
       checked

@@ -22,8 +22,6 @@ export type PostsShape = {
   readonly slowMs?: number;
   /** Soon after `create`, a job makes the same commit as `star`. */
   readonly hasJob?: boolean;
-  /** `unstar` updates its row even without a star. */
-  readonly alwaysUpdates?: boolean;
   /** Two reads at once see a wrong number after a race. */
   readonly hasNoisyReads?: boolean;
 };
@@ -111,7 +109,7 @@ class Posts {
       return 404;
     }
     let countBefore = 0;
-    const isEmpty = f === "unstar" && read.stars === 0 && !this.#shape.alwaysUpdates;
+    const isEmpty = f === "unstar" && read.stars === 0;
     const run = this.#run.bind(this);
     yield* call(`UPDATE posts ${f === "edit" ? "e1e1" : "5a5a"}`, "step", function* () {
       countBefore = post.comments.length;

@@ -18,8 +18,6 @@ export class Setups {
   readonly #own: OwnCalls | undefined;
   /** By operation: the earlier steps that it needs, apart from those whose values it uses. */
   readonly #found = new Map<string, Steps>();
-  /** By operation: the steps on its own objects that `#found` lacks. */
-  readonly #dropped = new Map<string, Steps>();
   /** The operations that have failed with every setup, although others work. */
   readonly #doubted = new Set<string>();
 
@@ -44,25 +42,15 @@ export class Setups {
     return [...distinct.values()].map((setup) => ({ setup, actors }));
   }
 
-  /** Call if an operation has no effect, as when `reopen` updates an open issue. Returns whether its setup gets steps back. */
-  widen(f: string): boolean {
-    const dropped = this.#dropped.get(f) ?? [];
-    this.#dropped.delete(f);
-    if (dropped[0]) this.#found.set(f, [...(this.#found.get(f) ?? []), ...dropped]);
-    return dropped.length > 0;
-  }
-
   *#stepsOf(f: string, pair: PlannedPair): Routine<Steps> {
     const all = earlierSteps(f, this.#runner.options);
-    // A fault can destroy older data, so a sweep gets as much of it as its objects can have.
+    // The name of a fault depends on its setup, and users keep those names.
     const related = relatedSteps(f, this.#runner.options);
     if (pair.kind === "sweep" && all[0] && (yield* this.#writesAfter(f, related, pair)))
       return related;
     if (all.length === 0 || this.#found.has(f)) return this.#found.get(f) ?? [];
     const working = yield* this.#working(f, all, pair);
     const steps = working ? yield* this.#reduced(f, working, pair) : all;
-    const dropped = related.filter((one) => working?.steps.includes(one) && !steps.includes(one));
-    this.#dropped.set(f, dropped);
     // The application may still be starting, or recovering from a trial.
     if (working || this.#doubted.has(f)) this.#found.set(f, steps);
     else if (this.#found.size > 0) this.#doubted.add(f);
@@ -89,7 +77,7 @@ export class Setups {
     return undefined;
   }
 
-  /** A step is not needed if the operation makes the same changes without it. */
+  /** A step on other objects is not needed if the operation makes the same changes without it. */
   *#reduced(f: string, { steps: all, writes: first }: Working, pair: PlannedPair): Routine<Steps> {
     // A write that only one run has may be background work.
     const second = first[0] && (yield* this.#writesAfter(f, all, pair));
@@ -99,9 +87,8 @@ export class Setups {
       const writes = yield* writesAfter(f, steps, pair);
       return writes !== undefined && due.every((write) => writes.includes(write));
     }
-    // Any step on the same objects may matter if the changes cannot be seen, or if a check may use its values.
-    const { options } = this.#runner;
-    const related = due[0] && !options.hasSharedChecks ? [] : relatedSteps(f, options);
+    // A step on the same objects may set a limit that only a race exceeds, so those always stay.
+    const related = relatedSteps(f, this.#runner.options);
     const least = all.filter((step) => related.includes(step));
     if (least.length === all.length || (yield* suffices(least))) return least;
     let steps = all;

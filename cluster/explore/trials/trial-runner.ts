@@ -22,7 +22,7 @@ export type Group = {
   /** Its trials kill services. */
   readonly isKilling?: boolean;
   /** Set once its setup has worked. */
-  scenario?: Scenario | undefined;
+  scenario?: Scenario;
   /** Those that may test it, best first. */
   scenarios(): Routine<Scenario[]>;
   /** Undefined for an action that needs no proxy. */
@@ -101,7 +101,7 @@ export class TrialRunner {
         return false;
       }
       // This pair may be impossible. But the application may also still be starting, or recovering from an earlier trial.
-      const known = [...this.#groups].find(({ scenario }) => scenario);
+      const [known] = this.#groups;
       yield* known ? this.#probe(known) : sleep(pollMs);
       isLast = known !== undefined || this.#start.isDue();
     }
@@ -123,9 +123,6 @@ export class TrialRunner {
       }
       if (opening.length < orders.length) continue;
       group.scenario = scenario;
-      group.open = group.open.filter(
-        ({ line }) => `${line.scenario?.setup}` === `${scenario.setup}`,
-      );
       this.#groups.add(group);
       for (const sent of opening) this.#keep(group, sent);
       // The reads may never work again after the first test.
@@ -202,7 +199,7 @@ export class TrialRunner {
     const groups = [...this.#groups].filter(({ open }) => open.length > 0);
     if (groups.length === 0) return [];
     const last = groups.find(({ open }) => open.at(-1)?.line === this.#suspects.at(-1));
-    if (last?.scenario) yield* this.#probe(last);
+    if (last) yield* this.#probe(last);
     yield* this.drain();
     this.#snapshots.retryAll();
     onProgress(

@@ -59,6 +59,7 @@ export function announceCheck(output: Output, checked: Checked): void {
   printTrialResults(output, {
     checks: [{ ...result, checker, tookMs: 0 }],
     subject: stored?.subject ?? "SYSTEM",
+    seed: stored?.seed,
   });
   // A reader may drop operations that its checker ignores, and only the accounting has those.
   const count = accounting ? totalOf(accounting) : facts?.operationCount;

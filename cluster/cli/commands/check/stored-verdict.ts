@@ -9,6 +9,7 @@ import type { Row } from "../../terminal/layout.ts";
 /** The verdict of the run that wrote a history. It also rests on traces, logs and faults, which `check` does not read. */
 export type StoredVerdict = Pick<RunResult, "verdict" | "sentence"> & {
   readonly subject?: string | undefined;
+  readonly seed?: number | undefined;
   readonly notRepeated: readonly Pick<CheckerResult, "checker" | "verdict">[];
 };
 
@@ -23,7 +24,7 @@ export function storedResult(folder: string): Partial<RunResult> {
 
 /** `repeated` has the names of the checks that ran again. */
 export function storedVerdict(folder: string, repeated: readonly string[]): StoredVerdict | null {
-  const { verdict, subject, sentence = "", checks = [] } = storedResult(folder);
+  const { verdict, subject, seed, sentence = "", checks = [] } = storedResult(folder);
   if (typeof verdict !== "string") return null;
   const notRepeated = checks.map((one) => ({ checker: checkName(one), verdict: one.verdict }));
   // A workload may list a checker twice, and only the first entry is repeated.
@@ -31,7 +32,7 @@ export function storedVerdict(folder: string, repeated: readonly string[]): Stor
     const at = notRepeated.findIndex(({ checker }) => checker === name);
     if (at >= 0) notRepeated.splice(at, 1);
   }
-  return { verdict, subject, sentence, notRepeated };
+  return { verdict, subject, seed, sentence, notRepeated };
 }
 
 export function storedRows({ verdict, sentence, notRepeated }: StoredVerdict, now: Verdict): Row[] {
