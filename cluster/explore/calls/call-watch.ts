@@ -95,8 +95,7 @@ export class CallWatch {
 
   /** Waits briefly for a gap between any calls, which polls may not leave. Returns the calls that had rows meanwhile. */
   *untilStill(forMs: number): Routine<SeenCall[]> {
-    const busy: SeenCall[] = [];
-    yield* this.take();
+    const busy = (yield* this.take()).filter(({ isEmpty }) => !isEmpty);
     for (let count = 0; count < stillTriesMax; count++) {
       yield* sleep(forMs);
       const calls = yield* this.take();

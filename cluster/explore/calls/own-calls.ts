@@ -69,7 +69,9 @@ export class OwnCalls {
     // A worker's long poll may end during the operation, but it began earlier.
     const seen = (yield* this.watch.take()).filter(({ tookMs = 0 }) => tookMs <= sent.tookMs);
     if (sent.problem !== undefined) return sent;
-    const calls = numbered(seen);
+    // The log arrives a little after the response. The proxy's clock may differ from ours, so only its own times are compared.
+    const endMs = (seen.find(({ isEmpty }) => !isEmpty)?.atMs ?? Infinity) + sent.tookMs;
+    const calls = numbered(seen.filter(({ atMs }) => atMs <= endMs));
     const known = this.#known.get(f) ?? { count: 0, totalMs: 0, calls: new Map() };
     this.#known.set(f, counted(known, sent.tookMs));
     for (const call of calls) {
@@ -77,7 +79,8 @@ export class OwnCalls {
       known.calls.set(idOf(call), counted(tally, call.tookMs ?? 0));
     }
     onCalls(calls);
-    if (known.count < lateRuns && (yield* this.watch.untilStill(lateMs)).some(isWrite))
+    const later = known.count < lateRuns ? yield* this.watch.untilStill(lateMs) : [];
+    if ([...seen.slice(calls.length), ...later].some((call) => isWrite(call) && !call.isEmpty))
       this.#lateCounts.set(f, (this.#lateCounts.get(f) ?? 0) + 1);
     return sent;
   }
