@@ -47,14 +47,18 @@ function fileOf(source: string): URL {
   return new URL(`../page/${source}.bundle`, import.meta.url);
 }
 
-const declaredAsJson: Plugin = {
-  name: "declared-classes",
-  setup: ({ onLoad }) =>
-    onLoad({ filter: /declared-classes\.ts$/ }, () => ({
-      contents: JSON.stringify({ declaredClasses }),
-      loader: "json",
-    })),
-};
+/** The view of a run has the meaning of each of its anomalies, so that page needs only the titles of the classes. */
+function declaredAsJson(entry: Entry): Plugin {
+  const isNeeded = (key: string) => key !== "meaning" || entry !== ofRun;
+  const contents = JSON.stringify({ declaredClasses }, (key, value) =>
+    isNeeded(key) ? value : undefined,
+  );
+  return {
+    name: "declared-classes",
+    setup: ({ onLoad }) =>
+      onLoad({ filter: /declared-classes\.ts$/ }, () => ({ contents, loader: "json" })),
+  };
+}
 
 async function bundle(entry: Entry): Promise<Bundle> {
   // Import lazily, because an installed package has neither the sources nor their dependencies.
@@ -74,7 +78,7 @@ async function bundle(entry: Entry): Promise<Bundle> {
     legalComments: "none",
     // The checker's sources exist, but its build may not.
     conditions: ["porcupine-source"],
-    plugins: [declaredAsJson],
+    plugins: [declaredAsJson(entry)],
     logLevel: "silent",
   });
   const textOf = (extension: string) =>
