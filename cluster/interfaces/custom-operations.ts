@@ -31,6 +31,10 @@ export type CustomOperation = {
   readonly isOkAmbiguous?: boolean;
   /** Whether each call is made as one of the system's `users`. */
   readonly hasUser?: boolean;
+  /** The name of the user who makes its calls, if that is not the journey's own. */
+  readonly as?: string | undefined;
+  /** It is a command in a service, which only prepares objects. */
+  readonly isCommand?: boolean;
   /** For a step: its journey, with the names of all steps in order. */
   readonly journey?: { readonly name: string; readonly steps: readonly string[] };
   /** For a step: names a result of an earlier step that its request needs, and that has no value. */
@@ -51,6 +55,7 @@ export type Call = Actor & {
   readonly key?: string | undefined;
   readonly value?: unknown;
   readonly result?: unknown;
+  readonly namedUsers?: Readonly<Record<string, number>> | undefined;
 };
 
 /** `values` has the status, the headers and the body. */

@@ -34,6 +34,12 @@ export type Explorable = {
   readonly hasSessions: boolean;
   /** Whether each trial can have an account of its own. */
   readonly hasFreshUsers: boolean;
+  /** The number of fixed accounts. */
+  readonly accountCount: number;
+  /** Whether a request creates each user. */
+  readonly hasSignUp: boolean;
+  /** The names that steps and reads have in `as`. */
+  readonly namedUsers: readonly string[];
 };
 
 /** The key `trials` of a workload. */

@@ -61,8 +61,10 @@ export type SeenCall = Edge &
     readonly isEmpty: boolean;
     /** The response is an error. Such a call is also empty. */
     readonly hasFailed?: boolean;
-    /** `aborted` is for the other calls in flight on a connection that a fault ended. */
-    readonly hit?: CallFault | "aborted";
+    /** The kind of that error, without any value: `unique violation (23505)`, `deadlock (1213)` or `status 502`. */
+    readonly failure?: string;
+    /** `aborted` is for the other calls in flight on a connection that a fault ended. `paused` is for a call at a gate. */
+    readonly hit?: CallFault | "aborted" | "paused";
   };
 
 /** A fault that waits for its call. Each replica of the caller counts on its own, and fires at most once. */
@@ -79,6 +81,11 @@ export type Aim = Edge & {
   readonly node?: NodeName;
   /** Only a call on this connection of that replica matches. */
   readonly connection?: number;
+  /**
+   * A gate is a hold that stops every matching call, whatever `occurrence` says. Disarming it with `node` and `connection` only
+   * lets the call on that connection pass, and the gate stays.
+   */
+  readonly isGate?: boolean;
 };
 
 /** Traffic that the proxy passes without reading it. `reason` is a clause, such as `it uses TLS`. */
@@ -95,7 +102,7 @@ export type CallLog = {
   readonly opaque: readonly OpaqueEdge[];
 };
 
-/** An edge has at most one aim. All methods also work while a caller is dead. */
+/** An edge has at most one aim, and one gate besides. All methods also work while a caller is dead. */
 export type CallProxy = {
   takeLog(done: (error: Error | null, log: CallLog) => void): void;
   setAim(aim: Aim, isArmed: boolean, done: (error: Error | null) => void): void;

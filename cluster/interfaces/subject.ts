@@ -33,6 +33,10 @@ export type Invocation = Omit<CustomFields, "rejected"> & {
   readonly observes?: Exclude<SnapshotRead["request"], "call">;
   /** Makes an HTTP client only open the session of `user`, and return the name of that user. */
   readonly onlyLogsIn?: boolean;
+  /** Makes an HTTP client only send the `signUp` requests of `user`, even if that user exists. The first that fails ends the call. */
+  readonly onlySignsUp?: boolean;
+  /** The numbers of the users that steps name with `as`. Default: each `user` has its own. */
+  readonly namedUsers?: Call["namedUsers"];
   /** Asks an HTTP client for `Completion.exchange`. */
   readonly isQuoted?: boolean;
 };

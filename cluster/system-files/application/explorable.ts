@@ -79,11 +79,21 @@ export function convertExplorable(written: SystemConfig, context: Context): Expl
     repeats: repeatedSteps(operations, sources),
     reads,
     commands,
-    hasFreshUsers: written.users !== undefined && written.users.accounts === undefined,
-    hasSessions: written.users !== undefined && !isProgram,
+    ...usersOf(written),
     accept: written.explore?.accept ?? [],
     starts: written.explore?.starts,
     ignore: written.explore?.ignore ?? [],
+  };
+}
+
+function usersOf({ users, client }: SystemConfig) {
+  const hasFreshUsers = users !== undefined && users.accounts === undefined;
+  return {
+    hasFreshUsers,
+    accountCount: users?.accounts?.length ?? 0,
+    hasSignUp: hasFreshUsers && users.signUp !== undefined,
+    namedUsers: [],
+    hasSessions: users !== undefined && client === undefined,
   };
 }
 
