@@ -220,7 +220,7 @@ t.test("HTTP: an aim lets another call stream, and a rejected write is empty", a
   const replay = new Replay({ name: "POST /b", fault: "reset-before" }).turns(start);
   t.equal(replay.passed.requests, start);
   replay.turns("x", "HTTP/1.1 409 Conflict\r\n\r\n").end();
-  t.match(replay.takeLog().calls, [{ hasFailed: true, isEmpty: true }]);
+  t.match(replay.takeLog().calls, [{ hasFailed: true, failure: "status 409", isEmpty: true }]);
 });
 
 t.test("PostgreSQL: a deadlock needs an earlier statement that found rows", async (t) => {
@@ -255,4 +255,72 @@ t.test("a Flush waits a moment for its Sync, so that the call can still be hit",
   t.equal(waiting.conversation.patienceMs, 20);
   waiting.conversation.losePatience();
   t.ok(waiting.passed.requests.endsWith(request));
+});
+
+t.test("a gate stops each call of a pipeline, and the aim only sees other calls", async (t) => {
+  const replay = new Replay({ name: "PING", fault: "reset-after" })
+    .arm({ name: "PING", fault: "hold-before", isGate: true })
+    .turns("PING\nPING\n");
+  const { gate, passed } = replay;
+  t.equal(passed.requests, "");
+  gate?.release(1);
+  t.equal(passed.requests, "PING\n");
+  replay.gate = undefined;
+  gate?.disarm();
+  replay.turns("PING\n", "+1\n+2\n+3\n");
+  t.equal(passed.responses, "+1\n+2\n");
+  t.same(
+    replay.takeLog().calls.map(({ hit }) => hit),
+    ["paused", "paused", "reset-after"],
+  );
+});
+
+t.test("Redis: a gate stops a pop that was already blocked, unless it is empty", async (t) => {
+  const [name, pop, job] = ["BRPOP jobs", array("BRPOP", "jobs", "1"), array("jobs", "a")];
+  const gate = { name, fault: "hold-after", skipsEmpty: true, isGate: true } as const;
+  const replay = new Replay({ name, fault: "reset-before", occurrence: 3 }).turns(pop).arm(gate);
+  t.equal(replay.turns("", job).passed.responses, "");
+  replay.gate?.release(1);
+  t.equal(replay.turns(pop, "*-1\r\n", pop, job).passed.responses, `${job}*-1\r\n`);
+  replay.gate?.release(1);
+  replay.turns(pop, "*-1\r\n", pop);
+  t.same(
+    replay.takeLog().calls.map(({ hit }) => hit),
+    ["paused", undefined, "paused", undefined, "reset-before"],
+  );
+});
+
+t.test("a failure has the kind of its error, and no value", async (t) => {
+  const packet = (sequence: string, body: string) =>
+    `${String.fromCharCode(body.length)}\0\0${sequence}${body}`;
+  const postgres = (code: string) =>
+    loggedIn().turns(
+      pg("Q", "DELETE FROM a\0"),
+      pg("E", `SERROR\0C${code}\0MCABCDE\0\0`) + pg("Z", "I"),
+    );
+  const mysql = (code: number) =>
+    new Replay().turns(
+      "",
+      packet("\0", `\n8${"\0".repeat(32)}`),
+      packet("\x01", "\0".repeat(32)),
+      packet("\x02", "\0\0\0\x02\0\0\0"),
+      packet("\0", "\x03DELETE FROM a"),
+      packet("\x01", `\xff${String.fromCharCode(code & 255, code >> 8)}#23000private`),
+    );
+  const redis = (reply: string) => new Replay().turns(array("GET", "a"), `${reply}\r\n`);
+  for (const [replay, failure] of [
+    [postgres("23505"), "unique violation (23505)"],
+    [postgres("55P03"), "lock timeout (55P03)"],
+    [postgres("42P01"), "error (42P01)"],
+    [mysql(1213), "deadlock (1213)"],
+    [mysql(1146), "error (1146)"],
+    [redis("-WRONGTYPE private"), "error (WRONGTYPE)"],
+    [redis("!11\r\nERR private"), "error (ERR)"],
+    [redis("-Private value"), "error"],
+    [redis("+OK"), undefined],
+  ] as const)
+    t.same(
+      replay.takeLog().calls.map((call) => call.failure),
+      [failure],
+    );
 });

@@ -20,6 +20,7 @@ export type Context = {
   readonly log: CallBuffer;
   readonly tls: TlsPolicy;
   aim(): ArmedAim | undefined;
+  gate(): ArmedAim | undefined;
   nowMs(): number;
 };
 
@@ -32,7 +33,7 @@ export type Transport = Readonly<Record<Side, Sink>> & {
 const openingBytesMax = 16;
 const unknownProtocol = "its protocol is not supported";
 
-/** Reads the calls of one connection, and applies the aim to them. It does no I/O. */
+/** Reads the calls of one connection, and applies the gate and the aim to them. It does no I/O. */
 export class Conversation implements Wire {
   readonly requests: Pipe;
   readonly responses: Pipe;
@@ -98,23 +99,24 @@ export class Conversation implements Wire {
 
   *awaitRequest(): Reading {
     yield* this.requests.peek();
-    if (this.#aim()?.watches("requests")) this.requests.withhold();
+    if (this.#aims().some((armed) => armed.watches("requests"))) this.requests.withhold();
   }
 
   *awaitResponse(): Reading {
     yield* this.responses.peek();
     // The aim may be younger than the request, as for a worker that blocks on an empty queue.
-    const armed = this.#aim();
-    if (!armed?.watches("responses")) return;
-    const [next] = this.#inFlight.keys();
-    if (next?.named.name === armed.aim.name) this.responses.withhold();
+    for (const armed of this.#aims()) {
+      const [next] = this.#inFlight.keys();
+      if (armed.watches("responses") && next?.named.name === armed.aim.name)
+        this.responses.withhold();
+    }
   }
 
   open(call: Call): void {
     this.#inFlight.set(call, this.#context.nowMs());
     this.#context.log.pending.add(this.#oldest);
     // The body of another call may be a stream.
-    if (this.#aim()?.aim.name !== call.named.name) this.requests.release();
+    if (!this.#aims().some(({ aim }) => aim.name === call.named.name)) this.requests.release();
     if (call.transaction !== undefined)
       addMarks(call.marks, addMarks(call.transaction.marks, call.marks.splice(0)));
   }
@@ -128,11 +130,11 @@ export class Conversation implements Wire {
 
   *complete(call: Call, outcome: Outcome): Reading<boolean> {
     const { transaction, named } = call;
-    if (outcome.hasFailed) outcome.isEmpty = true;
+    if (outcome.failure) outcome.isEmpty = true;
     if (transaction !== undefined) {
       addMarks(transaction.marks, outcome.marks);
       if (named.kind === "step" && !outcome.isEmpty) transaction.hasChangedData = true;
-      if (named.kind === "write" && transaction.hasChangedData && !outcome.hasFailed)
+      if (named.kind === "write" && transaction.hasChangedData && !outcome.failure)
         outcome.isEmpty = false;
     }
     const armed = this.#aimAt("responses", call, outcome);
@@ -144,22 +146,26 @@ export class Conversation implements Wire {
 
   forget(call: Call): void {
     this.#land(call);
-    this.#aim()?.uncount(call);
+    this.#context.aim()?.uncount(call);
     this.responses.release();
   }
 
   /** A message that has partly passed uses up its occurrence, so that the fault does not hit another call in its place. */
   #aimAt(side: Side, call: Call, outcome?: Outcome): ArmedAim | undefined {
-    const armed = this.#aim();
-    if (!armed?.watches(side) || !this.#inFlight.has(call)) return undefined;
-    const isDue = armed.count(call, outcome) && this[side].isWithholding;
-    return isDue && canHit(armed.aim.fault, call.named) ? armed : undefined;
+    if (!this.#inFlight.has(call)) return undefined;
+    for (const armed of this.#aims()) {
+      const isDue = armed.watches(side) && armed.count(call, outcome) && this[side].isWithholding;
+      if (isDue && canHit(armed.aim.fault, call.named)) return armed;
+    }
+    return undefined;
   }
 
   /** Returns whether the fault is an error, which only the protocol can cause. */
   *#hit(armed: ArmedAim, pipe: Pipe, call: Call, outcome?: Outcome): Reading<boolean> {
-    const { fault } = armed.aim;
-    this.#list(call, outcome, fault);
+    const { fault, isGate } = armed.aim;
+    // The aim may have counted the request before the gate stopped the response.
+    if (isGate) this.#context.aim()?.uncount(call);
+    this.#list(call, outcome, isGate ? "paused" : fault);
     if (fault.startsWith("hold")) yield* this.#hold(armed, pipe);
     else if (fault.startsWith("reset")) this.cut("reset");
     else if (fault === "close-after") this.cut("close");
@@ -168,12 +174,13 @@ export class Conversation implements Wire {
   }
 
   *#hold(armed: ArmedAim, pipe: Pipe): Reading {
-    armed.onDisarm = () => {
+    const { connection } = this.#context.origin;
+    armed.held.set(connection, () => {
       pipe.advance();
       this.#transport.resume();
-    };
+    });
     pipe.isHeld = true;
-    while (armed.isArmed) yield;
+    while (armed.held.has(connection)) yield;
     pipe.isHeld = false;
   }
 
@@ -201,16 +208,18 @@ export class Conversation implements Wire {
       marks: call.marks,
       responseMarks: outcome?.marks ?? [],
       isEmpty: outcome?.isEmpty ?? false,
-      ...(outcome?.hasFailed && { hasFailed: true }),
+      ...(outcome?.failure && { hasFailed: true, failure: outcome.failure }),
       ...this.#context.origin,
       ...call.named,
     };
   }
 
-  #aim(): ArmedAim | undefined {
-    const armed = this.#context.aim();
+  /** The gate is first, so that the aim never counts a call that the gate stops. */
+  #aims(): ArmedAim[] {
     const own = this.#context.origin.connection;
-    return (armed?.aim.connection ?? own) === own ? armed : undefined;
+    return [this.#context.gate(), this.#context.aim()].filter(
+      (armed): armed is ArmedAim => armed !== undefined && (armed.aim.connection ?? own) === own,
+    );
   }
 
   #waitingPipes(): Pipe[] {

@@ -23,7 +23,7 @@ export type Call = {
   readonly transaction?: Transaction | undefined;
 };
 
-export type Outcome = { readonly marks: string[]; isEmpty: boolean; hasFailed?: boolean };
+export type Outcome = { readonly marks: string[]; isEmpty: boolean; failure?: string | undefined };
 
 /** One connection, as its protocol sees it. After a message that belongs to no call, the protocol releases the pipe. */
 export type Wire = Readonly<Record<Side, Pipe>> & {

@@ -68,6 +68,38 @@ t.test(
   },
 );
 
+t.test("a gate holds each connection on its own, whatever happens to the aim", async (t) => {
+  const { proxy, open } = await start(t);
+  const [[first, firstCallee], [second, secondCallee]] = [await open(), await open()];
+  async function pause(caller: Socket): Promise<SeenCall> {
+    caller.write("PING\r\n");
+    for (; ; await sleep(1)) {
+      const call = proxy.core.takeLog().calls.find(({ hit }) => hit === "paused");
+      if (call) return call;
+    }
+  }
+  first.write("PING\r\n");
+  await read(firstCallee);
+  const { pending = [] } = proxy.core.takeLog();
+  const { caller, callee, name, connection } = pending[0] as SeenCall;
+  const gate = { caller, callee, name, occurrence: 1, fault: "hold-before", isGate: true } as const;
+  proxy.core.setAim(gate, true);
+  await pause(first);
+  proxy.arm("PING", "reset-before")();
+  await pause(second);
+  proxy.core.setAim({ ...gate, connection }, false);
+  await read(firstCallee);
+  await pause(first);
+  t.same([firstCallee.bytesRead, secondCallee.bytesRead], [12, 0]);
+
+  proxy.arm("PING", "hold-before");
+  proxy.core.setAim(gate, false);
+  await Promise.all([read(firstCallee), read(secondCallee)]);
+  first.write("PING\r\n");
+  await proxy.awaitHit();
+  t.same([firstCallee.bytesRead, secondCallee.bytesRead], [18, 6]);
+});
+
 t.test("a reset is an RST, and a close is a FIN", async (t) => {
   const { proxy, open } = await start(t);
   for (const [fault, ending] of [

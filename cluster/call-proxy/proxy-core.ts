@@ -26,6 +26,7 @@ export class ProxyCore {
   readonly #options: Options;
   readonly #log = new CallBuffer();
   readonly #aims = new Map<string, ArmedAim>();
+  readonly #gates = new Map<string, ArmedAim>();
   readonly #hosts = new Map<Listener, string>();
   #connections = 0;
 
@@ -46,6 +47,7 @@ export class ProxyCore {
           log: this.#log,
           tls,
           aim: () => this.#aims.get(callee),
+          gate: () => this.#gates.get(callee),
           nowMs: () => performance.timeOrigin + performance.now(),
         }),
     );
@@ -57,11 +59,16 @@ export class ProxyCore {
     return this.#log.take();
   }
 
-  /** Either way, the edge's previous aim ends. */
+  /** Either way, the edge's previous aim or gate ends, unless only one call is to pass the gate. */
   setAim(aim: Aim, isArmed: boolean): void {
-    const previous = this.#aims.get(aim.callee);
-    if (isArmed) this.#aims.set(aim.callee, new ArmedAim(aim));
-    else this.#aims.delete(aim.callee);
+    const armed = aim.isGate ? this.#gates : this.#aims;
+    const previous = armed.get(aim.callee);
+    if (aim.isGate && !isArmed && aim.connection !== undefined) {
+      previous?.release(aim.connection);
+      return;
+    }
+    if (isArmed) armed.set(aim.callee, new ArmedAim(aim));
+    else armed.delete(aim.callee);
     previous?.disarm();
   }
 

@@ -30,3 +30,34 @@ t.test("a known secret is in no log, but an aim still finds its call", async (t)
   await promisify(proxies.control.setAim)({ caller: "api", name: call?.name } as never, true);
   t.match(told["aim"], { aim: { name } });
 });
+
+t.test("the replacement of a pod gets the aim and the gate of its replica", async (t) => {
+  const proxies = new CallProxies(() => undefined);
+  const setAim = promisify(proxies.control.setAim);
+  async function replace(node: string) {
+    const aims: unknown[] = [];
+    const record = (kind: string, args: { aim: unknown }) => {
+      if (kind === "aim") aims.push(args.aim);
+      return ask(kind, args);
+    };
+    await proxies.add({ service: "api", node, ask: record } as never);
+    return [...aims];
+  }
+  const aim = {
+    caller: "api",
+    callee: "db",
+    name: "a",
+    fault: "hold-before",
+    occurrence: 1,
+  } as const;
+  const gate = { ...aim, isGate: true };
+  await setAim(aim, true);
+  await setAim(gate, true);
+  await setAim({ ...gate, node: "n1", connection: 1 }, false);
+  await setAim({ ...gate, node: "n2" }, false);
+  t.same([await replace("n1"), await replace("n2")], [[aim, gate], [aim]]);
+  await setAim(aim, false);
+  t.same(await replace("n1"), [gate]);
+  await setAim(gate, false);
+  t.same(await replace("n1"), []);
+});

@@ -97,7 +97,8 @@ function* readResponse(wire: Wire, awaited: Request[]): Reading {
   // A write that returns nothing has still happened.
   const isEmpty = call.named.kind === "read" && ["", "[]", "{}", "null"].includes(body.trim());
   const marks = scanMarks(marksOf(headers), body);
-  if (yield* wire.complete(call, { marks, isEmpty, hasFailed: status >= 400 })) {
+  const failure = status >= 400 ? `status ${status}` : undefined;
+  if (yield* wire.complete(call, { marks, isEmpty, failure })) {
     responses.remove();
     respondAndClose(wire, "500 Internal Server Error");
   }

@@ -1,3 +1,4 @@
+import { nameSqlFailure } from "../names/sql-failure.ts";
 import { SqlSession } from "../names/sql-session.ts";
 import { type Statement, statementsOf, unknownStatement } from "../names/sql-statement.ts";
 import type { Pipe, Reading } from "../pipe.ts";
@@ -236,7 +237,7 @@ class MysqlReader {
   #noteEnd(body: Buffer, outcome: Outcome): number {
     const isLatest = this.#awaited.length <= 1;
     if (body[0] === header.error) {
-      outcome.hasFailed = true;
+      outcome.failure ??= nameSqlFailure(body.readUInt16LE(1));
       if (isLatest && body.readUInt16LE(1) === deadlockCode) this.#session.observe("idle");
       return 0;
     }

@@ -1,3 +1,4 @@
+import { nameSqlFailure } from "../names/sql-failure.ts";
 import { type Conflict, type SqlCall, SqlSession } from "../names/sql-session.ts";
 import { type Statement, statementsOf, unknownStatement } from "../names/sql-statement.ts";
 import type { Pipe, Reading } from "../pipe.ts";
@@ -175,7 +176,7 @@ class PostgresReader {
     if (type === "R") this.#wire.tls.settle("accepted");
     if (type === "E") {
       this.#wire.tls.settle(/SSL|TLS|pg_hba/.test(body.toString()) ? "refused" : "unknown");
-      outcome.hasFailed = true;
+      outcome.failure ??= nameSqlFailure(/(?:^|\0)C([0-9A-Z]{5})\0/.exec(body.toString())?.[1]);
     }
     if (type === "S" && stringsOf(body)[0] === "standard_conforming_strings")
       this.#session.dialect.hasEscapes = stringsOf(body)[1] === "off";

@@ -85,7 +85,7 @@ class RedisReader {
         yield* this.#wire.complete(call, {
           marks: call.named.kind === "upkeep" ? [] : marks,
           isEmpty,
-          hasFailed: "-!".includes(type),
+          failure: "-!".includes(type) ? nameFailure(words[0]) : undefined,
         });
     }
   }
@@ -131,6 +131,12 @@ class RedisReader {
     this.#isSubscribed = type === "*" && words.at(-1) !== "0";
     return event !== awaited;
   }
+}
+
+/** A script can fail with any text, so only a first word in capitals is taken for a code. */
+function nameFailure(message = ""): string {
+  const code = /^[A-Z]{1,32}(?= |$)/.exec(message)?.[0];
+  return code === undefined ? "error" : `error (${code})`;
 }
 
 function inline(line: string): Value {

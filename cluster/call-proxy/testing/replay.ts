@@ -14,6 +14,7 @@ export class Replay {
   readonly conversation: Conversation;
   readonly #log = new CallBuffer();
   armed: ArmedAim | undefined;
+  gate: ArmedAim | undefined;
   cut: string | undefined;
 
   constructor(aim?: TestAim) {
@@ -30,6 +31,7 @@ export class Replay {
         log: this.#log,
         tls: { isRequired: true, toleratedFailures: 0 },
         aim: () => this.armed,
+        gate: () => this.gate,
         nowMs: () => nowMs++,
       },
       {
@@ -45,7 +47,12 @@ export class Replay {
   }
 
   arm(aim: TestAim): this {
-    this.armed = new ArmedAim({ caller: "app", callee: "db", occurrence: 1, ...aim });
+    this[aim.isGate ? "gate" : "armed"] = new ArmedAim({
+      caller: "app",
+      callee: "db",
+      occurrence: 1,
+      ...aim,
+    });
     return this;
   }
 

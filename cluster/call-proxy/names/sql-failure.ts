@@ -1,0 +1,18 @@
+/** PostgreSQL's SQLSTATEs as strings, and the error numbers of MySQL and MariaDB. */
+const kinds: Readonly<Record<string, readonly (string | number)[]>> = {
+  "unique violation": ["23505", 1022, 1062, 1169, 1586],
+  "foreign key violation": ["23503", 1216, 1217, 1451, 1452],
+  "not-null violation": ["23502", 1048, 1364],
+  "check violation": ["23514", 3819, 4025],
+  deadlock: ["40P01", 1213],
+  "serialization failure": ["40001", 1020],
+  "lock timeout": ["55P03", 1205, 3572],
+  "statement timeout": ["57014", 3024, 1969],
+  "aborted transaction": ["25P02"],
+};
+
+/** Uses only the code, because the message of an error may quote a value. */
+export function nameSqlFailure(code: string | number | undefined): string {
+  if (code === undefined) return "error";
+  return `${Object.keys(kinds).find((kind) => kinds[kind]?.includes(code)) ?? "error"} (${code})`;
+}
