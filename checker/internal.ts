@@ -1,14 +1,22 @@
 // `porcupine-ts/internal`: what only Whitewater needs. Any release may change or remove these exports.
 export { otherRows } from "./trials/conclude/other-rows.ts";
+export { requestName } from "./trials/decide/result-names.ts";
 export { table as differenceRows } from "./trials/decide/table.ts";
 export {
+  type Actor,
+  actorName,
   exactName,
   familyOf,
   type Hold,
   orderName,
   partsOfName,
+  type Role,
   replaysOf,
+  responsePrefix,
+  roleOf,
   type Scenario,
+  type ScenarioName,
   type Schedule,
+  writesOf,
 } from "./trials/lines.ts";
 export { suggests } from "./trials/normalize/names.ts";

@@ -14,6 +14,7 @@ import {
   type PlannedFault,
   type PlannedPair,
   resultRead,
+  roleOf,
   type SnapshotLine,
   type SweepLine,
   type Trial,
@@ -148,9 +149,11 @@ export class Exploration {
 
   /** What the last call of each order changes, with its operation, as far as the pair has the controls for that. */
   *effectsIn(comparison: Comparison): Generator<[f: string, effect: Difference[]]> {
-    for (const order of comparison.learned.orders.keys()) {
-      const effect = this.#effectOf(comparison, order);
-      if (effect) yield [comparison.pair.operations[order.endsWith("0") ? 0 : 1], effect];
+    const { pair, learned } = comparison;
+    for (const order of learned.orders.keys()) {
+      const slot = order.endsWith("0") ? 0 : 1;
+      const effect = roleOf(pair, slot) === "write" && this.#effectOf(comparison, order);
+      if (effect) yield [pair.operations[slot], effect];
     }
   }
 

@@ -17,6 +17,8 @@ export type ExplorationLine = {
   readonly replays?: readonly string[];
   /** For each operation that only repeats a step of another journey, that step. */
   readonly repeats?: Readonly<Record<string, string>>;
+  /** Absent in the histories of commit ea1566a2, where each has a `retry` pair. */
+  readonly idempotent?: readonly string[];
 };
 
 /**
@@ -27,22 +29,46 @@ export type PlannedPair = {
   /** Such as `edit+rename`, `retry:pay` or `pay@calls`. */
   readonly name: string;
   readonly kind: "race" | "retry" | "sweep";
+  /** The names of both actors. */
   readonly operations: readonly [string, string];
+  /** Absent for a race of two plain writes. */
+  readonly scenario?: ScenarioName;
+  /** Default: both write. */
+  readonly roles?: readonly [Role, Role];
+  /** The step whose object the actors share, or whose background work is an actor. */
+  readonly step?: string;
 };
+
+export type ScenarioName =
+  | "twice"
+  | "shared"
+  | "last"
+  | "read"
+  | "apart"
+  | "first"
+  | "work"
+  | "early"
+  | "workers";
+
+export type Role = "write" | "sign-up" | "read" | "work";
 
 /** Who does what in a trial. All trials of a pair have the same scenario. */
 export type Scenario = {
   /** The operations that prepare the objects. */
   readonly setup: readonly string[];
   readonly actors: readonly Actor[];
+  /** How many copies of the second actor run after the setup, to use up all places but one. */
+  readonly fillers?: number;
 };
 
-type Actor = {
+export type Actor = {
   readonly f: string;
-  /** The number of its user within the trial. All actors have the user 0. */
+  /** The number of its user within the trial. The setup has the user 0. */
   readonly user: number;
   /** The actor whose arguments it sends. That is its own position, unless it repeats another's request. */
   readonly argumentsOf: number;
+  /** The steps of the setup that it sends again, to get objects of its own. */
+  readonly steps?: readonly string[];
 };
 
 /** When the actors of a trial run. With only `order`, each waits for the response to the one before. */
@@ -60,6 +86,8 @@ export type Schedule = {
 
 /** A forced order: the first actor stops before this call, until the second has finished or is blocked. */
 export type Hold = Pick<PlannedFault, "caller" | "callee" | "call" | "occurrence"> & {
+  /** The call takes place, and its response is held. */
+  readonly isAfter?: true;
   /**
    * Where the second actor was blocked, and then where the first was, while the response to that call was withheld. Each is
    * `CALL:OCCURRENCE`, or `unknown` for a wait outside any call. Absent until the order has happened.
@@ -78,6 +106,10 @@ export type TrialCall = {
   readonly isAmbiguous?: true;
   /** The client waited for its whole timeout. */
   readonly isUnanswered?: true;
+  /** `rejected` or `fail` matches the response. */
+  readonly isDeclared?: true;
+  /** If both actors are the same write: the parts of its result that may identify something, by their paths. */
+  readonly results?: Readonly<Record<string, string>>;
   readonly request?: string | undefined;
   readonly status?: number | undefined;
 };
@@ -103,6 +135,8 @@ export type TrialLine = {
   readonly trace?: readonly TracedCall[];
   /** Why its forced order did not happen, as a clause. */
   readonly miss?: string;
+  /** After a server error: the last call between services that failed, with the kind of its error. */
+  readonly failure?: string;
   /** In a forced order: the call that followed the other actor's writes, and may so have relied on older data. */
   readonly lateCall?: { readonly f: string; readonly call: string };
 };
@@ -185,6 +219,10 @@ export type Observation = {
   readonly isRequired?: true;
   /** For the effects at a stand-in: the operations that declare one. */
   readonly promisedBy?: readonly string[];
+  /** For the effects at a stand-in: the route says nothing about repeats. */
+  readonly isCounted?: true;
+  /** For the response that an actor got: the name of the same read in the snapshot. */
+  readonly responseTo?: string;
   /** Why there is no usable response. */
   readonly problem?: string;
 };
@@ -222,6 +260,9 @@ export type Trial = TrialLine & Omit<SnapshotLine, "trial">;
 /** The read that stands for what the acknowledged call of a sweep returned. */
 export const resultRead = "the result";
 
+/** The name of a read starts with this if it stands for the response that an actor got. */
+export const responsePrefix = "the response";
+
 /** What a trial tests. `--only` accepts this name. */
 export function causeOf({ fault, pair }: TrialLine): string {
   return fault ?? pair;
@@ -230,8 +271,25 @@ export function causeOf({ fault, pair }: TrialLine): string {
 /** Such as `edit+star@star:api:db:COMMIT 91bc:1`. Empty for a schedule without a hold. */
 export function orderName(pair: PlannedPair, { order, hold }: Schedule = { order: "" }): string {
   if (hold === undefined) return "";
-  const { caller, callee, call, occurrence } = hold;
-  return `${pair.name}@${[pair.operations[Number(order[0])], caller, callee, call, occurrence].join(":")}`;
+  const { caller, callee, call, occurrence, isAfter } = hold;
+  const parts = [pair.operations[Number(order[0])], caller, callee, call, occurrence];
+  return `${pair.name}@${parts.join(":")}${isAfter ? ":after" : ""}`;
+}
+
+export function roleOf({ roles }: PlannedPair, slot: number): Role {
+  return roles?.[slot] ?? "write";
+}
+
+/** The actors that are operations of the system file, and change data. */
+export function writesOf(pair: PlannedPair): string[] {
+  return pair.operations.filter((_, slot) => roleOf(pair, slot) === "write");
+}
+
+/** The second of two equal actors has a number, as in `like#2`. */
+export function actorName({ operations }: PlannedPair, slot: number): string {
+  return slot === 1 && operations[0] === operations[1]
+    ? `${operations[1]}#2`
+    : `${operations[slot]}`;
 }
 
 /** Adds the blocked calls to the name of an order that has happened, so that a replay need not guess them. */

@@ -1,10 +1,17 @@
 // The differences between a trial and one legal state.
 import { groupBy } from "../../base/group-by.ts";
-import { fieldOf, type Location, parentOf, placesIn, valuesAt } from "../normalize/places.ts";
+import {
+  fieldOf,
+  itemsAt,
+  type Location,
+  parentOf,
+  placesIn,
+  valuesAt,
+} from "../normalize/places.ts";
 import { idText } from "../normalize/states.ts";
 import { phrase, textOf } from "../normalize/values.ts";
 import { type Learned, type Observed, orderOf } from "./controls.ts";
-import { byDamage, type Difference, damageOf, differences } from "./differences.ts";
+import { byDamage, type Difference, damageOf, differences, growthOf } from "./differences.ts";
 
 export type IsIgnored = (difference: Difference) => boolean;
 
@@ -24,7 +31,11 @@ export function compareStates(
       (name) => path.includes(`[id ${name}]`) || textOf(expected).includes(idText(name)),
     );
   const found = differences(control.state, trial.state).filter(
-    (one) => !isIgnored(one) && !needsUnknownId(one) && !isTrace(one, trial),
+    (one) =>
+      !isIgnored(one) &&
+      !needsUnknownId(one) &&
+      !isTrace(one, trial) &&
+      !isHarmlessEffect(one, trial, control),
   );
   const unlike = trial.fault
     ? unlikeVarying(trial, learned.orders.get(orderOf(control)), learned)
@@ -35,6 +46,15 @@ export function compareStates(
     ...unlike.filter((one) => !fields.includes(fieldOf(one))),
     ...failedChecks(trial, learned),
   ];
+}
+
+/** If a route says nothing about repeats, only a higher total is one. An effect that no operation declares may be missing. */
+function isHarmlessEffect(difference: Difference, trial: Observed, control: Observed): boolean {
+  const { read } = difference;
+  const { isCounted, promisedBy = [] } = trial.reads[read] ?? {};
+  if (!isCounted) return false;
+  const totalIn = ({ state }: Observed) => itemsAt(state, { read, path: [".body"] }, "[‹").length;
+  return growthOf(difference) > 0 ? totalIn(trial) <= totalIn(control) : promisedBy.length === 0;
 }
 
 /** A call whose `absent` is true may leave traces. */

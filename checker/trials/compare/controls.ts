@@ -1,7 +1,7 @@
 // The controls of a pair say which states are legal, and which fields cannot be compared.
 import { groupBy } from "../../base/group-by.ts";
 import { plural } from "../../base/plural.ts";
-import type { PlannedPair, Trial } from "../lines.ts";
+import type { ExplorationLine, PlannedPair, Trial } from "../lines.ts";
 import {
   fieldOf,
   isItem,
@@ -39,6 +39,12 @@ export type Learned = {
   readonly loss: string | undefined;
   /** One place of each field. */
   readonly fields: ReadonlyMap<string, Located>;
+};
+
+export type Controlled = {
+  readonly pair: PlannedPair;
+  readonly plan: ExplorationLine;
+  readonly learned: Learned;
 };
 
 export function orderOf({ calls }: Trial): Order {
@@ -123,7 +129,10 @@ export function ordersFor({ calls }: Pick<Trial, "calls">, { kind }: PlannedPair
 }
 
 /** One control for each state that the trial may end in. A control may also send a rejected call, if it did not succeed there either. */
-export function legalControls(trial: Trial, pair: PlannedPair, { orders }: Learned): Observed[] {
+export function legalControls(
+  trial: Trial,
+  { pair, plan, learned: { orders } }: Controlled,
+): Observed[] {
   const rejected = trial.calls.flatMap(({ slot, outcome }) => (outcome === "rejected" ? slot : []));
   const failsAlike = ({ calls }: Trial) =>
     calls.length === 2 &&
@@ -134,7 +143,26 @@ export function legalControls(trial: Trial, pair: PlannedPair, { orders }: Learn
   );
   // A control in which an acknowledged call fails would excuse its loss. But two deletions can succeed only in a race.
   const whole = all.filter((one) => acknowledgesAll(one, trial));
-  return whole[0] ? whole : all;
+  const excused = all.filter((one) => excusesSuccess(one, { pair, plan }));
+  return [whole, excused].find(([one]) => one) ?? all;
+}
+
+/** Whether the call that failed second in this control only repeats a deletion or an idempotent write, or met a rate limit. */
+export function excusesSuccess(
+  { calls: [, second], reads }: Trial,
+  { pair, plan }: Pick<Controlled, "pair" | "plan">,
+): boolean {
+  if (second === undefined) return false;
+  const isGone = ({ status }: { status?: number | undefined }) => status === 404 || status === 410;
+  const retried = plan.pairs.flatMap(({ kind, operations }) =>
+    kind === "retry" ? operations : [],
+  );
+  return (
+    second.status === 429 ||
+    (plan.idempotent ?? retried).includes(pair.operations[second.slot] ?? "") ||
+    second.request?.startsWith("DELETE ") === true ||
+    (isGone(second) && Object.values(reads).some((one) => one.isOwn && isGone(one)))
+  );
 }
 
 /** Whether each call that succeeded in the trial did so in the control too. */

@@ -1,5 +1,5 @@
 import type { AnomalyClassText } from "../../contracts/checker.ts";
-import type { OutageLine } from "../lines.ts";
+import { type OutageLine, responsePrefix } from "../lines.ts";
 import { isItem, type Location, type Place, type State } from "../normalize/places.ts";
 import { isSameShape, marksOf, numberOf, textOf, type Values } from "../normalize/values.ts";
 
@@ -16,8 +16,17 @@ export type Difference = Location & {
     | "name"
     | "retried effect"
     | "time"
-    | "text";
+    | "text"
+    | ResponseSource;
 };
+
+/** The `read` of such a difference is the name of an actor. */
+const responseSources = ["status", "refusal", "successes", "results"] as const;
+type ResponseSource = (typeof responseSources)[number];
+
+export function isOfResponse({ source }: Difference): boolean {
+  return responseSources.some((one) => one === source);
+}
 
 /** The outermost places that differ, in the reads that both states have. */
 export function differences(expected: State, observed: State): Difference[] {
@@ -57,6 +66,8 @@ export function growthOf({ expected, observed }: Difference): number {
 export type Damage =
   | OutageLine["kind"]
   | "blocked-name"
+  | "wrong-response"
+  | "server-error"
   | "lost-effect"
   | "extra-effect"
   | "impossible-state"
@@ -95,6 +106,10 @@ export const damageClasses: Readonly<Record<Damage, AnomalyClassText>> = {
     title: "Impossible state",
     meaning: "The calls left a state that they never leave without a race or a fault.",
   },
+  "wrong-response": {
+    title: "Wrong response",
+    meaning: "Two requests got responses that they never get one after the other.",
+  },
   "blocked-name": {
     title: "Blocked name",
     meaning: "An object is gone, but its name cannot be used again. In the controls, it can.",
@@ -103,10 +118,20 @@ export const damageClasses: Readonly<Record<Damage, AnomalyClassText>> = {
     title: "Wrong number",
     meaning: "A count or a sum differs from what the calls leave without a race or a fault.",
   },
+  "server-error": {
+    title: "Server error",
+    meaning: "A request fails with a server error in a race, and never without one.",
+  },
 };
 
 /** What a difference looks like. Reports and baselines name a finding after it. */
 export function damageOf(difference: Difference): Damage {
+  if (difference.source === "status") return "server-error";
+  const isResponse = isOfResponse(difference) || difference.read.startsWith(responsePrefix);
+  return isResponse ? "wrong-response" : stateDamageOf(difference);
+}
+
+export function stateDamageOf(difference: Difference): Damage {
   const { path, expected, observed, source } = difference;
   if (source === "name" || source === "retry") return "blocked-name";
   if (path.length === 0) return statusDamage(numberOf(expected), numberOf(observed));

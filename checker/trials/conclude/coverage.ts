@@ -11,6 +11,7 @@ import {
   partsOfName,
   replaysOf,
   type Trial,
+  writesOf,
 } from "../lines.ts";
 import { fieldOf, placesIn } from "../normalize/places.ts";
 import type { Run, TrialResult } from "./results.ts";
@@ -74,7 +75,7 @@ export function coverageOf(run: Run, results: readonly TrialResult[]): Coverage 
     isShortened: faults.some(({ name }) => !armed.has(name)) || comparisons.some(isUntried),
     operations: Object.fromEntries(
       comparisons
-        .flatMap(({ pair }) => pair.operations)
+        .flatMap(({ pair }) => writesOf(pair))
         .map((f) => [f, effects.has(f) ? seenOf(f) : "untested"]),
     ),
     orders: comparisons.flatMap((one) => ordersOf(one, run)),
@@ -196,7 +197,7 @@ function whyBlind(
   const fields = new Set([...learned.fields.keys(), ...ofSingles]);
   const shows = (one: Difference) =>
     !isIgnored(one) && (fields.has(fieldOf(one)) || one.observed.length === 0 || isGone(one.read));
-  const unseen = pair.operations.find((f) => !effects.get(f)?.some(shows));
+  const unseen = writesOf(pair).find((f) => !effects.get(f)?.some(shows));
   if (unseen !== undefined)
     return effects.has(unseen)
       ? `no read shows a lasting effect of ${unseen} in a field that is compared. Add one to \`explore.reads\``
@@ -208,7 +209,6 @@ function whyBlind(
   return pair.kind === "retry" || served.some(overlaps) ? undefined : "the calls never overlapped";
 }
 
-/** Responses decide nothing, because two deletions may both succeed. */
 function notesOn({ pair, learned, tests }: Comparison): string[] {
   const responsesOf = ({ calls }: Trial) =>
     calls

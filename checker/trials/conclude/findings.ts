@@ -3,7 +3,7 @@ import { plural } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import { type Story, type StoryEvent, storyOf } from "../../contracts/story.ts";
 import type { Op } from "../../history/history.ts";
-import { byDamage, type Damage, damageOf, rankOf } from "../compare/differences.ts";
+import { byDamage, type Damage, damageOf, isOfResponse, rankOf } from "../compare/differences.ts";
 import type { Comparison, Deviation } from "../decide/compare-trials.ts";
 import { isKnownFinding, lateCallName } from "../decide/result-names.ts";
 import type { Exploration } from "../exploration.ts";
@@ -95,15 +95,17 @@ function wrongStates(
     const [cause = deviation] = all.toSorted((a, b) => weightOf(b) - weightOf(a));
     const { trial, rulings } = deviation;
     const { code, name, difference } = rulings[0];
+    const damage = damageOf(difference);
+    const isOfState = damage !== "wrong-response" && damage !== "server-error";
     const total = tests.filter((one) => orderOf(one) === orderOf(trial)).length;
     return {
       code,
-      name: lateCallName(cause.trial, plan) ?? name,
+      name: (isOfState && lateCallName(cause.trial, plan)) || name,
       only: exactName(pair, trial.schedule),
       pair,
       trial,
       deviation,
-      damage: damageOf(difference),
+      damage,
       symptom: describeDifference(difference),
       count: countOf(deviation),
       total,
@@ -159,7 +161,9 @@ function anomalyOf(same: readonly Found[], exploration: Exploration, ops: readon
       ...(prefix === "late-call" && { lateCall: `${call} in ${f}` }),
       ...(prefix === "partial-write" && { accept: `${f}=partial` }),
       field: lead ? fieldOf(lead) : damage,
-      ...(deviation && { nearest: describeOrder(deviation.nearest, pair) }),
+      ...(deviation &&
+        lead &&
+        !isOfResponse(lead) && { nearest: describeOrder(deviation.nearest, pair) }),
       ...(trial.trace && { calls: trial.trace }),
       ...(fault && { fault: parametersOf(fault) }),
       differences: (deviation?.differences ?? []).slice(0, differencesMax).map(inWords),

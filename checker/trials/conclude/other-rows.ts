@@ -8,7 +8,6 @@ export type OtherCode =
   | "unreliable-read"
   | "not-compared"
   | "no-response"
-  | "server-error"
   | "unstable-field"
   | "restarted-service"
   | "changed-order"
@@ -50,12 +49,6 @@ export const otherRows: Readonly<Record<OtherCode, Row>> = {
     meaning: "A call gets no response in two races of one pair",
     example: "Two requests wait for each other's locks.",
     advice: "The two may deadlock. If they are only slow, raise `timeouts.operation`",
-  },
-  "server-error": {
-    outcome: "warning",
-    meaning: "In a race, a call gets a server error that no control has",
-    example: "The second of two equal tags violates a unique index.",
-    advice: "Retry the transaction, or return status 409",
   },
   "unstable-field": {
     outcome: "warning",

@@ -2,7 +2,6 @@
 import { groupBy } from "../../base/group-by.ts";
 import { plural } from "../../base/plural.ts";
 import type { Op } from "../../history/history.ts";
-import { usualControls } from "../compare/controls.ts";
 import { problemOf } from "../decide/accept-rules.ts";
 import type { Comparison } from "../decide/compare-trials.ts";
 import type { Ruling } from "../decide/judge.ts";
@@ -14,7 +13,6 @@ import {
   type ExploredLine,
   exactName,
   orderName,
-  originalOf,
   replaysOf,
   type Trial,
 } from "../lines.ts";
@@ -66,7 +64,7 @@ export type Seen = Pick<TrialResult, "code" | "name" | "text" | "only"> & {
 const pathsMax = 8;
 const order = ["finding", "undecided", "warning", "accepted"];
 /** An application can have dozens of these, which must not bury a crash. */
-const minor = ["unstable-field", "best-effort"];
+const minor = ["unstable-field", "best-effort", "mixed-read"];
 
 /** A pair or fault with a finding lists no doubts next to it. */
 export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
@@ -78,7 +76,7 @@ export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
     ...comparisons.flatMap((one) => [
       ...ruledIn(one, run),
       ...openIn(one, run),
-      ...warningsIn(one, run),
+      ...unstableIn(one, run),
       ...changedOrders(one, run),
     ]),
     ...restartsIn(exploration),
@@ -180,27 +178,8 @@ function openIn(comparison: Comparison, { exploration, end }: Run): Seen[] {
   ];
 }
 
-function warningsIn({ pair, tests, learned }: Comparison, { exploration: { plan } }: Run): Seen[] {
-  const usual = usualControls(learned).flatMap(({ calls }) => calls);
-  const errors = (pair.kind === "sweep" ? [] : tests).flatMap(({ id, calls }) =>
-    calls
-      .filter(({ status = 0, outcome }) => status >= 500 && outcome === "error")
-      .filter(
-        ({ status, slot }) => !usual.some((one) => one.status === status && one.slot === slot),
-      )
-      .map(({ slot, status }): Seen => {
-        const f = originalOf(pair.operations[slot] ?? "", plan);
-        const text = `${f} returned status ${status}`;
-        return {
-          code: "server-error",
-          name: `server-error, race, ${f}`,
-          text,
-          cause: pair.name,
-          trial: id,
-        };
-      }),
-  );
-  const unstable = learned.unstable.map((place): Seen => {
+function unstableIn({ pair, learned }: Comparison, { exploration: { plan } }: Run): Seen[] {
+  return learned.unstable.map((place): Seen => {
     const values = [...groupBy(place.texts, (text) => text)].map(
       ([text, { length }]) => `${text.slice(0, 60)} in ${length}`,
     );
@@ -211,7 +190,6 @@ function warningsIn({ pair, tests, learned }: Comparison, { exploration: { plan 
       cause: pair.name,
     };
   });
-  return [...errors, ...unstable];
 }
 
 /** The orders that `--only` names, and that did not happen as named. */

@@ -1,9 +1,11 @@
-import { type Difference, growthOf } from "../compare/differences.ts";
+import { type Difference, growthOf, isOfResponse } from "../compare/differences.ts";
 import {
+  actorName,
   type FaultMethod,
   type PlannedFault,
   type PlannedPair,
   resultRead,
+  type ScenarioName,
   type Trial,
 } from "../lines.ts";
 import { isItem, pathText } from "../normalize/places.ts";
@@ -25,7 +27,7 @@ export function inWords(
     return text.length > valueCharsMax ? `${text.slice(0, valueCharsMax)}…` : text;
   };
   const field =
-    path[0] === undefined || path[0] === ".outcome"
+    path[0] === undefined || path[0] === ".outcome" || isOfResponse(difference)
       ? `the ${pathText(path)} of ${read}`
       : pathText(path);
   return {
@@ -42,17 +44,26 @@ export function describeDifference(difference: Difference): string {
   return `${field} was ${observed} instead of ${expected}${retry}`;
 }
 
-export function describePair({ kind, operations: [one, other] }: PlannedPair): string {
+export function describePair({ kind, operations, scenario, step }: PlannedPair): string {
+  const [one, other] = operations;
   if (kind === "retry") return `one ${one} call was sent twice`;
-  return one === other ? `two ${one} calls ran at once` : `${one} and ${other} ran at once`;
+  const both = one === other ? `two ${one} calls ran at once` : `${one} and ${other} ran at once`;
+  const clauses: Partial<Record<ScenarioName, string>> = {
+    twice: `${both} with the same arguments`,
+    shared: `two users sent ${one} at once for the object of ${step}`,
+    last: `${both} for the last place`,
+    apart: `${both} for different objects`,
+    first: `${both} as the first use of an object`,
+    early: `the ${other} ran before the response of ${one}`,
+    workers: `two workers did the ${one} at once`,
+  };
+  return (scenario && clauses[scenario]) ?? both;
 }
 
-export function describeOrder({ calls }: Trial, { kind, operations }: PlannedPair): string {
-  if (kind === "sweep")
-    return calls[0] ? `${operations[0]} without a fault` : `the objects before ${operations[0]}`;
-  const names = calls.map(({ slot }) =>
-    slot === 1 && operations[0] === operations[1] ? `${operations[1]}#2` : operations[slot],
-  );
+export function describeOrder({ calls }: Trial, pair: PlannedPair): string {
+  const [f] = pair.operations;
+  if (pair.kind === "sweep") return calls[0] ? `${f} without a fault` : `the objects before ${f}`;
+  const names = calls.map(({ slot }) => actorName(pair, slot));
   return names.length === 1 ? `${names[0]} alone` : names.join(", then ") || "neither call";
 }
 

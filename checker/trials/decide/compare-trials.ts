@@ -11,7 +11,15 @@ import {
 import { type Difference, damageOf } from "../compare/differences.ts";
 import { causeOf, type PlannedPair } from "../lines.ts";
 import { fieldOf } from "../normalize/places.ts";
-import { failsAlike, isOpen, judge, type Reading, type Ruling, unacknowledged } from "./judge.ts";
+import {
+  failsAlike,
+  isOpen,
+  judge,
+  type Reading,
+  type Ruling,
+  unacknowledged,
+  withResponses,
+} from "./judge.ts";
 import { isInBaseline, lateCallName } from "./result-names.ts";
 import { type Ground, groundOf } from "./scene.ts";
 import { table } from "./table.ts";
@@ -67,7 +75,8 @@ function compareTrial(
   ground: Ground,
 ): { passed?: Passed; deviation?: Deviation; lacking?: Order[] } {
   const { pair, learned } = ground;
-  const { scene, rulings = [] } = likeSingle(trial, ground) ?? judge(trial, ground) ?? {};
+  const reading = likeSingle(trial, ground) ?? judge(trial, ground);
+  const { scene, rulings = [] } = (reading && withResponses(reading, ground)) ?? {};
   const [worst, ...rest] = rulings;
   const lacking = ordersFor(unacknowledged(trial), pair).filter((one) => !learned.orders.has(one));
   if (scene === undefined) return { lacking };

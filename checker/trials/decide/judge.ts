@@ -4,6 +4,7 @@ import { legalControls, type Observed, orderOf } from "../compare/controls.ts";
 import { type Difference, damageOf } from "../compare/differences.ts";
 import { hiddenDifferences } from "../compare/hidden-differences.ts";
 import { maskedChanges } from "../compare/masked-changes.ts";
+import { responseDifferences } from "../compare/responses.ts";
 import { hasFailed } from "../lines.ts";
 import { isItem, nameOf, placesIn } from "../normalize/places.ts";
 import { textOf } from "../normalize/values.ts";
@@ -50,6 +51,12 @@ export function judge(trial: Observed, ground: Ground): Reading | undefined {
   return mayHaveFailed ? read({ ...best.scene, mayHaveFailed }) : best;
 }
 
+/** Adds the rulings on the responses, which no legal state can excuse. */
+export function withResponses({ scene, rulings }: Reading, ground: Ground): Reading {
+  const own = responseDifferences(scene.trial, ground).map((one) => ruleOn(one, scene));
+  return worstFirst(scene, [...rulings, ...own]);
+}
+
 /** The trial if its ambiguous responses were errors. */
 export function unacknowledged(trial: Observed): Observed {
   const calls = trial.calls.map((one) =>
@@ -68,7 +75,7 @@ export function failsAlike({ scene: { trial, nearest }, rulings }: Reading): boo
 }
 
 function readingsOf(trial: Observed, ground: Ground): Reading[] {
-  const legal = legalControls(trial, ground.pair, ground.learned);
+  const legal = legalControls(trial, ground);
   // After a fault, only what the operation found is certain. In a race, so is what the acknowledged calls wrote.
   const losses = lossesIn(trial, ground.hasFault ? ground.learned.controls : legal, ground);
   const scenes = legal.map((nearest): Scene => {

@@ -1,5 +1,11 @@
 // Users keep these names in their baselines, so they must not change. A name is `CODE, OPERATION, SUBJECT`.
-import { type Damage, type Difference, damageClasses, damageOf } from "../compare/differences.ts";
+import {
+  type Damage,
+  type Difference,
+  damageClasses,
+  damageOf,
+  isOfResponse,
+} from "../compare/differences.ts";
 import {
   causeOf,
   type ExplorationLine,
@@ -19,6 +25,9 @@ export function resultName(difference: Labelled, code: Code, scene: Scene): stri
   const { pair, plan, partial, signs } = scene;
   if (code === "partial-write") return `${code}, ${partial}`;
   const who = whoIn(pair, plan);
+  const { responseTo: read = difference.read } = scene.trial.reads[difference.read] ?? {};
+  if (isOfResponse(difference) || code === "mixed-read")
+    return `${code}, ${who}, ${readName({ read }, plan)}`;
   if (table[code].outcome === "finding")
     return `${damageOf(difference)}, ${who}, ${placeName(difference, plan)}`;
   const named = code === "gave-up" && !isSign(difference, scene) ? signs[0] : difference;
@@ -39,14 +48,16 @@ export function placeName(place: Location, plan: ExplorationLine): string {
   return `${pathText(place.path).replaceAll(/#\d/g, "")} in ${readName(place, plan)}`;
 }
 
-/** A request, with a hash in place of its body. A repeated step has the name of its original. */
-export function readName({ read }: Location, plan: ExplorationLine): string {
+/** A repeated step has the name of its original. */
+export function readName({ read }: Pick<Location, "read">, plan: ExplorationLine): string {
+  return requestName(read.replaceAll(/#\d/g, "").replace(/\w+/g, (word) => originalOf(word, plan)));
+}
+
+/** A request, with a hash in place of its body. */
+export function requestName(request: string): string {
   const hashOf = (body: string) =>
     [...body].reduce((hash, one) => (hash * 31 + one.charCodeAt(0)) % 65_521, 0).toString(16);
-  return read
-    .replaceAll(/#\d/g, "")
-    .replace(/\w+/g, (word) => originalOf(word, plan))
-    .replace(/ \{".*/s, (body) => ` ${hashOf(body).padStart(4, "0")}`);
+  return request.replace(/ \{".*/s, (body) => ` ${hashOf(body).padStart(4, "0")}`);
 }
 
 /** Whether a rule or the baseline accepts the partial writes of an operation. */

@@ -1,17 +1,13 @@
 // What the rules may look at.
 import { groupBy } from "../../base/group-by.ts";
 import type { IsIgnored } from "../compare/compare-states.ts";
-import type { Learned, Observed } from "../compare/controls.ts";
+import type { Controlled, Observed } from "../compare/controls.ts";
 import { type Difference, differences } from "../compare/differences.ts";
-import type { ExplorationLine, PlannedPair } from "../lines.ts";
 import { fieldOf, type Location, nameOf, placesIn, type State } from "../normalize/places.ts";
 import type { Values } from "../normalize/values.ts";
 
 /** What all trials of a pair share. */
-export type Ground = {
-  readonly pair: PlannedPair;
-  readonly plan: ExplorationLine;
-  readonly learned: Learned;
+export type Ground = Controlled & {
   readonly isIgnored: IsIgnored;
   readonly hasFault: boolean;
   /** The states without the first operation and with it. Empty if the pair has no such controls. */

@@ -1,7 +1,10 @@
 // The first row that applies decides a difference. The worst difference decides its trial.
-import { type Difference, damageOf, growthOf } from "../compare/differences.ts";
+import type { Observed } from "../compare/controls.ts";
+import { type Difference, damageOf, growthOf, stateDamageOf } from "../compare/differences.ts";
+import { writesOf } from "../lines.ts";
 import { suggests } from "../normalize/names.ts";
-import { isItem, listNameOf, nameOf } from "../normalize/places.ts";
+import { isItem, listNameOf, nameOf, valuesAt } from "../normalize/places.ts";
+import { textOf } from "../normalize/values.ts";
 import { isMissingEntry, isUnpromised } from "./best-effort.ts";
 import { type Labelled, mostAt } from "./labels.ts";
 import { showsLaterState } from "./later-state.ts";
@@ -22,6 +25,12 @@ export type Row = {
 type Rule = Row & { readonly applies: (difference: Labelled, scene: Scene) => unknown };
 
 export type Code =
+  | "server-error"
+  | "new-refusal"
+  | "double-success"
+  | "equal-results"
+  | "mixed-read"
+  | "wrong-response"
   | "best-effort"
   | "unclear-response"
   | "unreadable-data"
@@ -46,6 +55,53 @@ export type Code =
   | "illegal-state";
 
 export const table: Readonly<Record<Code, Rule>> = {
+  "double-success": {
+    outcome: "finding",
+    meaning: "Both calls succeed, and no order [allows that](explore-reference.md#responses)",
+    example: "Two buyers get the last seat.",
+    advice:
+      "Check and write in one statement, or lock the row first. If a repeat may succeed, make the operation `idempotent`",
+    applies: ({ source }) => source === "successes",
+  },
+  "equal-results": {
+    outcome: "finding",
+    meaning: "Two calls return the same `value`, which differs in every order",
+    example: "Two invoices get one number.",
+    advice: "Take the value from a sequence, or from the statement that changes it",
+    applies: ({ source }) => source === "results",
+  },
+  "server-error": {
+    outcome: "finding",
+    meaning: "In a race, a call gets a server error that no control has, other than status 503",
+    example: "The second of two equal tags violates a unique index.",
+    advice: "Retry the transaction, or return status 409",
+    applies: ({ source }) => source === "status",
+  },
+  "new-refusal": {
+    outcome: "warning",
+    meaning:
+      "In a race, a call gets a refusal that no control has, other than status 409, 412 or 429",
+    example: "An edit gets status 404 during another edit.",
+    advice: "If clients expect this response, add it to the operation's `rejected`",
+    applies: ({ source }) => source === "refusal",
+  },
+  "mixed-read": {
+    outcome: "warning",
+    meaning: "The response of a read that is in the race mixes the states of the controls",
+    example: "A ticket is still `open`, but has its resolution.",
+    advice: "If clients need a consistent response, read it in one statement or one snapshot",
+    applies: isMixedRead,
+  },
+  "wrong-response": {
+    outcome: "finding",
+    meaning: "Of two reads, one gets a response that it gets in neither order",
+    example: "A search returns the results of another user's search.",
+    advice: "Look for a variable or a client that all requests of one process share",
+    applies: (one, scene) =>
+      scene.trial.reads[one.read]?.responseTo &&
+      (one.source ?? "text") === "text" &&
+      !isNoisy(one, scene),
+  },
   "best-effort": {
     outcome: "warning",
     meaning:
@@ -101,7 +157,8 @@ export const table: Readonly<Record<Code, Rule>> = {
   },
   "repeated-effect": {
     outcome: "finding",
-    meaning: "An `atMostOnce` effect happens more often than in any control",
+    meaning:
+      "An outside effect happens more often than in any control. After a fault, only an `atMostOnce` effect counts",
     example: "A commit fails after the charge, and the retry charges the order again.",
     advice: "Send an idempotency key, or record the effect before you cause it",
     applies: (one, scene) =>
@@ -162,7 +219,7 @@ export const table: Readonly<Record<Code, Rule>> = {
       !scene.hasFault &&
       !source &&
       showsLaterState(
-        scene.differences.filter((one) => !isNoisy(one, scene)),
+        scene.differences.filter((one) => !isNoisy(one, scene) && !isMixedRead(one, scene)),
         scene,
       ),
   },
@@ -234,7 +291,21 @@ export function codeOf(difference: Labelled, scene: Scene): Code {
 function isNoisy(difference: Difference, { pair }: Scene): boolean {
   const name = nameOf(difference);
   const mayGrow = suggests(name, "measure") || (pair.kind !== "race" && suggests(name, "version"));
-  return mayGrow && !isItem(difference) && damageOf(difference) === "wrong-number";
+  return mayGrow && !isItem(difference) && stateDamageOf(difference) === "wrong-number";
+}
+
+/** A write may come between any two queries of a read. Next to another read, some order or the later snapshot must have the value. */
+function isMixedRead(difference: Difference, { trial, pair, learned }: Scene): boolean {
+  const { read, path, observed } = difference;
+  const { responseTo } = trial.reads[read] ?? {};
+  if (responseTo === undefined) return false;
+  const isIn = ({ state }: Observed, name: string) =>
+    state.has(name) && textOf(valuesAt(state, { read: name, path })) === textOf(observed);
+  return (
+    writesOf(pair).length > 0 ||
+    isIn(trial, responseTo) ||
+    learned.controls.some((control) => isIn(control, read))
+  );
 }
 
 /** Whether Whitewater's retry was just a second request: the operation is not idempotent, and no earlier step made the object. */

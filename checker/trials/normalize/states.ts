@@ -20,6 +20,10 @@ export function idText(name: string): string {
   return `(the id ${name})`;
 }
 
+export function hasTime(text: string): boolean {
+  return text.search(timePattern) >= 0;
+}
+
 /** `highestOf` gives the highest number that any trial got for an id. */
 export function stateOf(
   { reads, ids }: Pick<Trial, "reads" | "ids">,
