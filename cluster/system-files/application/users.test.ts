@@ -321,3 +321,30 @@ t.test("with `auth`, a lookup can expect status 401", async (t) => {
 
   t.equal((await check()).verdict, "valid");
 });
+
+t.test("a bare sign-up is sent each time, with the same fields and new cookies", async (t) => {
+  const application = new WebApplication(({ name }) => ({ name }));
+  const serve = application.serve.bind(application);
+  const [statuses, seen] = [[200, 200, 409, 500, 200], [] as string[]];
+  application.serve = (request, response, body) => {
+    if (request.url !== "/register") return serve(request, response, body);
+    const form = new URLSearchParams(body);
+    application.passwords.set(String(form.get("name")), form.get("password"));
+    seen.push(`${body} ${request.headers.cookie}`);
+    return response.writeHead(statuses.shift() ?? 400, { "set-cookie": "a=b" }).end();
+  };
+  const { invoke } = await openRun(t, application, { ...post, fail: ["^409"] });
+  const signUp = (user = 7) => invoke({ f: "signUp", user, onlySignsUp: true, isQuoted: true });
+
+  const [first, second] = await Promise.all([signUp(), signUp()]);
+
+  const name = first.value;
+  const request = `POST /register name=${name}&password=***`;
+  t.match(second, { type: "ok", value: name, exchange: { status: 200 } });
+  t.equal(second.exchange?.request, request);
+  t.match(await signUp(), { type: "fail", exchange: { status: 409 } });
+  t.match(await signUp(), { type: "info", exchange: { status: 500 } });
+  t.same([seen, application.logins], [Array(4).fill(seen[0]), []]);
+  t.same((await invoke({ f: "post", user: 7 })).value, { name });
+  t.not((await signUp(8)).value, name);
+});

@@ -3,6 +3,7 @@ import type { NodeName } from "../../interfaces/node-env.ts";
 import { addSecret, hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { asksForPassword } from "../html-forms.ts";
 import type { LoginRequest } from "../system.ts";
+import type { ClientRequest } from "./connections.ts";
 import type { Cookies } from "./cookies.ts";
 import {
   type Answer,
@@ -37,6 +38,8 @@ export type LoginPlace = {
   readonly channel: Channel;
   readonly node: NodeName;
   readonly values: Values;
+  /** Gets each request and its end. With this, no request goes to a second node. */
+  readonly onSent?: (request: ClientRequest, end: Visit) => void;
 };
 
 type Attempt = LoginPlace & {
@@ -83,9 +86,10 @@ async function sendOne(
   const isElsewhere = ({ status, text }: Answer): boolean =>
     channel.system.tryNextNode.some((pattern) => pattern.test(`${status} ${text}`));
   let end = await visit(channel, attempt.node, filled, { cookies, stopsAt });
+  attempt.onSent?.(filled, end);
   // Of several entry services, only one may have the login. Of a store's nodes, only the leader may accept it.
   for (const node of channel.nodes.filter((one) => one !== attempt.node)) {
-    if (end.outcome.kind !== "answer" || end.isAfterWrite) break;
+    if (end.outcome.kind !== "answer" || end.isAfterWrite || attempt.onSent) break;
     const isDeclined = Number(end.outcome.status) >= 300 && !isTransient(end.outcome);
     const mayBeFollower = isDeclined && !channel.system.logIn?.hasUsers;
     if (!mayBeFollower && !hasNoRoute(end.outcome) && !isElsewhere(end.outcome)) break;

@@ -28,6 +28,7 @@ import {
   type Values,
 } from "./http-messages.ts";
 import { readShard } from "./read-shards.ts";
+import type { Visit } from "./redirects.ts";
 import { mayBeLoggedOut, type Sender, type Sent, sendInSession } from "./send-in-session.ts";
 import { mustGuessLoss, type Sessions, sessionValues } from "./sessions.ts";
 import type { VersionNumbers } from "./version-numbers.ts";
@@ -124,20 +125,14 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
 
   return {
     invoke: (invocation, done) => {
-      const { key, journey, lookup } = invocation;
+      const { key, journey } = invocation;
       const untilMs = performance.now() + (invocation.patientMs ?? timeoutMs);
       if (route === "random") home = rng.pick(nodes);
       const askWith = (f: string, values: Values) =>
         ask({ ...invocation, f }, { ...journey?.results, key, ...values }, untilMs);
-      if (invocation.onlyLogsIn)
-        return void logIn(senderOf(invocation, home, {}, untilMs)).then(done);
-      const completed = lookup
-        ? (invocation.isProbe ? probe : lookUp)(
-            spec.operations[invocation.f],
-            invocation,
-            senderOf(lookup, home, callValues(lookup), untilMs),
-          )
-        : perform(invocation, { model: system.model, versions, ask: askWith });
+      const completed =
+        sendAside(spec, invocation, (call, values) => senderOf(call, home, values, untilMs)) ??
+        perform(invocation, { model: system.model, versions, ask: askWith });
       completed.then(
         (completion) => {
           if (!isClosed) done(completion);
@@ -153,6 +148,20 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
   };
 }
 
+/** Undefined for an ordinary operation. */
+function sendAside(
+  spec: HttpClient,
+  invocation: Invocation,
+  senderOf: (call: Call, values: Values) => Sender,
+): Promise<Completion> | undefined {
+  const { f, lookup, isProbe } = invocation;
+  if (invocation.onlyLogsIn) return logIn(senderOf(invocation, {}));
+  if (invocation.onlySignsUp) return signUp(invocation, senderOf(invocation, {}));
+  if (lookup === undefined) return undefined;
+  const sender = senderOf(lookup, callValues(lookup));
+  return (isProbe ? probe : lookUp)(spec.operations[f], invocation, sender);
+}
+
 async function logIn(sender: Sender): Promise<Completion> {
   try {
     const session = await sender.sessions?.of(sender.user, sender);
@@ -160,6 +169,34 @@ async function logIn(sender: Sender): Promise<Completion> {
   } catch (error) {
     return { type: "fail", error: hideSecrets((error as Error).message) };
   }
+}
+
+/** See `Invocation.onlySignsUp`. */
+async function signUp({ isQuoted }: Invocation, sender: Sender): Promise<Completion> {
+  const { channel, node, sessions, user } = sender;
+  let last: (Sent & Visit) | undefined;
+  const onSent: Sender["onSent"] = (request, end) => {
+    last = { ...end, request };
+  };
+  const end = await Promise.resolve(sessions?.signUpAgain(user, { ...sender, onSent })).then(
+    (fields) => ({ type: "ok", value: Object(fields).name }) as const,
+    (error: Error) => ({ type: "info", error: hideSecrets(error.message) }) as const,
+  );
+  if (last === undefined)
+    return { type: "fail", error: `not sent: ${Object(end).error ?? "no `signUp`"}` };
+  // The sign-up's own rules have decided about its success. The system's rules decide what a failure means.
+  const rules = {
+    line: () => "",
+    refused: null,
+    value: null,
+    shard: null,
+    ok: () => end.type === "ok",
+  };
+  const reading = readOutcome(channel.system, "", rules, {}, last.outcome);
+  const seen = { node, ...(isQuoted && quote(last)) };
+  if (reading.type === "ok") return { ...end, ...seen };
+  const type = reading.type === "info" || last.isAfterWrite ? "info" : "fail";
+  return { type, error: hideSecrets(reading.error), ...seen };
 }
 
 /** A token shows by its name, or by the header in which another step sends it. `values` has the result of the step `f`. */

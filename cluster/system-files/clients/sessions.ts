@@ -37,6 +37,8 @@ type Account = Pick<Session, "values" | "cookies"> & { readonly refusal?: LoginE
 export class Sessions {
   readonly #login: Login;
   readonly #accounts = new Map<number, Promise<Account>>();
+  /** By account: the generated fields of its latest sign-up. */
+  readonly #generated = new Map<number, Values>();
   readonly #current = new Map<number, Promise<Session>>();
   readonly #spare = new Map<number, Promise<Session>>();
   /** By number: each session as it was after its login. */
@@ -93,14 +95,28 @@ export class Sessions {
     return { ...session, cookies, values: { ...own, ...named }, end: () => undefined };
   }
 
+  /** Sends the sign-up of a user, with the same fields each time, and returns them. A later login uses the first that succeeded. */
+  async signUpAgain(user: number, place: LoginPlace): Promise<unknown> {
+    const position = this.#positionOf(user);
+    const account = await this.#signUp(position, place, this.#generated.get(position));
+    if (account.refusal) throw account.refusal;
+    if (!this.#accounts.has(position)) this.#accounts.set(position, Promise.resolve(account));
+    return account.values["user"];
+  }
+
+  #positionOf(user: number): number {
+    const { length } = this.#login.accounts;
+    return length === 0 ? user : user % length;
+  }
+
   noteOperation(session: Session | undefined): void {
     if (session !== undefined) session.isUsed = true;
     this.#spare.clear();
   }
 
   async #open(user: number, place: LoginPlace, forget: () => void): Promise<Session> {
-    const { accounts, signUp, login } = this.#login;
-    const position = accounts.length === 0 ? user : user % accounts.length;
+    const { signUp, login } = this.#login;
+    const position = this.#positionOf(user);
     const account = await once(this.#accounts, position, () => this.#signUp(position, place));
     // A sign-up may log in by itself, and the login page would then have no form.
     const cookies =
@@ -143,11 +159,12 @@ export class Sessions {
       : isTrue(loggedOut, responseValues(values, outcome));
   }
 
-  async #signUp(position: number, place: LoginPlace): Promise<Account> {
+  async #signUp(position: number, place: LoginPlace, known?: Values): Promise<Account> {
     const { accounts, signUp, login, hasUsers } = this.#login;
     const listed = accounts[position]?.(place.values);
     // Each attempt generates another name, because a sign-up with an unknown outcome may have taken the last one.
-    const user = hasUsers ? (listed ?? generateUser(position)) : undefined;
+    const user = hasUsers ? (listed ?? known ?? generateUser(position)) : undefined;
+    if (user && !listed) this.#generated.set(position, user as Values);
     const [values, cookies] = [{ ...place.values, user }, await createCookies()];
     try {
       const named = await sendLogin(signUp, {

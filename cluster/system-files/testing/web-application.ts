@@ -101,6 +101,8 @@ export type WebRun = {
   preflight(): Promise<void> | undefined;
   record(line: JournalLine): void;
   send(invocation: Invocation): Promise<Completion>;
+  /** Sends without a line in the history. */
+  invoke(invocation: Invocation): Promise<Completion>;
   /** The three clients take turns, so that the history is the same on every machine. */
   load(count: number): Promise<void>;
   check(): Promise<CheckResult>;
@@ -167,6 +169,10 @@ export async function openRun(t: Test, application: WebApplication, keys: object
     clients: { workers, threads, generator, clock, nodes, operations, pinned: new Map() },
     preflight: () => subject.runPreflight?.(env, nodes, new AbortController().signal),
     send: (call) => perform(threads[0] as Worker, call),
+    invoke(call) {
+      const client = openClient(0, 0);
+      return new Promise<Completion>((done) => client.invoke(call, done)).finally(client.close);
+    },
     async load(count) {
       for (let sent = 0; sent < count; sent += threads.length)
         for (const worker of threads) await perform(worker, draw(worker));
