@@ -1,4 +1,5 @@
 import type { CommandCheck } from "./command-checks.ts";
+import type { EffectRoute } from "./stand-ins.ts";
 
 /** A request that belongs to the snapshots of `explore`. */
 export type SnapshotRead = {
@@ -26,6 +27,8 @@ export type Explorable = {
   readonly commands: readonly (Pick<CommandCheck, "name" | "nodes" | "run"> & {
     readonly isRequired: boolean;
   })[];
+  /** Every route of a stand-in that has a `value`, including those that a run does not check. */
+  readonly effectRoutes: readonly EffectRoute[];
   /** The services and jobs whose first start is interrupted. */
   readonly starts?: readonly string[] | undefined;
   readonly ignore: readonly string[];

@@ -28,6 +28,8 @@ export type EffectRoute = {
   readonly name: string;
   readonly standIn: string;
   readonly isAtMostOnce: boolean;
+  /** The route says `atMostOnce: false`. Without that key, it leaves open whether a repeat does harm. */
+  readonly mayRepeat: boolean;
   /** By operation: the value that a call must cause. The expression is the user's, so it may throw. */
   readonly declaredBy: ReadonlyMap<string, (call: Call) => unknown>;
 };

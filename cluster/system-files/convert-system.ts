@@ -51,6 +51,7 @@ export function convertSystem(
       ? convert.containers({ ...written, port }, compose)
       : convert.running(places, written);
   const tls = convert.tls(written, compose);
+  const effectRoutes = convertStandIns(written, context);
   const system = {
     name: written.system,
     summary: written.summary ?? "",
@@ -60,9 +61,9 @@ export function convertSystem(
     model,
     models: [model, ...otherModels],
     customOperations: convertCustomOperations(written, context),
-    explorable: convertExplorable(written, context),
+    explorable: { ...convertExplorable(written, context), effectRoutes },
     commandChecks: convertCommandChecks(written, context),
-    effectRoutes: convertStandIns(written, context),
+    effectRoutes: effectRoutes.filter((one) => one.isAtMostOnce || one.declaredBy.size > 0),
     ...parseGuarantees(written),
     rate: written.rate,
     timeouts: {

@@ -89,7 +89,7 @@ export type DrainLine = {
 } & CheckedValues["drain"];
 
 /** What one route of a stand-in did, compared with what the calls declare. */
-export type EffectsRecord = Omit<EffectRoute, "declaredBy"> & {
+export type EffectsRecord = Omit<EffectRoute, "declaredBy" | "mayRepeat"> & {
   readonly isDeclared: boolean;
   /** The numbers of values that took effect, and that acknowledged calls declare. */
   readonly values: number;

@@ -7,7 +7,10 @@ import type { RequestConfig, SystemConfig } from "../system-config.ts";
 import { repeatedSteps } from "./repeated-steps.ts";
 
 /** Finds what each request needs, and collects the reads of a snapshot. */
-export function convertExplorable(written: SystemConfig, context: Context): Explorable {
+export function convertExplorable(
+  written: SystemConfig,
+  context: Context,
+): Omit<Explorable, "effectRoutes"> {
   const operations = parseCustomOperations(written);
   const isProgram = written.client !== undefined;
   const namesIn = (source: unknown) =>

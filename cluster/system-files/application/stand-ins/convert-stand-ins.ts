@@ -18,7 +18,7 @@ function routesIn({ standIns = {} }: SystemConfig) {
   );
 }
 
-/** The routes that have something to check, with the operations that declare their effects. */
+/** The routes that have effects, with the operations that declare their effects. */
 export function convertStandIns(written: SystemConfig, context: Context): EffectRoute[] {
   for (const finding of checkStandIns(written)) context.report(finding);
   // These templates belong to no node or session. Those of a route run in the stand-in, which knows no variant.
@@ -41,7 +41,8 @@ export function convertStandIns(written: SystemConfig, context: Context): Effect
       declaredBy.set(f, (call) => template(callValues(call)));
     }
     const isAtMostOnce = route.atMostOnce ?? route.idempotencyHeader !== undefined;
-    return isAtMostOnce || declaredBy.size > 0 ? { name, standIn, isAtMostOnce, declaredBy } : [];
+    const mayRepeat = route.atMostOnce === false;
+    return value === undefined ? [] : { name, standIn, isAtMostOnce, mayRepeat, declaredBy };
   });
 }
 

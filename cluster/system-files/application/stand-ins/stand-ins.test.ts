@@ -308,3 +308,23 @@ for (const [working, delayMs, verdict] of [
 
     t.match(shop.check(), [{ verdict }, { verdict }]);
   });
+
+t.test("only explore gets the routes that have a value but no rule", async (t) => {
+  const more = {
+    log: { http: "POST /log", value: "${body.ref}", atMostOnce: false },
+    ping: { http: "GET /ping" },
+  };
+  const { effectRoutes, explorable } = read(t, {}, { pay: { routes: { ...routes, ...more } } });
+  const { provider, send } = openProvider();
+  for (const _ of [1, 2]) send("/mail/ann");
+
+  t.same(
+    effectRoutes?.map(({ name }) => name),
+    ["charge"],
+  );
+  t.same(
+    explorable?.effectRoutes.map(({ name, mayRepeat }) => `${name} ${mayRepeat}`),
+    ["charge false", "mail false", "log true"],
+  );
+  t.same(provider.ledger().effects["mail"], [["ann", 2]]);
+});
