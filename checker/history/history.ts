@@ -39,7 +39,10 @@ export type Op = {
   readonly malformed?: true;
   /** For an invocation of an idempotent operation: a number that all copies of the call share. */
   readonly callId?: number;
-  /** For an invocation: the client whose account and cookies it uses. Unlike a process, a user outlasts an `info`. */
+  /**
+   * For an invocation: the client whose account and cookies it uses. Unlike a process, a user outlasts an `info`. A step with `as`
+   * uses those of that client's named user.
+   */
   readonly user?: number | undefined;
   /**
    * For a completion: the number of the login that it used, or why it had none. For an invocation: the login that it must use,

@@ -62,6 +62,8 @@ export type Call = Actor & {
 export type LookupResponse = {
   readonly summary: string;
   readonly values: object;
+  /** With named users: the variables that differ for another call of the same object, whose own lookup `viewer` would send. */
+  readonly usersOf?: (call: Call, viewer: string | undefined) => object;
   /** `errorIf` matches it. Only the reads of a trial return such a response. */
   readonly isError?: true;
   /** The headers that `errorIf` used for that match. */
@@ -87,6 +89,8 @@ export type Eventually = Omit<LookupRule, "control"> & {
   readonly find?: Find;
   /** Present if the system has users. */
   readonly scope?: Scope;
+  /** Whether another user than the call's sends the lookup, so that the call's session cannot hold the effect. */
+  readonly isSeenByOther?: boolean;
   /** Whether the system file leaves the scope open. */
   readonly isScopeGuessed?: boolean;
   /** Whether all calls have the same lookup, such as `GET /cart`. */

@@ -11,6 +11,8 @@ export type SnapshotRead = {
   readonly request: "lookup" | "operation" | "call" | number;
   /** The operations whose results it uses, and `key`. */
   readonly needs: readonly string[];
+  /** The name of the user who sends it, if that is not the trial's own. */
+  readonly as?: string;
   readonly isPaged?: boolean;
   readonly isRequired?: boolean;
 };

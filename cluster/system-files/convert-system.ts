@@ -6,6 +6,7 @@ import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
 import { nodeNames } from "../interfaces/topology.ts";
 import { convertCustomOperations } from "./application/eventually.ts";
 import { convertExplorable } from "./application/explorable.ts";
+import { withSenders } from "./application/named-users.ts";
 import { convertStandIns } from "./application/stand-ins/convert-stand-ins.ts";
 import { convertSuite } from "./application/suite/suite-key.ts";
 import { convertLogin } from "./application/users.ts";
@@ -75,7 +76,7 @@ export function convertSystem(
       ...allowForCaches(written),
     },
     ready: convertReady(written, { ...context, deployment, tls, compile: convert }),
-    client: convert.client(written),
+    client: withSenders(convert.client(written), written),
     tls,
     fail: convert.patterns(fail, "fail"),
     tryNextNode: convert.patterns(tryNextNode, "tryNextNode"),

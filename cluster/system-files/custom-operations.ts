@@ -115,6 +115,7 @@ export function parseCustomOperations(written: SystemConfig): CustomOperations {
         ...(rest.idempotent && { isIdempotent: true }),
         ...(rest.ambiguousOk && { isOkAmbiguous: true }),
         ...(written.users && { hasUser: true }),
+        ...(rest.as && { as: rest.as }),
         ...journeys.get(f),
       },
     ]),

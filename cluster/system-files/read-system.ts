@@ -23,6 +23,7 @@ import { learnUrlPasswords } from "../interfaces/secrets/secrets.ts";
 import { mapValues } from "../interfaces/utilities/callbacks.ts";
 import { allVariants, type Variant } from "../interfaces/variants.ts";
 import { checkJourneys, withSteps } from "./application/journeys.ts";
+import { checkNamedUsers } from "./application/named-users.ts";
 import { checkLoad, withoutOtherLoad } from "./application/suite/suite-key.ts";
 import { checkUsers } from "./application/users.ts";
 import { checkClient, checkGuarantees } from "./check-model.ts";
@@ -85,6 +86,7 @@ export function readSystem(
   const problems = [
     ...(written.load ? [] : [...checkOperationNames(written), ...checkCustomOperations(written)]),
     ...checkUsers(written),
+    ...checkNamedUsers(written),
     ...checkSystemChecks(written, folderOf),
     ...checkGuarantees(written),
     ...checkClient(written),

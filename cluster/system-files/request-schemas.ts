@@ -87,6 +87,10 @@ const eventually = mapping(
   "a mapping with a request and expect, or false",
   {
     ...asked,
+    as: key(
+      text,
+      "With `users`: the named user who sends the lookup, or `user` for the journey's own. Default: the user of the step.",
+    ),
     operation: key(
       text,
       "For a client program, instead of a request: the read-only operation that looks up the object.",
@@ -167,6 +171,10 @@ const step = mapping(
       text,
       "The name of the step's operation. Later steps see its result under this name.",
     ),
+    as: key(
+      text,
+      "With `users`: a name for another user who sends this step, such as `guest`. Templates can then use `guest.name`.",
+    ),
     ...operationKeys,
   },
   "name",
@@ -190,6 +198,7 @@ const read = mapping("a request such as GET /orders, or a mapping with http, or 
     "Instead of a request: the service in which `run` prints one line for each object.",
   ),
   run: runKey,
+  as: key(text, "With `users`: the named user who sends the request, such as `guest`."),
   required: key(
     boolean,
     "Whether an entry that is missing from this list after a fault is a finding.",

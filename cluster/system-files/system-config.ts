@@ -25,6 +25,8 @@ export type RequestConfig = {
   readonly form?: unknown;
 };
 export type OperationConfig = RequestConfig & {
+  /** Only a step has it. */
+  readonly as?: string;
   readonly rejected?: string;
   readonly shard?: string;
   readonly ok?: string;
@@ -40,6 +42,7 @@ export type OperationConfig = RequestConfig & {
   readonly eventually?: EventuallyConfig | false;
 };
 export type EventuallyConfig = RequestConfig & {
+  readonly as?: string;
   readonly expect: string;
   readonly absent?: string;
   readonly part?: string;
@@ -50,8 +53,11 @@ export type EventuallyConfig = RequestConfig & {
 };
 
 export type ReadConfig = Omit<RequestConfig, "tcp"> &
-  Partial<Pick<CommandCheckConfig, "in" | "run">> & { readonly required?: boolean };
-export type FindConfig = ReadConfig &
+  Partial<Pick<CommandCheckConfig, "in" | "run">> & {
+    readonly required?: boolean;
+    readonly as?: string;
+  };
+export type FindConfig = Omit<ReadConfig, "as"> &
   Readonly<Partial<Record<"items" | "where" | "result" | "next", string>>>;
 
 export type LoginConfig = Omit<RequestConfig, "tcp"> &

@@ -20,7 +20,12 @@ import type { Tls } from "./clients/tls.ts";
 import type { Template } from "./compile-template.ts";
 
 /** An HTTP request or a TCP line, as templates that are filled in for each operation. */
-export type RequestText = HttpRequestText | { readonly line: Template };
+export type RequestText = (HttpRequestText | { readonly line: Template }) & {
+  /** The named user who sends it. */
+  readonly as?: string | undefined;
+  /** The variables of its templates. The named users among them must exist before it is sent. */
+  readonly uses?: readonly string[];
+};
 
 type HttpRequestText = {
   readonly method: string;
@@ -112,6 +117,8 @@ export type Login = {
   readonly expects401?: boolean;
   /** Each returns the fields of an account. Empty: the accounts are generated. */
   readonly accounts: readonly Template[];
+  /** The names that `as` gives to users. */
+  readonly names?: readonly string[];
   readonly signUp: readonly LoginRequest[];
   readonly login: readonly LoginRequest[];
   /** The variables in the paths of the operations. They are ids, and not tokens. */

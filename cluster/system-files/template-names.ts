@@ -36,14 +36,26 @@ export function sessionNames({ users, auth }: SystemConfig): string[] {
   return ["user", "cookies", ...named.filter(canBeVariable)];
 }
 
+/** The names that `as` gives to users. */
+export function userNames({ operations, explore }: SystemConfig): string[] {
+  const requests = [...Object.values(operations), ...(explore?.reads ?? [])];
+  const names = requests.flatMap((one) => [Object(one).as, Object(one).eventually?.as]);
+  return [...new Set(names)].filter((name) => name && !isBuiltInName(name) && canBeVariable(name));
+}
+
 /** The variables that the file itself adds to the template at this path. */
 export function declaredNames(written: SystemConfig, [key, f]: Path): string[] {
   if (key === "explore") {
     const names = Object.keys(written.operations).filter((name) => !isBuiltInName(name));
-    return [...sessionNames(written), ...names.filter(canBeVariable)];
+    return [...sessionNames(written), ...userNames(written), ...names.filter(canBeVariable)];
   }
   if (key !== "operations" && key !== "headers") return [];
   const journeys = key === "operations" ? Object.values(written.journeys ?? {}) : [];
   const steps = journeys.find((all) => all.some(({ name }) => name === f)) ?? [];
-  return [...sessionNames(written), ...steps.map(({ name }) => name).filter(canBeVariable)];
+  const users = key === "operations" ? userNames(written) : [];
+  return [
+    ...sessionNames(written),
+    ...users,
+    ...steps.map(({ name }) => name).filter(canBeVariable),
+  ];
 }

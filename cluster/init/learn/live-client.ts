@@ -63,6 +63,7 @@ export function openLiveClient(
     headers,
     sessions: logIn && new Sessions(logIn),
     user: 0,
+    namedUsers: {},
     within: undefined,
   };
   let count = 100;

@@ -1,7 +1,14 @@
 import type { Path } from "../../../workloads/yaml/diagnostic.ts";
 import { isMapping } from "../../../workloads/yaml/yaml-source.ts";
-import type { Call, CustomOperations, Eventually } from "../../interfaces/custom-operations.ts";
+import type {
+  Call,
+  CustomOperations,
+  Eventually,
+  LookupResponse,
+  Scope,
+} from "../../interfaces/custom-operations.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import type { ClientRequest } from "../clients/connections.ts";
 import { callValues, fillRequest, type Values } from "../clients/http-messages.ts";
 import { type Template, variablesIn } from "../compile-template.ts";
@@ -9,7 +16,7 @@ import { type Context, Converter } from "../converter.ts";
 import { parseCustomOperations, writtenOperations } from "../custom-operations.ts";
 import { placeValues } from "../place-values.ts";
 import type { EventuallyConfig, SystemConfig } from "../system-config.ts";
-import { lookupNames, sessionNames } from "../template-names.ts";
+import { lookupNames, sessionNames, userNames } from "../template-names.ts";
 import { explainCondition } from "./explain-condition.ts";
 import {
   type FieldPath,
@@ -20,6 +27,7 @@ import {
 } from "./expression-paths.ts";
 import { convertFind, findProblem } from "./find.ts";
 import { type LookupScope, lookupScopes, ownerOf } from "./lookup-scopes.ts";
+import { numbersOf, viewerName } from "./named-users.ts";
 import { convertProgramLookup, formatRead } from "./program-lookups.ts";
 
 const names = [...lookupNames, "status", "headers", "body"];
@@ -30,9 +38,8 @@ export function convertCustomOperations(written: SystemConfig, context: Context)
   const scopes = lookupScopes(written, context);
   const isProgram = written.client !== undefined;
   const hide = written.users || written.journeys ? createNumberingMask() : hideSecrets;
-  for (const [f, { eventually, http, tcp, headers, body, form, value }] of writtenOperations(
-    written,
-  )) {
+  for (const [f, config] of writtenOperations(written)) {
+    const { eventually, http, tcp, headers, body, form, value } = config;
     const parsed = operations.get(f);
     if (parsed === undefined) continue;
     const hasResult = isProgram || value !== undefined;
@@ -40,7 +47,15 @@ export function convertCustomOperations(written: SystemConfig, context: Context)
     const steps = parsed.journey?.steps ?? [];
     const results = parsed.journey && hasResult ? ["result", f] : ["result"];
     const createdBy = creatorOf(f, written, operations);
-    const owner = { f, createdBy, steps, results, hide, scope: scopes.get(f) };
+    const owner = {
+      f,
+      createdBy,
+      steps,
+      results,
+      hide,
+      scope: scopes.get(f),
+      viewer: viewerName(config),
+    };
     const compiled = eventually && convertEventually(eventually, owner, written, context);
     if (compiled !== false && compiled?.needsResult && !hasResult) {
       const message = `eventually: uses \`result\`, but ${f} has none. Add an expression such as value: "\${body}" to ${f}`;
@@ -145,16 +160,18 @@ type Owner = {
   readonly results: readonly string[];
   readonly createdBy: string | undefined;
   readonly scope: LookupScope | undefined;
+  /** The named user who sends the lookup. */
+  readonly viewer: string | undefined;
   readonly hide: (request: string) => string;
 };
 
 function convertEventually(
   { expect, absent, part, ignoredAfter, inferred, find, ...asked }: EventuallyConfig,
-  { f, steps, results, createdBy, scope, hide }: Owner,
+  { f, steps, results, createdBy, scope, viewer, hide }: Owner,
   written: SystemConfig,
   context: Context,
 ): Eventually {
-  const { headers = {}, port } = written;
+  const { headers = {} } = written;
   const path = ["operations", f, "eventually"];
   const ofCall = ["key", "value", "result", ...steps];
   const convert = new Converter(context);
@@ -170,22 +187,13 @@ function convertEventually(
   // A header of all requests may select a tenant by the key. Others, such as a request id, do not identify an object.
   const keyed = Object.entries(headers).filter(([, source]) => uses(["key"], source));
   const always = quiet.texts(Object.fromEntries(keyed), names, ["headers"]);
-  // An object is the same through every node and with every token.
-  const place = { ...placeValues({ node: "node", nodes: ["node"], ip: "ip" }, port), token: "" };
-  const ofSession = sessionNames(written);
-  const fixed = { ...place, ...placeholders(ofSession) };
-  // Each round evaluates this for every call, and spreading takes several times as long.
-  const valuesOf = (call: Call, more?: object): Values =>
-    Object.assign({}, fixed, callValues(call), more);
-  // Unlike a request, a part has no owner in its name, so the parts of two users must differ by themselves.
-  const partValues = (call: Call) =>
-    valuesOf(call, placeholders(ofSession, ownerOf(call, "user", written)));
+  const { valuesOf, partValues, ownerIn } = lookupValues(written, viewer);
   const format = (call: Call) =>
     readOf ? formatRead(readOf(call)) : formatRequest(fillRequest(request, always, valuesOf(call)));
   const needed = unguardedPaths(asked).filter(([name = ""]) => results.includes(name));
   const explain = explainCondition(expect.trim(), (text) => compileQuietly(text, path, context));
   const viewerOf = (call: Call) =>
-    ownerOf(call, scope?.scope ?? "shared", written) +
+    ownerIn(call, scope?.scope ?? "shared") +
     Object.values(always).map((text) => text(valuesOf(call)));
   return {
     expect,
@@ -196,22 +204,58 @@ function convertEventually(
     ...(find && { find: convertFind(find, { valuesOf, viewerOf }, [...path, "find"], context) }),
     ...(find && written.tryNextNode?.[0] !== undefined && { mayBeResent: true }),
     lacks: ({ result }) => firstMissing(needed, { result, [f]: result }),
-    falseParts: (call, { values }) => explain(valuesOf(call, values)),
+    falseParts: (call, response) => explain(valuesOf(call, response)),
     ...(inferred && { isInferred: true }),
     ...(absent && { declaresAbsent: true }),
     ...(ignoredAfter && { ignoredAfter }),
     ...(readOf && { readOf }),
     ...(createdBy && { createdBy }),
     ...(partOf && { partOf: (call) => partOf(partValues(call)) }),
-    ...(part && !uses([...ofCall, ...ofSession], part) && { changesField: true }),
+    ...(part &&
+      !uses([...ofCall, ...sessionNames(written), ...userNames(written)], part) && {
+        changesField: true,
+      }),
     ...(uses(results, [expect, absent]) && { needsResult: "expect" }),
     ...(uses(results, asked) && { needsResult: "request" }),
     ...(scope && { ...scope, isFixed: !uses(ofCall, [asked, keyed]) }),
     requestOf: (call, within = scope?.scope ?? "shared") =>
-      hide(format(call)) + ownerOf(call, within, written),
-    holds: (call, { values }) => holds(valuesOf(call, values)),
-    isAbsent: (call, { values }) => isAbsent(valuesOf(call, values)),
+      hide(format(call)) + ownerIn(call, within),
+    holds: (call, response) => holds(valuesOf(call, response)),
+    isAbsent: (call, response) => isAbsent(valuesOf(call, response)),
   };
+}
+
+/** The variables of a lookup's templates, and the owner of its object. The named user `viewer` sends it. */
+function lookupValues(written: SystemConfig, viewer: string | undefined) {
+  // An object is the same through every node and with every token.
+  const place = placeValues({ node: "node", nodes: ["node"], ip: "ip" }, written.port);
+  const [ofSession, users] = [sessionNames(written), userNames(written)];
+  const fixed = { ...place, token: "", ...placeholders(ofSession) };
+  const namedBy = (call: Call) => numbersOf(call, users, written.users?.accounts?.length);
+  const ownerIn = (call: Call, scope: Scope) =>
+    ownerOf(viewer ? { ...call, user: namedBy(call)[viewer] } : call, scope, written);
+  // `guest.name` must equal the `user.name` in a part of the guest's own step.
+  const named = (call: Call) =>
+    mapValues(namedBy(call), (user) => {
+      const own = Object(placeholders(ofSession, ownerOf({ ...call, user }, "user", written)));
+      return new Proxy(
+        {},
+        { get: (_, field) => (Object.hasOwn(own, field) ? own : own.user)[field] },
+      );
+    });
+  // Each round evaluates this for every call, and spreading takes several times as long.
+  const valuesOf = (call: Call, response?: LookupResponse): Values =>
+    Object.assign(
+      {},
+      fixed,
+      callValues(call),
+      response?.values,
+      response?.usersOf?.(call, viewer) ?? (users[0] && named(call)),
+    );
+  // Unlike a request, a part has no owner in its name, so the parts of two users must differ by themselves.
+  const partValues = (call: Call) =>
+    Object.assign(valuesOf(call), placeholders(ofSession, ownerIn(call, "user")));
+  return { valuesOf, partValues, ownerIn };
 }
 
 /** A deletion may also name its value, as in `status === 404 || body.ref !== value.ref`. */

@@ -4,6 +4,8 @@ import { variablesIn } from "../compile-template.ts";
 import type { Context } from "../converter.ts";
 import { parseCustomOperations, writtenOperations, writtenReads } from "../custom-operations.ts";
 import type { RequestConfig, SystemConfig } from "../system-config.ts";
+import { userNames } from "../template-names.ts";
+import { viewerName } from "./named-users.ts";
 import { repeatedSteps } from "./repeated-steps.ts";
 
 /** Finds what each request needs, and collects the reads of a snapshot. */
@@ -35,20 +37,20 @@ export function convertExplorable(
       ]),
     ];
     needs.set(f, own);
-    if (!isProgram) sources.set(f, sourceOf([args, ...partsOf(config)]));
+    if (!isProgram) sources.set(f, sentBy(config.as, [args, ...partsOf(config)]).source);
     if (isProgram || config.value !== undefined) withResult.add(f);
     if (isReadOnly)
       reads.push({
         f,
         needs: own,
         request: isProgram ? "call" : "operation",
-        source: isProgram ? "${value}" : sourceOf(partsOf(config)),
+        ...sentBy(config.as, isProgram ? ["${value}"] : partsOf(config)),
       });
     if (!config.eventually) continue;
     const { operation: read, key, value } = Object(config.eventually);
     const parts = [...partsOf(config.eventually), read, key, value];
     const ofLookup = [...namesIn(parts), ...(variablesIn(parts).includes("result") ? [f] : [])];
-    reads.push({ f, needs: ofLookup, request: "lookup", source: sourceOf(parts) });
+    reads.push({ f, needs: ofLookup, request: "lookup", ...sentBy(viewerName(config), parts) });
   }
   const commands = writtenReads(written).flatMap(
     ({ in: service, run, required: isRequired = false, ...request }, at) => {
@@ -71,7 +73,7 @@ export function convertExplorable(
         needs: namesIn(request),
         isPaged: variablesIn(request).some((name) => isPageName(name, operations)),
         isRequired,
-        source: sourceOf(partsOf(request)),
+        ...sentBy(request.as, partsOf(request)),
       });
       return [];
     },
@@ -89,13 +91,14 @@ export function convertExplorable(
   };
 }
 
-function usersOf({ users, client }: SystemConfig) {
+function usersOf(written: SystemConfig) {
+  const { users, client } = written;
   const hasFreshUsers = users !== undefined && users.accounts === undefined;
   return {
     hasFreshUsers,
     accountCount: users?.accounts?.length ?? 0,
     hasSignUp: hasFreshUsers && users.signUp !== undefined,
-    namedUsers: [],
+    namedUsers: userNames(written),
     hasSessions: users !== undefined && client === undefined,
   };
 }
@@ -109,8 +112,12 @@ function partsOf({ http, tcp, headers, body, form }: RequestConfig): unknown[] {
   return [http, tcp, headers, body, form];
 }
 
-function sourceOf(parts: readonly unknown[]): string {
-  return parts
+function sentBy(
+  as: string | undefined,
+  parts: readonly unknown[],
+): Pick<SnapshotRead, "source" | "as"> {
+  const source = parts
     .flatMap((part) => (typeof part === "object" ? JSON.stringify(part) : (part ?? [])))
     .join(" ");
+  return as === undefined ? { source } : { source: `${source} as ${as}`, as };
 }

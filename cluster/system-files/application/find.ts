@@ -1,5 +1,10 @@
 import type { Path } from "../../../workloads/yaml/diagnostic.ts";
-import type { Call, CustomOperation, Find } from "../../interfaces/custom-operations.ts";
+import type {
+  Call,
+  CustomOperation,
+  Find,
+  LookupResponse,
+} from "../../interfaces/custom-operations.ts";
 import { fillRequest, parseBody, type Values } from "../clients/http-messages.ts";
 import { commandNodes } from "../command-checks.ts";
 import { variablesIn } from "../compile-template.ts";
@@ -10,7 +15,10 @@ import { answerNames, askNames, listNames, pageNames } from "../template-names.t
 /** Compiles `eventually.find`. `viewerOf` names whose list a request returns. */
 export function convertFind(
   { items, where, result, next, in: service, run, ...asked }: FindConfig,
-  { valuesOf, viewerOf }: { valuesOf(call: Call): Values; viewerOf(call: Call): string },
+  {
+    valuesOf,
+    viewerOf,
+  }: { valuesOf(call: Call, response?: LookupResponse): Values; viewerOf(call: Call): string },
   path: Path,
   context: Context,
 ): Find {
@@ -18,7 +26,8 @@ export function convertFind(
   const compile = (key: string, source: string | undefined, names: readonly string[]) => {
     if (source === undefined) return undefined;
     const template = convert.text(source.trim(), names, [...path, key]);
-    return (call: Call, more: object) => template(Object.assign(valuesOf(call), more));
+    return (call: Call, more: object, response?: LookupResponse) =>
+      template(Object.assign(valuesOf(call, response), more));
   };
   const ofItem = [...askNames, "item"];
   const [itemsOf, nextOf] = [
@@ -48,10 +57,11 @@ export function convertFind(
     itemsOf(call, response) {
       const values = typeof response === "string" ? { body: parseBody(response) } : response.values;
       const { body } = values as Values;
-      if (itemsOf) return itemsOf(call, values);
+      if (itemsOf)
+        return itemsOf(call, values, typeof response === "string" ? undefined : response);
       return typeof response === "string" && !Array.isArray(body) ? rowsIn(response) : body;
     },
-    ...(nextOf && { nextOf: (call, { values }) => nextOf(call, values) }),
+    ...(nextOf && { nextOf: (call, response) => nextOf(call, {}, response) }),
     ...(matches && { matches: (call, item) => matches(call, { item }) }),
     resultOf: (call, item) =>
       resultOf ? resultOf(call, { item }) : Object(item)[Array.isArray(item) ? 0 : "id"],

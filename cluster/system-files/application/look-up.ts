@@ -13,8 +13,9 @@ import {
   type Sender,
   type Sent,
   sendInSession,
+  userOf,
 } from "../clients/send-in-session.ts";
-import { mustGuessLoss, sessionValues } from "../clients/sessions.ts";
+import { mustGuessLoss, type Sessions, sessionValues } from "../clients/sessions.ts";
 import type { RequestOperation, RequestText } from "../system.ts";
 
 const lost: Completion = { type: "fail", error: "the session was lost", session: "lost" };
@@ -78,6 +79,7 @@ export async function lookUp(
   const value: LookupResponse = {
     summary: observes === undefined ? summaryOf(outcome, lookupCharsMax) : "",
     values,
+    ...(logIn?.names?.[0] && { usersOf: usersOf(request, sender) }),
     ...(isError && { isError }),
     ...(errorHeaders && { errorHeaders }),
     ...(session && (logIn?.login[0] || logIn?.loggedOut) && { session: session.number }),
@@ -85,6 +87,19 @@ export async function lookUp(
     ...(mustGuessLoss(logIn) && Number(outcome.status) < 300 && { mayBeAnonymous: true }),
   };
   return { type: "ok", value };
+}
+
+function usersOf({ as }: RequestText, sender: Sender): NonNullable<LookupResponse["usersOf"]> {
+  const sessions = sender.sessions as Sessions;
+  return ({ user = sender.user, namedUsers: chosen }, name) => {
+    const isOwn = user === sender.user && chosen === undefined;
+    const namedUsers = isOwn ? sender.namedUsers : sessions.namedBy({ user, namedUsers: chosen });
+    const viewer = userOf(name, { user, namedUsers });
+    return {
+      ...sessions.variablesOf(namedUsers),
+      ...(viewer !== userOf(as, sender) && sessions.valuesOf(viewer)),
+    };
+  };
 }
 
 function statusOf({ outcome }: Sent): number {

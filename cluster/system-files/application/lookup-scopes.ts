@@ -3,23 +3,33 @@ import { variablesIn } from "../compile-template.ts";
 import type { Context } from "../converter.ts";
 import { writtenOperations } from "../custom-operations.ts";
 import type { SystemConfig } from "../system-config.ts";
-import { sessionNames } from "../template-names.ts";
+import { sessionNames, userNames } from "../template-names.ts";
+import { viewerName } from "./named-users.ts";
 
-export type LookupScope = Pick<Eventually, "scope" | "isScopeGuessed">;
+export type LookupScope = Pick<Eventually, "scope" | "isScopeGuessed" | "isSeenByOther">;
 
 /**
  * The scope of each operation's lookup. Lookups that differ only in their expressions may name the same object, so they get the
  * same scope. Otherwise one operation's writes would be missing from the other's object.
  */
 export function lookupScopes(written: SystemConfig, { report }: Context): Map<string, LookupScope> {
-  const lookups = writtenOperations(written).flatMap(([f, { eventually }]) => {
-    if (!eventually) return [];
-    const { http, tcp, body, form, scope } = eventually;
+  const lookups = writtenOperations(written).flatMap(([f, operation]) => {
+    if (!operation.eventually) return [];
+    const { http, tcp, body, form, scope, as } = operation.eventually;
     const shape = JSON.stringify([http, tcp, body, form]).replaceAll(/\$\{.*?\}/g, "*");
-    return { f, scope, shape, used: variablesIn([http, tcp, body, form]) };
+    const viewer = viewerName(operation);
+    return {
+      f,
+      scope,
+      shape,
+      as,
+      viewer,
+      isSeenByOther: viewer !== operation.as,
+      used: variablesIn([http, tcp, body, form]),
+    };
   });
   const scopes = new Map<string, LookupScope>();
-  for (const { f, scope, shape } of lookups) {
+  for (const { f, scope, shape, as, viewer, isSeenByOther } of lookups) {
     const path = ["operations", f, "eventually", "scope"];
     if (written.users === undefined) {
       if (scope)
@@ -34,11 +44,26 @@ export function lookupScopes(written: SystemConfig, { report }: Context): Map<st
         message: `scope: expected ${stated?.scope}, because ${stated?.f} has the same lookup, got ${scope}`,
       });
     const used = alike.flatMap((one) => one.used);
+    const ofUsers = [...sessionNames(written), ...userNames(written)];
+    // A shared object gets one lookup for all its calls, which cannot come from two users.
+    const other = alike.find((one) => one.viewer !== viewer);
+    const hasViews = other !== undefined && alike.some((one) => one.as !== undefined);
     const isShared =
-      used.includes("key") && !sessionNames(written).some((name) => used.includes(name));
+      used.includes("key") && !hasViews && !ofUsers.some((name) => used.includes(name));
+    const refuse = (problem: string) =>
+      report({ path: ["operations", f, "eventually", "as"], message: `as: ${problem}` });
+    if (as && other && stated?.scope === "shared")
+      refuse(
+        `with \`scope: shared\`, ${f} and ${other.f} share one lookup. Give both the same \`as\`, or use \`scope: user\``,
+      );
+    if (isSeenByOther && stated?.scope === "session")
+      refuse(
+        "with `scope: session`, only the user of the step can see the object. Remove one of them",
+      );
     scopes.set(f, {
       scope: stated?.scope ?? (isShared ? "shared" : "user"),
       isScopeGuessed: !stated,
+      ...(isSeenByOther && { isSeenByOther }),
     });
   }
   return scopes;

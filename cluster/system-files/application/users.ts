@@ -4,7 +4,7 @@ import { type Context, Converter } from "../converter.ts";
 import { writtenOperations } from "../custom-operations.ts";
 import type { Login, LoginRequest } from "../system.ts";
 import type { LoginConfig, SystemConfig } from "../system-config.ts";
-import { answerNames, askNames, isBuiltInName, placeNames } from "../template-names.ts";
+import { answerNames, askNames, isBuiltInName, placeNames, userNames } from "../template-names.ts";
 import { statusesIn } from "./expression-paths.ts";
 
 function requestsOf({ users }: SystemConfig, key: "signUp" | "login"): [LoginConfig, Path][] {
@@ -73,6 +73,7 @@ export function convertLogin(written: SystemConfig, context: Context): Login | n
 
   return {
     hasUsers: true,
+    names: userNames(written),
     accounts: (users.accounts ?? []).map((one, at) =>
       convert.value(one, ["secret"], ["users", "accounts", at]),
     ),

@@ -29,8 +29,14 @@ import {
 } from "./http-messages.ts";
 import { readShard } from "./read-shards.ts";
 import type { Visit } from "./redirects.ts";
-import { mayBeLoggedOut, type Sender, type Sent, sendInSession } from "./send-in-session.ts";
-import { mustGuessLoss, type Sessions, sessionValues } from "./sessions.ts";
+import {
+  mayBeLoggedOut,
+  type Sender,
+  type Sent,
+  sendInSession,
+  valuesIn,
+} from "./send-in-session.ts";
+import { mustGuessLoss, type Sessions } from "./sessions.ts";
 import type { VersionNumbers } from "./version-numbers.ts";
 import { perform } from "./versioned-operations.ts";
 
@@ -75,14 +81,15 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
   const rng = createRng(place.seed ?? 0);
 
   function senderOf(
-    { user = place.user ?? 0, session }: Call,
+    { user = place.user ?? 0, session, namedUsers: chosen }: Call,
     node: NodeName,
     given: Values,
     untilMs: number,
   ): Sender {
     const channel = { system, connections, addresses, nodes, untilMs };
     const values = { ...places[node], ...given };
-    return { channel, node, values, sessions, headers: spec.headers, user, within: session };
+    const who = { user, namedUsers: sessions?.namedBy({ user, namedUsers: chosen }) ?? {} };
+    return { channel, node, values, sessions, headers: spec.headers, ...who, within: session };
   }
 
   async function ask(call: Invocation, given: Values, untilMs: number): Promise<Completion> {
@@ -158,7 +165,8 @@ function sendAside(
   if (invocation.onlyLogsIn) return logIn(senderOf(invocation, {}));
   if (invocation.onlySignsUp) return signUp(invocation, senderOf(invocation, {}));
   if (lookup === undefined) return undefined;
-  const sender = senderOf(lookup, callValues(lookup));
+  const { namedUsers = invocation.namedUsers } = lookup;
+  const sender = senderOf({ ...lookup, namedUsers }, callValues(lookup));
   return (isProbe ? probe : lookUp)(spec.operations[f], invocation, sender);
 }
 
@@ -246,7 +254,7 @@ async function probe(
   });
   if (problem === "lost" || endsLoggedOut) return ends("logged-out");
   if (outcome.kind !== "answer" || isTransient(outcome)) return { type: "info" };
-  const values = { ...sender.values, ...sessionValues(session) };
+  const values = valuesIn(session, sender);
   const reading = readOutcome(system, f, operation, values, outcome);
   const isKnown =
     reading.type === "ok" &&
@@ -267,19 +275,14 @@ function lacksResult({ customOperations }: System, f: string, result: unknown): 
 function readInSession(
   f: string,
   operation: RequestOperation,
-  { channel: { system }, values }: Sender,
+  sender: Sender,
   sent: Sent,
 ): Reading & Pick<Completion, "session"> {
+  const { system } = sender.channel;
   const { outcome, session, problem } = sent;
   const hasUsers = system.logIn?.hasUsers;
   const status = outcome.kind === "answer" ? Number(outcome.status) : Number.NaN;
-  let reading = readOutcome(
-    system,
-    f,
-    operation,
-    { ...values, ...sessionValues(session) },
-    outcome,
-  );
+  let reading = readOutcome(system, f, operation, valuesIn(session, sender), outcome);
   // This status promises no object yet.
   if (status === 202 && reading.type === "ok" && lacksResult(system, f, reading.value))
     reading = { type: "info", error: "202 without a result" };

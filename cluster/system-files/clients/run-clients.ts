@@ -121,7 +121,7 @@ export class RunClients {
     if (respondsToStatus === true) status?.reset();
   }
 
-  /** Logs the first `count` users in, one after the other. Throws an `InputError` as soon as the system refuses one. */
+  /** Logs the first `count` users and their named users in, one after the other. Throws an `InputError` as soon as the system refuses one. */
   async logIn(count: number, onError?: (text: string) => void): Promise<void> {
     const [system, nodes] = [this.#system, this.#entry];
     if (!system.logIn?.hasUsers) return;
@@ -134,7 +134,8 @@ export class RunClients {
       const node = nodes[(user + failures) % nodes.length] ?? "";
       const channel = { ...way, untilMs: performance.now() + Math.max(loginLimitMs, operationMs) };
       try {
-        await this.#sessions?.of(user, { channel, node, values: this.#places[node] ?? {} });
+        for (const one of [user, ...Object.values(this.#sessions?.namedBy({ user }) ?? {})])
+          await this.#sessions?.of(one, { channel, node, values: this.#places[node] ?? {} });
         [user, failures, servedMs] = [user + 1, 0, performance.now()];
         noteErrors([], "");
       } catch (error) {

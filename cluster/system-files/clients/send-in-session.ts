@@ -3,7 +3,7 @@ import type { Template } from "../compile-template.ts";
 import type { RequestOperation, RequestText } from "../system.ts";
 import type { ClientRequest } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
-import { acceptsRedirect, fillRequest, summaryOf } from "./http-messages.ts";
+import { acceptsRedirect, fillRequest, summaryOf, type Values } from "./http-messages.ts";
 import { LoginError, type LoginPlace } from "./login.ts";
 import { type Visit, visit } from "./redirects.ts";
 import { mustGuessLoss, type Session, type Sessions, sessionValues } from "./sessions.ts";
@@ -12,7 +12,9 @@ export type Sender = LoginPlace & {
   /** Null if the system has no login. */
   readonly sessions: Sessions | null;
   readonly headers: Readonly<Record<string, Template>>;
+  /** The journey's own user, who sends the requests without `as`. */
   readonly user: number;
+  readonly namedUsers: Readonly<Record<string, number>>;
   /** The session that the request must use. Default: the user's current one. */
   readonly within: Op["session"] | "new" | "newest" | "expired" | Session;
 };
@@ -31,9 +33,11 @@ export async function sendInSession(
   request: RequestText & Partial<Pick<RequestOperation, "ok">>,
   sender: Sender,
 ): Promise<Sent> {
-  const { channel, node, sessions, user, within } = sender;
+  const { channel, node, sessions, within } = sender;
+  const user = userOf(request.as, sender);
   let session: Session | undefined;
   try {
+    await logInNamed(request, sender);
     if (typeof within === "object") session = within;
     else if (within === "new" || within === "newest")
       session = await sessions?.spareOf(user, sender, within === "newest");
@@ -49,7 +53,7 @@ export async function sendInSession(
   }
   if (typeof within === "number" && within !== session?.number)
     return { node, outcome: notSent("the session was lost"), problem: "lost" };
-  const values = { ...sender.values, ...sessionValues(session) };
+  const values = valuesIn(session, sender);
   const { logIn } = channel.system;
   const filled = fillRequest(request, sender.headers, values);
   const end = await visit(channel, node, filled, {
@@ -88,6 +92,28 @@ export async function sendInSession(
   if (url === null) return { ...end, session, problem: "lost" };
   const why = next === null ? summaryOf(outcome) : "redirected to the login page";
   return { ...end, outcome: notSent(`logged out: ${why}`), problem: "lost" };
+}
+
+export function userOf(
+  name: string | undefined,
+  { user, namedUsers }: Pick<Sender, "user" | "namedUsers">,
+): number {
+  return namedUsers[name ?? ""] ?? user;
+}
+
+/** Logs in the named users that a request's templates mention. Throws a `LoginError`. */
+export async function logInNamed(
+  { uses }: Pick<RequestText, "uses">,
+  sender: Sender,
+): Promise<void> {
+  for (const [name, user] of Object.entries(sender.namedUsers))
+    if (uses?.includes(name)) await sender.sessions?.of(user, sender);
+}
+
+/** All variables of a request in this session. */
+export function valuesIn(session: Session | undefined, sender: Sender): Values {
+  const { values, sessions, namedUsers } = sender;
+  return { ...values, ...sessions?.variablesOf(namedUsers), ...sessionValues(session) };
 }
 
 /** An application that has lost a session may only say that the request is forbidden, or that its CSRF token is wrong. */

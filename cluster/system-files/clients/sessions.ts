@@ -1,6 +1,8 @@
 import { randomBytes } from "node:crypto";
+import type { Call } from "../../interfaces/custom-operations.ts";
 import { addSecret } from "../../interfaces/secrets/secrets.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
+import { numbersOf } from "../application/named-users.ts";
 import type { Login, RequestOperation } from "../system.ts";
 import { type Cookies, createCookies } from "./cookies.ts";
 import { isTrue, responseValues, type Values } from "./http-messages.ts";
@@ -41,6 +43,8 @@ export class Sessions {
   readonly #generated = new Map<number, Values>();
   readonly #current = new Map<number, Promise<Session>>();
   readonly #spare = new Map<number, Promise<Session>>();
+  /** By user: the values of the latest login. */
+  readonly #latest = new Map<number, Values>();
   /** By number: each session as it was after its login. */
   readonly #originals = new Map<unknown, Session>();
   /** By number. */
@@ -104,6 +108,24 @@ export class Sessions {
     return account.values["user"];
   }
 
+  /** The numbers of a call's named users. */
+  namedBy(call: Pick<Call, "user" | "namedUsers">): Record<string, number> {
+    return numbersOf(call, this.#login.names ?? [], this.#login.accounts.length);
+  }
+
+  /** Undefined until the user has logged in. */
+  valuesOf(user: number): Values | undefined {
+    return this.#latest.get(user);
+  }
+
+  /** One variable for each of these users that has logged in, with the fields of the account and the named values. */
+  variablesOf(named: Readonly<Record<string, number>>): Values {
+    return mapValues(named, (number) => {
+      const { user, ...rest } = this.valuesOf(number) ?? {};
+      return user && { ...user, ...rest };
+    });
+  }
+
   #positionOf(user: number): number {
     const { length } = this.#login.accounts;
     return length === 0 ? user : user % length;
@@ -144,6 +166,7 @@ export class Sessions {
         if (this.#login.loggedOut !== null) this.retired.set(session.number, session);
       },
     };
+    this.#latest.set(user, session.values);
     if (this.#login.hasUsers)
       this.#originals.set(session.number, { ...session, cookies: await cookies.copy() });
     return session;

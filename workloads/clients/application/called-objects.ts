@@ -45,7 +45,7 @@ export class CalledObjects {
   /** The objects that different users have behind one request, by that request. */
   readonly #alike = new Map<string | null, Set<CalledObject>>();
   /** Each user's latest session, for a call that was abandoned before its client named one. */
-  readonly #sessions = new Map<Op["user"], number>();
+  readonly #sessions = new Map<string, number>();
   readonly #operations: CustomOperations;
   /** The writes without `eventually`, by each request and `from` value that may name their object. */
   readonly #others = new Map<unknown, number[]>();
@@ -56,14 +56,15 @@ export class CalledObjects {
 
   add(invocation: Op, completion: Op): void {
     const { f, key, value, user, journey } = invocation;
-    if (typeof completion.session === "number") this.#sessions.set(user, completion.session);
+    const sender = `${user} ${this.#operations.get(f)?.as}`;
+    if (typeof completion.session === "number") this.#sessions.set(sender, completion.session);
     const sent = {
       f,
       key,
       value,
       user,
       journey,
-      session: this.#sessions.get(user),
+      session: this.#sessions.get(sender),
       result: completion.value,
     };
     const { eventually, args = {} } = this.#operations.get(f) ?? {};

@@ -7,6 +7,8 @@ type Journey = NonNullable<Invocation["journey"]>;
 /** A step that one pass of a journey has reached. */
 export type Step = Pick<Invocation, "f" | "user" | "session"> & {
   readonly journey: Journey;
+  /** The session in which each user has sent the earlier steps, by the name in `as`. */
+  readonly sessions: ReadonlyMap<string | undefined, Invocation["session"]>;
   /** Whether no call of it can have had an effect. */
   isUntouched: boolean;
 };
@@ -56,10 +58,13 @@ export class Journeys {
       return;
     }
     const results = { ...journey.results, [f]: result };
+    const sessions = new Map(own?.sessions);
+    if (session !== undefined) sessions.set(this.#operations.get(f)?.as, session);
     const next = {
       f: following,
       user,
-      session,
+      session: sessions.get(this.#operations.get(following)?.as),
+      sessions,
       journey: { ...journey, results },
       isUntouched: true,
     };

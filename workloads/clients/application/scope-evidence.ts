@@ -87,7 +87,8 @@ export class ScopeEvidence {
     if (standing !== "unsettled")
       return isShared ? { isAssumedShared: true } : this.#sharedRequest(calls[0] as MadeCall);
     const isOtherSession = calls.some(
-      (call) => call.session !== seen.session && !held.includes(call),
+      (call) =>
+        call.session !== seen.session && !call.eventually.isSeenByOther && !held.includes(call),
     );
     if (isOtherSession) for (const { f } of calls) this.#doubted.add(f);
     // In the other scope, a write without `eventually` may have been the last.

@@ -5,7 +5,7 @@ import { callValues } from "../../clients/http-messages.ts";
 import { type Context, Converter } from "../../converter.ts";
 import { writtenOperations } from "../../custom-operations.ts";
 import type { SystemConfig } from "../../system-config.ts";
-import { declaredNames, sessionNames } from "../../template-names.ts";
+import { declaredNames, sessionNames, userNames } from "../../template-names.ts";
 
 function routesIn({ standIns = {} }: SystemConfig) {
   return Object.entries(standIns).flatMap(([standIn, { routes }]) =>
@@ -31,7 +31,7 @@ export function convertStandIns(written: SystemConfig, context: Context): Effect
       if (effects[name] === undefined) continue;
       const at = ["operations", f, "effects", name];
       const steps = declaredNames(written, at).filter(
-        (one) => !sessionNames(written).includes(one),
+        (one) => ![...sessionNames(written), ...userNames(written)].includes(one),
       );
       const template = new Converter(plain).text(
         effects[name],
