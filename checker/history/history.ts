@@ -35,6 +35,8 @@ export type Op = {
   readonly custom?: "read" | "write";
   /** For a `fail` of such an operation: the system rejected it because of its current state, so the request was served. */
   readonly rejected?: true;
+  /** For a completion: it was a command in a container, so it does not show whether the system serves requests. */
+  readonly command?: true;
   /** For a completion: a program responded with a message that Maelstrom's protocol does not allow. */
   readonly malformed?: true;
   /** For an invocation of an idempotent operation: a number that all copies of the call share. */

@@ -109,7 +109,7 @@ export class Lanes {
       // A client can answer the poll of a watch with an empty list, even if the system is down.
       const isLocal =
         op.error === clientNotReady || (op.f === "poll" && !op.custom && isEmptyList(op.value));
-      if (request !== undefined && !isLocal) this.#route(request, op, former);
+      if (request !== undefined && !isLocal && !op.command) this.#route(request, op, former);
     }
   }
 

@@ -1,11 +1,9 @@
-import type { NodeName } from "./node-env.ts";
-
 /** A command that must print `expect` in each of its nodes. */
 export type CommandCheck = {
   readonly name: string;
   /** Its file, line and column. */
   readonly place: string;
-  readonly nodes: readonly NodeName[];
+  readonly nodes: readonly string[];
   /** A script for `sh`, or a program with its arguments. */
   readonly run: string | readonly string[];
   readonly expect: string;
@@ -20,7 +18,7 @@ export type CommandOutcome =
   | { readonly output?: undefined; readonly error: string; readonly hasExited: boolean };
 
 export type RunCheck = (
-  node: NodeName,
+  node: string,
   run: CommandCheck["run"],
   done: (outcome: CommandOutcome) => void,
 ) => void;

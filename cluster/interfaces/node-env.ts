@@ -6,6 +6,7 @@
 
 import type { Stalls } from "porcupine-ts";
 import type { LaunchProgram } from "./client-launcher.ts";
+import type { RunCheck } from "./command-checks.ts";
 
 /** Name of a member of the cluster: `n1`, `n2`, ... */
 export type NodeName = string;
@@ -176,6 +177,8 @@ export type ClientEnv = {
   readonly probeProcess?: ProbeProcess | undefined;
   /** Whether the node's pod is the last of its role to have received the labels of a leader. */
   readonly hasLeaderLabels?: ((node: NodeName) => boolean) | undefined;
+  /** Runs the command steps. Absent without containers. */
+  readonly runCheck?: RunCheck | undefined;
   /** Absent: client programs run on this machine. */
   readonly clientLauncher?: ClientLauncher | undefined;
   /** Returns more environment variables for a new process of a client program. */

@@ -50,6 +50,7 @@ export type Completion = CustomFields & {
   readonly value?: unknown;
   readonly error?: string;
   readonly malformed?: true;
+  readonly command?: true;
   /** The node that responded, or the last node that was tried. */
   readonly node?: NodeName;
   readonly shard?: string;

@@ -23,7 +23,7 @@ export function* checkRequests(written: SystemConfig): Generator<Diagnostic> {
   }
   for (const [f, request] of requests) {
     const path = ["operations", f];
-    yield* checkRequest(request, path);
+    if (request.run === undefined) yield* checkRequest(request, path);
     if (request.tcp === undefined || request.ok !== undefined) continue;
     const message = `${f}: a tcp request needs \`ok\`, because its response has no status code. Example: ok: "\${body === 'OK'}"`;
     yield { path, message, at: "key" };

@@ -4,6 +4,7 @@ import { customModel } from "../../workloads/workload-model.ts";
 import type { Path } from "../../workloads/yaml/diagnostic.ts";
 import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
 import { nodeNames } from "../interfaces/topology.ts";
+import { withCommands } from "./application/command-steps.ts";
 import { convertCustomOperations } from "./application/eventually.ts";
 import { convertExplorable } from "./application/explorable.ts";
 import { withSenders } from "./application/named-users.ts";
@@ -76,7 +77,7 @@ export function convertSystem(
       ...allowForCaches(written),
     },
     ready: convertReady(written, { ...context, deployment, tls, compile: convert }),
-    client: withSenders(convert.client(written), written),
+    client: withCommands(withSenders(convert.client(written), written), written, context),
     tls,
     fail: convert.patterns(fail, "fail"),
     tryNextNode: convert.patterns(tryNextNode, "tryNextNode"),

@@ -116,6 +116,7 @@ export function parseCustomOperations(written: SystemConfig): CustomOperations {
         ...(rest.ambiguousOk && { isOkAmbiguous: true }),
         ...(written.users && { hasUser: true }),
         ...(rest.as && { as: rest.as }),
+        ...(rest.run && { isCommand: true }),
         ...journeys.get(f),
       },
     ]),

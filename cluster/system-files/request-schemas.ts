@@ -175,6 +175,18 @@ const step = mapping(
       text,
       "With `users`: a name for another user who sends this step, such as `guest`. Templates can then use `guest.name`.",
     ),
+    in: key(text, "Instead of a request: the service in which `run` prepares an object."),
+    run: key(
+      runKey,
+      "A script for `sh`, or a list that runs without a shell. It gets the argument `title` in `$ARG_TITLE`. Its output is the result.",
+    ),
+    env: key(
+      {
+        ...texts,
+        propertyNames: { title: "a variable name such as SHOW_ID", pattern: "^[A-Za-z_]\\w*$" },
+      },
+      "With `run`: more environment variables, as templates.",
+    ),
     ...operationKeys,
   },
   "name",

@@ -25,8 +25,11 @@ export type RequestConfig = {
   readonly form?: unknown;
 };
 export type OperationConfig = RequestConfig & {
-  /** Only a step has it. */
+  /** Only a step has these four. */
   readonly as?: string;
+  readonly in?: string;
+  readonly run?: CommandCheckConfig["run"];
+  readonly env?: TemplatesConfig;
   readonly rejected?: string;
   readonly shard?: string;
   readonly ok?: string;

@@ -54,6 +54,16 @@ export type RequestOperation = RequestText & {
   readonly lookup?: RequestText;
   /** The request of `eventually.find`. */
   readonly list?: RequestText;
+  /** Replaces the request. */
+  readonly command?: CommandStep;
+};
+
+export type CommandStep = {
+  readonly node: NodeName;
+  readonly run: string | readonly string[];
+  readonly env: Readonly<Record<string, Template>>;
+  /** Whether its templates use a variable of the user's session. */
+  readonly needsSession: boolean;
 };
 
 /** How operations reach the store: through a table of requests, or through the user's program. */

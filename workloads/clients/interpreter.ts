@@ -216,7 +216,8 @@ function followService({ generator, clock }: InterpreterOptions) {
   const observe: typeof generator.observe = (caller, invocation, completion) => {
     const isWrite = !isReadOnly(invocation);
     hasWrites ||= isWrite;
-    if (isWrite === hasWrites && isServed(completion)) servedNs = clock.now();
+    if (isWrite === hasWrites && isServed(completion) && !completion.command)
+      servedNs = clock.now();
     generator.observe(caller, invocation, completion);
   };
   return { observe, servedNs: () => servedNs };

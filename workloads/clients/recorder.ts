@@ -27,6 +27,7 @@ export type JournalLine = {
   readonly custom?: Op["custom"];
   readonly rejected?: Op["rejected"];
   readonly malformed?: Op["malformed"];
+  readonly command?: Op["command"];
   readonly callId?: Op["callId"];
   readonly user?: Op["user"];
   readonly session?: Op["session"];
@@ -49,6 +50,7 @@ export function newLine(
     custom,
     rejected,
     malformed,
+    command,
     callId,
     user,
     session,
@@ -77,6 +79,7 @@ export function newLine(
     custom,
     rejected,
     malformed,
+    command,
     callId,
     user,
     session,

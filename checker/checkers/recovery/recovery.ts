@@ -126,7 +126,7 @@ function evaluate(recovery: Recovery, evidence: Evidence): Evaluation & { tookMs
     return lane.next ? endOf(outage, lane.next) : Infinity;
   });
   let first = start.index + 1;
-  while (first < ops.length && !isServed(ops[first] as Op)) first++;
+  while (first < ops.length && (!isServed(ops[first] as Op) || ops[first]?.command)) first++;
   const servedNs = Math.max(ops[first]?.time ?? Infinity, ...returnsNs);
   const took = servedNs <= toNs && { tookMs: (servedNs - start.time) / nsPerMs };
   if (took && servedNs - start.time <= limitNs) return { outcome: "met", ...took };

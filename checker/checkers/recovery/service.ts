@@ -163,7 +163,7 @@ function callsIn(ops: readonly Op[], endNs: number) {
       invokedNs.set(op.process, op.time);
       continue;
     }
-    add(invokedNs.get(op.process) ?? op.time, op.time, isServed(op));
+    if (!op.command) add(invokedNs.get(op.process) ?? op.time, op.time, isServed(op));
     invokedNs.delete(op.process);
   }
   const slowestMs = calls.reduce((most, call) => Math.max(most, call.isServed ? call.ms : 0), 0);

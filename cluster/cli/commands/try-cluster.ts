@@ -53,6 +53,7 @@ export async function bootSystem(system: System, driver: Driver, trial: Trial): 
     clientLauncher,
     probeProcess,
     hasLeaderLabels,
+    runCheck: cluster.runCheck,
     logFolder,
   };
   async function close(): Promise<void> {

@@ -151,5 +151,13 @@ export class Boots {
 function accessOf(cluster: Cluster): Omit<ClientEnv, "clock"> {
   const { requester, addresses, clientLauncher, programEnv, probeProcess, hasLeaderLabels } =
     cluster;
-  return { requester, addresses, clientLauncher, programEnv, probeProcess, hasLeaderLabels };
+  const access = {
+    requester,
+    addresses,
+    clientLauncher,
+    programEnv,
+    probeProcess,
+    hasLeaderLabels,
+  };
+  return { ...access, runCheck: cluster.runCheck };
 }

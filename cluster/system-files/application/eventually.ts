@@ -39,7 +39,7 @@ export function convertCustomOperations(written: SystemConfig, context: Context)
   const isProgram = written.client !== undefined;
   const hide = written.users || written.journeys ? createNumberingMask() : hideSecrets;
   for (const [f, config] of writtenOperations(written)) {
-    const { eventually, http, tcp, headers, body, form, value } = config;
+    const { eventually, http, tcp, headers, body, form, env, value } = config;
     const parsed = operations.get(f);
     if (parsed === undefined) continue;
     const hasResult = isProgram || value !== undefined;
@@ -72,7 +72,7 @@ export function convertCustomOperations(written: SystemConfig, context: Context)
       context.report({ path: [...path, "ignoredAfter"], message, at: "key" });
     }
     const ignoresKey =
-      !isProgram && !uses(["key"], [http, tcp, headers, body, form, written.headers]);
+      !isProgram && !uses(["key"], [http, tcp, headers, body, form, env, written.headers]);
     const hasKey = parsed.hasKey && (!ignoresKey || mayNeedKey(f, written));
     const needed = neededResults(f, written, operations);
     const lacks = (call: Call) => firstMissing(needed, callValues(call));
@@ -120,8 +120,8 @@ function neededResults(
     ),
   );
   const writes = steps.flatMap(({ name }) => (operations.get(name)?.isReadOnly ? [] : name));
-  const { http, tcp, body, form, eventually } = steps.find(({ name }) => name === f) ?? {};
-  return unguardedPaths([http, tcp, body, form, requestIn(eventually)])
+  const { http, tcp, body, form, env, eventually } = steps.find(({ name }) => name === f) ?? {};
+  return unguardedPaths([http, tcp, body, form, env, requestIn(eventually)])
     .filter(([root]) => root !== f && steps.some(({ name }) => name === root))
     .filter((path) => [...ids, ...writes].includes(String(path)));
 }
@@ -146,7 +146,8 @@ function creatorOf(
   const last = steps.findLast(({ eventually }) => eventually);
   if (last?.name !== f || !last.eventually || last.eventually.part) return undefined;
   const writes = steps.filter(
-    ({ name, value }) => name !== f && (value || client) && !operations.get(name)?.isReadOnly,
+    ({ name, value, run }) =>
+      name !== f && (value || run || client) && !operations.get(name)?.isReadOnly,
   );
   return writes.find(({ name }) => uses([name], requestIn(last.eventually)))?.name;
 }

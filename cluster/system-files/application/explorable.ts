@@ -37,7 +37,8 @@ export function convertExplorable(
       ]),
     ];
     needs.set(f, own);
-    if (!isProgram) sources.set(f, sentBy(config.as, [args, ...partsOf(config)]).source);
+    if (!isProgram)
+      sources.set(f, sentBy(config.as, [args, ...partsOf(config), config.in, config.run]).source);
     if (isProgram || config.value !== undefined) withResult.add(f);
     if (isReadOnly)
       reads.push({
@@ -108,8 +109,15 @@ function isPageName(name: string, operations: ReadonlyMap<string, unknown>): boo
   return (name === "page" || name === "offset") && !operations.has(name);
 }
 
-function partsOf({ http, tcp, headers, body, form }: RequestConfig): unknown[] {
-  return [http, tcp, headers, body, form];
+function partsOf({
+  http,
+  tcp,
+  headers,
+  body,
+  form,
+  env,
+}: RequestConfig & { env?: unknown }): unknown[] {
+  return [http, tcp, headers, body, form, env];
 }
 
 function sentBy(

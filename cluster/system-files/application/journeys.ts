@@ -2,7 +2,7 @@ import type { Diagnostic, Path } from "../../../workloads/yaml/diagnostic.ts";
 import type { YamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { variablesIn } from "../compile-template.ts";
 import { modelFunctions, writtenOperations } from "../custom-operations.ts";
-import type { SystemConfig } from "../system-config.ts";
+import type { OperationConfig, SystemConfig } from "../system-config.ts";
 import { isBuiltInName, sessionNames } from "../template-names.ts";
 
 function stepsIn({ journeys = {} }: SystemConfig) {
@@ -34,7 +34,9 @@ export function* checkJourneys(written: SystemConfig): Generator<Diagnostic> {
       yield { path: [...path, "name"], message };
     }
     taken.add(name);
+    yield* checkCommand(keys, path);
     for (const [key, source] of Object.entries(keys)) {
+      if (key === "run") continue;
       // The checks come after the call, so they can use the step's own result.
       const missing = key === "eventually" || key === "effects" ? later : [name, ...later];
       const used = variablesIn(source).find((one) => missing.includes(one) && !isBuiltInName(one));
@@ -47,13 +49,31 @@ export function* checkJourneys(written: SystemConfig): Generator<Diagnostic> {
   }
 }
 
+/** A command only prepares objects, so no lookup checks it. */
+const commandDefaults = { value: "${body}", readOnly: false, eventually: false };
+const commandKeys = ["args", "in", "run", "env", "value", "key", "weight"];
+
+function* checkCommand(step: OperationConfig, path: Path): Generator<Diagnostic> {
+  if ((step.in ?? step.run ?? step.env) === undefined) return;
+  if (step.in === undefined || step.run === undefined)
+    yield { path, message: "a command step needs both `in` and `run`" };
+  else
+    for (const key of Object.keys(step).filter((one) => !commandKeys.includes(one))) {
+      const message = `${key}: does not apply to a command step, which has name, ${commandKeys.join(", ")}`;
+      yield { path: [...path, key], message, at: "key" };
+    }
+}
+
 /** Adds each step to `operations`, so that all rules for operations apply to it. A mistake is still reported at the step. */
 export function withSteps<Source extends YamlSource>(source: Source): Source {
   const written = source.value as SystemConfig;
   const steps = stepsIn(written);
   if (steps.length === 0) return source;
   const own = writtenOperations(written);
-  const added = steps.map(({ name, keys, weight }) => [name, { ...keys, weight }]);
+  const added = steps.map(({ name, keys, weight }) => [
+    name,
+    { ...(keys.run && commandDefaults), ...keys, weight },
+  ]);
 
   function placeOf(path: Path): Path {
     const [key, f, ...rest] = path;

@@ -1,4 +1,5 @@
 import { isReadOnly, messageOf } from "porcupine-ts";
+import type { RunCheck } from "../../interfaces/command-checks.ts";
 import type { Call } from "../../interfaces/custom-operations.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
@@ -10,6 +11,7 @@ import type {
   Route,
 } from "../../interfaces/subject.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
+import { runCommandStep } from "../application/command-steps.ts";
 import { lookUp } from "../application/look-up.ts";
 import { requestValues } from "../place-values.ts";
 import type { RequestOperation, System, SystemClient } from "../system.ts";
@@ -55,6 +57,7 @@ export type HttpPlace = {
   readonly sessions?: Sessions | null;
   /** The user of the operations that name none. Default: 0. */
   readonly user?: number;
+  readonly runCheck?: RunCheck | undefined;
   /** Called with each raw response, or with the failure to get one. */
   readonly onAnswer?: (outcome: TextOutcome) => void;
 };
@@ -99,6 +102,8 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
     const missing = system.customOperations.get(f)?.lacks?.(call);
     if (missing)
       return { type: "fail", error: `not sent: an earlier step returned no \`${missing}\`` };
+    if (operation.command)
+      return runCommandStep(operation, senderOf(call, home, given, untilMs), place);
     let last: Completion = { type: "fail", error: "no node was tried" };
     for (const at of nodes.keys()) {
       const first = nodes[(nodes.indexOf(home) + at) % nodes.length] ?? home;

@@ -35,6 +35,7 @@ export class RunClients {
   readonly #spares: readonly NodeName[];
   readonly #probeProcess: ClientEnv["probeProcess"];
   readonly #hasLeaderLabels: ClientEnv["hasLeaderLabels"];
+  readonly #runCheck: ClientEnv["runCheck"];
   readonly #services: readonly string[];
   readonly #places: Readonly<Record<NodeName, PlaceValues>>;
   readonly #versions = new VersionNumbers();
@@ -61,6 +62,7 @@ export class RunClients {
     this.#spares = spares;
     this.#probeProcess = env.probeProcess;
     this.#hasLeaderLabels = env.hasLeaderLabels;
+    this.#runCheck = env.runCheck;
     this.#services = Object.keys(services);
     this.#places = requestValues(system, addresses);
     this.programs =
@@ -108,7 +110,13 @@ export class RunClients {
     }
     if (client.kind !== "http") throw new RangeError("a client program has been started");
     const [addresses, nodes] = [this.#addresses, place.nodes ?? this.#entry];
-    const shared = { addresses, nodes, versions, sessions: this.#sessions };
+    const shared = {
+      addresses,
+      nodes,
+      versions,
+      sessions: this.#sessions,
+      runCheck: this.#runCheck,
+    };
     return openHttpClient(this.#system, client, { ...place, ...shared });
   }
 

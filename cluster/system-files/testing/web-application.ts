@@ -11,6 +11,7 @@ import { withTwins } from "../../../workloads/clients/repeated-calls.ts";
 import type { serveEach } from "../../../workloads/clients/serve-each.ts";
 import { createWorkers, type Team, type Worker } from "../../../workloads/clients/workers.ts";
 import { registries } from "../../../workloads/testing/small-workload.ts";
+import type { RunCheck } from "../../interfaces/command-checks.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import type { Completion, Invocation } from "../../interfaces/subject.ts";
 import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
@@ -119,11 +120,20 @@ export function probeQuickly(actors: object): Promise<unknown> {
 }
 
 /** The clients, generator and lookups of a run, against the application on a loopback port. */
-export async function openRun(t: Test, application: WebApplication, keys: object): Promise<WebRun> {
+export async function openRun(
+  t: Test,
+  application: WebApplication,
+  keys: object,
+  runCheck?: RunCheck,
+): Promise<WebRun> {
   const port = await listen(t, (...exchange) => void application.serve(...exchange));
   const subject = systemSubject(readKeys(t, { users, ...keys }));
   const clock = createHostClock(Number(process.hrtime.bigint()));
-  const env = { clock, addresses: { n1: { host: "127.0.0.1", port } } } as unknown as ClientEnv;
+  const env = {
+    clock,
+    runCheck,
+    addresses: { n1: { host: "127.0.0.1", port } },
+  } as unknown as ClientEnv;
   const [nodes, timeoutMs, rng, ops] = [["n1"], 30_000, createRng(1), [] as Op[]];
   const operations = [...subject.customOperations.keys()].map((f) => ({ f, weight: 1 }));
   const workload = { operations, timeoutMs, keys: { count: 4, choose: "uniform" }, after: {} };

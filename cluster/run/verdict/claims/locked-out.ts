@@ -11,7 +11,7 @@ export function lockedOut({ timeline }: ClaimRun): Gap[] {
   /** By node: whether it served its latest call. A call that was not sent has no node. */
   const serves = new Map<string | undefined, boolean>();
   for (const { call, end } of timeline.exchanges) {
-    if (call.user === undefined || end === null) continue;
+    if (call.user === undefined || end === null || end.command) continue;
     if (isServed(end)) streaks.delete(call.user);
     else if (serves.get(end.node) && !streaks.get(call.user)?.push(end))
       streaks.set(call.user, [end]);
