@@ -199,5 +199,5 @@ function isDown(seen: Observation): boolean {
 
 /** `comment#2` is the same kind of id as `comment`. */
 function kindOf(name: string): string {
-  return name.replace(/#\d/, "");
+  return name.replace(/#\d+/, "");
 }

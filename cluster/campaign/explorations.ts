@@ -77,7 +77,7 @@ export function withExplorations(
 /** A part without a pair would be vacuous. */
 function partsOf(choices: readonly Choice[], wanted: number): ExploreSpec["shard"][] {
   const races = choices.map(({ subject }) =>
-    pairsIn(subject).filter(({ kind }) => kind !== "sweep"),
+    pairsIn(subject).filter(({ kind, scenario }) => kind !== "sweep" && !scenario),
   );
   const count = Math.min(wanted, ...races.map(({ length }) => length));
   if (count <= 1) return [undefined];

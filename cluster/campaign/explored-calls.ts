@@ -35,14 +35,14 @@ export function exploredAfter(
   const all = [...faults, ...(explorationIn(checks)?.pairs ?? [])];
   const found = all.flatMap(({ name, status }) => (status === "broken" ? name : []));
   const { operations } = explorationIn(checks) ?? {};
-  const isRemoved = (f: string) => operations && !(f in operations) && !f.startsWith("start:");
-  const due = brokenBefore.filter(
-    (name) =>
-      !name
-        .replace(/^retry:|@.*/g, "")
-        .split("+")
-        .some(isRemoved),
-  );
+  const isRemoved = (f: string) => operations && !(f in operations);
+  // The name of a read, of a worker or of the sign-up is no plain word.
+  const writesIn = (name: string) =>
+    name
+      .replace(/^(?!start:)\w+:|@.*/g, "")
+      .split("+")
+      .flatMap((part) => /^([\w-]+)(\/|$)/.exec(part)?.[1] ?? []);
+  const due = brokenBefore.filter((name) => !writesIn(name).some(isRemoved));
   const results = explorationIn(checks)?.results ?? [];
   const accepted = results.flatMap(({ outcome, causes }) => (outcome === "accepted" ? causes : []));
   const holds = (name: string) => hasHeld(name, all, known) && !accepted.includes(name);

@@ -2,8 +2,8 @@ import type { Routine } from "../../nemesis/actor/interpreter.ts";
 import type { Edge } from "../interfaces/calls.ts";
 import type { ExploreSpec } from "../interfaces/exploration.ts";
 import type { Aim, CallLog, SeenCall } from "../interfaces/named-calls.ts";
-import type { SenderOptions } from "./trials/send-trials.ts";
-import type { Snapshot } from "./trials/snapshots.ts";
+import type { Snapshot } from "./trials/responses.ts";
+import type { SenderOptions } from "./trials/trial-calls.ts";
 
 /** How trials act on the calls between services. A string says why Whitewater could not. */
 export type CallAccess = {

@@ -4,6 +4,7 @@ import { causeOf, type TrialLine } from "porcupine-ts";
 import type { Routine } from "../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../../workloads/clients/recorder.ts";
 import { createRng } from "../interfaces/utilities/rng.ts";
+import { Background } from "./calls/background.ts";
 import { CallWatch } from "./calls/call-watch.ts";
 import { OwnCalls } from "./calls/own-calls.ts";
 import { Sweep } from "./calls/sweep.ts";
@@ -11,8 +12,10 @@ import type { ExplorerOptions } from "./explorer-options.ts";
 import { isOrderName, plannedPairs, serialOrders } from "./plan/pairs.ts";
 import { ranks } from "./plan/plan-faults.ts";
 import { tiers } from "./plan/plan-orders.ts";
+import { writesIn } from "./plan/steps.ts";
 import { Race } from "./race.ts";
 import { repeatsMax, type Tester } from "./tester.ts";
+import { Casts } from "./trials/casts.ts";
 import { followUp } from "./trials/follow-up.ts";
 import { Setups } from "./trials/setups.ts";
 import { TrialRunner } from "./trials/trial-runner.ts";
@@ -20,13 +23,19 @@ import { TrialRunner } from "./trials/trial-runner.ts";
 /** An application that keeps breaking for no known cause would lose its trials again and again. */
 const unexplainedMax = 3;
 
+type Lane = "plain" | "scenario" | "sweep";
+/** The parts of the time. The first tier finds most races, and the later ones get `laterShare` instead. */
+const shares: Readonly<Record<Lane, number>> = { plain: 9, scenario: 5, sweep: 1 };
+const laterShare = 0.5;
+
 export class Explorer {
   readonly #runner: TrialRunner;
   readonly #watch: CallWatch | undefined;
   readonly #own: OwnCalls | undefined;
   readonly #testers: readonly Tester[];
-  /** How much more time the sweeps have had than the races. */
-  #leadNs = 0;
+  readonly #background: Background | undefined;
+  /** By lane: its time so far, divided by its shares. */
+  readonly #spentNs: Record<Lane, number> = { plain: 0, scenario: 0, sweep: 0 };
   #handledOutages = 0;
   #isKilling = false;
   readonly #failedChecks: ReturnType<ExplorerOptions["failedChecks"]> = [];
@@ -36,11 +45,13 @@ export class Explorer {
   constructor(options: ExplorerOptions) {
     const runner = new TrialRunner(options);
     const watch = options.calls && new CallWatch(runner, options.calls);
-    const own = watch && new OwnCalls(watch);
+    const own = watch && new OwnCalls(watch, writesIn(options));
     const setups = new Setups(runner, own);
+    const background = own && new Background(runner, own, setups);
     const shared = {
       runner,
-      setups,
+      casts: new Casts(runner, setups, background),
+      background,
       own,
       rng: createRng(options.seed).fork("explore"),
       hasEffect: new Map(),
@@ -48,24 +59,27 @@ export class Explorer {
     this.#runner = runner;
     this.#watch = watch;
     this.#own = own;
+    this.#background = background;
     this.#testers = shared.rng
       .shuffle(plannedPairs(options, options.spec, own !== undefined))
-      .flatMap((pair): Tester[] => {
-        if (pair.kind !== "sweep") return [new Race(pair, shared)];
+      .flatMap((pair, at, all): Tester[] => {
+        const turn = all.slice(0, at).filter(({ scenario }) => scenario === pair.scenario).length;
+        if (pair.kind !== "sweep") return [new Race(pair, turn, shared)];
         return watch ? [new Sweep(pair, runner, watch, setups)] : [];
       });
   }
 
   *run(): Routine {
     const runner = this.#runner;
-    const { explorable, isOver, clock, baseline, spec } = runner.options;
+    const { explorable, customOperations, isOver, clock, baseline, spec } = runner.options;
     const { ignore, accept } = explorable;
     const pairs = this.#testers.map(({ group }) => group.pair);
     const repeats = Object.fromEntries(explorable.repeats);
     const atMs = Math.round(clock.wallMs());
     const isPart = Boolean(spec.only ?? spec.edge ?? spec.shard ?? spec.races) || !this.#watch;
     const replays = spec.only?.filter(isOrderName) ?? [];
-    const plan = { pairs, ignore, accept, baseline, isPart, replays, repeats, atMs };
+    const idempotent = [...customOperations].flatMap(([f, one]) => (one.isIdempotent ? f : []));
+    const plan = { pairs, ignore, accept, baseline, isPart, replays, repeats, idempotent, atMs };
     runner.record(nemesisLine("exploration", plan));
     const next = () => (runner.hasTime() ? this.#next() : undefined);
     for (let tester = this.#next(); tester; tester = next()) {
@@ -78,7 +92,7 @@ export class Explorer {
       unrelated: this.#testers.flatMap((one) =>
         one instanceof Race && one.isUnrelated ? one.group.pair.name : [],
       ),
-      lateWriters: this.#own?.lateWriters() ?? [],
+      lateWriters: this.#own?.lateWriters().filter((f) => !this.#background?.workOf(f)) ?? [],
       unfinished: this.#open().map(({ group }) => group.pair.name),
       doubts: [runner.problem ?? [], this.#unexplainedChecks()].flat(),
       isCutShort: runner.problem !== undefined,
@@ -88,7 +102,7 @@ export class Explorer {
     runner.close();
   }
 
-  /** Races and sweeps take turns. Kills wait for the last race. Repeated steps follow, and fatal faults come last. */
+  /** Plain pairs, scenarios and sweeps take turns. Kills wait for the last race. Repeated steps follow, and fatal faults come last. */
   #next(): Tester | undefined {
     const { repeats } = this.#runner.options.explorable;
     const sorted = this.#open().sort((a, b) => a.rank() - b.rank());
@@ -98,8 +112,10 @@ export class Explorer {
       ({ group }) => !group.pair.operations.every((f) => repeats.has(f)),
     );
     const open = originals.some((one) => one.rank() < ranks.tested) ? originals : all;
-    const [race, sweep] = [open.find((one) => !isSweep(one)), open.find(isSweep)];
-    return race && (this.#leadNs >= 0 || sweep?.group.isKilling !== false) ? race : sweep;
+    const heads = (Object.keys(shares) as Lane[])
+      .sort((a, b) => this.#spentNs[a] - this.#spentNs[b])
+      .flatMap((lane) => open.find((one) => laneOf(one) === lane) ?? []);
+    return heads.find(({ group }) => !group.isKilling) ?? heads[0];
   }
 
   #open(): Tester[] {
@@ -117,8 +133,8 @@ export class Explorer {
     const done = [...seen.trials.values()].filter(({ isControl }) => !isControl).length;
     const left = this.#open().reduce((sum, one) => sum + one.trialsLeft(), 0);
     options.onProgress(`${pair.name}: ${done} trials done, ${left} more planned`);
-    // The first tier finds most races, so it gets nine tenths of the time. The later tiers get a third.
-    const weight = isSweep(tester) ? 1 : tester.rank() < tiers.shared ? -1 / 9 : -2;
+    const lane = laneOf(tester);
+    const share = lane === "sweep" || tester.rank() < tiers.shared ? shares[lane] : laterShare;
     const startNs = options.clock.now();
     // Settling may have found an outage, which changes the plan.
     if (tester.rank() < Infinity) yield* tester.step();
@@ -127,7 +143,7 @@ export class Explorer {
     for (const one of this.#testers) one.plan();
     for (const sweep of this.#testers.filter((one) => one instanceof Sweep))
       sweep.postpone(seen.outages.fatalFamilies());
-    this.#leadNs += weight * (options.clock.now() - startNs);
+    this.#spentNs[lane] += (options.clock.now() - startNs) / share;
   }
 
   /** Settles all trials. A late difference gets its new trials, and their wait, afterwards. */
@@ -196,6 +212,6 @@ export class Explorer {
   }
 }
 
-function isSweep({ group }: Tester): boolean {
-  return group.pair.kind === "sweep";
+function laneOf({ group: { pair } }: Tester): Lane {
+  return pair.kind === "sweep" ? "sweep" : pair.scenario ? "scenario" : "plain";
 }

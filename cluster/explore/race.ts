@@ -1,24 +1,27 @@
 // The pair `edit+rename` starts with the controls `edit, rename` and `rename, edit`, which also show the calls of both. Each of those
 // calls is then held in a trial of its own. If a trial leaves a third state, more trials and controls show whether it recurs.
 import type { PlannedPair, TrialLine } from "porcupine-ts";
-import { orderName } from "porcupine-ts/internal";
+import { orderName, writesOf } from "porcupine-ts/internal";
 import type { Routine } from "../../nemesis/actor/interpreter.ts";
 import type { Rng } from "../interfaces/utilities/rng.ts";
+import type { Background } from "./calls/background.ts";
 import { ForcedOrders } from "./calls/forced-orders.ts";
 import type { OwnCalls } from "./calls/own-calls.ts";
 import { inConflict } from "./plan/conflicts.ts";
 import { isCandidate, isDistant, serialOrders } from "./plan/pairs.ts";
 import { tiers } from "./plan/plan-orders.ts";
+import { placeOf } from "./plan/scenarios.ts";
 import { repeatsMax, type Tester } from "./tester.ts";
+import type { Casts } from "./trials/casts.ts";
 import type { Action } from "./trials/send-trials.ts";
-import type { Setups } from "./trials/setups.ts";
 import type { Group, TrialRunner } from "./trials/trial-runner.ts";
 
 type Shared = {
   readonly runner: TrialRunner;
-  readonly setups: Setups;
+  readonly casts: Casts;
   /** Absent without the proxy. */
   readonly own: OwnCalls | undefined;
+  readonly background: Background | undefined;
   readonly rng: Rng;
   /** For each operation that has had controls of its own: whether they showed its effect. */
   readonly hasEffect: Map<string, boolean>;
@@ -32,7 +35,7 @@ const controlsMax = 8;
 
 export class Race implements Tester {
   readonly group: Group;
-  /** For a candidate: whether its writes share no table or key. Undefined until their calls are known. */
+  /** Whether its scenario does not apply, or its actors share no table or key. Undefined until the calls of a candidate are known. */
   isUnrelated: boolean | undefined;
   readonly #shared: Shared;
   readonly #forced: ForcedOrders | undefined;
@@ -46,23 +49,26 @@ export class Race implements Tester {
   #hasRecurred = false;
   #isFatal = false;
 
-  constructor(pair: PlannedPair, shared: Shared) {
-    const { own, runner, setups } = shared;
+  /** `turn` counts the earlier pairs of its scenario. */
+  constructor(pair: PlannedPair, turn: number, shared: Shared) {
+    const { own, runner, casts, background } = shared;
     const { options } = runner;
     this.group = {
       pair,
       open: [],
-      scenarios: () => setups.scenariosOf(pair),
+      scenarios: () => casts.scenariosOf(pair),
+      stagingOf: (scenario) => background?.stagingOf(pair, scenario),
       conductOf: (action) => this.#forced?.conductOf(action),
     };
     this.#shared = shared;
     this.#forced = own && new ForcedOrders(this.group, runner, own);
-    this.isUnrelated = isCandidate(pair, options, options.spec.only) ? undefined : false;
+    this.isUnrelated = own && isCandidate(pair, options, options.spec.only) ? undefined : false;
     // Two changes of one object conflict more often than two creations, which return results.
     const creations = pair.operations.filter((f) => options.explorable.withResult.has(f)).length;
     const distance = isDistant(pair, options) ? 1.5 : 0;
     const isTested = options.spec.tested?.some((name) => name.startsWith(`${pair.name}@`));
-    this.#place = isTested ? lastPlace : (creations + distance) / 4;
+    const place = pair.scenario ? placeOf(pair.scenario, turn) : (creations + distance) / 4;
+    this.#place = isTested ? lastPlace : place;
   }
 
   rank(): number {
@@ -81,7 +87,9 @@ export class Race implements Tester {
   plan(): void {
     if (this.isUnrelated !== undefined) return;
     const [one, other] = this.group.pair.operations.map((f) => this.#shared.own?.usualCalls(f));
-    if (one && other) this.isUnrelated = !inConflict(one, other);
+    // The proxy may not see the store that a read and a write share.
+    const isBlind = this.group.pair.scenario && !(one?.[0] && other?.[0]);
+    if (one && other) this.isUnrelated = !isBlind && !inConflict(one, other);
   }
 
   *step(): Routine {
@@ -89,10 +97,13 @@ export class Race implements Tester {
     const { group } = this;
     const orders = serialOrders(group.pair);
     if (!(yield* runner.prepare(group, orders))) return;
-    if (!this.#isOpened) yield* this.#forced?.learn() ?? [];
+    if (group.scenario && !this.#isOpened) yield* this.#forced?.learn() ?? [];
+    if (!group.scenario || (group.pair.scenario === "first" && this.#forced?.onlyReads()))
+      this.isUnrelated = true;
     this.plan();
     this.#isOpened = !runner.isDamaged;
     const tier = this.#forced?.tier() ?? Infinity;
+    if (this.isUnrelated) group.open.length = 0;
     if (runner.mustStop() || this.isUnrelated) return;
     if (this.#forced && tier < this.#unforcedTier()) {
       // One control of each order is enough for the first tier. A second one shows what varies.
@@ -170,7 +181,8 @@ export class Race implements Tester {
     // Only unforced races reach the writes that follow a response.
     const isLate = this.#shared.own?.lateWriters().some((f) => operations.includes(f));
     if (!this.#forced?.holdsBoth()) return this.#round < roundsMax ? this.#round : Infinity;
-    return this.#round < (isLate ? roundsMax : 1) ? tiers.unforced + this.#round : Infinity;
+    const rounds = this.group.pair.scenario ? 0 : isLate ? roundsMax : 1;
+    return this.#round < rounds ? tiers.unforced + this.#round : Infinity;
   }
 
   /** Counts an attempt, unless there have been enough. */
@@ -194,10 +206,13 @@ export class Race implements Tester {
     const { pair } = this.group;
     const { hasEffect, runner } = this.#shared;
     const [one, other] = pair.operations;
-    const isNew = (f: string) => (one === other ? !hasEffect.get(f) : !hasEffect.has(f));
-    if (!pair.operations.some(isNew)) return [];
+    const isBest = one === other && !pair.scenario;
+    const isNew = (f: string) => (isBest ? !hasEffect.get(f) : !hasEffect.has(f));
+    if (!writesOf(pair).some(isNew)) return [];
     const { orders } = runner.seen.compare(pair).learned;
-    return (one === other ? ["", "0"] : ["", "0", "1"]).filter((order) => !orders.has(order));
+    return (one === other || pair.scenario ? ["", "0"] : ["", "0", "1"]).filter(
+      (order) => !orders.has(order),
+    );
   }
 
   /**

@@ -45,12 +45,14 @@ export function whoIn({ kind, operations }: PlannedPair, plan: ExplorationLine):
 }
 
 export function placeName(place: Location, plan: ExplorationLine): string {
-  return `${pathText(place.path).replaceAll(/#\d/g, "")} in ${readName(place, plan)}`;
+  return `${pathText(place.path).replaceAll(/#\d+/g, "")} in ${readName(place, plan)}`;
 }
 
 /** A repeated step has the name of its original. */
 export function readName({ read }: Pick<Location, "read">, plan: ExplorationLine): string {
-  return requestName(read.replaceAll(/#\d/g, "").replace(/\w+/g, (word) => originalOf(word, plan)));
+  return requestName(
+    read.replaceAll(/#\d+/g, "").replace(/\w+/g, (word) => originalOf(word, plan)),
+  );
 }
 
 /** A request, with a hash in place of its body. */

@@ -68,7 +68,7 @@ export function pathText(path: readonly string[]): string {
 
 /** Names a place in the same way for all trials, and for all calls of one operation. */
 export function fieldOf({ read, path }: Location): string {
-  return `${pathText(path)} in ${read}`.replaceAll(/#\d/g, "");
+  return `${pathText(path)} in ${read}`.replaceAll(/#\d+/g, "");
 }
 
 /** The last field in a path. */

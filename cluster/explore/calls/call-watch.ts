@@ -26,10 +26,11 @@ export type Learned = {
 export const pollMs = 20;
 const idleMs = 2500;
 /** Queues often collect their jobs for a second. */
-const quietMs = 1200;
+export const quietMs = 1200;
 const quietAfterDrainMs = 150;
 const busyMaxMs = 5000;
 const stillTriesMax = 8;
+const longPollMs = 400;
 
 export class CallWatch {
   readonly access: CallAccess;
@@ -38,10 +39,22 @@ export class CallWatch {
   readonly learned: Map<string, Learned> = new Map();
   /** The calls that were in flight at the last `take`. */
   pending: readonly SeenCall[] = [];
+  /** The calls that wait at a gate, oldest first. */
+  readonly paused: SeenCall[] = [];
+  /** The calls that an aim holds. */
+  held: readonly SeenCall[] = [];
+  /** When the latest call arrived that was no idle traffic. */
+  busyNs = 0;
+  /** The latest call that got an error of its own. */
+  failed: SeenCall | undefined;
+  /** By name: the calls that were seen while no request was in flight. */
+  readonly background: Map<string, SeenCall> = new Map();
+  readonly #unread: SeenCall[] = [];
   readonly #edges = new Set<string>();
   /** The calls that may still come when an operation starts, so that its fault could hit the work of another. */
   readonly #late = new Set<string>();
   readonly #polls = new Set<string>();
+  readonly #longPolls = new Set<string>();
   /** By call: whether it was always empty. */
   #idle: Map<string, boolean> | undefined;
   #opaque: readonly OpaqueEdge[] = [];
@@ -55,22 +68,36 @@ export class CallWatch {
     return this.#runner.mustStop();
   }
 
-  /** The calls since the last time. */
+  /** The calls since the last time, apart from those at a gate. */
   *take(): Routine<SeenCall[]> {
+    yield* this.refresh();
+    return this.#unread.splice(0);
+  }
+
+  /** Updates the fields, and keeps the calls for the next `take`. */
+  *refresh(): Routine {
     const log = yield* this.access.takeLog();
     if (typeof log === "string") {
       this.#runner.problem ??= log;
-      return [];
+      return;
     }
     this.#opaque = log.opaque;
     this.pending = log.pending ?? [];
-    const calls = log.calls.filter(({ kind }) => kind !== "upkeep");
-    for (const call of calls) this.#edges.add(edgeName(call));
-    return calls;
+    for (const call of log.calls.filter(({ kind }) => kind !== "upkeep")) {
+      this.#edges.add(edgeName(call));
+      (call.hit === "paused" ? this.paused : this.#unread).push(call);
+      if (call.hit?.startsWith("hold")) this.held = [...this.held, call];
+      if (call.failure && !call.failure.startsWith("aborted")) this.failed = call;
+      if (call.hit !== "paused" && !this.isIdle(call, []) && !this.isPoll(call))
+        this.busyNs = this.#runner.options.clock.now();
+    }
   }
 
   *setAim(aim: Aim, isArmed: boolean): Routine {
+    const isReplaced = (call: SeenCall) =>
+      !aim.isGate && edgeName(call) === edgeName(aim) && (aim.node ?? call.node) === call.node;
     const problem = yield* this.access.setAim(aim, isArmed);
+    this.held = this.held.filter((call) => !isReplaced(call));
     this.#runner.problem ??= problem;
   }
 
@@ -99,11 +126,21 @@ export class CallWatch {
     for (let count = 0; count < stillTriesMax; count++) {
       yield* sleep(forMs);
       const calls = yield* this.take();
+      for (const call of calls) this.background.set(keyOf(call), call);
       for (const call of calls.filter(({ isEmpty }) => isEmpty)) this.#polls.add(keyOf(call));
       if (calls.every(({ isEmpty }) => isEmpty)) break;
       busy.push(...calls.filter(({ isEmpty }) => !isEmpty));
     }
     return busy;
+  }
+
+  /** Whether an idle application makes this call and finds nothing, or keeps it open. */
+  looksForWork(call: SeenCall): boolean {
+    return this.#idle?.get(keyOf(call)) === true || this.#longPolls.has(keyOf(call));
+  }
+
+  isLongPoll(call: SeenCall): boolean {
+    return this.#longPolls.has(keyOf(call));
   }
 
   /** Whether the call has found nothing, as it also does while no request is in flight. */
@@ -133,7 +170,7 @@ export class CallWatch {
   *learn(group: Group): Routine {
     const [f] = group.pair.operations;
     if (this.learned.has(f)) return;
-    this.#idle ??= yield* this.#watchIdle();
+    yield* this.learnIdle();
     const runs: LearnedCall[][] = [];
     const isSame = (one: LearnedCall) => (other: LearnedCall) =>
       keyOf(one) === keyOf(other) && one.occurrence === other.occurrence;
@@ -189,15 +226,21 @@ export class CallWatch {
   }
 
   /** A `drained` command may make calls too, so it runs while the application is idle. */
-  *#watchIdle(): Routine<Map<string, boolean>> {
+  *learnIdle(): Routine {
+    if (this.#idle) return;
     yield* this.take();
     yield* this.untilQuiet([]);
     yield* this.#runner.drain();
     yield* sleep(idleMs);
+    const calls = yield* this.take();
     const idle = new Map<string, boolean>();
-    for (const call of yield* this.take())
+    for (const call of calls)
       idle.set(keyOf(call), call.isEmpty && idle.get(keyOf(call)) !== false);
-    return idle;
+    this.#idle = idle;
+    for (const call of [...calls, ...this.pending]) {
+      this.background.set(keyOf(call), call);
+      if ((call.tookMs ?? 0) > longPollMs) this.#longPolls.add(keyOf(call));
+    }
   }
 }
 

@@ -3,7 +3,8 @@ import { inParallel, type Routine, sleep } from "../../../nemesis/actor/interpre
 import { edgeName } from "../../interfaces/calls.ts";
 import type { SeenCall } from "../../interfaces/named-calls.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
-import type { Conduct, Sent } from "../trials/send-trials.ts";
+import type { Conduct } from "../trials/send-trials.ts";
+import type { Sent } from "../trials/trial-calls.ts";
 import { aimAt, type CallWatch, type LearnedCall, markedIn, pollMs } from "./call-watch.ts";
 
 const notes: Record<FaultMethod, string> = {

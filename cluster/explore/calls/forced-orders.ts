@@ -1,9 +1,11 @@
 import type { TrialLine } from "porcupine-ts";
 import { exactName, orderName, partsOfName, replaysOf } from "porcupine-ts/internal";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
+import type { SeenCall } from "../../interfaces/named-calls.ts";
+import { isWrite, labelOf } from "../plan/conflicts.ts";
 import { isWhole, serialOrders } from "../plan/pairs.ts";
 import { type PlannedOrder, planOrders, tiers } from "../plan/plan-orders.ts";
-import type { Action, Conduct } from "../trials/send-trials.ts";
+import { type Action, type Conduct, plainly } from "../trials/send-trials.ts";
 import type { Group, TrialRunner } from "../trials/trial-runner.ts";
 import { holdCall } from "./hold-call.ts";
 import { idOf, type NumberedCall, type OwnCalls } from "./own-calls.ts";
@@ -33,8 +35,9 @@ export class ForcedOrders {
     this.#own = own;
   }
 
-  /** Undefined for a race without a hold. */
-  conductOf({ order, hold, isControl }: Action): Conduct | undefined {
+  /** Undefined for a control whose calls are known. */
+  conductOf(action: Action): Conduct | undefined {
+    const { order, hold, isControl } = action;
     const { pair, scenario } = this.#group;
     const slot = Number(order[0]);
     if (hold) {
@@ -43,12 +46,32 @@ export class ForcedOrders {
         ({ miss, schedule }) => miss && orderName(pair, schedule) === name,
       );
       const forced = { pair, slot, hold, calls: this.#calls, isCareful };
-      return holdCall(forced, this.#own, this.#runner.options.clock);
+      return this.#withFailure(holdCall(forced, this.#own, this.#runner.options.clock));
     }
+    if (!isControl) return this.#withFailure(plainly(action));
     const [f, runs] = [pair.operations[slot], this.#runs[slot]];
-    if (!isControl || !f || !runs || (scenario && runs.length === 2)) return undefined;
+    if (!f || !runs || (scenario && runs.length === 2) || this.#isIdle(slot)) return undefined;
     // Until the pair has a scenario, an earlier control belongs to a setup that has failed.
     return this.#own.tracing(f, order, (calls) => runs.splice(0, scenario ? 0 : Infinity, calls));
+  }
+
+  /** Adds the failed call that may explain a server error. */
+  #withFailure(conduct: Conduct): Conduct {
+    const { watch } = this.#own;
+    return function* (send, marks) {
+      yield* watch.take();
+      watch.failed = undefined;
+      const conducted = yield* conduct(send, marks);
+      if (conducted.sent.every(({ call }) => (call.status ?? 0) < 500)) return conducted;
+      yield* watch.refresh();
+      const call = watch.failed as SeenCall | undefined;
+      return { ...conducted, ...(call && { failure: `${call.failure} in ${labelOf(call)}` }) };
+    };
+  }
+
+  /** A worker that goes before its own request has nothing to do, so it shows no calls. */
+  #isIdle(slot: number): boolean {
+    return slot === 1 && this.#group.pair.scenario === "early";
   }
 
   /** Call after the first controls. */
@@ -75,7 +98,14 @@ export class ForcedOrders {
     return this.#queue.length;
   }
 
+  /** Whether the proxy sees the calls of the first actor, and none of them writes. */
+  onlyReads(): boolean {
+    const [calls = []] = this.#calls;
+    return calls.length > 0 && !calls.some(isWrite);
+  }
+
   holdsBoth(): boolean {
+    if (this.#group.pair.scenario) return this.#planned.length > 0;
     return this.#calls.every((calls) => calls.some(({ kind }) => kind === "write"));
   }
 
@@ -129,7 +159,8 @@ export class ForcedOrders {
     const [first = [], second] = this.#runs[slot] ?? [];
     const usual = this.#own.usualCalls(this.#group.pair.operations[slot] ?? "")?.map(idOf);
     const writes = first.filter((call) => call.kind === "write" && !this.#own.watch.isPoll(call));
-    return Boolean(second ?? (usual && writes.every((call) => usual.includes(idOf(call)))));
+    const isUsual = usual && writes.every((call) => usual.includes(idOf(call)));
+    return Boolean(second ?? isUsual) || this.#isIdle(slot);
   }
 
   #callsOf(slot: number): NumberedCall[] {

@@ -1,12 +1,13 @@
 // A forced order holds one request at a call, and runs the other until it ends or is blocked. If that one waits for a lock of the
 // first, the first goes on, and the response to the blocked call is withheld until the first ends or is blocked in turn.
 import type { PlannedPair, TracedCall, TrialLine } from "porcupine-ts";
-import type { Hold } from "porcupine-ts/internal";
+import { actorName, type Hold } from "porcupine-ts/internal";
 import { inParallel, type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { Aim, SeenCall } from "../../interfaces/named-calls.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
 import { firstWriteFrom, isCommit, isWrite, labelOf } from "../plan/conflicts.ts";
-import type { Conduct, Conducted, Sent } from "../trials/send-trials.ts";
+import type { Conduct, Conducted } from "../trials/send-trials.ts";
+import type { Sent } from "../trials/trial-calls.ts";
 import { markedIn } from "./call-watch.ts";
 import { idOf, type NumberedCall, numbered, type OwnCalls, stillMs } from "./own-calls.ts";
 
@@ -62,14 +63,14 @@ class ForcedOrder {
   #miss: string | undefined;
 
   constructor(order: Order, own: OwnCalls, clock: Clock, marks: readonly string[]) {
-    const { caller, callee, call: name, occurrence } = order.hold;
+    const { caller, callee, call: name, occurrence, isAfter } = order.hold;
     const { operations } = order.pair;
     const actorOf = (slot: number): Actor => {
       const f = operations[slot] as string;
-      return { slot, f, label: slot === 1 && f === operations[0] ? `${f}#2` : f, calls: [] };
+      return { slot, f, label: actorName(order.pair, slot), calls: [] };
     };
     [this.#order, this.#own, this.#clock, this.#marks] = [order, own, clock, marks];
-    this.#aim = { caller, callee, name, occurrence, fault: "hold-before" };
+    this.#aim = { caller, callee, name, occurrence, fault: isAfter ? "hold-after" : "hold-before" };
     this.#actors = [actorOf(order.slot), actorOf(1 - order.slot)];
   }
 
@@ -83,12 +84,14 @@ class ForcedOrder {
     yield* watch.setAim(this.#aim, true);
     yield* inParallel([operate(held), this.#overtake(operate(other))]);
     const sent = this.#actors.flatMap((actor) => actor.sent ?? []);
+    const rest = yield* watch.take();
+    const isConflict = /^(unique|foreign|deadlock|serial)/.test(watch.failed?.failure ?? "");
     const late = this.#actors.find(
-      (one) => one.hasWaitedLong && one.sent?.call.outcome === "error",
+      (one) => one.hasWaitedLong && one.sent?.call.outcome === "error" && !isConflict,
     );
     const miss = this.#miss ?? (late && `${late.f} timed out during the hold`);
     if (miss !== undefined) return { sent, miss };
-    this.#showRest(yield* watch.take());
+    this.#showRest(rest);
     const blocked = [other, held].flatMap(({ blockedAt }) => (blockedAt ? nameOf(blockedAt) : []));
     const lateCall = this.#lateCall();
     const hold = { ...this.#order.hold, blocked };
@@ -122,7 +125,7 @@ class ForcedOrder {
     const call = blockedAt === "unknown" ? undefined : blockedAt;
     this.#show(other, [aroundWrites(other.calls), call ?? []].flat());
     const end = call ? `was blocked at ${labelOf(call)}` : "made no more progress";
-    const note = `was held until ${other.label} ${blockedAt ? end : "had finished"} (${heldMs} ms)`;
+    const note = `${this.#order.hold.isAfter ? "had its response" : "was"} held until ${other.label} ${blockedAt ? end : "had finished"} (${heldMs} ms)`;
     this.#trace.push({ who: held.label, text: hit.text, note });
     held.calls.push(hit);
     if (call === undefined) return yield* watch.setAim(this.#aim, false);
@@ -182,7 +185,7 @@ class ForcedOrder {
       // The aim is armed in all replicas, so it may also stop the other actor.
       if (call.hit === "hold-before" && this.#hit)
         yield* this.#own.watch.setAim({ ...this.#aim, node: call.node }, false);
-      else if (call.hit === "hold-before") this.#hit = call;
+      else if (call.hit === this.#aim.fault) this.#hit ??= call;
       if (call !== this.#hit && call.hit !== "hold-after" && this.#isOwn(actor, call))
         actor.calls.push(call);
     }

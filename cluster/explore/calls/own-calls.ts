@@ -2,7 +2,8 @@
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import type { SeenCall } from "../../interfaces/named-calls.ts";
 import { isWrite } from "../plan/conflicts.ts";
-import type { Conduct, Sent } from "../trials/send-trials.ts";
+import type { Conduct } from "../trials/send-trials.ts";
+import type { Sent } from "../trials/trial-calls.ts";
 import { type CallWatch, keyOf } from "./call-watch.ts";
 
 export type NumberedCall = SeenCall & { readonly occurrence: number };
@@ -22,11 +23,14 @@ export class OwnCalls {
   readonly #known = new Map<string, Known>();
   readonly #lateCounts = new Map<string, number>();
 
-  constructor(watch: CallWatch) {
+  readonly #writes: readonly string[];
+
+  constructor(watch: CallWatch, writes: readonly string[]) {
     this.watch = watch;
+    this.#writes = writes;
   }
 
-  /** Sends a control, and reports the calls of its first operation, `f`. */
+  /** Sends a control, and reports the calls of its first actor, `f`. */
   tracing(f: string, order: string, onCalls: (calls: NumberedCall[]) => void): Conduct {
     const [first = 0, ...others] = [...order].map(Number);
     const trace = this.#trace.bind(this);
@@ -79,6 +83,7 @@ export class OwnCalls {
       known.calls.set(idOf(call), counted(tally, call.tookMs ?? 0));
     }
     onCalls(calls);
+    if (!this.#writes.includes(f)) return sent;
     const later = known.count < lateRuns ? yield* this.watch.untilStill(lateMs) : [];
     if ([...seen.slice(calls.length), ...later].some((call) => isWrite(call) && !call.isEmpty))
       this.#lateCounts.set(f, (this.#lateCounts.get(f) ?? 0) + 1);

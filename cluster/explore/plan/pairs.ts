@@ -1,7 +1,8 @@
 // Which writes can meet at one object.
 import type { PlannedPair } from "porcupine-ts";
 import type { ExploreSpec } from "../../interfaces/exploration.ts";
-import { type Application, isNeeded, neededBy } from "./steps.ts";
+import { scenarioPairs } from "./scenarios.ts";
+import { type Application, isNeeded, neededBy, writesIn } from "./steps.ts";
 
 /** The part of the pairs that one exploration tries. With the proxy, that includes those that may only share a table. */
 export function plannedPairs(
@@ -46,19 +47,25 @@ function namesOf({ name }: PlannedPair): string[] {
   return [name, name.split("+").reverse().join("+")];
 }
 
-/** Whether `--only` asks for all orders of the pair, and not only for some that it names. */
-export function isWhole(pair: PlannedPair, only: readonly string[] = []): boolean {
-  return !only[0] || [...namesOf(pair), ...pair.operations].some((name) => only.includes(name));
+/** The entries of `--only` that choose the pair. */
+function selectorsOf(pair: PlannedPair): string[] {
+  const { operations, roles, step = [] } = pair;
+  return [namesOf(pair), operations, roles?.includes("work") ? step : []].flat();
 }
 
-/** Each write with itself, each two writes that share an object, the retry of each idempotent write, and two sweeps of each write. */
+/** Whether `--only` asks for all orders of the pair, and not only for some that it names. */
+export function isWhole(pair: PlannedPair, only: readonly string[] = []): boolean {
+  return !only[0] || selectorsOf(pair).some((name) => only.includes(name));
+}
+
+/** Each write with itself, each two writes that share an object, the retry of each idempotent write, two sweeps of each write, and the scenarios. */
 export function pairsOf(
   application: Application,
   only: readonly string[] = [],
-  withCandidates = false,
+  hasProxy = false,
 ): PlannedPair[] {
   const { customOperations: operations } = application;
-  const writes = [...operations].flatMap(([f, { isReadOnly }]) => (isReadOnly ? [] : f));
+  const writes = writesIn(application);
   const all = writes.flatMap((one, at) =>
     writes.slice(at).map(
       (other): PlannedPair => ({
@@ -72,7 +79,7 @@ export function pairsOf(
   const races = all.filter((pair) => !isCandidate(pair, application, only));
   const candidates = all.filter(
     (pair) =>
-      withCandidates &&
+      hasProxy &&
       isCandidate(pair, application, only) &&
       journeyOf(pair.operations[0]) === journeyOf(pair.operations[1]),
   );
@@ -85,14 +92,13 @@ export function pairsOf(
     ),
   );
   const wanted = wantedBy(only);
-  return [...races, ...retries, ...sweeps, ...candidates].filter(
-    (pair) =>
-      only.length === 0 ||
-      [...namesOf(pair), ...pair.operations].some((name) => wanted.includes(name)),
+  const scenarios = writes[0] ? scenarioPairs(application, hasProxy) : [];
+  return [...races, ...retries, ...sweeps, ...candidates, ...scenarios].filter(
+    (pair) => only.length === 0 || selectorsOf(pair).some((name) => wanted.includes(name)),
   );
 }
 
-/** The file shows no object that the two writes share, and the user has not named them. So only their calls can make them a pair. */
+/** The user has not named the two, and one is a read or the file shows no object that they share. So their calls must make them a pair. */
 export function isCandidate(
   pair: PlannedPair,
   application: Application,
@@ -104,6 +110,7 @@ export function isCandidate(
       .flatMap((f) => objectsOf(f, application))
       .some((object) => objectsOf(first, application).includes(object));
   const isNamed = wantedBy(only).some((name) => namesOf(pair).includes(name));
+  if (pair.scenario) return pair.scenario === "read" && !isNamed;
   return !(one === other || isNamed || meets(one, other) || meets(other, one));
 }
 

@@ -61,7 +61,9 @@ export function pairsIn(
   { explorable, customOperations, openSuite }: Subject,
   only?: readonly string[],
 ): PlannedPair[] {
-  return explorable && !openSuite ? pairsOf({ customOperations, explorable }, only) : [];
+  return explorable && !openSuite
+    ? pairsOf({ customOperations, explorable }, only, only !== undefined)
+    : [];
 }
 
 /** Throws an `InputError` unless the trials of a workload can test something. */

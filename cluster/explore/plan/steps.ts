@@ -7,6 +7,11 @@ export type Application = {
   readonly explorable: Explorable;
 };
 
+/** The operations that trials test. A command only prepares objects. */
+export function writesIn({ customOperations }: Application): string[] {
+  return [...customOperations].flatMap(([f, one]) => (one.isReadOnly || one.isCommand ? [] : f));
+}
+
 /** Whether some operation uses its value. */
 export function isNeeded(f: string, { explorable }: Application): boolean {
   return [...explorable.needs.values()].some((needs) => needs.includes(f));

@@ -13,7 +13,7 @@ import { secretKey } from "../../system-files/archive/redact.ts";
 import { tokenName } from "../../system-files/system-secrets.ts";
 import { Explorer } from "../explorer.ts";
 import type { ExplorerOptions } from "../explorer-options.ts";
-import type { Snapshot } from "../trials/snapshots.ts";
+import type { Snapshot } from "../trials/responses.ts";
 import { TrialValues } from "../trials/trial-values.ts";
 import { callAccess } from "./call-access.ts";
 
@@ -142,20 +142,24 @@ function observationOf({ output, error }: CommandRecord): Observation {
   return output === undefined ? { problem: `the command ${error}` } : { body: rowsIn(output) };
 }
 
-/** Lists each effect once for each time that it happened. Without `atMostOnce`, a repeat does no harm. */
+/** Lists each effect once for each time that it happened, unless its route allows repeats. */
 function* readEffects({ subject, readLedger }: ExploreOptions): Routine<Snapshot> {
   const snapshot: Snapshot = {};
   if (readLedger === undefined) return snapshot;
-  for (const { name, standIn, isAtMostOnce, declaredBy } of subject.effectRoutes ?? [])
+  const routes = (subject.explorable?.effectRoutes ?? []).filter(
+    ({ mayRepeat, declaredBy }) => !mayRepeat || declaredBy.size > 0,
+  );
+  for (const { name, standIn, isAtMostOnce, mayRepeat, declaredBy } of routes)
     snapshot[`the ${name} effects at ${standIn}`] = yield* resultOf<Observation>((done) =>
       readLedger(standIn, (error, ledger) => {
         const problem = error?.message ?? ledger?.problem;
         const body = (ledger?.effects[name] ?? []).flatMap(([value, count]) =>
-          Array(isAtMostOnce ? count : 1).fill(value),
+          Array(mayRepeat ? 1 : count).fill(value),
         );
+        const counted = !isAtMostOnce && !mayRepeat && { isCounted: true as const };
         done(
           problem === undefined
-            ? { body, isStrict: true, promisedBy: [...declaredBy.keys()] }
+            ? { body, isStrict: true, promisedBy: [...declaredBy.keys()], ...counted }
             : { problem },
         );
       }),

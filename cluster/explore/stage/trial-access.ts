@@ -5,7 +5,7 @@ import type { Client } from "../../interfaces/subject.ts";
 import type { Boot, Boots } from "../../run/lifecycle/boots.ts";
 import type { TrialAccess } from "../../run/lifecycle/stages/stages-options.ts";
 import type { LoadOptions, RunRequest } from "../../run/run-request.ts";
-import { timeoutMinMs } from "../trials/send-trials.ts";
+import { timeoutMinMs } from "../trials/trial-calls.ts";
 import type { TrialExits } from "./trial-exits.ts";
 
 const notRunning = "the application is not running";

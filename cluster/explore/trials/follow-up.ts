@@ -5,6 +5,7 @@ import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { Deadline } from "../../interfaces/utilities/deadline.ts";
+import { withoutRepeats } from "./responses.ts";
 import type { SentTrial } from "./send-trials.ts";
 import type { OwnCall } from "./trial-objects.ts";
 import type { TrialRunner } from "./trial-runner.ts";
@@ -74,7 +75,7 @@ function* readEffectsAgain(retried: readonly SentTrial[], runner: TrialRunner): 
   const wait = new Deadline(clock, drain ? 0 : drainMs);
   while (!wait.isDue() && !runner.mustStop()) yield* sleep(Math.min(retryMs, wait.leftMs()));
   yield* runner.drain();
-  const all = yield* readEffects();
+  const all = withoutRepeats(yield* readEffects());
   for (const trial of own) {
     const effects = mapValues(all, (one) => ({
       ...one,
@@ -108,7 +109,10 @@ function* send(
   const deadline = new Deadline(clock, action.isControl ? 0 : recoveryMs, objects.endNs);
   for (let attempt = 1; !runner.mustStop(); attempt++) {
     const isLast = attempt > 1 && deadline.isDue();
-    const { type, exchange, error } = yield* runner.sender.invoke(attempt === 1 ? first : later, 0);
+    const { type, exchange, error } = yield* runner.sender.calls.invoke(
+      attempt === 1 ? first : later,
+      [0, 0],
+    );
     if (type === "ok") return { f: first.f };
     if (!(yield* runner.hasSurvived(line))) return undefined;
     if (isLast)

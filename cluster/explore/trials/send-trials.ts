@@ -1,18 +1,18 @@
 import type { PlannedPair, TrialCall, TrialLine } from "porcupine-ts";
-import type { Scenario, Schedule } from "porcupine-ts/internal";
-import { inParallel, type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
-import { newLine, type Recorder } from "../../../workloads/clients/recorder.ts";
-import type { Clock } from "../../interfaces/node-env.ts";
-import type { Client, Completion, Invocation } from "../../interfaces/subject.ts";
-import { type OwnCall, type TrialContext, TrialObjects } from "./trial-objects.ts";
-
-export type SenderOptions = TrialContext & {
-  readonly clock: Clock;
-  readonly recoveryMs: number;
-  readonly recorder: Recorder;
-  /** Opens a client of the entry's replica with this number, modulo their count. */
-  readonly openClient: (replica: number, process: number) => Client;
-};
+import {
+  type Actor,
+  responsePrefix,
+  roleOf,
+  type Scenario,
+  type Schedule,
+} from "porcupine-ts/internal";
+import { inParallel, type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
+import type { SnapshotRead } from "../../interfaces/exploration.ts";
+import { racedReads, sourcesOf } from "../plan/scenarios.ts";
+import type { Snapshot } from "./responses.ts";
+import { type SenderOptions, type Sent, TrialCalls, type Via } from "./trial-calls.ts";
+import { labelOf, type OwnCall, type Party, TrialObjects } from "./trial-objects.ts";
+import { readOf } from "./trial-reads.ts";
 
 export type Action = Schedule & { readonly isControl: boolean };
 
@@ -23,8 +23,17 @@ export type Conduct = (
 ) => Routine<Conducted>;
 
 /** `hold` is that of the schedule, with the calls that were blocked. */
-export type Conducted = Pick<TrialLine, "trace" | "miss" | "lateCall"> &
+export type Conducted = Pick<TrialLine, "trace" | "miss" | "lateCall" | "failure"> &
   Pick<Schedule, "hold"> & { readonly sent: readonly Sent[] };
+
+/** Controls the background work around one trial. */
+export type Staging = {
+  /** Runs before each step of the setup, and before the actors. Returns a clause if the trial cannot go on. */
+  before(step?: string): Routine<string | undefined>;
+  /** Lets one worker run until it has finished. */
+  work(): Routine;
+  end(): Routine;
+};
 
 export type SentTrial = {
   readonly objects: TrialObjects;
@@ -32,31 +41,37 @@ export type SentTrial = {
   readonly line: TrialLine;
   /** How long its first call took, and why that was not acknowledged. */
   readonly first: Pick<Sent, "tookMs" | "problem"> | undefined;
+  /** What the reads among its actors got. */
+  readonly responses: Snapshot;
 };
 
-export type Sent = {
-  readonly call: TrialCall;
-  readonly tookMs: number;
-  readonly problem: string | undefined;
+/** A trial that is being sent. */
+type Trial = {
+  readonly objects: TrialObjects;
+  readonly scenario: Scenario;
+  readonly staging: Staging | undefined;
+  readonly setup: TrialCall[];
 };
 
-/** These statuses promise that a write had no effect, even if the system file has no `rejected`. */
-const conflicts = [409, 412];
-/** A timeout would only leave its trial undecided, so a call gets at least this long. */
-export const timeoutMinMs = 10_000;
+/** An actor that is ready. */
+type Player = { readonly own?: OwnCall; send(via: Via): Routine<Sent> };
 
-/** Sends the calls of trials. Each slot keeps its connection, because a new one would delay its call. */
+const ofSetup: Via = [0, 0];
+
+/** Prepares the objects of trials, and sends their actors. */
 export class TrialSender {
   /** The number of the latest trial. */
   count = 0;
   /** By operation: the shortest time that it took as the first call of a control. */
   readonly fastestMs: Map<string, number> = new Map();
+  readonly calls: TrialCalls;
   readonly #options: SenderOptions;
-  readonly #clients = new Map<string, { readonly client: Client; readonly process: number }>();
-  #processCount = 0;
+  readonly #reads: ReadonlyMap<string, SnapshotRead>;
 
   constructor(options: SenderOptions) {
     this.#options = options;
+    this.calls = new TrialCalls(options);
+    this.#reads = racedReads(options);
   }
 
   /** Returns a clause if the objects could not be prepared. */
@@ -65,107 +80,175 @@ export class TrialSender {
     scenario: Scenario,
     action: Action,
     conduct: Conduct = plainly(action),
+    staging?: Staging,
   ): Routine<SentTrial | string> {
     const objects = new TrialObjects(++this.count, pair, this.#options);
-    const refusal = yield* this.#logIn(objects);
-    if (refusal !== undefined) return refusal;
-    const setup: TrialCall[] = [];
-    for (const f of scenario.setup) {
-      const { call, problem } = yield* this.#call(objects.add(f), pair, 0);
-      if (problem !== undefined) return problem;
-      setup.push(call);
-    }
-    const own: OwnCall[] = [];
-    for (const { f, argumentsOf } of scenario.actors) own.push(own[argumentsOf] ?? objects.add(f));
-    const { isControl, ...schedule } = action;
-    const { sent, hold, ...seen } = yield* conduct(
-      (slot) => this.#call(own[slot] as OwnCall, pair, slot, action.isOnOneReplica ? 0 : slot),
-      this.#options.values.marksOf(objects.id),
-    );
-    if (isControl && sent[0]?.call.outcome === "ok") {
-      const { f = "" } = scenario.actors[sent[0].call.slot] ?? {};
-      this.fastestMs.set(f, Math.min(sent[0].tookMs, this.fastestMs.get(f) ?? Infinity));
-    }
+    const trial = { objects, scenario, staging, setup: [] };
+    const players = yield* this.#prepare(trial);
+    const sent =
+      typeof players === "string" ? players : yield* this.#play(trial, players, action, conduct);
+    yield* staging?.end() ?? [];
     objects.endNs = this.#options.clock.now();
-    const line = {
-      id: objects.id,
-      pair: pair.name,
-      isControl,
-      scenario,
-      schedule: { ...schedule, ...(hold && { hold }) },
-      setup,
-      calls: sent.map(({ call }) => call),
-      ids: objects.ids(),
-      ...(schedule.fault !== undefined && { fault: schedule.fault }),
-      ...seen,
-    };
-    return { objects, action, line, first: sent[0] };
+    return sent;
   }
 
-  close(): void {
-    for (const { client } of this.#clients.values()) client.close();
+  /** Sends copies of the second actor on fresh objects until one fails. Returns how many succeeded, and the call that did not. */
+  *countPlaces(
+    pair: PlannedPair,
+    scenario: Scenario,
+    most: number,
+  ): Routine<{ count: number; refused?: TrialCall | undefined }> {
+    const objects = new TrialObjects(++this.count, pair, this.#options);
+    const trial: Trial = { objects, scenario, staging: undefined, setup: [] };
+    if ((yield* this.#setUp(trial, objects.main, scenario.setup)) !== undefined)
+      return { count: 0 };
+    for (let count = 0; count <= most; count++)
+      if ((yield* this.#fill(trial, count)) !== undefined)
+        return { count, refused: trial.setup.at(-1) };
+    return { count: most };
   }
 
-  /** The calls of a sign-up must not count as those of the first operation. */
-  *#logIn({ id, user, pair }: TrialObjects): Routine<string | undefined> {
-    const { explorable, values } = this.#options;
-    if (!explorable.hasSessions) return undefined;
-    const { type, value, error } = yield* resultOf<Completion>((done) =>
-      this.#clientOf(0, 0).client.invoke({ f: pair.operations[0], user, onlyLogsIn: true }, done),
-    );
-    if (type !== "ok") return `the login failed: ${error}`;
-    if (explorable.hasFreshUsers) values.addUser(String(value), id);
+  *#prepare(trial: Trial): Routine<Player[] | string> {
+    const { objects, scenario, staging } = trial;
+    let problem = yield* this.#setUp(trial, objects.main, scenario.setup);
+    for (let count = 0; count < (scenario.fillers ?? 0); count++)
+      problem ??= yield* this.#fill(trial, count);
+    const players: Player[] = [];
+    for (const [slot, actor] of scenario.actors.entries()) {
+      const party = actor.steps ? objects.partyOf(actor.f, actor.user) : objects.main;
+      if (actor.steps) problem ??= yield* this.#setUp(trial, party, actor.steps);
+      const player = problem ?? this.#playerOf(trial, slot, party, players[actor.argumentsOf]);
+      if (typeof player === "string") return player;
+      players.push(player);
+    }
+    return (staging && (yield* staging.before())) ?? players;
+  }
+
+  #fill(trial: Trial, count: number): Routine<string | undefined> {
+    const { f, user, steps = [] } = trial.scenario.actors[1] as Actor;
+    const party = trial.objects.partyOf(f, user && user + 1 + count, true);
+    return this.#setUp(trial, party, [...steps, f]);
+  }
+
+  /** Returns why a step failed. */
+  *#setUp(trial: Trial, party: Party, steps: readonly string[]): Routine<string | undefined> {
+    const { objects, staging, setup } = trial;
+    const refusal = yield* this.#logIn(trial, party);
+    if (refusal !== undefined) return refusal;
+    for (const f of steps) {
+      yield* staging?.before(f) ?? [];
+      const own = objects.add(f, party);
+      const { call, problem } = yield* this.calls.write(own, objects.pair, ofSetup);
+      setup.push(call);
+      if (problem !== undefined) return problem;
+    }
     return undefined;
   }
 
-  *#call(own: OwnCall, { kind }: PlannedPair, slot: number, replica?: number): Routine<Sent> {
-    const { clock, recorder, customOperations } = this.#options;
-    const [index, startNs] = [recorder.count(), clock.now()];
-    const { type, value, error, exchange } = yield* this.invoke(own.invocation, slot, replica);
-    // An application that retries a lost commit may conflict with itself.
-    const isRejected =
-      type === "fail" || (kind !== "sweep" && conflicts.includes(exchange?.status ?? 0));
-    const outcome = type === "ok" ? "ok" : isRejected ? "rejected" : "error";
-    // The two copies of a retry are one call.
-    if (own.outcome !== "ok") own.outcome = outcome;
-    if (type === "ok") own.result ??= value;
-    const tookMs = (clock.now() - startNs) / 1e6;
-    const isUnanswered = outcome === "error" && tookMs > 0.9 * timeoutMinMs && !exchange?.status;
-    const isAmbiguous = type === "ok" && customOperations.get(own.invocation.f)?.isOkAmbiguous;
-    const marks = { ...(isUnanswered && { isUnanswered }), ...(isAmbiguous && { isAmbiguous }) };
-    return {
-      call: { slot, index, outcome, ...exchange, ...marks },
-      tookMs,
-      problem: type === "ok" ? undefined : `${own.invocation.f} failed on its own: ${error}`,
-    };
-  }
-
-  #clientOf(slot: number, replica: number) {
-    const known = this.#clients.get(`${slot} ${replica}`);
-    const process = known?.process ?? this.#processCount++;
-    const entry = known ?? { process, client: this.#options.openClient(replica, process) };
-    this.#clients.set(`${slot} ${replica}`, entry);
-    return entry;
-  }
-
-  *invoke(invocation: Invocation, slot: number, replica: number = slot): Routine<Completion> {
-    const { recorder } = this.#options;
-    const { f, key, custom = "write", user } = invocation;
-    const { client, process } = this.#clientOf(slot, replica);
-    recorder.record(newLine(process, "invoke", f, key, invocation));
-    const end = yield* resultOf<Completion>((done) =>
-      client.invoke({ ...invocation, isQuoted: true }, done),
-    );
-    recorder.record(newLine(process, end.type, f, key, { ...end, custom, user }));
-    if (end.type === "info") {
-      client.close();
-      this.#clients.delete(`${slot} ${replica}`);
+  /** `first` is the actor whose request it repeats. */
+  #playerOf(trial: Trial, slot: number, party: Party, first?: Player): Player | string {
+    const { objects, staging } = trial;
+    const { pair } = objects;
+    const { calls } = this;
+    const f = pair.operations[slot] as string;
+    switch (roleOf(pair, slot)) {
+      case "work":
+        return { send: (via) => calls.work(f, (staging as Staging).work(), via) };
+      case "read": {
+        const viewpoint = { trial: objects, party, sources: objects.sourcesOf(party) };
+        const read = readOf(this.#reads.get(f) as SnapshotRead, viewpoint, this.#options);
+        return read ? { send: (via) => calls.read(f, read, via) } : `${f} lacks a value`;
+      }
+      case "sign-up":
+        return { send: (via) => this.#signUp(f, objects, via) };
+      default: {
+        // The two copies of a retry are one call.
+        const own =
+          (pair.kind === "retry" && first?.own) || objects.add(f, party, first?.own?.invocation);
+        return { own, send: (via) => calls.write(own, pair, via) };
+      }
     }
-    return end;
+  }
+
+  *#signUp(f: string, objects: TrialObjects, via: Via): Routine<Sent> {
+    const { user } = objects.usersOf(1);
+    const own: Omit<OwnCall, "party"> = {
+      label: f,
+      invocation: { f, custom: "write", user, onlySignsUp: true },
+    };
+    const sent = yield* this.calls.write(own, objects.pair, via);
+    if (own.result)
+      this.#options.values.addUser(String(own.result), { trial: objects.id, name: "user#2" });
+    return sent;
+  }
+
+  *#play(trial: Trial, players: Player[], action: Action, conduct: Conduct): Routine<SentTrial> {
+    const { objects, scenario, setup } = trial;
+    const { id, pair } = objects;
+    const { isControl, ...schedule } = action;
+    const isOnOne = action.isOnOneReplica || usesOneReplica(pair);
+    const { sent, hold, ...seen } = yield* conduct(
+      (slot) => (players[slot] as Player).send([slot, isOnOne ? 0 : slot]),
+      this.#options.values.marksOf(id),
+    );
+    const [first] = sent;
+    if (isControl && first?.call.outcome === "ok") {
+      const { f = "" } = scenario.actors[first.call.slot] ?? {};
+      this.fastestMs.set(f, Math.min(first.tookMs, this.fastestMs.get(f) ?? Infinity));
+    }
+    const isMirrored = pair.kind === "race" && pair.operations[0] === pair.operations[1];
+    const calls = sent.map(({ call }) => {
+      const result = isMirrored ? players[call.slot]?.own?.result : undefined;
+      return result === undefined ? call : { ...call, results: objects.partsOf(result) };
+    });
+    const line = {
+      ...{ id, pair: pair.name, isControl, scenario, setup, calls, ids: objects.ids() },
+      schedule: { ...schedule, ...(hold && { hold }) },
+      ...(schedule.fault !== undefined && { fault: schedule.fault }),
+      ...seen,
+    };
+    const responses = sent.flatMap(({ call, response }) => {
+      const prefix = labelOf(responsePrefix, isMirrored ? call.slot : 0);
+      return response ? [[`${prefix} to ${response.responseTo}`, response]] : [];
+    });
+    return { objects, action, line, first, responses: Object.fromEntries(responses) };
+  }
+
+  /** The calls of a sign-up must not count as those of the first operation. */
+  *#logIn({ objects, scenario }: Trial, party: Party): Routine<string | undefined> {
+    const { explorable, values } = this.#options;
+    if (!explorable.hasSessions || (party !== objects.main && party.number === 0)) return undefined;
+    const named = this.#hasNamedUsers([...scenario.setup, ...objects.pair.operations]);
+    const isGuest = party !== objects.main && party.user === objects.main.user;
+    const users = { ...(!isGuest && { user: party.user }), ...(named && party.namedUsers) };
+    for (const [name, user] of Object.entries(users)) {
+      if (!explorable.hasFreshUsers && user >= explorable.accountCount)
+        return "the file has too few accounts";
+      const { type, value, error } = yield* this.calls.logIn(objects.pair.operations[0], user);
+      if (type !== "ok") return `the login failed: ${error}`;
+      const owner = { trial: objects.id, name: labelOf(name, party.number) };
+      if (explorable.hasFreshUsers) values.addUser(String(value), owner);
+    }
+    return undefined;
+  }
+
+  /** Whether the journey of one of these operations, or a read of their objects, names a user. */
+  #hasNamedUsers(operations: readonly string[]): boolean {
+    const { customOperations, explorable } = this.#options;
+    const steps = operations.flatMap((f) => customOperations.get(f)?.journey?.steps ?? f);
+    return (
+      steps.some((f) => customOperations.get(f)?.as) ||
+      explorable.reads.some((read) => read.as && sourcesOf(read).every((f) => steps.includes(f)))
+    );
   }
 }
 
-function plainly({ order, offsetMs }: Schedule): Conduct {
+/** These scenarios look for state in the memory of a process, such as a cache. */
+export function usesOneReplica({ scenario }: PlannedPair): boolean {
+  return scenario === "apart" || scenario === "read";
+}
+
+export function plainly({ order, offsetMs }: Schedule): Conduct {
   return function* (send) {
     const calls = [...order].map(function* (slot, at) {
       if (at > 0 && offsetMs) yield* sleep(offsetMs);

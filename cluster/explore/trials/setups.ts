@@ -32,14 +32,19 @@ export class Setups {
     const actors = operations
       .slice(0, kind === "sweep" ? 1 : 2)
       .map((f, at) => ({ f, user: 0, argumentsOf: kind === "race" ? at : 0 }));
-    const one = yield* this.#stepsOf(operations[0], pair);
-    const other = operations[1] === operations[0] ? one : yield* this.#stepsOf(operations[1], pair);
-    const both = [...one, ...other];
+    return (yield* this.setupsOf(operations, pair)).map((setup) => ({ setup, actors }));
+  }
+
+  /** The setups after which these writes may succeed, best first. Each has the steps in `wanted`. */
+  *setupsOf(writes: Steps, pair: PlannedPair, wanted: Steps = []): Routine<Steps[]> {
+    const each: Steps[] = [];
+    for (const f of new Set([...writes, ...wanted])) each.push(yield* this.#stepsOf(f, pair));
+    const all = each.flat();
     // A write that the setup has already sent may have nothing left to do.
-    const choices = [both.filter((f) => !operations.includes(f)), both, one, other, []];
-    const setups = choices.map((steps) => setupOf(operations, steps, this.#runner.options));
-    const distinct = new Map(setups.map((setup) => [setup.join(), setup]));
-    return [...distinct.values()].map((setup) => ({ setup, actors }));
+    const choices = [all.filter((f) => !writes.includes(f)), all, ...each, []];
+    return distinct(
+      choices.map((steps) => setupOf(writes, [...steps, ...wanted], this.#runner.options)),
+    );
   }
 
   *#stepsOf(f: string, pair: PlannedPair): Routine<Steps> {
@@ -67,7 +72,7 @@ export class Setups {
       relatedSteps(f, options),
       ...all.map((_, at) => all.slice(0, -1 - at)),
     ];
-    for (const steps of new Map(choices.map((one) => [one.join(), one])).values()) {
+    for (const steps of distinct(choices)) {
       const writes = yield* this.#writesAfter(f, steps, pair);
       // The first failure may have been a passing one.
       const again = writes && steps.length < all.length && (yield* this.#writesAfter(f, all, pair));
@@ -116,7 +121,21 @@ export class Setups {
     const conduct = this.#own?.tracing(f, "0", (calls) => {
       writes = calls.filter((call) => isWrite(call) && !call.isEmpty).map(keyOf);
     });
-    const sent = yield* sender.send(pair, scenario, { order: "0", isControl: true }, conduct);
+    const sent = yield* sender.send(
+      alone(f, pair),
+      scenario,
+      { order: "0", isControl: true },
+      conduct,
+    );
     return typeof sent === "string" || sent.first?.problem ? undefined : writes;
   }
+}
+
+/** A pair under which a write runs on its own, whatever the actors of the given pair are. */
+export function alone(f: string, { name, kind }: PlannedPair): PlannedPair {
+  return { name, kind, operations: [f, f] };
+}
+
+export function distinct(choices: readonly Steps[]): Steps[] {
+  return [...new Map(choices.map((steps) => [steps.join(), steps])).values()];
 }

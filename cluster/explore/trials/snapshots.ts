@@ -1,15 +1,17 @@
 import { hasFailed, type Observation, resultRead } from "porcupine-ts";
 import { inParallel, type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
+import { groupBy } from "../../../reports/group-by.ts";
 import { evaluate } from "../../../workloads/clients/application/examine-object.ts";
 import { dealt } from "../../../workloads/clients/application/lookup-sender.ts";
 import type { LookupResponse } from "../../interfaces/custom-operations.ts";
 import type { Client, Completion, Invocation } from "../../interfaces/subject.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { Deadline } from "../../interfaces/utilities/deadline.ts";
-import { type SenderOptions, type SentTrial, timeoutMinMs } from "./send-trials.ts";
+import { observationOf, responseOf, type Snapshot, withoutRepeats } from "./responses.ts";
+import { type SentTrial, usesOneReplica } from "./send-trials.ts";
+import { type SenderOptions, timeoutMinMs } from "./trial-calls.ts";
 import type { OwnCall, TrialObjects } from "./trial-objects.ts";
 import { readsOf, type TrialRead } from "./trial-reads.ts";
-
-export type Snapshot = Record<string, Observation>;
 
 const threadCount = 4;
 const attemptsMax = 3;
@@ -55,7 +57,8 @@ export class Snapshots {
         ({ action }) => action.order === order && action.isControl === isControl,
       );
       if (trial.objects.pair.kind === "sweep") trial.objects.predictResult(models);
-      taken.set(trial, yield* this.#take(trial, alike.indexOf(trial) % 2, shared, isSerial));
+      const replica = usesOneReplica(trial.objects.pair) ? 0 : alike.indexOf(trial) % 2;
+      taken.set(trial, yield* this.#take(trial, replica, shared, isSerial));
     }
     return taken;
   }
@@ -67,9 +70,11 @@ export class Snapshots {
     const reads = [...readsOf(trial, this.#options)];
     const seen: Snapshot = Object.fromEntries(reads.map(([name]) => [name, {}]));
     const read = this.#readUnlessHung.bind(this);
+    // Two requests of one route may disturb each other, which is for a scenario to find.
+    const routes = groupBy(reads, ([, { invocation }]) => `${invocation.f} ${invocation.observes}`);
     yield* inParallel(
-      dealt(reads, isSerial ? 1 : threadCount).map(function* (own, thread) {
-        for (const [name, one] of own) {
+      dealt(routes, isSerial ? 1 : threadCount).map(function* (own, thread) {
+        for (const [name, one] of own.flat()) {
           const place = `${replica} ${name}`;
           const got = common[place] ?? (yield* read(name, one, sent, [replica, thread]));
           seen[name] = {
@@ -81,19 +86,19 @@ export class Snapshots {
         }
       }),
     );
-    const { outcome, result, invocation } = trial.calls.at(-1) as OwnCall;
-    if (
-      trial.pair.kind === "sweep" &&
-      outcome === "ok" &&
-      this.#options.explorable.withResult.has(invocation.f)
-    )
-      seen[resultRead] = { body: result };
-    const reduced = Object.entries({ ...seen, ...shared }).map(([name, one]) => {
-      const body = this.#options.values.reduce(one.body ?? null, trial.id);
+    const last = trial.pair.kind === "sweep" ? trial.calls.at(-1) : undefined;
+    if (last?.outcome === "ok" && this.#options.explorable.withResult.has(last.invocation.f))
+      seen[resultRead] = { body: last.result };
+    const all = { ...seen, ...sent.responses, ...(last ? withoutRepeats(shared) : shared) };
+    return mapValues(all, (one) => {
+      const reduced = (part: unknown) => this.#options.values.reduce(part ?? null, trial.id);
+      const body = reduced(one.body);
       const problem = `the response has more than ${readCharsMax / 1000} kB. Ask for less`;
-      return [name, JSON.stringify(body).length > readCharsMax ? { problem } : { ...one, body }];
+      const headers = one.errorHeaders !== undefined && { errorHeaders: reduced(one.errorHeaders) };
+      return JSON.stringify(body).length > readCharsMax
+        ? { problem }
+        : { ...one, ...headers, body };
     });
-    return Object.fromEntries(reduced);
   }
 
   /** Tries the reads again that have hung. */
@@ -130,18 +135,12 @@ export class Snapshots {
       this.#ask({ ...invocation, ...(isPaged && { page: { page, offset, cursor: null } }) }, via);
     const response = yield* ask(1, 0);
     if (typeof response === "string") return { problem: response };
-    const { status, body } = Object(response.values);
     const seen = {
-      status: Number(status) || undefined,
-      ...(response.isError && { isError: response.isError }),
-      ...(response.errorHeaders && {
-        errorHeaders: this.#options.values.reduce(response.errorHeaders, trial.id),
-      }),
+      ...observationOf(response),
       ...this.#declared(lookupOf, response, trial.pair.kind === "sweep"),
     };
-    if (status >= 400) return seen;
-    // One varying token must not hide the rest of a page.
-    if (typeof body === "string") return { ...seen, body: body.split(/\n|(?=<\w)/) };
+    const { status, body } = Object(response.values);
+    if (status >= 400 || typeof body === "string") return seen;
     const items = isPaged ? itemsIn(body) : [];
     for (let page = 2, last = JSON.stringify(items); last !== "[]"; page++) {
       const next =
@@ -156,7 +155,7 @@ export class Snapshots {
       last = JSON.stringify(more);
       items.push(...more);
     }
-    return { ...seen, body };
+    return seen;
   }
 
   /** What the expressions of these calls say about the response to their lookup. */
@@ -190,16 +189,12 @@ export class Snapshots {
         this.#clients.get(`${via}`) ??
         this.#options.openClient(via[0], firstProcess + this.#processCount++);
       this.#clients.set(`${via}`, client);
-      const { type, value, error, rejected } = yield* resultOf<Completion>((done) =>
-        client.invoke(invocation, done),
-      );
-      if (type !== "ok") {
+      const end = yield* resultOf<Completion>((done) => client.invoke(invocation, done));
+      if (end.type !== "ok") {
         client.close();
         this.#clients.delete(`${via}`);
       }
-      if (!invocation.lookup && (type === "ok" || rejected))
-        return { summary: "", values: { body: rejected ? { rejected: error } : value } };
-      const response = type === "ok" ? (value as LookupResponse) : (error ?? type);
+      const response = responseOf(invocation, end);
       const isError = typeof response === "string" || Object(response.values).status >= 500;
       if (!isError || attempt === attemptsMax || (attempt > 1 && deadline.isDue())) return response;
       yield* sleep((attempt - 1) * retryMs);

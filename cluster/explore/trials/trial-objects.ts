@@ -12,55 +12,105 @@ export type OwnCall = {
   /** The name of its operation, with a number such as `#2` from the second call on. */
   readonly label: string;
   readonly invocation: Invocation;
+  readonly party: Party;
   outcome?: TrialCall["outcome"];
   result?: unknown;
+};
+
+/** Who sends some calls of a trial, with the objects that it has made for itself. The first party sends the setup. */
+export type Party = {
+  readonly user: number;
+  readonly namedUsers: Readonly<Record<string, number>>;
+  /** Its position among the parties with different users. */
+  readonly number: number;
+  readonly key: string;
+  readonly calls: OwnCall[];
+  /** It only uses up a place, so no snapshot reads its objects. */
+  readonly isFiller?: boolean;
 };
 
 export type TrialContext = Application & { readonly values: TrialValues; readonly seed: number };
 
 /** The clients of an ordinary run have the lower numbers. All names then have the same length. */
 const firstUser = 10_000;
+const trialsMax = 100_000;
+/** The calls of fillers have numbers from here on, so that those of the actors stay low. */
+const firstFiller = 9;
+const chosenPartsMax = 4;
 
 /** The calls of one trial, and through them its fresh objects. */
 export class TrialObjects {
   readonly id: number;
   readonly pair: PlannedPair;
   readonly calls: OwnCall[] = [];
-  readonly key: string;
-  readonly user: number;
+  readonly main: Party;
   /** When its last call ended. */
   endNs = 0;
   readonly #context: TrialContext;
+  readonly #fillers: OwnCall[] = [];
 
   constructor(id: number, pair: PlannedPair, context: TrialContext) {
     this.id = id;
     this.pair = pair;
     this.#context = context;
-    this.key = context.values.issue("k", { trial: id, name: "key" });
-    this.user = context.explorable.hasFreshUsers ? firstUser + id : 0;
+    this.main = { ...this.usersOf(0), key: this.#keyOf(0), calls: [] };
   }
 
-  add(f: string): OwnCall {
-    const copy = this.calls.filter(({ invocation }) => invocation.f === f).length;
-    const call = { label: labelOf(f, copy), invocation: this.build(f, this.calls, copy) };
-    this.calls.push(call);
+  /** With fixed accounts, the numbers may exceed theirs. */
+  usersOf(number: number): Pick<Party, "user" | "namedUsers" | "number"> {
+    const { hasFreshUsers, namedUsers } = this.#context.explorable;
+    const userAt = (at: number) => {
+      const own = number * (namedUsers.length + 1) + at;
+      return hasFreshUsers ? firstUser + this.id + own * trialsMax : own;
+    };
+    const named = namedUsers.map((name, at) => [name, userAt(at + 1)]);
+    return { number, user: userAt(0), namedUsers: Object.fromEntries(named) };
+  }
+
+  /** A second guest has the same host, unless the two have nothing in common. */
+  partyOf(f: string, number: number, isFiller = false): Party {
+    const isApart = this.pair.scenario === "apart";
+    const isGuest = this.#context.customOperations.get(f)?.as !== undefined && !isApart;
+    return {
+      ...this.usersOf(number),
+      ...(isGuest && { user: this.main.user }),
+      key: isApart ? this.#keyOf(1) : this.main.key,
+      calls: [],
+      isFiller,
+    };
+  }
+
+  /** `same` is the request that it repeats. */
+  add(f: string, party: Party = this.main, same?: Invocation): OwnCall {
+    const all = party.isFiller ? this.#fillers : this.calls;
+    const count = all.filter(({ invocation }) => invocation.f === f).length;
+    const copy = party.isFiller ? firstFiller + count : count;
+    const invocation = same ?? this.build(f, this.sourcesOf(party), party, copy);
+    const call = { label: labelOf(f, copy), invocation, party };
+    all.push(call);
+    party.calls.push(call);
     return call;
   }
 
+  sourcesOf(party: Party): OwnCall[] {
+    return [...party.calls, ...this.calls];
+  }
+
   /** A call that takes its values from the first call of each operation in `sources`. */
-  build(f: string, sources: readonly OwnCall[], copy = 0): Invocation {
+  build(f: string, sources: readonly OwnCall[], party: Party, copy = 0): Invocation {
     const { customOperations, values, seed } = this.#context;
     const { args, hasKey, hasUser, isReadOnly, journey } = customOperations.get(
       f,
     ) as CustomOperation;
+    // All trials must draw the same, or their states would differ. Two calls of one operation must not, unless they count places.
+    const offset = this.pair.scenario === "last" ? 0 : copy;
     const argumentOf = (argument: CustomArgument, name: string): unknown => {
       if (argument.kind === "earlier") {
         const source = sources.find(({ invocation }) => invocation.f === argument.f);
         const known = { ...Object(source?.invocation.value), result: source?.result };
         return argument.path.reduce((part, field) => part?.[field], known);
       }
-      // All trials must draw the same, or their states would differ. Two calls of one operation must not.
-      const draw = (count: number) => (createRng(`${seed} ${f} ${name}`).uint32() + copy) % count;
+      const draw = (count: number) => (createRng(`${seed} ${f} ${name}`).uint32() + offset) % count;
       if (argument.kind === "choice") return argument.choices[draw(argument.choices.length)];
       if (argument.kind === "range")
         return argument.least + draw(argument.most - argument.least + 1);
@@ -70,16 +120,25 @@ export class TrialObjects {
     return {
       f,
       custom: isReadOnly ? "read" : "write",
-      ...(hasKey && { key: this.key }),
+      ...(hasKey && { key: party.key }),
       ...(Object.keys(args).length > 0 && { value: mapValues(args, argumentOf) }),
-      ...(hasUser && { user: this.user }),
-      ...(journey && { journey: this.journey(journey.name, sources) }),
+      ...(hasUser && { user: party.user }),
+      namedUsers: party.namedUsers,
+      ...(journey && { journey: this.journey(journey.name, sources, party) }),
     };
   }
 
-  journey(name: string, sources: readonly OwnCall[]): NonNullable<Invocation["journey"]> {
+  journey(
+    name: string,
+    sources: readonly OwnCall[],
+    { key }: Party,
+  ): NonNullable<Invocation["journey"]> {
     const results = sources.toReversed().map((call) => [call.invocation.f, this.resultOf(call)]);
-    return { name, id: this.id, client: 0, key: this.key, results: Object.fromEntries(results) };
+    return { name, id: this.id, client: 0, key, results: Object.fromEntries(results) };
+  }
+
+  #keyOf(copy: number): string {
+    return this.#context.values.issue("k", { trial: this.id, name: labelOf("key", copy) });
   }
 
   /** What templates see under the name of the call's operation. Undefined if its result is missing. */
@@ -108,8 +167,17 @@ export class TrialObjects {
       .filter(([, id]) => /\d/.test(id) && this.#context.values.reduce(id, this.id) === id);
     return Object.fromEntries(ids);
   }
+
+  /** The parts of a result that two calls should not share. A larger result is a whole object, whose counts may well be equal. */
+  partsOf(result: unknown): Record<string, string> {
+    const all = placedLeaves(this.#context.values.reduce(result ?? null, this.id), "result");
+    const parts = all
+      .filter(({ path }) => all.length <= chosenPartsMax || suggests(path, "id"))
+      .map(({ path, leaf }) => [path, JSON.stringify(leaf)]);
+    return Object.fromEntries(parts);
+  }
 }
 
-function labelOf(f: string, copy: number): string {
+export function labelOf(f: string, copy: number): string {
   return copy === 0 ? f : `${f}#${copy + 1}`;
 }

@@ -13,8 +13,15 @@ import { type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { type JournalLine, nemesisLine } from "../../../workloads/clients/recorder.ts";
 import { Deadline } from "../../interfaces/utilities/deadline.ts";
 import type { ExplorerOptions } from "../explorer-options.ts";
-import { type Action, type Conduct, type SentTrial, TrialSender } from "./send-trials.ts";
-import { type Snapshot, Snapshots } from "./snapshots.ts";
+import type { Snapshot } from "./responses.ts";
+import {
+  type Action,
+  type Conduct,
+  type SentTrial,
+  type Staging,
+  TrialSender,
+} from "./send-trials.ts";
+import { Snapshots } from "./snapshots.ts";
 
 /** The trials of one pair. */
 export type Group = {
@@ -23,8 +30,10 @@ export type Group = {
   readonly isKilling?: boolean;
   /** Set once its setup has worked. */
   scenario?: Scenario;
-  /** Those that may test it, best first. */
-  scenarios(): Routine<Scenario[]>;
+  /** Those that may test it, best first. None if it does not apply, and a clause if it cannot be tested. */
+  scenarios(): Routine<Scenario[] | string>;
+  /** Undefined if its trials leave the background work alone. */
+  stagingOf?(scenario: Scenario): Staging | undefined;
   /** Undefined for an action that needs no proxy. */
   conductOf(action: Action): Conduct | undefined;
   /** The trials that still need their last snapshot. */
@@ -96,8 +105,10 @@ export class TrialRunner {
       const problem = yield* this.#open(group, orders);
       if (problem === undefined || this.mustStop()) return !this.mustStop();
       if (isLast) {
-        this.skipped[group.pair.name] = problem;
-        this.options.onProgress(`${group.pair.name} is not tested, because ${problem}`);
+        const { name, scenario } = group.pair;
+        this.skipped[name] = problem;
+        // Most objects are private, so many scenarios fail as they should.
+        if (!scenario) this.options.onProgress(`${name} is not tested, because ${problem}`);
         return false;
       }
       // This pair may be impossible. But the application may also still be starting, or recovering from an earlier trial.
@@ -110,12 +121,14 @@ export class TrialRunner {
   /** Sends the first controls with each setup in turn. Returns why none worked. */
   *#open(group: Group, orders: readonly string[]): Routine<string | undefined> {
     let problem: string | undefined;
-    for (const scenario of yield* group.scenarios()) {
+    const scenarios = yield* group.scenarios();
+    if (typeof scenarios === "string") return scenarios;
+    for (const scenario of scenarios) {
       const opening: SentTrial[] = [];
       for (const order of orders) {
         if (!(yield* this.isAlive())) return undefined;
         const action = { order, isControl: true };
-        const sent = yield* this.sender.send(group.pair, scenario, action, group.conductOf(action));
+        const sent = yield* this.#sendOnce(group, scenario, action, group.conductOf(action));
         const own = typeof sent === "string" ? sent : sent.first?.problem;
         problem ??= own;
         if (typeof sent === "string" || own !== undefined) break;
@@ -170,12 +183,12 @@ export class TrialRunner {
     action: Action,
     conduct: Conduct | undefined = group.conductOf(action),
   ): Routine<SentTrial | undefined> {
-    const { pair, scenario, isKilling } = group;
+    const { scenario, isKilling } = group;
     const { clock, recoveryMs, restartMs } = this.options;
     const deadline = new Deadline(clock, recoveryMs + (isKilling ? restartMs : 0));
     while (yield* this.isAlive()) {
       const isLast = deadline.isDue();
-      const sent = yield* this.sender.send(pair, scenario as Scenario, action, conduct);
+      const sent = yield* this.#sendOnce(group, scenario as Scenario, action, conduct);
       const problem = typeof sent === "string" ? sent : action.isControl && sent.first?.problem;
       if (!problem) return sent as SentTrial;
       if (isLast)
@@ -183,6 +196,10 @@ export class TrialRunner {
       else yield* sleep(pollMs);
     }
     return undefined;
+  }
+
+  #sendOnce(group: Group, scenario: Scenario, action: Action, conduct: Conduct | undefined) {
+    return this.sender.send(group.pair, scenario, action, conduct, group.stagingOf?.(scenario));
   }
 
   *drain(): Routine {
@@ -249,7 +266,7 @@ export class TrialRunner {
   }
 
   close(): void {
-    this.sender.close();
+    this.sender.calls.close();
     this.#snapshots.close();
   }
 

@@ -29,8 +29,8 @@ export class TrialValues {
     return `${prefix}${this.#next++}`;
   }
 
-  addUser(name: string, trial: number): void {
-    this.#add(name, { trial, name: "user" });
+  addUser(name: string, owner: Owner): void {
+    this.#add(name, owner);
   }
 
   marksOf(trial: number): string[] {

@@ -1,0 +1,127 @@
+// A worker becomes an actor by waiting at a gate. To send that actor, a trial lets one call through, and waits for the work to end.
+import type { PlannedPair } from "porcupine-ts";
+import { type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
+import type { Aim, SeenCall } from "../../interfaces/named-calls.ts";
+import type { Clock } from "../../interfaces/node-env.ts";
+import { Deadline } from "../../interfaces/utilities/deadline.ts";
+import type { Staging } from "../trials/send-trials.ts";
+import { type CallWatch, keyOf } from "./call-watch.ts";
+
+/** What a write leaves to the background. */
+export type Work = {
+  /** A worker polls for it, or blocks on a queue, or the request starts it in its own process. */
+  readonly start: "poll" | "queue" | "request";
+  readonly gate: Aim;
+  /** From the response to its last call. */
+  readonly spanMs: number;
+  /** It has ended once it has made no call for this long. */
+  readonly gapMs: number;
+};
+
+/** The longest wait for the next poll of a worker. */
+export const pollWaitMs = 3000;
+const stepMs = 4;
+/** Longer than two holds, and below the timeout of a request that waits for the worker. */
+const workMaxMs = 9000;
+
+export class Pause implements Staging {
+  readonly #pair: PlannedPair;
+  readonly #earlier: readonly Work[];
+  readonly #paused: Work | undefined;
+  readonly #watch: CallWatch;
+  readonly #clock: Clock;
+  #hasBegun = false;
+
+  /** `earlier` must have ended before the actors start, or before the step whose work is `paused`. */
+  constructor(
+    pair: PlannedPair,
+    earlier: readonly Work[],
+    paused: Work | undefined,
+    watch: CallWatch,
+    clock: Clock,
+  ) {
+    this.#pair = pair;
+    this.#earlier = earlier;
+    this.#paused = paused;
+    this.#watch = watch;
+    this.#clock = clock;
+  }
+
+  *before(step?: string): Routine<string | undefined> {
+    const { scenario } = this.#pair;
+    const isDue = step === undefined || (scenario !== "early" && step === this.#pair.step);
+    if (isDue && !this.#hasBegun) {
+      this.#hasBegun = true;
+      yield* settle(this.#earlier, this.#watch, this.#clock);
+      if (this.#paused) yield* this.#watch.setAim(this.#paused.gate, true);
+    }
+    if (step !== undefined || this.#paused === undefined) return undefined;
+    if (scenario === "early" && this.#paused.start !== "poll") return undefined;
+    const count = scenario === "workers" ? 2 : 1;
+    if (yield* this.#untilPaused(count, pollWaitMs + this.#paused.spanMs)) return undefined;
+    return `${count > 1 ? "no second" : "no"} worker came for the work of ${this.#pair.step}`;
+  }
+
+  *work(): Routine {
+    // A request that is held may not have started its work yet.
+    const { spanMs } = this.#paused as Work;
+    if (yield* this.#untilPaused(1, spanMs + this.#gapMs())) yield* this.#release();
+  }
+
+  /** The workers that still wait go on one by one, so that they do not race in a control. */
+  *end(): Routine {
+    if (this.#paused === undefined || !this.#hasBegun) return;
+    yield* this.#watch.refresh();
+    for (let left = Math.min(2, this.#watch.paused.length); left > 0; left--)
+      yield* this.#release();
+    yield* this.#watch.setAim(this.#paused.gate, false);
+    yield* this.#watch.refresh();
+    this.#watch.paused.length = 0;
+  }
+
+  #gapMs(): number {
+    return this.#paused?.gapMs ?? 0;
+  }
+
+  *#untilPaused(count: number, waitMs: number): Routine<boolean> {
+    const watch = this.#watch;
+    const deadline = new Deadline(this.#clock, waitMs);
+    while (watch.paused.length < count && !deadline.isDue() && !watch.mustStop()) {
+      yield* sleep(stepMs);
+      yield* watch.refresh();
+    }
+    return watch.paused.length >= count;
+  }
+
+  *#release(): Routine {
+    const [watch, clock] = [this.#watch, this.#clock];
+    const { node, connection } = watch.paused.shift() as SeenCall;
+    const before = watch.held;
+    yield* watch.setAim({ ...(this.#paused as Work).gate, node, connection }, false);
+    const deadline = new Deadline(clock, workMaxMs);
+    // The other actor starts only once this one is held, so the first hold is its own.
+    let hold: SeenCall | undefined;
+    for (let activeNs = clock.now(); !deadline.isDue() && !watch.mustStop(); ) {
+      yield* sleep(stepMs);
+      yield* watch.refresh();
+      hold ??= watch.held.find((call) => !before.includes(call));
+      const isWaiting = watch.pending.some((call) => !watch.looksForWork(call));
+      if (isWaiting || (hold && watch.held.includes(hold))) activeNs = clock.now();
+      if (clock.now() - Math.max(activeNs, watch.busyNs) > this.#gapMs() * 1e6) return;
+    }
+  }
+}
+
+/** Waits until work that has just been caused is done. A poll that finds nothing shows that a worker has taken it all. */
+export function* settle(works: readonly Work[], watch: CallWatch, clock: Clock): Routine {
+  if (works.length === 0) return;
+  yield* watch.take();
+  const polls = new Set(works.flatMap(({ start, gate }) => (start === "poll" ? keyOf(gate) : [])));
+  const spans = works.map(({ start, spanMs }) => (start === "poll" ? 0 : spanMs));
+  const [least, most] = [Math.max(...spans), pollWaitMs].map((ms) => new Deadline(clock, ms));
+  while ((!least?.isDue() || (polls.size > 0 && !most?.isDue())) && !watch.mustStop()) {
+    yield* sleep(stepMs);
+    for (const call of yield* watch.take()) if (call.isEmpty) polls.delete(keyOf(call));
+  }
+  yield* watch.untilStill(Math.max(...works.map(({ gapMs }) => gapMs)));
+}
