@@ -132,7 +132,9 @@ export class Exploration {
   /** Whether a place, or one around it, varies without any race. */
   ignoredIn(pair: PlannedPair): IsIgnored {
     const varyingIn = (one: PlannedPair) => this.#varying.get(one.name) ?? this.#learn(one).varying;
-    const [own, all] = [varyingIn(pair), this.plan.pairs.map(varyingIn)];
+    // In other pairs the workers run freely, so the very race that this pair looks for makes their controls vary.
+    const witnesses = pair.roles?.includes("work") ? [] : this.plan.pairs;
+    const [own, all] = [varyingIn(pair), witnesses.map(varyingIn)];
     return (difference) => {
       const { read, path } = difference;
       const field = fieldOf(difference);

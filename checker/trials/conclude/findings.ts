@@ -61,6 +61,7 @@ export function findingsOf(
         rankOf(a.damage) - rankOf(b.damage) ||
         byLead(a, b) ||
         b.count / b.total - a.count / a.total ||
+        Number(Boolean(a.pair.scenario)) - Number(Boolean(b.pair.scenario)) ||
         b.count - a.count,
     );
   const byName = groupBy(

@@ -50,7 +50,7 @@ export function describePair({ kind, operations, scenario, step }: PlannedPair):
   const both = one === other ? `two ${one} calls ran at once` : `${one} and ${other} ran at once`;
   const clauses: Partial<Record<ScenarioName, string>> = {
     twice: `${both} with the same arguments`,
-    shared: `two users sent ${one} at once for the object of ${step}`,
+    shared: `${both} ${step === "user" ? "for two objects of one user" : `and shared the object of ${step}`}`,
     last: `${both} for the last place`,
     apart: `${both} for different objects`,
     first: `${both} as the first use of an object`,

@@ -20,6 +20,7 @@ export type Work = {
 
 /** The longest wait for the next poll of a worker. */
 export const pollWaitMs = 3000;
+const startMs = 500;
 const stepMs = 4;
 /** Longer than two holds, and below the timeout of a request that waits for the worker. */
 const workMaxMs = 9000;
@@ -31,6 +32,8 @@ export class Pause implements Staging {
   readonly #watch: CallWatch;
   readonly #clock: Clock;
   #hasBegun = false;
+  /** By actor, if both are workers: the call at which it waits. */
+  #workers: readonly SeenCall[] = [];
 
   /** `earlier` must have ended before the actors start, or before the step whose work is `paused`. */
   constructor(
@@ -58,14 +61,20 @@ export class Pause implements Staging {
     if (step !== undefined || this.#paused === undefined) return undefined;
     if (scenario === "early" && this.#paused.start !== "poll") return undefined;
     const count = scenario === "workers" ? 2 : 1;
-    if (yield* this.#untilPaused(count, pollWaitMs + this.#paused.spanMs)) return undefined;
+    const { start, spanMs } = this.#paused;
+    const waitMs = 2 * spanMs + (start === "poll" ? pollWaitMs : startMs);
+    if (yield* this.#untilPaused(count, waitMs)) {
+      this.#workers = count > 1 ? this.#watch.paused.slice(0, count) : [];
+      return undefined;
+    }
     return `${count > 1 ? "no second" : "no"} worker came for the work of ${this.#pair.step}`;
   }
 
-  *work(): Routine {
+  *work(slot: number): Routine {
     // A request that is held may not have started its work yet.
     const { spanMs } = this.#paused as Work;
-    if (yield* this.#untilPaused(1, spanMs + this.#gapMs())) yield* this.#release();
+    if (yield* this.#untilPaused(1, spanMs + this.#gapMs()))
+      yield* this.#release(this.#workers[slot]);
   }
 
   /** The workers that still wait go on one by one, so that they do not race in a control. */
@@ -93,9 +102,10 @@ export class Pause implements Staging {
     return watch.paused.length >= count;
   }
 
-  *#release(): Routine {
+  *#release(given?: SeenCall): Routine {
     const [watch, clock] = [this.#watch, this.#clock];
-    const { node, connection } = watch.paused.shift() as SeenCall;
+    const at = given ? watch.paused.indexOf(given) : 0;
+    const [{ node, connection }] = watch.paused.splice(at, 1) as [SeenCall];
     const before = watch.held;
     yield* watch.setAim({ ...(this.#paused as Work).gate, node, connection }, false);
     const deadline = new Deadline(clock, workMaxMs);

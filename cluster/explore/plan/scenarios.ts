@@ -120,7 +120,10 @@ function needsOf(f: string, { explorable }: Application): readonly string[] {
   return explorable.needs.get(f) ?? [];
 }
 
-/** Two actors share an object that the write names, or one that its journey starts from, as two carts share a product. */
+/**
+ * Two actors share an object that the write names, or one that its journey starts from, as two carts share a product. Or they
+ * share only their user, as two invoices share their seller's numbers.
+ */
 function sharing(prefix: string, f: string, application: Application): Draft[] {
   const [direct, all] = [needsOf(f, application), neededBy([f], application)];
   const named = direct.filter((one) => !neededBy(direct, application).includes(one));
@@ -130,9 +133,14 @@ function sharing(prefix: string, f: string, application: Application): Draft[] {
   // One user with no object of its own would repeat the plain pair.
   const leavesOwn = (step: string) =>
     all.includes(step) && neededBy([step], application).length + 1 < all.length;
-  return [...new Set([...named, ...roots])]
-    .filter((step) => hasSeveralUsers(application) || leavesOwn(step))
-    .map((step) => ({ ...mirrored(prefix, f), name: `${prefix}:${f}/${step}`, step }));
+  const steps = hasSeveralUsers(application)
+    ? [...named, ...roots, ...(all[0] ? ["user"] : [])]
+    : [...named, ...roots].filter(leavesOwn);
+  return [...new Set(steps)].map((step) => ({
+    ...mirrored(prefix, f),
+    name: `${prefix}:${f}/${step}`,
+    step,
+  }));
 }
 
 /** Whether the read can be sent before the write, and names one of its objects or none at all. */

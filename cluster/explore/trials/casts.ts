@@ -38,11 +38,12 @@ export class Casts {
         return yield* this.#lastPlace(pair, setups);
       case "read":
         return setups.map((setup) => cast(pair, setup));
-      default:
+      default: {
         yield* this.#background?.learn(setups[0] ?? [], pair) ?? [];
-        return setups.map((setup) =>
-          cast(pair, setup, pair.scenario === "apart" ? this.#stranger(setup) : {}),
-        );
+        const user = Number(hasSeveralUsers(this.#runner.options));
+        const isApart = pair.scenario === "apart";
+        return setups.map((setup) => cast(pair, setup, isApart ? { steps: setup, user } : {}));
+      }
     }
   }
 
@@ -72,29 +73,28 @@ export class Casts {
     );
   }
 
-  #stranger(steps: Steps): Partial<Actor> {
-    return { steps, user: Number(hasSeveralUsers(this.#runner.options)) };
-  }
-
-  /** The second actor repeats the rest of the setup, or only as much of it as the application lets it. */
+  /** The second actor repeats the rest of the setup, or as much as the application lets it. It is another user if possible. */
   #sharing(pair: PlannedPair, setups: readonly Steps[]): Scenario[] {
     const { options } = this.#runner;
     const { step = "", operations } = pair;
+    const isStep = options.customOperations.has(step);
+    const setup = setups.find((one) => !isStep || one.includes(step));
+    if (setup === undefined) return [];
     const shared = [step, ...neededBy([step], options)];
     const needed = neededBy(operations, options);
     const isOnShared = (f: string) => neededBy([f], options).every((one) => shared.includes(one));
-    return setups
-      .filter((setup) => step === "key" || setup.includes(step))
-      .slice(0, 1)
-      .flatMap((setup) => {
-        const rest = setup.filter((f) => !shared.includes(f));
-        const choices = [
-          rest,
-          rest.filter((f) => needed.includes(f) || !isOnShared(f)),
-          rest.filter((f) => needed.includes(f)),
-        ];
-        return distinct(choices).map((steps) => cast(pair, setup, this.#stranger(steps)));
-      });
+    const rest = setup.filter((f) => !shared.includes(f));
+    const choices = distinct([
+      rest,
+      rest.filter((f) => needed.includes(f) || !isOnShared(f)),
+      rest.filter((f) => needed.includes(f)),
+    ]);
+    const users = hasSeveralUsers(options) && step !== "user" ? [1, 0] : [0];
+    return users.flatMap((user) =>
+      choices
+        .filter((steps) => user > 0 || steps.some((f) => needed.includes(f)))
+        .map((steps) => cast(pair, setup, { steps, user })),
+    );
   }
 
   /** A write that succeeds only once has its last place in the plain or the shared pair. */
@@ -115,14 +115,15 @@ export class Casts {
     const background = this.#background as Background;
     yield* background.learn([step], pair);
     const work = background.workOf(step);
-    // A queue hands each job to one worker, so only workers that poll can both find it.
-    if (work === undefined || (scenario === "workers" && work.start !== "poll")) return [];
+    if (work === undefined) return [];
     const writes = writesOf(pair);
     const setups = yield* this.#setups.setupsOf(writes, pair, scenario === "early" ? [] : [step]);
     yield* background.learn(setups[0] ?? [], pair);
     const clash = writes.find((f) => background.wouldPause(work, f));
     if (clash) return `${clash} makes the call with which the work of ${step} starts`;
-    return setups.map((setup) => cast(pair, setup));
+    // Two polls can find one job. Otherwise, the second worker needs a job of its own.
+    const again = scenario === "workers" && work.start !== "poll" ? [step] : [];
+    return setups.map((setup) => cast(pair, [...setup, ...again]));
   }
 }
 

@@ -30,8 +30,8 @@ export type Conducted = Pick<TrialLine, "trace" | "miss" | "lateCall" | "failure
 export type Staging = {
   /** Runs before each step of the setup, and before the actors. Returns a clause if the trial cannot go on. */
   before(step?: string): Routine<string | undefined>;
-  /** Lets one worker run until it has finished. */
-  work(): Routine;
+  /** Lets the worker of this actor run until it has finished. */
+  work(slot: number): Routine;
   end(): Routine;
 };
 
@@ -153,7 +153,7 @@ export class TrialSender {
     const f = pair.operations[slot] as string;
     switch (roleOf(pair, slot)) {
       case "work":
-        return { send: (via) => calls.work(f, (staging as Staging).work(), via) };
+        return { send: (via) => calls.work(f, (staging as Staging).work(slot), via) };
       case "read": {
         const viewpoint = { trial: objects, party, sources: objects.sourcesOf(party) };
         const read = readOf(this.#reads.get(f) as SnapshotRead, viewpoint, this.#options);

@@ -67,7 +67,11 @@ export function readOf(
   const keyLabel = key === trial.main.key ? "key" : "key#2";
   const name = nameOfRead(read, (one) => (one === "key" ? keyLabel : (callOf(one)?.label ?? one)));
   const { number } = own?.party ?? party;
-  const ownName = explorable.hasFreshUsers ? /\$\{[^}]*\b(value|user)\b/ : /\$\{[^}]*\bvalue\b/;
+  const ownNames = [
+    "value",
+    ...(explorable.hasFreshUsers ? ["user", ...explorable.namedUsers] : []),
+  ];
+  const ownName = new RegExp(`\\$\\{[^}]*\\b(${ownNames.join("|")})\\b`);
   return {
     name: number === 0 ? name : `${name} for ${labelOf("user", number)}`,
     invocation: request === "call" ? call : { f, lookup, observes: request },
