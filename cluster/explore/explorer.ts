@@ -22,6 +22,7 @@ import { TrialRunner } from "./trials/trial-runner.ts";
 
 /** An application that keeps breaking for no known cause would lose its trials again and again. */
 const unexplainedMax = 3;
+const announceNs = 1e9;
 
 type Lane = "plain" | "scenario" | "sweep";
 /** The parts of the time. The first tier finds most races, and the later ones get `laterShare` instead. */
@@ -36,6 +37,7 @@ export class Explorer {
   readonly #background: Background | undefined;
   /** By lane: its time so far, divided by its shares. */
   readonly #spentNs: Record<Lane, number> = { plain: 0, scenario: 0, sweep: 0 };
+  #announcedNs = -Infinity;
   #handledOutages = 0;
   #isKilling = false;
   readonly #failedChecks: ReturnType<ExplorerOptions["failedChecks"]> = [];
@@ -132,7 +134,11 @@ export class Explorer {
     this.#isKilling = isKilling;
     const done = [...seen.trials.values()].filter(({ isControl }) => !isControl).length;
     const left = this.#open().reduce((sum, one) => sum + one.trialsLeft(), 0);
-    options.onProgress(`${pair.name}: ${done} trials done, ${left} more planned`);
+    // A scenario that does not apply may take no time at all.
+    if (!pair.scenario || options.clock.now() > this.#announcedNs + announceNs) {
+      options.onProgress(`${pair.name}: ${done} trials done, ${left} more planned`);
+      this.#announcedNs = options.clock.now();
+    }
     const lane = laneOf(tester);
     const share = lane === "sweep" || tester.rank() < tiers.shared ? shares[lane] : laterShare;
     const startNs = options.clock.now();

@@ -81,6 +81,8 @@ export class Race implements Tester {
   }
 
   trialsLeft(): number {
+    // Most scenarios turn out not to apply.
+    if (this.group.pair.scenario && !this.#isOpened) return 0;
     return (this.#forced?.count() ?? 0) + (this.#unforcedTier() < Infinity ? racesPerBatch : 0);
   }
 
@@ -107,11 +109,11 @@ export class Race implements Tester {
     if (runner.mustStop() || this.isUnrelated) return;
     if (this.#forced && tier < this.#unforcedTier()) {
       // One control of each order is enough for the first tier. A second one shows what varies.
-      const { learned } = runner.seen.compare(group.pair);
-      const second = orders.filter((one) => tier > tiers.durable && !learned.orders.has(one));
+      const second = tier > tiers.durable && !group.pair.scenario ? this.#unlearned(orders) : [];
       yield* runner.batch(group, [...this.#ordersAlone(), ...second], this.#forced.nextBatch());
     } else {
-      yield* runner.batch(group, [...this.#ordersAlone(), ...orders], this.#races());
+      const controls = this.#forced?.holdsBoth() ? this.#unlearned(orders) : orders;
+      yield* runner.batch(group, [...this.#ordersAlone(), ...controls], this.#races());
       if (!runner.isDamaged) this.#round += 1;
     }
   }
@@ -204,15 +206,17 @@ export class Race implements Tester {
   /** The further controls that show what a new operation changes. A write with itself has the best setup for that. */
   #ordersAlone(): string[] {
     const { pair } = this.group;
-    const { hasEffect, runner } = this.#shared;
+    const { hasEffect } = this.#shared;
     const [one, other] = pair.operations;
     const isBest = one === other && !pair.scenario;
     const isNew = (f: string) => (isBest ? !hasEffect.get(f) : !hasEffect.has(f));
     if (!writesOf(pair).some(isNew)) return [];
-    const { orders } = runner.seen.compare(pair).learned;
-    return (one === other || pair.scenario ? ["", "0"] : ["", "0", "1"]).filter(
-      (order) => !orders.has(order),
-    );
+    return this.#unlearned(one === other || pair.scenario ? ["", "0"] : ["", "0", "1"]);
+  }
+
+  #unlearned(orders: readonly string[]): string[] {
+    const { learned } = this.#shared.runner.seen.compare(this.group.pair);
+    return orders.filter((order) => !learned.orders.has(order));
   }
 
   /**

@@ -14,7 +14,14 @@ import {
   type Trial,
 } from "../lines.ts";
 import { suggests } from "../normalize/names.ts";
-import { isItem, type Location, listNameOf, nameOf, pathText } from "../normalize/places.ts";
+import {
+  copyMarks,
+  isItem,
+  type Location,
+  listNameOf,
+  nameOf,
+  pathText,
+} from "../normalize/places.ts";
 import { valueRule } from "./accept-rules.ts";
 import type { Labelled } from "./labels.ts";
 import { isSign } from "./recorded-failures.ts";
@@ -45,13 +52,13 @@ export function whoIn({ kind, operations }: PlannedPair, plan: ExplorationLine):
 }
 
 export function placeName(place: Location, plan: ExplorationLine): string {
-  return `${pathText(place.path).replaceAll(/#\d+/g, "")} in ${readName(place, plan)}`;
+  return `${pathText(place.path).replaceAll(copyMarks, "")} in ${readName(place, plan)}`;
 }
 
 /** A repeated step has the name of its original. */
 export function readName({ read }: Pick<Location, "read">, plan: ExplorationLine): string {
   return requestName(
-    read.replaceAll(/#\d+/g, "").replace(/\w+/g, (word) => originalOf(word, plan)),
+    read.replaceAll(copyMarks, "").replace(/\w+/g, (word) => originalOf(word, plan)),
   );
 }
 

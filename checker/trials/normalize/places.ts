@@ -66,9 +66,12 @@ export function pathText(path: readonly string[]): string {
   return keys.join("").slice(1) || "status";
 }
 
+/** What tells a further call of an operation, or a read by another user, from the first. */
+export const copyMarks: RegExp = /( for user)?#\d+/g;
+
 /** Names a place in the same way for all trials, and for all calls of one operation. */
 export function fieldOf({ read, path }: Location): string {
-  return `${pathText(path)} in ${read}`.replaceAll(/#\d+/g, "");
+  return `${pathText(path)} in ${read}`.replaceAll(copyMarks, "");
 }
 
 /** The last field in a path. */

@@ -59,6 +59,7 @@ export class Background {
       const known = this.#runs.get(f);
       // Later trials may have shown background work that comes too late for a short wait.
       if (known && (known.work || known.leads === this.#leadsOf(known.own).length)) continue;
+      if (this.#seemsDone(f)) continue;
       const [setup = []] = yield* this.#setups.setupsOf([f], pair);
       yield* this.learn(setup, pair);
       const first = yield* this.#run(f, setup, pair);
@@ -68,6 +69,13 @@ export class Background {
         first?.work && second?.work && keyOf(first.work.gate) === keyOf(second.work.gate);
       if (first) this.#runs.set(f, isSame ? first : { own: first.own, leads: first.leads });
     }
+  }
+
+  /** Whether the controls so far show no sign of background work. A run of a few pairs has had too few of them. */
+  #seemsDone(f: string): boolean {
+    const usual = this.#own.usualCalls(f);
+    const isUnsure = this.#own.mayWriteLate(f) || this.#runner.options.spec.only?.[0];
+    return usual !== undefined && !isUnsure && this.#leadsOf(usual).length === 0;
   }
 
   *#run(f: string, setup: readonly string[], pair: PlannedPair): Routine<Run | undefined> {

@@ -161,7 +161,7 @@ export class CallWatch {
     do {
       yield* sleep(2 * pollMs);
       for (const call of yield* this.take())
-        if (!this.isIdle(call, marks)) found.push([call, sinceMs()]);
+        if (!(this.#idle ? this.isIdle(call, marks) : call.isEmpty)) found.push([call, sinceMs()]);
     } while (!this.mustStop() && sinceMs() < Math.min(endMs, (found.at(-1)?.[1] ?? 0) + forMs));
     return found;
   }

@@ -59,7 +59,6 @@ export class ForcedOrders {
   #withFailure(conduct: Conduct): Conduct {
     const { watch } = this.#own;
     return function* (send, marks) {
-      yield* watch.take();
       watch.failed = undefined;
       const conducted = yield* conduct(send, marks);
       if (conducted.sent.every(({ call }) => (call.status ?? 0) < 500)) return conducted;

@@ -13,9 +13,8 @@ type Known = Tally & { readonly calls: Map<string, Tally & { readonly call: Numb
 
 /** Background work that starts right after the setup would otherwise pass for a part of the operation. */
 export const stillMs = 10;
-/** The first runs of an operation wait this long for writes after its response. */
+/** The first run of an operation waits this long for writes after its response. If there are any, the second confirms them. */
 const lateMs = 100;
-const lateRuns = 3;
 
 export class OwnCalls {
   readonly watch: CallWatch;
@@ -56,6 +55,11 @@ export class OwnCalls {
     return [...this.#lateCounts].flatMap(([f, count]) => (count > 1 ? f : []));
   }
 
+  /** Whether any run was followed by a write. */
+  mayWriteLate(f: string): boolean {
+    return this.#lateCounts.has(f);
+  }
+
   /** The mean time of the operation, or of one of its calls. Undefined if no control had that call. */
   usualMs(f: string, call?: NumberedCall): number | undefined {
     const known = this.#known.get(f);
@@ -84,7 +88,8 @@ export class OwnCalls {
     }
     onCalls(calls);
     if (!this.#writes.includes(f)) return sent;
-    const later = known.count < lateRuns ? yield* this.watch.untilStill(lateMs) : [];
+    const waits = known.count === 0 || (known.count < 3 && this.#lateCounts.has(f));
+    const later = waits ? yield* this.watch.untilStill(lateMs) : [];
     if ([...seen.slice(calls.length), ...later].some((call) => isWrite(call) && !call.isEmpty))
       this.#lateCounts.set(f, (this.#lateCounts.get(f) ?? 0) + 1);
     return sent;
