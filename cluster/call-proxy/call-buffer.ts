@@ -6,6 +6,7 @@ const callsMax = 20_000;
 export class CallBuffer {
   /** Each describes the oldest call that a connection has in flight. */
   readonly pending: Set<() => SeenCall[]> = new Set();
+  readonly failedLater: Pick<SeenCall, "name" | "failure">[] = [];
   readonly #ring: SeenCall[] = [];
   readonly #hits: SeenCall[] = [];
   readonly #opaque = new Map<string, OpaqueEdge>();
@@ -26,6 +27,7 @@ export class CallBuffer {
     const calls = [...this.#ring.splice(0), ...this.#hits.splice(0)];
     calls.sort((a, b) => a.atMs - b.atMs);
     const pending = [...this.pending].flatMap((describe) => describe());
-    return { calls, pending, dropped, opaque: [...this.#opaque.values()] };
+    const failed = this.failedLater[0] && { failedLater: this.failedLater.splice(0) };
+    return { calls, pending, ...failed, dropped, opaque: [...this.#opaque.values()] };
   }
 }

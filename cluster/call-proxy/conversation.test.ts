@@ -290,6 +290,17 @@ t.test("Redis: a gate stops a pop that was already blocked, unless it is empty",
   );
 });
 
+t.test("a call that fails after its hold still reports that failure", async (t) => {
+  const replay = new Replay({ name: "PING", fault: "hold-before" }).turns("PING\n");
+  replay.armed?.disarm();
+
+  t.match(replay.turns("", "-BUSY now\r\n").takeLog(), {
+    calls: { length: 1, 0: { hit: "hold-before" } },
+    failedLater: [{ name: "PING", failure: "error (BUSY)" }],
+  });
+  t.equal(replay.takeLog().failedLater, undefined);
+});
+
 t.test("a failure has the kind of its error, and no value", async (t) => {
   const packet = (sequence: string, body: string) =>
     `${String.fromCharCode(body.length)}\0\0${sequence}${body}`;

@@ -42,6 +42,7 @@ export class Conversation implements Wire {
   readonly #transport: Transport;
   /** The calls that are not listed yet, oldest first, with their times. */
   readonly #inFlight = new Map<Call, number>();
+  readonly #held = new WeakSet<Call>();
   #protocol: Protocol | "opaque" | undefined;
   /** The first bytes, while they are too few to show the protocol. */
   #opening: { readonly side: Side; readonly bytes: Buffer } | undefined;
@@ -131,6 +132,8 @@ export class Conversation implements Wire {
   *complete(call: Call, outcome: Outcome): Reading<boolean> {
     const { transaction, named } = call;
     if (outcome.failure) outcome.isEmpty = true;
+    if (outcome.failure && this.#held.has(call))
+      this.#context.log.failedLater.push({ name: named.name, failure: outcome.failure });
     if (transaction !== undefined) {
       addMarks(transaction.marks, outcome.marks);
       if (named.kind === "step" && !outcome.isEmpty) transaction.hasChangedData = true;
@@ -166,6 +169,7 @@ export class Conversation implements Wire {
     // The aim may have counted the request before the gate stopped the response.
     if (isGate) this.#context.aim()?.uncount(call);
     this.#list(call, outcome, isGate ? "paused" : fault);
+    if (fault === "hold-before" && !isGate) this.#held.add(call);
     if (fault.startsWith("hold")) yield* this.#hold(armed, pipe);
     else if (fault.startsWith("reset")) this.cut("reset");
     else if (fault === "close-after") this.cut("close");

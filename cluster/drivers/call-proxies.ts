@@ -97,6 +97,9 @@ export class CallProxies {
     return {
       calls: logs.flatMap(({ calls }) => calls.map(masked)).sort((a, b) => a.atMs - b.atMs),
       pending: logs.flatMap(({ pending = [] }) => pending.map(masked)),
+      failedLater: logs
+        .flatMap(({ failedLater = [] }) => failedLater)
+        .map((one) => ({ ...one, name: hideSecrets(one.name) })),
       dropped: logs.reduce((sum, { dropped }) => sum + dropped, 0),
       opaque: [...this.#opaque.values()],
     };

@@ -32,7 +32,6 @@ const laterShare = 0.5;
 export class Explorer {
   readonly #runner: TrialRunner;
   readonly #watch: CallWatch | undefined;
-  readonly #own: OwnCalls | undefined;
   readonly #testers: readonly Tester[];
   readonly #background: Background | undefined;
   /** By lane: its time so far, divided by its shares. */
@@ -60,7 +59,6 @@ export class Explorer {
     };
     this.#runner = runner;
     this.#watch = watch;
-    this.#own = own;
     this.#background = background;
     this.#testers = shared.rng
       .shuffle(plannedPairs(options, options.spec, own !== undefined))
@@ -94,7 +92,7 @@ export class Explorer {
       unrelated: this.#testers.flatMap((one) =>
         one instanceof Race && one.isUnrelated ? one.group.pair.name : [],
       ),
-      lateWriters: this.#own?.lateWriters().filter((f) => !this.#background?.workOf(f)) ?? [],
+      lateWriters: this.#background?.unheld() ?? [],
       unfinished: this.#open().map(({ group }) => group.pair.name),
       doubts: [runner.problem ?? [], this.#unexplainedChecks()].flat(),
       isCutShort: runner.problem !== undefined,

@@ -96,6 +96,8 @@ export type CallLog = {
   readonly calls: readonly SeenCall[];
   /** The oldest call of each connection that awaits a response. A later log lists it again. */
   readonly pending?: readonly SeenCall[];
+  /** The calls that failed after a hold, which had already listed them. */
+  readonly failedLater?: readonly Pick<SeenCall, "name" | "failure">[];
   /** How many older calls a full buffer has dropped since then. It never drops one with `hit`. */
   readonly dropped: number;
   /** Since the boot. */

@@ -12,8 +12,15 @@ import { keyOf, pollMs, quietMs } from "./call-watch.ts";
 import type { OwnCalls } from "./own-calls.ts";
 import { Pause, pollWaitMs, settle, type Work } from "./pause-workers.ts";
 
-/** `own` are the calls before the response, and `leads` those of the background that may follow from them. */
-type Run = { readonly own: SeenCall[]; readonly leads: number; readonly work?: Work };
+/** One write on its own, after the work of its setup has ended. */
+type Run = {
+  /** The calls before its response. */
+  readonly own: SeenCall[];
+  /** How many calls of the background were known that may follow from those. */
+  readonly leads: number;
+  readonly writesLate: boolean;
+  readonly work: Work | undefined;
+};
 
 /** Work that no poll and no earlier trial hints at must start this soon after the response. */
 const soonMs = 100;
@@ -36,6 +43,14 @@ export class Background {
   /** Call `learn` first. */
   workOf(f: string): Work | undefined {
     return this.#runs.get(f)?.work;
+  }
+
+  /** The operations with writes after their response that no gate can stop. */
+  unheld(): string[] {
+    return this.#own.lateWriters().filter((f) => {
+      const { writesLate = true, work } = this.#runs.get(f) ?? {};
+      return writesLate && !work;
+    });
   }
 
   /** Whether the gate of this work would also stop a request. */
@@ -67,7 +82,7 @@ export class Background {
       const second = first?.work && (yield* this.#run(f, setup, pair));
       const isSame =
         first?.work && second?.work && keyOf(first.work.gate) === keyOf(second.work.gate);
-      if (first) this.#runs.set(f, isSame ? first : { own: first.own, leads: first.leads });
+      if (first) this.#runs.set(f, isSame ? first : { ...first, work: undefined });
     }
   }
 
@@ -126,8 +141,9 @@ export class Background {
         if (isWork(call)) found.push({ call, atMs: sinceMs() });
         else polls.delete(keyOf(call));
     }
-    const work = this.#workIn(found, own);
-    return { own, leads: leads.length, ...(work && { work }) };
+    const writesLate = found.some(({ call }) => isWrite(call) && !call.isEmpty);
+    const work = writesLate ? this.#workIn(found, own) : undefined;
+    return { own, leads: leads.length, writesLate, work };
   }
 
   #workIn(
@@ -139,12 +155,7 @@ export class Background {
     const first =
       calls.find((call) => watch.looksForWork(call)) ??
       calls.find((call) => !own.some((one) => keyOf(one) === keyOf(call)));
-    if (
-      !first ||
-      !watch.access.mayFail(first) ||
-      !calls.some((one) => isWrite(one) && !one.isEmpty)
-    )
-      return undefined;
+    if (!first || !watch.access.mayFail(first)) return undefined;
     const { caller, callee, name } = first;
     const start = watch.isLongPoll(first)
       ? "queue"

@@ -46,7 +46,7 @@ export class CallWatch {
   /** When the latest call arrived that was no idle traffic. */
   busyNs = 0;
   /** The latest call that got an error of its own. */
-  failed: SeenCall | undefined;
+  failed: Pick<SeenCall, "name" | "failure"> | undefined;
   /** By name: the calls that were seen while no request was in flight. */
   readonly background: Map<string, SeenCall> = new Map();
   readonly #unread: SeenCall[] = [];
@@ -83,14 +83,19 @@ export class CallWatch {
     }
     this.#opaque = log.opaque;
     this.pending = log.pending ?? [];
+    for (const call of [...log.calls, ...(log.failedLater ?? [])])
+      if (call.failure && !call.failure.startsWith("aborted")) this.failed = call;
     for (const call of log.calls.filter(({ kind }) => kind !== "upkeep")) {
       this.#edges.add(edgeName(call));
       (call.hit === "paused" ? this.paused : this.#unread).push(call);
       if (call.hit?.startsWith("hold")) this.held = [...this.held, call];
-      if (call.failure && !call.failure.startsWith("aborted")) this.failed = call;
       if (call.hit !== "paused" && !this.isIdle(call, []) && !this.isPoll(call))
         this.busyNs = this.#runner.options.clock.now();
     }
+  }
+
+  forgetFailure(): void {
+    this.failed = undefined;
   }
 
   *setAim(aim: Aim, isArmed: boolean): Routine {

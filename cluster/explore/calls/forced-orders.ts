@@ -1,7 +1,6 @@
 import type { TrialLine } from "porcupine-ts";
 import { exactName, orderName, partsOfName, replaysOf } from "porcupine-ts/internal";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
-import type { SeenCall } from "../../interfaces/named-calls.ts";
 import { isWrite, labelOf } from "../plan/conflicts.ts";
 import { isWhole, serialOrders } from "../plan/pairs.ts";
 import { type PlannedOrder, planOrders, tiers } from "../plan/plan-orders.ts";
@@ -48,22 +47,30 @@ export class ForcedOrders {
       const forced = { pair, slot, hold, calls: this.#calls, isCareful };
       return this.#withFailure(holdCall(forced, this.#own, this.#runner.options.clock));
     }
-    if (!isControl) return this.#withFailure(plainly(action));
+    if (!isControl) return this.#withFailure(this.#unforced(action));
     const [f, runs] = [pair.operations[slot], this.#runs[slot]];
     if (!f || !runs || (scenario && runs.length === 2) || this.#isIdle(slot)) return undefined;
     // Until the pair has a scenario, an earlier control belongs to a setup that has failed.
     return this.#own.tracing(f, order, (calls) => runs.splice(0, scenario ? 0 : Infinity, calls));
   }
 
+  #unforced(action: Action): Conduct {
+    const { watch } = this.#own;
+    return function* (...given) {
+      yield* watch.take();
+      watch.forgetFailure();
+      return yield* plainly(action)(...given);
+    };
+  }
+
   /** Adds the failed call that may explain a server error. */
   #withFailure(conduct: Conduct): Conduct {
     const { watch } = this.#own;
     return function* (send, marks) {
-      watch.failed = undefined;
       const conducted = yield* conduct(send, marks);
       if (conducted.sent.every(({ call }) => (call.status ?? 0) < 500)) return conducted;
       yield* watch.refresh();
-      const call = watch.failed as SeenCall | undefined;
+      const call = watch.failed;
       return { ...conducted, ...(call && { failure: `${call.failure} in ${labelOf(call)}` }) };
     };
   }

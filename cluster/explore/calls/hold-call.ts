@@ -81,6 +81,7 @@ class ForcedOrder {
       actor.sent = yield* send(actor.slot);
     }
     yield* watch.untilStill(this.#order.isCareful ? carefulMs : stillMs);
+    watch.forgetFailure();
     yield* watch.setAim(this.#aim, true);
     yield* inParallel([operate(held), this.#overtake(operate(other))]);
     const sent = this.#actors.flatMap((actor) => actor.sent ?? []);
