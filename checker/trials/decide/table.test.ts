@@ -3,19 +3,25 @@ import { createRandom } from "../../testing/random.ts";
 import { sweepSize } from "../../testing/sweeps.ts";
 import { exploreGenerated } from "../testing/explore-generated.ts";
 import { applicationOf, type Behaviour, behaviours } from "../testing/generated-applications.ts";
+import { races } from "../testing/generated-races.ts";
 import { table } from "./table.ts";
 
-const all = Object.entries(behaviours);
+const all = Object.entries({ ...behaviours, ...races });
 const verdicts = { finding: "invalid", undecided: "unknown", warning: "valid" };
-const caseOf = (seed: number) => {
-  const [title, behaviour] = all[seed % all.length] as [string, Behaviour];
-  return { title, behaviour, application: applicationOf(createRandom(seed)) };
+const caseOf = (seed: number, among = all) => {
+  const [title, behaviour] = among[seed % among.length] as [string, Behaviour];
+  return { seed, title, behaviour, application: applicationOf(createRandom(seed)) };
 };
 
 t.test("each behaviour gets the result of its row, under any names", async (t) => {
   const [codes, wrong] = [new Set<string>(), [] as string[]];
-  for (let seed = 0; seed < sweepSize(10_000); seed++) {
-    const { title, behaviour, application } = caseOf(seed);
+  const sweep = (some: typeof behaviours, full: number) =>
+    Array.from({ length: sweepSize(full) }, (_, seed) => caseOf(seed, Object.entries(some)));
+  // The rules on responses use few names.
+  for (const { seed, title, behaviour, application } of [
+    ...sweep(behaviours, 10_000),
+    ...sweep(races, 1000),
+  ]) {
     const { verdict, results } = exploreGenerated(application, behaviour);
     const due = behaviour.due(application.names);
     const isAlarm = behaviour.isCorrect ? verdict === "invalid" : verdict === "valid";

@@ -20,7 +20,7 @@ const others = [
   "sequence",
 ];
 
-type Row = Record<string, unknown>;
+export type Row = Record<string, unknown>;
 
 /** The data of the application. The operation `act` changes all of it, apart from `title`. */
 export type World = {
@@ -123,14 +123,30 @@ export type Behaviour = {
   /** Further fields for the response of the main read. */
   readonly main?: Row;
   readonly followUp?: Row;
+  /** It happens between two actors, whose controls have every order. */
+  readonly actors?: Actors;
+};
+
+/** By default, both are `act`, which has its whole effect the first time, and always succeeds. */
+export type Actors = {
+  /** This many of them are the main read instead. */
+  readonly readers?: 1 | 2;
+  /** Further fields for the first and the second call of a control, and for those of a race. */
+  readonly usual?: readonly [Row, Row];
+  readonly calls?: readonly [Row, Row];
+  /** What the reader in a slot gets. `order` is that of a control. */
+  readonly response?: (application: Application, slot: number, order?: string) => World;
+  readonly isIdempotent?: true;
+  /** Further fields for the effects at the stand-in. */
+  readonly charges?: Row;
 };
 
 const failed = { outcome: "error" };
 const old = ({ before }: Application) => before;
-const done =
+export const done =
   (change: (after: World, before: World) => Partial<World>) =>
-  ({ after, before }: Application) => ({ ...after, ...change(after, before) });
-const twice = <Item>(items: Item[]) => [...items, ...items];
+  ({ after, before }: Application): World => ({ ...after, ...change(after, before) });
+export const twice = <Item>(items: Item[]): Item[] => [...items, ...items];
 const orNoisy = (code: Code) => (names: Application["names"]) =>
   measures.includes(names.count) ? "noisy-number" : code;
 const chargedTwice = (value: string) => ({ effects: { charges: { body: twice([value]) } } });
