@@ -7,8 +7,14 @@ t.test("10,000 generated applications get no wrong verdict", { timeout: 0 }, asy
   const outcomes = survey(documentStore(t), 1, 10_000);
   for (const [outcome, seeds] of Object.entries(outcomes)) t.comment(`${outcome}: ${seeds.length}`);
 
-  t.same(outcomes["legal: invalid"], undefined);
-  t.same(outcomes["exposed: valid"], undefined);
+  for (const wrong of [
+    "legal: invalid",
+    "legal: server error",
+    "failing: invalid",
+    "failing: valid",
+    "exposed: valid",
+  ])
+    t.same(outcomes[wrong], undefined, wrong);
   t.ok(
     [outcomes["legal: unknown"] ?? [], outcomes["legal: vacuous"] ?? []].flat().length < 700,
     "only some of the applications with an indexing job are undecided",

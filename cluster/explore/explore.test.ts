@@ -21,7 +21,7 @@ t.test("generated applications get no wrong verdict", async (t) => {
     Object.keys(survey(subject, 41, 65))
       .filter((one) => !one.endsWith("unknown"))
       .sort(),
-    ["exposed: invalid", "legal: valid"],
+    ["exposed: invalid", "failing: server error", "legal: valid"],
   );
 });
 
@@ -54,22 +54,24 @@ t.test("a conflict is a note, and what varies is listed", async (t) => {
   t.same(ignored.times, ["body.changed in GET /docs/{create}"]);
 });
 
-t.test("a server error in a race, and a field with a few values, are warnings", async (t) => {
-  t.match(run("rename+edit", { onConflict: "500 before" }).result, {
-    verdict: "valid",
-    stats: {
-      results: [
-        {
-          outcome: "warning",
-          code: "server-error",
-          text: /returned status 500 in \d+ of 12 trials/,
-        },
-        { outcome: "warning", code: "server-error" },
-        { name: "unstable-field, server", text: /was "api-0" in \d and "api-1" in \d/ },
-      ],
-    },
-  });
-});
+t.test(
+  "a server error in a race is a finding, and a field with a few values a warning",
+  async (t) => {
+    t.match(run("rename+edit", { onConflict: "500 before" }).result, {
+      verdict: "invalid",
+      stats: {
+        results: [
+          { outcome: "finding", code: "server-error", text: /status 500 instead of status 200/ },
+          {
+            outcome: "warning",
+            name: "unstable-field, server",
+            text: /was "api-0" in \d and "api-1" in \d/,
+          },
+        ],
+      },
+    });
+  },
+);
 
 t.test("a job that runs twice in some controls is a warning with its values", async (t) => {
   const { result } = run("edit+edit", {}, ({ openClient }) => ({

@@ -56,7 +56,9 @@ export function exploreWallets(
       subject: {
         ...subject,
         ...(!shape.hasDrained && { commandChecks: undefined }),
-        ...(shape.charges && { effectRoutes: [route as never] }),
+        ...(shape.charges && {
+          explorable: { ...Object(subject.explorable), effectRoutes: [route] },
+        }),
       },
       readLedger(_standIn, done) {
         const counts = [...new Set(wallets.charges)].map((value): [string, number] => [

@@ -28,6 +28,13 @@ export function apply(doc: Doc | null, { f, value }: Write, seen: Doc | null = d
   return { ...doc, ...changes[f] };
 }
 
+/** No write gets a server error on its own, so each one is the result of a race. */
+export function hasServerError(
+  calls: readonly { readonly status?: number | undefined }[],
+): boolean {
+  return calls.some(({ status }) => status === 500);
+}
+
 /** Tries every order of every subset that has all acknowledged calls and no rejected one. */
 export function isLegal(
   start: Doc | null,

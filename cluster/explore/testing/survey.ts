@@ -1,4 +1,4 @@
-import { type CheckResult, checkers, type Op } from "porcupine-ts";
+import { type CheckResult, checkers, type ExplorationStats, type Op } from "porcupine-ts";
 import type { Test } from "tap";
 import { Interpreter, resultOf } from "../../../nemesis/actor/interpreter.ts";
 import { createVirtualClock } from "../../../nemesis/testing/virtual-clock.ts";
@@ -11,7 +11,7 @@ import { systemSubject } from "../../system-files/system-subject.ts";
 import { readKeys } from "../../system-files/testing/web-application.ts";
 import { type ExploreOptions, explore } from "../stage/explore.ts";
 import { choices, drainMs, ExploredApplication, type Shape } from "./application.ts";
-import { isLegal, type Write, writes } from "./model.ts";
+import { hasServerError, isLegal, type Write, writes } from "./model.ts";
 
 const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 
@@ -35,6 +35,8 @@ export type Explored = {
   readonly result: CheckResult;
   /** Whether some trial ended in an illegal state. */
   readonly isExposed: boolean;
+  /** Whether some call of a race got a server error. */
+  readonly isFailing: boolean;
 };
 
 /** Explores one pair of the application that the seed chooses. `amend` changes the options of the stage. */
@@ -67,7 +69,9 @@ export function exploreGenerated(
     };
     return { ...options, ...amend(options) };
   });
-  const isExposed = runLines.named(ops, "trial").some(({ value: { id, calls } }) => {
+  const trials = runLines.named(ops, "trial");
+  const isFailing = trials.some(({ value }) => hasServerError(value.calls));
+  const isExposed = trials.some(({ value: { id, calls } }) => {
     const { before = [], doc = null } = application.stored.get(id) ?? {};
     const sent = calls.map(({ index, outcome }) => ({
       f: ops[index]?.f as Write["f"],
@@ -76,7 +80,7 @@ export function exploreGenerated(
     }));
     return sent.length > 0 && !isLegal(before.at(-sent.length) ?? null, sent, doc);
   });
-  return { shape, ops, isExposed, result };
+  return { shape, ops, isExposed, isFailing, result };
 }
 
 /** Runs the stage in virtual time, and checks its history. */
@@ -102,12 +106,17 @@ export function exploreVirtually(
   return { ops, result: checkers["trials"]?.check(ops, {}, budget) as CheckResult };
 }
 
-/** The seeds of each outcome, such as `legal: valid`. */
+/** The seeds of each outcome, such as `legal: valid`. Server errors have their own words, so that they cannot stand in for a state. */
 export function survey(subject: Subject, first: number, last: number): Record<string, number[]> {
   const seeds: Record<string, number[]> = {};
   for (let seed = first; seed <= last; seed++) {
-    const { isExposed, result } = exploreGenerated(subject, seed);
-    const outcome = `${isExposed ? "exposed" : "legal"}: ${result.verdict}`;
+    const { isExposed, isFailing, result } = exploreGenerated(subject, seed);
+    const { results = [] } = result.stats as ExplorationStats;
+    const codes = new Set(
+      results.flatMap(({ outcome, code }) => (outcome === "finding" ? code : [])),
+    );
+    const verdict = [...codes].join() === "server-error" ? "server error" : result.verdict;
+    const outcome = `${isExposed ? "exposed" : isFailing ? "failing" : "legal"}: ${verdict}`;
     seeds[outcome] = [...(seeds[outcome] ?? []), seed];
   }
   return seeds;
