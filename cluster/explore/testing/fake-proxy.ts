@@ -11,6 +11,10 @@ import type { Clock } from "../../interfaces/node-env.ts";
 /** What the caller sees of its call. */
 export type CallEnd = "ok" | "killed" | CallFault;
 
+/** The aim or the gate of one edge in one replica. `held` has the connections that wait at it. */
+type Armed = { readonly aim: Aim; readonly held: Set<number>; count: number };
+type Hit = CallFault | "paused";
+
 /** The proxy between the services of a generated application and its database. */
 export class FakeProxy implements CallProxy {
   /** By service. */
@@ -18,10 +22,13 @@ export class FakeProxy implements CallProxy {
   readonly #clock: Clock;
   #log: SeenCall[] = [];
   readonly #pending = new Set<SeenCall>();
-  #armed: { readonly aim: Aim; count: number } | undefined;
+  readonly #armed = new Map<string, Armed>();
+  readonly #replicas: Readonly<Record<string, readonly string[]>>;
 
-  constructor(clock: Clock) {
+  /** `replicas` is by service. Any other service has one, with its own name. */
+  constructor(clock: Clock, replicas: Readonly<Record<string, readonly string[]>> = {}) {
     this.#clock = clock;
+    this.#replicas = replicas;
   }
 
   takeLog(done: Parameters<CallProxy["takeLog"]>[0]): void {
@@ -30,7 +37,18 @@ export class FakeProxy implements CallProxy {
   }
 
   setAim(aim: Aim, isArmed: boolean, done: (error: null) => void): void {
-    this.#armed = isArmed ? { aim, count: 0 } : undefined;
+    const { caller, callee, isGate = false, connection } = aim;
+    for (const node of aim.node ? [aim.node] : (this.#replicas[caller] ?? [caller])) {
+      const key = keyOf({ node, callee }, isGate);
+      const held = this.#armed.get(key)?.held;
+      if (isGate && !isArmed && connection !== undefined) {
+        held?.delete(connection);
+        continue;
+      }
+      held?.clear();
+      if (isArmed) this.#armed.set(key, { aim, held: new Set(), count: 0 });
+      else this.#armed.delete(key);
+    }
     done(null);
   }
 
@@ -64,29 +82,44 @@ export class FakeProxy implements CallProxy {
       ...given,
     };
     const before = yield* this.#hit(call, false);
-    if (before && before !== "hold-before") return before;
+    if (before && before !== "hold-before" && before !== "paused") return before;
     this.#pending.add(call);
-    const served = { ...call, ...(yield* serve()) };
+    const outcome = yield* serve();
+    const served = {
+      ...call,
+      ...outcome,
+      ...(outcome?.failure && { hasFailed: true, isEmpty: true }),
+    };
     this.#pending.delete(call);
-    const after = yield* this.#hit(served, true);
+    const after = before ? undefined : yield* this.#hit(served, true);
     if (!before && !after) this.#log.push(this.#timed(served));
-    if (after && after !== "hold-after") return after;
+    if (after && after !== "hold-after" && after !== "paused") return after;
     return (before ?? after) && this.kills[caller] !== kills ? "killed" : "ok";
   }
 
-  *#hit(call: SeenCall, isAfter: boolean): Routine<CallFault | undefined> {
-    const armed = this.#armed;
-    if (armed?.aim.fault.endsWith("after") !== isAfter) return undefined;
-    const { caller, name, skipsEmpty, connection = call.connection, fault } = armed.aim;
-    const isNamed = caller === call.caller && name === call.name && connection === call.connection;
-    if (!isNamed || (skipsEmpty && call.isEmpty) || ++armed.count !== armed.aim.occurrence)
-      return undefined;
-    this.#log.push({ ...this.#timed(call), hit: fault });
-    while (fault.startsWith("hold") && this.#armed === armed) yield* sleep(1);
-    return fault;
+  /** The gate is first, so that the aim never counts a call that the gate stops. */
+  *#hit(call: SeenCall, isAfter: boolean): Routine<Hit | undefined> {
+    for (const isGate of [true, false]) {
+      const armed = this.#armed.get(keyOf(call, isGate));
+      if (armed?.aim.fault.endsWith("after") !== isAfter) continue;
+      const { name, skipsEmpty, connection = call.connection, fault, occurrence } = armed.aim;
+      const isNamed = name === call.name && connection === call.connection;
+      if (!isNamed || (skipsEmpty && call.isEmpty) || (!isGate && ++armed.count !== occurrence))
+        continue;
+      const hit = isGate ? "paused" : fault;
+      this.#log.push({ ...this.#timed(call), hit });
+      if (fault.startsWith("hold")) armed.held.add(connection);
+      while (armed.held.has(connection)) yield* sleep(1);
+      return hit;
+    }
+    return undefined;
   }
 
   #timed(call: SeenCall): SeenCall {
     return { ...call, tookMs: this.#clock.wallMs() - call.atMs };
   }
+}
+
+function keyOf({ node, callee }: Pick<SeenCall, "node" | "callee">, isGate: boolean): string {
+  return `${node} ${callee} ${isGate}`;
 }
