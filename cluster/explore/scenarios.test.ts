@@ -1,0 +1,206 @@
+import type { ExplorationStats, TrialLine } from "porcupine-ts";
+import t, { type Test } from "tap";
+import { exploreFeature, type Feature } from "./testing/framework.ts";
+import { cache, context, defaults, listing } from "./testing/read-features.ts";
+import { deliveries, totals, uploads } from "./testing/work-features.ts";
+import {
+  accounts,
+  clubs,
+  coupons,
+  invoices,
+  parties,
+  seats,
+  seededSeat,
+  tags,
+} from "./testing/write-features.ts";
+
+function run(t: Test, feature: Feature, only?: string, budgetMs?: number) {
+  const result = exploreFeature(t, feature, only ? { only: [only] } : {}, budgetMs);
+  const { pairs, results = [] } = result.stats as ExplorationStats;
+  const trials = result.ops.flatMap(({ f, value }) => (f === "trial" ? (value as TrialLine) : []));
+  return { ...result, pairs, results, trials };
+}
+
+/** The defect must be a finding with this code in the pair, and each remedy must hold there. */
+function scenario<How extends string>(
+  pair: string,
+  feature: (how: How) => Feature,
+  [defect, code]: readonly [NoInfer<How>, string],
+  remedies: readonly NoInfer<How>[],
+): void {
+  t.test(`${pair} in ${feature.name}`, async (t) => {
+    const outcomeOf = (how: How, only = pair) => {
+      const { verdict, pairs, results } = run(t, feature(how), only);
+      const standings = pairs.map(({ name, status, reason }) =>
+        [name, status, reason ?? []].flat(),
+      );
+      const seen = { verdict, standings, codes: results.map((one) => one.code) };
+      return { seen, only: results[0]?.only };
+    };
+    const broken = { verdict: "invalid", standings: [[pair, "broken"]], codes: [code] };
+    const { seen, only } = outcomeOf(defect);
+
+    t.same(seen, broken, defect);
+    t.ok(only?.startsWith(`${pair}@`), "the finding has a forced order");
+    t.same(outcomeOf(defect, only).seen, broken, `${only} replays it`);
+    for (const how of remedies)
+      t.same(
+        outcomeOf(how).seen,
+        { verdict: "valid", standings: [[pair, "held"]], codes: [] },
+        how,
+      );
+  });
+}
+
+const show = "GET /things/{create}";
+
+scenario("twice:tag", tags, ["check", "repeated-data"], ["index and 409", "upsert", "lock"]);
+scenario("twice:users.signUp", accounts, ["check", "double-success"], ["index and 409", "upsert"]);
+scenario("shared:join/create", clubs, ["whole list", "lost-data"], ["lock", "append", "version"]);
+scenario("shared:accept/create", parties, ["whole list", "lost-data"], ["lock", "append"]);
+scenario("shared:issue/user", invoices, ["count", "equal-results"], ["lock", "sequence"]);
+scenario("last:book", seats, ["check", "repeated-data"], ["lock", "conditional update"]);
+scenario("last:redeem/create", coupons, ["check", "illegal-state"], ["lock", "conditional update"]);
+scenario(`rename+${show}`, cache, ["fill", "lost-data"], ["generation", "mutex"]);
+scenario("remove+GET /things", listing, ["reload", "server-error"], ["skip missing", "one query"]);
+scenario(`apart:${show}`, context, ["global", "wrong-response"], ["local", "mutex"]);
+scenario("apart:rename", context, ["global", "lost-data"], ["local", "mutex"]);
+scenario(`first:${show}`, defaults, ["check", "repeated-data"], ["upsert", "lock"]);
+scenario(
+  "cancel+work of create",
+  deliveries,
+  ["no claim", "illegal-state"],
+  ["conditional claim", "lock"],
+);
+scenario(
+  "early:create",
+  uploads,
+  ["push first", "illegal-state"],
+  ["push after commit", "retry", "outbox"],
+);
+scenario(
+  "workers:create",
+  deliveries,
+  ["no claim", "repeated-data"],
+  ["conditional claim", "lock"],
+);
+scenario("workers:vote", totals, ["read and write", "illegal-state"], ["increment"]);
+
+t.test("the plain pair of the same write misses these defects", async (t) => {
+  const features = {
+    "tag+tag": tags("check"),
+    "join+join": clubs("whole list"),
+    "book+book": seats("check"),
+  };
+
+  for (const [pair, feature] of Object.entries(features))
+    t.equal(run(t, feature, pair).verdict, "valid", pair);
+});
+
+t.test("the last place is found by filling all others", async (t) => {
+  t.match(run(t, seats("lock"), "last:book").trials[0]?.scenario, { fillers: 2 });
+  t.match(run(t, coupons("lock"), "last:redeem/create").trials[0]?.scenario, {
+    fillers: 2,
+    actors: [{ user: 0 }, { user: 1 }],
+  });
+});
+
+t.test("a finding at the last place also shows both successes", async (t) => {
+  const [anomaly] = run(t, seats("check"), "last:book").anomalies;
+
+  t.match(
+    JSON.stringify(Object(anomaly?.detail).differences),
+    /one success and status 422.*two successes/,
+  );
+});
+
+t.test("a rate limit is no last place", async (t) => {
+  const { verdict, pairs } = run(t, seats("check", 429), "book");
+
+  t.equal(verdict, "valid");
+  t.same(
+    pairs.filter(({ scenario }) => scenario === "last"),
+    [],
+  );
+});
+
+t.test("a refusal that changes data is a finding", async (t) => {
+  const { verdict, results, anomalies } = run(t, seats("late refusal"), "last:book");
+
+  t.equal(verdict, "invalid");
+  t.match(results, [{ outcome: "finding", text: /parts/ }]);
+  t.match(JSON.stringify(anomalies[0]?.story), "→ 422");
+});
+
+for (const [call, hasTransaction] of [
+  ["blocked", true],
+  ["held", false],
+] as const)
+  t.test(`a server error shows the database's error in the ${call} call`, async (t) => {
+    t.match(run(t, tags("bare index", hasTransaction), "twice:tag"), {
+      verdict: "invalid",
+      anomalies: [{ class: "server-error" }],
+      results: {
+        length: 1,
+        0: {
+          code: "server-error",
+          text: "status 500 after unique violation (23505) in INSERT parts",
+        },
+      },
+    });
+  });
+
+t.test("a private object is skipped and counted", async (t) => {
+  const { verdict, pairs } = run(t, clubs("private"), "join");
+
+  t.equal(verdict, "valid");
+  t.match(
+    pairs.find(({ name }) => name === "shared:join/create"),
+    { status: "untested", reason: "join failed on its own: status 403" },
+  );
+});
+
+t.test("a write that uses up seeded data is vacuous, and the advice is a command", async (t) => {
+  t.match(run(t, seededSeat(), "reserve"), {
+    verdict: "vacuous",
+    summary: /used up seeded data.*a command with `in` and `run`/,
+  });
+});
+
+t.test("a command prepares objects, and is in no pair", async (t) => {
+  const feature = seats("check");
+  const steps = { create: { in: "n1", run: "add-show" }, ...feature.steps };
+  const { pairs, trials } = run(t, { ...feature, steps });
+
+  t.same(
+    pairs.filter(({ operations }) => operations.some((f) => f.includes("create") && f !== show)),
+    [],
+  );
+  t.match(
+    pairs.find(({ name }) => name === "last:book"),
+    { status: "broken" },
+  );
+  t.same(trials.find(({ pair }) => pair === "last:book")?.scenario?.setup, ["create"]);
+});
+
+t.test("under a short budget, scenarios and plain pairs take turns", async (t) => {
+  const { steps, routes } = seats("lock");
+  const others = [tags("lock"), clubs("lock"), invoices("lock"), coupons("lock")];
+  const feature = {
+    thing: { state: "open" },
+    steps: Object.assign({}, steps, ...others.map((one) => one.steps)),
+    routes: Object.assign({}, routes, ...others.map((one) => one.routes)),
+  };
+  const { pairs, trials } = run(t, feature, undefined, 25_000);
+  const tried = [...new Set(trials.flatMap(({ isControl, pair }) => (isControl ? [] : pair)))];
+  const lanes = tried.map((name) => (pairs.find((one) => one.name === name)?.scenario ? "s" : "p"));
+  const untried = pairs.filter(({ reason }) => reason === "the budget ended first");
+
+  t.match(lanes.join(""), /ps+p+s/, "a scenario comes before the last plain pair");
+  t.ok(untried.length > 0, "the budget is too short");
+  t.same(
+    untried.filter(({ scenario }) => !scenario),
+    [],
+    "each plain pair still gets its first tier",
+  );
+});

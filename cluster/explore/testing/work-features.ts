@@ -1,0 +1,63 @@
+// Features with background work. The first variant of each has the defect.
+import { type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
+import type { Connection } from "./database.ts";
+import { type Feature, ok, type Reply, type Request } from "./framework.ts";
+
+/** Workers poll for queued things, and deliver each once. Until then, its owner can cancel it. */
+export function deliveries(how: "no claim" | "conditional claim" | "lock"): Feature {
+  function* deliver(sql: Connection, id: number): Routine {
+    const queued = { id, state: "queued" };
+    if (how === "lock" && !(yield* sql.lock("things", queued))[0]) return;
+    const where = how === "conditional claim" ? queued : { id };
+    if ((yield* sql.update("things", where, () => ({ state: "sent" })))[0])
+      yield* sql.insert("parts", { parent: id, text: "receipt" });
+  }
+  function* poll(sql: Connection): Routine {
+    for (const { id } of yield* sql.select("things", { state: "queued" }))
+      yield* how === "lock" ? sql.transaction(() => deliver(sql, id)) : deliver(sql, id);
+  }
+  function* cancel({ sql, id }: Request): Routine<Reply> {
+    const where = { id, state: "queued" };
+    return (yield* sql.update("things", where, () => ({ state: "cancelled" })))[0] ? ok : 409;
+  }
+  return { steps: { cancel: {} }, thing: { state: "queued" }, routes: { cancel }, poll };
+}
+
+/** An upload tells a queue about its row, and a worker then scans it. */
+export function uploads(how: "push first" | "push after commit" | "retry" | "outbox"): Feature {
+  function* create({ sql, text }: Request): Routine<Reply> {
+    const id = yield* sql.transaction(function* () {
+      const [row] = yield* sql.insert("things", { text, state: "new" });
+      if (how === "push first" || how === "retry") yield* sql.push(Number(row?.id));
+      return Number(row?.id);
+    });
+    if (how === "push after commit") yield* sql.push(id);
+    return { body: id };
+  }
+  const scan = (sql: Connection, id: number) =>
+    sql.update("things", { id }, () => ({ state: "scanned" }));
+  function* consume(sql: Connection, id: number): Routine {
+    // The commit usually wins.
+    do yield* sleep(10);
+    while (!(yield* scan(sql, id))[0] && how === "retry");
+  }
+  function* poll(sql: Connection): Routine {
+    for (const { id } of yield* sql.select("things", { state: "new" })) yield* scan(sql, id);
+  }
+  return { routes: { create }, ...(how === "outbox" ? { poll } : { consume }) };
+}
+
+/** Each entry of the queue adds to a total. */
+export function totals(how: "read and write" | "increment"): Feature {
+  function* consume(sql: Connection, id: number): Routine {
+    const [read] = yield* sql.select("things", { id });
+    yield* sql.update("things", { id }, (row) => ({
+      count: 1 + (how === "increment" ? row : (read ?? row)).count,
+    }));
+  }
+  function* vote({ sql, id }: Request): Routine<Reply> {
+    yield* sql.push(id);
+    return ok;
+  }
+  return { steps: { vote: {} }, routes: { vote }, consume };
+}
