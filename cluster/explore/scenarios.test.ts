@@ -60,7 +60,7 @@ scenario("shared:join/create", clubs, ["whole list", "lost-data"], ["lock", "app
 scenario("shared:accept/create", parties, ["whole list", "lost-data"], ["lock", "append"]);
 scenario("shared:issue/user", invoices, ["count", "equal-results"], ["lock", "sequence"]);
 scenario("last:book", seats, ["check", "repeated-data"], ["lock", "conditional update"]);
-scenario("last:redeem/create", coupons, ["check", "illegal-state"], ["lock", "conditional update"]);
+scenario("last:redeem/create", coupons, ["check", "illegal-state"], ["lock"]);
 scenario(`rename+${show}`, cache, ["fill", "lost-data"], ["generation", "mutex"]);
 scenario("remove+GET /things", listing, ["reload", "server-error"], ["skip missing", "one query"]);
 scenario(`apart:${show}`, context, ["global", "wrong-response"], ["local", "mutex"]);

@@ -139,11 +139,11 @@ export function seats(how: Stock, refusal = 422): Feature {
 }
 
 /** Three users may redeem a coupon, each of them once. */
-export function coupons(how: Stock): Feature {
-  function* redeem(request: Request): Routine<Reply> {
+export function coupons(how: "check" | "lock"): Feature {
+  const redeem = lockedIf(how === "lock", function* (request) {
     const [own] = yield* request.sql.select("parts", { parent: request.id, owner: request.user });
-    return own ? 409 : yield* taking(how, 410)(request);
-  }
+    return own ? 409 : yield* taking("check", 410)(request);
+  });
   return { steps: { redeem: {} }, thing: { state: "open" }, routes: { redeem } };
 }
 
