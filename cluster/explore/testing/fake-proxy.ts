@@ -21,6 +21,7 @@ export class FakeProxy implements CallProxy {
   readonly kills: Record<string, number> = {};
   readonly #clock: Clock;
   #log: SeenCall[] = [];
+  readonly #failedLater: SeenCall[] = [];
   readonly #pending = new Set<SeenCall>();
   readonly #armed = new Map<string, Armed>();
   readonly #replicas: Readonly<Record<string, readonly string[]>>;
@@ -33,7 +34,8 @@ export class FakeProxy implements CallProxy {
 
   takeLog(done: Parameters<CallProxy["takeLog"]>[0]): void {
     const pending = [...this.#pending].map((call) => this.#timed(call));
-    done(null, { calls: this.#log.splice(0), pending, dropped: 0, opaque: [] });
+    const failedLater = this.#failedLater.splice(0);
+    done(null, { calls: this.#log.splice(0), pending, failedLater, dropped: 0, opaque: [] });
   }
 
   setAim(aim: Aim, isArmed: boolean, done: (error: null) => void): void {
@@ -93,6 +95,7 @@ export class FakeProxy implements CallProxy {
     this.#pending.delete(call);
     const after = before ? undefined : yield* this.#hit(served, true);
     if (!before && !after) this.#log.push(this.#timed(served));
+    if (before === "hold-before" && served.failure) this.#failedLater.push(served);
     if (after && after !== "hold-after" && after !== "paused") return after;
     return (before ?? after) && this.kills[caller] !== kills ? "killed" : "ok";
   }
