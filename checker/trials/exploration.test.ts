@@ -95,3 +95,19 @@ t.test("an error in one control is no mere variation", async (t) => {
   );
   t.equal(compare(error, error, error).learned.loss, undefined);
 });
+
+t.test("a route that the file asks nothing of may stop giving its effects", async (t) => {
+  const lostWith = (route: object) => {
+    const exploration = new Exploration("settled");
+    const push = (f: string, value: object) =>
+      exploration.push({ process: "nemesis", f, value } as Op);
+    const pair = { name: "a", kind: "retry", operations: ["a", "a"] } as const;
+    push("trial", { id: 1, pair: "a", isControl: true, calls: [], ids: {} });
+    for (const mails of [{ body: [], ...route }, { problem: "the value is undefined" }])
+      push("snapshot", { trial: 1, isSettled: true, reads: { mails } });
+    return exploration.lostRead(pair);
+  };
+
+  t.equal(lostWith({ isCounted: true, promisedBy: [] }), undefined);
+  t.match(lostWith({ isCounted: true, promisedBy: ["a"] }), "mails worked at first");
+});

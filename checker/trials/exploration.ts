@@ -107,7 +107,9 @@ export class Exploration {
     const usable = { ...reads };
     for (const [read, seen] of Object.entries(reads)) {
       if (hasFailed(seen)) usable[read] = { problem: seen.problem ?? `status ${seen.status}` };
-      if (!isDown(seen)) worked.add(read);
+      // A route that the file asks nothing of may have a `value` that has never fit its requests.
+      const isOptional = seen.isCounted && !seen.promisedBy?.[0];
+      if (!isDown(seen) && !isOptional) worked.add(read);
     }
     return usable;
   }

@@ -64,7 +64,7 @@ scenario("last:redeem/create", coupons, ["check", "illegal-state"], ["lock"]);
 scenario(`rename+${show}`, cache, ["fill", "lost-data"], ["generation", "mutex"]);
 scenario("remove+GET /things", listing, ["reload", "server-error"], ["skip missing", "one query"]);
 scenario(`apart:${show}`, context, ["global", "wrong-response"], ["local", "mutex"]);
-scenario("apart:rename", context, ["global", "lost-data"], ["local", "mutex"]);
+scenario("apart:rename", context, ["global", "illegal-state"], ["local", "mutex"]);
 scenario(`first:${show}`, defaults, ["check", "repeated-data"], ["upsert", "lock"]);
 scenario(
   "cancel+work of create",
