@@ -135,6 +135,8 @@ export type TrialLine = {
   readonly trace?: readonly TracedCall[];
   /** Why its forced order did not happen, as a clause. */
   readonly miss?: string;
+  /** If a worker was held: the words in the statements that it had committed by then, such as its tables and columns. */
+  readonly committed?: readonly string[];
   /** After a server error: the last call between services that failed, with the kind of its error. */
   readonly failure?: string;
   /** In a forced order: the call that followed the other actor's writes, and may so have relied on older data. */
@@ -240,7 +242,7 @@ export type SnapshotLine = {
 export type ExploredLine = {
   /** By pair: why it could not be tried. */
   readonly skipped: Readonly<Record<string, string>>;
-  /** The planned pairs whose writes turned out to share no object, table or key. */
+  /** The planned pairs whose scenario does not apply, or whose actors turned out to share no object, table or key. */
   readonly unrelated?: readonly string[];
   /** The operations that write after their response, where no forced order reaches. */
   readonly lateWriters?: readonly string[];

@@ -71,6 +71,18 @@ t.test("a shortened exploration is evidence if all that was broken has held", as
   }
 });
 
+t.test("a broken scenario is retested if it holds, or no longer applies", async (t) => {
+  const brokenBefore = ["first:GET /view", "shared:join/make", "twice:removed"];
+  const retestedWith = (status: string) => {
+    const pairs = [{ name: "shared:join/make", status }];
+    const stats = { pairs, unrelated: ["first:GET /view"], operations: { join: "observed" } };
+    const cell = { ...Object(cellOf()), brokenBefore };
+    return exploredAfter(cell, { checks: checksOf(stats) as never }).hasRetested;
+  };
+
+  t.same(["held", "untested"].map(retestedWith), [true, undefined]);
+});
+
 t.test("the parts of an exploration are vacuous only together", async (t) => {
   const runs = ["vacuous", "valid"].flatMap(
     (verdict, at) => nightOf({ verdict, schedule: `part-${at}`, explored: {} }).runs,

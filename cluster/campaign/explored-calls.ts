@@ -32,9 +32,10 @@ export function exploredAfter(
     open.delete(name);
     (status === "held" ? held : open).add(name);
   }
-  const all = [...faults, ...(explorationIn(checks)?.pairs ?? [])];
+  const { pairs = [], unrelated = [], operations } = explorationIn(checks) ?? {};
+  // A fix can remove what a scenario needs, such as the insert of a first read.
+  const all = [...faults, ...pairs, ...unrelated.map((name) => ({ name, status: "held" }))];
   const found = all.flatMap(({ name, status }) => (status === "broken" ? name : []));
-  const { operations } = explorationIn(checks) ?? {};
   const isRemoved = (f: string) => operations && !(f in operations);
   // The name of a read, of a worker or of the sign-up is no plain word.
   const writesIn = (name: string) =>

@@ -31,7 +31,7 @@ t.test("a known secret is in no log, but an aim still finds its call", async (t)
   t.match(told["aim"], { aim: { name } });
 });
 
-t.test("the replacement of a pod gets the aim and the gate of its replica", async (t) => {
+t.test("the replacement of a pod gets the aim and the gate of its edge", async (t) => {
   const proxies = new CallProxies(() => undefined);
   const setAim = promisify(proxies.control.setAim);
   async function replace(node: string) {
@@ -54,8 +54,7 @@ t.test("the replacement of a pod gets the aim and the gate of its replica", asyn
   await setAim(aim, true);
   await setAim(gate, true);
   await setAim({ ...gate, node: "n1", connection: 1 }, false);
-  await setAim({ ...gate, node: "n2" }, false);
-  t.same([await replace("n1"), await replace("n2")], [[aim, gate], [aim]]);
+  t.same(await replace("n1"), [aim, gate]);
   await setAim(aim, false);
   t.same(await replace("n1"), [gate]);
   await setAim(gate, false);

@@ -40,8 +40,6 @@ export class CallProxies {
   readonly #opaque = new Map<string, OpaqueEdge>();
   /** The replacement of a pod gets these too. */
   readonly #aims = new Map<string, Aim>();
-  /** By edge, the latest change of the gate on all replicas, and the later ones on single replicas. */
-  readonly #gates = new Map<string, { readonly aim: Aim; readonly isArmed: boolean }[]>();
   readonly #onLost: (error: Error, node: NodeName) => void;
   #failure: Error | null = null;
 
@@ -67,11 +65,7 @@ export class CallProxies {
     await ask("openProxy", { requiresTls: requiredTls.test(JSON.stringify([caller.settings])) });
     ask("firstCall", {}, unlimitedMs).then(() => this.#active.add(caller), ignore);
     this.#callers.add(caller);
-    const gates = [...this.#gates.values()].flatMap((changes) => {
-      const latest = changes.findLast(({ aim }) => node === (aim.node ?? node));
-      return latest?.isArmed ? [latest.aim] : [];
-    });
-    const aims = [...this.#aims.values(), ...gates].filter((aim) => aim.caller === service);
+    const aims = [...this.#aims.values()].filter((aim) => aim.caller === service);
     await Promise.all(aims.map((aim) => ask("aim", { aim, isArmed: true })));
   }
 
@@ -107,19 +101,13 @@ export class CallProxies {
 
   async #setAim({ name, ...rest }: Aim, isArmed: boolean): Promise<void> {
     const aim = { ...rest, name: unmasked.get(name) ?? name };
-    if (aim.isGate) this.#noteGate(aim, isArmed);
-    else if (isArmed && aim.node === undefined) this.#aims.set(edgeName(aim), aim);
-    else this.#aims.delete(edgeName(aim));
+    const key = `${edgeName(aim)} ${aim.isGate}`;
+    if (isArmed && aim.node === undefined) this.#aims.set(key, aim);
+    // Letting one call pass leaves a gate as it is.
+    else if (!aim.isGate || aim.connection === undefined) this.#aims.delete(key);
     const replicas = [...this.#callers].filter(
       ({ service, node }) => service === aim.caller && node === (aim.node ?? node),
     );
     await this.#askEach(replicas, (ask) => ask("aim", { aim, isArmed }));
-  }
-
-  #noteGate(aim: Aim, isArmed: boolean): void {
-    // Letting one call pass leaves the gate as it is.
-    if (!isArmed && aim.connection !== undefined) return;
-    const earlier = aim.node === undefined ? [] : (this.#gates.get(edgeName(aim)) ?? []);
-    this.#gates.set(edgeName(aim), [...earlier, { aim, isArmed }]);
   }
 }

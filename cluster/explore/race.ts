@@ -148,7 +148,9 @@ export class Race implements Tester {
       if (deviations.length === 0) this.#forced?.notePass();
       if (open === undefined) return;
       const hasErrors = open.trial.calls.some(({ outcome }) => outcome !== "ok");
-      const orders = hasErrors ? [...learned.orders.keys()] : serialOrders(group.pair);
+      const orders = [
+        ...new Set([...serialOrders(group.pair), ...(hasErrors ? learned.orders.keys() : [])]),
+      ];
       yield* runner.batch(group, orders, this.#again(open.trial));
     }
   }

@@ -1,8 +1,8 @@
 import type { ExplorationStats, TrialLine } from "porcupine-ts";
 import t, { type Test } from "tap";
-import { exploreFeature, type Feature } from "./testing/framework.ts";
+import { exploreFeature, type Feature, hasText, ok, type Route } from "./testing/framework.ts";
 import { cache, context, defaults, listing } from "./testing/read-features.ts";
-import { deliveries, totals, uploads } from "./testing/work-features.ts";
+import { deliveries, longJobs, timers, totals, uploads } from "./testing/work-features.ts";
 import {
   accounts,
   clubs,
@@ -203,4 +203,99 @@ t.test("under a short budget, scenarios and plain pairs take turns", async (t) =
     [],
     "each plain pair still gets its first tier",
   );
+});
+
+t.test("a gate waits for the job of the trial before", async (t) => {
+  for (const delayMs of [100, 600]) {
+    const verdictOf = (how: "check" | "conditional update") =>
+      run(t, timers(how, delayMs), "cancel+work of submit").verdict;
+
+    t.same([verdictOf("check"), verdictOf("conditional update")], ["invalid", "valid"]);
+  }
+});
+
+t.test("a scenario whose controls come too late is no outage", async (t) => {
+  for (const delayMs of [100, 400])
+    t.equal(run(t, timers("conditional update", delayMs)).verdict, "valid");
+});
+
+t.test("a cancelled job may keep the values of its claim, but not finish", async (t) => {
+  const codesOf = (how: "finish anyway" | "finish if running") =>
+    run(t, longJobs(how), "cancel+work of create").results.map(({ code }) => code);
+
+  t.same(codesOf("finish if running"), ["started-work"]);
+  t.same(codesOf("finish anyway")[0], "illegal-state");
+});
+
+t.test("`idempotent` excuses only the repeat of one call", async (t) => {
+  const closing = (state: string): Route =>
+    function* ({ sql, id }) {
+      if ((yield* sql.select("things", { id }))[0]?.state) return 409;
+      return (yield* sql.update("things", { id }, () => ({ state }))) && ok;
+    };
+  const steps = { pay: { idempotent: true }, cancel: { idempotent: true } };
+  const feature = { steps, routes: { pay: closing("paid"), cancel: closing("cancelled") } };
+
+  t.same(
+    ["pay+pay", "pay+cancel", "shared:pay/create"].map((only) => run(t, feature, only).verdict),
+    ["valid", "invalid", "invalid"],
+  );
+});
+
+t.test("two reads must not both get a one-time secret", async (t) => {
+  const burning: Route = function* ({ sql, id }) {
+    const [row] = yield* sql.select("things", { id, state: "" });
+    yield* sql.update("things", { id }, () => ({ state: "burnt" }));
+    return row ? { body: row.text } : 410;
+  };
+
+  t.match(run(t, { routes: { show: burning } }, `first:${show}`).results, [
+    { code: "wrong-response" },
+  ]);
+});
+
+t.test("two reads without a unique value have not tested a mix-up", async (t) => {
+  const list: Route = function* ({ sql, user }) {
+    return { body: yield* sql.select("cards", { owner: user }) };
+  };
+
+  t.match(run(t, { routes: { list } }, "apart:GET /things").pairs, [
+    { status: "untested", reason: "a mix-up would not show" },
+  ]);
+});
+
+t.test("a result may name its replica, or have a count", async (t) => {
+  const note: Route = function* ({ sql, id, text, memory }) {
+    if (!memory.has("name"))
+      memory.set(
+        "name",
+        `api ${text}`.replace(/\d/g, (at) => "abcdefghij"[+at] ?? ""),
+      );
+    const [row] = yield* sql.insert("parts", { parent: id, text });
+    const { length } = yield* sql.select("parts", { parent: id });
+    return { body: { id: row?.id, servedBy: memory.get("name"), length } };
+  };
+  const steps = { note: { ...hasText, value: `\${body}` } };
+
+  t.equal(run(t, { steps, routes: { note } }, "note+note").verdict, "valid");
+});
+
+t.test("a server error that does not recur is a warning", async (t) => {
+  const feature = tags("lock");
+  let [active, hasFailed] = [0, false];
+  const tag: Route = function* (request) {
+    if (active > 0 && !hasFailed) {
+      hasFailed = true;
+      return 502;
+    }
+    active += 1;
+    const reply = yield* (feature.routes["tag"] as Route)(request);
+    active -= 1;
+    return reply;
+  };
+
+  t.match(run(t, { ...feature, routes: { tag } }, "tag+tag"), {
+    verdict: "valid",
+    results: [{ code: "rare-error", name: "server-error, race, tag" }],
+  });
 });

@@ -157,11 +157,14 @@ export function excusesSuccess(
   const retried = plan.pairs.flatMap(({ kind, operations }) =>
     kind === "retry" ? operations : [],
   );
+  const [f, other] = pair.operations;
+  // Another user's call, or one for another place, is no repeat.
+  const isRepeat = f === other && (pair.scenario ?? "twice") === "twice";
+  const isDeletion = second.request?.startsWith("DELETE ") === true;
   return (
     second.status === 429 ||
-    (plan.idempotent ?? retried).includes(pair.operations[second.slot] ?? "") ||
-    second.request?.startsWith("DELETE ") === true ||
-    (isGone(second) && Object.values(reads).some((one) => one.isOwn && isGone(one)))
+    (isRepeat && (isDeletion || (plan.idempotent ?? retried).includes(f))) ||
+    (isGone(second) && (isDeletion || Object.values(reads).some((one) => one.isOwn && isGone(one))))
   );
 }
 

@@ -5,10 +5,12 @@ import { type Observed, usualControls } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
 import type { Comparison } from "../decide/compare-trials.ts";
 import {
+  type Observation,
   orderName,
   type PlannedFault,
   type PlannedPair,
   partsOfName,
+  placeholdersIn,
   replaysOf,
   type Trial,
   writesOf,
@@ -34,6 +36,8 @@ export type Coverage = {
       readonly differing: number;
       readonly notes: readonly string[];
     })[];
+  /** The planned pairs that turned out not to apply. */
+  readonly unrelated?: readonly string[];
   /** The forced orders that were tried. */
   readonly orders?: readonly Standing[];
   /** The operations whose writes after the response were not held. */
@@ -79,6 +83,7 @@ export function coverageOf(run: Run, results: readonly TrialResult[]): Coverage 
         .map((f) => [f, effects.has(f) ? seenOf(f) : "untested"]),
     ),
     orders: comparisons.flatMap((one) => ordersOf(one, run)),
+    unrelated: end?.unrelated ?? [],
     lateWriters: end?.lateWriters ?? [],
     faults,
     leftOut: [...new Set([...(end?.leftOut ?? []), ...leftOut])],
@@ -202,6 +207,11 @@ function whyBlind(
     return effects.has(unseen)
       ? `no read shows a lasting effect of ${unseen} in a field that is compared. Add one to \`explore.reads\``
       : `${unseen} was not tried on its own`;
+  const isTelling = ({ responseTo, body }: Observation) =>
+    responseTo && placeholdersIn(JSON.stringify(body ?? null)).length > 0;
+  const areReads = pair.scenario === "apart" && writesOf(pair).length === 0;
+  if (areReads && !passed.some(({ reads }) => Object.values(reads).some(isTelling)))
+    return "the responses have no unique value, so a mix-up would not show";
   const overlaps = ({ calls: [first, second] }: Trial) =>
     first && second && second.index < (run.completions.get(first.index)?.index ?? Infinity);
   const served = passed.filter(({ calls }) => calls.some(({ outcome }) => outcome === "ok"));

@@ -8,6 +8,7 @@ export type OtherCode =
   | "unreliable-read"
   | "not-compared"
   | "no-response"
+  | "rare-error"
   | "unstable-field"
   | "restarted-service"
   | "changed-order"
@@ -49,6 +50,12 @@ export const otherRows: Readonly<Record<OtherCode, Row>> = {
     meaning: "A call gets no response in two races of one pair",
     example: "Two requests wait for each other's locks.",
     advice: "The two may deadlock. If they are only slow, raise `timeouts.operation`",
+  },
+  "rare-error": {
+    outcome: "warning",
+    meaning: "The table gives only a `server-error`, and that does not recur",
+    example: "One of twelve races gets status 502.",
+    advice: "That did not recur. Look for the error in the service's log",
   },
   "unstable-field": {
     outcome: "warning",

@@ -4,7 +4,7 @@ import { plural } from "../../base/plural.ts";
 import type { Op } from "../../history/history.ts";
 import { problemOf } from "../decide/accept-rules.ts";
 import type { Comparison } from "../decide/compare-trials.ts";
-import type { Ruling } from "../decide/judge.ts";
+import { isOpen, type Ruling } from "../decide/judge.ts";
 import { isInBaseline, placeName, readName, whoIn } from "../decide/result-names.ts";
 import { type Code, type Row, table } from "../decide/table.ts";
 import type { Exploration } from "../exploration.ts";
@@ -141,6 +141,8 @@ function ruledIn(
   return [
     ...unconfirmed.flatMap(({ trial, rulings, doubt }): Seen[] => {
       if (doubt) return rulings.map((one) => seenOf(trial, one));
+      if (rulings.filter(isOpen).every(({ code }) => code === "server-error"))
+        return [{ ...seenOf(trial, rulings[0]), code: "rare-error" }];
       const place = placeName(rulings[0].difference, exploration.plan);
       const name = `no-recurrence, ${whoIn(pair, exploration.plan)}, ${place}`;
       return [{ ...seenOf(trial, rulings[0]), code: "no-recurrence", name }];

@@ -80,8 +80,10 @@ function compareTrial(
   const [worst, ...rest] = rulings;
   const lacking = ordersFor(unacknowledged(trial), pair).filter((one) => !learned.orders.has(one));
   if (scene === undefined) return { lacking };
+  // No further legal state could explain a server error.
+  const isError = rulings.filter(isOpen).every(({ code }) => code === "server-error");
   if (worst && isOpen(worst))
-    return lacking.length > 0
+    return lacking.length > 0 && !isError
       ? { lacking }
       : { deviation: deviationOf(trial, scene.nearest, [worst, ...rest]) };
   // An order without controls may still show that the nearest one is not legal.

@@ -1,11 +1,9 @@
 // The first row that applies decides a difference. The worst difference decides its trial.
-import type { Observed } from "../compare/controls.ts";
 import { type Difference, damageOf, growthOf, stateDamageOf } from "../compare/differences.ts";
-import { writesOf } from "../lines.ts";
 import { suggests } from "../normalize/names.ts";
-import { isItem, listNameOf, nameOf, valuesAt } from "../normalize/places.ts";
-import { textOf } from "../normalize/values.ts";
+import { isItem, listNameOf, nameOf } from "../normalize/places.ts";
 import { isMissingEntry, isUnpromised } from "./best-effort.ts";
+import { isMixedRead, isStartedWork } from "./interleavings.ts";
 import { type Labelled, mostAt } from "./labels.ts";
 import { showsLaterState } from "./later-state.ts";
 import { isSign, replacesOldData } from "./recorded-failures.ts";
@@ -31,6 +29,7 @@ export type Code =
   | "equal-results"
   | "mixed-read"
   | "wrong-response"
+  | "started-work"
   | "best-effort"
   | "unclear-response"
   | "unreadable-data"
@@ -94,13 +93,21 @@ export const table: Readonly<Record<Code, Rule>> = {
   },
   "wrong-response": {
     outcome: "finding",
-    meaning: "Of two reads, one gets a response that it gets in neither order",
+    meaning: "Two reads get responses that neither order gives",
     example: "A search returns the results of another user's search.",
     advice: "Look for a variable or a client that all requests of one process share",
     applies: (one, scene) =>
       scene.trial.reads[one.read]?.responseTo &&
       (one.source ?? "text") === "text" &&
       !isNoisy(one, scene),
+  },
+  "started-work": {
+    outcome: "warning",
+    meaning:
+      "A request comes between two commits of a worker, and a field of the first commit keeps its value",
+    example: "A job is `cancelled`, and has `startedAt`.",
+    advice: "That is usual if a request may change a running job",
+    applies: isStartedWork,
   },
   "best-effort": {
     outcome: "warning",
@@ -292,20 +299,6 @@ function isNoisy(difference: Difference, { pair }: Scene): boolean {
   const name = nameOf(difference);
   const mayGrow = suggests(name, "measure") || (pair.kind !== "race" && suggests(name, "version"));
   return mayGrow && !isItem(difference) && stateDamageOf(difference) === "wrong-number";
-}
-
-/** A write may come between any two queries of a read. Next to another read, some order or the later snapshot must have the value. */
-function isMixedRead(difference: Difference, { trial, pair, learned }: Scene): boolean {
-  const { read, path, observed } = difference;
-  const { responseTo } = trial.reads[read] ?? {};
-  if (responseTo === undefined) return false;
-  const isIn = ({ state }: Observed, name: string) =>
-    state.has(name) && textOf(valuesAt(state, { read: name, path })) === textOf(observed);
-  return (
-    writesOf(pair).length > 0 ||
-    isIn(trial, responseTo) ||
-    learned.controls.some((control) => isIn(control, read))
-  );
 }
 
 /** Whether Whitewater's retry was just a second request: the operation is not idempotent, and no earlier step made the object. */

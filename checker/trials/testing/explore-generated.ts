@@ -104,7 +104,8 @@ function linesOfTwo(
       const name = `${responsePrefix}${readers === 2 && slot === 1 ? "#2" : ""} to main`;
       reads[name] = { body: seen["main"]?.["body"], responseTo: "main" };
     }
-    lines.push(["trial", { id, pair: pair.name, isControl, setup: [], calls, ids: {} }]);
+    const committed = actors.committed?.(application.names);
+    lines.push(["trial", { id, pair: pair.name, isControl, setup: [], calls, ids: {}, committed }]);
     lines.push(["snapshot", { trial: id, isSettled: true, reads }]);
   }
   return lines;

@@ -137,6 +137,8 @@ export type Actors = {
   /** What the reader in a slot gets. `order` is that of a control. */
   readonly response?: (application: Application, slot: number, order?: string) => World;
   readonly isIdempotent?: true;
+  /** The words of the statements that a held worker had committed. */
+  readonly committed?: (names: Application["names"]) => string[];
   /** Further fields for the effects at the stand-in. */
   readonly charges?: Row;
 };

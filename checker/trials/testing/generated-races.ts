@@ -54,6 +54,8 @@ const viewing = (inRace: readonly number[], atEnd = 3): Partial<Behaviour> => ({
   },
 });
 
+const claimed: Actors = { committed: ({ state, count }) => ["UPDATE", "SET", state, count] };
+
 export const races: Readonly<Record<string, Behaviour>> = {
   "serves both calls": correct(undefined, {}),
 
@@ -138,6 +140,17 @@ export const races: Readonly<Record<string, Behaviour>> = {
   "shows both readers the second view": { ...correct("mixed-read", {}), ...viewing([2, 2]) },
   "shows a reader views that nobody made": { ...wrong("wrong-response", {}), ...viewing([1, 9]) },
   "loses a view": { ...wrong("illegal-state", {}), ...viewing([1, 1], 2) },
+
+  "keeps a number that a worker had committed": correct(
+    "started-work",
+    claimed,
+    done((_, { count }) => ({ count })),
+  ),
+  "overwrites a state that a worker had committed": wrong(
+    "illegal-state",
+    claimed,
+    done((_, { state }) => ({ state })),
+  ),
 
   "sends a mail twice": wrong("repeated-effect", counted, chargesTwice),
   "sends no mail": correct(undefined, counted, chargesNothing),

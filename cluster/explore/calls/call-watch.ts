@@ -41,6 +41,8 @@ export class CallWatch {
   pending: readonly SeenCall[] = [];
   /** The calls that wait at a gate, oldest first. */
   readonly paused: SeenCall[] = [];
+  /** The last call that was let through a gate. */
+  released: SeenCall | undefined;
   /** The calls that an aim holds. */
   held: readonly SeenCall[] = [];
   /** When the latest call arrived that was no idle traffic. */

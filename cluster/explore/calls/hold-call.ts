@@ -1,7 +1,7 @@
 // A forced order holds one request at a call, and runs the other until it ends or is blocked. If that one waits for a lock of the
 // first, the first goes on, and the response to the blocked call is withheld until the first ends or is blocked in turn.
 import type { PlannedPair, TracedCall, TrialLine } from "porcupine-ts";
-import { actorName, type Hold } from "porcupine-ts/internal";
+import { actorName, type Hold, roleOf } from "porcupine-ts/internal";
 import { inParallel, type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { Aim, SeenCall } from "../../interfaces/named-calls.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
@@ -96,7 +96,9 @@ class ForcedOrder {
     const blocked = [other, held].flatMap(({ blockedAt }) => (blockedAt ? nameOf(blockedAt) : []));
     const lateCall = this.#lateCall();
     const hold = { ...this.#order.hold, blocked };
-    return { sent, trace: this.#trace, hold, ...(lateCall && { lateCall }) };
+    const isWorker = roleOf(this.#order.pair, held.slot) === "work";
+    const committed = isWorker && { committed: this.#committedWords() };
+    return { sent, trace: this.#trace, hold, ...(lateCall && { lateCall }), ...committed };
   }
 
   *#overtake(sending: Routine): Routine {
@@ -213,6 +215,17 @@ class ForcedOrder {
     const own = calls.filter((one) => isAlone || isOnConnection(one, last));
     const writes = own.filter((one) => isWrite(one) && !one.hit && this.#isOwn(actor, one));
     this.#show(actor, writes.slice(0, shownPerPart));
+  }
+
+  /** The poll of a worker may be its claim too. */
+  #committedWords(): string[] {
+    const { calls } = this.#actors[0];
+    const before = [
+      this.#own.watch.released ?? [],
+      calls.slice(0, calls.indexOf(this.#hit as SeenCall)),
+    ].flat();
+    const durable = before.slice(0, before.findLastIndex(({ kind }) => kind === "write") + 1);
+    return [...new Set(durable.filter(isWrite).flatMap(({ text }) => text.match(/\w+/g) ?? []))];
   }
 
   /** The call that was blocked last, or else the first write after the hold. */

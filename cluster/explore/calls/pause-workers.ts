@@ -55,7 +55,8 @@ export class Pause implements Staging {
     const isDue = step === undefined || (scenario !== "early" && step === this.#pair.step);
     if (isDue && !this.#hasBegun) {
       this.#hasBegun = true;
-      yield* settle(this.#earlier, this.#watch, this.#clock);
+      // The gate must not catch the job of an earlier trial.
+      yield* settle([this.#earlier, this.#paused ?? []].flat(), this.#watch, this.#clock);
       if (this.#paused) yield* this.#watch.setAim(this.#paused.gate, true);
     }
     if (step !== undefined || this.#paused === undefined) return undefined;
@@ -72,9 +73,8 @@ export class Pause implements Staging {
 
   *work(slot: number): Routine {
     // A request that is held may not have started its work yet.
-    const { spanMs } = this.#paused as Work;
-    if (yield* this.#untilPaused(1, spanMs + this.#gapMs()))
-      yield* this.#release(this.#workers[slot]);
+    const { spanMs, gapMs } = this.#paused as Work;
+    if (yield* this.#untilPaused(1, spanMs + gapMs)) yield* this.#release(this.#workers[slot]);
   }
 
   /** The workers that still wait go on one by one, so that they do not race in a control. */
@@ -86,10 +86,6 @@ export class Pause implements Staging {
     yield* this.#watch.setAim(this.#paused.gate, false);
     yield* this.#watch.refresh();
     this.#watch.paused.length = 0;
-  }
-
-  #gapMs(): number {
-    return this.#paused?.gapMs ?? 0;
   }
 
   *#untilPaused(count: number, waitMs: number): Routine<boolean> {
@@ -105,9 +101,11 @@ export class Pause implements Staging {
   *#release(given?: SeenCall): Routine {
     const [watch, clock] = [this.#watch, this.#clock];
     const at = given ? watch.paused.indexOf(given) : 0;
-    const [{ node, connection }] = watch.paused.splice(at, 1) as [SeenCall];
+    [watch.released] = watch.paused.splice(at, 1);
+    const { node, connection } = watch.released as SeenCall;
     const before = watch.held;
-    yield* watch.setAim({ ...(this.#paused as Work).gate, node, connection }, false);
+    const { gate, gapMs } = this.#paused as Work;
+    yield* watch.setAim({ ...gate, node, connection }, false);
     const deadline = new Deadline(clock, workMaxMs);
     // The other actor starts only once this one is held, so the first hold is its own.
     let hold: SeenCall | undefined;
@@ -117,7 +115,7 @@ export class Pause implements Staging {
       hold ??= watch.held.find((call) => !before.includes(call));
       const isWaiting = watch.pending.some((call) => !watch.looksForWork(call));
       if (isWaiting || (hold && watch.held.includes(hold))) activeNs = clock.now();
-      if (clock.now() - Math.max(activeNs, watch.busyNs) > this.#gapMs() * 1e6) return;
+      if (clock.now() - Math.max(activeNs, watch.busyNs) > gapMs * 1e6) return;
     }
   }
 }
@@ -127,7 +125,7 @@ export function* settle(works: readonly Work[], watch: CallWatch, clock: Clock):
   if (works.length === 0) return;
   yield* watch.take();
   const polls = new Set(works.flatMap(({ start, gate }) => (start === "poll" ? keyOf(gate) : [])));
-  const spans = works.map(({ start, spanMs }) => (start === "poll" ? 0 : spanMs));
+  const spans = works.map(({ start, spanMs }) => (start === "poll" ? 0 : 2 * spanMs));
   const [least, most] = [Math.max(...spans), pollWaitMs].map((ms) => new Deadline(clock, ms));
   while ((!least?.isDue() || (polls.size > 0 && !most?.isDue())) && !watch.mustStop()) {
     yield* sleep(stepMs);

@@ -76,7 +76,7 @@ export function scenarioPairs(application: Application, hasProxy: boolean): Plan
 
 /** How many pairs of each scenario get their turn in one round. Most pairs with a worker or a last place do not apply. */
 const perRound: Readonly<Record<ScenarioName, number>> = {
-  ...{ twice: 4, shared: 2, last: 4, read: 2, apart: 1, first: 1 },
+  ...{ twice: 4, shared: 2, last: 2, read: 2, apart: 1, first: 4 },
   ...{ work: 4, early: 2, workers: 2 },
 };
 

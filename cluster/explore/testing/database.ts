@@ -73,7 +73,9 @@ export class Connection {
 
   /** A change to undefined deletes the row. Returns the new rows, or the deleted ones. */
   update(table: string, where: Where, change: (row: Row) => Where | undefined): Routine<Row[]> {
-    return this.#run(`UPDATE ${table}`, "write", where, () => this.#changed(table, where, change));
+    const text = `UPDATE ${table} SET ${Object.keys(change({ ...blank, id: 0 }) ?? {})}`;
+    const work = () => this.#changed(table, where, change);
+    return this.#run(`UPDATE ${table}`, "write", where, work, text);
   }
 
   *transaction<Result>(body: () => Routine<Result>): Routine<Result> {
@@ -116,17 +118,21 @@ export class Connection {
     kind: "read" | "write",
     shape: Columns,
     work: () => Routine<Row[] | string>,
+    text: string = label,
   ): Routine<Row[]> {
     const steps = this.#steps;
     const name = nameOf(label, Object.keys(shape).join());
     const end = () => steps ?? this.#end(true);
     let result = [] as Row[] | string;
     if (kind === "write") steps?.push(label);
-    yield* this.#call({ name, kind: steps && kind === "write" ? "step" : kind }, function* () {
-      result = yield* work();
-      end();
-      return typeof result === "string" ? { failure: result } : { isEmpty: result.length === 0 };
-    });
+    yield* this.#call(
+      { name, text, kind: steps && kind === "write" ? "step" : kind },
+      function* () {
+        result = yield* work();
+        end();
+        return typeof result === "string" ? { failure: result } : { isEmpty: result.length === 0 };
+      },
+    );
     if (typeof result === "string") throw new SqlError(result);
     return result;
   }

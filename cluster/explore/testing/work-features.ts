@@ -61,3 +61,44 @@ export function totals(how: "read and write" | "increment"): Feature {
   }
   return { steps: { vote: {} }, routes: { vote }, consume };
 }
+
+/** A worker claims a job, and finishes it in a second commit. Its owner may cancel it in between. */
+export function longJobs(how: "finish anyway" | "finish if running"): Feature {
+  function* poll(sql: Connection): Routine {
+    for (const { id } of yield* sql.select("things", { state: "queued" })) {
+      const claim = () => ({ state: "running", names: ["worker"] });
+      if (!(yield* sql.update("things", { id, state: "queued" }, claim))[0]) continue;
+      const where = how === "finish anyway" ? { id } : { id, state: "running" };
+      yield* sql.update("things", where, () => ({ state: "done" }));
+    }
+  }
+  const cancel = ({ sql, id }: Request) =>
+    sql.transaction(function* (): Routine<Reply> {
+      const [row] = yield* sql.lock("things", { id });
+      if (row?.state === "done" || row?.state === "cancelled") return 409;
+      return (yield* sql.update("things", { id }, () => ({ state: "cancelled" }))) && ok;
+    });
+  return { steps: { cancel: {} }, thing: { state: "queued" }, routes: { cancel }, poll };
+}
+
+/** A timer in the application sends each submitted thing after a delay. Until then, its owner can cancel it. */
+export function timers(how: "check" | "conditional update", delayMs: number): Feature {
+  const jobs: number[] = [];
+  const moving = (from: string, to: string) =>
+    function* ({ sql, id }: Request): Routine<Reply> {
+      if (!(yield* sql.update("things", { id, state: from }, () => ({ state: to })))[0]) return 409;
+      if (to === "queued") jobs.push(id);
+      return ok;
+    };
+  function* poll(sql: Connection): Routine {
+    const due = jobs.splice(0);
+    if (due[0]) yield* sleep(delayMs);
+    for (const id of due) {
+      const queued = { id, state: "queued" };
+      if ((yield* sql.select("things", queued))[0])
+        yield* sql.update("things", how === "check" ? { id } : queued, () => ({ state: "sent" }));
+    }
+  }
+  const routes = { submit: moving("new", "queued"), cancel: moving("queued", "cancelled") };
+  return { steps: { submit: {}, cancel: {} }, thing: { state: "new" }, routes, poll };
+}

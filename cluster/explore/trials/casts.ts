@@ -103,9 +103,10 @@ export class Casts {
     for (const scenario of choices) {
       if (!(yield* this.#runner.isAlive())) break;
       const { count, refused } = yield* this.#runner.sender.countPlaces(pair, scenario, placesMax);
-      const { outcome = "ok", status = 0 } = refused ?? {};
-      const isLimit = outcome !== "ok" && status !== 429 && status < 500;
-      if (count > 1) return isLimit ? [{ ...scenario, fillers: count - 1 }] : [];
+      // A failed login leaves an earlier call as the last one, as when the accounts have run out.
+      if (count < 2 || refused?.outcome === "ok") continue;
+      const { outcome, status = outcome === "rejected" ? 409 : 500 } = refused ?? {};
+      return status < 500 && status !== 429 ? [{ ...scenario, fillers: count - 1 }] : [];
     }
     return [];
   }

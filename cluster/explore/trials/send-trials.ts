@@ -23,7 +23,7 @@ export type Conduct = (
 ) => Routine<Conducted>;
 
 /** `hold` is that of the schedule, with the calls that were blocked. */
-export type Conducted = Pick<TrialLine, "trace" | "miss" | "lateCall" | "failure"> &
+export type Conducted = Pick<TrialLine, "trace" | "miss" | "lateCall" | "failure" | "committed"> &
   Pick<Schedule, "hold"> & { readonly sent: readonly Sent[] };
 
 /** Controls the background work around one trial. */
@@ -84,6 +84,7 @@ export class TrialSender {
   ): Routine<SentTrial | string> {
     const objects = new TrialObjects(++this.count, pair, this.#options);
     const trial = { objects, scenario, staging, setup: [] };
+    this.calls.wasRefused = false;
     const players = yield* this.#prepare(trial);
     const sent =
       typeof players === "string" ? players : yield* this.#play(trial, players, action, conduct);
@@ -199,7 +200,9 @@ export class TrialSender {
     const isMirrored = pair.kind === "race" && pair.operations[0] === pair.operations[1];
     const calls = sent.map(({ call }) => {
       const result = isMirrored ? players[call.slot]?.own?.result : undefined;
-      return result === undefined ? call : { ...call, results: objects.partsOf(result) };
+      return result === undefined
+        ? call
+        : { ...call, results: objects.partsOf(result, !action.isOnOneReplica) };
     });
     const line = {
       ...{ id, pair: pair.name, isControl, scenario, setup, calls, ids: objects.ids() },

@@ -35,6 +35,8 @@ const seededAdvice =
   ". It has worked before, so it may have used up seeded data. Add a step that makes its object, such as a command with `in` and `run`";
 
 export class TrialCalls {
+  /** Whether the application itself refused the latest write that failed. */
+  wasRefused = false;
   /** The operations that have been acknowledged. */
   readonly #worked = new Set<string>();
   readonly #options: SenderOptions;
@@ -57,6 +59,7 @@ export class TrialCalls {
     if (own.outcome !== "ok") own.outcome = outcome;
     if (type === "ok") own.result ??= value;
     if (type === "ok") this.#worked.add(f);
+    else this.wasRefused = (exchange?.status ?? 500) < 500;
     const tookMs = (clock.now() - startNs) / 1e6;
     const isUnanswered = outcome === "error" && tookMs > 0.9 * timeoutMinMs && !exchange?.status;
     const isAmbiguous = type === "ok" && customOperations.get(f)?.isOkAmbiguous;

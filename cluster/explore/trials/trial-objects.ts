@@ -168,11 +168,18 @@ export class TrialObjects {
     return Object.fromEntries(ids);
   }
 
-  /** The parts of a result that two calls should not share. A larger result is a whole object, whose counts may well be equal. */
-  partsOf(result: unknown): Record<string, string> {
+  /**
+   * The parts of a result that two calls should not share. A count next to other fields may well be equal, and so may any field
+   * of a whole object. A text may name the replica, so it counts only if the actors use the replicas of the controls.
+   */
+  partsOf(result: unknown, hasUsualReplicas: boolean): Record<string, string> {
     const all = placedLeaves(this.#context.values.reduce(result ?? null, this.id), "result");
+    const countsTexts = hasUsualReplicas && all.length <= chosenPartsMax;
     const parts = all
-      .filter(({ path }) => all.length <= chosenPartsMax || suggests(path, "id"))
+      .filter(
+        ({ path, leaf }) =>
+          all.length === 1 || suggests(path, "id") || (countsTexts && typeof leaf === "string"),
+      )
       .map(({ path, leaf }) => [path, JSON.stringify(leaf)]);
     return Object.fromEntries(parts);
   }

@@ -112,7 +112,7 @@ export class TrialRunner {
         return false;
       }
       // This pair may be impossible. But the application may also still be starting, or recovering from an earlier trial.
-      const [known] = this.#groups;
+      const known = [...this.#groups].find(({ pair }) => !pair.scenario);
       yield* known ? this.#probe(known) : sleep(pollMs);
       isLast = known !== undefined || this.#start.isDue();
     }
@@ -183,15 +183,18 @@ export class TrialRunner {
     action: Action,
     conduct: Conduct | undefined = group.conductOf(action),
   ): Routine<SentTrial | undefined> {
-    const { scenario, isKilling } = group;
+    const { pair, scenario, isKilling } = group;
     const { clock, recoveryMs, restartMs } = this.options;
     const deadline = new Deadline(clock, recoveryMs + (isKilling ? restartMs : 0));
-    while (yield* this.isAlive()) {
+    while (!(pair.name in this.skipped) && (yield* this.isAlive())) {
       const isLast = deadline.isDue();
       const sent = yield* this.#sendOnce(group, scenario as Scenario, action, conduct);
       const problem = typeof sent === "string" ? sent : action.isControl && sent.first?.problem;
       if (!problem) return sent as SentTrial;
-      if (isLast)
+      // The first controls of a scenario may have been lucky, as when a cancellation came before the job.
+      if (isLast && pair.scenario && this.sender.calls.wasRefused)
+        this.skipped[pair.name] = problem;
+      else if (isLast)
         yield* this.#fail("stopped-working", `the application stopped working (${problem})`);
       else yield* sleep(pollMs);
     }

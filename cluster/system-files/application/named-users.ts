@@ -8,7 +8,7 @@ import type { SystemClient } from "../system.ts";
 import type { OperationConfig, SystemConfig } from "../system-config.ts";
 import { isBuiltInName, pageNames, sessionNames, userNames } from "../template-names.ts";
 
-/** No client, control or trial has a number this high. */
+/** No client or control has a number this high. A trial gives the numbers of its named users itself. */
 const stride = 1_000_000;
 
 /** The numbers of a call's named users. With fixed accounts, they get the accounts that follow that of the call's user. */
