@@ -7,12 +7,13 @@ import { type PlannedOrder, planOrders, tiers } from "../plan/plan-orders.ts";
 import { type Action, type Conduct, plainly } from "../trials/send-trials.ts";
 import type { Group, TrialRunner } from "../trials/trial-runner.ts";
 import { holdCall } from "./hold-call.ts";
-import { idOf, type NumberedCall, type OwnCalls } from "./own-calls.ts";
+import { idOf, type NumberedCall, type OwnCalls, stillMs } from "./own-calls.ts";
 
 const ordersPerBatch = 16;
 /** How often an order is tried if `--only` names it. */
 const replayCount = 10;
 const changedCount = 3;
+const carefulMs = 200;
 
 /** The forced orders of one pair that are still to be tried. */
 export class ForcedOrders {
@@ -44,7 +45,9 @@ export class ForcedOrders {
       const isCareful = this.#lines().some(
         ({ miss, schedule }) => miss && orderName(pair, schedule) === name,
       );
-      const forced = { pair, slot, hold, calls: this.#calls, isCareful };
+      const isBusy = scenario?.setup.some((f) => this.#own.mayWriteLate(f));
+      const gapMs = isCareful ? carefulMs : isBusy ? stillMs : 0;
+      const forced = { pair, slot, hold, calls: this.#calls, stillMs: gapMs };
       return this.#withFailure(holdCall(forced, this.#own, this.#runner.options.clock));
     }
     if (!isControl) return this.#withFailure(this.#unforced(action));

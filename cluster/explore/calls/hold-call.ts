@@ -9,7 +9,7 @@ import { firstWriteFrom, isCommit, isWrite, labelOf } from "../plan/conflicts.ts
 import type { Conduct, Conducted } from "../trials/send-trials.ts";
 import type { Sent } from "../trials/trial-calls.ts";
 import { markedIn } from "./call-watch.ts";
-import { idOf, type NumberedCall, numbered, type OwnCalls, stillMs } from "./own-calls.ts";
+import { idOf, type NumberedCall, numbered, type OwnCalls } from "./own-calls.ts";
 
 export type Order = {
   readonly pair: PlannedPair;
@@ -18,8 +18,8 @@ export type Order = {
   readonly hold: Hold;
   /** By actor: its calls in a control. */
   readonly calls: readonly (readonly NumberedCall[])[];
-  /** The trial first waits for the background work of its setup. */
-  readonly isCareful: boolean;
+  /** The trial first waits for such a gap in the background work of its setup. */
+  readonly stillMs: number;
 };
 
 /** A request, with its calls so far. */
@@ -35,8 +35,7 @@ type Actor = {
   hasWaitedLong?: boolean;
 };
 
-const pollMs = 4;
-const carefulMs = 200;
+const pollMs = 2;
 /** A call or a request is taken to wait for a lock after this many times its usual duration, but not before the minimum. */
 const slowFactor = 4;
 const slowMinMs = { write: 40, read: 150, request: 250 };
@@ -80,7 +79,7 @@ class ForcedOrder {
     function* operate(actor: Actor): Routine {
       actor.sent = yield* send(actor.slot);
     }
-    yield* watch.untilStill(this.#order.isCareful ? carefulMs : stillMs);
+    yield* this.#order.stillMs > 0 ? watch.untilStill(this.#order.stillMs) : watch.take();
     watch.forgetFailure();
     yield* watch.setAim(this.#aim, true);
     yield* inParallel([operate(held), this.#overtake(operate(other))]);
@@ -103,7 +102,7 @@ class ForcedOrder {
 
   *#overtake(sending: Routine): Routine {
     const { watch } = this.#own;
-    const [held] = this.#actors;
+    const [held, other] = this.#actors;
     while (!this.#hit && !held.sent && !watch.mustStop()) {
       yield* sleep(pollMs);
       yield* this.#collect(held);
@@ -111,7 +110,8 @@ class ForcedOrder {
     this.#show(held, held.calls.slice(-shownPerPart));
     if (this.#hit) yield* inParallel([sending, this.#release(this.#hit)]);
     else this.#miss = `${held.f} did not make that call`;
-    yield* watch.setAim(this.#aim, false);
+    // Without a blocked call, the release has disarmed it.
+    if (!this.#hit || other.blockedAt) yield* watch.setAim(this.#aim, false);
   }
 
   *#release(hit: SeenCall): Routine {

@@ -55,9 +55,9 @@ export class OwnCalls {
     return [...this.#lateCounts].flatMap(([f, count]) => (count > 1 ? f : []));
   }
 
-  /** Whether any run was followed by a write. */
+  /** Whether any run was followed by a write, or none has been watched yet. */
   mayWriteLate(f: string): boolean {
-    return this.#lateCounts.has(f);
+    return this.#lateCounts.has(f) || !this.#known.has(f);
   }
 
   /** The mean time of the operation, or of one of its calls. Undefined if no control had that call. */
