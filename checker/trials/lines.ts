@@ -48,7 +48,8 @@ export type ScenarioName =
   | "first"
   | "work"
   | "early"
-  | "workers";
+  | "workers"
+  | "jobs";
 
 export type Role = "write" | "sign-up" | "read" | "work";
 

@@ -49,10 +49,10 @@ export class Explorer {
     const own = watch && new OwnCalls(watch, writesIn(options));
     const setups = new Setups(runner, own);
     const background = own && new Background(runner, own, setups);
+    runner.workers = background;
     const shared = {
       runner,
-      casts: new Casts(runner, setups, background),
-      background,
+      casts: new Casts(runner, setups, own, background),
       own,
       rng: createRng(options.seed).fork("explore"),
       hasEffect: new Map(),

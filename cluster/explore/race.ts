@@ -4,7 +4,6 @@ import type { PlannedPair, TrialLine } from "porcupine-ts";
 import { orderName, writesOf } from "porcupine-ts/internal";
 import type { Routine } from "../../nemesis/actor/interpreter.ts";
 import type { Rng } from "../interfaces/utilities/rng.ts";
-import type { Background } from "./calls/background.ts";
 import { ForcedOrders } from "./calls/forced-orders.ts";
 import type { OwnCalls } from "./calls/own-calls.ts";
 import { inConflict } from "./plan/conflicts.ts";
@@ -21,7 +20,6 @@ type Shared = {
   readonly casts: Casts;
   /** Absent without the proxy. */
   readonly own: OwnCalls | undefined;
-  readonly background: Background | undefined;
   readonly rng: Rng;
   /** For each operation that has had controls of its own: whether they showed its effect. */
   readonly hasEffect: Map<string, boolean>;
@@ -51,13 +49,12 @@ export class Race implements Tester {
 
   /** `turn` counts the earlier pairs of its scenario. */
   constructor(pair: PlannedPair, turn: number, shared: Shared) {
-    const { own, runner, casts, background } = shared;
+    const { own, runner, casts } = shared;
     const { options } = runner;
     this.group = {
       pair,
       open: [],
       scenarios: () => casts.scenariosOf(pair),
-      stagingOf: (scenario) => background?.stagingOf(pair, scenario),
       conductOf: (action) => this.#forced?.conductOf(action),
     };
     this.#shared = shared;

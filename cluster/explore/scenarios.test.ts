@@ -1,8 +1,16 @@
 import type { ExplorationStats, TrialLine } from "porcupine-ts";
 import t, { type Test } from "tap";
+import { sleep } from "../../nemesis/actor/interpreter.ts";
 import { exploreFeature, type Feature, hasText, ok, type Route } from "./testing/framework.ts";
 import { cache, context, defaults, listing } from "./testing/read-features.ts";
-import { deliveries, longJobs, timers, totals, uploads } from "./testing/work-features.ts";
+import {
+  deliveries,
+  longJobs,
+  polledTotals,
+  timers,
+  totals,
+  uploads,
+} from "./testing/work-features.ts";
 import {
   accounts,
   clubs,
@@ -84,7 +92,8 @@ scenario(
   ["no claim", "repeated-data"],
   ["conditional claim", "lock"],
 );
-scenario("workers:vote", totals, ["read and write", "illegal-state"], ["increment"]);
+scenario("jobs:vote", totals, ["read and write", "illegal-state"], ["increment"]);
+scenario("jobs:vote", polledTotals, ["read and write", "illegal-state"], ["increment"]);
 
 t.test("the plain pair of the same write misses these defects", async (t) => {
   const features = {
@@ -217,6 +226,33 @@ t.test("a gate waits for the job of the trial before", async (t) => {
 t.test("a scenario whose controls come too late is no outage", async (t) => {
   for (const delayMs of [100, 400])
     t.equal(run(t, timers("conditional update", delayMs)).verdict, "valid");
+});
+
+t.test("a worker that usually comes first is paused for the other pairs", async (t) => {
+  const { routes, poll } = deliveries("conditional claim");
+  const create: Route = function* ({ sql, text }) {
+    const [row] = yield* sql.insert("things", { text, state: "queued" });
+    yield* sql.push(Number(row?.id));
+    yield* sleep(30);
+    return { body: row?.id };
+  };
+  const feature = { steps: { cancel: {} }, routes: { ...routes, create }, consume: poll };
+
+  t.match(run(t, feature as Feature, "cancel+cancel"), {
+    verdict: "valid",
+    pairs: [{ status: "held" }],
+  });
+});
+
+t.test("a read that names no object gets the steps that fill it", async (t) => {
+  const list: Route = function* ({ sql, user, memory }) {
+    memory.set("user", user);
+    yield* sql.select("roles", { owner: user });
+    return { body: yield* sql.select("things", { owner: String(memory.get("user")) }) };
+  };
+  const feature = { steps: { star: {} }, routes: { list } };
+
+  t.equal(run(t, feature, "apart:GET /things").verdict, "invalid");
 });
 
 t.test("a cancelled job may keep the values of its claim, but not finish", async (t) => {

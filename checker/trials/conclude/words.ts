@@ -56,6 +56,7 @@ export function describePair({ kind, operations, scenario, step }: PlannedPair):
     first: `${both} as the first use of an object`,
     early: `the ${other} ran before the response of ${one}`,
     workers: `two workers did the ${one} at once`,
+    jobs: `two workers did the ${one} for two calls at once`,
   };
   return (scenario && clauses[scenario]) ?? both;
 }

@@ -19,8 +19,8 @@ export function isMixedRead(difference: Difference, { trial, pair, learned }: Sc
   return isDetail && learned.controls.some((control) => isAlsoIn(control, difference, read));
 }
 
-/** Whether the worker had committed this value before its hold, as it does with `startedAt` when it claims a job. */
-export function isStartedWork(difference: Difference, { trial, learned }: Scene): boolean {
+/** Whether the worker had written this field before its hold, as it does with `startedAt` or `progress`. */
+export function isStartedWork(difference: Difference, { trial }: Scene): boolean {
   const { read, expected, source } = difference;
   const name = isItem(difference) ? listNameOf(difference) : nameOf(difference);
   const plain = (word: string) => word.toLowerCase().replaceAll("_", "");
@@ -30,8 +30,7 @@ export function isStartedWork(difference: Difference, { trial, learned }: Scene)
     !source &&
     !replacesData &&
     !trial.reads[read]?.isStrict &&
-    (trial.committed ?? []).some((word) => plain(word).endsWith(plain(name))) &&
-    learned.controls.some((control) => isAlsoIn(control, difference, read))
+    (trial.committed ?? []).some((word) => plain(word).endsWith(plain(name)))
   );
 }
 

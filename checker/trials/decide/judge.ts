@@ -187,12 +187,17 @@ function ranked(readings: readonly Reading[]): Reading[] {
     (a, b) =>
       gradeOf(a) - gradeOf(b) ||
       distanceOf(a) - distanceOf(b) ||
+      mixesOf(a) - mixesOf(b) ||
       Number(failsAlike(b)) - Number(failsAlike(a)),
   );
 }
 
 function gradeOf({ rulings: [worst] }: Reading): number {
   return worst ? grades[worst.outcome] : 0;
+}
+
+function mixesOf({ rulings }: Reading): number {
+  return rulings.filter(({ code }) => code === "mixed-read").length;
 }
 
 /** A half-made object is one difference from the state without it, but the whole object shows what it lacks. */

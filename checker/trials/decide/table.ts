@@ -104,7 +104,7 @@ export const table: Readonly<Record<Code, Rule>> = {
   "started-work": {
     outcome: "warning",
     meaning:
-      "A request comes between two commits of a worker, and a field of the first commit keeps its value",
+      "A request comes between two commits of a worker, and a field that the worker had already written keeps its value",
     example: "A job is `cancelled`, and has `startedAt`.",
     advice: "That is usual if a request may change a running job",
     applies: isStartedWork,

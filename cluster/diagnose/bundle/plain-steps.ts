@@ -53,7 +53,13 @@ function trialSteps({ checks }: RunFiles["result"]): string[] {
   const how = found.pairs[0]?.startsWith("retry:") ? "as a call and its retry" : "at once";
   return [
     `Send the requests of trial ${found.trial}, which are listed below.`,
-    ...(found.fault ? [] : [`Send the last two ${how}.`]),
+    ...(found.fault
+      ? []
+      : [
+          /work of |^(early|workers|jobs):/.test(found.pairs[0] ?? "")
+            ? "Where the list has a worker, let it run during the other entry."
+            : `Send the last two ${how}.`,
+        ]),
     ...(hit
       ? [
           `Use a proxy to interrupt the marked call below (${hit.who}). In the trial, it ${hit.note}.`,

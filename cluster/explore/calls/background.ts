@@ -5,7 +5,7 @@ import type { Scenario } from "porcupine-ts/internal";
 import { type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { SeenCall } from "../../interfaces/named-calls.ts";
 import { isWrite, usesWritesOf } from "../plan/conflicts.ts";
-import type { Conduct, Staging } from "../trials/send-trials.ts";
+import type { Conduct, Staging, Workers } from "../trials/send-trials.ts";
 import { alone, type Setups } from "../trials/setups.ts";
 import type { TrialRunner } from "../trials/trial-runner.ts";
 import { keyOf, pollMs, quietMs } from "./call-watch.ts";
@@ -27,12 +27,14 @@ const soonMs = 100;
 const workMaxMs = 5000;
 const gapMinMs = 40;
 
-export class Background {
+export class Background implements Workers {
   readonly #runner: TrialRunner;
   readonly #own: OwnCalls;
   readonly #setups: Setups;
   /** By operation. */
   readonly #runs = new Map<string, Run>();
+  /** By pair: the step whose work would otherwise come before its first call. */
+  readonly #overtaking = new Map<string, string>();
 
   constructor(runner: TrialRunner, own: OwnCalls, setups: Setups) {
     this.#runner = runner;
@@ -53,19 +55,32 @@ export class Background {
     });
   }
 
-  /** Whether the gate of this work would also stop a request. */
-  wouldPause({ gate }: Work, f: string): boolean {
-    return this.#own.usualCalls(f)?.some((call) => keyOf(call) === keyOf(gate)) === true;
+  /** Whether the gate of this work would also stop a request. A poll may fall into a request, but is no part of it. */
+  wouldPause({ start, gate }: Work, f: string): boolean {
+    const usual = start === "request" ? this.#own.usualCalls(f) : [];
+    return usual?.some((call) => keyOf(call) === keyOf(gate)) === true;
   }
 
   stagingOf(pair: PlannedPair, { setup }: Scenario): Staging | undefined {
-    const { watch } = this.#own;
-    const isPaused = pair.roles?.includes("work");
-    if (!isPaused && pair.scenario !== "apart" && pair.scenario !== "first") return undefined;
-    const end = isPaused && pair.scenario !== "early" ? setup.indexOf(pair.step ?? "") : undefined;
+    const step = pair.roles?.includes("work") ? pair.step : this.#overtaking.get(pair.name);
+    if (!step && pair.scenario !== "apart" && pair.scenario !== "first") return undefined;
+    const end = step && pair.scenario !== "early" ? setup.indexOf(step) : undefined;
     const earlier = setup.slice(0, end).flatMap((f) => this.workOf(f) ?? []);
-    const paused = isPaused ? this.workOf(pair.step ?? "") : undefined;
-    return new Pause(pair, earlier, paused, watch, this.#runner.options.clock);
+    const work = step === undefined ? undefined : this.workOf(step);
+    const paused =
+      step && work ? { ...(pair.scenario === "jobs" ? claimed(work) : work), step } : undefined;
+    return new Pause(pair, earlier, paused, this.#own.watch, this.#runner.options.clock);
+  }
+
+  /** A race then keeps that worker waiting until its calls have ended. A fault could not, because its trial waits for all work. */
+  *noteRefusal(pair: PlannedPair, { setup }: Scenario): Routine<boolean> {
+    yield* this.learn(setup, pair);
+    const step = setup.findLast((f) => this.workOf(f));
+    const work = this.workOf(step ?? "");
+    if (!step || !work) return false;
+    if (pair.kind === "sweep" || pair.operations.some((f) => this.wouldPause(work, f))) return true;
+    this.#overtaking.set(pair.name, step);
+    return false;
   }
 
   *learn(steps: readonly string[], pair: PlannedPair): Routine {
@@ -186,4 +201,10 @@ export class Background {
             own.some((one) => isWrite(one) && one.callee === call.callee))),
     );
   }
+}
+
+/** Each worker first takes a job of its own. Otherwise the two jobs would always run in the order of their requests. */
+function claimed(work: Work): Work {
+  const gate = { ...work.gate, fault: "hold-after", skipsEmpty: true } as const;
+  return work.start === "poll" ? { ...work, gate } : work;
 }

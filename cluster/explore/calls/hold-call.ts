@@ -27,6 +27,7 @@ type Actor = {
   readonly slot: number;
   readonly f: string;
   readonly label: string;
+  readonly isWorker: boolean;
   readonly calls: SeenCall[];
   sent?: Sent;
   /** The call at which it was found to wait. */
@@ -66,7 +67,13 @@ class ForcedOrder {
     const { operations } = order.pair;
     const actorOf = (slot: number): Actor => {
       const f = operations[slot] as string;
-      return { slot, f, label: actorName(order.pair, slot), calls: [] };
+      return {
+        slot,
+        f,
+        label: actorName(order.pair, slot),
+        isWorker: roleOf(order.pair, slot) === "work",
+        calls: [],
+      };
     };
     [this.#order, this.#own, this.#clock, this.#marks] = [order, own, clock, marks];
     this.#aim = { caller, callee, name, occurrence, fault: isAfter ? "hold-after" : "hold-before" };
@@ -95,8 +102,8 @@ class ForcedOrder {
     const blocked = [other, held].flatMap(({ blockedAt }) => (blockedAt ? nameOf(blockedAt) : []));
     const lateCall = this.#lateCall();
     const hold = { ...this.#order.hold, blocked };
-    const isWorker = roleOf(this.#order.pair, held.slot) === "work";
-    const committed = isWorker && { committed: this.#committedWords() };
+    const meetsRequest = held.isWorker && !other.isWorker;
+    const committed = meetsRequest && { committed: this.#committedWords() };
     return { sent, trace: this.#trace, hold, ...(lateCall && { lateCall }), ...committed };
   }
 
@@ -151,7 +158,8 @@ class ForcedOrder {
     const startNs = this.#clock.now();
     const sinceMs = () => (this.#clock.now() - startNs) / 1e6;
     const slowMs = Math.max(slowMinMs.request, slowFactor * (this.#own.usualMs(actor.f) ?? 0));
-    const stallMs = blocked && blocked[turn] !== "unknown" ? Infinity : slowMs;
+    // A worker that makes no more calls has ended.
+    const stallMs = actor.isWorker || (blocked && blocked[turn] !== "unknown") ? Infinity : slowMs;
     const mayBlock = (call: NumberedCall) =>
       !isOnConnection(call, waiting.blockedAt) && (!blocked || blocked[turn] === nameOf(call));
     for (let activeMs = 0; !actor.sent && !actor.blockedAt && !watch.mustStop(); ) {
@@ -173,11 +181,13 @@ class ForcedOrder {
         actor.calls.some(({ hasFailed, tookMs = 0 }) => hasFailed && tookMs > slowMinMs.write / 4);
   }
 
-  #isSlow({ f }: Actor, call: NumberedCall): boolean {
+  #isSlow({ f, isWorker }: Actor, call: NumberedCall): boolean {
     // A slow commit waits for the disk.
     if (isCommit(call)) return false;
     const minMs = isWrite(call) ? slowMinMs.write : slowMinMs.read;
-    const usualMs = this.#own.usualMs(f, call) ?? Infinity;
+    const usualMs =
+      this.#own.usualMs(f, call) ??
+      (isWorker && !this.#own.watch.looksForWork(call) ? 0 : Infinity);
     return (call.tookMs ?? 0) > Math.max(minMs, slowFactor * usualMs);
   }
 
@@ -197,7 +207,8 @@ class ForcedOrder {
     return fresh.some((call) => this.#own.usualMs(actor.f, call) !== undefined);
   }
 
-  #isOwn({ f }: Actor, call: SeenCall): boolean {
+  #isOwn({ f, isWorker }: Actor, call: SeenCall): boolean {
+    if (isWorker && !this.#own.watch.isIdle(call, this.#marks)) return true;
     const isKnown = this.#own.usualMs(f, { ...call, occurrence: 1 }) !== undefined;
     return isKnown || markedIn(call, this.#marks) === "request";
   }

@@ -18,6 +18,8 @@ export type Work = {
   readonly gapMs: number;
 };
 
+type Paused = Work & { readonly step: string };
+
 /** The longest wait for the next poll of a worker. */
 export const pollWaitMs = 3000;
 const startMs = 500;
@@ -28,7 +30,7 @@ const workMaxMs = 9000;
 export class Pause implements Staging {
   readonly #pair: PlannedPair;
   readonly #earlier: readonly Work[];
-  readonly #paused: Work | undefined;
+  readonly #paused: Paused | undefined;
   readonly #watch: CallWatch;
   readonly #clock: Clock;
   #hasBegun = false;
@@ -39,7 +41,7 @@ export class Pause implements Staging {
   constructor(
     pair: PlannedPair,
     earlier: readonly Work[],
-    paused: Work | undefined,
+    paused: Paused | undefined,
     watch: CallWatch,
     clock: Clock,
   ) {
@@ -51,24 +53,24 @@ export class Pause implements Staging {
   }
 
   *before(step?: string): Routine<string | undefined> {
-    const { scenario } = this.#pair;
-    const isDue = step === undefined || (scenario !== "early" && step === this.#pair.step);
+    const { scenario, roles = [] } = this.#pair;
+    const paused = this.#paused;
+    const count = roles.filter((role) => role === "work").length;
+    const isDue = step === undefined || (scenario !== "early" && step === paused?.step);
     if (isDue && !this.#hasBegun) {
       this.#hasBegun = true;
-      // The gate must not catch the job of an earlier trial.
-      yield* settle([this.#earlier, this.#paused ?? []].flat(), this.#watch, this.#clock);
-      if (this.#paused) yield* this.#watch.setAim(this.#paused.gate, true);
+      // An actor must not get the job of an earlier trial.
+      const leftOver = paused && count > 0 ? [paused] : [];
+      yield* settle([...this.#earlier, ...leftOver], this.#watch, this.#clock);
+      if (paused) yield* this.#watch.setAim(paused.gate, true);
     }
-    if (step !== undefined || this.#paused === undefined) return undefined;
-    if (scenario === "early" && this.#paused.start !== "poll") return undefined;
-    const count = scenario === "workers" ? 2 : 1;
-    const { start, spanMs } = this.#paused;
-    const waitMs = 2 * spanMs + (start === "poll" ? pollWaitMs : startMs);
-    if (yield* this.#untilPaused(count, waitMs)) {
-      this.#workers = count > 1 ? this.#watch.paused.slice(0, count) : [];
-      return undefined;
-    }
-    return `${count > 1 ? "no second" : "no"} worker came for the work of ${this.#pair.step}`;
+    if (step !== undefined || paused === undefined) return undefined;
+    if (scenario === "early" && paused.start !== "poll") return undefined;
+    const waitMs = 2 * paused.spanMs + (paused.start === "poll" ? pollWaitMs : startMs);
+    if (!(yield* this.#untilPaused(count, waitMs)))
+      return `${count > 1 ? "no second" : "no"} worker came for the work of ${paused.step}`;
+    this.#workers = count > 1 ? this.#watch.paused.slice(0, count) : [];
+    return undefined;
   }
 
   *work(slot: number): Routine {

@@ -55,12 +55,8 @@ const generators: Readonly<Record<ScenarioName, (given: Given) => Draft[]>> = {
       stepsJustBefore(f, given).map((step) => againstWork(`${f}+${workOf(step)}`, f, step)),
     ),
   early: ({ writes }) => writes.map((f) => againstWork(`early:${f}`, f, f)),
-  workers: ({ writes }) =>
-    writes.map((step) => ({
-      ...mirrored("workers", workOf(step), "work"),
-      name: `workers:${step}`,
-      step,
-    })),
+  workers: ({ writes }) => writes.map((step) => twoWorkers("workers", step)),
+  jobs: ({ writes }) => writes.map((step) => twoWorkers("jobs", step)),
 };
 
 /** Only the proxy can pause a worker. */
@@ -77,7 +73,7 @@ export function scenarioPairs(application: Application, hasProxy: boolean): Plan
 /** How many pairs of each scenario get their turn in one round. Most pairs with a worker or a last place do not apply. */
 const perRound: Readonly<Record<ScenarioName, number>> = {
   ...{ twice: 4, shared: 2, last: 2, read: 2, apart: 1, first: 4 },
-  ...{ work: 4, early: 2, workers: 2 },
+  ...{ work: 4, early: 2, workers: 2, jobs: 2 },
 };
 
 /** The place of a pair within its tier, from 0 to less than 0.9. `turn` counts the earlier pairs of its scenario. */
@@ -110,6 +106,10 @@ function workOf(step: string): string {
 
 function mirrored(prefix: string, f: string, role?: Role): Draft {
   return { name: `${prefix}:${f}`, operations: [f, f], ...(role && { roles: [role, role] }) };
+}
+
+function twoWorkers(prefix: string, step: string): Draft {
+  return { ...mirrored(prefix, workOf(step), "work"), name: `${prefix}:${step}`, step };
 }
 
 function againstWork(name: string, f: string, step: string): Draft {

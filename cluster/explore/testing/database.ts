@@ -78,6 +78,14 @@ export class Connection {
     return this.#run(`UPDATE ${table}`, "write", where, work, text);
   }
 
+  /** Deletes the first row that matches, in one statement. */
+  claim(table: string, where: Where): Routine<Row[]> {
+    return this.#run(`DELETE ${table}`, "write", where, () => {
+      const { id = 0 } = this.#find(table, where)[0] ?? {};
+      return this.#changed(table, { id }, () => undefined);
+    });
+  }
+
   *transaction<Result>(body: () => Routine<Result>): Routine<Result> {
     const steps: string[] = [];
     this.#steps = steps;

@@ -62,6 +62,19 @@ export function totals(how: "read and write" | "increment"): Feature {
   return { steps: { vote: {} }, routes: { vote }, consume };
 }
 
+/** The same, but each worker claims its entry in a table. */
+export function polledTotals(how: "read and write" | "increment"): Feature {
+  const { steps = {}, consume } = totals(how);
+  function* vote({ sql, id }: Request): Routine<Reply> {
+    return (yield* sql.insert("jobs", { parent: id, state: "new" })) && ok;
+  }
+  function* poll(sql: Connection): Routine {
+    const [job] = yield* sql.claim("jobs", { state: "new" });
+    if (job && consume) yield* consume(sql, job.parent);
+  }
+  return { steps, routes: { vote }, poll };
+}
+
 /** A worker claims a job, and finishes it in a second commit. Its owner may cancel it in between. */
 export function longJobs(how: "finish anyway" | "finish if running"): Feature {
   function* poll(sql: Connection): Routine {

@@ -3,8 +3,10 @@ import type { PlannedPair } from "porcupine-ts";
 import { type Actor, type Scenario, writesOf } from "porcupine-ts/internal";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import type { Background } from "../calls/background.ts";
+import type { OwnCalls } from "../calls/own-calls.ts";
+import { inConflict } from "../plan/conflicts.ts";
 import { hasSeveralUsers, racedReads, sourcesOf } from "../plan/scenarios.ts";
-import { isNeeded, neededBy, setupOf, writesIn } from "../plan/steps.ts";
+import { neededBy, setupOf, writesIn } from "../plan/steps.ts";
 import { distinct, type Setups } from "./setups.ts";
 import type { TrialRunner } from "./trial-runner.ts";
 
@@ -16,9 +18,11 @@ const placesMax = 20;
 export class Casts {
   readonly #runner: TrialRunner;
   readonly #setups: Setups;
+  readonly #own: OwnCalls | undefined;
   readonly #background: Background | undefined;
 
-  constructor(runner: TrialRunner, setups: Setups, background: Background | undefined) {
+  constructor(runner: TrialRunner, setups: Setups, own?: OwnCalls, background?: Background) {
+    this.#own = own;
     this.#runner = runner;
     this.#setups = setups;
     this.#background = background;
@@ -53,22 +57,28 @@ export class Casts {
     const wanted = read ? sourcesOf(read).filter((f) => !writes.includes(f)) : [];
     const setups = yield* this.#setups.setupsOf(writes, pair, wanted);
     if (pair.scenario !== "apart" || !read) return setups;
-    return distinct([...this.#furnished(setups[0] ?? []), ...setups]);
+    return distinct([...this.#furnished(pair.operations[1], setups[0] ?? []), ...setups]);
   }
 
   /** Two empty lists look alike, so the objects of a read first get some unique values. A step without a result may rename them. */
-  #furnished(setup: Steps): Steps[] {
+  #furnished(read: string, setup: Steps): Steps[] {
     const { options } = this.#runner;
     const { needs, withResult } = options.explorable;
     const adding = writesIn(options).filter((f) => {
       const own = needs.get(f) ?? [];
       const { args = {} } = options.customOperations.get(f) ?? {};
-      const fits = setup[0]
-        ? own[0] && own.every((one) => setup.includes(one))
-        : !own[0] && !isNeeded(f, options);
-      return fits && Object.values(args).some(({ kind }) => kind === "unique");
+      const [ofRead, ofWrite] = [read, f].map((one) => this.#own?.usualCalls(one));
+      return (
+        Object.values(args).some(({ kind }) => kind === "unique") &&
+        (own[0] ? own.every((one) => setup.includes(one)) : !setup[0]) &&
+        !(ofRead?.[0] && ofWrite && !inConflict(ofRead, ofWrite))
+      );
     });
-    return [adding.filter((f) => withResult.has(f)), adding.slice(0, 1)].flatMap((steps) =>
+    const choices = [
+      setup[0] ? adding.filter((f) => withResult.has(f)) : adding,
+      adding.slice(0, 1),
+    ];
+    return choices.flatMap((steps) =>
       steps[0] ? [setupOf([], [...setup, ...steps], options)] : [],
     );
   }
@@ -116,15 +126,14 @@ export class Casts {
     const background = this.#background as Background;
     yield* background.learn([step], pair);
     const work = background.workOf(step);
-    if (work === undefined) return [];
+    // A queue hands each job to one worker, so only workers that poll can both find it.
+    if (work === undefined || (scenario === "workers" && work.start !== "poll")) return [];
     const writes = writesOf(pair);
     const setups = yield* this.#setups.setupsOf(writes, pair, scenario === "early" ? [] : [step]);
     yield* background.learn(setups[0] ?? [], pair);
     const clash = writes.find((f) => background.wouldPause(work, f));
     if (clash) return `${clash} makes the call with which the work of ${step} starts`;
-    // Two polls can find one job. Otherwise, the second worker needs a job of its own.
-    const again = scenario === "workers" && work.start !== "poll" ? [step] : [];
-    return setups.map((setup) => cast(pair, [...setup, ...again]));
+    return setups.map((setup) => cast(pair, scenario === "jobs" ? [...setup, step] : setup));
   }
 }
 

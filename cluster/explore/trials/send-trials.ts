@@ -35,6 +35,13 @@ export type Staging = {
   end(): Routine;
 };
 
+export type Workers = {
+  /** Undefined if the trials of the pair leave the background work alone. */
+  stagingOf(pair: PlannedPair, scenario: Scenario): Staging | undefined;
+  /** Call if the first call of a control was refused. Returns whether the work of its setup may overtake it again. */
+  noteRefusal(pair: PlannedPair, scenario: Scenario): Routine<boolean>;
+};
+
 export type SentTrial = {
   readonly objects: TrialObjects;
   readonly action: Action;

@@ -1,4 +1,4 @@
-import { hasFailed, type Observation, resultRead } from "porcupine-ts";
+import { hasFailed, type Observation, type PlannedPair, resultRead } from "porcupine-ts";
 import { inParallel, type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { groupBy } from "../../../reports/group-by.ts";
 import { evaluate } from "../../../workloads/clients/application/examine-object.ts";
@@ -28,6 +28,8 @@ export class Snapshots {
   /** By replica and thread. */
   readonly #clients = new Map<string, Client>();
   #processCount = 0;
+  /** The reads that have worked for the controls of a pair. */
+  readonly #worked = new Set<string>();
   /** By read: for how long it has kept controls waiting in vain. */
   readonly #wastedMs = new Map<string, number>();
   /** The responses that are the same for all trials, while nothing is written. Each `shared` stands for one such time. */
@@ -99,6 +101,19 @@ export class Snapshots {
         ? { problem }
         : { ...one, ...headers, body };
     });
+  }
+
+  /** A shared read that has worked, and now gets a server error for all controls. The read of a deleted object may always get one. */
+  lostRead(pair: PlannedPair, taken: ReadonlyMap<SentTrial, Snapshot>): string | undefined {
+    const reads = [...taken].flatMap(([{ action }, one]) =>
+      action.isControl ? Object.entries(one).filter(([, { isOwn }]) => !isOwn) : [],
+    );
+    for (const [read, seen] of reads)
+      if (!hasFailed(seen)) this.#worked.add(`${pair.name} ${read}`);
+    const alive = new Set(reads.flatMap(([read, { status = 0 }]) => (status < 500 ? read : [])));
+    return reads.find(
+      ([read]) => !alive.has(read) && this.#worked.has(`${pair.name} ${read}`),
+    )?.[0];
   }
 
   /** Tries the reads again that have hung. */

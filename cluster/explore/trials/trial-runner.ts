@@ -18,8 +18,8 @@ import {
   type Action,
   type Conduct,
   type SentTrial,
-  type Staging,
   TrialSender,
+  type Workers,
 } from "./send-trials.ts";
 import { Snapshots } from "./snapshots.ts";
 
@@ -32,8 +32,6 @@ export type Group = {
   scenario?: Scenario;
   /** Those that may test it, best first. None if it does not apply, and a clause if it cannot be tested. */
   scenarios(): Routine<Scenario[] | string>;
-  /** Undefined if its trials leave the background work alone. */
-  stagingOf?(scenario: Scenario): Staging | undefined;
   /** Undefined for an action that needs no proxy. */
   conductOf(action: Action): Conduct | undefined;
   /** The trials that still need their last snapshot. */
@@ -59,13 +57,13 @@ export class TrialRunner {
   readonly skipped: Record<string, string> = {};
   /** Why the exploration cannot continue. */
   problem: string | undefined;
+  /** Absent without the proxy. */
+  workers: Workers | undefined;
   outageCount = 0;
   /** Whether the current boot has had an outage. */
   isDamaged = false;
   readonly #snapshots: Snapshots;
   readonly #groups = new Set<Group>();
-  /** The reads that have worked for the controls of a pair. */
-  readonly #worked = new Set<string>();
   readonly #start: Deadline;
   readonly #endNs: number;
   /** The time that the last snapshots will take. */
@@ -128,7 +126,7 @@ export class TrialRunner {
       for (const order of orders) {
         if (!(yield* this.isAlive())) return undefined;
         const action = { order, isControl: true };
-        const sent = yield* this.#sendOnce(group, scenario, action, group.conductOf(action));
+        const { sent } = yield* this.#sendOnce(group, scenario, action, group.conductOf(action));
         const own = typeof sent === "string" ? sent : sent.first?.problem;
         problem ??= own;
         if (typeof sent === "string" || own !== undefined) break;
@@ -188,11 +186,17 @@ export class TrialRunner {
     const deadline = new Deadline(clock, recoveryMs + (isKilling ? restartMs : 0));
     while (!(pair.name in this.skipped) && (yield* this.isAlive())) {
       const isLast = deadline.isDue();
-      const sent = yield* this.#sendOnce(group, scenario as Scenario, action, conduct);
+      const { sent, isExpected } = yield* this.#sendOnce(
+        group,
+        scenario as Scenario,
+        action,
+        conduct,
+      );
       const problem = typeof sent === "string" ? sent : action.isControl && sent.first?.problem;
       if (!problem) return sent as SentTrial;
-      // The first controls of a scenario may have been lucky, as when a cancellation came before the job.
-      if (isLast && pair.scenario && this.sender.calls.wasRefused)
+      // The first controls may have been lucky, as when a cancellation came before the job.
+      const isLearning = pair.kind === "sweep" && !this.seen.sweeps.has(pair.name);
+      if (isExpected && (isLearning || (isLast && pair.kind !== "sweep")))
         this.skipped[pair.name] = problem;
       else if (isLast)
         yield* this.#fail("stopped-working", `the application stopped working (${problem})`);
@@ -201,8 +205,13 @@ export class TrialRunner {
     return undefined;
   }
 
-  #sendOnce(group: Group, scenario: Scenario, action: Action, conduct: Conduct | undefined) {
-    return this.sender.send(group.pair, scenario, action, conduct, group.stagingOf?.(scenario));
+  *#sendOnce({ pair }: Group, scenario: Scenario, action: Action, conduct: Conduct | undefined) {
+    const staging = this.workers?.stagingOf(pair, scenario);
+    const sent = yield* this.sender.send(pair, scenario, action, conduct, staging);
+    const isRefused = this.sender.calls.wasRefused;
+    const isLate = isRefused && action.isControl && typeof sent !== "string" && sent.first?.problem;
+    const isOvertaken = isLate && this.workers && (yield* this.workers.noteRefusal(pair, scenario));
+    return { sent, isExpected: Boolean(isOvertaken || (isRefused && pair.scenario)) };
   }
 
   *drain(): Routine {
@@ -308,7 +317,7 @@ export class TrialRunner {
       shared ??= yield* this.options.readShared();
       const taken = yield* this.#snapshots.takeAll(group.open, from, shared, mustStop, isSerial);
       if (!(yield* this.isAlive())) return;
-      const lost = this.#lostRead(group, taken);
+      const lost = this.#snapshots.lostRead(group.pair, taken);
       if (lost === undefined) {
         for (const [{ line }, snapshot] of taken) this.#recordChanges(line.id, snapshot, isSettled);
         return;
@@ -316,19 +325,6 @@ export class TrialRunner {
       if (isLast) yield* this.#fail("unreadable-data", `${lost} kept failing for all trials`);
       else yield* sleep(Math.min(deadline.leftMs(), this.options.recoveryMs / 3));
     }
-  }
-
-  /** A shared read that has worked, and now gets a server error for all controls. The read of a deleted object may always get one. */
-  #lostRead({ pair }: Group, taken: ReadonlyMap<SentTrial, Snapshot>): string | undefined {
-    const reads = [...taken].flatMap(([{ action }, one]) =>
-      action.isControl ? Object.entries(one).filter(([, { isOwn }]) => !isOwn) : [],
-    );
-    for (const [read, seen] of reads)
-      if (!hasFailed(seen)) this.#worked.add(`${pair.name} ${read}`);
-    const alive = new Set(reads.flatMap(([read, { status = 0 }]) => (status < 500 ? read : [])));
-    return reads.find(
-      ([read]) => !alive.has(read) && this.#worked.has(`${pair.name} ${read}`),
-    )?.[0];
   }
 
   #recordChanges(trial: number, snapshot: Snapshot, isSettled: boolean): void {
