@@ -81,7 +81,11 @@ export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
     ]),
     ...restartsIn(exploration),
     ...unusedRules(run),
-  ].filter((one) => outcomeOf(one) !== "undecided" || !broken.includes(one.cause));
+  ]
+    .filter((one) => outcomeOf(one) !== "undecided" || !broken.includes(one.cause))
+    .filter(
+      ({ code, name }) => code !== "rare-error" || !findings.some((one) => one.name === name),
+    );
   const tests = groupBy(
     comparisons.flatMap((one) => one.tests),
     causeOf,
