@@ -26,7 +26,7 @@ const announceNs = 1e9;
 
 type Lane = "plain" | "scenario" | "sweep";
 /** The parts of the time. The first tier finds most races, and the later ones get `laterShare` instead. */
-const shares: Readonly<Record<Lane, number>> = { plain: 9, scenario: 5, sweep: 1 };
+const shares: Readonly<Record<Lane, number>> = { plain: 12, scenario: 3, sweep: 1 };
 const laterShare = 0.5;
 
 export class Explorer {
