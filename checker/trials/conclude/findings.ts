@@ -60,8 +60,8 @@ export function findingsOf(
       (a, b) =>
         rankOf(a.damage) - rankOf(b.damage) ||
         byLead(a, b) ||
-        b.count / b.total - a.count / a.total ||
         Number(Boolean(a.pair.scenario)) - Number(Boolean(b.pair.scenario)) ||
+        b.count / b.total - a.count / a.total ||
         b.count - a.count,
     );
   const byName = groupBy(
@@ -157,7 +157,7 @@ function anomalyOf(same: readonly Found[], exploration: Exploration, ops: readon
       headline,
       share: shareOf(first),
       trial: trial.id,
-      pairs: [...new Set(same.map((one) => causeOf(one.trial)))],
+      pairs: causesOf(same),
       ...(only && { only }),
       ...(prefix === "late-call" && { lateCall: `${call} in ${f}` }),
       ...(prefix === "partial-write" && { accept: `${f}=partial` }),
@@ -172,6 +172,15 @@ function anomalyOf(same: readonly Found[], exploration: Exploration, ops: readon
     },
     story: requestsOf(trial, ops),
   };
+}
+
+/** A campaign makes a finding of each cause, so a scenario that only repeats the damage of its plain pair is left out. */
+function causesOf(same: readonly Found[]): string[] {
+  const plain = same.flatMap(({ pair }) => (pair.scenario ? [] : pair.name));
+  const own = same.filter(
+    ({ pair }, at) => at === 0 || !pair.scenario || !plain.includes(pair.operations.join("+")),
+  );
+  return [...new Set(own.map((one) => causeOf(one.trial)))];
 }
 
 function parametersOf({ caller, callee, call, occurrence, how, evenIfEmpty }: PlannedFault) {

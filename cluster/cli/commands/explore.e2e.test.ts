@@ -127,7 +127,7 @@ t.test("the printed command and the API pass after the fix", async (t) => {
 t.test("an interrupted exploration is no pass", async (t) => {
   writeFileSync(join(folder, "slow.yaml"), files["system.yaml"].replace("100ms", "5m"));
   const cli = startCli(["explore", "slow.yaml", ...local, "--out", "out/stopped"], folder);
-  await cli.until(/ 4 trials done/);
+  await cli.until(/ [1-9]\d* trials done/);
   cli.child.kill("SIGINT");
   t.equal((await cli.ended).code, 130);
   t.match(JSON.parse(read("out/stopped/result.json")), { verdict: "vacuous", interrupted: true });
