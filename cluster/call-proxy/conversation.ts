@@ -213,6 +213,7 @@ export class Conversation implements Wire {
       responseMarks: outcome?.marks ?? [],
       isEmpty: outcome?.isEmpty ?? false,
       ...(outcome?.failure && { hasFailed: true, failure: outcome.failure }),
+      ...(call.location && { location: call.location }),
       ...this.#context.origin,
       ...call.named,
     };

@@ -142,3 +142,30 @@ t.test("the text of a query with many columns shows its table", async (t) => {
   const [query] = statementsOf(`SELECT ${'"column", '.repeat(40)}id FROM t WHERE a = 1`, postgres);
   t.equal(query?.text, "SELECT … FROM t WHERE a = ?");
 });
+
+t.test("a comment gives the place in the code, and leaves the name alone", async (t) => {
+  const plain = lastCallOf("DELETE FROM a WHERE b = 1");
+  for (const [comment, location] of Object.entries({
+    "action='y',controller='x',file='shop%2Fa.py%3A12'": "shop/a.py:12",
+    "file='a.py%%3A12'": "a.py:12",
+    "file='a.go',line='7'": "a.go:7",
+    "action:c,source_location:app/models/a.rb:12:in 'A#save'": "app/models/a.rb:12",
+    "source_location='app%2Fa.rb%3A12%3Ain+%60save%27'": "app/a.rb:12",
+    "line:/app/a.rb:3:in `block in save'": "/app/a.rb:3",
+    "application:Shop,controller:orders,action:create": "orders#create",
+    " application='Shop',job='MailJob' ": "MailJob",
+    "route='%2Forders%2F17',traceparent='00-5bd6'": "/orders/{id}",
+    [`file='${"a/".repeat(200)}b.py%3A1'`]: `…/${"a/".repeat(96)}b.py:1`,
+    "user:alice": undefined,
+  }))
+    for (const sql of [
+      `DELETE FROM a WHERE b = 1 /*${comment}*/`,
+      `/*${comment}*/DELETE FROM a WHERE b = 1`,
+    ])
+      t.strictSame(
+        [lastCallOf(sql)?.location, lastCallOf(sql)?.named],
+        [location, plain?.named],
+        sql,
+      );
+  t.equal(lastCallOf("DELETE FROM a WHERE b = '/*file:secret*/'")?.location, undefined);
+});

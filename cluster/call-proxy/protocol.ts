@@ -20,6 +20,7 @@ export type Transaction = { readonly marks: string[]; hasChangedData: boolean };
 export type Call = {
   readonly named: NamedCall;
   readonly marks: string[];
+  readonly location?: string | undefined;
   readonly transaction?: Transaction | undefined;
 };
 

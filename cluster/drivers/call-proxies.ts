@@ -28,7 +28,8 @@ const unmasked = new Map<string, string>();
 function masked(call: SeenCall): SeenCall {
   const name = hideSecrets(call.name);
   if (name !== call.name) unmasked.set(name, call.name);
-  return { ...call, name, text: hideSecrets(call.text) };
+  const location = call.location && { location: hideSecrets(call.location) };
+  return { ...call, name, text: hideSecrets(call.text), ...location };
 }
 
 /** The proxies of all pods of a boot. */

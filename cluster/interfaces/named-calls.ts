@@ -63,6 +63,8 @@ export type SeenCall = Edge &
     readonly hasFailed?: boolean;
     /** The kind of that error, without any value: `unique violation (23505)`, `deadlock (1213)` or `status 502`. */
     readonly failure?: string;
+    /** The place in the code that a SQL comment names, in at most 200 characters: `app/models/a.rb:12` or `orders#create`. */
+    readonly location?: string;
     /** `aborted` is for the other calls in flight on a connection that a fault ended. `paused` is for a call at a gate. */
     readonly hit?: CallFault | "aborted" | "paused";
   };

@@ -71,6 +71,7 @@ export class SqlSession {
           };
     return {
       named: conflict ? { ...named, error: "conflict" } : named,
+      location: statements[parts.indexOf(first)]?.location,
       marks,
       transaction,
       conflict,

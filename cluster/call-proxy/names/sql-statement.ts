@@ -1,3 +1,4 @@
+import { locationOf } from "./code-location.ts";
 import { clip, shortHash } from "./shapes.ts";
 import { type Dialect, templatesOf } from "./sql-template.ts";
 
@@ -14,6 +15,7 @@ export type Statement = {
   readonly readsTable?: boolean;
   /** It gives up or moves on at a locked row, so it cannot deadlock. */
   readonly neverWaits?: boolean;
+  readonly location?: string | undefined;
 };
 
 /** Stands for a prepared statement whose text the proxy did not see. */
@@ -53,10 +55,15 @@ const harmlessFunction =
   /^(pg_(?!notify)\w+|current_\w+|jsonb?_\w+|to_\w+|\w+_lock|version|now|database|schema|user|found_rows|last_insert_id|connection_id|(last|curr|next)val|set_config|clock_timestamp|generate_series|unnest|count|min|max|sum|coalesce|concat|convert_tz|cast|extract|exists|array|any|in|as|select|values|sleep)$/i;
 
 export function statementsOf(sql: string, dialect: Dialect): Statement[] {
-  const templates = templatesOf(sql, dialect);
+  const comments: string[] = [];
+  const templates = templatesOf(sql, dialect, comments);
+  const location = locationOf(comments);
   // The semicolons in the body of a routine separate no statements.
   const isRoutine = /^(create\b.*\bbegin|begin not atomic)\b/i.test(templates[0] ?? "");
-  return (isRoutine ? [templates.join("; ")] : templates).map(describe);
+  return (isRoutine ? [templates.join("; ")] : templates).map((template) => ({
+    ...describe(template),
+    location,
+  }));
 }
 
 function describe(template: string): Statement {

@@ -11,14 +11,18 @@ const tokens = {
   mysql: /--(?=\s)|#|\/\*|(?:[bnx]|_\w+)?'|["`]|\.?\d(?:e[-+]\d|[\w.])*|[\w$\x80-\uffff]+/gi,
 };
 
-/** Splits SQL into its statements, without literals, comments and generated names. Whatever is unterminated counts as a literal. */
-export function templatesOf(sql: string, dialect: Dialect): string[] {
+/**
+ * Splits SQL into its statements, without literals, comments and generated names. Whatever is unterminated counts as a literal.
+ * The texts of its block comments are added to `comments`.
+ */
+export function templatesOf(sql: string, dialect: Dialect, comments: string[] = []): string[] {
   const pattern = dialect.isMysql ? tokens.mysql : tokens.postgres;
   let template = "";
   let at = 0;
   pattern.lastIndex = 0;
   for (let match = pattern.exec(sql); match !== null; match = pattern.exec(sql)) {
     const [replacement, end] = readToken(sql, match[0], pattern.lastIndex, dialect);
+    if (match[0] === "/*") comments.push(sql.slice(match.index + 2, end - 2));
     template += sql.slice(at, match.index) + replacement;
     pattern.lastIndex = at = end;
   }
