@@ -158,6 +158,14 @@ t.test("a retry that charges an older object again is a finding", async (t) => {
   });
 });
 
+t.test("a request that does not fit a counted route hides no other effects", async (t) => {
+  const unreadWith = (misfit: "counted route" | "strict route") =>
+    Object(run("buy+buy", { charges: "item", misfit }).stats).ignored.unread;
+
+  t.same(unreadWith("counted route"), []);
+  t.match(unreadWith("strict route"), ["it does not fit"]);
+});
+
 t.test("the history has the scenario and the schedule of each trial", async (t) => {
   const trials = run("buy+buy").ops.flatMap(({ f, value }) => (f === "trial" ? Object(value) : []));
 

@@ -17,9 +17,15 @@ export function worstAnomaly(check: Ranked): Anomaly | undefined {
   return rankedIn(check)[0];
 }
 
-function rankedIn(check: Ranked): Anomaly[] {
+function rankedIn(check: Ranked): readonly Anomaly[] {
+  if (check.anomalies.some(isOfTrial)) return check.anomalies;
   const first = startsWithLoss(check) ? check.anomalies.slice(0, 1) : [];
   return [...new Set([...first, ...worstFirst(check.anomalies)])];
+}
+
+/** An exploration ranks its own findings, and users name each by its position. */
+function isOfTrial({ detail }: Anomaly): boolean {
+  return detail?.kind === "trial";
 }
 
 /** Only the later operations may show that a stale read was a loss. */
@@ -29,12 +35,16 @@ function startsWithLoss(check: Ranked): boolean {
 
 /** The failed check that a run's report leads with. */
 export function worstCheck(checks: readonly CheckerResult[]): CheckerResult | undefined {
-  return byEvidence(checks).sort((a, b) => severityOfCheck(a) - severityOfCheck(b))[0];
+  return (
+    checks.find(({ anomalies }) => anomalies.some(isOfTrial)) ??
+    byEvidence(checks).sort((a, b) => severityOfCheck(a) - severityOfCheck(b))[0]
+  );
 }
 
 /**
- * The anomalies of all checks in the order of reports: the worst, the crashes, one of each class of each check, and then
- * further examples up to a total of twenty. Too little activity is not an anomaly of the subject, so it is reported elsewhere.
+ * The anomalies of all checks in the order of reports: all findings of an exploration, the worst, the crashes, one of each class
+ * of each check, and then further examples up to a total of twenty. Too little activity is not an anomaly of the subject, so it is
+ * reported elsewhere.
  */
 export function shownAnomalies(checks: readonly CheckerResult[]): Shown[] {
   const leading = worstCheck(checks);
@@ -51,7 +61,12 @@ export function shownAnomalies(checks: readonly CheckerResult[]): Shown[] {
   const firsts = groupBy(found, classOf)
     .map(([first]) => first)
     .sort((a, b) => severityOf(a.anomaly) - severityOf(b.anomaly));
-  const needed = new Set([...found.slice(0, 1), ...crashes.slice(0, shownMax), ...firsts]);
+  const needed = new Set([
+    ...reported.filter(({ anomaly }) => isOfTrial(anomaly)),
+    ...found.slice(0, 1),
+    ...crashes.slice(0, shownMax),
+    ...firsts,
+  ]);
   return [...new Set([...needed, ...found])].slice(0, Math.max(shownMax, needed.size));
 }
 

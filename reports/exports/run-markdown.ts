@@ -239,7 +239,7 @@ function pairs(result: RunResult): Block[] | undefined {
   const { checks } = result;
   const results = trialResults(result).flatMap(([title, all]) => [
     heading(2, text(title)),
-    list(all.map((one) => [code(one.code), ...prose(`: ${one.text} `), code(one.line)])),
+    list(all.map((one) => [code(one.code), ...prose(`: ${one.text} `), code(one.line ?? "")])),
   ]);
   const starts = startsIn(checks)?.faults?.map(({ name, status }) => [
     code(name),

@@ -5,6 +5,7 @@ import { type Story, type StoryEvent, storyOf } from "../../contracts/story.ts";
 import type { Op } from "../../history/history.ts";
 import { byDamage, type Damage, damageOf, isOfResponse, rankOf } from "../compare/differences.ts";
 import type { Comparison, Deviation } from "../decide/compare-trials.ts";
+import { isOpen } from "../decide/judge.ts";
 import { isKnownFinding, lateCallName } from "../decide/result-names.ts";
 import type { Exploration } from "../exploration.ts";
 import {
@@ -40,7 +41,10 @@ type Found = Pick<Seen, "code" | "name" | "isAccepted" | "only"> & {
 
 const differencesMax = 8;
 
-/** One anomaly for each name of a finding, with all races or faults that cause it. The worst comes first. */
+/**
+ * One anomaly for each name of a finding, with all races or faults that cause it. The worst comes first. That is a repeated
+ * outside effect, because nobody can take back a charge or an email.
+ */
 export function findingsOf(
   { exploration, comparisons }: Run,
   ops: readonly Op[],
@@ -58,6 +62,7 @@ export function findingsOf(
     ])
     .sort(
       (a, b) =>
+        Number(b.code === "repeated-effect") - Number(a.code === "repeated-effect") ||
         rankOf(a.damage) - rankOf(b.damage) ||
         byLead(a, b) ||
         Number(Boolean(a.pair.scenario)) - Number(Boolean(b.pair.scenario)) ||
@@ -95,8 +100,10 @@ function wrongStates(
       .sort((a, b) => countOf(b) - countOf(a));
     const [cause = deviation] = all.toSorted((a, b) => weightOf(b) - weightOf(a));
     const { trial, rulings } = deviation;
-    const { code, name, difference } = rulings[0];
-    const damage = damageOf(difference);
+    // Baselines have the name of the first ruling, but a repeated effect is the worse symptom.
+    const [{ name }, damage] = [rulings[0], damageOf(rulings[0].difference)];
+    const { code, difference } =
+      rulings.find((one) => one.code === "repeated-effect" && isOpen(one)) ?? rulings[0];
     const isOfState = damage !== "wrong-response" && damage !== "server-error";
     const total = tests.filter((one) => orderOf(one) === orderOf(trial)).length;
     return {

@@ -6,7 +6,6 @@ import { headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
 import type { Focus } from "../../../reports/explanation/anomaly-view.ts";
 import {
   callLines,
-  explorationIn,
   isOfTrials,
   testedShare,
   trialFindings,
@@ -35,7 +34,6 @@ import {
 import { describeBottleneck, describeOverload } from "../../../reports/wording/exercised.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
 import { overloadFirst } from "../../../reports/wording/overload.ts";
-import { shellWord } from "../../../reports/wording/pasteable.ts";
 import type { SuspectView } from "../../../reports/wording/suspect.ts";
 import { uncheckedAside, uncheckedReason } from "../../../reports/wording/unchecked.ts";
 import { withVariantName } from "../../../reports/wording/variant.ts";
@@ -182,15 +180,7 @@ function printAnomaly(output: Output, focus: Focus, checks: readonly CheckerResu
 /** The lines above have the details of an exploration's worst finding. */
 function printTrials(output: Output, result: RunResult): void {
   printTrialResults(output, result);
-  const [worst, ...further] = trialFindings(result.checks);
-  // Interrupted starts have no results, and neither have the runs of earlier versions.
-  const listed = explorationIn(result.checks)?.results?.flatMap(({ causes }) => causes) ?? [];
-  const others = further.filter(({ pairs }) => !listed.includes(pairs[0] ?? ""));
-  if (others.length > 0) output.say("\n  Further findings");
-  for (const { headline, pairs } of others) {
-    output.paragraph(printable(headline), "    ");
-    output.say(`      --only ${shellWord(printable(pairs[0] ?? ""))}`);
-  }
+  const [worst] = trialFindings(result.checks);
   // Without a finding, the claims say what was not tested.
   const untested = worst ? untestedTrials(result.checks) : [];
   if (untested.length > 0) output.say("\n  Not tested");

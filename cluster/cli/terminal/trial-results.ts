@@ -14,13 +14,14 @@ export function printTrialResults(
   const seed = result.seed === undefined ? "" : ` --seed ${result.seed}`;
   for (const [title, all] of sections) {
     output.say(`\n  ${title}`);
-    for (const { code, text, line, only } of all.slice(0, resultsShownMax)) {
-      output.paragraph(`[${code}] ${text}`, "    ");
+    for (const { number, code, text, line, only } of all.slice(0, resultsShownMax)) {
+      output.paragraph(`${number ? `${number}. ` : ""}[${code}] ${text}`, "    ");
       if (only) output.say(`      --only ${shellWord(only)}${seed}`);
-      if (title !== "Accepted") output.say(`      ${line}`);
+      if (line && title !== "Accepted") output.say(`      ${line}`);
     }
     if (all.length > resultsShownMax)
       output.say(`    The report has ${all.length - resultsShownMax} more.`);
   }
-  if (sections.some(([title]) => title !== "Accepted")) output.paragraph(`\n${howToAccept}`, "  ");
+  if (sections.some(([title, [first]]) => title !== "Accepted" && first?.line))
+    output.paragraph(`\n${howToAccept}`, "  ");
 }

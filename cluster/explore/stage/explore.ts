@@ -152,11 +152,13 @@ function* readEffects({ subject, readLedger }: ExploreOptions): Routine<Snapshot
   for (const { name, standIn, isAtMostOnce, mayRepeat, declaredBy } of routes)
     snapshot[`the ${name} effects at ${standIn}`] = yield* resultOf<Observation>((done) =>
       readLedger(standIn, (error, ledger) => {
-        const problem = error?.message ?? ledger?.problem;
         const body = (ledger?.effects[name] ?? []).flatMap(([value, count]) =>
           Array(mayRepeat ? 1 : count).fill(value),
         );
         const counted = !isAtMostOnce && !mayRepeat && { isCounted: true as const };
+        // A request that did not fit had no effect. If only repeats count, it must not hide those of all other trials.
+        const isUsable = counted && declaredBy.size === 0 && body.length > 0;
+        const problem = error?.message ?? (isUsable ? undefined : ledger?.problem);
         done(
           problem === undefined
             ? { body, isStrict: true, promisedBy: [...declaredBy.keys()], ...counted }

@@ -40,7 +40,8 @@ export function exploreWallets(
   const wallets = new Wallets(shape, clock);
   const { proxy } = wallets;
   const blame = shape.hasRestartPolicy ? "nobody" : "system";
-  const route = { name: "charge", standIn: "bank", isAtMostOnce: true, declaredBy: new Map() };
+  const isAtMostOnce = shape.misfit !== "counted route";
+  const route = { name: "charge", standIn: "bank", isAtMostOnce, declaredBy: new Map() };
   const control = {
     calls: { proxy },
     capabilities: new Set(["kill"]),
@@ -65,7 +66,7 @@ export function exploreWallets(
           value,
           wallets.charges.filter((one) => one === value).length,
         ]);
-        done(null, { effects: { charge: counts } });
+        done(null, { effects: { charge: counts }, problem: shape.misfit && "it does not fit" });
       },
       workload: { trials, durationMs: 3_600_000 },
       terms: { topology: { application: spared } } as ExploreOptions["terms"],

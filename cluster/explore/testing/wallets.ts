@@ -33,6 +33,8 @@ export type WalletShape = {
   readonly hasRestartPolicy?: boolean;
   /** Before its transaction, `buy` charges a card at a stand-in under this value. */
   readonly charges?: "name" | "item";
+  /** Some request has not fit this kind of route at the stand-in. */
+  readonly misfit?: "counted route" | "strict route";
 };
 
 type Order = {

@@ -56,12 +56,16 @@ export function repeatedBy({ only, pairs: [first = ""] }: TrialDetail): string {
   return only ?? first;
 }
 
-/** One result of an exploration. `line` is the entry of a baseline that accepts it, and `only` repeats a finding. */
-type ResultView = {
+/** One result of an exploration. */
+export type ResultView = {
+  /** For a finding: its position in `trialFindings`, from 1. */
+  readonly number?: number;
   readonly code: string;
   readonly text: string;
-  readonly line: string;
-  readonly only: string | undefined;
+  /** The entry of a baseline that accepts it. */
+  readonly line?: string;
+  /** For a finding: the name with which `--only` repeats it. */
+  readonly only?: string;
 };
 
 const outcomeTitles = {
@@ -74,19 +78,35 @@ const outcomeTitles = {
 export const howToAccept =
   "To accept a result, add its line to a file, and pass that file to `--baseline`.";
 
+type Explored = Pick<RunResult, "checks" | "subject">;
+
 /** The results by the titles of their outcomes, the worst first. */
-export function trialResults({
-  checks,
-  subject,
-}: Pick<RunResult, "checks" | "subject">): [title: string, results: ResultView[]][] {
-  return groupBy(explorationIn(checks)?.results ?? [], ({ outcome }) => outcome).map((same) => [
-    outcomeTitles[same[0].outcome],
-    same.map((one) => viewOf(one, subject)),
-  ]);
+export function trialResults(result: Explored): [title: string, results: ResultView[]][] {
+  const { results = [] } = explorationIn(result.checks) ?? {};
+  const viewsOf = (wanted: string) =>
+    results.filter(({ outcome }) => outcome === wanted).map((one) => viewOf(one, result.subject));
+  return Object.entries(outcomeTitles).flatMap(([outcome, title]) => {
+    const all = outcome === "finding" ? numbered(viewsOf(outcome), result) : viewsOf(outcome);
+    return all[0] ? [[title, all]] : [];
+  });
+}
+
+/** The checker lists results and anomalies in the same order. Interrupted starts have no results, and neither have older runs. */
+function numbered(views: readonly ResultView[], { checks }: Explored): ResultView[] {
+  return checks
+    .flatMap(({ anomalies }) => anomalies)
+    .flatMap(({ class: code = "finding", detail }) =>
+      detail?.kind === "trial" ? { code, detail } : [],
+    )
+    .map(({ code, detail }, at) => ({
+      ...(views[at] ?? { code, text: printable(asSentence(detail.headline)) }),
+      number: at + 1,
+      only: printable(repeatedBy(detail)),
+    }));
 }
 
 function viewOf(
-  { code, name, text, advice, causes, outcome, only }: TrialResult,
+  { code, name, text, advice, causes, outcome }: TrialResult,
   subject: string,
 ): ResultView {
   const [first, ...others] = causes;
@@ -101,7 +121,6 @@ function viewOf(
     code,
     text: printable(`${sentences.filter(Boolean).join(". ")}.`),
     line: `${isPlain ? key : printable(JSON.stringify(key))}: accepted`,
-    only: outcome === "finding" && first ? printable(only ?? first) : undefined,
   };
 }
 
