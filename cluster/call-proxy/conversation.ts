@@ -19,6 +19,7 @@ export type Context = {
   readonly origin: Pick<SeenCall, "caller" | "callee" | "node" | "connection">;
   readonly log: CallBuffer;
   readonly tls: TlsPolicy;
+  readonly sessions: Wire["sessions"];
   aim(): ArmedAim | undefined;
   gate(): ArmedAim | undefined;
   nowMs(): number;
@@ -38,6 +39,7 @@ export class Conversation implements Wire {
   readonly requests: Pipe;
   readonly responses: Pipe;
   readonly tls: TlsAttempt;
+  readonly sessions: Wire["sessions"];
   readonly #context: Context;
   readonly #transport: Transport;
   /** The calls that are not listed yet, oldest first, with their times. */
@@ -58,6 +60,7 @@ export class Conversation implements Wire {
     this.requests = new Pipe(transport.requests, onError);
     this.responses = new Pipe(transport.responses, onError);
     this.tls = new TlsAttempt(context.tls);
+    this.sessions = context.sessions;
   }
 
   receive(side: Side, bytes: Buffer): void {
@@ -214,6 +217,7 @@ export class Conversation implements Wire {
       isEmpty: outcome?.isEmpty ?? false,
       ...(outcome?.failure && { hasFailed: true, failure: outcome.failure }),
       ...(call.location && { location: call.location }),
+      ...(call.transaction?.id && { transaction: call.transaction.id }),
       ...this.#context.origin,
       ...call.named,
     };

@@ -15,7 +15,14 @@ export type Protocol = {
 };
 
 /** What the calls of one transaction share. */
-export type Transaction = { readonly marks: string[]; hasChangedData: boolean };
+export type Transaction = {
+  /** Only for a transaction whose calls may use several connections. */
+  readonly id?: string;
+  readonly marks: string[];
+  /** The labels of its writes, such as `UPDATE user`. */
+  readonly writes: Set<string>;
+  hasChangedData: boolean;
+};
 
 export type Call = {
   readonly named: NamedCall;
@@ -29,6 +36,8 @@ export type Outcome = { readonly marks: string[]; isEmpty: boolean; failure?: st
 /** One connection, as its protocol sees it. After a message that belongs to no call, the protocol releases the pipe. */
 export type Wire = Readonly<Record<Side, Pipe>> & {
   readonly tls: TlsAttempt;
+  /** The latest transaction of each session that is not bound to a connection. */
+  readonly sessions: Map<string, Transaction>;
   /** Waits for the first byte of a request, and withholds the request if a fault may hit it. */
   awaitRequest(): Reading;
   /** The same for a response. */

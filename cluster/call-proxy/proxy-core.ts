@@ -4,6 +4,7 @@ import type { NodeName } from "../interfaces/node-env.ts";
 import { ArmedAim } from "./armed-aim.ts";
 import { CallBuffer } from "./call-buffer.ts";
 import { Listener } from "./listener.ts";
+import type { Transaction } from "./protocol.ts";
 import { relay } from "./relay.ts";
 
 export type Destination = {
@@ -28,6 +29,7 @@ export class ProxyCore {
   readonly #aims = new Map<string, ArmedAim>();
   readonly #gates = new Map<string, ArmedAim>();
   readonly #hosts = new Map<Listener, string>();
+  readonly #sessions = new Map<string, Transaction>();
   #connections = 0;
 
   constructor(options: Options) {
@@ -46,6 +48,7 @@ export class ProxyCore {
           origin: { caller, callee, node, connection: ++this.#connections },
           log: this.#log,
           tls,
+          sessions: this.#sessions,
           aim: () => this.#aims.get(callee),
           gate: () => this.#gates.get(callee),
           nowMs: () => performance.timeOrigin + performance.now(),

@@ -9,7 +9,13 @@ import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import t, { type Test } from "tap";
 import { startRedis } from "../testing/redis-server.ts";
-import { password, startHttp, startMysql, startPostgres } from "./testing/real-servers.ts";
+import {
+  password,
+  startHttp,
+  startMongo,
+  startMysql,
+  startPostgres,
+} from "./testing/real-servers.ts";
 import type { Exchange } from "./testing/replay.ts";
 import { type StartedProxy, startProxy } from "./testing/start-proxy.ts";
 
@@ -23,7 +29,7 @@ const interpreters: Record<string, string> = {
   php: "php",
   cjs: process.execPath,
 };
-const missing = ["initdb", "psql", "mysqld", "mariadb", "redis-server", "php"].find(
+const missing = ["initdb", "psql", "mysqld", "mariadb", "mongod", "redis-server", "php"].find(
   (program) => spawnSync(program, ["--version"]).error,
 );
 const skip = missing !== undefined && `${missing} is not installed`;
@@ -52,6 +58,13 @@ const suites = {
     ...sql,
     start: startMysql,
     libraries: ["pdo_mysql.php", "mariadb.cjs", "pymysql.py", "mysql2.cjs"],
+  },
+  mongodb: {
+    start: startMongo,
+    libraries: ["pymongo.py", "mongoose.cjs"],
+    write: (key: string, body: string) => ["insert", key, body],
+    read: (key: string) => ["find", key],
+    names: ["INSERT notes b18a", "FIND notes 60aa"],
   },
   redis: {
     start: startRedis,
@@ -97,8 +110,10 @@ async function testNames(
   library: string,
   port: number,
 ): Promise<Exchange> {
-  const exchange: Exchange = [];
+  const exchanges: Exchange[] = [];
   const proxy = await startProxy(t, port, (upstream: Socket) => {
+    const exchange: Exchange = [];
+    exchanges.push(exchange);
     const send = upstream.write.bind(upstream);
     upstream.on("data", (bytes) => exchange.push(["responses", bytes.toString("latin1")]));
     upstream.write = (bytes: Buffer) =>
@@ -121,10 +136,11 @@ async function testNames(
     ],
   );
   t.notMatch(JSON.stringify(log), /private|hunter|"7399999/);
-  const recorded = [...exchange];
+  // The other connections of a MongoDB driver only monitor the server.
+  const recorded = [...(exchanges.find((one) => `${one}`.includes("private")) ?? [])];
 
-  // This is more than the proxy withholds, and more than one packet of MySQL.
-  const [largeKey, large] = [freshKey(), "x".repeat(17_000_000)];
+  // This is more than the proxy withholds, and more than one packet of MySQL. MongoDB allows only 16 MB.
+  const [largeKey, large] = [freshKey(), "x".repeat(library.includes("mongo") ? 15e6 : 17e6)];
   proxy.arm("another call", "reset-before");
   await client(...write(largeKey, large));
   t.ok((await client(...read(largeKey))).value === large, "a large value passes");
@@ -226,7 +242,7 @@ async function testShell(t: Test, protocol: string, serverPort: number) {
 t.setTimeout(1_800_000);
 t.teardown(() => rmSync(packages, { recursive: true }));
 if (!skip)
-  await execa`npm install --prefix ${packages} --ignore-scripts --prefer-offline --no-audit pg@8 postgres@4 mysql2@3 mariadb@3 redis@6`;
+  await execa`npm install --prefix ${packages} --ignore-scripts --prefer-offline --no-audit pg@8 postgres@4 mysql2@3 mariadb@3 mongoose@9 redis@6`;
 
 for (const [protocol, suite] of Object.entries(suites))
   t.test(protocol, { skip, timeout }, async (t) => {
@@ -270,3 +286,44 @@ for (const [protocol, suite] of Object.entries(suites))
         t.same(proxy.core.takeLog().opaque, []);
       });
   });
+
+t.test("a replica set of MongoDB", { skip, timeout }, async (t) => {
+  const port = await startMongo(t, true);
+  const { libraries, names } = suites.mongodb;
+  const direct = startClient(t, "pymongo.py", port);
+  const stored = async (key: string) => (await direct("find", key)).value;
+  for (const library of libraries) {
+    const { core, arm, port: proxyPort } = await startProxy(t, port);
+    const client = startClient(t, library, proxyPort);
+    const takeCalls = () => core.takeLog().calls.filter(({ kind }) => kind !== "upkeep");
+    async function transact(key: string) {
+      await client("BEGIN");
+      await client("insert", key, "a");
+      const update = await client("update", key, "b");
+      // The careless commit shows whether the server has really given the transaction up.
+      return [update.error, (await client("COMMIT")).error];
+    }
+    await transact(freshKey());
+    const [, update, commit] = takeCalls();
+    t.match(commit, { text: "COMMIT (INSERT notes, UPDATE notes)", kind: "write", isEmpty: false });
+
+    const key = freshKey();
+    arm(update?.name ?? "", "conflict");
+    t.match(await transact(key), [/Write conflict/, /aborted/], library);
+    t.equal(await stored(key), null, "nothing was committed");
+    for (const fault of ["reset-before", "reset-after", "close-after"] as const) {
+      const [single, several] = [freshKey(), freshKey()];
+      takeCalls();
+      arm(names[0] ?? "", fault);
+      t.equal((await client("insert", single, "a")).error, undefined, "the driver retries");
+      t.match(takeCalls(), [{ hit: fault }, { name: names[0], isEmpty: false }]);
+      arm(commit?.name ?? "", fault);
+      t.same(await transact(several), [undefined, undefined]);
+      t.match(takeCalls().slice(2), [{ hit: fault }, { name: commit?.name, isEmpty: false }]);
+      t.same([await stored(single), await stored(several)], ["a", "b"]);
+    }
+    await client("insert", key, "a");
+    await client("insert", key, "a");
+    t.equal(takeCalls().at(-1)?.failure, "unique violation (11000)");
+  }
+});

@@ -12,7 +12,7 @@ export const callFaults = [
   "unavailable",
   // Status 500, in place of the response.
   "error-after",
-  // A deadlock or serialization error, with a real rollback.
+  // A deadlock, a serialization error or a write conflict, with a real rollback.
   "conflict",
   // These two last until the aim is disarmed. The call then continues unchanged.
   "hold-before",
@@ -50,6 +50,8 @@ export type SeenCall = Edge &
     readonly node: NodeName;
     /** Unique within that node. */
     readonly connection: number;
+    /** Identifies a transaction of MongoDB, whose calls may use several connections. */
+    readonly transaction?: string;
     /** When the request arrived, on the machine's wall clock, with a fraction. */
     readonly atMs: number;
     /** How long it had been in flight when it was listed. */

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import type { NamedCall } from "../../interfaces/named-calls.ts";
 
 export function shortHash(source: string | Buffer): string {
   return createHash("sha1").update(source).digest("hex").slice(0, 4);
@@ -31,4 +32,29 @@ export function shapeOf(path: string): string {
 function isWord(piece: string): boolean {
   if (piece.length > 30 || /^[a-f]{6,}$|[a-z]{19}|[^aeiouyA-Z]{7}/.test(piece)) return false;
   return /^(([a-z]|[A-Z][a-z])[a-z]+([A-Z][a-z]{2,}|By|Id|In|Of|To|Up)*|[a-z]?)$/.test(piece);
+}
+
+/** `events_2027_01` and `tmp_3fa2bc` lose their suffixes. `oauth2_grant` and `sha256` stay. */
+export function withoutSuffixes(name: string): string {
+  if (!/\d|[a-f]{6}|_[a-zA-Z]{16}/.test(name)) return name;
+  return name
+    .replace(/[\da-f]{8}([-_][\da-f]{4}){3}[-_][\da-f]{12}/gi, "0")
+    .replace(/[a-z\d]+/gi, (piece, at: number) =>
+      (at > 1 && isRandom(piece)) || /^\d+$|^[\da-f]{6,}$|\d{4}|\d[a-z]+\d/i.test(piece)
+        ? "?"
+        : piece,
+    );
+}
+
+/** An id such as `Moi9dZrILoYnkAmz` changes its case more often than words do. */
+function isRandom(piece: string): boolean {
+  const words = piece.match(/[A-Z]?[a-z]+|[A-Z]{1,2}(?![a-z])|\d+/g) ?? [];
+  return piece.length >= 16 && /[a-z]/.test(piece) && 3 * words.length > piece.length;
+}
+
+/** `writes` are labels such as `UPDATE user`. Reads are left out, because caches make them come and go. */
+export function nameCommit(writes: ReadonlySet<string>): NamedCall {
+  if (writes.size === 0) return { name: "COMMIT", text: "COMMIT", kind: "boundary" };
+  const listed = [...writes].sort().join(", ");
+  return { name: `COMMIT ${shortHash(listed)}`, text: clip(`COMMIT (${listed})`), kind: "write" };
 }

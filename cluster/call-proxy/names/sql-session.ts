@@ -1,6 +1,6 @@
 import type { NamedCall } from "../../interfaces/named-calls.ts";
 import type { Call, Transaction } from "../protocol.ts";
-import { clip, shortHash } from "./shapes.ts";
+import { clip, nameCommit, shortHash } from "./shapes.ts";
 import type { Statement } from "./sql-statement.ts";
 import type { Dialect } from "./sql-template.ts";
 
@@ -14,7 +14,6 @@ export type SqlCall = Call & {
 };
 
 type OpenTransaction = Transaction & {
-  readonly writes: Set<string>;
   isolation: string;
   /** The labels of the statements that hold locks. */
   readonly locks: string[];
@@ -115,9 +114,7 @@ export class SqlSession {
     this.#transaction = undefined;
     if (!isCommit || !ended?.writes.size || ended.hasFailed)
       return { name, text, kind: "boundary" };
-    // Reads are left out, because caches make them come and go.
-    const writes = [...ended.writes].sort().join(", ");
-    return { name: `COMMIT ${shortHash(writes)}`, text: clip(`COMMIT (${writes})`), kind: "write" };
+    return nameCommit(ended.writes);
   }
 
   #noteIsolation(text: string): void {

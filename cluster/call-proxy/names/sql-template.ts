@@ -1,3 +1,5 @@
+import { withoutSuffixes } from "./shapes.ts";
+
 export type Dialect = {
   readonly isMysql: boolean;
   /** A backslash escapes the next character of an ordinary string. The server reports this setting. */
@@ -70,24 +72,6 @@ function afterNestedComment(sql: string, from: number): number {
     if (depth === 0) return from + match.index + 2;
   }
   return sql.length;
-}
-
-/** `events_2027_01` and `tmp_3fa2bc` lose their suffixes. `oauth2_grant` and `sha256` stay. */
-function withoutSuffixes(name: string): string {
-  if (!/\d|[a-f]{6}|_[a-zA-Z]{16}/.test(name)) return name;
-  return name
-    .replace(/[\da-f]{8}([-_][\da-f]{4}){3}[-_][\da-f]{12}/gi, "0")
-    .replace(/[a-z\d]+/gi, (piece, at: number) =>
-      (at > 1 && isRandom(piece)) || /^\d+$|^[\da-f]{6,}$|\d{4}|\d[a-z]+\d/i.test(piece)
-        ? "?"
-        : piece,
-    );
-}
-
-/** An id such as `Moi9dZrILoYnkAmz` changes its case more often than words do. */
-function isRandom(piece: string): boolean {
-  const words = piece.match(/[A-Z]?[a-z]+|[A-Z]{1,2}(?![a-z])|\d+/g) ?? [];
-  return piece.length >= 16 && /[a-z]/.test(piece) && 3 * words.length > piece.length;
 }
 
 /** Makes the template independent of spacing, of the lengths of lists, and of the names that drivers invent. */

@@ -1,4 +1,4 @@
-import { nameSqlFailure } from "../names/sql-failure.ts";
+import { nameSqlFailure } from "../names/failures.ts";
 import { SqlSession } from "../names/sql-session.ts";
 import { type Statement, statementsOf, unknownStatement } from "../names/sql-statement.ts";
 import type { Pipe, Reading } from "../pipe.ts";

@@ -26,11 +26,12 @@ async function prepare(t: Test) {
   async function serve(program: string, flags: string[], ready: RegExp): Promise<void> {
     const server = run(program, flags, { reject: false });
     t.teardown(async () => {
-      server.kill("SIGQUIT");
+      server.kill(program === "mongod" ? "SIGKILL" : "SIGQUIT");
       await server;
     });
     await new Promise<void>((resolve, reject) => {
-      server.stderr.on("data", (chunk) => ready.test(`${chunk}`) && resolve());
+      for (const output of [server.stdout, server.stderr])
+        output.on("data", (chunk) => ready.test(`${chunk}`) && resolve());
       void server.then(({ stderr }) => reject(new Error(stderr)));
     });
   }
@@ -78,6 +79,26 @@ export async function startMysql(t: Test): Promise<number> {
     [...data, ...files, ...limits, "--bind-address=127.0.0.1", `--port=${port}`],
     /ready for connections/,
   );
+  return port;
+}
+
+/** Starts a single server, or the only member of a replica set. */
+export async function startMongo(t: Test, isReplicaSet = false): Promise<number> {
+  const { cwd, run, serve, port } = await prepare(t);
+  const flags = ["--dbpath", cwd, "--nounixsocket", "--bind_ip", "127.0.0.1", "--port", `${port}`];
+  await serve(
+    "mongod",
+    [...flags, ...(isReplicaSet ? ["--replSet", "rs"] : [])],
+    /startup complete/,
+  );
+  const setup = `
+import pymongo, time
+client = pymongo.MongoClient("127.0.0.1", ${port}, directConnection=True)
+if ${Number(isReplicaSet)}: client.admin.command("replSetInitiate")
+while not client.is_primary: time.sleep(0.1)
+client.app.command("createUser", "app", pwd="${password}", roles=["readWrite"])
+client.app.create_collection("notes")`;
+  await run`/usr/bin/python3 -c ${setup}`;
   return port;
 }
 

@@ -2,7 +2,7 @@ import type { Aim, CallLog } from "../../interfaces/named-calls.ts";
 import { ArmedAim } from "../armed-aim.ts";
 import { CallBuffer } from "../call-buffer.ts";
 import { Conversation } from "../conversation.ts";
-import type { Side } from "../protocol.ts";
+import type { Side, Wire } from "../protocol.ts";
 
 /** What each side sent, in order and in Latin-1. */
 export type Exchange = (readonly [Side, string])[];
@@ -17,7 +17,7 @@ export class Replay {
   gate: ArmedAim | undefined;
   cut: string | undefined;
 
-  constructor(aim?: TestAim) {
+  constructor(aim?: TestAim, sessions: Wire["sessions"] = new Map()) {
     let nowMs = 0;
     const sink = (side: Side) => ({
       write: (bytes: Buffer) => {
@@ -30,6 +30,7 @@ export class Replay {
         origin: { caller: "app", callee: "db", node: "app", connection: 1 },
         log: this.#log,
         tls: { isRequired: true, toleratedFailures: 0 },
+        sessions,
         aim: () => this.armed,
         gate: () => this.gate,
         nowMs: () => nowMs++,

@@ -92,7 +92,7 @@ class ForcedOrder {
     yield* inParallel([operate(held), this.#overtake(operate(other))]);
     const sent = this.#actors.flatMap((actor) => actor.sent ?? []);
     const rest = yield* watch.take();
-    const isConflict = /^(unique|foreign|deadlock|serial)/.test(watch.failed?.failure ?? "");
+    const isConflict = /^(unique|foreign|deadlock|serial|write)/.test(watch.failed?.failure ?? "");
     const late = this.#actors.find(
       (one) => one.hasWaitedLong && one.sent?.call.outcome === "error" && !isConflict,
     );

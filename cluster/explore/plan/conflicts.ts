@@ -48,10 +48,13 @@ export function firstWriteFrom(
   from: number,
   others: readonly SeenCall[],
 ): SeenCall | undefined {
-  const { connection } = calls[from] ?? {};
+  const { connection, transaction } = calls[from] ?? {};
   const endsEarlier = (call: SeenCall, at: number) =>
     at < from && call.connection === connection && call.kind === "write";
-  const start = isCommit(calls[from]) ? calls.findLastIndex(endsEarlier) + 1 : from;
+  const begin = transaction
+    ? calls.findIndex((call) => call.transaction === transaction)
+    : calls.findLastIndex(endsEarlier) + 1;
+  const start = isCommit(calls[from]) ? begin : from;
   const writes = calls.slice(start).filter((call) => isWrite(call) && !isCommit(call));
   const shared = writes.filter((call) => usesWritesOf(call, others));
   // An insertion overwrites nothing.

@@ -25,6 +25,19 @@ const libraries = {
     client.on("error", ignore);
     return async (sql, ...values) => first(await (values.length ? client.execute(sql, values) : client.query(sql)));
   },
+  async mongoose() {
+    const mongoose = require("mongoose");
+    await mongoose.connect(`mongodb://app:${login.password}@127.0.0.1:${port}/app?directConnection=true`, { autoCreate: false });
+    const Note = mongoose.model("Note", new mongoose.Schema({ _id: String, body: String }, { versionKey: false }));
+    let session;
+    return async (verb, _id, body) => {
+      if (verb === "BEGIN") (session = await mongoose.startSession()).startTransaction();
+      if (verb === "COMMIT") await session.commitTransaction().finally(() => (session = undefined));
+      if (verb === "insert") await Note.create([{ _id, body }], { session });
+      if (verb === "update") await Note.updateOne({ _id }, { body }, { session });
+      if (verb === "find") return (await Note.findById(_id, "-_id", { session }))?.body;
+    };
+  },
   async ioredis() {
     const client = new (require("ioredis"))({ ...address, enableReadyCheck: false, retryStrategy: null }).on("error", ignore);
     return (...words) => client.call(...words);

@@ -13,6 +13,25 @@ def with_cursor(connection, **options):
     return call
 
 
+def with_collection(client):
+    notes, session = client.app.notes, None
+    def call(verb, key=None, body=None):
+        nonlocal session
+        if verb == "BEGIN":
+            session = client.start_session()
+            session.start_transaction()
+        if verb == "COMMIT":
+            ended, session = session, None
+            ended.commit_transaction()
+        if verb == "insert":
+            notes.insert_one({"_id": key, "body": body}, session=session)
+        if verb == "update":
+            notes.update_one({"_id": key}, {"$set": {"body": body}}, session=session)
+        if verb == "find":
+            return (notes.find_one({"_id": key}, {"_id": 0}, session=session) or {}).get("body")
+    return call
+
+
 def connect():
     module = __import__(library)
     if library.startswith("psycopg"):
@@ -28,6 +47,8 @@ def connect():
             numbers = itertools.count(1)
             return run(connection.fetchval(re.sub(r"\?", lambda _: f"${next(numbers)}", sql), *values))
         return call
+    if library == "pymongo":
+        return with_collection(module.MongoClient(f"mongodb://app:{login['password']}@127.0.0.1:{port}/app?directConnection=true"))
     if library == "redis":
         return module.Redis(host="127.0.0.1", port=port, decode_responses=True).execute_command
     session = module.Session()

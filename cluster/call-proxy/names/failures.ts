@@ -1,5 +1,7 @@
+type Kinds = Readonly<Record<string, readonly (string | number)[]>>;
+
 /** PostgreSQL's SQLSTATEs as strings, and the error numbers of MySQL and MariaDB. */
-const kinds: Readonly<Record<string, readonly (string | number)[]>> = {
+const sqlKinds: Kinds = {
   "unique violation": ["23505", 1022, 1062, 1169, 1586],
   "foreign key violation": ["23503", 1216, 1217, 1451, 1452],
   "not-null violation": ["23502", 1048, 1364],
@@ -11,8 +13,25 @@ const kinds: Readonly<Record<string, readonly (string | number)[]>> = {
   "aborted transaction": ["25P02"],
 };
 
-/** Uses only the code, because the message of an error may quote a value. */
+const mongoKinds: Kinds = {
+  "unique violation": [11000],
+  "check violation": [121],
+  "write conflict": [112],
+  "lock timeout": [24],
+  "statement timeout": [50],
+  "aborted transaction": [251],
+};
+
 export function nameSqlFailure(code: string | number | undefined): string {
+  return nameFailure(sqlKinds, code);
+}
+
+export function nameMongoFailure(code: unknown): string {
+  return nameFailure(mongoKinds, typeof code === "number" ? code : undefined);
+}
+
+/** Uses only the code, because the message of an error may quote a value. */
+function nameFailure(kinds: Kinds, code: string | number | undefined): string {
   if (code === undefined) return "error";
   return `${Object.keys(kinds).find((kind) => kinds[kind]?.includes(code)) ?? "error"} (${code})`;
 }
