@@ -79,6 +79,7 @@ export async function openTestbed(
     if (subject && hostedOf(subject)) return driverOfHosted(subject, settings, onProgress);
     if (deployment?.kind === "external")
       return driverOfRunning(workload.subject, deployment, settings);
+    if (deployment?.kind === "local") return driverOfLocal(workload.subject, settings);
     const name =
       settings.driver === "auto" && isSimulatedSearch(workload) ? "sim" : settings.driver;
     // For a system file, `--image` names the system's image, in which built-in nodes could not run.
@@ -149,6 +150,17 @@ export async function driverOfRunning(
     throw new InputError(`${name} is an existing cluster. Remove --driver, --image and --base.`);
   }
   return (await import("../drivers/external/external-driver.ts")).runningDriver(running);
+}
+
+/** The driver for an application in `local`. Only stores from Compose need Docker. */
+export async function driverOfLocal(name: string, flags: DriverFlags): Promise<Driver> {
+  const { localDriver } = await import("../drivers/local/local-driver.ts");
+  const driver = localDriver(loadDockerDriver);
+  if (!["auto", driver.name].includes(flags.driver) || hasImage(flags))
+    throw new InputError(`${name} runs on this machine. Remove --driver, --image and --base.`);
+  const reason = await driver.unavailable();
+  if (reason === null) return driver;
+  throw new ClusterError("E_UNSUPPORTED", `\`local\` needs sh. Run Whitewater in WSL 2`);
 }
 
 /** Throws an `InputError` without a context, and a `ClusterError` if the cluster cannot be reached. */

@@ -1,10 +1,11 @@
+import type { ProxyCore } from "../call-proxy/proxy-core.ts";
 import { edgeName } from "../interfaces/calls.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 import type { Aim, CallLog, CallProxy, OpaqueEdge, SeenCall } from "../interfaces/named-calls.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import { hideSecrets } from "../interfaces/secrets/secrets.ts";
 import type { AskAgent } from "./agent/agent-protocol.ts";
-import { bundleModule } from "./bundle-program.ts";
+import { type Bundle, bundleModule } from "./bundle-program.ts";
 import { deliver, finish } from "./real-control.ts";
 import { unlimitedMs } from "./rpc.ts";
 
@@ -18,9 +19,20 @@ type Caller = {
   readonly unlessGone?: <Result>(call: Promise<Result>) => Promise<Result | null>;
 };
 
+/** The proxy of one caller, in its pod or in this process. */
+type Running = Pick<Caller, "node" | "service" | "unlessGone"> & {
+  takeLog(): Promise<CallLog>;
+  setAim(aim: Aim, isArmed: boolean): Promise<void>;
+};
+
 /** Otherwise the proxy learns that TLS is required from a failed connection, which may end the program's start. */
 const requiredTls =
   /(ssl[ _-]?mode|(\b|\buse|\brequire|(db|database|sql|pg|postgres|orm)\w{0,30})(ssl|tls)(_?enabled?|_?required?)?)\W+(value\W+)?(require|verify|(true|yes|on|1)\b)/i;
+
+/** `settings` are a program's command and environment, in any JSON form. */
+export function requiresTls(settings: unknown): boolean {
+  return requiredTls.test(JSON.stringify([settings]));
+}
 
 /** The proxies know no secrets, so an aim needs the name from before its masking. An earlier boot may have seen that name. */
 const unmasked = new Map<string, string>();
@@ -34,10 +46,10 @@ function masked(call: SeenCall): SeenCall {
 
 /** The proxies of all pods of a boot. */
 export class CallProxies {
-  readonly #bundle = bundleModule("./agent/redirect/proxy-main");
-  readonly #callers = new Set<Caller>();
+  #bundle: Promise<Bundle> | undefined;
+  readonly #callers = new Set<Running>();
   /** Logs are taken often, and most pods call nobody. */
-  readonly #active = new Set<Caller>();
+  readonly #active = new Set<Running>();
   readonly #opaque = new Map<string, OpaqueEdge>();
   /** The replacement of a pod gets these too. */
   readonly #aims = new Map<string, Aim>();
@@ -57,26 +69,44 @@ export class CallProxies {
   /** Starts a pod's proxy, which has no callees yet. */
   async add(caller: Caller): Promise<void> {
     const { node, service, ask } = caller;
+    this.#bundle ??= bundleModule("./agent/redirect/proxy-main");
+    const running: Running = {
+      ...caller,
+      takeLog: () => ask("takeLog", {}),
+      setAim: (aim, isArmed) => ask("aim", { aim, isArmed }),
+    };
     const code = Buffer.from((await this.#bundle).code).toString("utf8");
     const ignore = (): void => undefined; // these calls fail when the pod is removed
     ask("runProxy", { code, caller: service, node }, unlimitedMs).then((ending) => {
       this.#failure = new ClusterError("E_AGENT", `the call proxy of ${node} ${ending}`, { node });
       this.#onLost(this.#failure, node);
     }, ignore);
-    await ask("openProxy", { requiresTls: requiredTls.test(JSON.stringify([caller.settings])) });
-    ask("firstCall", {}, unlimitedMs).then(() => this.#active.add(caller), ignore);
-    this.#callers.add(caller);
+    await ask("openProxy", { requiresTls: requiresTls(caller.settings) });
+    ask("firstCall", {}, unlimitedMs).then(() => this.#active.add(running), ignore);
+    this.#callers.add(running);
     const aims = [...this.#aims.values()].filter((aim) => aim.caller === service);
-    await Promise.all(aims.map((aim) => ask("aim", { aim, isArmed: true })));
+    await Promise.all(aims.map((aim) => running.setAim(aim, true)));
+  }
+
+  /** Adds a proxy that runs in this process, for a service with one node. */
+  addOwn(node: NodeName, core: ProxyCore): void {
+    const running: Running = {
+      node,
+      service: node,
+      takeLog: async () => core.takeLog(),
+      setAim: async (aim, isArmed) => core.setAim(aim, isArmed),
+    };
+    this.#callers.add(running);
+    this.#active.add(running);
   }
 
   async #askEach<Result>(
-    callers: readonly Caller[],
-    call: (ask: AskAgent) => Promise<Result>,
+    callers: readonly Running[],
+    call: (proxy: Running) => Promise<Result>,
   ): Promise<Result[]> {
     if (this.#failure) throw this.#failure;
     const asked = callers.map(async (caller) => {
-      const pending = call(caller.ask);
+      const pending = call(caller);
       const result = await (caller.unlessGone?.(pending) ?? pending);
       if (result !== null) return [result];
       this.#callers.delete(caller);
@@ -87,7 +117,7 @@ export class CallProxies {
   }
 
   async #takeLog(): Promise<CallLog> {
-    const logs = await this.#askEach([...this.#active], (ask) => ask("takeLog", {}));
+    const logs = await this.#askEach([...this.#active], (proxy) => proxy.takeLog());
     for (const edge of logs.flatMap(({ opaque }) => opaque)) this.#opaque.set(edgeName(edge), edge);
     return {
       calls: logs.flatMap(({ calls }) => calls.map(masked)).sort((a, b) => a.atMs - b.atMs),
@@ -109,6 +139,6 @@ export class CallProxies {
     const replicas = [...this.#callers].filter(
       ({ service, node }) => service === aim.caller && node === (aim.node ?? node),
     );
-    await this.#askEach(replicas, (ask) => ask("aim", { aim, isArmed }));
+    await this.#askEach(replicas, (proxy) => proxy.setAim(aim, isArmed));
   }
 }

@@ -9,7 +9,7 @@ const harmlessLine = /warn(ing)?[:\]]|deprecated|^(NOTICE|DETAIL|HINT|\s|$)/i;
 
 /** Runs a `drained` or `check` command. Never rejects. */
 export async function runCheck(
-  shell: Shell,
+  shell: Pick<Shell, "run">,
   run: CommandCheck["run"],
   signal: AbortSignal,
 ): Promise<CommandOutcome> {

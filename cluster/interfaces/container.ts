@@ -189,6 +189,8 @@ export type LocalProgram = {
   /** The complete environment of the process. */
   readonly env: Readonly<Record<string, string>>;
   readonly workingFolder: string;
+  /** Whether a kill also ends all that it has started, as the server of `npm start` needs. */
+  readonly isGroup?: boolean;
 };
 
 /** Another image or configuration that a node can be restarted with. */

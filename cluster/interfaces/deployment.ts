@@ -1,10 +1,16 @@
 import type { ContainerPlan } from "./container.ts";
 import type { KubernetesPlan } from "./kubernetes.ts";
+import type { LocalApplication } from "./local-application.ts";
 import type { NodeProgram } from "./program.ts";
 import type { RunningCluster } from "./running.ts";
 
 /** What runs on the nodes of a subject. Each driver states which deployments it supports. */
-export type Deployment = Program | ContainerPlan | RunningCluster | KubernetesPlan;
+export type Deployment =
+  | Program
+  | ContainerPlan
+  | RunningCluster
+  | KubernetesPlan
+  | LocalApplication;
 
 /** A program that is written against `NodeEnv`, so that it runs both on real nodes and in the simulator. */
 export type Program = {
@@ -35,7 +41,8 @@ export type RealDeployment =
   | Pick<Program, "kind" | "programFile">
   | ContainerPlan
   | RunningCluster
-  | KubernetesPlan;
+  | KubernetesPlan
+  | LocalApplication;
 
 /** Gives access to the settings that only containers have. */
 export function containersOf(owner?: {

@@ -44,6 +44,9 @@ export const standInFiles = {
   ready: "/tmp/ready",
 } as const;
 
+/** Closing an idle connection can race with a request, which would be a fault that no schedule has. */
+export const standInServer = { keepAliveTimeout: 0 } as const;
+
 /** The pod's agent controls the stand-in through this port on loopback. */
 export const standInControlPort = 61_703;
 

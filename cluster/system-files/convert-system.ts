@@ -18,6 +18,8 @@ import { builtInModels } from "./custom-operations.ts";
 import { parseGuarantees } from "./guarantees.ts";
 import { convertKubernetes } from "./kubernetes/convert-kubernetes.ts";
 import type { Kubernetes } from "./kubernetes/read-kubernetes.ts";
+import { convertLocal } from "./local/convert-local.ts";
+import type { Local } from "./local/read-local.ts";
 import { convertReady } from "./ready.ts";
 import { convertRoles } from "./roles/convert-roles.ts";
 import { convertTopology } from "./roles/convert-topology.ts";
@@ -28,13 +30,17 @@ import type { SystemConfig } from "./system-config.ts";
 import { declaredNames } from "./template-names.ts";
 import { allowForCaches, parseTimeouts, podsStartMs } from "./timeouts.ts";
 
-type Sources = { readonly compose: Compose | null; readonly kubernetes?: Kubernetes | undefined };
+type Sources = {
+  readonly compose: Compose | null;
+  readonly kubernetes?: Kubernetes | undefined;
+  readonly local?: Local | undefined;
+};
 
 /** The result is usable only if `report` received no mistake. `compose` is null if the system file defines what the nodes run. */
 export function convertSystem(
   written: SystemConfig,
   file: string,
-  { compose, kubernetes, ...given }: Omit<Context, "topology"> & Sources,
+  { compose, kubernetes, local, ...given }: Omit<Context, "topology"> & Sources,
 ): Omit<
   System,
   "placeOf" | "text" | "needsFiles" | "sources" | "parts" | "programs" | "variables" | "checks"
@@ -91,5 +97,6 @@ export function convertSystem(
   if (written.roles === undefined || deployment.kind === "external") return system;
   const roles = convertRoles(written, { ...system, deployment }, compose, context);
   const pods = kubernetes && convertKubernetes(written, kubernetes, roles.deployment, context);
-  return { ...system, ...roles, deployment: pods ?? roles.deployment };
+  const processes = local && convertLocal(local, written, compose && roles.deployment, context);
+  return { ...system, ...roles, deployment: pods ?? processes ?? roles.deployment };
 }

@@ -58,7 +58,10 @@ export function requestValues(
       const own = services[node] ?? roles.find((role) => role.nodes.includes(node));
       return placeValues({ node, nodes: roles.flatMap((role) => role.nodes), ip }, own?.port ?? 0);
     }
-    const own = deployment.addresses[node] ?? { host: ip, port };
+    const own = (deployment.kind === "external" && deployment.addresses[node]) || {
+      host: ip,
+      port,
+    };
     const values = placeValues({ node, nodes, ip: own.host }, own.port);
     return { ...values, address: `${own.host}:${own.port}` };
   });

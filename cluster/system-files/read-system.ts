@@ -38,6 +38,8 @@ import { checkData, type DataConfig, dataOf } from "./data-directory.ts";
 import { isIsolationLevel } from "./guarantees.ts";
 import { checkKubernetesKeys, withoutContainers } from "./kubernetes/kubernetes-keys.ts";
 import { type Kubernetes, readKubernetes } from "./kubernetes/read-kubernetes.ts";
+import { checkLocalKeys, isLocalApplication } from "./local/local-keys.ts";
+import { type Local, readLocal } from "./local/read-local.ts";
 import { checkMaintenance } from "./maintenance.ts";
 import { readText } from "./read-text.ts";
 import { checkReady } from "./ready.ts";
@@ -81,7 +83,8 @@ export function readSystem(
     return `${file}:${line}:${column}`;
   };
   const reading = { folderOf, placeOf, variant: chosen?.values };
-  const { written, compose, kubernetes } = readNodes(source, reading, kept);
+  const { written, ...nodes } = readNodes(source, reading, kept);
+  const { compose, kubernetes, local } = nodes;
   compose?.variables.forEach(learnUrlPasswords);
   const problems = [
     ...(written.load ? [] : [...checkOperationNames(written), ...checkCustomOperations(written)]),
@@ -99,7 +102,7 @@ export function readSystem(
     ...checkRunningNodes(written),
   ];
   const report = (finding: Diagnostic): number => problems.push(finding);
-  const system = convertSystem(written, resolve(path), { ...reading, report, compose, kubernetes });
+  const system = convertSystem(written, resolve(path), { ...reading, report, ...nodes });
   throwIfAny([...problems.map(source.locate), ...(compose?.problems ?? [])]);
   const text = textToKeep(whole.value);
   const isWhole = text === stringify(whole.value);
@@ -134,7 +137,7 @@ export function readSystem(
     sources,
     parts,
     programs,
-    needsFiles: !isWhole || sources.length > source.files.length || programs.length > 0,
+    needsFiles: !isWhole || sources.length > source.files.length || Boolean(programs[0] ?? local),
     variables: compose?.variables ?? new Map(),
   };
 }
@@ -151,7 +154,9 @@ function checkShape<Source extends YamlSource>(
       `${path} has \`bin\`, so it supports neither \`try\`, \`extends\`, variants nor --queue. Use it with \`run\`, \`sim\` or \`campaign\``,
     );
   }
-  throwIfAny([...checkLoad(keys), ...checkKubernetesKeys(keys)].map(source.locate));
+  throwIfAny(
+    [...checkLoad(keys), ...checkKubernetesKeys(keys), ...checkLocalKeys(keys)].map(source.locate),
+  );
   const value = "journeys" in keys || "load" in keys ? { operations: {}, ...keys } : source.value;
   throwIfAny(findSchemaProblems(value, schemaOf(value, models)).map(source.locate));
   throwIfAny([...checkJourneys(value as SystemConfig)].map(source.locate));
@@ -233,9 +238,11 @@ function readNodes(
   source: YamlSource,
   reading: Pick<Context, "folderOf" | "placeOf" | "variant">,
   kept: System["variables"] | undefined,
-): { written: SystemConfig; compose: Compose | null; kubernetes?: Kubernetes } {
+): { written: SystemConfig; compose: Compose | null; kubernetes?: Kubernetes; local?: Local } {
   const file = source.value as SystemConfig;
   if (file.kubernetes) return { ...readKubernetes(source, reading), compose: null };
+  if (isLocalApplication(file))
+    return readLocal(source, (stores) => composeOf(stores, reading.folderOf, kept, true));
   throwIfAny([...checkTopology(file)].map(source.locate));
   const written = isApplication(file)
     ? { services: {}, ...file, nodes: [...entryPorts(file).keys()] }
@@ -252,6 +259,7 @@ function composeOf(
   { compose, nodes, services: application, standIns, ignore = [] }: SystemConfig,
   folderOf: (path: Path) => string,
   kept: System["variables"] | undefined,
+  isPart = false,
 ): Compose | null {
   if (compose === undefined || typeof nodes !== "object") return null;
   if (runningPlaces({ compose, nodes }) !== null) return null;
@@ -266,14 +274,14 @@ function composeOf(
   }));
   const choice = { nodes, ignored: ignore, kept, application, standIns: application && standIns };
   const isComplete = override !== undefined || Array.isArray(compose);
-  return readCompose(file, readText(file), { ...choice, ...(isComplete && { overrides }) });
+  return readCompose(file, readText(file), { ...choice, isPart, ...(isComplete && { overrides }) });
 }
 
 /** Nodes of an existing cluster need no image, and Compose services define their own. */
 function schemaOf(value: unknown, models: ModelFunctions): Schema {
   const written = mappingIn(value) as Partial<SystemConfig>;
   if ("kubernetes" in written) return systemSchema(models.keys(), "kubernetes");
-  if (written.roles !== undefined || isApplication(written))
+  if (written.roles !== undefined || isApplication(written) || isLocalApplication(written))
     return systemSchema(models.keys(), "roles");
   if (runningPlaces(written) !== null) return systemSchema(models.keys(), "running");
   return systemSchema(models.keys(), written.compose === undefined ? "whole" : "compose");

@@ -23,6 +23,7 @@ import { drainedSchema, invariantSchema } from "./command-checks.ts";
 import { dataSchema } from "./data-directory.ts";
 import { guaranteeKeys } from "./guarantees.ts";
 import { kubernetesSchema } from "./kubernetes/kubernetes-keys.ts";
+import { localSchema, storesSchema } from "./local/local-keys.ts";
 import { maintenanceSchema } from "./maintenance.ts";
 import {
   auth,
@@ -123,9 +124,12 @@ const software: KeySchemas = {
     text,
     "One line of arguments for the image's entrypoint, or a block (`|`) with a script for `sh`. Default: the image's command.",
   ),
-  local: key(text, "The command that starts a node as a local process, without Docker."),
+  local: localSchema,
   user: key(text, "The user that the nodes run as. Default: the image's user."),
-  env: key(texts, "Environment variables for the nodes."),
+  env: key(
+    texts,
+    "Environment variables for the nodes, or for the processes and commands of an application in `local`.",
+  ),
   files: {
     title: "a mapping from paths in the container to local files",
     description:
@@ -226,6 +230,7 @@ const rateKey = key(
 );
 
 const applicationKeys: KeySchemas = {
+  stores: storesSchema,
   load: key(
     loadSchema,
     "A test suite or a load tool that sends the requests to an application, instead of `operations`.",
@@ -279,7 +284,7 @@ export function systemSchema(
     ),
     setup: key(
       { title: "a command, or a list of commands", anyOf: [text, { type: "array", items: text }] },
-      "Commands that initialize the cluster. They are retried in the first node.",
+      "Commands that initialize the cluster. They are retried in the first node. For an application in `local`, they run once on this machine before it starts.",
     ),
     ready: key(
       ready,

@@ -152,7 +152,7 @@ function sourceOf(system: System): Subject["source"] {
 
 function adminCommandsOf({ deployment }: System): readonly string[] {
   if (deployment.kind === "external") return adminCommandsAmong(deployment.commands);
-  return Object.keys(deployment.orders ?? {});
+  return deployment.kind === "local" ? [] : Object.keys(deployment.orders ?? {});
 }
 
 /** Maps a thread to a user of the client program. */

@@ -6,6 +6,7 @@ import type { ContainerPlan } from "../interfaces/container.ts";
 import type { CustomOperations } from "../interfaces/custom-operations.ts";
 import type { Explorable } from "../interfaces/exploration.ts";
 import type { KubernetesPlan } from "../interfaces/kubernetes.ts";
+import type { LocalApplication } from "../interfaces/local-application.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { ReadyProbes } from "../interfaces/ready.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
@@ -175,7 +176,7 @@ export type System = NamedNodes & {
   /** The supported numbers of nodes. */
   readonly nodeCounts: readonly number[];
   readonly topology: (nodes: readonly NodeName[]) => Topology;
-  readonly deployment: ContainerPlan | RunningCluster | KubernetesPlan;
+  readonly deployment: ContainerPlan | RunningCluster | KubernetesPlan | LocalApplication;
   /** The default model, used if the workload names none. It is `custom` if the system has no built-in model. */
   readonly model: string;
   /** All models that its clients implement, starting with the default. */

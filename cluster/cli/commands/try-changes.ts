@@ -40,10 +40,10 @@ export function watchedFiles(system: System): string[] {
 export function deploymentFingerprint(system: System, runDir: string): string {
   const { deployment, effectRoutes = [] } = system;
   // The system has these only as functions that send requests or run programs.
-  const { ready, roles, kubernetes } = parse(system.text);
+  const { ready, roles, kubernetes, local, env, setup, standIns } = parse(system.text);
   const plan = containersOf(system);
   const nodes = placesOf(system).map((place) => [
-    deployment.kind !== "external" && deployment.setup(place),
+    deployment.kind !== "external" && deployment.kind !== "local" && deployment.setup(place),
     plan?.containerOf(place),
     plan?.localOf?.({ ...place, port: 1, addresses: place.nodes, folder: "." }),
   ]);
@@ -52,7 +52,17 @@ export function deploymentFingerprint(system: System, runDir: string): string {
   const stamps = deployedFiles(system)
     .filter((path) => !own.some((one) => path === one || path.startsWith(one + sep)))
     .flatMap((path) => stampOf(path) ?? []);
-  const all = [deployment, nodes, ready, roles, kubernetes, effectRoutes.length > 0, stamps];
+  const ofLocal = deployment.kind === "local" && [local, env, setup, standIns];
+  const all = [
+    deployment,
+    nodes,
+    ready,
+    roles,
+    kubernetes,
+    ofLocal,
+    effectRoutes.length > 0,
+    stamps,
+  ];
   // A `place` has a line number, which moves with any edit above it.
   return JSON.stringify(all, (key, value) => (key === "place" ? undefined : value));
 }

@@ -1,3 +1,4 @@
+import { randomInt } from "node:crypto";
 import { join } from "node:path";
 import type { Cluster, Driver } from "../../interfaces/control.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
@@ -61,5 +62,7 @@ export async function bootSystem(system: System, driver: Driver, trial: Trial): 
     await cluster.collect(runDir);
     await cluster.down();
   }
-  return { cluster, env, numbering: { rounds: 0, values: 0 }, close };
+  // The stores of a local application may still have the values of an earlier try.
+  const used = deployment.kind === "local" ? randomInt(900_000) : 0;
+  return { cluster, env, numbering: { rounds: used, values: used }, close };
 }

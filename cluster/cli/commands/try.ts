@@ -30,7 +30,7 @@ import { readSystem } from "../../system-files/read-system.ts";
 import type { System } from "../../system-files/system.ts";
 import { checkSystem, systemSubject } from "../../system-files/system-subject.ts";
 import { parseVariant } from "../../system-files/variants.ts";
-import { driverOfKubernetes, driverOfRunning } from "../choose-driver.ts";
+import { driverOfKubernetes, driverOfLocal, driverOfRunning } from "../choose-driver.ts";
 import { type AccessFlags, addAccessFlags, refuseAccess } from "../kubernetes-access.ts";
 import { formatError, logsLine } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
@@ -114,7 +114,7 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
       flags.variant === undefined ? [] : ["--variant", formatVariant(system.variants?.chosen)];
     const hasReads = system.explorable?.reads.some(({ request }) => typeof request === "number");
     const next = typedCommand(
-      hasReads ? "explore" : "run",
+      hasReads || system.deployment.kind === "local" ? "explore" : "run",
       file,
       ...chosen,
       ...accessWords(access),
@@ -210,6 +210,7 @@ export async function driverOf(
   if (deployment.kind === "kubernetes") return driverOfKubernetes(name, flags, output.note);
   refuseAccess(name, flags);
   if (deployment.kind === "external") return driverOfRunning(name, deployment, flags);
+  if (deployment.kind === "local") return driverOfLocal(name, flags);
   return driverTraits(given.driver ?? "docker").usesDocker ? dockerDriver() : processDriver();
 }
 
@@ -228,7 +229,7 @@ async function trySystem(
   try {
     output.progress("waiting for all nodes to respond");
     await untilHealthy({ cluster, subject, env, signal });
-    output.rows(serviceRows(system.topology(control.nodes)));
+    output.rows(serviceRows(system.topology(control.nodes), system));
     await whileAllLive(cluster, signal, async (live) => {
       const trial = { system, subject, cluster, env, output, signal: live };
       const client = { model: system.model, timeoutMs: operationLimitMs(system) };
@@ -267,7 +268,12 @@ async function trySystem(
   }
 }
 
-function serviceRows({ application, roles = {}, entry = [] }: Topology): Row[] {
+function serviceRows(
+  { application, roles = {}, entry = [] }: Topology,
+  { deployment }: System,
+): Row[] {
+  const asStore =
+    deployment.kind === "local" ? "is a store" : "is not killed without `survives: [kill]`";
   if (application === undefined) return [];
   return Object.entries(roles).map(([service, nodes]) => {
     const facts = [
@@ -276,7 +282,7 @@ function serviceRows({ application, roles = {}, entry = [] }: Topology): Row[] {
       application.standIns?.includes(service) && "is a stand-in",
       application.excluded.includes(service)
         ? "gets no faults"
-        : application.unkillable.includes(service) && "is not killed without `survives: [kill]`",
+        : application.unkillable.includes(service) && asStore,
     ];
     return { mark: "valid", label: service, text: facts.filter(Boolean).join(", ") };
   });

@@ -5,6 +5,7 @@ import type { LocalProgram } from "../../interfaces/container.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { processExit } from "../../interfaces/exits.ts";
 import { type NodeCommand, type NodeLaunch, nodeFiles } from "../../interfaces/node-launch.ts";
+import { signalGroup } from "../../interfaces/utilities/signal-group.ts";
 import type { OutputSink } from "../node-output.ts";
 import { readTail } from "../read-tail.ts";
 import type { Creation } from "../real-cluster.ts";
@@ -76,7 +77,8 @@ export function createNodeProcess({
   async function kill(): Promise<void> {
     if (current === null) return;
     current.isKilled = true;
-    current.child.kill("SIGKILL");
+    if (program.isGroup) signalGroup(current.pid, "SIGKILL");
+    else current.child.kill("SIGKILL");
     await current.ended;
   }
 

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { randomInt } from "node:crypto";
 import type { Observation } from "porcupine-ts";
 import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { CommandRecord } from "../../../workloads/clients/run-lines.ts";
@@ -33,7 +34,9 @@ export function* explore(options: ExploreOptions): Routine {
   const { drained = [], invariants = [] } = commandChecks ?? {};
   const { drainMs = drainDefaultMs, restartMs = 0 } = timeouts ?? {};
   const commands = explorable.commands.map((one) => ({ ...one, place: one.name, expect: "" }));
-  const values = new TrialValues((name) => secretKey.test(name) || tokenName.test(name));
+  // A repeat has the same seed, so the tag cannot come from that.
+  const tag = subject.deployment.kind === "local" ? randomInt(1000, 10_000) : undefined;
+  const values = new TrialValues((name) => secretKey.test(name) || tokenName.test(name), tag);
   let checked: CommandRecord[] = [];
   /** Of earlier boots. */
   let exitCount = 0;

@@ -4,6 +4,8 @@ import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 /** All values have seven digits, so that sizes do not vary. An expression may also use the number alone, or pad it with zeros. */
 const firstNumber = 7_310_001;
 const valuePattern = /user\d+x[\da-f]{6}|[vk]?(?<![\d.])0*(73\d{5})(?!\d)/gi;
+const taggedPattern = /user\d+x[\da-f]{6}|[vk]?(?<![\d.])0*([1-9]\d{3}73\d{5})(?!\d)/gi;
+const markLength = String(firstNumber).length;
 /** A field with such a name is an entry of a map by id, by value or by date. */
 const entryPattern = /^\d{2}|\d.*\d.*\d|^\d$/;
 
@@ -17,10 +19,17 @@ export class TrialValues {
   /** By trial and name: the keys of `#owners`. */
   readonly #owned = new Map<number, Record<string, string>>();
   readonly isSecretField: (name: string) => boolean;
+  readonly #pattern: RegExp;
   #next = firstNumber;
 
-  constructor(isSecretField: (name: string) => boolean) {
+  /**
+   * A store that outlives the run still has the values of earlier runs. A `tag` of four digits then precedes each number. The
+   * proxy sees only the last seven digits, so the tag also moves the first number.
+   */
+  constructor(isSecretField: (name: string) => boolean, tag?: number) {
     this.isSecretField = isSecretField;
+    this.#pattern = tag === undefined ? valuePattern : taggedPattern;
+    if (tag !== undefined) this.#next += tag * 10 ** markLength + tag * 3;
   }
 
   /** `name` is the same in all trials of a pair, such as `rename.title`. */
@@ -34,12 +43,14 @@ export class TrialValues {
   }
 
   marksOf(trial: number): string[] {
-    return Object.values(this.#owned.get(trial) ?? {}).filter(Number);
+    return Object.values(this.#owned.get(trial) ?? {})
+      .filter(Number)
+      .map((number) => number.slice(-markLength));
   }
 
   /** Replaces the values of any trial by those with the same names in this one. */
   translate(text: string, trial: number): string {
-    return text.replace(valuePattern, (whole, number: string = whole) => {
+    return text.replace(this.#pattern, (whole, number: string = whole) => {
       const { name = "" } = this.#owners.get(number) ?? {};
       return whole.replace(number, this.#owned.get(trial)?.[name] ?? number);
     });
@@ -51,7 +62,7 @@ export class TrialValues {
   }
 
   trialsIn(text: string): number[] {
-    return [...text.matchAll(valuePattern)].flatMap(
+    return [...text.matchAll(this.#pattern)].flatMap(
       ([whole, number]) => this.#owners.get(number ?? whole.toLowerCase())?.trial ?? [],
     );
   }
@@ -76,9 +87,10 @@ export class TrialValues {
         ]),
       );
     if (typeof value !== "string" && !this.#owners.has(String(value))) return value;
-    const text = String(value).replace(valuePattern, (whole, number?: string) => {
+    const text = String(value).replace(this.#pattern, (whole, number?: string) => {
       const owner = this.#owners.get(number ?? whole.toLowerCase());
-      if (owner === undefined && number !== undefined) return whole;
+      const isEarlier = this.#pattern === taggedPattern && /^[vk]/i.test(whole);
+      if (owner === undefined && number !== undefined && !isEarlier) return whole;
       seen[owner?.trial === trial ? "own" : "foreign"] += 1;
       return owner?.trial === trial ? placeholder(owner.name) : "(of another trial)";
     });

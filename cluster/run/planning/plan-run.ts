@@ -70,6 +70,10 @@ export function planRun(options: {
   const subject = withImage(found, flags.image);
   checkDeployment(subject, driver, flags);
   if (workload.trials) checkExploration(workload, subject);
+  else if (subject.deployment.kind === "local")
+    throw new InputError(
+      `${subject.name} is an application in \`local\`. Use \`whitewater explore\`, because a run with faults under load needs all services in Compose`,
+    );
   const { needs, unsupported, nemesis } = splitFaults(workload, {
     driver,
     subject,
@@ -159,11 +163,17 @@ function checkDeployment(
       program: `is a program, which the ${driver.name} driver cannot start`,
       containers: `runs in containers, so it needs Docker and cannot use --driver ${driver.name}`,
       kubernetes: "runs on Kubernetes: pass --context, without --driver and --queue",
+      local:
+        "is an application in `local`, which a campaign cannot start. Use `whitewater explore`",
       external: "is an existing cluster: run the campaign without --driver and --queue",
     };
     throw new InputError(`${name} ${problems[deployment.kind]}`);
   }
-  if (deployment.kind === "containers" && !driver.hasContainers && (keep || image !== undefined)) {
+  if (
+    ["containers", "local"].includes(deployment.kind) &&
+    !driver.hasContainers &&
+    (keep || image !== undefined)
+  ) {
     throw new InputError(
       `--keep and --image need Docker, but the nodes of ${name} run as local processes`,
     );

@@ -46,9 +46,16 @@ export function withSystem(
 /** A workload has the key `system` too, so other keys decide. */
 export function isSystemFile({ file, text }: NamedFile): boolean {
   const written = mappingIn(parseYamlSource(file, text).value);
-  const hasOwnKey = ["bin", "image", "compose", "kubernetes", "extends", "port", "roles"].some(
-    (key) => key in written,
-  );
+  const hasOwnKey = [
+    "bin",
+    "image",
+    "compose",
+    "kubernetes",
+    "local",
+    "extends",
+    "port",
+    "roles",
+  ].some((key) => key in written);
   return hasOwnKey || Array.isArray(written["nodes"]);
 }
 

@@ -118,6 +118,7 @@ function nodeAt(next: URL, { nodes, system: { deployment } }: Channel): NodeName
     const name = hostname.replace(/\.[\w-]+\.svc(\..+)?$/, "");
     return nodes.find((node) => (deployment.services[node]?.name ?? node) === name);
   }
+  if (deployment.kind === "local") return undefined;
   const { addresses } = deployment;
   return nodes.find(
     (node) => addresses[node]?.host === hostname && addresses[node].port === portOf(next),

@@ -47,6 +47,8 @@ type Choice = SourceOptions & {
   /** Set for an application: `nodes` has its entry services, and every long-running service is tested. */
   readonly application?: SystemConfig["services"];
   readonly standIns?: StandIns | undefined;
+  /** Only the services in `nodes` and `application` run, and those that they require. */
+  readonly isPart?: boolean;
 };
 
 /** Reads a Compose file. Throws a `WorkloadError` when it is not YAML, or `include` fails. */
@@ -211,7 +213,7 @@ export function enabledServices(
 function chooseSideServices(
   source: ComposeSource,
   nodes: readonly Service[],
-  { ignored, application }: Choice,
+  { ignored, application, isPart }: Choice,
 ): Service[] {
   const requiredBy = (service: Service): string[] =>
     dependenciesOf(service).flatMap(({ name, isOptional }) => (isOptional ? [] : name));
@@ -219,7 +221,7 @@ function chooseSideServices(
     .names("services")
     .filter((name) => !ignored.includes(name) && !nodes.some((node) => node.name === name));
   const wanted = new Set([
-    ...enabledServices(source, nodes, candidates),
+    ...(isPart ? Object.keys(application ?? {}) : enabledServices(source, nodes, candidates)),
     ...nodes.flatMap(requiredBy),
   ]);
   const chosen: Service[] = [];

@@ -13,6 +13,7 @@ import {
 } from "../../../workloads/yaml/schema.ts";
 import { labelsSchema, serviceEntrySchema } from "../kubernetes/kubernetes-keys.ts";
 import { membershipKeys } from "../membership.ts";
+import { text } from "../request-schemas.ts";
 
 /** JavaScript would move a numeric name to the front, and so change the order of the nodes. */
 const name: Schema = {
@@ -88,7 +89,7 @@ function roleSchema(top: KeySchemas, required: readonly string[]): Schema {
     ),
     image: own("image", "Replaces the top-level `image`."),
     command: own("command", "Replaces the top-level `command`."),
-    local: own("local", "Replaces the top-level `local`."),
+    local: key(text, "Replaces the top-level `local`."),
     user: own("user", "Replaces the top-level `user`."),
     env: own("env", "Environment variables in addition to the top-level `env`."),
     files: own("files", "Files in addition to the top-level `files`."),
@@ -119,7 +120,7 @@ export function topologyKeys(top: KeySchemas, requiredOfRole: readonly string[])
     ),
     entry: key(
       when({ type: "array" }, { ...names, items: entry }, entry),
-      "Where clients connect: one value or a list. For an application (`compose` or `kubernetes`, without `nodes` or `roles`), a service or workload and its container port, such as `api:8080`. Otherwise a role. With `kubernetes`, also `{ service: NAME }`. Default: all roles with a port.",
+      "Where clients connect: one value or a list. For an application (`compose` or `kubernetes`, without `nodes` or `roles`), a service or workload and its container port, such as `api:8080`. With `local`, one of its services, with a port only if that is fixed. Otherwise a role. With `kubernetes`, also `{ service: NAME }`. Default: all roles with a port.",
     ),
     services: key(
       { title: "a mapping of services by name", type: "object", additionalProperties: service },

@@ -1,35 +1,29 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import { text as readText } from "node:stream/consumers";
+import { createServer } from "node:http";
+import { json } from "node:stream/consumers";
 import {
   type StandIn,
   type StandInControl,
   standInControlPort,
   standInFiles,
+  standInServer,
 } from "../../../interfaces/stand-ins.ts";
 import { Provider } from "./provider.ts";
+import { serveRoutes } from "./serve-routes.ts";
 
 // Runs as the only process in the container of a stand-in.
 
 const { port = 80, routes }: StandIn = JSON.parse(readFileSync(standInFiles.routes, "utf8"));
 const provider = new Provider(routes, (line) => process.stdout.write(`${line}\n`));
 
-function serve(handle: (text: string, request: IncomingMessage, response: ServerResponse) => void) {
-  // Closing an idle connection can race with a request, which would be a fault that no schedule has.
-  return createServer({ keepAliveTimeout: 0 }, (request, response) => {
-    readText(request)
-      .then((text) => handle(text, request, response))
-      .catch(() => response.destroy()); // a fault has reset the connection
-  });
-}
-
-const service = serve((text, { socket, method = "", url = "", headers }, response) => {
-  const made = provider.respond({ source: socket.remoteAddress ?? "", method, url, headers, text });
-  response.writeHead(made.status, made.headers).end(made.text);
-});
-const control = serve((text, _, response) => {
-  const { name, args } = JSON.parse(text) as { name: keyof StandInControl; args: never };
-  response.end(JSON.stringify(provider[name](args) ?? null));
+const service = createServer(standInServer, serveRoutes(provider));
+const control = createServer((request, response) => {
+  json(request)
+    .then((sent) => {
+      const { name, args } = sent as { name: keyof StandInControl; args: never };
+      response.end(JSON.stringify(provider[name](args) ?? null));
+    })
+    .catch(() => response.destroy());
 });
 
 control.listen(standInControlPort, "127.0.0.1", () =>

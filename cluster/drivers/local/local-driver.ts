@@ -1,0 +1,141 @@
+import assert from "node:assert/strict";
+import { rm } from "node:fs/promises";
+import { sumOfTraps } from "../../interfaces/calls.ts";
+import type { BootOptions, CallControl, Cluster, Driver } from "../../interfaces/control.ts";
+import type { LocalApplication } from "../../interfaces/local-application.ts";
+import type { Address, NodeName } from "../../interfaces/node-env.ts";
+import type { NodeStart } from "../../interfaces/node-start.ts";
+import { probeOf } from "../../interfaces/ready.ts";
+import { CallProxies, requiresTls } from "../call-proxies.ts";
+import { runOnMachine } from "../machine-shell.ts";
+import { processDriver } from "../process/process-driver.ts";
+import { createWorkspace, removeDeadWorkspaces } from "../process/workspace.ts";
+import { bootCluster, type Creation, type RealCluster } from "../real-cluster.ts";
+import type { RealNode } from "../real-node.ts";
+import { runCheck } from "../run-check.ts";
+import type { Shell } from "../shell.ts";
+import { chooseAddresses, placeOf, runSetup, startProcess } from "./processes.ts";
+import { openPlainRoutes, openProxiedRoutes } from "./routes.ts";
+import { type ServedStandIn, serveStandIns } from "./stand-ins.ts";
+import { checkExisting, startContainers } from "./stores.ts";
+
+/** Runs an application's own services as processes on this machine. `docker` is called only if the stores come from Compose. */
+export function localDriver(docker: () => Promise<Driver>): Driver {
+  return {
+    name: "process",
+    supports: ({ kind }) => kind === "local",
+    capabilities: new Set(["kill", "calls", "named-calls"]),
+    unavailable: processDriver().unavailable,
+    async boot(boot) {
+      const { deployment: application } = boot;
+      assert(application.kind === "local", "planning accepts only a local application");
+      let containers: Cluster | undefined;
+      const create = async (creation: Creation): Promise<RealCluster> => {
+        await checkExisting(application.stores);
+        const own = await chooseAddresses(application);
+        containers = await startContainers(application, boot, docker, creation);
+        return createProcesses({ ...boot, application, own, containers }, creation);
+      };
+      const cluster = await bootCluster(boot, create, (error) => error);
+      const exits = () => [cluster, containers].flatMap((one) => one?.unexpectedExits() ?? []);
+      return { ...cluster, unexpectedExits: exits };
+    },
+  };
+}
+
+type Boot = BootOptions & {
+  readonly application: LocalApplication;
+  /** Where the processes listen. */
+  readonly own: Readonly<Record<NodeName, Address>>;
+  readonly containers: Cluster | undefined;
+};
+
+async function createProcesses(boot: Boot, creation: Creation): Promise<RealCluster> {
+  const { application, own, containers, signal, originNs } = boot;
+  await removeDeadWorkspaces();
+  const workspace = await createWorkspace(boot.run);
+  creation.cleanUps.push(() => rm(workspace, { recursive: true, force: true }));
+  const standIns = await serveStandIns(application, creation);
+  const all = { ...containers?.addresses, ...application.stores, ...standIns, ...own };
+  const callees = Object.fromEntries(
+    application.callees.map((name) => {
+      // The first replica stands for a Compose service that has several.
+      const { host, port } = (all[name] ?? all[`${name}-1`]) as Address;
+      return [name, { host, port }];
+    }),
+  );
+  const entry = own[application.entry] as Address;
+  // The file's own commands bypass the proxy, so no trial takes their calls for the application's.
+  const plain = { port: entry.port, ports: await openPlainRoutes(callees, creation) };
+  await runSetup(application, plain, boot);
+
+  const proxies = boot.needs.has("named-calls") ? new CallProxies(() => undefined) : undefined;
+  const nodes = new Map<NodeName, RealNode>(boot.nodes.map((node) => [node, untouched(node)]));
+  const starts: NodeStart[] = [...(containers?.starts ?? [])];
+  for (const [node, { port }] of Object.entries(own)) {
+    const caller = { node, requiresTls: requiresTls(application.env(plain)) };
+    const routes = proxies
+      ? await openProxiedRoutes(caller, callees, proxies, creation)
+      : plain.ports;
+    const ports = { port, ports: routes };
+    signal.throwIfAborted();
+    nodes.set(
+      node,
+      await startProcess(application, { node, ports, originNs, workspace }, creation),
+    );
+    const words = ["sh", "-c", application.processes[node]?.script(ports) ?? ""];
+    starts.push({ node, address: `127.0.0.1:${port}`, words, env: application.env(ports) });
+  }
+  boot.onProgress(`started ${Object.keys(own).join(", ")} on this machine`);
+
+  const run: Shell["run"] = (script, limits) =>
+    runOnMachine(script, { signal, ...limits }, placeOf(application, plain));
+  const probe = probeOf(boot.ready, application.entry);
+  const readyPort = (probe?.kind === "http" && probe.port) || entry.port;
+  return {
+    nodes,
+    starts,
+    clients: { [application.entry]: entry },
+    ready: {
+      addresses: { [application.entry]: { ...entry, port: readyPort } },
+      run: (node, { script, withinMs }) =>
+        run(script({ node, nodes: boot.nodes, ip: entry.host }), { withinMs }),
+    },
+    links: { cut: refuse, join: refuse, probe: refuse, calls: callsOf(standIns, proxies) },
+    runCheck: (node, script, done) =>
+      containers?.control.nodes.includes(node)
+        ? containers.runCheck?.(node, script, done)
+        : runCheck({ run }, script, signal).then(done),
+    ...(containers && { save: containers.collect }),
+    provenance: { ...containers?.provenance, driver: "process", clients: "127.0.0.1" },
+    keep: refuse,
+  };
+}
+
+function refuse(): Promise<never> {
+  return Promise.reject(new Error("an application in `local` does not support this"));
+}
+
+/** A store or a stand-in, which nothing stops. */
+function untouched(node: NodeName): RealNode {
+  const never = () =>
+    Promise.reject(new Error(`Whitewater stops only processes of \`local\`, and not ${node}`));
+  return {
+    ...{ kill: never, terminate: never, pause: never, setClock: never },
+    ...{ start: async () => undefined, resume: async () => undefined },
+    state: async () => "running",
+    pid: () => null,
+    read: async () => Buffer.alloc(0),
+  };
+}
+
+function callsOf(standIns: Record<NodeName, ServedStandIn>, proxies?: CallProxies): CallControl {
+  return {
+    proxy: proxies?.control,
+    readLedger: (name, done) =>
+      setImmediate(done, null, standIns[name]?.ledger() ?? { effects: {} }),
+    count: (done) => done(null, {}),
+    setTrap: (_links, _trap, _isSet, done) => refuse().catch(done),
+    probeTrap: (_links, _trap, done) => done(null, sumOfTraps([])),
+  };
+}

@@ -1,0 +1,91 @@
+import { mkdir } from "node:fs/promises";
+import { join } from "node:path";
+import type { BootOptions } from "../../interfaces/control.ts";
+import { ClusterError } from "../../interfaces/errors.ts";
+import type { LocalApplication, LocalPorts } from "../../interfaces/local-application.ts";
+import type { Address, NodeName } from "../../interfaces/node-env.ts";
+import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
+import { environment } from "../../interfaces/utilities/environment.ts";
+import { commandWithinMs, describeFailure } from "../command-end.ts";
+import { runOnMachine } from "../machine-shell.ts";
+import { findFreePorts } from "../process/find-free-ports.ts";
+import { createNodeProcess, type NodeProcess } from "../process/node-process.ts";
+import type { Creation } from "../real-cluster.ts";
+import { whyClosed } from "./stores.ts";
+
+/** Ends the whole process group when standard input closes, so that no server outlives a Whitewater that was killed. */
+const withGuard = 'exec 3<&0; (read -r _ <&3; kill -KILL 0) & exec sh -c "$0" </dev/null 3<&-';
+
+/** A server that already has a fixed port would get the trials, and may use real data. */
+export async function chooseAddresses({
+  processes,
+}: LocalApplication): Promise<Record<NodeName, Address>> {
+  const free = await findFreePorts(Object.keys(processes).length);
+  const addresses: Record<NodeName, Address> = {};
+  for (const [at, [node, { port: fixed }]] of Object.entries(processes).entries()) {
+    addresses[node] = { host: "127.0.0.1", port: fixed ?? free[at] ?? 0 };
+    if (fixed !== undefined && (await whyClosed(addresses[node])) === null) {
+      const message = `another program listens on port ${fixed}, which ${node} needs. Stop that program, or remove the port from \`entry\` and let ${node} listen on PORT`;
+      throw new ClusterError("E_PORT_IN_USE", message, { node });
+    }
+  }
+  return addresses;
+}
+
+/** The folder and the whole environment of a process or a command. */
+export function placeOf(
+  { folder, env }: LocalApplication,
+  ports: LocalPorts,
+): { cwd: string; env: Record<string, string> } {
+  const all = Object.entries({ ...environment(), PORT: String(ports.port), ...env(ports) });
+  const set = all.filter((one): one is [string, string] => one[1] !== undefined);
+  return { cwd: folder, env: Object.fromEntries(set) };
+}
+
+export async function runSetup(
+  application: LocalApplication,
+  ports: LocalPorts,
+  boot: BootOptions,
+): Promise<void> {
+  const { signal, timeouts, onProgress, onDetail } = boot;
+  const withinMs = timeouts?.setupMs ?? commandWithinMs;
+  if (application.setup[0]) onProgress("running the setup");
+  for (const { place, script } of application.setup) {
+    const end = await runOnMachine(
+      script(ports),
+      { withinMs, signal },
+      placeOf(application, ports),
+    );
+    signal.throwIfAborted();
+    if (end.said) onDetail?.(`setup | ${end.said.replaceAll("\n", "\nsetup | ")}`);
+    if (end.code === 0) continue;
+    const stopped = `did not finish within ${durationText(withinMs)} (${raiseTimeout("setup", withinMs)})`;
+    throw new ClusterError("E_NODE_UNHEALTHY", `${place}: setup ${describeFailure(end, stopped)}`);
+  }
+}
+
+export async function startProcess(
+  application: LocalApplication,
+  launch: { node: NodeName; ports: LocalPorts; originNs: number; workspace: string },
+  creation: Creation,
+): Promise<NodeProcess> {
+  const { node, ports, originNs, workspace } = launch;
+  const folder = join(workspace, node);
+  await mkdir(folder);
+  const { cwd, env } = placeOf(application, ports);
+  const words = ["sh", "-c", withGuard, application.processes[node]?.script(ports) ?? ""];
+  const created = createNodeProcess({
+    ...creation,
+    launch: { node, originNs, folder },
+    program: { words, env, workingFolder: cwd, isGroup: true },
+    onChange: () => undefined,
+  });
+  creation.sources.set(node, created);
+  creation.cleanUps.push(created.kill);
+  await created.start();
+  if (node !== application.entry) return created;
+  const advice = application.processes[node]?.port ? "" : ". It must listen on the port in PORT";
+  const whyUnhealthy = async () =>
+    (await whyClosed({ host: "127.0.0.1", port: ports.port }))?.concat(advice) ?? null;
+  return { ...created, whyUnhealthy };
+}
