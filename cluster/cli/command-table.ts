@@ -61,6 +61,12 @@ export const commandGroups: Readonly<Record<string, readonly CommandEntry[]>> = 
       load: async () => (await import("./commands/explore.ts")).declareExplore,
     },
     {
+      call: "test [paths...]",
+      description: "run the regression tests that `save` wrote, in one boot",
+      manual: "cluster/docs/regression-tests.md",
+      load: async () => (await import("./commands/run-tests.ts")).declareTest,
+    },
+    {
       call: "sim [workload]",
       description: "run a workload with many seeds in the deterministic simulator",
       manual: "cluster/docs/simulator.md",
@@ -115,6 +121,12 @@ export const commandGroups: Readonly<Record<string, readonly CommandEntry[]>> = 
       description: "find the first of several Docker images that has a failure",
       manual: "cluster/docs/diagnose.md",
       load: async () => (await import("./commands/bisect.ts")).declareBisect,
+    },
+    {
+      call: "save <run-dir> [findings...]",
+      description: "save a finding of `explore` as a regression test",
+      manual: "cluster/docs/regression-tests.md",
+      load: async () => (await import("./commands/save.ts")).declareSave,
     },
     {
       call: "bundle <run-dir>",

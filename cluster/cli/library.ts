@@ -6,6 +6,7 @@ import { withEnvironment } from "../interfaces/utilities/environment.ts";
 import { isSecretName } from "../system-files/system-secrets.ts";
 import { readTrials } from "./read-notes.ts";
 import { reviewRun } from "./review-run.ts";
+import { runSavedTests, type TestsOutcome } from "./saved-tests.ts";
 import { executeSingleRun, prepareSingleRun } from "./single-run.ts";
 import { runOrExploreStore } from "./store-exploration.ts";
 import { visible } from "./terminal/output.ts";
@@ -14,6 +15,7 @@ import { visible } from "./terminal/output.ts";
 
 export * from "../custom-code/api.ts";
 export type { RunOutcome } from "../interfaces/run-outcome.ts";
+export type { TestOutcome, TestsOutcome } from "./saved-tests.ts";
 
 /** The keys of a workload file. `name` is optional, and paths are relative to the working directory. */
 export type InlineWorkload = Readonly<Record<string, unknown>>;
@@ -86,7 +88,11 @@ export async function run(
     const got = JSON.stringify(workload);
     throw new InputError(`run takes the path or name of a workload, or its keys, got ${got}`);
   }
-  if (env === undefined) return runOnce(workload, options);
+  return withVariables(env, () => runOnce(workload, options));
+}
+
+function withVariables<Result>(env: RunOptions["env"], work: () => Result): Result {
+  if (env === undefined) return work();
   if (!isMapping(env)) throw new InputError('env: expected an object such as { NAME: "value" }');
   for (const [name, value = ""] of Object.entries(env)) {
     if (typeof value !== "string")
@@ -94,7 +100,7 @@ export async function run(
     // `bundle` cannot find these values in its own environment later.
     if (isSecretName(name)) learnSecret(value);
   }
-  return withEnvironment(env, () => runOnce(workload, options));
+  return withEnvironment(env, work);
 }
 
 /** The flags of `whitewater explore`, with the same defaults. */
@@ -142,8 +148,49 @@ export async function explore(
   return run(system, flags);
 }
 
+/** The flags of `whitewater test`, with the same defaults. */
+export type TestOptions = Pick<
+  ExploreOptions,
+  | "budget"
+  | "baseline"
+  | "driver"
+  | "image"
+  | "out"
+  | "context"
+  | "allow"
+  | "agentImage"
+  | "signal"
+  | "env"
+  | "onProgress"
+>;
+
+/**
+ * Runs saved tests, with one boot for each system file. `paths` are files or folders; default: `whitewater-tests`.
+ *
+ * A failed test is a result, not an error. The errors are those of `run`.
+ */
+export async function runTests(
+  paths: string | readonly string[] = [],
+  { env, signal, onProgress, ...options }: TestOptions = {},
+): Promise<TestsOutcome> {
+  const watcher = watcherOf(signal, onProgress);
+  return withVariables(env, () =>
+    runSavedTests([paths].flat(), { driver: "auto", ...options }, async (system, flags) =>
+      executeSingleRun(await prepareSingleRun(system, flags, watcher), flags),
+    ),
+  );
+}
+
+function watcherOf(
+  signal: AbortSignal | undefined,
+  onProgress: (line: string) => void = () => undefined,
+) {
+  const never = new AbortController().signal;
+  return { drainSignal: signal ?? never, abortSignal: never, onProgress, onNote: onProgress };
+}
+
 async function runOnce(given: string | InlineWorkload, options: RunOptions): Promise<RunOutcome> {
-  const { system, signal, trust, onProgress = () => undefined, ...named } = options;
+  const { system, signal, trust, onProgress, ...named } = options;
   const workload = typeof given === "string" ? given : "inline workload";
   const inline = typeof given === "string" ? undefined : { name: "inline", ...given };
   if (system !== undefined && named.subject !== undefined) {
@@ -156,13 +203,7 @@ async function runOnce(given: string | InlineWorkload, options: RunOptions): Pro
       { warn: (text) => process.emitWarning(visible(text)) },
       flags.nemesis,
     );
-  const never = new AbortController().signal;
-  const watcher = {
-    drainSignal: signal ?? never,
-    abortSignal: never,
-    onProgress,
-    onNote: onProgress,
-  };
+  const watcher = watcherOf(signal, onProgress);
   const { outcome } = await runOrExploreStore(workload, flags, watcher, async (name, own) =>
     executeSingleRun(await prepareSingleRun(name, own, watcher), own),
   );

@@ -61,6 +61,8 @@ export type ExploreSpec = {
   readonly known?: readonly string[] | undefined;
   /** The names of the results that the user accepts, as a baseline has them. */
   readonly baseline?: readonly string[] | undefined;
+  /** Present if the entries of `only` are saved tests. By pair: the seed of its arguments. */
+  readonly saved?: Readonly<Record<string, number>> | undefined;
   /** This run's part of the pairs and operations. `index` counts from 1. */
   readonly shard?: { readonly index: number; readonly count: number } | undefined;
   /** Sends the calls of each race one after the other, so that any finding is a false alarm. */

@@ -1,4 +1,5 @@
 import { aliases } from "../../cluster/interfaces/aliases.ts";
+import { seedMax } from "../../cluster/interfaces/utilities/rng.ts";
 import { pathPattern } from "../custom-check.ts";
 import { withMergedAlias } from "../yaml/aliases.ts";
 import {
@@ -60,6 +61,14 @@ const trialsSchema = mapping("a mapping with only, serial or calls", {
   ),
   known: key(trialNames, "The faults that earlier campaigns planned. Any others go first."),
   baseline: key(trialNames, "The names of the results to accept, as a baseline has them."),
+  saved: key(
+    {
+      title: "a mapping of seeds by pair",
+      type: "object",
+      additionalProperties: integer(0, seedMax),
+    },
+    "For saved tests: the seed of each pair's arguments. Their orders get fewer trials.",
+  ),
   shard: key(
     mapping(
       "a mapping with index and count",

@@ -56,8 +56,7 @@ export function declareExplore(command: Command): void {
         system: string,
         { budget, only, edge, races, serial, calls, baseline, ...flags }: ExploreFlags,
       ) => {
-        if (budget !== undefined && !durationIn(budget))
-          throw new InputError(`--budget: expected a time such as 90s or 10m, got ${budget}`);
+        checkBudget(budget);
         const trials = await readTrials({
           only: only?.split(","),
           edge,
@@ -76,4 +75,9 @@ export function declareExplore(command: Command): void {
     );
   addAccessFlags(command);
   addOutputFlags(command);
+}
+
+export function checkBudget(budget: string | undefined): void {
+  if (budget !== undefined && !durationIn(budget))
+    throw new InputError(`--budget: expected a time such as 90s or 10m, got ${budget}`);
 }

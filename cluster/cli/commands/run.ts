@@ -3,9 +3,11 @@ import { join, resolve } from "node:path";
 import type { Command } from "commander";
 import { suiteOfRun } from "../../../reports/exports/suite.ts";
 import { runOutcome } from "../../../reports/outcome.ts";
+import type { RunResult } from "../../../reports/result.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import type { Driver, KeptNode } from "../../interfaces/control.ts";
 import { InputError } from "../../interfaces/errors.ts";
+import type { RunWatcher } from "../../run/prepare/prepare-run.ts";
 import type { RunRequest } from "../../run/run-request.ts";
 import { driverFlag } from "../choose-driver.ts";
 import { addAccessFlags } from "../kubernetes-access.ts";
@@ -93,31 +95,52 @@ Example:
   addOutputFlags(command);
 }
 
+type Amend = (request: RunRequest) => RunRequest;
+
+type Terminal = {
+  readonly output: Output;
+  readonly watcher: RunWatcher;
+  runOnce(name: string, flags: RunFlags, amend?: Amend): ReturnType<typeof executeSingleRun>;
+};
+
 /** `amend` lets another command adjust the run beyond its flags. */
-export async function runCommand(
-  name: string,
-  flags: CommandFlags,
-  amend: (request: RunRequest) => RunRequest = (request) => request,
+export function runCommand(name: string, flags: CommandFlags, amend?: Amend): Promise<number> {
+  return onTerminal(flags, async ({ output, watcher, runOnce }) => {
+    if (flags.trust !== true)
+      await reviewOnTerminal(name, output.warn, watcher.drainSignal, flags.nemesis);
+    const { result, outcome } = await runOrExploreStore(name, flags, watcher, (one, own) =>
+      runOnce(one, own, amend),
+    );
+    const exitCode = exitCodes[runOutcome(result)];
+    const verdict = verdictRow(result.verdict, exitCode);
+    await announceRun(output, resolve(outcome.runDir), result, verdict);
+    printCrashPoints(output, outcome);
+    output.json(outcome);
+    await annotate(result, outcome.runDir, output);
+    return exitCode;
+  });
+}
+
+/** Lets a command make runs that print their progress and end on Ctrl-C. Returns its exit code. */
+export async function onTerminal(
+  flags: OutputFlags,
+  work: (terminal: Terminal) => Promise<number>,
 ): Promise<number> {
   const output = createOutput(flags);
   const interrupt = watchInterrupts(output.warn);
+  const watcher = { ...interrupt, onProgress: output.progress, onNote: output.note };
+  const runOnce: Terminal["runOnce"] = async (name, own, amend = (request) => request) => {
+    const request = withDetails(amend(await prepareSingleRun(name, own, watcher)), output);
+    output.note(`running with seed ${request.seed} in ${visiblePath(request.runDir)}`);
+    const ended = await executeSingleRun(request, own, (nodes) =>
+      printKept(output, request, nodes),
+    );
+    for (const problem of ended.result.environment)
+      output.warn(`error: environment failure: ${problem}`);
+    return ended;
+  };
   try {
-    if (flags.trust !== true)
-      await reviewOnTerminal(name, output.warn, interrupt.drainSignal, flags.nemesis);
-    const watcher = { ...interrupt, onProgress: output.progress, onNote: output.note };
-    const { result, outcome } = await runOrExploreStore(name, flags, watcher, async (one, own) => {
-      const request = withDetails(amend(await prepareSingleRun(one, own, watcher)), output);
-      output.note(`running with seed ${request.seed} in ${visiblePath(request.runDir)}`);
-      return executeSingleRun(request, own, (nodes) => printKept(output, request, nodes));
-    });
-    const runDir = resolve(outcome.runDir);
-    const exitCode = exitCodes[runOutcome(result)];
-    for (const problem of result.environment) output.warn(`error: environment failure: ${problem}`);
-    await announceRun(output, runDir, result, verdictRow(result.verdict, exitCode));
-    printCrashPoints(output, outcome);
-    output.json(outcome);
-    const summary = await readFile(join(runDir, "report.md"), "utf8").catch(() => "");
-    writeGitHubAnnotations(suiteOfRun(result), summary, output);
+    const exitCode = await work({ output, watcher, runOnce });
     // An abandoned checker is still running in its thread, so exit without waiting for it.
     if (interrupt.abortSignal.aborted) process.exit(exitCode);
     return exitCode;
@@ -129,6 +152,11 @@ export async function runCommand(
   } finally {
     interrupt.dispose();
   }
+}
+
+export async function annotate(result: RunResult, runDir: string, output: Output): Promise<void> {
+  const summary = await readFile(join(runDir, "report.md"), "utf8").catch(() => "");
+  writeGitHubAnnotations(suiteOfRun(result), summary, output);
 }
 
 /** Lets the driver print the nodes' output and the setup attempts, with `--verbose`. */

@@ -34,13 +34,15 @@ export function isOrderName(name: string): boolean {
   return /^[^@]*[+:][^@]*@/.test(name);
 }
 
-/** The names of pairs and operations that the entries of `--only` stand for. */
-function wantedBy(only: readonly string[]): string[] {
-  return only.map((name) =>
-    isOrderName(name)
-      ? name.replace(/@.*/s, "")
-      : name.replace(/@.*:kill-after$/, "@kills").replace(/@.*:.*/, "@calls"),
-  );
+/** The name of the pair or operation that an entry of `--only` stands for. */
+export function pairNameOf(entry: string): string {
+  return isOrderName(entry)
+    ? entry.replace(/@.*/s, "")
+    : entry.replace(/@.*:kill-after$/, "@kills").replace(/@.*:.*/, "@calls");
+}
+
+export function isChosenBy(pair: PlannedPair, entry: string): boolean {
+  return selectorsOf(pair).includes(pairNameOf(entry));
 }
 
 function namesOf({ name }: PlannedPair): string[] {
@@ -91,10 +93,9 @@ export function pairsOf(
       (part): PlannedPair => ({ name: `${f}@${part}`, kind: "sweep", operations: [f, f] }),
     ),
   );
-  const wanted = wantedBy(only);
   const scenarios = writes[0] ? scenarioPairs(application, hasProxy) : [];
   return [...races, ...retries, ...sweeps, ...candidates, ...scenarios].filter(
-    (pair) => only.length === 0 || selectorsOf(pair).some((name) => wanted.includes(name)),
+    (pair) => only.length === 0 || only.some((entry) => isChosenBy(pair, entry)),
   );
 }
 
@@ -109,7 +110,7 @@ export function isCandidate(
     [second, ...neededBy([second], application)]
       .flatMap((f) => objectsOf(f, application))
       .some((object) => objectsOf(first, application).includes(object));
-  const isNamed = wantedBy(only).some((name) => namesOf(pair).includes(name));
+  const isNamed = only.some((entry) => namesOf(pair).includes(pairNameOf(entry)));
   if (pair.scenario) return pair.scenario === "read" && !isNamed;
   return !(one === other || isNamed || meets(one, other) || meets(other, one));
 }

@@ -57,7 +57,11 @@ export function planFaults(
         return { planned, call, how, rank: rankOf(planned, usualRank(how, call, calls), spec) };
       });
     });
-  const targets = all.filter(({ planned }) => isWhole || only.includes(planned.name));
+  const faults = all.map(({ planned }) => planned);
+  const named = spec.saved
+    ? only.flatMap((one) => faultsNamed(one, faults)).map(({ name }) => name)
+    : only;
+  const targets = all.filter(({ planned }) => isWhole || named.includes(planned.name));
   if (!isWhole)
     return {
       targets,
@@ -77,6 +81,16 @@ export function planFaults(
       .map((call) => `${call.name} (${edgeName(call)}) was in only one of three runs of ${f}`),
   ];
   return { targets, leftOut: [...new Set(leftOut)] };
+}
+
+/** The fault of a saved test. A fix may have replaced its call, and the same fault at each call on that edge then stands in for it. */
+export function faultsNamed<Fault extends PlannedFault>(
+  entry: string,
+  faults: readonly Fault[],
+): Fault[] {
+  const withoutCall = (name: string) => name.replace(/(@[^:]*:[^:]*):.*(:[^:]*)$/s, "$1$2");
+  const exact = faults.filter(({ name }) => name === entry);
+  return exact[0] ? exact : faults.filter(({ name }) => withoutCall(name) === withoutCall(entry));
 }
 
 function methodsFor(call: LearnedCall): FaultMethod[] {

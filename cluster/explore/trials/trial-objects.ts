@@ -1,6 +1,7 @@
 import { type PlannedPair, placedLeaves, type TrialCall } from "porcupine-ts";
 import { suggests } from "porcupine-ts/internal";
 import type { CustomArgument, CustomOperation } from "../../interfaces/custom-operations.ts";
+import type { ExploreSpec } from "../../interfaces/exploration.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
@@ -29,7 +30,11 @@ export type Party = {
   readonly isFiller?: boolean;
 };
 
-export type TrialContext = Application & { readonly values: TrialValues; readonly seed: number };
+export type TrialContext = Application & {
+  readonly values: TrialValues;
+  readonly seed: number;
+  readonly spec?: ExploreSpec;
+};
 
 /** The clients of an ordinary run have the lower numbers. All names then have the same length. */
 const firstUser = 10_000;
@@ -98,7 +103,8 @@ export class TrialObjects {
 
   /** A call that takes its values from the first call of each operation in `sources`. */
   build(f: string, sources: readonly OwnCall[], party: Party, copy = 0): Invocation {
-    const { customOperations, values, seed } = this.#context;
+    const { customOperations, values, spec } = this.#context;
+    const seed = spec?.saved?.[this.pair.name] ?? this.#context.seed;
     const { args, hasKey, hasUser, isReadOnly, journey } = customOperations.get(
       f,
     ) as CustomOperation;

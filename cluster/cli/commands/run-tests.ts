@@ -1,0 +1,58 @@
+import type { Command } from "commander";
+import { runOutcome } from "../../../reports/outcome.ts";
+import { runsFolder } from "../../../reports/store/runs-folder.ts";
+import { plural } from "../../../reports/wording/describe.ts";
+import { testsFolder } from "../../explore/saved/test-files.ts";
+import { driverFlag } from "../choose-driver.ts";
+import { addAccessFlags } from "../kubernetes-access.ts";
+import { runSavedTests, type TestFlags } from "../saved-tests.ts";
+import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
+import { verbatimRow, verdictRow } from "../terminal/layout.ts";
+import { addOutputFlags, type OutputFlags, visiblePath } from "../terminal/output.ts";
+import { checkBudget } from "./explore.ts";
+import { annotate, onTerminal } from "./run.ts";
+
+export function declareTest(command: Command): void {
+  command
+    .argument("[paths...]", `saved tests, or folders of them (default: ${testsFolder})`)
+    .option("--budget <time>", "the time limit for the trials of one boot (default: 10m)")
+    .option("--baseline <file>", "accept the results that this baseline file lists")
+    .option(...driverFlag, "auto")
+    .option("--image <name>", "overrides the image of the system file")
+    .option("--out <folder>", `the output folder (default: ${runsFolder()}/RUN)`)
+    .addHelpText("after", `\nExample:\n  whitewater test ${testsFolder}/pay-pay.yaml`)
+    .action(async (paths: readonly string[], flags: TestFlags & OutputFlags) => {
+      process.exitCode = await testCommand(paths, flags);
+    });
+  addAccessFlags(command);
+  addOutputFlags(command);
+}
+
+function testCommand(paths: readonly string[], flags: TestFlags & OutputFlags): Promise<number> {
+  checkBudget(flags.budget);
+  return onTerminal(flags, async ({ output, runOnce }) => {
+    const codes: number[] = [];
+    const outcome = await runSavedTests(paths, flags, async (system, own) => {
+      const { result, outcome } = await runOnce(system, own);
+      codes.push(exitCodes[runOutcome(result)]);
+      await annotate(result, outcome.runDir, output);
+      return { result, outcome };
+    });
+    const { verdict, tests, runs } = outcome;
+    const exitCode = worstExitCode([exitCodes[verdict], ...codes]);
+    const passed = tests.filter((test) => test.verdict === "valid").length;
+    const tally = `${passed} of ${plural(tests.length, "test")} passed`;
+    if (output.isTerse) output.verdict(verdict, tally);
+    output.rows(
+      tests.map((test) => ({ mark: test.verdict, label: test.name, text: test.summary })),
+    );
+    output.say("");
+    const row = verdictRow(verdict, exitCode);
+    output.rows([
+      { ...row, text: `${row.text}: ${tally}` },
+      ...runs.flatMap(({ report }) => (report ? verbatimRow("Report", visiblePath(report)) : [])),
+    ]);
+    output.json(outcome);
+    return exitCode;
+  });
+}

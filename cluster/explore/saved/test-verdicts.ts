@@ -1,0 +1,54 @@
+import { type ExplorationStats, mergeVerdicts, type Verdict } from "porcupine-ts";
+import { explorationIn, isOfTrials } from "../../../reports/explanation/by-checker/trial-view.ts";
+import type { RunResult } from "../../../reports/result.ts";
+import { plural } from "../../../reports/wording/describe.ts";
+import { isChosenBy } from "../plan/pairs.ts";
+import { faultsNamed } from "../plan/plan-faults.ts";
+
+export type TestVerdict = { readonly verdict: Verdict; readonly summary: string };
+
+const verdicts = {
+  broken: "invalid",
+  undecided: "unknown",
+  untested: "vacuous",
+  held: "valid",
+} as const;
+
+/** The part of an exploration's result that belongs to one entry of `only`. Only trials that could have shown damage make it valid. */
+export function verdictOf(only: string, result: RunResult): TestVerdict {
+  const stats = explorationIn(result.checks);
+  if (stats === undefined) return { verdict: "unknown", summary: result.sentence };
+  const pairs = stats.pairs.filter((pair) => isChosenBy(pair, only));
+  const faults = faultsNamed(only, stats.faults ?? []);
+  const own = [...pairs, ...faults];
+  const verdict = mergeVerdicts(own.map(({ status }) => verdicts[status]));
+  const worst = own.find(({ status }) => verdicts[status] === verdict);
+  if (worst?.status === "broken") {
+    const finding = stats.results?.find(({ causes }) => causes.includes(worst.name));
+    return { verdict, summary: finding?.text ?? result.sentence };
+  }
+  const doubt = doubtAboutAll(result, stats);
+  if (doubt !== undefined) return { verdict: "unknown", summary: doubt };
+  if (worst === undefined)
+    return { verdict: "vacuous", summary: `not tested, because ${whyAbsent(only, stats)}` };
+  if (worst.status === "untested")
+    return { verdict, summary: `not tested, because ${worst.reason}` };
+  if (worst.status === "undecided") return { verdict, summary: String(worst.reason) };
+  const trials = pairs.reduce((sum, pair) => sum + pair.trials, 0);
+  const tested = pairs[0] ? plural(trials, "trial") : plural(faults.length, "fault");
+  return { verdict, summary: `${tested} did no damage` };
+}
+
+/** A problem of the whole run, which no single pair or fault accounts for. */
+function doubtAboutAll(result: RunResult, { doubt, pairs, faults = [] }: ExplorationStats) {
+  if (result.interrupted) return "the run was interrupted";
+  const other = result.checks.find((check) => !isOfTrials(check) && check.verdict !== "valid");
+  const isOfOne = [...pairs, ...faults].some(({ name, reason }) => doubt === `${name}: ${reason}`);
+  return result.environment[0] ?? other?.summary ?? (isOfOne ? undefined : doubt);
+}
+
+function whyAbsent(only: string, { leftOut = [] }: ExplorationStats): string {
+  const [f] = only.split("@");
+  const reason = leftOut.find((clause) => clause.split(" ").includes(f ?? ""));
+  return reason ?? "its scenario no longer applies to the application";
+}
