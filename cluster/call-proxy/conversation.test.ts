@@ -1,7 +1,6 @@
 import { createHash } from "node:crypto";
 import t from "tap";
 import { Replay } from "./testing/replay.ts";
-import { TlsAttempt } from "./tls-policy.ts";
 
 const namesOf = (replay: Replay) => replay.takeLog().calls.map(({ name }) => name);
 const array = (...words: string[]) =>
@@ -26,6 +25,27 @@ t.test("other traffic passes, with its reason", async (t) => {
     t.same(replay.passed, { requests: request, responses: response });
     t.match(replay.takeLog().opaque, [{ reason }]);
   }
+});
+
+t.test("a short opening of another protocol waits for nothing", async (t) => {
+  for (const opening of ["AMQP\0\0\x09\x01", "get a\r\n"])
+    t.equal(new Replay().turns(opening).passed.requests, opening);
+});
+
+t.test("a body that follows its request has marks too", async (t) => {
+  const upload = new Replay().turns(
+    "PUT /a HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 8\r\n\r\n",
+    "HTTP/1.1 100 Continue\r\n\r\n",
+    "v7310001",
+    noContent,
+  );
+  const copy = loggedIn().turns(
+    pg("Q", "COPY a FROM STDIN\0"),
+    pg("G"),
+    pg("d", "v7310001") + pg("c"),
+    done("COPY 1", "I"),
+  );
+  for (const replay of [upload, copy]) t.same(replay.takeLog().calls[0]?.marks, ["7310001"]);
 });
 
 t.test("a request that is too large or too slow to withhold passes, and is not hit", async (t) => {
@@ -228,14 +248,6 @@ t.test("PostgreSQL: a deadlock needs an earlier statement that found rows", asyn
     const replay = loggedIn().turns(pg("Q", "BEGIN; DELETE FROM a\0"), done(`DELETE ${rows}`, "T"));
     const { calls } = replay.turns(pg("Q", "DELETE FROM b\0")).end().takeLog();
     t.equal(calls[1]?.error, rows ? "conflict" : undefined);
-  }
-});
-
-t.test("one check of a port does not make TLS required", async (t) => {
-  const attempt = new TlsAttempt({ isRequired: false, toleratedFailures: 0 });
-  for (const isDeclined of [true, true, false]) {
-    t.equal(attempt.decline(1), isDeclined);
-    attempt.settle("hung-up");
   }
 });
 

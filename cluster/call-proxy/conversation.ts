@@ -9,6 +9,7 @@ import {
   type Outcome,
   type Protocol,
   type Side,
+  type TlsRequest,
   Unreadable,
   usesTls,
   type Wire,
@@ -29,6 +30,8 @@ export type Transport = Readonly<Record<Side, Sink>> & {
   cut(how: "reset" | "close"): void;
   /** A hold has ended, so the pipes accept bytes again. */
   resume(): void;
+  /** `unread` is the start of the caller's handshake. No more bytes arrive before `done`, which is called later. */
+  decrypt(request: TlsRequest, unread: Buffer, done: (isPlain: boolean) => void): void;
 };
 
 const openingBytesMax = 16;
@@ -71,7 +74,7 @@ export class Conversation implements Wire {
 
   end(side: Side): void {
     if (this.#opening !== undefined) this.losePatience();
-    this.tls.settle(side === "requests" ? "hung-up" : "unknown");
+    this.tls.settle(side === "requests" ? "refused" : "unknown");
     this[side].end();
   }
 
@@ -99,6 +102,17 @@ export class Conversation implements Wire {
   cut(how: "reset" | "close"): void {
     this.close("aborted");
     this.#transport.cut(how);
+  }
+
+  *decrypt(request: TlsRequest): Reading<boolean> {
+    if (!this.tls.begin()) return false;
+    let result: boolean | undefined;
+    this.#transport.decrypt(request, this.requests.removeUnread(), (isPlain) => {
+      result = isPlain;
+      this.requests.advance();
+    });
+    while (result === undefined) yield;
+    return result;
   }
 
   *awaitRequest(): Reading {
@@ -239,12 +253,12 @@ export class Conversation implements Wire {
     const bytes = Buffer.concat([this.#opening?.bytes ?? Buffer.alloc(0), added]);
     const head = bytes.toString("latin1", 0, openingBytesMax);
     this.#opening = { side, bytes };
-    const protocol = knownProtocols.find(
-      ({ opensWith, opening }) => opensWith === side && opening.test(head),
-    );
+    const candidates = knownProtocols.filter(({ opensWith }) => opensWith === side);
+    const protocol = candidates.find(({ opening }) => opening.test(head));
+    const mayGrow = candidates.some(({ partialOpening }) => partialOpening.test(head));
     if (protocol !== undefined) this.#start(protocol);
     else if (head.startsWith("\x16\x03")) this.#passUnread(usesTls);
-    else if (head.length === openingBytesMax) this.#passUnread(unknownProtocol);
+    else if (!mayGrow || head.length === openingBytesMax) this.#passUnread(unknownProtocol);
   }
 
   #start(protocol: Protocol | "opaque"): void {

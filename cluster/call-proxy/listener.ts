@@ -52,6 +52,11 @@ export class Listener {
     return this.#port;
   }
 
+  /** Opens a connection to the callee that belongs to no caller. */
+  probe(): Socket {
+    return this.#connect(true);
+  }
+
   close(): void {
     this.#isClosed = true;
     assignedPorts.delete(this.#port);
@@ -76,7 +81,7 @@ export class Listener {
 
   /** A callee that is silent, as in a partition, does not refuse. */
   async #isRefused(timeoutMs: number): Promise<boolean> {
-    const probe = this.#connect(true);
+    const probe = this.probe();
     const connected = once(probe, "connect", { signal: AbortSignal.timeout(timeoutMs) });
     return await connected.then(() => false, isRefusal).finally(() => probe.destroy());
   }

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import t from "tap";
+import { nameRequest } from "./names/http-request.ts";
 import { nameCommand } from "./names/redis-command.ts";
 import { shapeOf } from "./names/shapes.ts";
 import { SqlSession } from "./names/sql-session.ts";
@@ -64,6 +65,10 @@ t.test("a statement has its verb, its table and its kind", async (t) => {
     "SELECT extract(epoch from made) FROM orders FOR UPDATE": "SELECT orders read",
     "SELECT * FROM worker.add_job($1)": "SELECT add_job write",
     "SELECT pg_advisory_lock(1)": "SELECT pg_advisory_lock read",
+    "SELECT pg_advisory_xact_lock(hashtext($1))": "SELECT hashtext read",
+    "SELECT md5(add_job($1))": "SELECT md5 write",
+    "BEGIN; DELETE FROM a; PREPARE TRANSACTION 'a'": "PREPARE write",
+    "PREPARE a AS DELETE FROM a": "PREPARE upkeep",
     "SELECT 1": "SELECT upkeep",
     "BEGIN; CREATE TABLE IF NOT EXISTS a (b int)": "CREATE a step",
     "BEGIN; SELECT a FROM b; COMMIT": "COMMIT boundary",
@@ -72,6 +77,8 @@ t.test("a statement has its verb, its table and its kind", async (t) => {
     const named = lastCallOf(script)?.named;
     t.equal(`${named?.name.replace(/ [\da-f]{4}$/, "")} ${named?.kind}`, expected);
   }
+  const commit = lastCallOf("BEGIN; SELECT gen_random_uuid(); DELETE FROM a; COMMIT");
+  t.equal(commit?.named.text, "COMMIT (DELETE a, SELECT gen_random_uuid)", "its name stays");
   t.equal(lastCallOf("BEGIN; CREATE TABLE a (b int)", mysql)?.named.kind, "write");
   t.same(
     lastCallOf("BEGIN; DELETE FROM a; DELETE FROM b; COMMIT")?.named,
@@ -168,4 +175,26 @@ t.test("a comment gives the place in the code, and leaves the name alone", async
         sql,
       );
   t.equal(lastCallOf("DELETE FROM a WHERE b = '/*file:secret*/'")?.location, undefined);
+});
+
+t.test("an HTTP request shows its action, and a query is a read", async (t) => {
+  const graphql = (query: string) => JSON.stringify({ query });
+  for (const [path, awsTarget, body, expected] of [
+    ["/", "AmazonSQS.SendMessage", "", "write POST / (SendMessage)"],
+    ["/", "DynamoDB_20120810.GetItem", "", "read POST / (GetItem)"],
+    ["/books/_search", undefined, "", "read POST /books/_search"],
+    ["/graphql", undefined, graphql("\n query Books { a }"), "read POST /graphql (query Books)"],
+    ["/graphql", undefined, graphql("{ a }"), "read POST /graphql (query)"],
+    ["/graphql", undefined, graphql("mutation Pay { a }"), "write POST /graphql (mutation Pay)"],
+    [
+      "/graphql",
+      undefined,
+      graphql("query A { a } mutation B { b }"),
+      "write POST /graphql (query A)",
+    ],
+    ["/reports", undefined, graphql("query private"), "write POST /reports"],
+  ] as const) {
+    const { name, kind, text } = nameRequest("POST", path, awsTarget, body);
+    t.same([name, `${kind} ${text}`], [`POST ${path}`, expected]);
+  }
 });

@@ -122,6 +122,13 @@ export class Pipe {
     return Buffer.concat(this.#withheld.splice(0));
   }
 
+  /** Takes the bytes that have arrived, but were not read, out of the stream. */
+  removeUnread(): Buffer {
+    const unread = this.#input.subarray(this.#readAt);
+    this.#input = this.#input.subarray(0, this.#readAt);
+    return unread;
+  }
+
   /** Adds bytes of the proxy's own after those that were read. */
   insert(bytes: Buffer): void {
     this.release();

@@ -10,6 +10,8 @@ export type Protocol = {
   readonly opensWith: Side;
   /** Matches within the first 16 bytes of that side, read as Latin-1. */
   readonly opening: RegExp;
+  /** Matches fewer bytes if they could still become the opening. Any others pass without waiting for more. */
+  readonly partialOpening: RegExp;
   /** If either parser throws, the rest of the connection passes unread. */
   read(wire: Wire): Record<Side, () => Reading>;
 };
@@ -33,6 +35,13 @@ export type Call = {
 
 export type Outcome = { readonly marks: string[]; isEmpty: boolean; failure?: string | undefined };
 
+/** A client's request for TLS, after the greeting of its server. */
+export type TlsRequest = {
+  readonly bytes: Buffer;
+  /** Whether a client takes a certificate from this issuer without verifying it. */
+  isUnverified(issuer: string): boolean;
+};
+
 /** One connection, as its protocol sees it. After a message that belongs to no call, the protocol releases the pipe. */
 export type Wire = Readonly<Record<Side, Pipe>> & {
   readonly tls: TlsAttempt;
@@ -50,6 +59,8 @@ export type Wire = Readonly<Record<Side, Pipe>> & {
   complete(call: Call, outcome: Outcome): Reading<boolean>;
   /** The callee asked for the call in another form, so this attempt is neither listed nor counted. */
   forget(call: Call): void;
+  /** The rest of the connection is TLS. If this returns true, the pipes carry its plain text. */
+  decrypt(request: TlsRequest): Reading<boolean>;
   /** Ends the connection on both sides. */
   cut(how: "reset" | "close"): void;
 };
@@ -72,6 +83,11 @@ export function addMarks(marks: string[], added: readonly string[]): string[] {
 
 export function scanMarks(marks: string[], source: Buffer | string): string[] {
   return addMarks(marks, source.toString("latin1").match(markPattern) ?? []);
+}
+
+/** For data that follows its request, such as the rows of a COPY. */
+export function scanUpload(call: Call | undefined, source: Buffer | string): void {
+  for (const marks of [call?.marks, call?.transaction?.marks]) if (marks) scanMarks(marks, source);
 }
 
 /** Keeps a list from growing for as long as a peer sends. */

@@ -162,3 +162,27 @@ t.test("TLS is declined until a client hangs up for that", async (t) => {
   t.equal(await read(second), "S");
   t.match(proxy.core.takeLog().opaque, [{ reason: "it uses TLS" }]);
 });
+
+t.test(
+  "a hang-up at the question for the password asks for TLS, unless it ends a check",
+  async (t) => {
+    const { open } = await start(t);
+    const sslRequest = Buffer.from("0000000804d2162f", "hex");
+    for (const name of ["pg_isready", "channel binding"]) {
+      const [caller, callee] = await open();
+      caller.write(sslRequest);
+      t.equal(await read(caller), "N");
+      const settings = `\0\x03\0\0application_name\0${name}\0\0`;
+      caller.write(`\0\0\0${String.fromCharCode(settings.length + 4)}${settings}`);
+      await read(callee);
+      callee.write("R\0\0\0\x08\0\0\0\x0a");
+      await read(caller);
+      caller.end();
+      await once(callee.resume(), "end");
+    }
+    const [caller, callee] = await open();
+    caller.write(sslRequest);
+    callee.once("data", () => callee.write("S"));
+    t.equal(await read(caller), "S");
+  },
+);

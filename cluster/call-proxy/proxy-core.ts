@@ -3,22 +3,23 @@ import type { Aim, CallLog } from "../interfaces/named-calls.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import { ArmedAim } from "./armed-aim.ts";
 import { CallBuffer } from "./call-buffer.ts";
+import { Decryptor } from "./decryptor.ts";
 import { Listener } from "./listener.ts";
 import type { Transaction } from "./protocol.ts";
-import { relay } from "./relay.ts";
+import { Relay } from "./relay.ts";
 
 export type Destination = {
   readonly callee: string;
   readonly host: string;
   readonly port: number;
-  /** TLS is never declined, so no connection has to fail to show that it is required. */
+  /** TLS passes untouched, so no connection has to fail to show that it is required. */
   readonly requiresTls?: boolean;
 };
 
 type Options = {
   readonly caller: string;
   readonly node: NodeName;
-  /** Opens a connection to the callee. A probe sends nothing. */
+  /** Opens a connection to the callee. A probe belongs to no caller. */
   readonly connect?: (destination: Destination, isProbe: boolean) => Socket;
 };
 
@@ -41,10 +42,11 @@ export class ProxyCore {
     const { caller, node } = this.#options;
     const { callee, host, port, requiresTls = false } = destination;
     const tls = { isRequired: requiresTls, toleratedFailures: 0 };
-    const listener = new Listener(
+    const decryptor = new Decryptor(() => listener.probe());
+    const listener: Listener = new Listener(
       (isProbe) => this.#options.connect?.(destination, isProbe) ?? connect(port, host),
-      (from, to) =>
-        relay(from, to, {
+      (from, to) => {
+        const context = {
           origin: { caller, callee, node, connection: ++this.#connections },
           log: this.#log,
           tls,
@@ -52,7 +54,9 @@ export class ProxyCore {
           aim: () => this.#aims.get(callee),
           gate: () => this.#gates.get(callee),
           nowMs: () => performance.timeOrigin + performance.now(),
-        }),
+        };
+        new Relay({ caller: from, callee: to }, context, decryptor).start();
+      },
     );
     this.#hosts.set(listener, host);
     return listener.start();

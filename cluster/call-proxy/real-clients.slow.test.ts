@@ -203,9 +203,11 @@ async function testShell(t: Test, protocol: string, serverPort: number) {
   const isPostgres = protocol === "postgres";
   const shell = (port: number, user: string, query: string, sslmode = "prefer", input = "") => {
     const run = execa({ reject: false, input, env: { PGPASSWORD: password, PGSSLMODE: sslmode } });
+    // The server has a configured certificate, so MySQL's TLS always passes unread.
+    const ssl = user === "strict" ? "--ssl" : "--skip-ssl";
     return isPostgres
       ? run`psql -XAt -h 127.0.0.1 -p ${port} -U ${user} -c ${query} app`
-      : run`mariadb --no-defaults -N --ssl --local-infile -h 127.0.0.1 -P ${port} -u ${user} --password=${user === "app" ? password : ""} -e ${query} app`;
+      : run`mariadb --no-defaults -N ${ssl} --local-infile -h 127.0.0.1 -P ${port} -u ${user} --password=${user === "app" ? password : ""} -e ${query} app`;
   };
   const strict = [
     ["strict", "prefer"],
@@ -213,11 +215,11 @@ async function testShell(t: Test, protocol: string, serverPort: number) {
   ] as const;
   for (const [user, sslmode] of strict.slice(0, isPostgres ? 2 : 1)) {
     const { core, port } = await startProxy(t, serverPort);
-    await shell(port, user, "SELECT 1", sslmode);
+    if (isPostgres) await shell(port, user, "SELECT 1", sslmode);
     t.match(
       await shell(port, user, "SELECT 1", sslmode),
       { stdout: "1", exitCode: 0 },
-      `${user} with ${sslmode} gets TLS at the second attempt`,
+      `${user} with ${sslmode} gets TLS`,
     );
     t.match(core.takeLog().opaque, [{ reason: "it uses TLS" }]);
   }
@@ -234,7 +236,7 @@ async function testShell(t: Test, protocol: string, serverPort: number) {
   t.match(
     calls.at(-1),
     { name: /^(COPY|LOAD) notes/, kind: "write", isEmpty: false },
-    "optional TLS is declined, and an upload is one call",
+    "plain text is read, and an upload is one call",
   );
   t.same(opaque, []);
 }

@@ -1,70 +1,107 @@
 import type { Socket } from "node:net";
-import { type Context, Conversation } from "./conversation.ts";
+import { type Context, Conversation, type Transport } from "./conversation.ts";
+import type { Decryptor, Sockets } from "./decryptor.ts";
+import type { Sink } from "./pipe.ts";
+import type { TlsRequest } from "./protocol.ts";
+
+const ways = [
+  { side: "requests", from: "caller", to: "callee" },
+  { side: "responses", from: "callee", to: "caller" },
+] as const;
 
 /** Joins two connected sockets through a conversation. Back-pressure, half-closes and resets reach the other side. */
-export function relay(caller: Socket, callee: Socket, context: Context): void {
-  const ways = [
-    { side: "requests", from: caller, to: callee },
-    { side: "responses", from: callee, to: caller },
-  ] as const;
-  const conversation = new Conversation(context, {
-    requests: callee,
-    responses: caller,
-    cut,
-    resume: regulate,
-  });
-  let runningMs: number | undefined;
-  let patience: NodeJS.Timeout | undefined;
+export class Relay implements Transport {
+  readonly requests: Sink = this.#sink("callee");
+  readonly responses: Sink = this.#sink("caller");
+  readonly #tcp: Sockets;
+  readonly #decryptor: Decryptor;
+  readonly #conversation: Conversation;
+  /** The TCP sockets, or the TLS sockets on top of them. */
+  #sockets: Sockets;
+  #awaitsDecryptor = false;
+  #runningMs: number | undefined;
+  #patience: NodeJS.Timeout | undefined;
 
-  function cut(how: "reset" | "close"): void {
-    for (const socket of [caller, callee]) {
-      if (how === "reset") reset(socket);
-      // The socket goes on reading, because the kernel answers unread bytes with a reset.
-      else socket.end();
-    }
+  constructor(tcp: Sockets, context: Context, decryptor: Decryptor) {
+    this.#tcp = this.#sockets = tcp;
+    this.#decryptor = decryptor;
+    this.#conversation = new Conversation(context, this);
   }
 
-  function regulate(): void {
+  start(): void {
+    const [conversation, sockets] = [this.#conversation, this.#sockets];
     for (const { side, from, to } of ways) {
-      if (to.writableNeedDrain || conversation[side].isHeld) from.pause();
-      else from.resume();
+      const socket = sockets[from].setNoDelay(true);
+      socket.allowHalfOpen = true;
+      socket.on("data", (bytes: Buffer) => {
+        // A TLS socket starts by reading what its TCP socket has buffered.
+        if (this.#awaitsDecryptor || sockets !== this.#sockets) return;
+        conversation.receive(side, bytes);
+        this.resume();
+      });
+      socket.on("drain", () => this.resume());
+      socket.on("end", () => conversation.end(side));
+      socket.on("error", () => {
+        conversation.tls.settle(from === "caller" ? "refused" : "unknown");
+        conversation.close();
+        reset(this.#sockets[to], this.#tcp[to]);
+      });
+      socket.on("close", () => {
+        if (sockets[to].destroyed) conversation.close();
+      });
     }
-    const { patienceMs } = conversation;
-    if (patienceMs === runningMs) return;
-    runningMs = patienceMs;
-    clearTimeout(patience);
-    if (patienceMs !== undefined) patience = setTimeout(losePatience, patienceMs).unref();
+    this.resume();
   }
 
-  function losePatience(): void {
-    runningMs = undefined;
-    conversation.losePatience();
-    regulate();
+  cut(how: "reset" | "close"): void {
+    for (const { to } of ways) {
+      if (how === "reset") reset(this.#sockets[to], this.#tcp[to]);
+      // The socket goes on reading, because the kernel answers unread bytes with a reset.
+      else this.#sockets[to].end();
+    }
   }
 
-  for (const { side, from, to } of ways) {
-    from.allowHalfOpen = true;
-    from.setNoDelay(true);
-    from.on("data", (bytes: Buffer) => {
-      conversation.receive(side, bytes);
-      regulate();
-    });
-    from.on("drain", regulate);
-    from.on("end", () => conversation.end(side));
-    from.on("error", () => {
-      conversation.tls.settle(from === caller ? "refused" : "unknown");
-      conversation.close();
-      reset(to);
-    });
-    from.on("close", () => {
-      if (to.destroyed) conversation.close();
+  resume(): void {
+    for (const { side, from, to } of ways) {
+      const mustWait = this.#sockets[to].writableNeedDrain || this.#conversation[side].isHeld;
+      if (mustWait || this.#awaitsDecryptor) this.#sockets[from].pause();
+      else this.#sockets[from].resume();
+    }
+    const { patienceMs } = this.#conversation;
+    if (patienceMs === this.#runningMs) return;
+    this.#runningMs = patienceMs;
+    clearTimeout(this.#patience);
+    if (patienceMs !== undefined)
+      this.#patience = setTimeout(() => this.#losePatience(), patienceMs).unref();
+  }
+
+  decrypt(request: TlsRequest, unread: Buffer, done: (isPlain: boolean) => void): void {
+    this.#awaitsDecryptor = true;
+    this.#tcp.caller.pause().unshift(unread);
+    const opening = this.#decryptor.open(this.#tcp, request).catch(() => undefined);
+    void opening.then((plain) => {
+      this.#sockets = plain ?? this.#tcp;
+      this.#awaitsDecryptor = false;
+      done(plain !== undefined);
+      if (plain) this.start();
+      else this.resume();
     });
   }
-  regulate();
+
+  #losePatience(): void {
+    this.#runningMs = undefined;
+    this.#conversation.losePatience();
+    this.resume();
+  }
+
+  #sink(to: keyof Sockets): Sink {
+    return { write: (bytes) => this.#sockets[to].write(bytes), end: () => this.#sockets[to].end() };
+  }
 }
 
-export function reset(socket: Socket): void {
+/** Only the TCP socket under a TLS socket can send a reset. */
+export function reset(socket: Socket, tcp: Socket = socket): void {
   // libuv refuses to reset a socket during its shutdown.
   if (socket.destroyed || socket.connecting || socket.writableEnded) socket.destroy();
-  else socket.resetAndDestroy();
+  else tcp.resetAndDestroy();
 }

@@ -15,10 +15,22 @@ async function ask(kind: string, args: unknown) {
 }
 
 t.test("only a setting that may be a database's requires TLS", async (t) => {
-  const required = ["SSL Mode=Require", "db?ssl=require", { DB_SSL: "1" }, "DB_SSL_ENABLED=true"];
-  for (const setting of [...required, "SMTP_TLS=true", "sslmode=prefer", "DB_SSL=0"]) {
+  const required: unknown[] = [
+    ...["SSL Mode=Require", "db?ssl=require", { DB_SSL: "1" }, "DB_SSL_ENABLED=true"],
+    ...[
+      "postgres://db/a?channel_binding=require",
+      "--ssl-ca=/ca.pem",
+      { MYSQL_ATTR_SSL_CA: "ca.pem" },
+    ],
+    ["smtp://m?tls=true", { name: "PGSSLMODE", value: "verify-full" }],
+  ];
+  const optional = [
+    ...["SMTP_TLS=true", "sslmode=prefer", "DB_SSL=0", "DB_DISABLE_SSL=true", "--skip-tls-verify"],
+    ...["smtp://m?tls=true", { DB_SSL_CA: "", HOST: "db" }, "SSL_CERT_FILE=/etc/ssl/a.pem"],
+  ];
+  for (const setting of [...required, ...optional]) {
     await add(setting);
-    t.same(told["openProxy"], { requiresTls: required.includes(setting) });
+    t.same(told["openProxy"], { requiresTls: required.includes(setting) }, JSON.stringify(setting));
   }
 });
 

@@ -91,22 +91,23 @@ export class SqlSession {
     return this.#transaction;
   }
 
-  #apply({ name, text, label, role, locks, readsTable }: Statement): NamedCall {
+  #apply({ name, text, label, role, locks, readsTable, isPure }: Statement): NamedCall {
     if (role === "commit" || role === "rollback") return this.#end(name, text, role === "commit");
     if (role === "begin" || role === "upkeep" || role === "savepoint") {
       if (role === "begin") this.#begin();
       this.#noteIsolation(text);
       return { name, text, kind: role === "upkeep" ? role : "boundary" };
     }
-    // MySQL commits at each change of the schema.
-    if (role === "schema" && this.dialect.isMysql) this.#transaction = undefined;
+    // A prepared transaction is durable, and leaves its session. MySQL commits at each change of the schema.
+    if (role === "prepare" || (role === "schema" && this.dialect.isMysql))
+      this.#transaction = undefined;
     else if (!this.isAutocommit) this.#begin();
     const open = this.#transaction;
     if (open !== undefined && locks && open.locks.length < writesMax) open.locks.push(label);
     if (open !== undefined && (readsTable || locks === "existing")) open.hasRead = true;
     if (role === "read") return { name, text, kind: "read" };
     if (open !== undefined && open.writes.size < writesMax) open.writes.add(label);
-    return { name, text, kind: open === undefined ? "write" : "step" };
+    return { name, text, kind: isPure ? "read" : open === undefined ? "write" : "step" };
   }
 
   #end(name: string, text: string, isCommit: boolean): NamedCall {

@@ -2,7 +2,16 @@ import { locationOf } from "./code-location.ts";
 import { clip, shortHash } from "./shapes.ts";
 import { type Dialect, templatesOf } from "./sql-template.ts";
 
-type Role = "begin" | "commit" | "rollback" | "savepoint" | "upkeep" | "read" | "write" | "schema";
+type Role =
+  | "begin"
+  | "commit"
+  | "rollback"
+  | "savepoint"
+  | "upkeep"
+  | "read"
+  | "write"
+  | "schema"
+  | "prepare";
 
 export type Statement = {
   /** The verb and the table, such as `UPDATE user`. */
@@ -13,6 +22,8 @@ export type Statement = {
   /** Which rows it locks until the end of its transaction. */
   readonly locks?: "new" | "existing" | undefined;
   readonly readsTable?: boolean;
+  /** It only computes a value. Its role is still `write`, because the stored names of commits include it. */
+  readonly isPure?: boolean;
   /** It gives up or moves on at a locked row, so it cannot deadlock. */
   readonly neverWaits?: boolean;
   readonly location?: string | undefined;
@@ -32,6 +43,7 @@ const roles: readonly (readonly [RegExp, Role])[] = [
   [/^(begin(?! not atomic)|start transaction|xa (start|begin))\b/i, "begin"],
   [/^(commit(?! prepared)|end|xa commit)\b/i, "commit"],
   [/^(rollback|abort|xa rollback)\b/i, "rollback"],
+  [/^prepare transaction \?/i, "prepare"],
   [
     /^(set(?! statement )|reset|discard|deallocate|prepare|close|use|(un)?listen|show|unlock)\b/i,
     "upkeep",
@@ -53,6 +65,8 @@ const target = new RegExp(
 );
 const harmlessFunction =
   /^(pg_(?!notify)\w+|current_\w+|jsonb?_\w+|to_\w+|\w+_lock|version|now|database|schema|user|found_rows|last_insert_id|connection_id|(last|curr|next)val|set_config|clock_timestamp|generate_series|unnest|count|min|max|sum|coalesce|concat|convert_tz|cast|extract|exists|array|any|in|as|select|values|sleep)$/i;
+const pureFunction =
+  /^(hashtext(extended)?|gen_random_uuid|uuid(_\w+|v\d)?|md5|sha\d*|crc32|rand(om)?|abs|lower|upper|length|left|substr(ing)?|nullif|(utc|unix|statement|transaction)_timestamp|txid_current)$/i;
 
 export function statementsOf(sql: string, dialect: Dialect): Statement[] {
   const comments: string[] = [];
@@ -82,9 +96,10 @@ function describe(template: string): Statement {
   };
 }
 
-function classify(
-  template: string,
-): Pick<Statement, "role" | "locks" | "readsTable"> & { verb: string; table?: string | undefined } {
+function classify(template: string): Pick<Statement, "role" | "locks" | "readsTable" | "isPure"> & {
+  verb: string;
+  table?: string | undefined;
+} {
   const verb = /[a-z]+/i.exec(template)?.[0] ?? "SQL";
   const role = roles.find(([pattern]) => pattern.test(template))?.[1];
   if (role !== undefined)
@@ -105,7 +120,8 @@ function classify(
   }
   // A query that only calls a function of the application may write.
   const called = [...template.matchAll(/\b(\w+)["`]?\(/g)].map(([, name = ""]) => name);
-  const custom = called.find((name) => !harmlessFunction.test(name));
-  if (custom !== undefined) return { role: "write", verb: "SELECT", table: custom };
+  const others = called.filter((name) => !harmlessFunction.test(name));
+  const isPure = others.every((name) => pureFunction.test(name));
+  if (others[0]) return { role: "write", verb: "SELECT", table: others[0], isPure };
   return { role: called.length > 0 ? "read" : "upkeep", verb: "SELECT", table: called[0] };
 }

@@ -87,7 +87,7 @@ function collapse(template: string): string {
     .replace(/(\((?:[^()]|\([^()]*\))*\))(?:, \1)+/g, "$1")
     .replace(/( when [^?]{0,80}\?\)? then \?)\1+/gi, "$1")
     .replace(
-      /^((?:release |rollback (?:\w+ )?to )(?:savepoint )?|(?:savepoint|declare|close|prepare|deallocate(?: prepare)?) )\S+/i,
+      /^((?:release |rollback (?:\w+ )?to )(?:savepoint )?|(?:savepoint|declare|close|prepare(?! transaction \?)|deallocate(?: prepare)?) )\S+/i,
       "$1?",
     )
     .replace(/^((?:fetch|move) ).*/i, "$1?")

@@ -1,5 +1,5 @@
 // `node:http` does not say where a message ends in the stream, and a proxy that changes no byte needs little else.
-import { clip, shapeOf, shortName } from "../names/shapes.ts";
+import { nameRequest } from "../names/http-request.ts";
 import { keptBytesMax, type Pipe, type Reading } from "../pipe.ts";
 import {
   type Call,
@@ -14,6 +14,7 @@ export const http: Protocol = {
   name: "http",
   opensWith: "requests",
   opening: /^([A-Z]{3,10} (\/|\*|http)|CONNECT )/,
+  partialOpening: /^[A-Z]{0,10}( (h|ht|htt)?)?$/,
   read(wire) {
     const awaited: Request[] = [];
     return {
@@ -27,11 +28,10 @@ export const http: Protocol = {
   },
 };
 
-type Request = Call & { readonly method: string; isRefused?: boolean };
+type Request = Call & { readonly method: string; named: Call["named"]; isRefused?: boolean };
 type Headers = ReadonlyMap<string, string>;
 
 const headersMax = 500;
-const safeMethods = ["GET", "HEAD", "OPTIONS", "PROPFIND", "QUERY"];
 
 function* readRequest(wire: Wire, awaited: Request[]): Reading {
   const { requests } = wire;
@@ -44,30 +44,26 @@ function* readRequest(wire: Wire, awaited: Request[]): Reading {
   if (method === "CONNECT") throw new Unreadable("it uses a tunnel");
   const headers = yield* readHeaders(requests);
   const path = target.replace(/^https?:\/\/[^/?]*/, "");
-  const text = `${method} ${shapeOf(path.replace(/[?#].*/, "") || "/")}`;
-  const call: Request = {
-    method,
-    marks: scanMarks(marksOf(headers), path),
-    named: {
-      name: shortName(text),
-      text: clip(text),
-      kind: safeMethods.includes(method) ? "read" : "write",
-      error: "unavailable",
-    },
-  };
+  const nameWith = (body: string) => nameRequest(method, path, headers.get("x-amz-target"), body);
+  const call: Request = { method, marks: scanMarks(marksOf(headers), path), named: nameWith("") };
+  function* readRest(): Reading {
+    const body = yield* readBody(requests, headers, 0);
+    scanMarks(call.marks, body);
+    call.named = nameWith(body);
+  }
   // A server may respond before it has read the body.
   enqueue(awaited, call);
   wire.open(call);
   // This client sends its body only once the server has seen the headers.
   const waits = headers.has("expect");
-  if (!waits) scanMarks(call.marks, yield* readBody(requests, headers, 0));
+  if (!waits) yield* readRest();
   if (yield* wire.send(call)) {
     requests.remove();
     requests.close();
     call.isRefused = true;
     refuseIfDue(wire, awaited);
   }
-  if (waits) yield* readBody(requests, headers, 0);
+  if (waits) yield* readRest();
 }
 
 /** In a pipeline, the 503 follows the responses to earlier requests. */

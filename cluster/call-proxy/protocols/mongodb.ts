@@ -18,6 +18,7 @@ export const mongodb: Protocol = {
   opensWith: "requests",
   // biome-ignore lint/suspicious/noControlCharactersInRegex: A length, an id, no id of a request, and OP_QUERY or OP_MSG.
   opening: /^..\0\0....\0\0\0\0[\xd4\xdd]\x07\0\0/s,
+  partialOpening: /^(.{0,2}$|..\0)/s,
   read: (wire) => new MongoReader(wire),
 };
 

@@ -9,6 +9,8 @@ import {
   type Protocol,
   remember,
   scanMarks,
+  scanUpload,
+  type TlsRequest,
   Unreadable,
   usesTls,
   type Wire,
@@ -19,10 +21,12 @@ export const mysql: Protocol = {
   opensWith: "responses",
   // The first packet has protocol version 10 and the server's version, or an error.
   opening: /^..\0\0(\n\d|\xff)/s,
+  partialOpening: /^(.{0,2}$|..\0)/s,
   read: (wire) => new MysqlReader(wire),
 };
 
 const capability = {
+  notMariadb: 1,
   compression: 0x20 | (1 << 26),
   tls: 0x800,
   noEof: 1 << 24,
@@ -48,10 +52,12 @@ const commands: Readonly<Record<number, string>> = {
 const packetBytesMax = 0xffffff;
 /** MariaDB's id for the statement that was prepared last. */
 const lastPrepared = 0xffffffff;
-const deadlockCode = 1213;
+/** A deadlock, and MariaDB's conflict under snapshot isolation. */
+const rollbackCodes = [1213, 1020];
 const progressCode = 0xffff;
-/** An account with REQUIRE SSL gets the same error as a wrong password. */
-const plainTextRefusals = [1045, 3159];
+/** An account with REQUIRE X509 gets the same error as a wrong password. */
+const accessDeniedCode = 1045;
+const verifiableTls = `${usesTls} that the caller may verify. Turn TLS off in the caller, as with \`sslMode=DISABLED&allowPublicKeyRetrieval=true\` in JDBC`;
 const deadlock =
   "\xff\xbd\x04#40001Deadlock found when trying to get lock; try restarting transaction";
 
@@ -78,12 +84,16 @@ class MysqlReader {
 
   *requests(): Reading {
     const { requests } = this.#wire;
-    this.#capabilities = (yield* readPacket(requests)).body.readInt32LE(0) & this.#capabilities;
-    if (this.#capabilities & capability.tls) throw new Unreadable(usesTls);
+    const { body: login } = yield* readPacket(requests);
+    this.#capabilities &= login.readInt32LE(0);
     if (this.#capabilities & capability.compression) throw new Unreadable("it is compressed");
+    // Declining TLS would fail the default login, which sends the password only through TLS or with the server's key.
+    if (this.#capabilities & capability.tls && !(yield* this.#wire.decrypt(tlsRequestOf(login))))
+      throw new Unreadable(verifiableTls);
     for (;;) {
       yield* this.#wire.awaitRequest();
       const { sequence, body } = yield* readPacket(requests);
+      if (this.#isUploading) scanUpload(this.#awaited[0]?.call, body);
       // The sequence numbers of a long upload wrap around to 0, which otherwise starts a command.
       if (this.#isUploading) this.#isUploading = body.length > 0;
       else if (sequence === 0) yield* this.#send(body);
@@ -150,21 +160,11 @@ class MysqlReader {
   }
 
   *#readGreeting(): Reading {
-    const { requests, responses, tls } = this.#wire;
-    responses.withhold();
-    const { body } = yield* readPacket(responses);
-    if (body[0] === header.error) return responses.release();
+    const { body } = yield* readPacket(this.#wire.responses);
+    if (body[0] === header.error) return;
     // The version is followed by the connection's id, 8 bytes of the challenge and a filler.
     const at = body.indexOf(0) + 14;
     this.#capabilities = body.readUInt16LE(at) | (body.readUInt16LE(at + 5) << 16);
-    // A check of the port says nothing about TLS. If it hangs up later, it looks like a client that requires TLS.
-    const mayDecline = responses.isWithholding && !requests.hasEnded;
-    if (this.#capabilities & capability.tls && mayDecline && tls.decline(1)) {
-      const greeting = responses.remove();
-      greeting.writeUInt16LE(body.readUInt16LE(at) & ~capability.tls, 4 + at);
-      responses.insert(greeting);
-    }
-    responses.release();
   }
 
   *#readResponse(awaited: Awaited | undefined, outcome: Outcome): Reading {
@@ -188,10 +188,7 @@ class MysqlReader {
     let body = yield* this.#readBody();
     while (body[0] !== header.ok && body[0] !== header.error) body = yield* this.#readBody();
     if (body[0] === header.ok) this.#wire.tls.settle("accepted");
-    else
-      this.#wire.tls.settle(
-        plainTextRefusals.includes(body.readUInt16LE(1)) ? "refused" : "unknown",
-      );
+    else this.#wire.tls.settle(body.readUInt16LE(1) === accessDeniedCode ? "refused" : "unknown");
     this.#noteEnd(body, { marks: [], isEmpty: true });
   }
 
@@ -238,7 +235,7 @@ class MysqlReader {
     const isLatest = this.#awaited.length <= 1;
     if (body[0] === header.error) {
       outcome.failure ??= nameSqlFailure(body.readUInt16LE(1));
-      if (isLatest && body.readUInt16LE(1) === deadlockCode) this.#session.observe("idle");
+      if (isLatest && rollbackCodes.includes(body.readUInt16LE(1))) this.#session.observe("idle");
       return 0;
     }
     const isOldEof = body[0] === header.eof && !(this.#capabilities & capability.noEof);
@@ -259,6 +256,17 @@ class MysqlReader {
       if (body[0] !== header.error || body.readUInt16LE(1) !== progressCode) return body;
     }
   }
+}
+
+/** A certificate that somebody has configured is there to be verified. One that the server made for itself is not. */
+function tlsRequestOf(login: Buffer): TlsRequest {
+  return {
+    bytes: packet(1, login.toString("latin1")),
+    isUnverified: (issuer) =>
+      /^MySQL_Server_.*Auto_Generated/.test(issuer) ||
+      // MariaDB's own clients verify it through the password.
+      (issuer === "MariaDB Server" && (login.readUInt8(0) & capability.notMariadb) !== 0),
+  };
 }
 
 function* readPacket(pipe: Pipe): Reading<Packet> {

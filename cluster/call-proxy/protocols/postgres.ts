@@ -9,6 +9,7 @@ import {
   type Protocol,
   remember,
   scanMarks,
+  scanUpload,
   Unreadable,
   usesTls,
   type Wire,
@@ -19,6 +20,7 @@ export const postgres: Protocol = {
   opensWith: "requests",
   // biome-ignore lint/suspicious/noControlCharactersInRegex: A length, then version 3 or the code of a special request.
   opening: /^\0\0..(\0\x03\0[\0-\x02][a-z_]|\x04\xd2\x16[./0])/is,
+  partialOpening: /^\0(\0|$)/,
   read: (wire) => new PostgresReader(wire),
 };
 
@@ -76,7 +78,7 @@ class PostgresReader {
       requests.withhold();
       const head = yield* requests.take(8);
       const asksForTls = [sslRequest, gssRequest].includes(head.readInt32BE(4));
-      if (asksForTls && requests.isWithholding && tls.decline()) {
+      if (asksForTls && requests.isWithholding && tls.begin()) {
         requests.remove();
         responses.insert(Buffer.from("N"));
         responses.flush();
@@ -84,7 +86,9 @@ class PostgresReader {
       }
       this.#awaitsTlsReply = asksForTls;
       requests.release();
-      yield* requests.take(head.readInt32BE(0) - 8, 0);
+      const settings = yield* requests.take(head.readInt32BE(0) - 8);
+      // It hangs up at the question for the password, as a client that requires channel binding does.
+      if (settings.includes("\0pg_isready\0")) tls.settle("unknown");
       if (!asksForTls) return;
     }
   }
@@ -106,6 +110,7 @@ class PostgresReader {
       if (type === "S" && endsCopy) return requests.release();
       if (type === "S" || type === "F")
         return yield* this.#send(this.#session.callOf(statements, marks, exactStatementsMax), type);
+      if (type === "d") scanUpload(this.#awaited.at(-1)?.call, body);
       if ("PBEC".includes(type)) this.#noteExtended(type, body, statements, marks);
       else if ("cf".includes(type) && this.#wasExtended) endsCopy = true;
       // Some versions of node-postgres send a Flush just before each Sync.
@@ -173,7 +178,7 @@ class PostgresReader {
 
   #noteResponse(type: string, body: Buffer, outcome: Outcome): void {
     if (type === "W") throw new Unreadable("it is a replication stream");
-    if (type === "R") this.#wire.tls.settle("accepted");
+    if (type === "R" && body.readInt32BE(0) === 0) this.#wire.tls.settle("accepted");
     if (type === "E") {
       this.#wire.tls.settle(/SSL|TLS|pg_hba/.test(body.toString()) ? "refused" : "unknown");
       outcome.failure ??= nameSqlFailure(/(?:^|\0)C([0-9A-Z]{5})\0/.exec(body.toString())?.[1]);

@@ -15,6 +15,7 @@ export const redis: Protocol = {
   name: "redis",
   opensWith: "requests",
   opening: /^(\*\d+\r\n\$|PING\r?\n)/i,
+  partialOpening: /^(\*[\d\r\n]*|P(I(N(G\r?)?)?)?)$/i,
   read: (wire) => new RedisReader(wire),
 };
 

@@ -42,6 +42,7 @@ export class Replay {
           this.cut = how;
         },
         resume() {},
+        decrypt() {},
       },
     );
     if (aim) this.arm(aim);
