@@ -118,6 +118,7 @@ export function readSystem(
     ...((compose ?? kubernetes)?.parts ?? []),
     ...ofChecks,
     ...(system.suite ? [{ path: system.suite.folder, files: [] }] : []),
+    ...(local ? [{ path: folderOf(["local"]), files: [] }] : []),
   ];
   const warnings = [...warnAnswers(written), ...warnCertificates(parts)].map(source.locate);
   printWarnings([...warnings, ...((compose ?? kubernetes)?.notes ?? [])], onWarning);
@@ -137,7 +138,7 @@ export function readSystem(
     sources,
     parts,
     programs,
-    needsFiles: !isWhole || sources.length > source.files.length || Boolean(programs[0] ?? local),
+    needsFiles: !isWhole || sources.length > source.files.length || programs.length > 0,
     variables: compose?.variables ?? new Map(),
   };
 }

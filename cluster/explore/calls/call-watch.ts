@@ -173,24 +173,35 @@ export class CallWatch {
     return found;
   }
 
-  /** Adds the calls of a sweep's operation to `learned`, unless there is an outage. */
-  *learn(group: Group): Routine {
+  /**
+   * Adds the calls of a sweep's operation to `learned`, unless there is an outage. The waits for background work take seconds, so
+   * they are left out if the calls before the response are enough.
+   */
+  *learn(group: Group, isEnough?: (early: Learned) => boolean): Routine {
     const [f] = group.pair.operations;
     if (this.learned.has(f)) return;
-    yield* this.learnIdle();
+    let learned = isEnough && (yield* this.#callsOf(group, false));
+    if (!this.mustStop() && !(learned && isEnough?.(learned))) {
+      yield* this.learnIdle();
+      learned = yield* this.#callsOf(group, true);
+    }
+    if (learned) this.learned.set(f, learned);
+  }
+
+  *#callsOf(group: Group, waits: boolean): Routine<Learned | undefined> {
     const runs: LearnedCall[][] = [];
     const isSame = (one: LearnedCall) => (other: LearnedCall) =>
       keyOf(one) === keyOf(other) && one.occurrence === other.occurrence;
     const recurs = (call: LearnedCall) => runs.filter((run) => run.some(isSame(call))).length > 1;
     while (runs.length < 2 || (runs.length < 3 && !runs.flat().every(recurs))) {
       const run: LearnedCall[] = [];
-      const conduct: Conduct = (...given) => this.#trace(run, ...given);
+      const conduct: Conduct = (...given) => this.#trace(run, waits, ...given);
       const sent = yield* this.#runner.send(group, { order: "0", isControl: true }, conduct);
-      if (sent === undefined || this.mustStop()) return;
+      if (sent === undefined || this.mustStop()) return undefined;
       runs.push(run);
     }
     const all = runs.flat().filter((call, at, others) => others.findIndex(isSame(call)) === at);
-    this.learned.set(f, { calls: all.filter(recurs), rare: all.filter((one) => !recurs(one)) });
+    return { calls: all.filter(recurs), rare: all.filter((one) => !recurs(one)) };
   }
 
   /** The edges on which no fault can be aimed, each as a clause. */
@@ -208,12 +219,16 @@ export class CallWatch {
     ];
   }
 
-  *#trace(run: LearnedCall[], ...[send, marks]: Parameters<Conduct>): ReturnType<Conduct> {
+  *#trace(
+    run: LearnedCall[],
+    waits: boolean,
+    ...[send, marks]: Parameters<Conduct>
+  ): ReturnType<Conduct> {
     yield* this.take();
-    const ofSetup = yield* this.untilQuiet(marks);
+    const ofSetup = waits ? yield* this.untilQuiet(marks) : [];
     const sent = yield* send(0);
     const early = (yield* this.take()).filter((call) => !this.isIdle(call, marks));
-    const late = yield* this.untilQuiet(marks);
+    const late = waits ? yield* this.untilQuiet(marks) : [];
     // With `drained`, each trial waits for its own work.
     for (const [call] of this.#runner.options.drain ? ofSetup : [...ofSetup, ...late])
       this.#late.add(keyOf(call));

@@ -12,6 +12,7 @@ import { idOf, type NumberedCall, type OwnCalls, stillMs } from "./own-calls.ts"
 const ordersPerBatch = 16;
 /** How often an order is tried if `--only` names it. */
 const replayCount = 10;
+/** That many trials show whether an order has changed, and a saved test gets no more. */
 const changedCount = 3;
 const carefulMs = 200;
 
@@ -95,7 +96,8 @@ export class ForcedOrders {
     const named = this.#named();
     this.isReplay = !isWhole(pair, spec.only);
     this.#queue = [...named, ...(this.isReplay ? [] : this.#planned)];
-    if (this.isReplay && named.length < this.#replays().length * replayCount) this.#tryAll();
+    const count = new Set(named.map(({ name }) => name)).size;
+    if (this.isReplay && count < new Set(this.#replays().map(orderIn)).size) this.#tryAll();
   }
 
   /** Infinity if no order is left. */
@@ -160,7 +162,8 @@ export class ForcedOrders {
       `${name}: ${reason}, so Whitewater tries all orders of this pair`,
     );
     this.isReplay = false;
-    this.#queue = [...this.#planned];
+    const last = this.#runner.options.spec.saved ? tiers.unforced : Infinity;
+    this.#queue = this.#planned.filter(({ rank }) => rank < last);
   }
 
   /** A write that is unusual for its operation may be background work, so it needs a second control. */
@@ -186,15 +189,20 @@ export class ForcedOrders {
     return replaysOf(this.#group.pair, this.#runner.seen.plan);
   }
 
-  /** The trials of the orders that `--only` names. */
+  /** The trials of the orders that `--only` names. A fix often adds a lock, so a saved test does not wait for the named locks. */
   #named(): PlannedOrder[] {
+    const { saved } = this.#runner.options.spec;
     return this.#replays().flatMap((wanted) => {
-      const { order, blocked } = partsOfName(wanted);
+      const { order, blocked } = partsOfName(saved ? orderIn(wanted) : wanted);
       const found = this.#planned.find(({ name }) => name === order);
       const hold = found?.schedule.hold && { ...found.schedule.hold, ...(blocked && { blocked }) };
       if (found === undefined || hold === undefined) return [];
       const schedule = { ...found.schedule, hold };
-      return Array<PlannedOrder>(replayCount).fill({ name: order, schedule, rank: tiers.durable });
+      return Array<PlannedOrder>(saved ? changedCount : replayCount).fill({
+        name: order,
+        schedule,
+        rank: tiers.durable,
+      });
     });
   }
 
@@ -203,4 +211,8 @@ export class ForcedOrders {
       ({ pair }) => pair === this.#group.pair.name,
     );
   }
+}
+
+function orderIn(name: string): string {
+  return partsOfName(name).order;
 }

@@ -11,13 +11,14 @@ import { followedOrders } from "../trials/follow-up.ts";
 import type { Action, Conduct } from "../trials/send-trials.ts";
 import type { Setups } from "../trials/setups.ts";
 import type { Group, TrialRunner } from "../trials/trial-runner.ts";
-import type { CallWatch } from "./call-watch.ts";
+import type { CallWatch, Learned } from "./call-watch.ts";
 import { failCall } from "./fail-call.ts";
 
 const faultsPerBatch = 12;
 const orders = ["", "0"];
 /** How often a fault is tried if `--only` names it. */
 const namedCount = 4;
+const savedCount = 2;
 
 export class Sweep implements Tester {
   readonly group: Group;
@@ -53,7 +54,7 @@ export class Sweep implements Tester {
     this.#targets = new Map(targets.map((one) => [one.planned.name, one]));
     const named = targets.filter(({ planned }) => spec.only?.includes(planned.name));
     const copies = named.flatMap((one) =>
-      Array<Target>(namedCount - 1).fill({ ...one, rank: ranks.other }),
+      Array<Target>((spec.saved ? savedCount : namedCount) - 1).fill({ ...one, rank: ranks.other }),
     );
     this.#queue = [...targets, ...copies].sort((a, b) => a.rank - b.rank);
     const faults = targets.map(({ planned }) => planned);
@@ -83,7 +84,21 @@ export class Sweep implements Tester {
   *step(): Routine {
     if (!(yield* this.#runner.prepare(this.group, ["0"]))) return;
     if (this.#targets) yield* this.#runner.batch(this.group, orders, this.#nextBatch());
-    else yield* this.#watch.learn(this.group);
+    else if (!this.#runner.options.spec.saved) yield* this.#watch.learn(this.group);
+    else yield* this.#watch.learn(this.group, (early) => this.#hasSaved(early));
+  }
+
+  /** Whether these calls include those of the operation's saved tests. Its two sweeps share what either learns. */
+  #hasSaved(learned: Learned): boolean {
+    const { spec } = this.#runner.options;
+    const { pair } = this.group;
+    const names = [true, false]
+      .flatMap(
+        (isKilling) => planFaults({ pair, isKilling }, learned, spec, this.#watch.access).targets,
+      )
+      .map(({ planned }) => planned.name);
+    const own = spec.only?.filter((name) => name.startsWith(`${pair.operations[0]}@`)) ?? [];
+    return own.every((name) => names.includes(name));
   }
 
   *pursue(): Routine {

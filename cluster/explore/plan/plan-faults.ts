@@ -27,7 +27,7 @@ export const ranks = {
 
 /** The faults of one sweep, and the calls that get none. */
 export function planFaults(
-  { pair, isKilling }: Group,
+  { pair, isKilling }: Pick<Group, "pair" | "isKilling">,
   { calls, rare }: Learned,
   spec: ExploreSpec,
   { mayFail, mayKill }: CallAccess,

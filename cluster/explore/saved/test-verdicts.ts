@@ -24,7 +24,8 @@ export function verdictOf(only: string, result: RunResult): TestVerdict {
   const verdict = mergeVerdicts(own.map(({ status }) => verdicts[status]));
   const worst = own.find(({ status }) => verdicts[status] === verdict);
   if (worst?.status === "broken") {
-    const finding = stats.results?.find(({ causes }) => causes.includes(worst.name));
+    const findings = stats.results?.filter(({ causes }) => causes.includes(worst.name)) ?? [];
+    const finding = findings.find((one) => one.only === only) ?? findings[0];
     return { verdict, summary: finding?.text ?? result.sentence };
   }
   const doubt = doubtAboutAll(result, stats);

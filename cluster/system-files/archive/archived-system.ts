@@ -44,7 +44,7 @@ export type Contents = {
     /** The images that the build needs. Absent in older files. */
     readonly bases?: readonly string[];
   }[];
-  /** The folder of `load`. It is not stored, because a test runner would also find the copies. */
+  /** The folder of `load` or of an application in `local`. It is not stored, because a test runner would also find the copies. */
   readonly suite?: string;
   /** Only in a bundle: the build contexts that it includes, relative to the run's folder. */
   readonly contexts?: readonly string[];
@@ -59,6 +59,7 @@ export async function keepSystem(
   const copy = copySystem(system);
   const hidden = await writeCopy(copy, runDir, copyFolder);
   const variables = Object.fromEntries(system.variables);
+  const { folder } = system.suite ?? (system.deployment.kind === "local" ? system.deployment : {});
   const contents: Contents = {
     systemFile: relative(copy.root, system.file),
     otherImage: otherImage ?? null,
@@ -67,7 +68,7 @@ export async function keepSystem(
     environment: { ...system.storedEnvironment, ...environmentOf(system) },
     lacks: Object.fromEntries(copy.lacks),
     builds: buildsOf(system, copy.root),
-    ...(system.suite && { suite: relative(copy.root, system.suite.folder) }),
+    ...(folder !== undefined && { suite: relative(copy.root, folder) }),
   };
   await writeFile(join(runDir, contentsFile), `${JSON.stringify(contents, null, 2)}\n`);
 }

@@ -47,17 +47,23 @@ export async function readOriginalSystem(
   }
 }
 
-/** Lets a run's copy of a system run its suite in the original folder, or in that of its bundle. `own` is the system file in a checkout that has moved. */
+/** Lets a run's copy of a system run its suite or its local application in the original folder, or in that of its bundle. `own` is the system file in a checkout that has moved. */
 export function withOriginalSuite(runDir: string, system: System, own?: string): System {
   const contents = readContents(runDir);
-  if (system.suite === undefined || contents?.suite === undefined) return system;
+  const { suite, deployment } = system;
+  if ((!suite && deployment.kind !== "local") || contents?.suite === undefined) return system;
   const recorded = join(originalRoot(runDir, contents), contents.suite);
   const isMoved = own !== undefined && !existsSync(recorded);
   const original = isMoved ? join(own, relative(contents.systemFile, contents.suite)) : recorded;
-  if (existsSync(original)) return { ...system, suite: { ...system.suite, original } };
-  throw new InputError(
-    `${runDir} does not include the suite of \`load\`, and ${original} does not exist. Restore that folder, or make a bundle on the machine that has it`,
-  );
+  if (!existsSync(original)) {
+    const part = suite ? "the suite of `load`" : "the application";
+    throw new InputError(
+      `${runDir} does not include ${part}, and ${original} does not exist. Restore that folder, or make a bundle on the machine that has it`,
+    );
+  }
+  if (deployment.kind === "local")
+    return { ...system, deployment: { ...deployment, folder: original } };
+  return { ...system, ...(suite && { suite: { ...suite, original } }) };
 }
 
 function isStoredAs(
