@@ -7,14 +7,13 @@ import { aliasesOf } from "../openapi/find-ids.ts";
 import { readingOf } from "../openapi/find-in-list.ts";
 import type { Resource } from "../openapi/resources.ts";
 import { embed, member } from "../quote.ts";
-import type { Request } from "../steps.ts";
+import { objectOf, type Request } from "../steps.ts";
 import { prefixesOf, sourcesNamed, type Target } from "./bind-path.ts";
 import { checkOfMarks, equalsAt, marksIn } from "./find-checks.ts";
 import {
   type Attempt,
   type Check,
   isOwn,
-  objectOf,
   type Places,
   sourcesIn,
   type Write,
@@ -198,5 +197,5 @@ export async function learnFind(
   });
   if (at < 0 || result.length < needed.length) return undefined;
   const where = embed(equalsAt("item", path.slice(at + 1), text));
-  return { ...readingAt(path.slice(0, at).map(String)), where, result: objectOf(result) };
+  return { ...readingAt(path.slice(0, at).map(String)), where, result: embed(objectOf(result)) };
 }

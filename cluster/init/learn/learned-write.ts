@@ -1,7 +1,7 @@
 // Each write has its own journey, which first creates all that the write needs. No other step can then undo it.
 
 import { embed, identifier } from "../quote.ts";
-import { freeName, type PlannedJourney, type Request, type Step } from "../steps.ts";
+import { freeName, objectOf, type PlannedJourney, type Request, type Step } from "../steps.ts";
 
 /** An expression for a value that a write sends or returns, and the name of its field. */
 export type Source = {
@@ -63,10 +63,6 @@ export function sourcesIn(templates: unknown, { variable, sources }: Attempt): [
   return Object.entries(sources).filter(([label]) => used.includes(`${variable}.${label}`));
 }
 
-export function objectOf(fields: readonly (readonly [string, string])[]): string {
-  return embed(`{ ${fields.map((field) => field.join(": ")).join(", ")} }`);
-}
-
 /** A journey with its entries of `explore.reads`. */
 export type LearnedJourney = PlannedJourney & { readonly reads: readonly (string | Request)[] };
 type Family = Pick<LearnedJourney, "reads"> & { readonly all: readonly Write[] };
@@ -100,7 +96,7 @@ export function journeyOf(write: Write, taken: Set<string>, family?: Family): Le
       name: names.get(one.variable) ?? title,
       args: Object.keys(args).length > 0 ? args : undefined,
       ...request,
-      value: passed[0] && objectOf(passed.map(([label, source]) => [label, source.expression])),
+      value: passed[0] && embed(objectOf(passed.map(([label, one]) => [label, one.expression]))),
       ...(isOwn(one.variable) ? { eventually } : { readOnly: true as const }),
     };
     return rename(step, (variable, label) => {

@@ -1,13 +1,14 @@
 // Each journey creates its own objects, also its parents, and deletes only an extra object that nothing refers to.
 // No deletion can then cascade to a checked object, no two writes race, and no client needs another user's data.
 
-import { embed, identifier, literal, member, uuidExpression } from "../quote.ts";
-import { freeName, type Request, type Step } from "../steps.ts";
+import { embed, identifier, literal, member } from "../quote.ts";
+import { freeName, objectOf, type Request, type Step, withRequestKey } from "../steps.ts";
+import { oftenUnique, referredNoun } from "../words.ts";
 import { buildRequest } from "./build-request.ts";
 import { type Endpoint, labelOf } from "./endpoints.ts";
 import { idInItem, inItem, listOf, readingOf } from "./find-in-list.ts";
 import type { KnownObject } from "./reads-around.ts";
-import { findReferenced, isIdName, parentShapeOf, type Resource } from "./resources.ts";
+import { findReferenced, parentShapeOf, type Resource } from "./resources.ts";
 import { type Field, findField, plainName } from "./schema.ts";
 import { textFields, uniqueExpression } from "./unique-value.ts";
 
@@ -31,8 +32,6 @@ type Creation = {
   readonly idSource: string;
 };
 
-/** Required fields that often have a unique index. */
-export const oftenUnique: RegExp = /^(id|uuid)$|(name|title|slug|key|email|sku|ref|reference)$/;
 const objectsMax = 6;
 
 /** The steps that test one resource. There are none if its parent cannot be created. */
@@ -239,7 +238,7 @@ export class Journey {
       if (expression !== undefined) {
         fields.set(field, expression);
         if (isUnique) args[argument] = "unique";
-      } else if (isIdName(field.name)) {
+      } else if (referredNoun(field.name)) {
         this.notes.add(
           `Set \`${field.name}\` in ${labelOf(endpoint)}: no operation was found that creates this object.`,
         );
@@ -270,17 +269,6 @@ export class Journey {
   }
 }
 
-/** With a constant idempotency key, the server would replay its first response to every call. */
-export function withRequestKey<Write extends Omit<Step, "name">>(step: Write): Write {
-  const keys = Object.keys(step.headers ?? {}).filter((name) =>
-    /idempoten|request-?id/i.test(name),
-  );
-  if (keys.length === 0) return step;
-  const fresh = keys.map((name) => [name, embed(uuidExpression("value.requestKey"))]);
-  const headers = { ...step.headers, ...Object.fromEntries(fresh) };
-  return { ...step, args: { ...step.args, requestKey: "unique" }, headers };
-}
-
 /** What a step passes to later steps: one plain value, or an object of several. Add all values before you read one. */
 class StepResult {
   readonly #labels = new Map<string, string>();
@@ -302,8 +290,8 @@ class StepResult {
   }
 
   #joined(sources: readonly string[]): string {
-    const entries = [...this.#labels.values()].map((label, at) => `${label}: ${sources[at]}`);
-    return entries.length === 1 ? sources.join() : `{ ${entries.join(", ")} }`;
+    const entries = [...this.#labels.values()].map((label, at) => [label, sources[at]]);
+    return entries.length === 1 ? sources.join() : objectOf(entries);
   }
 
   read(variable: string, source: string): string {

@@ -1,5 +1,6 @@
 import { mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { identifier } from "../quote.ts";
+import { creationVerb, referredNoun } from "../words.ts";
 import {
   type Endpoint,
   exampleOf,
@@ -23,8 +24,6 @@ export type Resource = {
   readonly remove: Endpoint | undefined;
   readonly ids: readonly Id[];
 };
-
-const creationVerb = /\/(create|add|new)$/;
 
 /** Pairs each creation with at most one read. Stronger evidence comes first. */
 export function findResources(endpoints: readonly Endpoint[]): Resource[] {
@@ -141,11 +140,7 @@ export function parentShapeOf({ create, read }: Resource): string {
 /** The resource that a foreign key such as `author_id` refers to. */
 export function findReferenced(key: Field, resources: readonly Resource[]): Resource | undefined {
   const { type, format } = key.schema;
-  const isId = isIdName(key.name) || type === "integer" || format === "uuid";
+  const isId = referredNoun(key.name) || type === "integer" || format === "uuid";
   const noun = plainName(key.name).replace(/(uu)?id$/, "");
   return isId ? resources.find((one) => plainName(one.noun) === noun) : undefined;
-}
-
-export function isIdName(name: string): boolean {
-  return /.([-_](uu)?ids?|I[dD]s?|Uuid)$/.test(name);
 }

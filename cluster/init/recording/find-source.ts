@@ -72,10 +72,6 @@ export function sourcesInText(exchange: Exchange, value: string): Source[] {
   });
 }
 
-export function isIdName(name: string): boolean {
-  return /\b([iu]?ids?|[ug]uid|pk|slug|key|number|ref|version|rev)$/.test(wordsOf(name));
-}
-
 /** For `ownerId` or `owner.id` in an object with its own `id`, the name within that object. */
 export function foreignName({ exchange, path = [] }: Source): string | undefined {
   const hasId = (parent: Leaf["path"]) =>

@@ -1,12 +1,11 @@
 import { isSwitch, secretLengthMin } from "../../interfaces/secrets/secrets.ts";
 import { identifier, member, uuidExpression } from "../quote.ts";
 import { freeName, type Request } from "../steps.ts";
-import { freeText, restricted, wordsOf } from "../words.ts";
+import { freeText, isIdName, restricted, wordsOf } from "../words.ts";
 import { basicAccountOf, isCredential, isPassword } from "./credentials.ts";
 import { type Field, fieldsOf, writeRequest } from "./fields.ts";
 import {
   foreignName,
-  isIdName,
   nounsOf,
   placesIn,
   type Source,

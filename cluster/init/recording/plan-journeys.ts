@@ -2,7 +2,7 @@ import { parseJsonOr } from "porcupine-ts";
 import { variablesIn } from "../../system-files/compile-template.ts";
 import { findValue } from "../find-value.ts";
 import { embed, identifier, member } from "../quote.ts";
-import type { PlannedJourney, Request, Step } from "../steps.ts";
+import { objectOf, type PlannedJourney, type Request, type Step } from "../steps.ts";
 import { acknowledgementOf } from "./acknowledgements.ts";
 import { Links, type Shared, type Typed } from "./links.ts";
 import type { Exchange } from "./read-har.ts";
@@ -159,7 +159,7 @@ function writeSteps(
     const args = links.typed
       .filter(({ exchange }) => exchange === one)
       .map((typed) => [typed.name, "unique"]);
-    const fields = used.map(([expression, field]) => `${field}: ${expression}`);
+    const fields = used.map(([expression, field]) => [field, expression]);
     steps.unshift({
       name,
       args: args.length > 0 ? Object.fromEntries(args) : undefined,
@@ -169,7 +169,7 @@ function writeSteps(
         recording,
         (text) => recording.isSecret(text) || links.isTyped(text),
       ),
-      value: fields.length > 0 ? embed(`{ ${fields.join(", ")} }`) : undefined,
+      value: fields.length > 0 ? embed(objectOf(fields)) : undefined,
       ...(request ? { eventually: checks.get(one) ?? false } : { readOnly: true }),
     });
   }
