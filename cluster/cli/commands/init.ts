@@ -199,7 +199,6 @@ function clientSetup(file: string): string[] {
 
 type Flags = LearnFlags & {
   readonly from?: string;
-  readonly har?: string;
   readonly values?: readonly string[];
 };
 
@@ -223,7 +222,7 @@ export function declareInit(command: Command): void {
     )
     .option(
       "--learn",
-      "with --openapi: start the application, send each write, and keep only what works",
+      "start the application. With --openapi: send each write, and keep only what works. With --har: replay the recording, and repair what differs",
     )
     .option(
       "--extends <file>",
@@ -247,7 +246,7 @@ Examples:
   whitewater init system --from etcd && whitewater run system.yaml
   whitewater init system --from compose.yaml && whitewater try system.yaml
   whitewater init system --from compose.yaml --openapi openapi.yaml --learn
-  whitewater init system --from compose.yaml --har session.har
+  whitewater init system --from compose.yaml --har session.har --learn
   whitewater init system --from ./chart --values test.yaml
   whitewater init checker --from python`,
     )
@@ -259,12 +258,16 @@ Examples:
 }
 
 async function readOpenApi(flags: Flags, isApplication: boolean) {
-  const { openapi, paths, learn } = flags;
+  const { openapi, har, paths, learn } = flags;
   if (!learn && (flags.extends || parseAccess(flags)))
     throw new InputError(`--${flags.extends ? "extends" : "context"} needs --learn`);
-  if (openapi === undefined && paths === undefined && !learn) return undefined;
+  if (openapi === undefined && paths === undefined && (!learn || har)) return undefined;
   if (openapi === undefined)
-    throw new InputError(`--${learn ? "learn" : "paths"} needs a description. Add --openapi FILE`);
+    throw new InputError(
+      paths
+        ? "--paths needs a description. Add --openapi FILE"
+        : "--learn needs a description or a recording. Add --openapi FILE or --har FILE",
+    );
   if (!isApplication) {
     throw new InputError(
       "--openapi needs a Compose file, manifests or a chart, as in `init system --from compose.yaml --openapi FILE`",
@@ -329,7 +332,11 @@ export async function writeTemplate(
   const learning = flags.learn ? await import("../init/learn-template.ts") : undefined;
   const final =
     learning && from
-      ? await learning.learnTemplate((found) => exampleOf(from, found), flags)
+      ? await learning.learnTemplate(
+          (found) => exampleOf(from, found),
+          recorded?.recordedHost,
+          flags,
+        )
       : chosen;
   if (final === undefined) return [];
   const { fill, next } = final;

@@ -7,10 +7,11 @@ import { mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { InferredOperations } from "../../init/application-template.ts";
 import { formatYaml } from "../../init/format-steps.ts";
 import type { Open } from "../../init/learn/learn-login.ts";
-import { learnOperations } from "../../init/learn/learn-operations.ts";
+import { type LearnOptions, learnOperations } from "../../init/learn/learn-operations.ts";
 import { openLiveClient } from "../../init/learn/live-client.ts";
 import type { Login } from "../../init/openapi/login.ts";
 import { readDescription } from "../../init/openapi/read-description.ts";
+import { verifyRecording } from "../../init/recording/verify-recording.ts";
 import type { Template } from "../../init/template.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { untilHealthy } from "../../run/lifecycle/stages/await-health.ts";
@@ -25,6 +26,7 @@ import { createOutput } from "../terminal/output.ts";
 
 export type LearnFlags = AccessFlags & {
   readonly openapi?: string;
+  readonly har?: string;
   readonly paths?: readonly string[];
   readonly learn?: boolean;
   readonly extends?: string;
@@ -35,10 +37,12 @@ const ping = '\noperations:\n  ping: { readOnly: true, http: "GET /" }\n';
 /** Starts the application as `try` does, and returns the template with what it has learned. Undefined after Ctrl-C. */
 export async function learnTemplate(
   templateOf: (inferred: InferredOperations) => Template,
+  recordedHost: string | undefined,
   flags: LearnFlags,
 ): Promise<Template | undefined> {
-  const { openapi = "", paths = [], extends: base } = flags;
-  const description = readDescription(openapi);
+  const { openapi = "", har, paths = [], extends: base } = flags;
+  const learn: (options: LearnOptions) => Promise<InferredOperations> =
+    har === undefined ? learnOperations.bind(null, readDescription(openapi)) : verifyRecording(har);
   const given = base === undefined ? {} : mappingIn(readExtended(base).value);
   if (runningPlaces(given))
     throw new InputError(
@@ -65,6 +69,7 @@ export async function learnTemplate(
         operations: undefined,
         leftOut: "",
         advice: [],
+        ...(recordedHost && { recordedHost }),
       };
       writeFileSync(file, extended(draft).fill(ping, file));
       return readSystem(file, new Map(Object.entries(models)));
@@ -92,7 +97,7 @@ export async function learnTemplate(
             startMs: system.timeouts.startMs,
             onProgress: output.progress,
           };
-          learned = extended(await learnOperations(description, options));
+          learned = extended(await learn(options));
         },
         "the learning",
       );

@@ -17,7 +17,7 @@ import { requestValues } from "../../system-files/place-values.ts";
 import type { System } from "../../system-files/system.ts";
 import type { RequestConfig } from "../../system-files/system-config.ts";
 import { embed } from "../quote.ts";
-import type { Request } from "../steps.ts";
+import type { Request, Step } from "../steps.ts";
 
 export type Response = {
   /** 0 if there was no response. */
@@ -27,12 +27,15 @@ export type Response = {
   readonly isOk: boolean;
   /** Whether a run would accept it as the state of an object. */
   readonly isConclusive: boolean;
+  /** The application has refused the sign-up or the login. */
+  readonly isRefused?: boolean;
   /** One line without secrets. */
   readonly summary: string;
 };
 
 export type LiveClient = {
-  send(request: Request, values?: Values): Promise<Response>;
+  /** With `ok`, it stops at a redirect that means success. */
+  send(request: Request & Pick<Step, "ok">, values?: Values): Promise<Response>;
   uniqueValue(): string;
 };
 
@@ -72,14 +75,17 @@ export function openLiveClient(
       signal.throwIfAborted();
       const untilMs = performance.now() + Math.max(limitMs, timeouts.operationMs ?? 0);
       const channel = { system, connections, addresses, nodes, untilMs };
-      const compiled = convert.request(request as RequestConfig, [], variablesIn(request));
+      const names = variablesIn(request);
+      const ok = request.ok ? convert.text(request.ok, names, []) : null;
+      const compiled = { ...convert.request(request as RequestConfig, [], names), ok };
       // A value from a response may be unfit for a path or a header.
-      const { outcome } = await sendInSession(compiled, {
+      const { outcome, problem } = await sendInSession(compiled, {
         ...sender,
         channel,
         values: { ...place, ...values },
       }).catch(({ message }: Error) => ({
         outcome: { kind: "not-sent", error: message } as const,
+        problem: undefined,
       }));
       const text = hideSecrets(outcome.kind === "answer" ? outcome.text : outcome.error);
       const summary = summaryOf({
@@ -88,7 +94,13 @@ export function openLiveClient(
         text: withoutTokens(text.slice(0, 5_000)),
       });
       if (outcome.kind !== "answer")
-        return { status: 0, isOk: false, isConclusive: false, summary };
+        return {
+          status: 0,
+          isOk: false,
+          isConclusive: false,
+          isRefused: problem === "refused",
+          summary,
+        };
       const status = Number(outcome.status);
       const isConclusive = status < 300 || (status >= 400 && !isTransient(outcome));
       return {

@@ -1,14 +1,14 @@
 import { parseJsonOr } from "porcupine-ts";
 import { evaluate } from "../learn/live-client.ts";
-import { embed, member } from "../quote.ts";
+import { embed } from "../quote.ts";
 import type { Step } from "../steps.ts";
+import { flags, graphqlOf, likeRecordedResult } from "./graphql.ts";
 import type { Exchange } from "./read-har.ts";
-import { graphqlOf, type Recording } from "./select-requests.ts";
+import type { Recording } from "./select-requests.ts";
 
 /** Whether a part of an address is different in each call. */
 type Varies = (text: string) => boolean;
 
-const flags = ["success", "ok"];
 const endsInId = /\/\d+\/?($|[?#])/;
 const isRoot = /^(\w+:\/\/[^/]+)?\/($|[?#])/;
 const hasError = /[?&=](err|fail|invalid|denied|retry)(?!\w*=(0|false)?(&|$))/i;
@@ -65,19 +65,8 @@ export function successOf(
   ofRedirect: string[] = [],
 ): string | undefined {
   const body = Object(parseJsonOr(one.text, null));
-  if (graphqlOf(one) || Object(one.sent?.json).extensions?.persistedQuery) {
-    if (Array.isArray(body))
-      return embed("status === 200 && body.every((one) => !!one.data && !one.errors?.length)");
-    const inner = Object.entries(body.data ?? {}).flatMap(([name, payload]) => {
-      const field = (...path: string[]) => member("body", ["data", name, ...path]);
-      if (payload === true) return ` && ${field()} === true`;
-      return Object.entries(payload ?? {}).map(([key, value]) => {
-        if (flags.includes(key) && value === true) return ` && ${field(key)} === true`;
-        return /errors$/i.test(key) ? ` && !${field(key, "length")}` : "";
-      });
-    });
-    return embed(`status === 200 && !!body.data && !body.errors?.length${inner.join("")}`);
-  }
+  if (graphqlOf(one) || Object(one.sent?.json).extensions?.persistedQuery)
+    return embed(["status === 200", ...likeRecordedResult(one)].join(" && "));
   if (redirects.includes(one.status))
     return embed(
       [`status === ${one.status}`, ...likeLocation(locationOf(one), varies), ...ofRedirect].join(

@@ -31,7 +31,7 @@ export function basicAccountOf({ headers }: Exchange): [name?: string, password?
 function looksRandom(text: string): boolean {
   return (text.replace(/%[\dA-F]{2}|\d\dT\d\d/g, " ").match(/[\w+-]{8,}/g) ?? []).some((run) => {
     const changes = run.match(/\d[a-zA-Z]|[a-z][A-Z](?![a-z])/g) ?? [];
-    return changes.length >= 2 || /^(?!\d+$)[\da-f]{8,}\b/i.test(run);
+    return changes.length >= 2 || /^(?![\d+-]+$)[\da-f]{8,}\b/i.test(run);
   });
 }
 

@@ -3,7 +3,7 @@ import { parseJsonOr } from "porcupine-ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { embed, literal, urlText } from "../quote.ts";
 import type { Request } from "../steps.ts";
-import type { Exchange } from "./read-har.ts";
+import { type Exchange, largeMark } from "./read-har.ts";
 
 /** A value in a request. A segment of the path has the name of the segment before it. `syntax` is a key, or the text around values. */
 export type Field = {
@@ -18,6 +18,9 @@ export type Replace = (field: Field) => string | undefined;
 const levelsMax = 50;
 const browserHeader =
   /^(:|sec-|accept-|proxy-|if-(none|modified)|x-(b3|forwarded|datadog)-)|trace|(request|correlation)-id$|^(host|cookie|origin|referer|connection|content-length|user-agent|cache-control|pragma|priority|dnt|te|baggage|upgrade-insecure-requests|transfer-encoding)$/;
+/** These describe the recording tool, or the bytes that it sent. */
+const transportHeader =
+  /^(x-)?(postman|insomnia|playwright)-|^(content-(encoding|md5|digest)|digest|expect|keep-alive|via)$/;
 const usualValue = /^(\*\/\*|text\/html,|multipart\/|application\/x-www-form)/;
 /** An argument in a GraphQL document, or a field of JSON inside a string. */
 const innerField = /(?<=\b(\w{1,64})"? ?:\s{0,40})("(?:[^"\\]|\\.)*"|\d+(?![\w.]))/;
@@ -36,7 +39,8 @@ export function writeRequest(exchange: Exchange, replace: Replace): Request {
   const headers = new Map<string, string>();
   for (const [name, whole] of exchange.headers) {
     const isImplied = name === "content-type" && whole === "application/json";
-    if (browserHeader.test(name) || usualValue.test(whole) || isImplied) continue;
+    if (browserHeader.test(name) || transportHeader.test(name)) continue;
+    if (usualValue.test(whole) || isImplied) continue;
     const scheme = /^(Bearer|Basic|Token|JWT) /i.exec(whole)?.[0] ?? "";
     const expression = replace({ place: "header", name, value: whole.slice(scheme.length) });
     headers.set(name, expression ? scheme + embed(expression) : literal(whole));
@@ -46,6 +50,10 @@ export function writeRequest(exchange: Exchange, replace: Replace): Request {
       throw new InputError(`a recorded request has more than ${levelsMax} levels of nesting`);
     if (Array.isArray(value)) return value.map((one) => write(one, name, level + 1));
     if (value === null || typeof value === "boolean" || value === undefined) return value;
+    if (typeof value === "string" && value.startsWith(largeMark)) {
+      const expression = replace({ place: "body", name, value: value.slice(1) });
+      return expression ? largeMark + embed(expression) : value;
+    }
     if (typeof value === "object") {
       const outer = /token|secret|password/i.test(name) ? `${name} ` : "";
       // In `password: { user: { name, password } }`, the outer key only names the method.
@@ -60,15 +68,19 @@ export function writeRequest(exchange: Exchange, replace: Replace): Request {
     if (typeof value === "string") return expression ? embed(expression) : literal(value);
     return expression ? embed(`Number(${expression})`) : value;
   };
-  const fields = new Map<string, unknown>();
-  for (const [name, value] of form ?? parts ?? [])
-    fields.set(name, fields.has(name) ? [fields.get(name), value].flat() : value);
-  const written = Object(write(Object.fromEntries(fields)));
+  const fields = (form ?? parts ?? []).flatMap(([name, value]) =>
+    Object.entries<string>(Object(write({ [name]: value }))),
+  );
   if (parts) headers.set("content-type", "multipart/form-data; boundary=whitewater");
+  const body = parts ? multipart(fields) : write(json);
+  const isText = !parts && JSON.stringify(body)?.includes(`"${largeMark}`);
+  if (isText && !headers.has("content-type")) headers.set("content-type", "application/json");
   return {
     http: `${exchange.method} ${writeTarget(exchange.url, replace)}`,
     ...(headers.size > 0 && { headers: Object.fromEntries(headers) }),
-    ...(form ? { form: written } : { body: parts ? multipart(written) : write(json) }),
+    ...(form
+      ? { form: writeForm(fields) }
+      : body !== undefined && { body: isText ? jsonText(body) : body }),
   };
 }
 
@@ -80,20 +92,23 @@ function meaningOf(key: string, { passwords, sent }: Exchange): string {
   return uses.find(([, , variable]) => variable === key)?.[1] ?? key;
 }
 
-function writeTarget({ pathname, searchParams }: URL, replace: Replace): string {
-  const write = (field: Field, kept = encodeURIComponent(field.value)): string => {
+function writeTarget({ pathname, search }: URL, replace: Replace): string {
+  const write = (field: Field, kept: string): string => {
     const expression = replaceWithin(field, replace);
-    return expression ? embed(`encodeURIComponent(${expression})`) : urlText(kept);
+    return expression ? embed(`encodeURIComponent(${expression})`) : kept;
   };
   const path = pathname
     .replace(/;jsessionid=.*/i, "")
     .split(/(\/|\.(?:json|html)$)/)
     .map((one, at, all) =>
-      write({ place: "path", name: all[at - 2] ?? "", value: decode(one) }, one),
+      write({ place: "path", name: all[at - 2] ?? "", value: decode(one) }, urlText(one)),
     );
-  const query = [...searchParams].map(
-    ([name, value]) => `${write(syntax(name))}=${write({ place: "query", name, value })}`,
-  );
+  const query = (search.match(/(?<=^\?|&)[^&]+/g) ?? []).map((pair) => {
+    const [[name, value] = ["", ""]] = new URLSearchParams(`&${pair}`);
+    const [key = "", text] = literal(pair).split(/=(.*)/);
+    const rest = text === undefined ? "" : `=${write({ place: "query", name, value }, text)}`;
+    return write(syntax(name), key) + rest;
+  });
   return path.join("") + (query.length > 0 ? `?${query.join("&")}` : "");
 }
 
@@ -123,9 +138,33 @@ function syntax(value: string): Field {
   return { place: "syntax", name: "", value };
 }
 
-function multipart(fields: object): string {
-  const parts = Object.entries(fields).flatMap(([name, values]) =>
-    [values].flat().map((value) => `name="${literal(name)}"\r\n\r\n${value}\r\n--whitewater`),
+/** A body as one template, in which a large integer keeps its digits. */
+function jsonText(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(jsonText)}]`;
+  if (typeof value === "object" && value !== null)
+    return `{${Object.entries(value).map(([key, one]) => `${literal(JSON.stringify(key))}:${jsonText(one)}`)}}`;
+  const text = String(value);
+  if (text.startsWith(largeMark)) return text.slice(1);
+  return text.startsWith("${") ? embed(`json(${text.slice(2, -1)})`) : JSON.stringify(value);
+}
+
+/** A mapping groups repeated fields. If that would change their order, the form is one string. */
+function writeForm(fields: readonly [name: string, template: string][]): object | string {
+  const groups: Record<string, string | string[]> = Object.create(null);
+  for (const [name, value] of fields)
+    groups[name] = name in groups ? [groups[name] ?? [], value].flat() : value;
+  const names = Object.entries(groups).flatMap(([name, all]) => [all].flat().map(() => name));
+  if (names.every((name, at) => name === fields[at]?.[0])) return { ...groups };
+  const encode = (template: string) =>
+    template.startsWith("${")
+      ? embed(`encodeURIComponent(${template.slice(2, -1)})`)
+      : encodeURIComponent(template.replaceAll("$${", "${"));
+  return fields.map(([name, value]) => `${encodeURIComponent(name)}=${encode(value)}`).join("&");
+}
+
+function multipart(fields: readonly [name: string, template: string][]): string {
+  const parts = fields.map(
+    ([name, value]) => `name="${literal(name)}"\r\n\r\n${value}\r\n--whitewater`,
   );
   return `${["--whitewater", ...parts].join("\r\nContent-Disposition: form-data; ")}--\r\n`;
 }

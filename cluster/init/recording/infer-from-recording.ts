@@ -2,32 +2,68 @@ import { variablesIn } from "../../system-files/compile-template.ts";
 import type { InferredOperations } from "../application-template.ts";
 import { comment, formatJourneys, formatYaml } from "../format-steps.ts";
 import { embed, literal, member, shortLine } from "../quote.ts";
+import type { PlannedJourney, Request } from "../steps.ts";
 import { errorConditionOf, successOf } from "./acknowledgements.ts";
-import { isPassword } from "./credentials.ts";
+import { ambiguousIds, type Choices } from "./alternatives.ts";
+import { basicAccountOf, isPassword } from "./credentials.ts";
 import { fieldsOf } from "./fields.ts";
 import { placesIn } from "./find-source.ts";
 import { Links, type Shared } from "./links.ts";
-import { planJourneys } from "./plan-journeys.ts";
+import { planJourneys, type Repeat } from "./plan-journeys.ts";
 import { type Exchange, readHar } from "./read-har.ts";
 import { isUserName, isWrite, type Recording, selectRequests } from "./select-requests.ts";
+
+/** The keys of a system file that repeat a recording. `script` has the whole journey and the reads, in the recorded order. */
+export type Plan = {
+  readonly login: { users?: object; headers: object; errorIf: string | undefined };
+  readonly journeys: readonly PlannedJourney[];
+  readonly reads: readonly Request[];
+  readonly script: readonly Repeat[];
+  readonly notes: readonly string[];
+};
 
 /** The part of a system file that follows from a HAR file. Throws an `InputError`. */
 export function inferFromRecording(file: string): InferredOperations {
   const recording = selectRequests(readHar(file));
-  const { host, exchanges, writes, leftOut } = recording;
-  const shared: Shared = { names: new Set(), notes: new Set(), variables: new Map() };
-  const { journeys, reads } = planJourneys(recording, shared);
+  const plan = planRecording(recording, new Map());
+  const doubts = plan.script.flatMap((one) =>
+    ambiguousIds(one.exchange, recording).map(
+      ([first]) =>
+        `Check \`${first?.field.name}\` in ${nameOf(one, recording)}: several objects had the id ${first?.field.value}. --learn tries each.`,
+    ),
+  );
+  return formatPlan({ ...plan, notes: [...doubts, ...plan.notes] }, recording);
+}
+
+export function nameOf({ exchange, request }: Repeat, { labelOf }: Recording): string {
+  return "name" in request ? request.name : `the read ${labelOf(exchange)}`;
+}
+
+export function planRecording(recording: Recording, choices: Choices, isVerified = false): Plan {
+  const { host, exchanges, writes, login, signUp } = recording;
+  const password = login && !signUp ? fieldsOf(login).find(isPassword)?.value : undefined;
+  const account = password ?? exchanges.map((one) => basicAccountOf(one)[1]).find(Boolean);
+  const secrets = new Map(account ? [[`APP_PASSWORD=${account}`, "APP_PASSWORD"]] : []);
+  const shared: Shared = {
+    names: new Set(),
+    notes: new Set(),
+    variables: new Map(),
+    secrets,
+    choices,
+    isVerified,
+  };
+  const { journeys, reads, script } = planJourneys(recording, shared);
   // Applications compare these headers with their public address. The requests still go to the entry.
   const origin = writes[0]?.headers.get("origin")?.replace(`https://${host}`, `http://${host}`);
   const bearer = guessBearer(recording, shared);
   const headers = { Host: literal(host), ...bearer, Origin: origin && literal(origin) };
   const users = planUsers(recording, shared, JSON.stringify([journeys, reads, headers]));
-  const secrets = new Set(JSON.stringify([users, journeys, reads]).match(/(?<=secret\.)APP\w*/g));
+  const needed = new Set(JSON.stringify([users, journeys, reads]).match(/(?<=secret\.)APP\w*/g));
   const steps = journeys.flatMap((one) => one.steps);
   const requests = [...steps, ...steps.flatMap((one) => one.eventually || []), ...reads];
   Object.assign(headers, takeCommonHeaders(requests, users, shared));
   const errorIf = errorConditionOf(recording, shared.notes);
-  const notes = [...secrets].map(
+  const notes = [...needed].map(
     (name) => `Set ${name} in the environment or in .env. The recorded value is not copied.`,
   );
   const lacksPage = exchanges.some((one) => one.status === 200 && one.isPage && !one.text);
@@ -36,15 +72,26 @@ export function inferFromRecording(file: string): InferredOperations {
   if (!recording.login && !("authorization" in headers))
     notes.push("The recording has no login with a password. If you need one, add `users.login`.");
   notes.push(...shared.notes);
+  return { login: { ...(users && { users }), headers, errorIf }, journeys, reads, script, notes };
+}
+
+/** `observed` has the results of a replay. */
+export function formatPlan(
+  { login, journeys, reads, notes }: Plan,
+  { host, writes, leftOut }: Recording,
+  observed: readonly string[] = [],
+): InferredOperations {
   const summary = `The file repeats ${writes.length} of the writes to ${host}.`;
   return {
     recordedHost: host,
-    login: comment("To do:", notes) + formatYaml({ users, headers, errorIf }),
+    login: comment("The replay:", observed) + comment("To do:", notes) + formatYaml(login),
     operations: writes.length > 0 ? formatJourneys(journeys, reads) : undefined,
     leftOut: comment("These recorded requests were left out.", [...new Set(leftOut)].slice(0, 50)),
-    advice: [summary + (leftOut.length > 0 ? " Its end lists the others." : ""), ...notes].map(
-      shortLine,
-    ),
+    advice: [
+      summary + (leftOut.length > 0 ? " Its end lists the others." : ""),
+      ...observed,
+      ...notes,
+    ].map(shortLine),
   };
 }
 

@@ -1,7 +1,8 @@
 import { isSwitch, secretLengthMin } from "../../interfaces/secrets/secrets.ts";
 import { identifier, member, uuidExpression } from "../quote.ts";
 import { freeName, type Request } from "../steps.ts";
-import { freeText, isIdName, restricted, wordsOf } from "../words.ts";
+import { emailAddress, freeText, isIdName, requestKey, restricted, wordsOf } from "../words.ts";
+import { type Choices, linkKey } from "./alternatives.ts";
 import { basicAccountOf, isCredential, isPassword } from "./credentials.ts";
 import { type Field, fieldsOf, writeRequest } from "./fields.ts";
 import {
@@ -32,9 +33,16 @@ export type Shared = {
   readonly nameOf?: typeof stepNameOf;
   /** The variables of a session. */
   readonly variables: Map<string, Source>;
+  /** By `NAME=VALUE`: the secret for a recorded value. It has a number if another value has that name. */
+  readonly secrets: Map<string, string>;
+  readonly choices: Choices;
+  /** Whether a replay has shown that the constants may repeat. */
+  readonly isVerified: boolean;
 };
 
 const uuid = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
+/** These scripts have no spaces between their words. */
+const unspacedText = /[\p{sc=Han}\p{sc=Hira}\p{scx=Kana}\p{sc=Thai}]{2}/u;
 const uniqueName = /\b(identifier|slug|handle|login|(user|nick) ?name|subdomain|sku)$/;
 const maybeUniqueName = /\b(ur[il]|host|domain|path|code)$/;
 /** What may surround a part of a value, for which the newline stands. Any other addition makes a new text. */
@@ -60,7 +68,9 @@ export class Links {
     const entry = recording.signUp ?? recording.login;
     this.#recording = recording;
     this.#shared = shared;
-    this.#account = entry ? fieldsOf(entry).filter((one) => one.value && isUserName(one)) : [];
+    this.#account = (entry ? fieldsOf(entry) : []).filter(
+      (one) => one.value && (isUserName(one) || shared.choices.get(one.value) === "unique"),
+    );
     this.#loginEnd = loginEnd ?? (recording.login ?? entry)?.at ?? -1;
   }
 
@@ -104,10 +114,8 @@ export class Links {
     // Any field of a login that was not recognized may be the password.
     const isUnknown = isWrite(exchange) && ![signUp, login, ...writes].includes(exchange);
     const isToken = isCredential(field) || isSecret(value) || (isUnknown && place === "body");
-    const secret = `secret.${wordsOf(`app ${isSecret(name) ? "" : name}`)
-      .replaceAll(" ", "_")
-      .toUpperCase()}`;
-    if (place === "syntax" || name === "operationName") return isToken ? secret : undefined;
+    if (place === "syntax" || name === "operationName")
+      return isToken ? this.#secret(field) : undefined;
     if (isPassword(field) && exchange.at <= this.#loginEnd) return "user.password";
     const [basic] = name === "authorization" && !signUp && !login ? basicAccountOf(exchange) : [];
     const first = basic && this.#recording.exchanges.find((one) => basicAccountOf(one)[0]);
@@ -117,23 +125,41 @@ export class Links {
     const account = this.#account.findIndex((one) => one.value === value);
     if (signUp ? account >= 0 : account === 0 && place === "body")
       return signUp && value.includes("@") ? "user.email" : "user.name";
+    const { choices } = this.#shared;
+    const choice = choices.get(linkKey(field, exchange)) ?? choices.get(value);
     const earlier = this.typed.find(
       (one) => one.exchange.at <= exchange.at && one.text === coreOf(value),
     );
     const linked =
-      !earlier && (this.#link(field, exchange, isToken) ?? this.#linkPart(field, exchange));
+      typeof choice === "object"
+        ? this.#use(choice)
+        : !earlier &&
+          !choice &&
+          (this.#link(field, exchange, isToken) ?? this.#linkPart(field, exchange));
     if (linked) return linked;
     const mayBeTyped = writes.includes(exchange) && !isCredential(field);
-    const typed = earlier ?? (mayBeTyped ? this.#type(field, exchange) : undefined);
+    const isOpen = mayBeTyped && choice !== "recorded";
+    const typed =
+      earlier ?? (isOpen ? this.#type(field, exchange, choice === "unique") : undefined);
     if (typed) return this.#within(value, typed.text, this.textOf(typed, exchange));
     const note = (text: string) =>
       mayBeTyped && !isToken && this.#shared.notes.add(`${this.stepOf(exchange).name} ${text}`);
     if (/^\d+$/.test(value) && (place === "path" || isIdName(name)))
       note(`has the recorded id ${value}. That object must exist at the start.`);
-    if (maybeUniqueName.test(wordsOf(name)) && !isSecret(name) && this.#isNew(field, exchange))
+    const mayHaveToDiffer = !this.#shared.isVerified && maybeUniqueName.test(wordsOf(name));
+    if (mayHaveToDiffer && !isSecret(name) && this.#isNew(field, exchange))
       note(`always sends the same \`${name}\`. If it must differ, use a \`unique\` argument.`);
     // The hash of a persisted GraphQL query is a constant of the application.
-    return isToken && name !== "sha256Hash" ? secret : undefined;
+    return isToken && name !== "sha256Hash" ? this.#secret(field) : undefined;
+  }
+
+  #secret({ name, value }: Field): string {
+    const { secrets } = this.#shared;
+    const words = wordsOf(`app ${this.#recording.isSecret(name) ? "" : name}`);
+    const wanted = words.replaceAll(" ", "_").toUpperCase();
+    const key = `${wanted}=${value}`;
+    if (!secrets.has(key)) secrets.set(key, freeName(wanted, new Set(secrets.values())));
+    return `secret.${secrets.get(key)}`;
   }
 
   #link(field: Field, user: Exchange, isToken: boolean): string | undefined {
@@ -172,8 +198,14 @@ export class Links {
     const usual = usualCookies.get(name);
     if (!source) return usual && member("cookies", [usual]);
     // A run hides a result whose name ends in `token`.
-    const wanted = id || !isToken ? (wordsOf(source.name).split(" ").at(-1) ?? "") : "token";
-    if (source.exchange.at > this.#loginEnd && (!isOfSession || writes.includes(source.exchange)))
+    return this.#use(source, id || !isToken ? undefined : "token", isOfSession);
+  }
+
+  /** The expression for a source: the result of a step, or a variable of the session. */
+  #use(source: Source, label?: string, isOfSession = false): string {
+    const wanted = label ?? wordsOf(source.name).split(" ").at(-1) ?? "";
+    const isOfStep = !isOfSession || this.#recording.writes.includes(source.exchange);
+    if (source.exchange.at > this.#loginEnd && isOfStep)
       return this.#result(this.#inOwnItem(source) ?? source, wanted);
     const { variables, names } = this.#shared;
     const [known] =
@@ -286,18 +318,21 @@ export class Links {
   }
 
   /** Notes a value that the person typed, or that the page's script generated. */
-  #type(field: Field, exchange: Exchange): Typed | undefined {
+  #type(field: Field, exchange: Exchange, mustDiffer: boolean): Typed | undefined {
     const { place, name, value } = field;
     const text = coreOf(value);
     const word = wordsOf(name).split(" ").at(-1) ?? "";
-    const isEmail = /^[^\s@:]+@[\w.-]+$/.test(text);
+    const isEmail = emailAddress.test(text);
     const isText =
       place === "body" &&
       /\p{L}/u.test(text) &&
       !restricted.test(word) &&
-      (freeText.test(word) || isEmail || text.includes(" "));
+      (freeText.test(word) || isEmail || text.includes(" ") || unspacedText.test(text));
     const isKey = !restricted.test(word.replace(/id$/, "")) && this.#isKey(field, exchange);
-    if (!isText && !isKey && !uuid.test(text)) return undefined;
+    const isUuid =
+      uuid.test(text) ||
+      (requestKey.test(name) && (place === "header" || this.#recording.isSecret(text)));
+    if (!isText && !isKey && !isUuid && !mustDiffer) return undefined;
     if (!isKey && this.#namesField(text, exchange)) {
       this.#shared.notes.add(
         `${this.stepOf(exchange).name} keeps a word that a later write uses as a key.`,
@@ -309,10 +344,11 @@ export class Links {
     if (isText && !freeText.test(word) && recent.some((one) => one.text.includes(text)))
       return undefined;
     const shape = (argument: string): string => {
-      if (uuid.test(text)) return uuidExpression(argument);
+      if (isUuid) return uuidExpression(argument);
       if (isEmail) return `${argument} + '@example.com'`;
       if (isKey && /\.[a-z]{2,}$/.test(text) && !this.#recording.isSecret(text))
         return `'test-' + ${argument} + '${text.slice(text.indexOf("."))}'`;
+      if (mustDiffer) return freshLike(this.#recording.isSecret(text) ? "" : text, argument);
       return text.includes(" ")
         ? `'Test ' + ${argument} + ' text'`
         : `'test-' + ${argument} + '-text'`;
@@ -321,6 +357,14 @@ export class Links {
     this.typed.push({ exchange, name: freeName(word, new Set(taken)), text, shape });
     return this.typed.at(-1);
   }
+}
+
+/** A unique value in the plainest form that resembles the recorded one: digits, an address, or a word. */
+function freshLike(recorded: string, argument: string): string {
+  if (/^\d+$/.test(recorded)) return `${argument}.slice(1).padStart(${recorded.length}, '9')`;
+  return /^(\w+:\/)?\/.*\w$/.test(recorded)
+    ? `${JSON.stringify(`${recorded}/`)} + ${argument}`
+    : argument;
 }
 
 function anySources(exchange: Exchange, value: string): Source[] {

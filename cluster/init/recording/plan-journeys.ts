@@ -12,11 +12,14 @@ const readsMax = 30;
 const viewsMax = 8;
 const shorterJourneysMax = 4;
 
+/** A step or a read, with the exchange that it repeats. */
+export type Repeat = { readonly exchange: Exchange; readonly request: Step | Request };
+
 /** The recorded journey, and a shorter one for each write whose effect a later write may undo. */
 export function planJourneys(
   recording: Recording,
   shared: Shared,
-): { journeys: PlannedJourney[]; reads: Request[] } {
+): { journeys: PlannedJourney[]; reads: Request[]; script: Repeat[] } {
   const guesses = guessReads(recording);
   const whole = planJourney(recording, shared, guesses);
   const shorter = whole.undone.map((last) => {
@@ -28,9 +31,14 @@ export function planJourneys(
       identifier(whole.links.stepOf(one).name, one === last ? "checked" : `for ${title}`);
     const own = { ...shared, nameOf, notes: new Set<string>() };
     const { steps } = planJourney({ ...recording, writes, exchanges }, own, guesses);
-    return { name: identifier("test", title), steps };
+    return { name: identifier("test", title), steps: steps.map(({ request }) => request) };
   });
-  return { journeys: [{ name: "recorded", steps: whole.steps }, ...shorter], reads: whole.reads };
+  const steps = whole.steps.map(({ request }) => request);
+  return {
+    journeys: [{ name: "recorded", steps }, ...shorter],
+    reads: whole.reads.map(({ request }) => request),
+    script: [...whole.steps, ...whole.reads].sort((a, b) => a.exchange.at - b.exchange.at),
+  };
 }
 
 function planJourney(recording: Recording, shared: Shared, guesses: readonly Exchange[]) {
@@ -46,12 +54,8 @@ function planJourney(recording: Recording, shared: Shared, guesses: readonly Exc
       (one) => one.at > at && one.at < (writes[place + 1]?.at ?? Infinity) && !isWrite(one),
     ),
   );
-  // An id that was found by its position in a list has the name `token`.
-  const namesOwnObject = ({ http, body }: Request) =>
-    [...JSON.stringify([http, body]).matchAll(/(\w+)\.(?!\w*token)/gi)].some(([, step = ""]) =>
-      shared.names.has(step),
-    );
-  const ranked: [rank: number, read: Request][] = [];
+  const namesOwnObject = (request: Request) => usesResult(request, shared.names);
+  const ranked: [rank: number, read: Repeat][] = [];
   const checks = new Map<Exchange, object>();
   const undone: Exchange[] = [];
   for (const [place, write] of writes.entries()) {
@@ -74,8 +78,15 @@ function planJourney(recording: Recording, shared: Shared, guesses: readonly Exc
     // A list that all clients fill may have more pages than the recording shows.
     const own = views.filter(({ request }) => namesOwnObject(request));
     const best = relevant.find((one) => one.typed && own.includes(one)) ?? relevant[0];
-    for (const one of relevant)
-      ranked.push([one === best ? 0 : own.includes(one) ? 1 : 2, one.request]);
+    // For `explore`, a read also counts if it shows the text of any earlier write, as a paid order does.
+    const showsEarlier = ({ read }: { read: Exchange }) =>
+      exchanges.includes(read) &&
+      links.typed.some((one) => one.exchange.at < read.at && shows(read.text, one));
+    for (const one of views.filter((one) => relevant.includes(one) || showsEarlier(one)))
+      ranked.push([
+        one === best ? 0 : own.includes(one) ? 1 : 2,
+        { exchange: one.read, request: one.request },
+      ]);
     const { read, typed, request } =
       own.find((one) => one.typed && isProof(one.read, one.typed, write, recording)) ?? {};
     if (!read || !typed || !request) {
@@ -97,9 +108,20 @@ function planJourney(recording: Recording, shared: Shared, guesses: readonly Exc
     else if (undone.length < shorterJourneysMax) undone.push(write);
     else shared.notes.add(`${name} has no check: a later write may undo it.`);
   }
-  const sorted = ranked.sort(([a], [b]) => a - b).map(([, read]) => JSON.stringify(read));
-  const reads = [...new Set(sorted)].slice(0, readsMax).map((read) => JSON.parse(read));
+  const reads = bestReads(ranked);
   return { steps: writeSteps(recording, links, checks, reads), reads, undone, links };
+}
+
+/** An id that was found by its position in a list has the name `token`, and does not count. */
+function usesResult({ http, body }: Request, steps: ReadonlySet<string>): boolean {
+  const uses = JSON.stringify([http, body]).matchAll(/(\w+)\.(?!\w*token)/gi);
+  return [...uses].some(([, step = ""]) => steps.has(step));
+}
+
+function bestReads(ranked: [rank: number, read: Repeat][]): Repeat[] {
+  const sorted = ranked.sort(([a], [b]) => a - b).map(([, read]) => read);
+  const texts = sorted.map(({ request }) => JSON.stringify(request));
+  return sorted.filter((_, at) => texts.indexOf(texts[at] ?? "") === at).slice(0, readsMax);
 }
 
 /** A search may repeat its query, and a page may have had the text before the write. */
@@ -143,16 +165,16 @@ function writeSteps(
   recording: Recording,
   links: Links,
   checks: Map<Exchange, object>,
-  reads: Request[],
+  reads: readonly Repeat[],
 ) {
-  const steps: Step[] = [];
+  const steps: { exchange: Exchange; request: Step }[] = [];
   // From the end, because a read is a step only if a later step needs its result.
   for (const one of recording.exchanges.toReversed()) {
     const request = recording.writes.includes(one) && links.request(one);
     if (!request && !links.hasStep(one)) continue;
     const { name, results } = links.stepOf(one);
     const users =
-      JSON.stringify([steps, reads]) +
+      JSON.stringify([...steps, ...reads].map(({ request }) => request)) +
       JSON.stringify(checks.get(one) ?? "").replaceAll("result.", `${name}.`);
     const used = [...results].filter(([, field]) => users.includes(`${name}.${field}`));
     if (!request && used.length === 0) continue;
@@ -160,7 +182,7 @@ function writeSteps(
       .filter(({ exchange }) => exchange === one)
       .map((typed) => [typed.name, "unique"]);
     const fields = used.map(([expression, field]) => [field, expression]);
-    steps.unshift({
+    const step: Step = {
       name,
       args: args.length > 0 ? Object.fromEntries(args) : undefined,
       ...(request || links.request(one)),
@@ -171,7 +193,8 @@ function writeSteps(
       ),
       value: fields.length > 0 ? embed(objectOf(fields)) : undefined,
       ...(request ? { eventually: checks.get(one) ?? false } : { readOnly: true }),
-    });
+    };
+    steps.unshift({ exchange: one, request: step });
   }
   return steps;
 }

@@ -16,6 +16,8 @@ export type Exchange = {
   readonly headers: ReadonlyMap<string, string>;
   /** Null for a body that a system file cannot send, or that the recording lacks. */
   readonly sent: { json?: unknown; form?: Pair[]; parts?: Pair[] } | null;
+  /** Safari saves a form and its redirect as one request to the last address, whose body has no type. */
+  readonly isMerged?: boolean;
   readonly status: number;
   readonly responseHeaders: ReadonlyMap<string, string>;
   /** Those that the request sent, and those that the response set. */
@@ -26,6 +28,8 @@ export type Exchange = {
   readonly passwords?: readonly string[];
 };
 
+/** A number cannot hold an integer above 2^53. In `sent.json`, that is a string with this prefix. */
+export const largeMark = "\uffff";
 const megabytesMax = 200;
 const staticType = /^(image|font|audio|video)\/|css|script|wasm|font|event-stream/;
 const staticPath = /\.(m?js|css|map|ico|png|jpe?g|gif|svg|webp|woff2?|ttf|webmanifest)$/;
@@ -52,11 +56,13 @@ function readEntry(entry: unknown, at: number): Exchange[] {
   const [method, address] = [textIn(asked["method"]), textIn(asked["url"])];
   if (!/^(GET|POST|PUT|PATCH|DELETE) https?:/.test(`${method} ${address}`)) return [];
   if (kind === "ping" || !URL.canParse(address)) return [];
-  const url = new URL(address);
+  const url = withListedQuery(new URL(address), pairsIn(asked["queryString"]));
   const { mimeType, text, encoding } = mappingIn(received["content"]);
   if (method === "GET" && (staticType.test(textIn(mimeType)) || staticPath.test(url.pathname)))
     return [];
   const [headers, responseHeaders] = [headersIn(asked), headersIn(received)];
+  const listed = pairsIn(asked["cookies"]).map((pair) => pair.join("="));
+  if (listed[0] && !headers.has("cookie")) headers.set("cookie", listed.join("; "));
   const cookies = [
     ...(headers.get("cookie")?.split(/[;\n] */) ?? []),
     ...(responseHeaders.get("set-cookie")?.split("\n") ?? []),
@@ -70,7 +76,17 @@ function readEntry(entry: unknown, at: number): Exchange[] {
     isPage: textIn(mimeType).includes("html") && (kind === "document" || !kind || Boolean(text)),
     text: encoding === "base64" ? Buffer.from(textIn(text), "base64").toString() : textIn(text),
   };
-  return [{ at, method, url, headers, sent, responseHeaders, cookies, ...content }];
+  const type = headers.get("content-type") ?? mappingIn(asked["postData"])["mimeType"];
+  const isMerged = sent === null && content.isPage && !type;
+  return [{ at, method, url, headers, sent, isMerged, responseHeaders, cookies, ...content }];
+}
+
+/** Insomnia saves parameters only in the list. Browsers repeat the address there, and some do not decode it. */
+function withListedQuery(url: URL, listed: readonly Pair[]): URL {
+  const known = [...url.searchParams.keys(), ...url.search.slice(1).split(/=[^&]*&?|&/)];
+  const added = new URLSearchParams(listed.filter(([name]) => !known.includes(name)));
+  if (added.size > 0) url.search += `${url.search && "&"}${added}`;
+  return url;
 }
 
 function readBody(posted: unknown, headers: Exchange["headers"]): Exchange["sent"] {
@@ -91,8 +107,11 @@ function readBody(posted: unknown, headers: Exchange["headers"]): Exchange["sent
     });
     return { parts: text ? parts : listed };
   }
-  const json = parseJsonOr(text, "");
-  return typeof json === "object" ? { json } : null;
+  if (typeof parseJsonOr(text, "") !== "object") return null;
+  const exact = text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|[-\d][\d.eE+-]*/g, (token) =>
+    /^-?\d+$/.test(token) && !Number.isSafeInteger(+token) ? `"${largeMark}${token}"` : token,
+  );
+  return { json: JSON.parse(exact) };
 }
 
 /** Repeated headers become lines, as Firefox saves them. */

@@ -3,12 +3,18 @@ import { InputError } from "../../interfaces/errors.ts";
 import { secretLengthMin } from "../../interfaces/secrets/secrets.ts";
 import { maskPath } from "../../system-files/application/suite/recording-proxy.ts";
 import { asksForPassword, passwordNames } from "../../system-files/html-forms.ts";
-import { harmfulWords, wordsOf } from "../words.ts";
+import { emailAddress, harmfulWords, wordsOf } from "../words.ts";
 import { findCredentials, isCredential, isPassword } from "./credentials.ts";
 import { type Field, fieldsOf } from "./fields.ts";
+import { placesIn } from "./find-source.ts";
+import { graphqlOf, isGraphqlError } from "./graphql.ts";
 import type { Exchange } from "./read-har.ts";
 
 const readVerb = /^(get|list|search|query|fetch)\b/;
+/** Such as `/rpc/getNote` or `/notes.get`, but neither `/getOrCreate` nor `/list-items`. */
+const readPath =
+  /[/.]_?([gG]et|[fF]etch|[sS]earch|([lL]ist|[qQ]uery)(?=[A-Z]))(?![a-z]|.*(Or|And|[-_]or|[-_]and)(?![a-z]))[\w-]*\/?$/;
+const entryWords = /(log|sign) ?(in|up)|auth|regist|session/;
 /** Such as `/feeds/7/refresh`, which renews no token. */
 const objectRefresh = /(?<!session|user)s\/[\da-f-]+\/refresh\/?$/;
 
@@ -36,16 +42,27 @@ export function selectRequests(all: readonly Exchange[]): Recording {
   const forms = ofHost.filter(({ text }) => /type=["']?password/i.test(text));
   const passwords = forms.flatMap(({ text }) => passwordNames(text));
   const own: Exchange[] = ofHost.map((one) => ({ ...one, passwords }));
+  const exchanged = exchangedForTokens(own);
+  for (const [at, [only, ...others]] of exchanged) {
+    const one = own[at] as Exchange;
+    if (only && !others[0] && fieldsOf(one).some(isUserName))
+      own[at] = { ...one, passwords: [...passwords, only] };
+  }
   const isSecret = findCredentials(own);
   const labelOf = (one: Exchange): string => {
-    const pieces = (graphqlOf(one)?.name ?? one.url.pathname).split("/");
-    return `${one.method} ${maskPath(pieces.map((piece) => (isSecret(piece) ? "*" : piece)).join("/"))}`;
+    const name = graphqlOf(one)?.name;
+    const pieces = (name ?? one.url.pathname).split("/");
+    const shown = pieces.map((piece) => (isSecret(piece) ? "*" : piece)).join("/");
+    return `${one.method} ${name ? shown : maskPath(shown)}`;
   };
   const sent = own.filter(isWrite);
   const entries = sent.filter((one) => hasSucceeded(one) && fieldsOf(one).some(isPassword));
   const isNamed = (one: Exchange, words: RegExp) => words.test(wordsOf(labelOf(one)));
   const ofOthers = entries.filter(
-    (one) => isNamed(one, /(users|accounts|members)( json)?$/) && keepsSession(one, sent),
+    (one) =>
+      (isNamed(one, /(users|accounts|members)( json)?$/) ||
+        (!isNamed(one, entryWords) && createsObject(one))) &&
+      keepsSession(one, sent),
   );
   const accepted = entries
     .filter((one) => !ofOthers.includes(one))
@@ -60,6 +77,7 @@ export function selectRequests(all: readonly Exchange[]): Recording {
   for (const one of sent.filter((one) => one !== signUp && one !== login)) {
     const reason =
       whyUnfit(one, wordsOf(labelOf(one)), ofOthers.includes(one)) ||
+      (exchanged.has(own.indexOf(one)) && "it starts a session") ||
       (one.at < ((login ?? signUp)?.at ?? 0) && "it came before the login") ||
       (writes.length === writesMax && `a journey has at most ${writesMax} writes`);
     if (reason) leftOut.push(`${labelOf(one)}: ${reason}`);
@@ -77,14 +95,46 @@ function hostOf(all: readonly Exchange[]): string {
   const siteOf = (one?: Exchange) => one?.url.hostname.split(".").slice(-2).join(".");
   const site = siteOf(all.find(({ isPage }) => isPage));
   const scores = new Map<string, number>();
-  for (const one of all.filter(isWrite))
-    scores.set(
-      one.url.host,
-      (scores.get(one.url.host) ?? 0) + (siteOf(one) === site ? all.length : 1),
-    );
+  for (const one of all.filter(isWrite)) {
+    const weight = siteOf(one) === site ? all.length : 1;
+    // A login may have a host of its own.
+    const score = fieldsOf(one).some(isPassword) ? 0 : weight;
+    scores.set(one.url.host, (scores.get(one.url.host) ?? 0) + score);
+  }
   const [best] = [...scores].sort((a, b) => b[1] - a[1]);
   if (best) return best[0];
   throw new InputError("the recording has no write. Record a session that changes some data");
+}
+
+/** By position: the writes that return the token of later requests, with the fields that may be a password in any language. */
+function exchangedForTokens(all: readonly Exchange[]): Map<number, string[]> {
+  const tokens = new Set(all.map(({ headers }) => headers.get("authorization")?.split(" ").at(-1)));
+  const found = new Map<number, string[]>();
+  for (const [at, one] of all.entries()) {
+    const own = one.headers.get("authorization") ?? "";
+    const isToken = (value: unknown) =>
+      typeof value === "string" && tokens.has(value) && !own.includes(value);
+    if (!isWrite(one) || !placesIn(one).some(({ value }) => isToken(value))) continue;
+    const fields = fieldsOf(one).filter((field) => field.place === "body" && !isUserName(field));
+    const unseen = fields.filter(({ value }) => value.length > 3 && !one.text.includes(value));
+    if (unseen[0] && !fields.some(isCredential))
+      found.set(
+        at,
+        unseen.map(({ name }) => name),
+      );
+  }
+  return found;
+}
+
+/** Whether a request returns an id, and nothing that could start a session. */
+function createsObject(one: Exchange): boolean {
+  const places = placesIn(one);
+  return (
+    one.method === "POST" &&
+    !one.responseHeaders.has("set-cookie") &&
+    places.some(({ path = [] }) => path.length <= 2 && path.at(-1) === "id") &&
+    !places.some(({ path }) => /token|jwt/i.test(`${path}`))
+  );
 }
 
 /** An admin who creates an account has a session already, keeps it, and never logs in with the new password. */
@@ -113,13 +163,15 @@ export function actionOf(one: Exchange): string {
 
 function whyUnfit(one: Exchange, words: string, isOfOther: boolean): string | false {
   if (!hasSucceeded(one)) return `it did not succeed (status ${one.status})`;
+  if (one.isMerged) return "Safari saved a form with the address of its redirect. Use another tool";
   if (one.sent === null) return "its body is a file, was not saved, or is neither JSON nor a form";
   const action = wordsOf(actionOf(one));
   if (/heartbeat|telemetry|analytics|socket io|\b(ping|rum|beacon)\b/.test(`${words} ${action}`))
     return "the page sends it in the background";
   if (readVerb.test(action)) return "it only reads";
   const endsSession =
-    /\b(me|user|sessions?|refresh)$/.test(words) && !objectRefresh.test(one.url.pathname);
+    (/\b(me|refresh)$/.test(words) && !objectRefresh.test(one.url.pathname)) ||
+    (/\b(user|sessions?)$/.test(words) && !createsObject(one));
   const isHarmful = harmfulWords.test(words) || endsSession;
   // The copy of a short password in another field would go unnoticed.
   const fields = fieldsOf(one).filter(({ value }) => !isOfOther || value.length < secretLengthMin);
@@ -128,7 +180,7 @@ function whyUnfit(one: Exchange, words: string, isOfOther: boolean): string | fa
 
 /** A browser repeats a write after another redirect, and that request counts. */
 function hasSucceeded(one: Exchange): boolean {
-  if (graphqlOf(one) && Object(parseJsonOr(one.text, null)).errors?.length > 0) return false;
+  if (isGraphqlError(one)) return false;
   if (isWrite(one) && isOnlyError(one)) return false;
   return (one.status >= 200 && one.status < 300) || [302, 303, 304].includes(one.status);
 }
@@ -141,28 +193,15 @@ function isOnlyError({ text }: Exchange): boolean {
   return !isFine && Object.keys(others).length === 0;
 }
 
-export function isUserName({ place, name }: Field): boolean {
-  return place === "body" && /(user|name|mail|log|login|account|identi\w+)$/.test(wordsOf(name));
-}
-
-export function isWrite(one: Exchange): boolean {
+export function isUserName({ place, name, value }: Field): boolean {
+  const isNamed = /(user|name|mail|log|login|account|identi\w+)$/.test(wordsOf(name));
   return (
-    graphqlOf(one)?.isMutation ?? (one.method !== "GET" && !/\/_?search$/.test(one.url.pathname))
+    place === "body" &&
+    (isNamed || (emailAddress.test(value) && !isPassword({ place, name, value })))
   );
 }
 
-export function graphqlOf({ sent }: Exchange): { name: string; isMutation: boolean } | undefined {
-  const { query, operationName, extensions } = Object(sent?.json);
-  // A persisted query has no document, so only its name can say that it reads.
-  if (extensions?.persistedQuery && !query && typeof operationName === "string") {
-    return {
-      name: operationName,
-      isMutation: !/^(get|search|query|fetch)\b(?!.*\b(or|and)\b)/.test(wordsOf(operationName)),
-    };
-  }
-  const documents = [sent?.json].flat().map((one) => Object(one).query);
-  const text = documents.filter((one) => typeof one === "string").join("\n");
-  const mutation = /(?:^|\})\s*mutation\b[^{]*\{\s*(\w+)/m.exec(text);
-  const name = (mutation ?? /(?:^|\bquery\b[^{]*)\{\s*(\w+)/.exec(text.trim()))?.[1];
-  return name === undefined ? undefined : { name, isMutation: mutation !== null };
+export function isWrite(one: Exchange): boolean {
+  const isRead = one.method === "GET" || (one.method === "POST" && readPath.test(one.url.pathname));
+  return graphqlOf(one)?.isMutation ?? !isRead;
 }

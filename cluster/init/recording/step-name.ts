@@ -1,6 +1,9 @@
+import { canBeVariable } from "../../system-files/compile-template.ts";
+import { isBuiltInName } from "../../system-files/template-names.ts";
 import { nounOf } from "../openapi/endpoints.ts";
 import { identifier } from "../quote.ts";
 import { wordsOf } from "../words.ts";
+import { graphqlOf } from "./graphql.ts";
 import type { Exchange } from "./read-har.ts";
 import { actionOf, type Recording } from "./select-requests.ts";
 
@@ -10,6 +13,10 @@ const verbs =
 /** The action and its resource: `renameNote` for `POST /notes/7/rename`, and `createNoteTag` for `POST /notes/7/tags`. */
 export function stepNameOf(exchange: Exchange, recording: Recording, typed: string[]): string {
   const { labelOf, isSecret } = recording;
+  const { name, title = name } = graphqlOf(exchange) ?? {};
+  const operation = title && !isSecret(title) && identifier(title);
+  if (operation)
+    return canBeVariable(operation) && !isBuiltInName(operation) ? operation : `${operation}Item`;
   const [method = "", path = ""] = labelOf(exchange).split(" ");
   const segments = path.replace(/\.\w+$/, "").split("/");
   const isId = (one = "") => /[^a-z_-]/i.test(one) || typed.includes(identifier(one));
