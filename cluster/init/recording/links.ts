@@ -187,14 +187,16 @@ export class Links {
     // The last noun tells a task from a task list.
     const id = similar && (findId(1) ?? similar);
     // A form's token may work only once, so it comes from the latest page.
-    const order = isOfSession ? before : before.toReversed();
+    // Any other generated value, such as the code of an order, comes from the write that made it.
+    const made = isCredential(field) ? [] : before.filter((one) => writes.includes(one));
+    const order = isOfSession ? before : [...made, ...before.toReversed()];
     const isHidden = place === "body" && value.length >= secretLengthMin && !/\s/.test(value);
     const source =
       id ??
       (isToken || name === "if-match"
         ? (find(() => true, order, isOfSession ? anySources : sourcesIn) ??
           find(() => true, order, sourcesInText))
-        : find(({ path }) => !path, isHidden ? order.filter((one) => one.isPage).slice(0, 1) : []));
+        : find(({ path }) => !path, isHidden ? before.filter((one) => one.isPage).slice(-1) : []));
     const usual = usualCookies.get(name);
     if (!source) return usual && member("cookies", [usual]);
     // A run hides a result whose name ends in `token`.

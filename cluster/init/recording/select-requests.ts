@@ -116,7 +116,8 @@ function exchangedForTokens(all: readonly Exchange[]): Map<number, string[]> {
       typeof value === "string" && tokens.has(value) && !own.includes(value);
     if (!isWrite(one) || !placesIn(one).some(({ value }) => isToken(value))) continue;
     const fields = fieldsOf(one).filter((field) => field.place === "body" && !isUserName(field));
-    const unseen = fields.filter(({ value }) => value.length > 3 && !one.text.includes(value));
+    const shown = placesIn(one).map(({ value }) => `${value}`);
+    const unseen = fields.filter(({ value }) => value.length > 3 && !shown.includes(value));
     if (unseen[0] && !fields.some(isCredential))
       found.set(
         at,
