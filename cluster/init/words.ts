@@ -17,6 +17,7 @@ export const creationVerb: RegExp = /\/(create|add|new|import|upload)$/;
 /** Headers that must differ in each call, or else the server repeats its first response. */
 export const requestKey: RegExp = /idempoten|request-?id/i;
 
+export const globalState: RegExp = /^(setting|config|configuration|preference|option)s?$/i;
 export const emailAddress: RegExp = /^[^\s@:]+@[\w.-]+$/;
 const generatedId = /\b([iu]?ids?|[ug]uid|pk)$/;
 

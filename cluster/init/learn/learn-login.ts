@@ -81,9 +81,13 @@ async function* loginsOf(
     })),
   ];
   if (users === undefined) return yield* ways("secret.API_TOKEN");
-  const { name: _name, value: _value, ...request } = mappingIn(mappingIn(guess.users)["login"]);
-  const response = request["http"] ? await open({ users }).send(request as Request) : undefined;
-  if (response?.isOk) {
+  const { name: _name, value: _value, ...first } = mappingIn(mappingIn(guess.users)["login"]);
+  for (const request of first["http"] ? [first as Request, ...(guess.alternatives ?? [])] : []) {
+    const response = await open({ users }).send(request);
+    if (!response.isOk) {
+      errors.add(`${request.http}: ${response.summary}`);
+      continue;
+    }
     const csrf = csrfHeaders(response);
     for (const value of tokensIn(response)) {
       const login = value ? { name: "token", ...request, value } : request;
@@ -94,7 +98,7 @@ async function* loginsOf(
           ...(csrf && { headers: { ...csrf, ...way.headers } }),
         };
     }
-  } else if (response) errors.add(`${request["http"]}: ${response.summary}`);
+  }
   for (const name of ["user.name", "user.email"]) yield { users, headers: basicHeaders(name) };
 }
 

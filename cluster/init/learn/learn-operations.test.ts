@@ -62,7 +62,7 @@ t.test("learning from an application that differs from its description", async (
   ]);
   t.strictSame(
     exploreNote.map(({ name }: Step) => name).join(" "),
-    "newOneNote updateOneNote newOneNotePin postOneNoteTag postOneNoteClose deleteOneNote",
+    "newOneNote updateOneNote newOneNotePin postOneNoteTag postOneNoteClose postOneNotePrint deleteOneNote",
     "a closed note refuses an update, so the update comes first",
   );
   t.ok(exploreNote.every(({ eventually }: Step) => eventually === false));
@@ -77,7 +77,7 @@ t.test("learning from an application that differs from its description", async (
     /neither created nor found.*\n.*DELETE \/vaults/,
     "PATCH /stones/{id}: 200",
     /Not sent.*\n.*POST \/events/,
-    "POST /notes/{id}/print: 200",
+    /Only in a journey for `explore`.*\n.*POST \/notes\/\{id\}\/print: 200/,
     "POST /latest: its effect does not last",
     "PUT /echoes/{name}: the check does not fail without the write",
   ])
@@ -128,7 +128,7 @@ for (const [kind, field, signsUp, refusal] of logins) {
       const body = JSON.parse(sent || "{}");
       const account = btoa(`${body[field]}:${body.password}`);
       if (url === "/signup") return end(201, { id: accounts.add(account).size });
-      if (url === "/login" && accounts.has(account)) {
+      if (["/login", "/enter"].includes(url) && accounts.has(account)) {
         response.setHeader("set-cookie", ["sid=OpenSesame; Path=/", "csrftoken=NotForged; Path=/"]);
         return end(200, { id: "a-long-word-of-text" });
       }
@@ -158,7 +158,8 @@ for (const [kind, field, signsUp, refusal] of logins) {
       "/notes": { parameters, get: {}, post: operation(object({ title: text })) },
       "/echoes": { post: {} },
       ...(signsUp && { "/signup": form }),
-      ...(kind !== "basic" && { "/login": form }),
+      // Only its response shows which form is the login.
+      ...(kind !== "basic" && { [kind === "token" ? "/enter" : "/login"]: form, "/auth": form }),
     };
     const securityDefinitions = kind === "basic" ? { basic: { type: "basic" } } : {};
 

@@ -17,7 +17,7 @@ import { findExisting } from "./find-existing.ts";
 import type { Application } from "./find-reads.ts";
 import { learnLogin, type Open } from "./learn-login.ts";
 import { type Failure, reasons, WriteLearner } from "./learn-write.ts";
-import { journeyOf, variableOf, type Write } from "./learned-write.ts";
+import { isOwn, journeyOf, variableOf, type Write } from "./learned-write.ts";
 import { awaitingRestarts, type LiveClient } from "./live-client.ts";
 import { mayCreate, sparesAccounts } from "./may-send.ts";
 import { sharedJourneys } from "./shared-journeys.ts";
@@ -78,30 +78,49 @@ export async function learnOperations(
   const taken = new Set<string>();
   const learned = learnedIn(outcomes);
   const journeys = learned.map((write) => journeyOf(write, taken));
-  journeys.push(...(await sharedJourneys({ ...application, learned }, taken)));
+  const actions = [...outcomes.values()]
+    .flatMap((one) => ("reason" in one && one.action) || [])
+    .filter(({ needs }) => needs.every((one) => learned.includes(one) || !isOwn(one.variable)));
+  const shared = await sharedJourneys({ ...application, learned }, actions, taken);
+  journeys.push(...shared);
   const reads = journeys.flatMap((one) => one.reads);
+  const groups = groupUnchecked(
+    writes,
+    outcomes,
+    shared.flatMap(({ all }) => all),
+    hasLogin,
+  );
+  return {
+    login: comment("To do:", notes) + formatYaml({ users: login.users, headers: login.headers }),
+    operations: journeys[0] && formatJourneys(journeys, reads),
+    leftOut: comment("These writes of the description have no check.", groups.flat()),
+    advice: [
+      `${learned.length} of the ${writes.length} writes succeeded and are checked.${groups[0] ? " The end of the file lists the others." : ""}`,
+      ...groups.map(([title]) => `  ${title}`),
+    ],
+  };
+}
+
+/** The writes without a check. Each group has a title and its lines. */
+function groupUnchecked(
+  writes: readonly Endpoint[],
+  outcomes: Outcomes,
+  explored: readonly Write[],
+  hasLogin: boolean,
+): string[][] {
   const leftOut = new Map<string, string[]>();
   for (const endpoint of writes) {
     const outcome = outcomes.get(endpoint);
     if (outcome && "lookup" in outcome) continue;
     const reason = outcome
-      ? reasons[outcome.reason]
+      ? reasons[outcome.action && explored.includes(outcome.action) ? "explored" : outcome.reason]
       : (whyExcluded(endpoint, hasLogin) ?? reasons.orphan);
     leftOut.set(reason, [
       ...(leftOut.get(reason) ?? []),
       `  ${labelOf(endpoint)}${outcome?.detail ? `: ${outcome.detail}` : ""}`,
     ]);
   }
-  const groups = [...leftOut].map(([reason, lines]) => [`${reason}: ${lines.length}`, ...lines]);
-  return {
-    login: comment("To do:", notes) + formatYaml({ users: login.users, headers: login.headers }),
-    operations: journeys[0] && formatJourneys(journeys, reads),
-    leftOut: comment("These writes of the description were left out.", groups.flat()),
-    advice: [
-      `${learned.length} of the ${writes.length} writes succeeded and are checked.${groups[0] ? " The end of the file lists the others." : ""}`,
-      ...groups.map(([title]) => `  ${title}`),
-    ],
-  };
+  return [...leftOut].map(([reason, lines]) => [`${reason}: ${lines.length}`, ...lines]);
 }
 
 /** The key `learn` of the user's file. Throws an `InputError` for an entry that fits no write. */

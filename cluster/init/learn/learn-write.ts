@@ -17,12 +17,18 @@ import { evaluate, type Response } from "./live-client.ts";
 import { addsItem, sparesShared } from "./may-send.ts";
 
 /** Why a write is left out. */
-export type Failure = { readonly reason: keyof typeof reasons; readonly detail?: string };
+export type Failure = {
+  readonly reason: keyof typeof reasons;
+  readonly detail?: string;
+  /** An action on the journey's own object that succeeded. `explore` can use it without a check. */
+  readonly action?: Write;
+};
 
 export const reasons = {
   orphan: "The object in the path was neither created nor found",
   shared: "Not sent, because it could change what all clients share",
   rejected: "Rejected",
+  explored: "Only in a journey for `explore`, because no read checks it",
   unchecked: "Succeeded, but no read checks it",
 } as const;
 
@@ -46,6 +52,7 @@ export class WriteLearner {
   /** Objects that no write has changed yet. */
   #fresh: Values = {};
   #failure: Failure | undefined;
+  #acknowledged: Attempt | undefined;
 
   constructor(application: Application, target: Target) {
     // In the body of any other write, an existing object could be what the write changes.
@@ -72,13 +79,24 @@ export class WriteLearner {
   async learn(): Promise<Write | Failure> {
     for (const variant of variantsOf(this.#target, this.#application.supplied)) {
       const sent = await this.#sendWithRepairs(variant);
+      this.#acknowledged ??= sent?.attempt;
       const write = sent && (await this.#findCheck(sent, variant));
       if (write) return write;
       // No other body would help.
       if ([...this.#responses.values()].some(({ status }) => [0, 401, 405, 501].includes(status)))
         break;
     }
-    return this.#failure ?? { reason: "shared" };
+    const action = this.#asAction();
+    return { ...(this.#failure ?? { reason: "shared" }), ...(action && { action }) };
+  }
+
+  #asAction(): Write | undefined {
+    const [attempt, { endpoint, ids }] = [this.#acknowledged, this.#target];
+    const owner = attempt?.needs.findLast(({ variable }) => isOwn(variable));
+    if (!attempt || !owner || endpoint.shape.endsWith("{}") || !ids.every(isOwn)) return undefined;
+    const { lookup, expect } = owner;
+    const names = { verb: verbs[endpoint.method] ?? "post", noun: nounOf(endpoint) };
+    return { ...attempt, ...names, lookup, expect, by: "state", places: new Map() };
   }
 
   /** Adds the fields that each rejection names. If that cannot repair a list, empties it. Otherwise adds the references to other objects, and then all fields. */

@@ -2,14 +2,13 @@
 
 import { type Endpoint, nounOf } from "../openapi/endpoints.ts";
 import { flatten } from "../openapi/schema.ts";
-import { creationVerb, harmfulWords, wordsOf } from "../words.ts";
+import { creationVerb, globalState, harmfulWords, wordsOf } from "../words.ts";
 import { itemEndpoint, prefixesOf, type Target } from "./bind-path.ts";
 import { type Application, possiblePlaces } from "./find-reads.ts";
 import { type Attempt, isOwn } from "./learned-write.ts";
 
 /** A new item of these kinds changes what the account that it names may do. */
 const sanction = /\b(ban|block|lock|mute|suspension|restriction|role|permission)s?\b/;
-const globalState = /^(setting|config|configuration|preference|option)s?$/i;
 
 type Described = Pick<Application, "endpoints" | "resources">;
 

@@ -4,6 +4,7 @@
 import { embed, identifier, literal, member } from "../quote.ts";
 import { freeName, objectOf, type Request, type Step, withRequestKey } from "../steps.ts";
 import { oftenUnique, referredNoun } from "../words.ts";
+import { actionName, actionRequest } from "./actions.ts";
 import { buildRequest } from "./build-request.ts";
 import { type Endpoint, labelOf } from "./endpoints.ts";
 import { idInItem, inItem, listOf, readingOf } from "./find-in-list.ts";
@@ -33,6 +34,7 @@ type Creation = {
 };
 
 const objectsMax = 6;
+const partsMax = 2;
 
 /** The steps that test one resource. There are none if its parent cannot be created. */
 export class Journey {
@@ -47,10 +49,40 @@ export class Journey {
   readonly needed: Map<Resource, Created | undefined> = new Map();
   readonly #options: JourneyOptions;
 
-  constructor(resource: Resource, options: JourneyOptions) {
-    this.name = resource.noun;
+  /** With `actions`, the journey is for `explore`, and has no checks. */
+  constructor(resource: Resource, options: JourneyOptions, actions?: readonly Endpoint[]) {
+    this.name = actions ? identifier("explore", resource.noun) : resource.noun;
     this.resource = resource;
     this.#options = options;
+    if (actions) this.#act(actions);
+    else this.#checkWrites();
+  }
+
+  #act(actions: readonly Endpoint[]): void {
+    const { resource, notes } = this;
+    const { noun, read } = resource;
+    const { resources, query } = this.#options;
+    const own = this.#create(resource, `one ${noun}`);
+    if (own === undefined) return;
+    this.needed.set(resource, own);
+    // A checkout needs an item. Among many kinds of part, the description does not say which.
+    const parts = resources.filter((one) => parentShapeOf(one) === read.shape);
+    if (parts.length <= partsMax) for (const part of parts) this.#need(part);
+    for (const action of actions) {
+      const { args, fields } = this.#fill(action, []);
+      const request = actionRequest(
+        action,
+        { noun, id: own.id },
+        { ids: own.ids, fields, query, notes },
+      );
+      this.endpoints.add(action);
+      this.#addWrite({ name: this.#name(actionName(action, noun)), args, ...request });
+    }
+    for (const [at, step] of this.steps.entries()) this.steps[at] = { ...step, eventually: false };
+  }
+
+  #checkWrites(): void {
+    const { resource } = this;
     const { noun, updates, remove } = resource;
     const kept = this.#create(resource, `new ${noun}`);
     if (kept === undefined || (updates.length === 0 && remove === undefined)) return;
@@ -75,13 +107,10 @@ export class Journey {
   }
 
   #need(resource: Resource | undefined): Created | undefined {
-    if (resource === undefined || resource === this.resource) return undefined;
-    if (!this.needed.has(resource) && this.needed.size < objectsMax) {
+    if (resource === undefined) return undefined;
+    if (resource !== this.resource && !this.needed.has(resource) && this.needed.size < objectsMax) {
       this.needed.set(resource, undefined);
-      this.needed.set(
-        resource,
-        this.#create(resource, `${resource.noun} for ${this.resource.noun}`),
-      );
+      this.needed.set(resource, this.#create(resource, `${resource.noun} for ${this.name}`));
     }
     return this.needed.get(resource);
   }

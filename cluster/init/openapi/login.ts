@@ -12,6 +12,8 @@ export type Login = {
   /** Templates for the query of every request. */
   readonly query?: readonly string[];
   readonly endpoints?: readonly (Endpoint | undefined)[];
+  /** Other requests that may be the login. */
+  readonly alternatives?: readonly Request[];
 };
 
 const loginPath = /(log[-_]?in|sign[-_]?in|sessions?|tokens?|auth|authenticate|jwt\/create)$/i;
@@ -19,7 +21,23 @@ const signUpPath = /(register|registrations?|sign[-_]?up)$/i;
 const tokenNames = ["accessToken", "token", "authToken", "jwt", "idToken", "access", "key"];
 
 export function hasPassword({ sent }: Pick<Endpoint, "sent">): boolean {
-  return findField(sent, ["password", "password1", "passwd"]) !== undefined;
+  const isNamed = findField(sent, ["password", "password1", "passwd"]) !== undefined;
+  return isNamed || sent.some(({ schema }) => schema["format"] === "password");
+}
+
+/** The forms that may be the login, likeliest first. What a form returns says more than its path. */
+function rankLogins(forms: readonly Endpoint[]): Endpoint[] {
+  const rankOf = (one: Endpoint) => {
+    const headers = Object.keys(mappingIn(one.response["headers"]));
+    const givesSession =
+      findField(one.returned, tokenNames) || headers.some((name) => /^set-cookie$/i.test(name));
+    const required = one.sent.filter(({ isRequired }) => isRequired);
+    if (loginPath.test(one.shape)) return givesSession ? 4 : 2;
+    // An object may have a password too, but only a user who is logged in can create it.
+    if (one.schemes.length > 0 || /password/i.test(one.shape)) return 0;
+    return givesSession ? 3 : Number(required.length === 2 && !one.shape.endsWith("s"));
+  };
+  return forms.filter(rankOf).sort((a, b) => rankOf(b) - rankOf(a));
 }
 
 /** A body may offer several ways to log in, each in its own field. */
@@ -31,13 +49,7 @@ function withInnerCredentials(endpoint: Endpoint): Endpoint {
   return [endpoint, ...inner].find(hasPassword) ?? endpoint;
 }
 
-/** Prefers a login, then basic authentication, then a fixed token. Adds to `notes` what the user must supply. */
-export function inferLogin(
-  root: Mapping,
-  endpoints: readonly Endpoint[],
-  notes: Set<string>,
-): Login {
-  const schemes = schemesOf(root, endpoints);
+function findForms(endpoints: readonly Endpoint[]) {
   const forms = endpoints
     .filter(
       (one) =>
@@ -46,27 +58,42 @@ export function inferLogin(
         !/\{|admin|reset/.test(one.path),
     )
     .sort((a, b) => a.path.length - b.path.length);
-  const form = forms.find(({ shape }) => loginPath.test(shape));
   const signUp =
     forms.find(({ shape }) => signUpPath.test(shape)) ??
     forms.find((one) => /\/(user|account)s?$/.test(one.shape) && one.schemes.length === 0);
+  return { signUp, logins: rankLogins(forms.filter((one) => one !== signUp)) };
+}
+
+/** Prefers a login, then basic authentication, then a fixed token. Adds to `notes` what the user must supply. */
+export function inferLogin(
+  root: Mapping,
+  endpoints: readonly Endpoint[],
+  notes: Set<string>,
+): Login {
+  const schemes = schemesOf(root, endpoints);
+  const { signUp, logins } = findForms(endpoints);
+  const [form, ...others] = logins;
   const hasOnlyEmail =
     signUp && findField(signUp.sent, ["email"]) && !findField(signUp.sent, ["username", "login"]);
   const userName = hasOnlyEmail ? "user.email" : "user.name";
-  const requestOf = (endpoint: Endpoint): Request =>
+  const requestOf = (endpoint: Endpoint, own = notes): Request =>
     buildRequest(endpoint, {
       fields: credentialsOf(withInnerCredentials(endpoint).sent, userName),
-      notes,
+      notes: own,
     });
+  const found = {
+    endpoints: [signUp, form],
+    alternatives: others.slice(0, 2).map((one) => requestOf(one, new Set())),
+  };
   const usersWith = (login?: object): Login => {
-    if (signUp) return { users: { signUp: requestOf(signUp), login }, endpoints: [signUp, form] };
+    if (signUp) return { users: { signUp: requestOf(signUp), login }, ...found };
     notes.add(
       "No sign-up was found. Name an existing account in `users.accounts`, or write `users.signUp` instead.",
     );
     const email =
       form && findField(withInnerCredentials(form).sent, ["email"]) && "admin@example.com";
     const accounts = [{ name: "admin", email, password: embed("secret.API_PASSWORD") }];
-    return { users: { accounts, login }, endpoints: [form] };
+    return { users: { accounts, login }, ...found };
   };
   const carrier = schemes.find((one) => !isBasic(one));
   const grant = schemes.map((one) => grantOf(one, endpoints, userName)).find(Boolean);
@@ -129,7 +156,8 @@ function credentialsOf(sent: readonly Field[], userName: string): Map<Field, str
   const fields = new Map<Field, string>();
   for (const field of sent.filter(({ schema }) => schema.type === "string")) {
     const name = plainName(field.name);
-    if (/passw(or)?d/.test(name)) fields.set(field, "user.password");
+    if (/passw(or)?d/.test(name) || field.schema["format"] === "password")
+      fields.set(field, "user.password");
     else if (/^email(address)?$/.test(name)) fields.set(field, "user.email");
     else if (/^(user(name)?|login(id)?|identi(ty|fier))$/.test(name)) fields.set(field, userName);
     else if (name === "name") fields.set(field, "user.name");

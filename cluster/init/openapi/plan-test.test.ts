@@ -202,7 +202,7 @@ t.test("the login follows the security scheme", async (t) => {
 
 t.test("each operation that is left out has its reason", async (t) => {
   const paths = Object.assign(
-    { "/me/changePassword": { put: {} }, "/f/{id}/close": { post: {} } },
+    { "/me/changePassword": { put: {} }, "/f/{id}/close": { post: {} }, "/purge": { post: {} } },
     ...[..."abcdef", "users/{id}/pets"].map((name) => resource(`/${name}/{id}`)),
     resource("/users/{id}", stored(), "delete"),
   );
@@ -214,10 +214,10 @@ t.test("each operation that is left out has its reason", async (t) => {
       ["--paths", ["POST /e"]],
       ["break the test", ["PUT /me/changePassword", "POST /users", "DELETE /users/{id}"]],
       ["creates the object", ["POST /users/{id}/pets"]],
-      ["shows the effect", ["POST /f/{id}/close"]],
+      ["shows the effect", ["POST /purge"]],
     ],
   );
-  t.equal(plan(paths, {}, ["/*"]).journeys.length, 8);
+  t.equal(plan(paths, {}, ["/*"]).journeys.length, 9);
   t.throws(() => plan(paths, {}, ["/g"]), /--paths: expected a path .* got \/g/);
 });
 

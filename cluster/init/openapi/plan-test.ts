@@ -1,17 +1,19 @@
 import { InputError } from "../../interfaces/errors.ts";
 import { shortLine } from "../quote.ts";
+import type { PlannedJourney } from "../steps.ts";
 import { harmfulWords, wordsOf } from "../words.ts";
+import { actionsMax, actionsOf, routeJourneys } from "./actions.ts";
 import { type Endpoint, labelOf, listEndpoints, nounOf, sendableTypes } from "./endpoints.ts";
-import { Journey } from "./journey.ts";
+import { Journey, type JourneyOptions } from "./journey.ts";
 import { hasPassword, inferLogin, type Login } from "./login.ts";
 import type { Description } from "./read-description.ts";
 import { readsAround } from "./reads-around.ts";
-import { findResources } from "./resources.ts";
+import { findResources, type Resource } from "./resources.ts";
 
 /** The test for a description. Each selected operation is either used or left out with a reason. */
 export type Plan = {
   readonly login: Login;
-  readonly journeys: readonly Journey[];
+  readonly journeys: readonly PlannedJourney[];
   /** The entries of `explore.reads`. */
   readonly reads: readonly unknown[];
   readonly notes: readonly string[];
@@ -25,7 +27,7 @@ export type Plan = {
 const journeysMax = 5;
 
 const reasons = {
-  surplus: `Beyond the first ${journeysMax} resources (select them with --paths)`,
+  surplus: `Beyond the first ${journeysMax} resources, or their first ${actionsMax} actions (select them with --paths)`,
   harmful: "Could break the test, by changing its users, its credentials or the server",
   orphan: "No operation was found that creates the object in the path",
   unpaired: "No GET was found that shows the effect",
@@ -48,51 +50,100 @@ export function planTest({ root, notes: unresolved }: Description, paths: readon
   );
   const resources = findResources(endpoints.filter((one) => excluded.get(one) === undefined));
   const options = { resources, query: login.query ?? [] };
+  const taken = new Set([...resources.map(({ create }) => create), ...(login.endpoints ?? [])]);
+  const others = endpoints.filter(
+    (one) => one.method !== "GET" && !excluded.get(one) && !taken.has(one),
+  );
+  const actions = new Map(resources.map((one) => [one, actionsOf(one, others)]));
   const drafts = resources
-    .filter(({ create, read }) => selected.has(create) || selected.has(read))
+    .filter((one) =>
+      [one.create, one.read, ...(actions.get(one) ?? [])].some((one) => selected.has(one)),
+    )
     .map((resource) => new Journey(resource, { ...options, names: new Set() }));
-  const names = new Set<string>();
+  const [names, most] = [new Set<string>(), paths.length === 0 ? journeysMax : undefined];
   const journeys = rank(
     drafts.filter(({ steps }) => steps.length > 0),
     endpoints,
   )
-    .slice(0, paths.length === 0 ? journeysMax : undefined)
-    .map(({ resource }) => new Journey(resource, { ...options, names }));
+    .slice(0, most)
+    .flatMap(({ resource }) =>
+      journeysOf(resource, actions.get(resource) ?? [], selected, { ...options, names }),
+    );
+  const ofResources = [...actions.values()].flat();
+  const routes = routeJourneys(
+    others.filter((one) => selected.has(one) && !ofResources.includes(one)),
+    { ...options, endpoints, names, notes, hasUsers: login.users !== undefined },
+  ).slice(0, most);
+  const all = [...journeys, ...routes];
+  if (routes[0] || journeys.some(({ name, resource }) => name !== resource.noun))
+    notes.add("Check the order of the actions in each `explore…` journey. One may block another.");
 
   for (const { resource, steps, endpoints: possible } of drafts) {
     const { create, updates, remove } = resource;
-    for (const one of [create, ...updates, ...(remove ? [remove] : [])]) {
-      const reason = possible.has(one) ? reasons.surplus : reasons.unmarked;
+    const own = actions.get(resource) ?? [];
+    for (const one of [create, ...updates, ...(remove ? [remove] : []), ...own]) {
+      const reason = possible.has(one) || own.includes(one) ? reasons.surplus : reasons.unmarked;
       excluded.set(one, steps.length === 0 ? reasons.orphan : reason);
     }
   }
-  const used = new Set([
-    ...journeys.flatMap((one) => [...one.endpoints]),
-    ...(login.endpoints ?? []),
-  ]);
+  const used = new Set([...all.flatMap((one) => [...one.endpoints]), ...(login.endpoints ?? [])]);
+  const reads = [
+    ...journeys
+      .flatMap(({ objects }) => objects)
+      .flatMap((one) => readsAround(one, endpoints, login.query)),
+    ...routes.flatMap((one) => one.reads),
+  ];
+  return {
+    login,
+    reads: [...new Map(reads.map((one) => [JSON.stringify(one), one])).values()],
+    journeys: all,
+    notes: [...new Set([...notes, ...journeys.flatMap((one) => [...one.notes]), ...unresolved])],
+    leftOut: byReason(
+      [...selected].filter((one) => !used.has(one)),
+      excluded,
+      endpoints,
+    ),
+    usedCount: endpoints.filter((one) => used.has(one)).length,
+    totalCount: endpoints.length,
+  };
+}
+
+/** The journey that checks a resource, and one with its actions. Those that `--paths` names replace the others. */
+function journeysOf(
+  resource: Resource,
+  actions: readonly Endpoint[],
+  selected: ReadonlySet<Endpoint>,
+  options: JourneyOptions,
+): Journey[] {
+  const named = actions.filter((one) => selected.has(one));
+  const doubtsOf = (one: Endpoint) =>
+    new Journey(resource, { ...options, names: new Set() }, [one]).notes.size;
+  const wanted = named[0] ? named : actions;
+  const best = wanted.toSorted((a, b) => doubtsOf(a) - doubtsOf(b)).slice(0, actionsMax);
+  const chosen = wanted.filter((one) => best.includes(one));
+  return [
+    new Journey(resource, options),
+    ...(chosen[0] ? [new Journey(resource, options, chosen)] : []),
+  ];
+}
+
+function byReason(
+  unused: readonly Endpoint[],
+  excluded: ReadonlyMap<Endpoint, string | undefined>,
+  endpoints: readonly Endpoint[],
+): Plan["leftOut"] {
   const readable = new Set(
     endpoints.filter(({ method }) => method === "GET").map(({ shape }) => shape),
   );
   const leftOut = new Map(Object.values(reasons).map((reason) => [reason, [] as string[]]));
-  for (const one of [...selected].filter((one) => !used.has(one))) {
+  for (const one of unused) {
     const ofWrite =
       one.shape.endsWith("{}") && readable.has(one.shape) ? reasons.orphan : reasons.unpaired;
     leftOut
       .get(excluded.get(one) ?? (one.method === "GET" ? reasons.read : ofWrite))
       ?.push(labelOf(one));
   }
-  const reads = journeys
-    .flatMap(({ objects }) => objects)
-    .flatMap((one) => readsAround(one, endpoints, login.query));
-  return {
-    login,
-    reads: [...new Map(reads.map((one) => [JSON.stringify(one), one])).values()],
-    journeys,
-    notes: [...new Set([...notes, ...journeys.flatMap((one) => [...one.notes]), ...unresolved])],
-    leftOut,
-    usedCount: endpoints.filter((one) => used.has(one)).length,
-    totalCount: endpoints.length,
-  };
+  return leftOut;
 }
 
 export function select(endpoints: readonly Endpoint[], wanted: string): Endpoint[] {
