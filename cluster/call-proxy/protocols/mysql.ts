@@ -57,7 +57,7 @@ const rollbackCodes = [1213, 1020];
 const progressCode = 0xffff;
 /** An account with REQUIRE X509 gets the same error as a wrong password. */
 const accessDeniedCode = 1045;
-const verifiableTls = `${usesTls} that the caller may verify. Turn TLS off in the caller, as with \`sslMode=DISABLED&allowPublicKeyRetrieval=true\` in JDBC`;
+const verifiableTls = `${usesTls} that the caller may verify. To test it, turn TLS off in the caller. Connector/J needs \`sslMode=DISABLED&allowPublicKeyRetrieval=true\``;
 const deadlock =
   "\xff\xbd\x04#40001Deadlock found when trying to get lock; try restarting transaction";
 

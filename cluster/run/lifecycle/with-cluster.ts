@@ -15,7 +15,7 @@ export async function withCluster(request: RunRequest, driver: Driver): Promise<
   const mentionProxy = (error: Error & { readonly code?: string }): never => {
     if (request.needs.has("named-calls") && /^E_(NODE_|INPUT|AGENT)/.test(error.code ?? ""))
       error.message +=
-        "\n  This boot had the call proxy, which declines optional TLS. To rule it out, use `try` or `explore --no-calls`.";
+        "\n  This boot had the call proxy, which declines or decrypts the TLS of SQL databases. To rule it out, use `try` or `explore --no-calls`.";
     throw error;
   };
   const { cluster, env } = await boots.boot().catch(mentionProxy);
