@@ -14,6 +14,7 @@ const benchmarks = new Map([
     "learn",
     "recording",
     "explore",
+    "saved-test",
     "first-races",
     "call-proxy",
     "lab",

@@ -23,6 +23,8 @@ export type Needs = {
   readonly clientFiles: readonly string[];
   /** Whether a system has `load`. */
   readonly hasSuite: boolean;
+  /** Whether an application runs on the machine itself. */
+  readonly isLocal: boolean;
   /** The Python packages of those programs and of custom checks. */
   readonly packages: readonly string[];
   /** The system files with errors, whose needs are unknown. */
@@ -50,6 +52,7 @@ export function findNeeds(executed: readonly string[]): Needs {
   const suites = systems.flatMap(({ suite }) => suite ?? []);
   return {
     hasSuite: suites.length > 0,
+    isLocal: systems.some(({ deployment }) => deployment.kind === "local"),
     parts: [
       ...[...files, ...suites.flatMap(programFiles)].map((path) => ({ path })),
       ...systems.flatMap(partsOf),

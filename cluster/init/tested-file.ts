@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
 import { findOverride } from "../system-files/compose/compose-files.ts";
+import { isLocalApplication } from "../system-files/local/local-keys.ts";
 import { readExtended } from "../system-files/read-system.ts";
 import { readText } from "../system-files/read-text.ts";
 import { isSecretName, secretsUsedIn } from "../system-files/system-secrets.ts";
@@ -16,6 +17,13 @@ export function testedFile(folder = "."): string {
 export function isApplication(file: string): boolean {
   const written = mappingIn(parseYamlSource(file, readText(file)).value);
   return ["entry", "journeys", "explore"].some((key) => key in written);
+}
+
+/** Whether a system file has an application that sends its own requests. The file is only scanned. */
+export function isExplorable(file: string): boolean {
+  const written = existsSync(file) ? mappingIn(readExtended(file).value) : {};
+  const isOwn = isLocalApplication(written) || ("compose" in written && "entry" in written);
+  return isOwn && !["load", "nodes", "roles"].some((key) => key in written);
 }
 
 /** The secrets that a workload or a system file needs. The files are only scanned, because the secrets may not be set here. */

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { driverTraits } from "../drivers.ts";
-import { isOfTrials } from "../explanation/by-checker/trial-view.ts";
+import { isOfTrials, trialFindings } from "../explanation/by-checker/trial-view.ts";
 import type { RunResult } from "../result.ts";
 import { plural } from "../wording/describe.ts";
 import type { Diagnosis } from "../wording/next-steps.ts";
@@ -42,7 +42,10 @@ export async function readDiagnosis(runDir: string, result: RunResult): Promise<
   return {
     launcher: launcher(),
     runDir: relative(".", runDir),
-    hasImage: "image of the nodes" in result.provenance || driverTraits(result.driver).needsContext,
+    hasImage:
+      (driverTraits(result.driver).hasImages && "image of the nodes" in result.provenance) ||
+      driverTraits(result.driver).needsContext,
+    canSave: trialFindings(result.checks.filter(({ checker }) => checker === "trials")).length > 0,
     ...(result.access && { access: result.access }),
     rate: rate && rateSentence(rate, result),
     shrunk: shrunk && shrunkSentence(shrunk),

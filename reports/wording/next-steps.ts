@@ -10,6 +10,8 @@ export type NextTarget = {
   readonly access?: ClusterAccess | undefined;
   /** A system file ran in containers, so other images can take the place of its own. */
   readonly hasImage: boolean;
+  /** Its first finding can become a regression test. */
+  readonly canSave?: boolean;
   /** The commands that need not be run again. */
   readonly done: { readonly repro?: boolean; readonly shrink?: boolean; readonly bundle?: boolean };
 };
@@ -33,6 +35,7 @@ export function nextSteps(target: NextTarget & Partial<Diagnosis>): NextStep[] {
   const step = (isSkipped: boolean | undefined, label: string, ...words: string[]): NextStep[] =>
     isSkipped ? [] : [{ label, command: shellCommand([...launcher, ...words]) }];
   return [
+    ...step(!target.canSave, "Save it as a test", "save", folder, "1"),
     ...step(done.repro, "Check that it recurs", "repro", folder, ...flags),
     ...step(
       done.shrink,

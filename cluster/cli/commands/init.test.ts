@@ -155,7 +155,7 @@ t.test("init ci writes a workflow, and reports what GitHub would not find", asyn
 
 t.test("workflows and campaigns run the system file, and get its secrets", async (t) => {
   const cwd = t.testdir({
-    "system.yaml": `{ system: a, compose: c.yaml, entry: "a:80", headers: { A: "\${secret.LOGIN}" } }`,
+    "system.yaml": `{ system: a, compose: c.yaml, nodes: [a], headers: { A: "\${secret.LOGIN}" } }`,
     "c.yaml": `services: { a: { command: "\${DB_PASSWORD} \${A_KEY:-x} $$B_KEY $TAG" } }`,
   });
   const read = (file: string) => parse(readFileSync(join(cwd, file), "utf8"));
@@ -169,6 +169,18 @@ t.test("workflows and campaigns run the system file, and get its secrets", async
   t.match(read("campaign"), { workloads: ["search"], systems: ["system.yaml"], bugs: undefined });
   writeFileSync(join(cwd, "workload.yaml"), "system: ./system.yaml");
   t.match(await init(["ci"], cwd), /gh secret set LOGIN\n.*git add \S+ workload\.yaml/s);
+});
+
+t.test("init ci runs the saved tests of an application, and explores it", async (t) => {
+  const system = `system: shop\nlocal: npm start\nenv: { KEY: "\${secret.KEY}" }\njourneys: { one: [{ name: ping, http: POST /ping }] }`;
+  const cwd = t.testdir({ "system.yaml": system, "whitewater-tests": {} });
+  t.match(await init(["ci", "ci"], cwd), /steps that install it.*git add .*whitewater-tests/s);
+  const { steps } = parse(readFileSync(join(cwd, "ci"), "utf8")).jobs.run;
+  const env = { KEY: `\${{ secrets.KEY }}` };
+  t.match(steps.slice(3, 5), [
+    { if: /whitewater-tests/, run: /whitewater test /, env },
+    { if: /!cancelled/, run: /whitewater explore system\.yaml --budget 3m /, env },
+  ]);
 });
 
 const added = (output: string): string[] => /git add (.*)/.exec(output)?.[1]?.split(" ") ?? [];

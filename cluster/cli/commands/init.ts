@@ -21,7 +21,7 @@ import { installInVenv } from "../../system-files/clients/missing-library.ts";
 import { isChart } from "../../system-files/kubernetes/read-manifests.ts";
 import { refuseRemoteChart } from "../../system-files/kubernetes/render-chart.ts";
 import type { LearnFlags } from "../init/learn-template.ts";
-import { fillWorkflow, nextForGitHub } from "../init/next-for-github.ts";
+import { fillPushWorkflow, nextForGitHub } from "../init/next-for-github.ts";
 import { unattendedTemplates } from "../init/unattended-templates.ts";
 import { addAccessFlags, parseAccess } from "../kubernetes-access.ts";
 import { createOutput, visiblePath } from "../terminal/output.ts";
@@ -43,12 +43,7 @@ const templates: ReadonlyMap<string, Template> = new Map<string, Template>([
     {
       sources: ["cluster/cli/templates/ci.yml"],
       file: ".github/workflows/whitewater.yml",
-      // A system file gets one boot of the search, so that every push tries new faults.
-      fill: (text) =>
-        fillWorkflow(text).replace(
-          " run system.yaml ",
-          " run search --system system.yaml --duration 5m ",
-        ),
+      fill: fillPushWorkflow,
       next: nextForGitHub,
     },
   ],

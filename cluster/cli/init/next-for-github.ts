@@ -1,13 +1,32 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, relative, sep } from "node:path";
+import { testsFolder } from "../../explore/saved/test-files.ts";
 import { findNeeds, type Needs } from "../../init/needed-files.ts";
 import { missing } from "../../init/template.ts";
-import { testedFile, testedSecrets } from "../../init/tested-file.ts";
+import { isExplorable, testedFile, testedSecrets } from "../../init/tested-file.ts";
 import { projectVersion } from "../../interfaces/utilities/project.ts";
 import { shellWord } from "../../run/planning/shell-word.ts";
 import { dependencyFolder, hasPrivateName } from "../../system-files/archive/file-kinds.ts";
 import { installInVenv } from "../../system-files/clients/missing-library.ts";
 import { visiblePath } from "../terminal/output.ts";
+
+const applicationSteps = `# The regression tests that \`whitewater save\` has written.
+      - if: hashFiles('${testsFolder}/**') != ''
+        run: exec node_modules/.bin/whitewater test --out whitewater-runs/tests
+      # To accept a known finding, add its line to a file, and pass that file to --baseline.
+      - if: \${{ !cancelled() }}
+        run: exec node_modules/.bin/whitewater explore system.yaml --budget 3m --out whitewater-runs/ci`;
+
+/** An application needs no written check for `explore`. Another system gets one boot of the search, so that every push tries new faults. */
+export function fillPushWorkflow(text: string): string {
+  const [own, search] = [/- run: exec .*/, " run search --system system.yaml --duration 5m "];
+  const steps = isExplorable(testedFile())
+    ? text
+        .replace("Runs workload.yaml", "Runs the saved tests, and explores system.yaml")
+        .replace(own, () => applicationSteps)
+    : text;
+  return fillWorkflow(steps).replace(" run system.yaml ", search);
+}
 
 /** Only the step that runs Whitewater gets the secrets, so that the scripts of `npm ci` cannot read them. */
 export function fillWorkflow(text: string, ...others: readonly string[]): string {
@@ -20,7 +39,7 @@ export function fillWorkflow(text: string, ...others: readonly string[]): string
   return text
     .replaceAll("workload.yaml", testedFile())
     .replace(/run: npm ci .*/, (run) => run + python)
-    .replace(/run: exec .*/, (run) => run + env);
+    .replace(/run: exec .*/g, (run) => run + env);
 }
 
 /**
@@ -40,7 +59,8 @@ export function nextForGitHub(file: string, ...others: readonly string[]): strin
     `npm install --save-dev ${shellWord(copy)}`,
   ];
   const { needed, notes } = divideNeeds(findNeeds(executed));
-  const committed = [...new Set([file, ...needed, "package.json", "package-lock.json"])];
+  const tests = existsSync(testsFolder) ? [testsFolder] : [];
+  const committed = [...new Set([file, ...needed, ...tests, "package.json", "package-lock.json"])];
   const permission = isAddress ? permissionFor(spec) : null;
   if (permission !== null) committed.push(".npmrc");
   return [
@@ -56,7 +76,7 @@ export function nextForGitHub(file: string, ...others: readonly string[]): strin
 }
 
 /** Divides the files into those that are safe to add, and those about which the user must decide. */
-function divideNeeds({ parts, clientFiles, hasSuite, unreadable }: Needs) {
+function divideNeeds({ parts, clientFiles, hasSuite, isLocal, unreadable }: Needs) {
   const namesOf = (some: Needs["parts"]): string[] =>
     [...new Set(some.map(({ path }) => relative(".", path) || "."))].filter(
       (name) => !dependencyFolder.exec(name)?.[0].endsWith("node_modules"),
@@ -84,7 +104,12 @@ function divideNeeds({ parts, clientFiles, hasSuite, unreadable }: Needs) {
         outside,
         (list) => `The run also needs ${list}, which GitHub will not find outside this folder.`,
       ),
-      ...(all.includes(".")
+      ...(isLocal
+        ? [
+            "# The application runs on GitHub's runner. Add steps that install it, and that start each store with an address.",
+          ]
+        : []),
+      ...(all.includes(".") && !isLocal
         ? ["# A container is built from this folder or mounts it. Commit the files that it uses."]
         : []),
       ...(hasSuite

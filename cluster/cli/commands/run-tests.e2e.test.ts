@@ -1,0 +1,123 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Redis } from "ioredis";
+import t from "tap";
+import { parse } from "yaml";
+import { startCli } from "../../testing/cli.ts";
+import { findFreePort, startRedis, withoutRedis } from "../../testing/redis-server.ts";
+import { runTests } from "../library.ts";
+import { callCliIn } from "../testing/call-cli.ts";
+import { shopFiles } from "../testing/local-shop.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "whitewater-shop-"));
+t.teardown(() => rmSync(folder, { recursive: true }));
+const read = (name: string) => readFileSync(join(folder, name), "utf8");
+const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
+const lostResponse = "pay@app:payments:POST /charges:1:reset-after";
+
+async function command(code: number, ...args: string[]) {
+  const end = await callCliIn(folder, ...args);
+  assert.equal(end.code, code, end.stdout + end.stderr);
+  return end;
+}
+
+/** A process that nobody has reaped yet counts as ended. */
+async function untilEnded(pid: string) {
+  for (;;) {
+    try {
+      if (/^State:\s+Z/m.test(readFileSync(`/proc/${pid}/status`, "utf8"))) return;
+    } catch {
+      return;
+    }
+    await sleep(20);
+  }
+}
+
+t.test("a local application on an existing store", { skip: withoutRedis }, async (t) => {
+  const port = await startRedis(t);
+  for (const [name, text] of Object.entries(shopFiles(port))) write(name, text);
+  const redis = new Redis(port);
+  t.teardown(() => redis.disconnect());
+  await redis.set("theirs", "untouched");
+
+  await t.test("try works twice, although the store keeps its names", async (t) => {
+    await command(0, "try", "system.yaml", "--out", "try-1");
+    const { stdout } = await command(0, "try", "system.yaml", "--out", "try-2");
+    t.match(stdout, /redis +ready, is a store/);
+    t.match(stdout, /Next: .* explore system.yaml/);
+    await untilEnded(read("pid"));
+  });
+
+  await t.test("saved findings fail before the fix, and pass after it", async (t) => {
+    const only = ["--only", `like+like,${lostResponse}`];
+    const found = await command(1, "explore", "system.yaml", ...only, "--out", "run");
+    t.match(found.stdout, /Save it as a test +.* save run 1\n/);
+    await command(0, "save", "run", "1", "2", "2");
+    t.match(parse(read("whitewater-tests/pay-calls.yaml")), {
+      system: "../system.yaml",
+      only: lostResponse,
+    });
+    t.match(
+      parse(read("whitewater-tests/like-like.yaml")).only,
+      /^like\+like@like:app:redis:H[GS]ET/,
+    );
+
+    const before = JSON.parse((await command(1, "test", "--json", "--out", "before")).stdout);
+    t.match(before.tests, [
+      { name: "like-like", verdict: "invalid", summary: /^body.likes was 1 instead of 2/ },
+      { name: "pay-calls", verdict: "invalid", summary: /charge effects .* was 2 instead of 1/ },
+    ]);
+    t.equal(before.runs.length, 1);
+
+    const options = { env: { FIXED: "yes" }, out: join(folder, "after") };
+    const after = await runTests(join(folder, "whitewater-tests"), options);
+    t.same(
+      [after, ...after.tests].map(({ verdict }) => verdict),
+      ["valid", "valid", "valid"],
+    );
+    t.equal(await redis.get("theirs"), "untouched");
+  });
+
+  await t.test("a fault whose call is gone moves to the other calls of its edge", async (t) => {
+    const saved = read("whitewater-tests/pay-calls.yaml").replace("../", "");
+    write("moved.yaml", saved.replace(/(only: .*)charges/, "$1old"));
+    t.match((await command(1, "test", "moved.yaml", "--out", "moved")).stdout, /✗ moved/);
+    write("renamed.yaml", saved.replace("only: pay@", "only: buy@"));
+    t.match((await command(64, "test", "renamed.yaml")).stderr, /renamed.yaml: .* got buy@/);
+  });
+
+  await t.test("a run can be repeated from its folder", async (t) => {
+    t.match((await command(1, "run", "before", "--out", "again")).stdout, "body.likes was 1");
+  });
+
+  await t.test("the application ends with a Whitewater that is killed", async (t) => {
+    const { child, until, ended } = startCli(["explore", "system.yaml", "--out", "killed"], folder);
+    await until(/trials done/);
+    child.kill("SIGKILL");
+    await ended;
+    await untilEnded(read("pid"));
+    t.equal(await redis.ping(), "PONG");
+  });
+
+  await t.test("mistakes are refused before the application starts", async (t) => {
+    const refusal = async (code: number, keys: string, ...words: string[]) => {
+      write("other.yaml", `extends: system.yaml\n${keys}`);
+      return (await command(code, ...(words[0] ? words : ["try"]), "other.yaml")).stderr;
+    };
+    rmSync(join(folder, "pid"));
+    const closed = `stores: { redis: "127.0.0.1:${await findFreePort()}" }`;
+    t.match(await refusal(69, closed), /stores.redis: nothing accepts connections/);
+    const remote = 'stores: { redis: "db.invalid:6379" }';
+    t.match(await refusal(64, remote), "set WHITEWATER_ALLOW_HOSTS=db.invalid");
+    t.match(await refusal(69, `entry: app:${port}`), `another program listens on port ${port}`);
+    t.match(
+      await refusal(69, "setup: echo no table; exit 3"),
+      /setup exited with code 3: no table/,
+    );
+    t.match(await refusal(64, "", "run"), "Use `whitewater explore`");
+    t.throws(() => read("pid"));
+  });
+});

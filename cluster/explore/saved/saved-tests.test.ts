@@ -1,0 +1,82 @@
+import { readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import t from "tap";
+import { bootsOf, readTests, writeTest } from "./test-files.ts";
+import { verdictOf } from "./test-verdicts.ts";
+
+const order = "edit+star@star:api:db:COMMIT 91bc:1:free";
+const fault = "pay@api:db:COMMIT a9e0:1:reset-after";
+const pair = (name: string, status: string, more = {}) => ({
+  name,
+  kind: "race",
+  operations: name.split("+"),
+  trials: 5,
+  status,
+  ...more,
+});
+
+function resultOf(stats: object, more: { checks?: object[]; [key: string]: unknown } = {}) {
+  const checks = [{ checker: "trials", stats: { pairs: [], ...stats } }, ...(more.checks ?? [])];
+  return { sentence: "", environment: [], interrupted: false, ...more, checks } as never;
+}
+
+t.test("a test has the verdict of its own pair", async (t) => {
+  const results = [{ causes: ["like+like"], text: "likes was 1" }];
+  const result = resultOf({
+    pairs: [pair("star+edit", "held"), pair("like+like", "broken")],
+    results,
+  });
+  t.same(verdictOf(order, result), { verdict: "valid", summary: "5 trials did no damage" });
+  t.same(verdictOf("like+like", result), { verdict: "invalid", summary: "likes was 1" });
+});
+
+t.test("a test passes only if it could have failed", async (t) => {
+  const passed = [pair("edit+star", "held")];
+  const cases = [
+    ["vacuous", resultOf({})],
+    ["vacuous", resultOf({ pairs: [pair("edit+star", "untested", { reason: "no read" })] })],
+    ["unknown", resultOf({ pairs: [pair("edit+star", "undecided", { reason: "varies" })] })],
+    ["unknown", resultOf({ pairs: passed, doubt: "the application did not boot again" })],
+    ["unknown", resultOf({ pairs: passed }, { interrupted: true })],
+    ["unknown", resultOf({ pairs: passed }, { environment: ["the disk is full"] })],
+    ["unknown", resultOf({ pairs: passed }, { checks: [{ verdict: "invalid", summary: "exit" }] })],
+  ] as const;
+  for (const [verdict, result] of cases) t.equal(verdictOf(order, result).verdict, verdict);
+  const other = pair("like+like", "undecided", { reason: "varies" });
+  const result = resultOf({ pairs: [...passed, other], doubt: "like+like: varies" });
+  t.equal(verdictOf(order, result).verdict, "valid", "the doubt of another pair does not count");
+});
+
+t.test("only a fault whose call is gone counts the other calls", async (t) => {
+  const faults = [
+    { name: "pay@api:db:UPDATE orders 11aa:1:reset-after", status: "broken" },
+    { name: "pay@api:db:COMMIT a9e0:1:reset-before", status: "undecided" },
+    { name: "pay@api:cache:DEL:1:reset-after", status: "undecided" },
+  ];
+  t.equal(verdictOf(fault, resultOf({ faults })).verdict, "invalid");
+  t.equal(verdictOf(fault, resultOf({ faults: faults.slice(1) })).verdict, "vacuous");
+  const withOwn = [...faults, { name: fault, status: "held" }];
+  t.equal(verdictOf(fault, resultOf({ faults: withOwn })).verdict, "valid");
+});
+
+t.test("tests share a boot, unless one pair needs two seeds", async (t) => {
+  const root = t.testdir({ "system.yaml": "" });
+  const [folder, system] = [join(root, "tests"), join(root, "system.yaml")];
+  const save = (only: string, seed: number) => writeTest(folder, { system, only, seed });
+  const files = [
+    await save(order, 1),
+    await save(order, 1),
+    await save(order, 2),
+    await save(fault, 3),
+  ];
+  t.same(
+    files.map((file) => basename(file)),
+    ["edit-star.yaml", "edit-star.yaml", "edit-star-2.yaml", "pay-calls.yaml"],
+  );
+  t.match(readFileSync(String(files[0]), "utf8"), "system: ../system.yaml\n");
+  const boots = bootsOf(readTests([folder, String(files[0])])).map((tests) =>
+    tests.map(({ seed }) => seed),
+  );
+  t.same(boots, [[2, 3], [1]]);
+  t.throws(() => readTests([join(root, "none")]), /there is no saved test/);
+});
