@@ -248,3 +248,10 @@ t.test("a race with a difference has not held before its last snapshots", async 
     pairs: [{ status: "untested" }],
   });
 });
+
+t.test("with a stand-in, each write first races itself, from the end of its journey", async (t) => {
+  const { ops } = run("open+open,buy+close,buy+buy,close+close", { charges: "item" });
+  const pairs = ops.flatMap(({ f, value }) => (f === "trial" ? Object(value).pair : []));
+
+  t.strictSame([...new Set(pairs)], ["close+close", "buy+buy", "open+open", "buy+close"]);
+});

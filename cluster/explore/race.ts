@@ -27,6 +27,7 @@ type Shared = {
 
 const racesPerBatch = 4;
 const roundsMax = 3;
+const firstPlaces = 0.05;
 const lastPlace = 0.95;
 /** How many controls of one order may try to get equal outcomes. */
 const controlsMax = 8;
@@ -64,7 +65,8 @@ export class Race implements Tester {
     const creations = pair.operations.filter((f) => options.explorable.withResult.has(f)).length;
     const distance = isDistant(pair, options) ? 1.5 : 0;
     const isTested = options.spec.tested?.some((name) => name.startsWith(`${pair.name}@`));
-    const place = pair.scenario ? placeOf(pair.scenario, turn) : (creations + distance) / 4;
+    const plain = placeOfRepeat(pair, options) ?? firstPlaces + (creations + distance) / 4;
+    const place = pair.scenario ? placeOf(pair.scenario, turn) : plain;
     this.#place = isTested ? lastPlace : place;
   }
 
@@ -239,6 +241,16 @@ export class Race implements Tester {
       isControl: false,
     }));
   }
+}
+
+/** A repeated outside effect is the worst finding, so with stand-ins each write first races itself. A journey charges or sends near its end. */
+function placeOfRepeat(
+  { operations: [one, other] }: PlannedPair,
+  { explorable, customOperations }: TrialRunner["options"],
+): number | undefined {
+  if (one !== other || explorable.effectRoutes.length === 0) return undefined;
+  const steps = customOperations.get(one)?.journey?.steps ?? [one];
+  return firstPlaces * (1 - (steps.indexOf(one) + 1) / steps.length);
 }
 
 function controlOf(order: string): Action {
