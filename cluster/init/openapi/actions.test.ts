@@ -16,10 +16,11 @@ t.test("the actions of a resource share an object that no check depends on", asy
   const paths = {
     ...resource("/carts/{id}"),
     ...resource("/products/{id}"),
-    "/carts/{id}/checkout": post(),
+    "/carts/{id}/checkout": post(object({ "express?": { type: "boolean", default: false } })),
     "/carts/{id}/items": post(object({ product_id: integer })),
     "/carts/share": post(object({ cartId: integer })),
     "/carts/purge": post(),
+    "/carts/{id}/split": post(object({ "lines?": text })),
   };
   const { journeys, reads } = plan(paths);
 
@@ -31,7 +32,8 @@ t.test("the actions of a resource share an object that no check depends on", asy
     { http: "POST /carts/share", body: { cartId: "${oneCart}" } },
   ]);
   t.ok(reads.includes("GET /carts/${oneCart}"));
-  t.notMatch(JSON.stringify(journeys.map(({ steps }) => steps)), "purge");
+  t.notMatch(JSON.stringify(journeys.map(({ steps }) => steps)), /purge|split/);
+  t.match(linesOf(paths, "exploreCart", ["/carts/{id}/split"]), ["POST /carts", "split"]);
   t.strictSame(linesOf(paths, "exploreCart", ["/carts/{id}/checkout"]), [
     "POST /carts",
     "POST /carts/${oneCart}/checkout",

@@ -30,7 +30,14 @@ export function actionsOf({ read, noun }: Resource, writes: readonly Endpoint[])
     one.shape.includes("{")
       ? one.shape.replace(/(\/[\w:-]+)+$|:\w+$/, "") === read.shape && one.shape !== read.shape
       : plainName(nounOf({ shape: prefixOf(one) })) === plainName(noun) && keyOf(one, noun);
-  return itemsFirst(writes.filter((one) => one.method !== "DELETE" && isOwn(one)));
+  return itemsFirst(writes.filter(isOwn));
+}
+
+/** Many descriptions mark no field as required, although an empty body fails. A default or a null shows that a field is really optional. */
+export function isVague({ sent }: Endpoint): boolean {
+  const isStated = ({ isRequired, schema }: Field) =>
+    isRequired || schema["default"] !== undefined || schema["nullable"] || schema["anyOf"];
+  return sent.length > 0 && !sent.some(isStated);
 }
 
 /** The request of an action. `id` goes into the field or the query parameter that names the object. */
@@ -68,7 +75,7 @@ export function routeJourneys(writes: readonly Endpoint[], options: RouteOptions
     const isOfUser =
       options.hasUsers &&
       prefix.endsWith(`/${noun}`) &&
-      !/^(api|v\d+|admin)$/.test(noun) &&
+      !/^(api|v\d+|admin|auth|user|me|self|account)$/.test(noun) &&
       !globalState.test(noun);
     const mine = isOfUser ? others.filter((one) => !keyOf(one, noun)) : [];
     const actions = itemsFirst(keyed[0] ? keyed : mine).slice(0, actionsMax);

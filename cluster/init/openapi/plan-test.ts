@@ -2,7 +2,7 @@ import { InputError } from "../../interfaces/errors.ts";
 import { shortLine } from "../quote.ts";
 import type { PlannedJourney } from "../steps.ts";
 import { harmfulWords, wordsOf } from "../words.ts";
-import { actionsMax, actionsOf, routeJourneys } from "./actions.ts";
+import { actionsMax, actionsOf, isVague, routeJourneys } from "./actions.ts";
 import { type Endpoint, labelOf, listEndpoints, nounOf, sendableTypes } from "./endpoints.ts";
 import { Journey, type JourneyOptions } from "./journey.ts";
 import { hasPassword, inferLogin, type Login } from "./login.ts";
@@ -31,6 +31,8 @@ const reasons = {
   harmful: "Could break the test, by changing its users, its credentials or the server",
   orphan: "No operation was found that creates the object in the path",
   unpaired: "No GET was found that shows the effect",
+  vague:
+    "The description does not say which fields the action needs (use --learn, or name it in --paths)",
   unmarked: "The update has no text field that the read returns",
   unsendable: "The body is neither a JSON object nor a URL-encoded form",
   deprecated: "Deprecated",
@@ -51,9 +53,13 @@ export function planTest({ root, notes: unresolved }: Description, paths: readon
   const resources = findResources(endpoints.filter((one) => excluded.get(one) === undefined));
   const options = { resources, query: login.query ?? [] };
   const taken = new Set([...resources.map(({ create }) => create), ...(login.endpoints ?? [])]);
-  const others = endpoints.filter(
-    (one) => one.method !== "GET" && !excluded.get(one) && !taken.has(one),
+  const writes = endpoints.filter(({ method }) => method !== "GET" && method !== "DELETE");
+  const candidates = writes.filter(
+    (one) => !excluded.get(one) && !taken.has(one) && !one.shape.endsWith("{}"),
   );
+  const isNamed = ({ path, base }: Endpoint) => paths.includes(path) || paths.includes(base + path);
+  for (const one of candidates) if (isVague(one) && !isNamed(one)) excluded.set(one, reasons.vague);
+  const others = candidates.filter((one) => !excluded.get(one));
   const actions = new Map(resources.map((one) => [one, actionsOf(one, others)]));
   const drafts = resources
     .filter((one) =>

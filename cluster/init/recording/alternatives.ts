@@ -30,7 +30,7 @@ export function idAlternatives(exchange: Exchange, recording: Recording): Altern
   const before = exchanges.filter(
     (one) => one.at < exchange.at && (sent.includes(one) || !isWrite(one)),
   );
-  return openFields(exchange)
+  return openFields(exchange, recording)
     .filter(({ place, name, value }) => (place === "path" || isIdName(name)) && /\d/.test(value))
     .map((field) => {
       const sources = before
@@ -48,7 +48,7 @@ export function idAlternatives(exchange: Exchange, recording: Recording): Altern
 export function valueAlternatives(write: Exchange, recording: Recording): Alternative[] {
   const before = recording.exchanges.filter(({ at }) => at < write.at);
   const isNew = ({ value }: Field) => !before.some(({ text }) => text.includes(value));
-  return openFields(write)
+  return openFields(write, recording)
     .filter(({ place, value }) => place !== "path" && /\p{L}|\d{3}/u.test(value))
     .filter((field) => !isSwitch.test(field.value) && isNew(field))
     .flatMap((field) => {
@@ -76,11 +76,11 @@ export function describeChoice({ choice }: Alternative, recording: Recording): s
   return choice === "unique" ? "a unique value" : "the recorded value";
 }
 
-function openFields(exchange: Exchange): Field[] {
-  return fieldsOf(exchange).filter(
-    (field) =>
-      !/syntax|header/.test(field.place) && field.name !== "operationName" && !isCredential(field),
-  );
+/** Messages name these fields, so a name must be no secret. */
+function openFields(exchange: Exchange, { isSecret }: Recording): Field[] {
+  return fieldsOf(exchange)
+    .filter(({ place, name }) => !/syntax|header/.test(place) && name !== "operationName")
+    .filter((field) => !isCredential(field) && !isSecret(field.name));
 }
 
 /** Two equal ids belong to one object if they are of the same kind, or if they share a text. */

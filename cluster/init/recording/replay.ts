@@ -14,6 +14,7 @@ export type Difference = {
   /** Absent for the sign-up and the login. */
   readonly repeat?: Repeat;
   readonly problem: string;
+  readonly response?: string;
   /** Whether the application may still be starting. */
   readonly isTransient?: boolean;
 };
@@ -41,8 +42,7 @@ export async function replay(
       (request.ok && !holds(request.ok) && "`ok` is not true") ||
       (login.errorIf && holds(login.errorIf) && "`errorIf` matches") ||
       (lacking && "its `value` lacks a field");
-    if (problem)
-      return { repeat, problem: `${problem}. The response was ${response.summary}`, isTransient };
+    if (problem) return { repeat, problem: `${problem}`, response: response.summary, isTransient };
     if (name) results[name] = result;
   }
   return undefined;

@@ -166,7 +166,7 @@ t.test("the first step that differs is reported, and a read does not end the rep
     },
   );
 
-  t.match(text, /FAILED: publishItem differs .* has status 201. The response was 200/);
+  t.match(text, /FAILED: publishItem differs .* has status 201\n.*The response was 200/);
   t.match(text, /the read GET .notes differs .* body\[0\]\?.title is missing/);
   t.notOk(sent.includes("POST /mail"));
 });

@@ -60,17 +60,16 @@ class Verifier {
     while (difference) {
       // The first pass may have used up a value that an earlier step needs. A refused login could lock the account.
       if (difference.repeat) difference = (await this.#replay(this.#plan())) ?? difference;
-      const { repeat, problem } = difference;
+      const { repeat, problem, response } = difference;
       const name = repeat ? nameOf(repeat, recording) : "the login";
       if (!(await this.#repair(difference, name))) {
         const line = `${name} differs from the recording, and no alternative helped: ${problem}`;
-        if (!repeat || "name" in repeat.request)
-          return formatPlan(this.#plan(), recording, [
-            `FAILED: ${line}`,
-            "The later steps were not verified.",
-            ...this.#observed,
-          ]);
-        this.#observed.push(line);
+        const got = response ? [`The response was ${response}`] : [];
+        if (!repeat || "name" in repeat.request) {
+          const failure = [`FAILED: ${line}`, ...got, "The later steps were not verified."];
+          return formatPlan(this.#plan(), recording, [...failure, ...this.#observed]);
+        }
+        this.#observed.push(line, ...got);
         this.#skipped.add(repeat.exchange);
       }
       difference = await this.#replay(this.#plan());
