@@ -18,7 +18,9 @@ export async function withCluster(request: RunRequest, driver: Driver): Promise<
         "\n  This boot had the call proxy, which declines or decrypts the TLS of SQL databases. To rule it out, use `try` or `explore --no-calls`.";
     throw error;
   };
-  const { cluster, env } = await boots.boot().catch(mentionProxy);
+  // The boot of a local application ends before its first call.
+  const isLocal = request.subject.deployment.kind === "local";
+  const { cluster, env } = await boots.boot().catch(isLocal ? undefined : mentionProxy);
   try {
     const exits = await boots.prepare({ cluster, env }).catch(mentionProxy);
     // The load is time 0 in all output and charts, because building an image may have taken minutes before it.

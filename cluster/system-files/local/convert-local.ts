@@ -1,7 +1,7 @@
 import { type Path, unexpected } from "../../../workloads/yaml/diagnostic.ts";
 import type { ContainerPlan } from "../../interfaces/container.ts";
 import type { LocalApplication, LocalPorts } from "../../interfaces/local-application.ts";
-import { learnUrlPasswords } from "../../interfaces/secrets/secrets.ts";
+import { learnSecret, urlPasswords } from "../../interfaces/secrets/secrets.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { Provider } from "../application/stand-ins/provider.ts";
 import { serveRoutes } from "../application/stand-ins/serve-routes.ts";
@@ -35,6 +35,8 @@ export function convertLocal(
         if (!known.includes(name))
           report(unexpected(path, `the address of a service (${known.join(", ")})`, name, known));
       }
+    for (const password of urlPasswords(String(source)))
+      if (!password.includes("${")) learnSecret(password);
     const template = convert.text(String(source), names, path);
     return ({ port, ports }) => {
       const addresses = mapValues(ports, (one) => `127.0.0.1:${one}`);
@@ -81,7 +83,6 @@ export function convertLocal(
 
 /** A MongoDB driver would otherwise leave the proxy for the hosts that a replica set announces. */
 function forProxy(value: string): string {
-  learnUrlPasswords(value);
   const [, server, path = "/", query] = /^(mongodb:\/\/[^/?]+)(\/[^?]*)?(\?.*)?$/.exec(value) ?? [];
   if (!server?.includes("127.0.0.1:") || /directConnection=/i.test(value)) return value;
   return `${server}${path}${query ? `${query}&` : "?"}directConnection=true`;

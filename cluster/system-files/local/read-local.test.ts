@@ -58,6 +58,14 @@ t.test("Compose starts only the stores, what they need, and what `services` name
   t.equal(containers?.ofRole?.["db"]?.port, 5432);
 });
 
+t.test("the stored file has no password of a URL", async (t) => {
+  const { text } = read(
+    t,
+    'local: x\nenv: { A: "mysql://me:Zq7-never-shown@${addresses.app}/shop" }',
+  );
+  t.match(text, "mysql://me:***@${addresses.app}/shop");
+});
+
 const mistakes = {
   'local: x\nstores: { db: "127.0.0.1:1" }': /does not get this address. Use \$\{addresses.db\}/,
   'local: x\nenv: { A: "${ports.bd}" }': /expected the address of a service \(app\), got "?bd/,
