@@ -1,5 +1,7 @@
 // `porcupine-ts/internal`: what only Whitewater needs. Any release may change or remove these exports.
+export { suspectsIn } from "./trials/conclude/findings.ts";
 export { otherRows } from "./trials/conclude/other-rows.ts";
+export type { Suspect } from "./trials/conclude/shown-calls.ts";
 export { requestName } from "./trials/decide/result-names.ts";
 export { table as differenceRows } from "./trials/decide/table.ts";
 export {

@@ -184,11 +184,19 @@ export type AnomalyDetail =
       readonly accept?: string;
       /** The calls that leave the nearest legal state, such as "edit, then rename". An outage has no state. */
       readonly nearest?: string;
+      /** The known mistake that the calls of a race show. `name` is its anchor in the manual's page of remedies. */
+      readonly pattern?: { readonly name: string; readonly title: string; readonly remedy: string };
       /** The calls between services around a fault or a hold. `note` marks the call that it hit. */
       readonly calls?: readonly {
         readonly who: string;
         readonly text: string;
         readonly note?: string;
+        /** Its part in a race, such as "stale read". */
+        readonly part?: string;
+        /** The place in the code that the statement's comment names. */
+        readonly location?: string;
+        /** The application's own frames in the stack trace that it logged when this call failed, the innermost first. */
+        readonly frames?: readonly string[];
       }[];
       /** The parameters with which a schedule repeats the fault. */
       readonly fault?: Readonly<Record<string, string | number | boolean>>;

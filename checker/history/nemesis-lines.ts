@@ -2,6 +2,7 @@ import { isObject } from "../base/json.ts";
 import type { LookupsLine } from "../checkers/application/evidence/lookups.ts";
 import type { StartLine, StartWritesLine } from "../checkers/application/evidence/start-lines.ts";
 import type {
+  CallSiteLine,
   ExplorationLine,
   ExploredLine,
   OutageLine,
@@ -41,6 +42,7 @@ export type CheckedValues = {
   readonly sweep: SweepLine;
   readonly outage: OutageLine;
   readonly "service-restart": RestartLine;
+  readonly "call-site": CallSiteLine;
   readonly explored: ExploredLine;
   readonly "start-writes": StartWritesLine;
   readonly "start-trial": StartLine;

@@ -7,6 +7,8 @@ import { isVariation, shape } from "./compare/variation.ts";
 import { type Comparison, compareTrials } from "./decide/compare-trials.ts";
 import { groundOf } from "./decide/scene.ts";
 import {
+  type CallId,
+  type CallSiteLine,
   type ExplorationLine,
   familyOf,
   hasFailed,
@@ -35,6 +37,7 @@ export class Exploration {
   readonly sweeps: Map<string, SweepLine> = new Map();
   readonly outages: Outages = new Outages(this.trials, (trial) => this.familyOf(trial));
   readonly #needsSettled: boolean;
+  readonly #sites: CallSiteLine[] = [];
   /** By pair. The states themselves are large, so they are built again for each comparison. */
   readonly #varying = new Map<string, Learned["varying"]>();
   /** The trials that have a snapshot from the current boot. */
@@ -58,6 +61,9 @@ export class Exploration {
         break;
       case "sweep":
         this.sweeps.set(line.value.pair, line.value);
+        break;
+      case "call-site":
+        this.#sites.push(line.value);
         break;
       case "service-restart":
         this.outages.restarts.push(line.value);
@@ -92,6 +98,13 @@ export class Exploration {
 
   faultOf({ pair, fault }: Trial): PlannedFault | undefined {
     return this.sweeps.get(pair)?.faults.find(({ name }) => name === fault);
+  }
+
+  /** Undefined unless an extra trial has failed this call of the actor `f`. */
+  framesOf(f: string, id: CallId): readonly string[] | undefined {
+    const keys = ["caller", "callee", "call", "occurrence"] as const;
+    return this.#sites.find((one) => one.f === f && keys.every((key) => one[key] === id[key]))
+      ?.frames;
   }
 
   /** A race is similar only to those of its own pair. */

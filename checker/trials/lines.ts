@@ -86,7 +86,7 @@ export type Schedule = {
 };
 
 /** A forced order: the first actor stops before this call, until the second has finished or is blocked. */
-export type Hold = Pick<PlannedFault, "caller" | "callee" | "call" | "occurrence"> & {
+export type Hold = CallId & {
   /** The call takes place, and its response is held. */
   readonly isAfter?: true;
   /**
@@ -144,8 +144,38 @@ export type TrialLine = {
   readonly lateCall?: { readonly f: string; readonly call: string };
 };
 
-/** `who` is the edge, or in a race the operation. `note` says what Whitewater did to the call. */
-export type TracedCall = { readonly who: string; readonly text: string; readonly note?: string };
+/** One call among those of an actor. */
+export type CallId = Pick<PlannedFault, "caller" | "callee" | "call" | "occurrence">;
+
+export type TracedCall = {
+  /** The edge, or in a race the operation. */
+  readonly who: string;
+  readonly text: string;
+  /** What Whitewater did to the call. */
+  readonly note?: string;
+  /** The place in the code that the statement's comment names. */
+  readonly location?: string;
+  /** Present in a forced order, apart from older histories. */
+  readonly facts?: CallFacts;
+};
+
+export type CallFacts = CallId & {
+  /** The position of its actor. */
+  readonly slot: number;
+  /** A `step` is a write that needs a commit. */
+  readonly kind: "read" | "step" | "write";
+  /** Such as `INSERT`, `COMMIT` or `POST`. */
+  readonly verb: string;
+  /** Its tables, keys or paths. */
+  readonly targets: readonly string[];
+  readonly isEmpty?: true;
+  readonly failure?: string;
+  /** It waited for the other actor, and has the position at which it was sent. */
+  readonly isBlocked?: true;
+};
+
+/** The line `call-site`: the application's own frames in what it logged when this call of the actor `f` failed. */
+export type CallSiteLine = CallId & { readonly f: string; readonly frames: readonly string[] };
 
 export type FaultMethod =
   | "reset-before"

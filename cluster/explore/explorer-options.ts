@@ -2,6 +2,7 @@ import type { Routine } from "../../nemesis/actor/interpreter.ts";
 import type { Edge } from "../interfaces/calls.ts";
 import type { ExploreSpec } from "../interfaces/exploration.ts";
 import type { Aim, CallLog, SeenCall } from "../interfaces/named-calls.ts";
+import type { NodeListener } from "../interfaces/run-events.ts";
 import type { Snapshot } from "./trials/responses.ts";
 import type { SenderOptions } from "./trials/trial-calls.ts";
 
@@ -36,6 +37,8 @@ export type ExplorerOptions = SenderOptions & {
   takeRestarts(): string[];
   /** What the stand-ins show now. */
   readEffects(): Routine<Snapshot>;
+  /** Passes on the output of all nodes from now on. Their exits then no longer count. Absent if the run does not follow it. */
+  readonly followOutput?: ((onLog: NodeListener["onLog"]) => void) | undefined;
   bootAgain(): Routine<string | undefined>;
   isOver(): boolean;
   onProgress(line: string): void;

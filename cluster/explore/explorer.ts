@@ -6,6 +6,7 @@ import { nemesisLine } from "../../workloads/clients/recorder.ts";
 import { createRng } from "../interfaces/utilities/rng.ts";
 import { Background } from "./calls/background.ts";
 import { CallWatch } from "./calls/call-watch.ts";
+import { locateCalls } from "./calls/locate-calls.ts";
 import { OwnCalls } from "./calls/own-calls.ts";
 import { Sweep } from "./calls/sweep.ts";
 import type { ExplorerOptions } from "./explorer-options.ts";
@@ -99,6 +100,8 @@ export class Explorer {
       leftOut: this.#watch?.leftOut() ?? ["this run could not read the calls between services"],
     };
     if (!isOver()) runner.record(nemesisLine("explored", end));
+    const groups = this.#testers.map(({ group }) => group);
+    if (this.#watch) yield* locateCalls(runner, this.#watch, groups);
     runner.close();
   }
 

@@ -75,3 +75,8 @@ export type ExploreSpec = {
 export function trialNeeds(trials: ExploreSpec | null | undefined): ("named-calls" | "kill")[] {
   return !trials || trials.serial || trials.calls === false ? [] : ["named-calls", "kill"];
 }
+
+/** Whether extra trials look for the code behind each finding. A saved test must be quick, and its finding is known. */
+export function locatesCalls(trials: ExploreSpec | null | undefined): boolean {
+  return trialNeeds(trials).length > 0 && !Object(trials).saved;
+}

@@ -1,4 +1,5 @@
 import { checkers } from "porcupine-ts";
+import { isOfTrials } from "../explanation/by-checker/trial-view.ts";
 import { groupBy } from "../group-by.ts";
 import { capitalized, firstFew, formatCount, plural, printable } from "../wording/describe.ts";
 import { type ClaimStatus, familyOf, isMissing, type SettledClaim } from "./claim.ts";
@@ -55,9 +56,14 @@ export function wordClaims(claims: readonly SettledClaim[]): WordedClaims {
   ).map((all) => `${namesOf(all)} (${all[0].source})`);
   return {
     lines: lines.map((line) => ({ ...line, text: printable(line.text) })),
-    tally: `${formatCount(heldCount)} of ${plural(required.length, "required claim")} held`,
+    tally: `${formatCount(heldCount)} of ${plural(required.length, "required claim")} ${wordForHeld(claims)}`,
     excluded: excluded.length === 0 ? null : printable(excluded.join("; ")),
   };
+}
+
+/** An exploration holds calls, so its claims pass. */
+export function wordForHeld(claims: readonly SettledClaim[]): string {
+  return claims.some(({ check = "" }) => isOfTrials({ checker: check })) ? "passed" : "held";
 }
 
 /** Sentences for a one-line summary, without their periods: what limits the whole run, and the other untested claims. */

@@ -25,7 +25,7 @@ import { inWords } from "./anomaly-detail.ts";
 import { describeAnomaly, keyOf } from "./anomaly-sentence.ts";
 import { headOf, isDescribedByChecker } from "./by-checker/explain-by-checker.ts";
 import { lookupComparison, responsesOf, type ShownResponse } from "./by-checker/lookup-view.ts";
-import { type TrialDiff, trialDiff } from "./by-checker/trial-view.ts";
+import { type TrialDiff, trialDiff } from "./by-checker/trial-diff.ts";
 import { answerComparison, type Comparison, comparisonOf } from "./core/comparison.ts";
 import { coreLabel } from "./core/core-labels.ts";
 import { type CoreLine, coreLines } from "./core/core-lines.ts";

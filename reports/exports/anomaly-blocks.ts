@@ -3,7 +3,7 @@ import type { Dependency } from "porcupine-ts";
 import { inShards } from "../explanation/anomaly-classes.ts";
 import type { Focus, FocusOperation } from "../explanation/anomaly-view.ts";
 import type { Argument } from "../explanation/by-checker/isolation-argument.ts";
-import { callLines } from "../explanation/by-checker/trial-view.ts";
+import { callLines } from "../explanation/by-checker/trial-diff.ts";
 import type { Side } from "../explanation/core/comparison.ts";
 import { letterOf } from "../explanation/core/core-orders.ts";
 import { aboutLoggedError } from "../explanation/nodes/logged-error.ts";
@@ -76,13 +76,27 @@ export function anomalyBlocks(focus: Focus, { bands, headline, again }: Context)
   ];
 }
 
-function diffBlocks({ diff }: Focus): Block[] {
+/** A brief finding has only its worst differences, and the calls that have a remark. */
+export function diffBlocks({ diff }: Focus, isBrief = false): Block[] {
   if (diff === undefined) return [];
+  const { head, pattern, caption, schedule } = diff;
+  const rows = isBrief ? diff.rows.slice(0, 2) : diff.rows;
+  const calls = diff.calls.filter(({ remark }) => remark || !isBrief);
   return [
-    ...(diff.calls[0] ? [verbatim(callLines(diff.calls).join("\n"))] : []),
-    ...(diff.caption ? [paragraph(text(diff.caption))] : []),
-    ...(diff.rows[0] ? [table([diff.head, ...diff.rows].map((row) => row.map(text)))] : []),
-    ...(diff.schedule ? [paragraph(text("In a schedule: "), code(diff.schedule))] : []),
+    ...(rows[0] ? [table([head, ...rows].map((row) => row.map(text)))] : []),
+    ...(caption ? [paragraph(text(caption))] : []),
+    ...(calls[0] ? [verbatim(callLines(calls).join("\n"))] : []),
+    ...(pattern
+      ? [
+          paragraph(
+            strong(`${pattern.title}.`),
+            text(` ${pattern.remedy}. See `),
+            code(pattern.page),
+            text(" in Whitewater's package."),
+          ),
+        ]
+      : []),
+    ...(schedule ? [paragraph(text("In a schedule: "), code(schedule))] : []),
   ];
 }
 
@@ -174,7 +188,7 @@ function core({ operations, writer, orders }: Focus): Block[] {
   ];
 }
 
-function storyBlocks({ story }: Focus): Block[] {
+export function storyBlocks({ story }: Focus): Block[] {
   if (story === null) return [];
   const rows = story.rows.map(({ at, cells }) => [
     text(formatPlace(at)),

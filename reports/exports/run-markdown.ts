@@ -1,13 +1,6 @@
 import type { PhrasingContent } from "mdast";
 import { claimMarks, type WordedClaims } from "../claims/word-claims.ts";
 import type { Focus } from "../explanation/anomaly-view.ts";
-import {
-  explorationIn,
-  howToAccept,
-  startsIn,
-  tallyOf,
-  trialResults,
-} from "../explanation/by-checker/trial-view.ts";
 import type { Evidence } from "../explanation/missing-evidence.ts";
 import { type LastWords, lastWords } from "../explanation/nodes/last-output.ts";
 import { groupBy } from "../group-by.ts";
@@ -25,6 +18,7 @@ import { uncheckedAside, uncheckedReason } from "../wording/unchecked.ts";
 import { withVariantName } from "../wording/variant.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 import { anomalyBlocks } from "./anomaly-blocks.ts";
+import { explorationDetails, findingDetails, findingList } from "./exploration-blocks.ts";
 import {
   type Block,
   code,
@@ -73,9 +67,9 @@ export function formatRunMarkdown(result: RunResult, view: ViewModel): string {
 
 export function runBlocks(
   result: RunResult,
-  { focuses, evidence, bands, phases, diagnosis, claims, kubernetes }: ViewModel,
+  { focuses, evidence, bands, phases, diagnosis, claims, kubernetes, explored }: ViewModel,
 ): RunBlocks {
-  const groups = alike(focuses);
+  const groups = alike(focuses.filter(({ diff }) => !diff));
   const left = groups.slice(anomaliesMax).flat().length;
   const more = `${plural(left, "more anomaly", "more anomalies")}: see report.html.`;
   const context = { bands, headline: result.sentence };
@@ -87,7 +81,7 @@ export function runBlocks(
       ...(kubernetes?.overlaps ?? [])
         .slice(0, reasonsMax)
         .map(({ sentence }) => paragraph(strong("Observation:"), text(` ${short(sentence, 600)}`))),
-      ...(groups.length === 0 ? claimList(claims) : []),
+      ...(focuses.length === 0 ? claimList(claims) : findingList(result)),
     ],
     repeat: [
       heading(2, text("Reproduce")),
@@ -96,6 +90,7 @@ export function runBlocks(
       ),
     ],
     anomalies: [
+      ...findingDetails(result, focuses),
       ...groups
         .slice(0, anomaliesMax)
         .map(([focus, ...others]) =>
@@ -104,11 +99,11 @@ export function runBlocks(
       ...(left > 0 ? [[paragraph(text(more))]] : []),
     ],
     details: [
-      groups.length === 0 ? [] : claimList(claims),
+      focuses.length === 0 ? [] : claimList(claims),
       ...lastWords(result.checks).map(logEnd),
       checks(result),
       phaseTable(phases),
-      pairs(result) ?? faults(result),
+      ...(explored ? explorationDetails(result) : [faults(result)]),
       environment(result),
     ],
     next: diagnosis === undefined ? [] : next(diagnosis),
@@ -232,40 +227,6 @@ function phaseTable(phases: ViewModel["phases"]): Block[] {
     heading(2, text("Phases")),
     table(rows.map((row) => row.map((cell) => text(short(cell))))),
   ];
-}
-
-/** Undefined unless the run is an exploration. */
-function pairs(result: RunResult): Block[] | undefined {
-  const { checks } = result;
-  const results = trialResults(result).flatMap(([title, all]) => [
-    heading(2, text(title)),
-    list(all.map((one) => [code(one.code), ...prose(`: ${one.text} `), code(one.line ?? "")])),
-  ]);
-  const starts = startsIn(checks)?.faults?.map(({ name, status }) => [
-    code(name),
-    text(`: ${status}`),
-  ]);
-  const { pairs, faults = [], ignored } = explorationIn(checks) ?? {};
-  const rows = pairs?.map(({ name, status, trials, differing, reason }) =>
-    [name, status, trials, differing, reason ?? ""].map((cell) => text(short(`${cell}`))),
-  );
-  const head = ["pair", "status", "trials", "differing", "reason"].map(text);
-  const tallies = groupBy(faults, ({ operation }) => operation).map((own) => [
-    code(own[0].operation),
-    text(`: ${tallyOf(own)}`),
-  ]);
-  return (
-    (rows ?? starts) && [
-      ...results,
-      ...(results[0] ? [paragraph(...prose(howToAccept))] : []),
-      ...(rows?.[0] ? [heading(2, text("Pairs")), table([head, ...rows])] : []),
-      ...(tallies[0] ? [heading(2, text("Faults at calls")), list(tallies)] : []),
-      ...(ignored?.varying[0]
-        ? [paragraph(text(`Not compared, because they vary: ${short(ignored.varying.join(", "))}`))]
-        : []),
-      ...(starts?.[0] ? [heading(2, text("Interrupted starts")), list(starts)] : []),
-    ]
-  );
 }
 
 function faults(result: RunResult): Block[] {

@@ -1,3 +1,4 @@
+import { pathToFileURL } from "node:url";
 import { headlineOf } from "../explanation/anomaly-classes.ts";
 import { describeCrash } from "../explanation/nodes/crashes.ts";
 import { findOrders } from "../explanation/orders/find-orders.ts";
@@ -10,6 +11,7 @@ import { escapeHtml, withCode } from "../wording/escape-html.ts";
 import { uncheckedReason } from "../wording/unchecked.ts";
 import { withVariantName } from "../wording/variant.ts";
 import { plainPage } from "./plain-page.ts";
+import { projectRoot } from "./project-root.ts";
 import { reportPage, verdictHeader } from "./report-page.ts";
 
 /** Renders a run's page as one self-contained HTML file. */
@@ -18,11 +20,16 @@ export async function renderReport(
   view: ViewModel = viewModel(files),
 ): Promise<string> {
   const { result, table } = files;
+  const hasPattern = view.focuses.some(({ diff }) => diff?.pattern);
   return await reportPage({
     title: titleOf(view),
     header: header(result, view),
     plain: plainPage(view),
-    view: files.traffic ? { ...view, hasTraffic: true } : view,
+    view: {
+      ...view,
+      ...(files.traffic && { hasTraffic: true }),
+      ...(hasPattern && { manual: pathToFileURL(projectRoot()).href }),
+    },
     files,
     orders: findOrders(result, table),
   });

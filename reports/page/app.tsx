@@ -1,12 +1,12 @@
 import type { VNode } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
-import { explorationIn, isOfTrials } from "../explanation/by-checker/trial-view.ts";
+import { explorationIn } from "../explanation/by-checker/trial-view.ts";
 import type { Phase } from "../operations/load-structure.ts";
 import { followAddress } from "./address/address.ts";
 import { stateOfHash } from "./address/hash.ts";
 import { AffectedCalls } from "./application/affected-calls.tsx";
 import { CallCoverage } from "./application/call-coverage.tsx";
-import { Pairs, TrialResults } from "./application/exploration.tsx";
+import { Exploration } from "./application/exploration.tsx";
 import { Services } from "./application/service-graph.tsx";
 import { Starts } from "./application/starts.tsx";
 import { AnomalySection } from "./core/anomaly.tsx";
@@ -54,6 +54,7 @@ export function App({ data }: { data: PageData }): VNode {
       bands={view.bands}
       nodes={lanesIn(view, view.focuses[position].shards)}
       selected={selected}
+      manual={view.manual}
       onPosition={moves.showAnomaly}
       onSelect={moves.select}
     />
@@ -65,8 +66,8 @@ export function App({ data }: { data: PageData }): VNode {
       onSelect={moves.select}
     />
   );
-  const [{ history }, explored] = [view, explorationIn(result.checks)];
-  const hasLoad = !result.checks.some(isOfTrials);
+  const [{ history, explored }, stats] = [view, explorationIn(result.checks)];
+  const hasLoad = explored === undefined;
   if (history !== undefined) {
     const isDrawn = view.laneCount > 0;
     return (
@@ -87,14 +88,21 @@ export function App({ data }: { data: PageData }): VNode {
   }
   return (
     <main>
-      {anomaly}
+      {explored && (
+        <Exploration
+          explored={explored}
+          stats={stats}
+          position={position}
+          onPosition={moves.showAnomaly}
+          details={anomaly}
+        />
+      )}
+      {hasLoad && anomaly}
       <AffectedCalls data={data} onSelect={moves.select} />
       {view.diagnosis && <DiagnosisResults diagnosis={view.diagnosis} />}
-      <TrialResults result={result} />
       <Claims view={view} />
       {view.hasTraffic && <TrafficSection view={view} focus={view.focuses[position]} />}
-      {explored?.faults && <CallCoverage stats={explored} />}
-      {explored && <Pairs stats={explored} />}
+      {stats?.faults && <CallCoverage stats={stats} />}
       {hasLoad ? <Services result={result} /> : <Starts checks={result.checks} />}
       {hasLoad && <Exercised result={result} />}
       <Timeline timeline={timeline} moves={moves} />

@@ -68,7 +68,7 @@ function check(ops: readonly Op[]): ShownResult {
     ? `${shareOf("untested")} not tested, such as ${untested.name}, because ${untested.reason}`
     : leftOut[0];
   const shown = { "all-writes": gap ?? writes.length };
-  return { ...result, verdict: "valid", summary: `${shareOf("held")} held`, shown };
+  return { ...result, verdict: "valid", summary: `${shareOf("held")} passed`, shown };
 }
 
 function anomalyOf(

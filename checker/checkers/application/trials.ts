@@ -80,7 +80,7 @@ function check(ops: readonly Op[]): ShownResult {
   }
   if (end === undefined)
     return { ...result, verdict: "unknown", summary: "the run ended before its last snapshots" };
-  const summary = `${shareOf("held", { pair: pairs, fault: faults })} held in ${plural(stats.trials, "trial")} with ${plural(stats.controls, "control")}${exceptionsIn(stats)}`;
+  const summary = `${shareOf("held", { pair: pairs, fault: faults })} passed in ${plural(stats.trials, "trial")} with ${plural(stats.controls, "control")}${exceptionsIn(stats)}`;
   return { ...result, verdict: "valid", summary, shown: witnessesIn(stats, end.unfinished ?? []) };
 }
 

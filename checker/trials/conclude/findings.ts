@@ -10,7 +10,6 @@ import { isKnownFinding, lateCallName } from "../decide/result-names.ts";
 import type { Exploration } from "../exploration.ts";
 import {
   causeOf,
-  type ExplorationLine,
   exactName,
   orderName,
   type PlannedFault,
@@ -20,12 +19,14 @@ import {
 } from "../lines.ts";
 import { fieldOf, pathText } from "../normalize/places.ts";
 import type { Run, Seen } from "./results.ts";
+import { type Explained, explain, type Suspect, shownCalls } from "./shown-calls.ts";
 import {
   describeDifference,
   describeFault,
   describeOrder,
   describePair,
   inWords,
+  shortRead,
 } from "./words.ts";
 
 /** What one pair or fault did in `count` of its `total` trials. An outage has no `deviation`. */
@@ -37,27 +38,56 @@ type Found = Pick<Seen, "code" | "name" | "isAccepted" | "only"> & {
   readonly count: number;
   readonly total: number;
   readonly deviation?: Deviation;
+  readonly explained?: Explained;
 };
 
 const differencesMax = 8;
 
-/**
- * One anomaly for each name of a finding, with all races or faults that cause it. The worst comes first. That is a repeated
- * outside effect, because nobody can take back a charge or an email.
- */
+/** One anomaly for each name of a finding, with all races or faults that cause it. The worst comes first. */
 export function findingsOf(
-  { exploration, comparisons }: Run,
+  run: Run,
   ops: readonly Op[],
 ): { anomalies: Anomaly[]; findings: Seen[] } {
+  const { exploration } = run;
+  const found = foundIn(run);
+  return {
+    anomalies: byName(found).map((same) => anomalyOf(same, exploration, ops)),
+    findings: found.map((one) => {
+      const { code, name, isAccepted = false, trial, only, explained } = one;
+      const text = headlineOf(one, exploration);
+      const path = one.deviation && pathText(one.deviation.differences[0].path);
+      const advice = explained?.pattern?.remedy;
+      return { code, name, isAccepted, cause: causeOf(trial), text, only, path, advice };
+    }),
+  };
+}
+
+/** The calls at fault in the findings so far, apart from those whose statement says where it is in the code. */
+export function suspectsIn(exploration: Exploration): (Suspect & { readonly pair: string })[] {
+  const comparisons = exploration.plan.pairs.map((pair) => exploration.compare(pair));
+  return byName(foundIn({ exploration, comparisons })).flatMap(([first]) => {
+    const { explained, trial, pair } = first as Found;
+    const open = explained?.suspects.filter(({ at }) => !trial.trace?.[at]?.location) ?? [];
+    return open.map((one) => ({ ...one, pair: pair.name }));
+  });
+}
+
+function byName(found: readonly Found[]): Found[][] {
+  const open = found.filter(({ isAccepted }) => !isAccepted);
+  return [...groupBy(open, ({ name }) => name).values()];
+}
+
+/** A repeated outside effect is the worst, because nobody can take back a charge or an email. */
+function foundIn({ exploration, comparisons }: Pick<Run, "exploration" | "comparisons">): Found[] {
   const byLead = ({ deviation: one }: Found, { deviation: other }: Found) =>
     one && other ? byDamage(one.differences[0], other.differences[0]) : 0;
   const nameOf = ({ trial }: Deviation) => lateCallName(trial, exploration.plan);
   const names = comparisons.flatMap(({ recurring }) => [...new Set(recurring.flat().map(nameOf))]);
   // Several orders of a pair may do the same damage. The call that explains the most pairs is its likely cause.
   const weightOf = (one: Deviation) => names.filter((name) => name && name === nameOf(one)).length;
-  const found = comparisons
+  return comparisons
     .flatMap((one) => [
-      ...wrongStates(one, exploration.plan, weightOf),
+      ...wrongStates(one, exploration, weightOf),
       ...outagesOf(one.pair, exploration),
     ])
     .sort(
@@ -69,24 +99,11 @@ export function findingsOf(
         b.count / b.total - a.count / a.total ||
         b.count - a.count,
     );
-  const byName = groupBy(
-    found.filter(({ isAccepted }) => !isAccepted),
-    ({ name }) => name,
-  );
-  return {
-    anomalies: [...byName.values()].map((same) => anomalyOf(same, exploration, ops)),
-    findings: found.map((one) => {
-      const { code, name, isAccepted = false, trial, only } = one;
-      const text = headlineOf(one, exploration);
-      const path = one.deviation && pathText(one.deviation.differences[0].path);
-      return { code, name, isAccepted, cause: causeOf(trial), text, only, path };
-    }),
-  };
 }
 
 function wrongStates(
   { pair, tests, recurring }: Comparison,
-  plan: ExplorationLine,
+  exploration: Exploration,
   weightOf: (one: Deviation) => number,
 ): Found[] {
   const orderOf = ({ fault, schedule }: Trial) => fault ?? orderName(pair, schedule);
@@ -108,11 +125,12 @@ function wrongStates(
     const total = tests.filter((one) => orderOf(one) === orderOf(trial)).length;
     return {
       code,
-      name: (isOfState && lateCallName(cause.trial, plan)) || name,
+      name: (isOfState && lateCallName(cause.trial, exploration.plan)) || name,
       only: exactName(pair, trial.schedule),
       pair,
       trial,
       deviation,
+      explained: explain(pair, deviation, damage, exploration),
       damage,
       symptom: describeDifference(difference),
       count: countOf(deviation),
@@ -147,10 +165,19 @@ function headlineOf(found: Found, exploration: Exploration): string {
 
 function anomalyOf(same: readonly Found[], exploration: Exploration, ops: readonly Op[]): Anomaly {
   const first = same[0] as Found;
-  const { name, pair, trial, damage, deviation, only } = first;
+  const {
+    name,
+    pair,
+    trial,
+    damage,
+    deviation,
+    only,
+    explained = {} as Partial<Explained>,
+  } = first;
   const [prefix, f, call] = name.split(", ");
   const [lead, ...others] = deviation?.differences ?? [];
   const [fault, headline] = [exploration.faultOf(trial), headlineOf(first, exploration)];
+  const read = shortRead(lead?.read ?? "");
   const [operation = 0, ...related] = trial.calls.map(({ index }) => index);
   return {
     kind: damage === "lost-effect" || damage === "unreadable-data" ? "lost-write" : "custom",
@@ -158,7 +185,7 @@ function anomalyOf(same: readonly Found[], exploration: Exploration, ops: readon
     time: ops[operation]?.time ?? 0,
     operation,
     related,
-    reason: headline.includes(lead?.read ?? "") ? headline : `${headline}, in ${lead?.read}`,
+    reason: headline.includes(read) ? headline : `${headline}, in ${read}`,
     detail: {
       kind: "trial",
       headline,
@@ -172,7 +199,8 @@ function anomalyOf(same: readonly Found[], exploration: Exploration, ops: readon
       ...(deviation &&
         lead &&
         !isOfResponse(lead) && { nearest: describeOrder(deviation.nearest, pair) }),
-      ...(trial.trace && { calls: trial.trace }),
+      ...(trial.trace && { calls: shownCalls(trial, pair, explained, exploration) }),
+      ...(explained.pattern && { pattern: explained.pattern }),
       ...(fault && { fault: parametersOf(fault) }),
       differences: (deviation?.differences ?? []).slice(0, differencesMax).map(inWords),
       more: Math.max(0, others.length + 1 - differencesMax),

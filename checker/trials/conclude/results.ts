@@ -26,7 +26,7 @@ import {
 } from "../normalize/places.ts";
 import { describeSuspicion } from "../outages.ts";
 import { type OtherCode, otherRows } from "./other-rows.ts";
-import { describeDifference } from "./words.ts";
+import { describeDifference, shortRead } from "./words.ts";
 
 const rows: Readonly<Record<Code | OtherCode, Row>> = {
   ...table,
@@ -59,6 +59,8 @@ export type Seen = Pick<TrialResult, "code" | "name" | "text" | "only"> & {
   readonly isAccepted?: boolean;
   /** The path of its worst difference. */
   readonly path?: string | undefined;
+  /** Replaces the advice of its row. */
+  readonly advice?: string | undefined;
 };
 
 const pathsMax = 8;
@@ -108,7 +110,7 @@ export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
         outcome: outcomeOf(first),
         name,
         text: text + share + further,
-        advice: rows[code].advice,
+        advice: first.advice ?? rows[code].advice,
         causes,
         ...(only && { only }),
       };
@@ -126,7 +128,7 @@ function ruledIn(
 ): Seen[] {
   const seenOf = (trial: Trial, { code, name, outcome, difference }: Ruling): Seen => {
     const text = describeDifference(difference);
-    const where = text.includes(difference.read)
+    const where = text.includes(shortRead(difference.read))
       ? ""
       : ` (${readName(difference, exploration.plan)})`;
     const isAccepted = outcome === "accepted";

@@ -12,6 +12,12 @@ import { isItem, pathText } from "../normalize/places.ts";
 import { lacking, type Values } from "../normalize/values.ts";
 
 const valueCharsMax = 120;
+const readCharsMax = 70;
+
+/** The body of a request, such as a GraphQL query, must not push the wrong value out of view. */
+export function shortRead(read: string): string {
+  return read.length > readCharsMax ? `${read.slice(0, readCharsMax)}…` : read;
+}
 
 export function inWords(
   difference: Difference,
@@ -19,7 +25,7 @@ export function inWords(
   const { read, path, expected, observed } = difference;
   if (isItem(difference) && growthOf(difference) !== 0) {
     const key = path.at(-1)?.slice(1, -1).replace(/^id /, "the id of ");
-    const field = `the number of items${key ? ` with ${key}` : ""} in ${path.length === 2 ? read : pathText(path.slice(0, -1))}`;
+    const field = `the number of items${key ? ` with ${key}` : ""} in ${path.length === 2 ? shortRead(read) : pathText(path.slice(0, -1))}`;
     return { read, field, expected: `${expected.length}`, observed: `${observed.length}` };
   }
   const textOf = (values: Values): string => {
@@ -28,7 +34,7 @@ export function inWords(
   };
   const field =
     path[0] === undefined || path[0] === ".outcome" || isOfResponse(difference)
-      ? `the ${pathText(path)} of ${read}`
+      ? `the ${pathText(path)} of ${shortRead(read)}`
       : pathText(path);
   return {
     read,

@@ -234,7 +234,7 @@ export const table: Readonly<Record<Code, Rule>> = {
     outcome: "finding",
     meaning: "The label is *lost*",
     example: "A rename saves the whole row, and so undoes an edit.",
-    advice: "Write only the changed columns, or lock the row",
+    advice: "Look for a write, a cache or a job that relies on data from before the other call",
     applies: ({ label }) => label === "lost",
   },
   "repeated-entry": {

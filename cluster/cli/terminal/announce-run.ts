@@ -4,8 +4,8 @@ import { type ClaimLine, wordClaims } from "../../../reports/claims/word-claims.
 import { endOf, fromNode } from "../../../reports/explanation/anomaly-analysis.ts";
 import { headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
 import type { Focus } from "../../../reports/explanation/anomaly-view.ts";
+import { callLines, type TrialDiff } from "../../../reports/explanation/by-checker/trial-diff.ts";
 import {
-  callLines,
   isOfTrials,
   testedShare,
   trialFindings,
@@ -21,6 +21,7 @@ import {
 import { worstCheck } from "../../../reports/explanation/ranking.ts";
 import { describeEmptied } from "../../../reports/explanation/run-sentence.ts";
 import { keysClause, totalsAside } from "../../../reports/explanation/totals.ts";
+import { projectRoot } from "../../../reports/html/project-root.ts";
 import type { CheckerResult, RunResult } from "../../../reports/result.ts";
 import { readDiagnosis } from "../../../reports/store/diagnosis.ts";
 import { readFocuses, writtenPage } from "../../../reports/store/run-folder.ts";
@@ -170,11 +171,16 @@ function printAnomaly(output: Output, focus: Focus, checks: readonly CheckerResu
   if (comparison !== null && rule !== null) lines.push(`${certainty} rule: ${rule.text}.`);
   if (focus.caveat) lines.push(focus.caveat);
   for (const line of lines.filter(Boolean)) output.paragraph(line, "    ");
-  if (focus.diff?.calls[0]) output.say(["", ...callLines(focus.diff.calls)].join("\n    "));
-  if (focus.diff?.schedule) output.say(`\n    In a schedule: ${focus.diff.schedule}`);
+  if (focus.diff) printCalls(output, focus.diff);
   if (focus.details !== null) output.say(`    Details: ${truncated(focus.details, 500)}`);
   if (focus.logged !== null) output.say(["", ...logExcerpt(focus.logged)].join("\n    "));
   if (focus.suspect !== undefined) printSuspect(output, focus.suspect);
+}
+
+function printCalls(output: Output, { calls, pattern, schedule }: TrialDiff): void {
+  if (calls[0]) output.say(["", ...callLines(calls)].join("\n    "));
+  if (pattern) output.say(`\n    ${pattern.title}. Remedies: ${join(projectRoot(), pattern.page)}`);
+  if (schedule) output.say(`\n    In a schedule: ${schedule}`);
 }
 
 /** The lines above have the details of an exploration's worst finding. */

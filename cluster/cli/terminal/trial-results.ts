@@ -14,8 +14,11 @@ export function printTrialResults(
   const seed = result.seed === undefined ? "" : ` --seed ${result.seed}`;
   for (const [title, all] of sections) {
     output.say(`\n  ${title}`);
-    for (const { number, code, text, line, only } of all.slice(0, resultsShownMax)) {
-      output.paragraph(`${number ? `${number}. ` : ""}[${code}] ${text}`, "    ");
+    for (const { number, code, pattern, text, line, only } of all.slice(0, resultsShownMax)) {
+      output.paragraph(
+        `${number ? `${number}. ` : ""}[${[code, pattern?.toLowerCase() ?? []].flat().join(", ")}] ${text}`,
+        "    ",
+      );
       if (only) output.say(`      --only ${shellWord(only)}${seed}`);
       if (line && title !== "Accepted") output.say(`      ${line}`);
     }

@@ -1,7 +1,10 @@
 import { electorateName } from "porcupine-ts";
 import { stringify } from "yaml";
 import { driverTraits } from "../../../reports/drivers.ts";
-import { trialFindings } from "../../../reports/explanation/by-checker/trial-view.ts";
+import {
+  explorationIn,
+  trialFindings,
+} from "../../../reports/explanation/by-checker/trial-view.ts";
 import { groupBy } from "../../../reports/group-by.ts";
 import { clauseWith } from "../../../reports/nodes/effect-words.ts";
 import { type FaultBand, faultBands } from "../../../reports/nodes/fault-bands.ts";
@@ -50,13 +53,14 @@ function trialSteps({ checks }: RunFiles["result"]): string[] {
       `Start ${found.field} again, and send each operation once.`,
     ];
   const read = found.differences[0]?.read;
-  const how = found.pairs[0]?.startsWith("retry:") ? "as a call and its retry" : "at once";
+  const pair = explorationIn(checks)?.pairs.find(({ name }) => name === found.pairs[0]);
+  const how = pair?.kind === "retry" ? "as a call and its retry" : "at once";
   return [
     `Send the requests of trial ${found.trial}, which are listed below.`,
     ...(found.fault
       ? []
       : [
-          /work of |^(early|workers|jobs):/.test(found.pairs[0] ?? "")
+          pair?.roles?.includes("work")
             ? "Where the list has a worker, let it run during the other entry."
             : `Send the last two ${how}.`,
         ]),

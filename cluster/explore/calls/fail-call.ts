@@ -75,6 +75,7 @@ function traceOf(seen: readonly SeenCall[], hit: SeenCall, how: FaultMethod): Tr
   return shown.slice(Math.max(0, at - shownBefore), at + 1 + shownAfter).map((one) => ({
     who: edgeName(one),
     text: one.text,
+    ...(one.location && { location: one.location }),
     ...(one.hit && { note: one.hit === "aborted" ? "was on the same connection" : notes[how] }),
   }));
 }

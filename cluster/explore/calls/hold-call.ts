@@ -1,6 +1,6 @@
 // A forced order holds one request at a call, and runs the other until it ends or is blocked. If that one waits for a lock of the
 // first, the first goes on, and the response to the blocked call is withheld until the first ends or is blocked in turn.
-import type { PlannedPair, TracedCall, TrialLine } from "porcupine-ts";
+import type { PlannedPair, TrialLine } from "porcupine-ts";
 import { actorName, type Hold, roleOf } from "porcupine-ts/internal";
 import { inParallel, type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { Aim, SeenCall } from "../../interfaces/named-calls.ts";
@@ -10,6 +10,7 @@ import type { Conduct, Conducted } from "../trials/send-trials.ts";
 import type { Sent } from "../trials/trial-calls.ts";
 import { markedIn } from "./call-watch.ts";
 import { idOf, type NumberedCall, numbered, type OwnCalls } from "./own-calls.ts";
+import { type RaceCall, raceTrace } from "./race-trace.ts";
 
 export type Order = {
   readonly pair: PlannedPair;
@@ -44,7 +45,6 @@ const slowMinMs = { write: 40, read: 150, request: 250 };
 const waitMaxMs = 4000;
 /** Few timeouts of a transaction or a client are shorter. A wait for a request's usual time is no long one. */
 const longWaitMs = 900;
-const shownPerPart = 5;
 
 export function holdCall(order: Order, own: OwnCalls, clock: Clock): Conduct {
   return (send, marks) => new ForcedOrder(order, own, clock, marks).run(send);
@@ -57,8 +57,10 @@ class ForcedOrder {
   readonly #marks: readonly string[];
   readonly #aim: Aim;
   readonly #actors: readonly [held: Actor, other: Actor];
-  /** The calls that the report shows. */
-  readonly #trace: TracedCall[] = [];
+  /** The calls of both actors, in the order in which they reached their callee. */
+  readonly #trace: RaceCall[] = [];
+  /** The latest call of a worker that was let through its gate. */
+  #released: SeenCall | undefined;
   #hit: SeenCall | undefined;
   #miss: string | undefined;
 
@@ -88,6 +90,7 @@ class ForcedOrder {
     }
     yield* this.#order.stillMs > 0 ? watch.untilStill(this.#order.stillMs) : watch.take();
     watch.forgetFailure();
+    this.#released = watch.released;
     yield* watch.setAim(this.#aim, true);
     yield* inParallel([operate(held), this.#overtake(operate(other))]);
     const sent = this.#actors.flatMap((actor) => actor.sent ?? []);
@@ -98,13 +101,14 @@ class ForcedOrder {
     );
     const miss = this.#miss ?? (late && `${late.f} timed out during the hold`);
     if (miss !== undefined) return { sent, miss };
-    this.#showRest(rest);
+    this.#traceRest(rest);
     const blocked = [other, held].flatMap(({ blockedAt }) => (blockedAt ? nameOf(blockedAt) : []));
     const lateCall = this.#lateCall();
     const hold = { ...this.#order.hold, blocked };
     const meetsRequest = held.isWorker && !other.isWorker;
     const committed = meetsRequest && { committed: this.#committedWords() };
-    return { sent, trace: this.#trace, hold, ...(lateCall && { lateCall }), ...committed };
+    const trace = raceTrace(this.#trace, this.#order.pair);
+    return { sent, trace, hold, ...(lateCall && { lateCall }), ...committed };
   }
 
   *#overtake(sending: Routine): Routine {
@@ -114,7 +118,6 @@ class ForcedOrder {
       yield* sleep(pollMs);
       yield* this.#collect(held);
     }
-    this.#show(held, held.calls.slice(-shownPerPart));
     if (this.#hit) yield* inParallel([sending, this.#release(this.#hit)]);
     else this.#miss = `${held.f} did not make that call`;
     // Without a blocked call, the release has disarmed it.
@@ -125,6 +128,9 @@ class ForcedOrder {
     const { watch } = this.#own;
     const [held, other] = this.#actors;
     const startNs = this.#clock.now();
+    const { isAfter } = this.#order.hold;
+    const traced: RaceCall = { slot: held.slot, call: hit, isOpen: !isAfter };
+    if (isAfter) this.#trace.push(traced);
     yield* this.#follow(other, held, 0);
     const heldMs = Math.round((this.#clock.now() - startNs) / 1e6);
     if (held.sent)
@@ -133,10 +139,9 @@ class ForcedOrder {
         : `${held.f} did not wait for that call, so it may be background work`;
     const { blockedAt } = other;
     const call = blockedAt === "unknown" ? undefined : blockedAt;
-    this.#show(other, [aroundWrites(other.calls), call ?? []].flat());
     const end = call ? `was blocked at ${labelOf(call)}` : "made no more progress";
-    const note = `${this.#order.hold.isAfter ? "had its response" : "was"} held until ${other.label} ${blockedAt ? end : "had finished"} (${heldMs} ms)`;
-    this.#trace.push({ who: held.label, text: hit.text, note });
+    traced.note = `${isAfter ? "had its response" : "was"} held until ${other.label} ${blockedAt ? end : "had finished"} (${heldMs} ms)`;
+    if (!isAfter) this.#trace.push(traced);
     held.calls.push(hit);
     if (call === undefined) return yield* watch.setAim(this.#aim, false);
     const { caller, callee, name, node, connection } = call;
@@ -145,9 +150,7 @@ class ForcedOrder {
     yield* watch.setAim(aim, true);
     if (node !== hit.node || callee !== hit.callee)
       yield* watch.setAim({ ...this.#aim, node: hit.node }, false);
-    const count = held.calls.length;
     yield* this.#follow(held, other, 1);
-    this.#show(held, held.calls.slice(count).filter(isWrite).slice(0, shownPerPart));
     yield* watch.setAim(aim, false);
   }
 
@@ -171,6 +174,8 @@ class ForcedOrder {
         .find((one) => mayBlock(one) && this.#isSlow(actor, one));
       if (!actor.sent) actor.blockedAt = call ?? (isStalled ? "unknown" : undefined);
     }
+    if (typeof actor.blockedAt === "object")
+      this.#trace.push({ slot: actor.slot, call: actor.blockedAt, isOpen: true, isBlocked: true });
     waiting.hasWaitedLong ||= sinceMs() > Math.max(longWaitMs, slowMs);
     if (actor.blockedAt === "unknown" && slowMs > waitMaxMs)
       this.#miss = `${actor.f} took longer than the longest hold`;
@@ -194,13 +199,20 @@ class ForcedOrder {
   /** Only one actor runs at a time, so the new calls are its own or background work. Returns whether it has made progress. */
   *#collect(actor: Actor): Routine<boolean> {
     const count = actor.calls.length;
-    for (const call of yield* this.#own.watch.take()) {
+    const calls = yield* this.#own.watch.take();
+    const { released } = this.#own.watch;
+    if (actor.isWorker && released && released !== this.#released) {
+      this.#released = released;
+      this.#trace.push({ slot: actor.slot, call: released });
+    }
+    for (const call of calls) {
       // The aim is armed in all replicas, so it may also stop the other actor.
       if (call.hit === "hold-before" && this.#hit)
         yield* this.#own.watch.setAim({ ...this.#aim, node: call.node }, false);
       else if (call.hit === this.#aim.fault) this.#hit ??= call;
       if (call !== this.#hit && call.hit !== "hold-after" && this.#isOwn(actor, call))
         actor.calls.push(call);
+      if (call !== this.#hit) this.#addToTrace(actor, call);
     }
     // A request that polls for a lock makes calls, but no progress.
     const fresh = numbered(actor.calls).slice(count);
@@ -213,19 +225,35 @@ class ForcedOrder {
     return isKnown || markedIn(call, this.#marks) === "request";
   }
 
-  #show({ label }: Actor, calls: readonly SeenCall[]): void {
-    this.#trace.push(...calls.map(({ text }) => ({ who: label, text })));
+  /** The log lists a blocked call once it has its response. */
+  #addToTrace(actor: Actor | undefined, call: SeenCall): void {
+    const blocked = this.#trace.find(
+      (one) =>
+        one.isBlocked &&
+        one.isOpen &&
+        one.call.name === call.name &&
+        isOnConnection(call, one.call),
+    );
+    if (blocked) Object.assign(blocked, { call, isOpen: false });
+    else if (actor && this.#isOwn(actor, call) && !this.#own.watch.isPoll(call))
+      this.#trace.push({ slot: actor.slot, call });
   }
 
   /** If both were running at the end, only its connection shows whose call it is. */
-  #showRest(calls: readonly SeenCall[]): void {
+  #traceRest(calls: readonly SeenCall[]): void {
     const [held, other] = this.#actors;
-    const withheld = typeof other.blockedAt === "object" ? other.blockedAt : undefined;
-    const [actor, last] = withheld ? [other, withheld] : [held, this.#hit];
+    const withheld = typeof other.blockedAt === "object";
     const isAlone = !(withheld ? held : other).blockedAt;
-    const own = calls.filter((one) => isAlone || isOnConnection(one, last));
-    const writes = own.filter((one) => isWrite(one) && !one.hit && this.#isOwn(actor, one));
-    this.#show(actor, writes.slice(0, shownPerPart));
+    for (const call of calls) {
+      const { slot } = this.#trace.findLast((one) => isOnConnection(call, one.call)) ?? {};
+      const owner = this.#actors.find((one) => one.slot === slot);
+      this.#addToTrace(isAlone ? (withheld ? other : held) : owner, call);
+    }
+    // The log has listed the held call before its error.
+    const { name, failure } = this.#own.watch.failed ?? {};
+    const open = this.#trace.find(({ call, isOpen }) => isOpen && call.name === name);
+    if (open && failure && !this.#trace.some(({ call }) => call.failure === failure))
+      open.call = { ...open.call, failure };
   }
 
   /** The poll of a worker may be its claim too. */
@@ -249,14 +277,6 @@ class ForcedOrder {
     const write = firstWriteFrom(own, at, others);
     return write && { f: this.#actors[0].f, call: labelOf(write) };
   }
-}
-
-/** The writes, and the last calls before them, which may have read old data. */
-function aroundWrites(calls: readonly SeenCall[]): SeenCall[] {
-  const first = calls.findIndex(isWrite);
-  if (first < 0) return calls.slice(-shownPerPart);
-  const writes = calls.filter(isWrite).slice(0, shownPerPart);
-  return [...calls.slice(0, first).slice(-3), ...writes];
 }
 
 function isOnConnection(call: SeenCall, of: SeenCall | "unknown" | undefined): boolean {

@@ -15,7 +15,7 @@ export function labelOf({ name }: Pick<SeenCall, "name">): string {
 }
 
 /** A commit, or the `EXEC` of Redis, lists the writes of its transaction. */
-function targetsOf(call: SeenCall): string[] {
+export function targetsOf(call: SeenCall): string[] {
   const [, listed] = /^(?:COMMIT|EXEC) \((.*)/.exec(call.text) ?? [];
   const labels = listed?.replace(/\)$/, "").split(", ") ?? [labelOf(call)];
   // The paths under `/charges` name the same objects.

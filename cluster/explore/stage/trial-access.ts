@@ -1,6 +1,7 @@
 import { type Routine, resultOf } from "../../../nemesis/actor/interpreter.ts";
 import type { RunCheck } from "../../interfaces/command-checks.ts";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
+import { locatesCalls } from "../../interfaces/exploration.ts";
 import type { Client } from "../../interfaces/subject.ts";
 import type { Boot, Boots } from "../../run/lifecycle/boots.ts";
 import type { TrialAccess } from "../../run/lifecycle/stages/stages-options.ts";
@@ -41,6 +42,12 @@ export function trialAccess(
     seed: request.seed,
     control: () => control,
     exits: () => exits.update(),
+    followOutput: locatesCalls(request.workload.trials)
+      ? (onLog) => {
+          exits.follow(undefined);
+          control.listen?.({ onStart: () => undefined, onLog });
+        }
+      : undefined,
     duringFault: (edge, isActive, killed = []) => exits.duringFault(edge, isActive, killed),
     bootAgain: (): Routine<string | undefined> => resultOf((done) => boot().then(done, onError)),
     openClient: (thread, process) => clientOf(request, () => live, { thread, process }),

@@ -2,6 +2,7 @@ import { watchedBy } from "../../../nemesis/plan/triggers.ts";
 import { followsRole } from "../../../workloads/groups-and-phases.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { InputError } from "../../interfaces/errors.ts";
+import { locatesCalls } from "../../interfaces/exploration.ts";
 import type { Trigger } from "../../interfaces/run-events.ts";
 import type { RunRequest } from "../run-request.ts";
 
@@ -13,10 +14,11 @@ export function triggersOf(workload: Workload): Trigger[] {
   ];
 }
 
-/** A search counts the templates of the log lines, although it waits for none. */
+/** A search counts the templates of the log lines, although it waits for none. An exploration looks for stack traces. */
 export function followsLogs(workload: Workload): boolean {
   return (
     workload.nemesis.episodes !== undefined ||
+    locatesCalls(workload.trials) ||
     triggersOf(workload).some(({ kind }) => kind === "log")
   );
 }

@@ -1,25 +1,18 @@
 import type { Anomaly, ExplorationStats } from "porcupine-ts";
 import { groupBy } from "../../group-by.ts";
 import type { CheckerResult, RunResult } from "../../result.ts";
-import { asSentence, firstFew, plural, printable, truncated } from "../../wording/describe.ts";
+import { asSentence, plural, printable, truncated } from "../../wording/describe.ts";
 
 type TrialResult = NonNullable<ExplorationStats["results"]>[number];
 export type TrialDetail = Extract<Anomaly["detail"], { readonly kind: "trial" }>;
 
-/** The fields in which a trial differs from the nearest legal state. */
-export type TrialDiff = {
-  readonly caption: string;
-  readonly calls: NonNullable<TrialDetail["calls"]>;
-  /** The entry of a schedule that repeats the fault. */
-  readonly schedule: string | undefined;
-  readonly head: readonly string[];
-  readonly rows: readonly (readonly [
-    field: string,
-    observed: string,
-    expected: string,
-    read: string,
-  ])[];
-};
+/** In the text of an exploration, "held" is only for a hold. */
+export const statusWords = {
+  broken: "broken",
+  undecided: "undecided",
+  held: "passed",
+  untested: "not tested",
+} as const;
 
 export function isOfTrials({ checker }: { readonly checker: string }): boolean {
   return checker === "trials" || checker === "starts";
@@ -66,6 +59,9 @@ export type ResultView = {
   readonly line?: string;
   /** For a finding: the name with which `--only` repeats it. */
   readonly only?: string;
+  /** For a finding: what happened, without the advice, and the title of its pattern. */
+  readonly headline?: string;
+  readonly pattern?: string;
 };
 
 const outcomeTitles = {
@@ -101,6 +97,8 @@ function numbered(views: readonly ResultView[], { checks }: Explored): ResultVie
     .map(({ code, detail }, at) => ({
       ...(views[at] ?? { code, text: printable(asSentence(detail.headline)) }),
       number: at + 1,
+      headline: printable(asSentence(detail.headline)),
+      ...(detail.pattern && { pattern: detail.pattern.title }),
       only: printable(repeatedBy(detail)),
     }));
 }
@@ -153,70 +151,14 @@ export function untestedTrials(checks: readonly CheckerResult[]): string[] {
     .concat(others > 0 ? `${others} more, whose reasons are in the report` : []);
 }
 
-export function trialDiff({
-  failure,
-  accept,
-  nearest,
-  differences,
-  more,
-  calls = [],
-  fault,
-  lateCall,
-  pairs: [, ...others],
-}: TrialDetail): TrialDiff {
-  const [first] = differences;
-  const sentences = [
-    failure && asSentence(failure),
-    accept && "The call got an error, and only a part of it took effect.",
-    first && !first.field.includes(first.read) && `The difference is in ${first.read}.`,
-    nearest && `The nearest legal state is that of ${nearest}.`,
-    more > 0 && `It differs in ${plural(more, "more field")}.`,
-    lateCall && `The likely cause is ${lateCall}, which came after the other request's write.`,
-    others.length > 0 &&
-      (lateCall
-        ? `That call also does damage in ${firstFew(others)}.`
-        : `${accept ? "Such" : "The same"} damage also follows ${firstFew(others)}.`),
-  ];
-  return {
-    caption: printable(sentences.filter(Boolean).join(" ")),
-    calls: calls.map((call) => ({ ...call, text: printable(call.text) })),
-    schedule: fault && printable(scheduleEntry(fault)),
-    head: ["Field", "Observed", "Expected", "Read"],
-    rows: differences.map(({ field, observed, expected, read }) => [
-      printable(field),
-      printable(observed),
-      printable(expected),
-      printable(read),
-    ]),
-  };
-}
-
-function scheduleEntry(fault: NonNullable<TrialDetail["fault"]>): string {
-  const keys = Object.entries(fault).map(
-    ([name, value]) =>
-      `${name}: ${/^[a-z][\w-]*$/.test(`${value}`) ? value : JSON.stringify(value)}`,
-  );
-  return `{ fault: fail-call, ${keys.join(", ")} }`;
-}
-
-/** The calls as plain text. The one that Whitewater hit has a mark, and its note on the next line. */
-export function callLines(calls: TrialDiff["calls"]): string[] {
-  const width = Math.max(0, ...calls.map(({ who }) => who.length));
-  return calls.flatMap(({ who, text, note }, at) => {
-    const label = (who === calls[at - 1]?.who ? "" : who).padEnd(width);
-    const line = `${label} ${note ? "✗" : " "} ${truncated(text, 80)}`;
-    return note ? [line, `${" ".repeat(width + 5)}${note}`] : line;
-  });
-}
-
 export type Fault = NonNullable<ExplorationStats["faults"]>[number];
 
-/** Such as "2 broken, 30 held". */
-export function tallyOf(faults: readonly Fault[]): string {
-  return ["broken", "undecided", "held", "untested"]
-    .flatMap((wanted) => {
-      const count = faults.filter(({ status }) => status === wanted).length;
-      return count > 0 ? `${count} ${wanted}` : [];
+/** Such as "2 broken, 30 passed". */
+export function tallyOf(all: readonly Pick<Fault, "status">[]): string {
+  return Object.entries(statusWords)
+    .flatMap(([wanted, word]) => {
+      const count = all.filter(({ status }) => status === wanted).length;
+      return count > 0 ? `${count} ${word}` : [];
     })
     .join(", ");
 }

@@ -4,7 +4,8 @@ import { type Fault, tallyOf } from "../../explanation/by-checker/trial-view.ts"
 import { groupBy } from "../../group-by.ts";
 import { prose } from "../shared/prose.tsx";
 import { Section, Table } from "../shared/table.tsx";
-import { FoldedList, tones } from "./exploration.tsx";
+import { FoldedList } from "./exploration.tsx";
+import { Status } from "./status.tsx";
 
 /** Each operation's calls, and what each fault at them did. */
 export function CallCoverage({
@@ -76,7 +77,7 @@ function CallTable({ faults }: { readonly faults: readonly Fault[] }): VNode {
                 const { status, reason } = own.find(({ how }) => how === method) ?? {};
                 return (
                   <td key={method} title={reason}>
-                    {status && <span class={`chip ${tones[status]}`}>{status}</span>}
+                    {status && <Status status={status} />}
                   </td>
                 );
               })}

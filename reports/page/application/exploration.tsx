@@ -1,22 +1,15 @@
 import type { ExplorationStats } from "porcupine-ts";
 import type { VNode } from "preact";
-import {
-  howToAccept,
-  type TrialDiff,
-  trialResults,
-} from "../../explanation/by-checker/trial-view.ts";
-import type { RunResult } from "../../result.ts";
+import { howToAccept, type ResultView, tallyOf } from "../../explanation/by-checker/trial-view.ts";
+import type { ViewModel } from "../../view-model.ts";
 import { plural } from "../../wording/describe.ts";
 import { prose } from "../shared/prose.tsx";
 import { numeric, Section, Table } from "../shared/table.tsx";
+import { Matrix } from "./pair-matrix.tsx";
+import { Status, tones } from "./status.tsx";
 
-/** In the order of the table. */
-export const tones = {
-  broken: "invalid",
-  undecided: "unknown",
-  untested: "vacuous",
-  held: "valid",
-} as const;
+type Explored = NonNullable<ViewModel["explored"]>;
+type OnFinding = (number: number) => void;
 
 const whyIgnored = [
   ["unread", "Reads without a usable response"],
@@ -25,61 +18,64 @@ const whyIgnored = [
   ["declared", "Fields in `explore.ignore`"],
 ] as const;
 
-export function TrialEvidence({ diff }: { readonly diff: TrialDiff }): VNode {
-  const { calls, schedule, rows, caption } = diff;
-  const columns = [...new Set(calls.map(({ who }) => who))];
+/** How the report of an exploration opens. `details` shows the finding at `position`. */
+export function Exploration(props: {
+  readonly explored: Explored;
+  readonly stats: ExplorationStats | undefined;
+  readonly position: number;
+  readonly onPosition: (position: number) => void;
+  readonly details: VNode | false;
+}): VNode {
+  const { explored, stats, position, details } = props;
+  const [[, first = []] = []] = explored.results;
+  const onFinding = (number: number) => {
+    props.onPosition(number - 1);
+    document.querySelector("#anomaly")?.scrollIntoView();
+  };
   return (
     <>
-      {calls[0] && (
-        <Table
-          class="records"
-          caption="The calls between services, without most reads"
-          head={columns}
-        >
-          {calls.map(({ who, text, note }, at) => (
-            <tr key={at}>
-              {columns.map((column) => (
-                <td key={column}>
-                  {column === who && <code>{text}</code>}{" "}
-                  {column === who && note && <mark>{note}</mark>}
-                </td>
-              ))}
-            </tr>
-          ))}
-        </Table>
-      )}
-      {rows[0] ? <DiffTable diff={diff} /> : caption && <p>{caption}</p>}
-      {schedule && (
-        <p>
-          In a schedule: <code>{schedule}</code>
-        </p>
-      )}
+      {first[0]?.number && <Findings all={first} position={position} onFinding={onFinding} />}
+      {details}
+      {stats && <Pairs stats={stats} matrix={explored.matrix} onFinding={onFinding} />}
+      <TrialResults results={explored.results} />
     </>
   );
 }
 
-function DiffTable({ diff: { caption, head, rows } }: { readonly diff: TrialDiff }): VNode {
+/** All findings, the worst first. The one at `position` is shown in detail. */
+function Findings(props: {
+  readonly all: readonly ResultView[];
+  readonly position: number;
+  readonly onFinding: OnFinding;
+}): VNode {
   return (
-    <Table class="records" caption={caption} head={head}>
-      {rows.map(([field, observed, expected, read], at) => (
-        <tr key={at}>
-          <td>{field}</td>
-          <td>
-            <mark>{observed}</mark>
-          </td>
-          <td>{expected}</td>
-          <td>
-            <code>{read}</code>
-          </td>
-        </tr>
-      ))}
-    </Table>
+    <Section id="findings" title="Findings" note={`${props.all.length}, the worst first`}>
+      <Table class="findings" head={["No.", "Code", "What happened", "Pattern"]}>
+        {props.all.map(({ code, headline, pattern }, at) => (
+          <tr key={at} aria-current={at === props.position}>
+            <td>
+              <button
+                type="button"
+                title="Show its details"
+                onClick={() => props.onFinding(at + 1)}
+              >
+                {at + 1}
+              </button>
+            </td>
+            <td>
+              <code class="nowrap">{code}</code>
+            </td>
+            <td>{headline}</td>
+            <td class="nowrap">{pattern}</td>
+          </tr>
+        ))}
+      </Table>
+    </Section>
   );
 }
 
 /** The findings, the undecided results and the warnings, each with the line that accepts it. */
-export function TrialResults({ result }: { readonly result: RunResult }): VNode | null {
-  const sections = trialResults(result);
+function TrialResults({ results: sections }: Pick<Explored, "results">): VNode | null {
   if (sections.length === 0) return null;
   const counts = sections.map(([title, { length }]) => `${title}: ${length}`);
   return (
@@ -91,10 +87,11 @@ export function TrialResults({ result }: { readonly result: RunResult }): VNode 
           caption={title}
           head={["Code", "What happened", "Line for a baseline"]}
         >
-          {all.map(({ code, text, line }) => (
-            <tr key={line}>
-              <td>
-                <code class="nowrap">{code}</code>
+          {all.map(({ number, code, text, line }, at) => (
+            <tr key={at}>
+              <td class="nowrap">
+                {number && `${number}. `}
+                <code>{code}</code>
               </td>
               <td>{prose(text)}</td>
               <td>
@@ -110,10 +107,13 @@ export function TrialResults({ result }: { readonly result: RunResult }): VNode 
 }
 
 /** What an exploration tested, and what it left out of its comparisons. */
-export function Pairs({
+function Pairs({
   stats: { pairs, trials, controls, ignored, guesses = [] },
-}: {
+  matrix,
+  onFinding,
+}: Pick<Explored, "matrix"> & {
   readonly stats: ExplorationStats;
+  readonly onFinding: OnFinding;
 }): VNode {
   const rows = Object.keys(tones).flatMap((status) => pairs.filter((one) => one.status === status));
   return (
@@ -122,22 +122,26 @@ export function Pairs({
       title="Pairs"
       note={`${plural(trials, "trial")} and ${plural(controls, "control")}`}
     >
+      {rows[0] && <Matrix matrix={matrix} onFinding={onFinding} />}
       {rows[0] && (
-        <Table head={["Status", "Pair", numeric("Trials"), numeric("Differing"), "Notes"]}>
-          {rows.map(({ status, name, trials, differing, reason, notes }) => (
-            <tr key={name}>
-              <td>
-                <span class={`chip ${tones[status]}`}>{status}</span>
-              </td>
-              <td>
-                <code class="nowrap">{name}</code>
-              </td>
-              <td class="number">{trials}</td>
-              <td class="number">{differing}</td>
-              <td>{prose([reason ?? [], notes].flat().join("; "))}</td>
-            </tr>
-          ))}
-        </Table>
+        <details class="response">
+          <summary>All pairs: {tallyOf(pairs)}</summary>
+          <Table head={["Status", "Pair", numeric("Trials"), numeric("Differing"), "Notes"]}>
+            {rows.map(({ status, name, trials, differing, reason, notes }) => (
+              <tr key={name}>
+                <td>
+                  <Status status={status} />
+                </td>
+                <td>
+                  <code class="nowrap">{name}</code>
+                </td>
+                <td class="number">{trials}</td>
+                <td class="number">{differing}</td>
+                <td>{prose([reason ?? [], notes].flat().join("; "))}</td>
+              </tr>
+            ))}
+          </Table>
+        </details>
       )}
       {whyIgnored.map(([kind, title]) => (
         <FoldedList key={kind} title={title} lines={ignored[kind]} />

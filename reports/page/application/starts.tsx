@@ -2,7 +2,8 @@ import type { VNode } from "preact";
 import { startsIn } from "../../explanation/by-checker/trial-view.ts";
 import type { RunResult } from "../../result.ts";
 import { Section, Table } from "../shared/table.tsx";
-import { FoldedList, tones } from "./exploration.tsx";
+import { FoldedList } from "./exploration.tsx";
+import { Status } from "./status.tsx";
 
 export function Starts({ checks }: Pick<RunResult, "checks">): VNode | null {
   const { faults = [], leftOut = [] } = startsIn(checks) ?? {};
@@ -13,7 +14,7 @@ export function Starts({ checks }: Pick<RunResult, "checks">): VNode | null {
         {faults.map(({ name, text, status, reason }) => (
           <tr key={name}>
             <td>
-              <span class={`chip ${tones[status]}`}>{status}</span>
+              <Status status={status} />
             </td>
             <td title={text}>
               <code>{name}</code>

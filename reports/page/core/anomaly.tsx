@@ -8,8 +8,8 @@ import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { NodeLane } from "../../nodes/node-lanes.ts";
 import { asSentence, formatKey, formatMoment, plural } from "../../wording/describe.ts";
 import { clientName } from "../../wording/notation.ts";
-import { TrialEvidence } from "../application/exploration.tsx";
 import { FailedCalls, Suspect } from "../application/suspect.tsx";
+import { TrialEvidence } from "../application/trial-evidence.tsx";
 import { LogExcerpt } from "../sections/log-excerpt.tsx";
 import { prose } from "../shared/prose.tsx";
 import { numeric, Table } from "../shared/table.tsx";
@@ -24,6 +24,7 @@ type Props = {
   readonly bands: readonly FaultBand[];
   readonly nodes: readonly NodeLane[];
   readonly selected: number | null;
+  readonly manual?: string | undefined;
   readonly onPosition: (position: number) => void;
   readonly onSelect: (index: number) => void;
 };
@@ -40,6 +41,7 @@ export function AnomalySection(props: Props): VNode | null {
     <section id="anomaly" aria-labelledby="anomaly-title">
       <div class="bar">
         <h2 id="anomaly-title">
+          {focus.diff && `Finding ${position + 1}: `}
           {focus.title}
           {focus.key !== null && (
             <>
@@ -55,7 +57,7 @@ export function AnomalySection(props: Props): VNode | null {
       </div>
       <p class="meaning">{prose(focus.meaning)}</p>
       {focus.caveat && <p class="meaning">{prose(focus.caveat)}</p>}
-      {position > 0 && <p>{prose(asSentence(focus.sentence))}</p>}
+      {(position > 0 || focus.diff) && <p>{prose(asSentence(focus.sentence))}</p>}
       <RuleLine rule={focus.rule} />
       {focus.gap !== null && (
         <p class="rule gap">
@@ -64,7 +66,7 @@ export function AnomalySection(props: Props): VNode | null {
         </p>
       )}
       {!isDescribedByRule(focus) && <Against focus={focus} />}
-      {focus.diff && <TrialEvidence diff={focus.diff} />}
+      {focus.diff && <TrialEvidence diff={focus.diff} manual={props.manual} />}
       {focus.suspect && (
         <Suspect suspect={focus.suspect} fault={bands.find(({ id }) => id === focus.fault)} />
       )}

@@ -1,6 +1,6 @@
 import type { VNode } from "preact";
 import { claimsOf } from "../../claims/claims-of.ts";
-import { claimMarks } from "../../claims/word-claims.ts";
+import { claimMarks, wordForHeld } from "../../claims/word-claims.ts";
 import type { RunResult } from "../../result.ts";
 import type { ViewModel } from "../../view-model.ts";
 import { plural } from "../../wording/describe.ts";
@@ -28,6 +28,7 @@ export function Claims({ view }: { view: ViewModel }): VNode {
   const { result } = view;
   const claims = claimsOf(result);
   const { lines, tally, excluded } = view.claims;
+  const wordFor = (status: string) => (status === "held" ? wordForHeld(claims) : status);
   const meaning = meanings[result.verdict];
   const causes = meaning ? [meaning, ...overloadFirst(result), ...result.environment] : [];
   return (
@@ -39,7 +40,7 @@ export function Claims({ view }: { view: ViewModel }): VNode {
         {lines.map(({ status, label, text }) => (
           <li key={label + text} class={`claim ${tones[status]}`}>
             <b class="chip">
-              <span role="img" aria-label={status}>
+              <span role="img" aria-label={wordFor(status)}>
                 {claimMarks[status]}
               </span>{" "}
               {label}
@@ -54,7 +55,7 @@ export function Claims({ view }: { view: ViewModel }): VNode {
         <Table head={["Status", "Claim", "Need", "Source", "Evidence or reason"]}>
           {claims.map((claim, at) => (
             <tr key={at}>
-              <td class={`chip ${tones[claim.status]}`}>{claim.status}</td>
+              <td class={`chip ${tones[claim.status]}`}>{wordFor(claim.status)}</td>
               <td title={claim.id}>{prose(claim.text)}</td>
               <td>{claim.need}</td>
               <td>{prose(claim.source)}</td>

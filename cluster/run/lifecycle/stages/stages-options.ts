@@ -4,6 +4,7 @@ import type { Edge } from "../../../interfaces/calls.ts";
 import type { RunCheck } from "../../../interfaces/command-checks.ts";
 import type { CallControl, Control } from "../../../interfaces/control.ts";
 import type { Clock, NodeName } from "../../../interfaces/node-env.ts";
+import type { NodeListener } from "../../../interfaces/run-events.ts";
 import type { Client, Subject } from "../../../interfaces/subject.ts";
 import type { ClassifiedExit } from "../../verdict/exits/classify-exit.ts";
 import type { PlanTerms } from "../../verdict/run-terms.ts";
@@ -29,6 +30,8 @@ export type TrialAccess = {
   control(): Control;
   /** Replaces the cluster by a healthy one with empty data. Returns why that failed. Calls then fail until a boot succeeds. */
   bootAgain(): Routine<string | undefined>;
+  /** Passes on the output of all nodes from now on. Their exits then no longer count. Absent if the run does not follow it. */
+  readonly followOutput?: ((onLog: NodeListener["onLog"]) => void) | undefined;
   /** The exits of all boots so far, on the clock of the history. */
   exits(): readonly ClassifiedExit[];
   /** Call before and after each fault. `killed` are the nodes that it will kill, and the fault lasts until they have started. */

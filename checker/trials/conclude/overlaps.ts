@@ -1,0 +1,81 @@
+// Finds the reads of a forced order that came before a write of the other actor, and the writes that may have relied on them.
+import type { Deviation } from "../decide/compare-trials.ts";
+import type { CallFacts, TracedCall } from "../lines.ts";
+
+/** `at` is the position in the trace. */
+export type Step = CallFacts & { readonly at: number; readonly text: string };
+
+/** One actor has `read` the `target`, without seeing the other's write `rival` to it, and then made any `write`. */
+export type Overlap = {
+  readonly target: string;
+  readonly read: Step;
+  readonly rival: Step;
+  readonly write: Step;
+  /** Whether `write` took effect after `rival`. */
+  readonly isLast: boolean;
+  /** Whether the text of `write` has the name of a damaged field. */
+  readonly namesField: boolean;
+};
+
+export function stepsOf(trace: readonly TracedCall[]): Step[] {
+  return trace.flatMap(({ facts, text }, at) => (facts ? { ...facts, at, text } : []));
+}
+
+/** The position from which the other actor can see a write. Infinity if it was never committed. */
+export function visibleAt(write: Step, steps: readonly Step[]): number {
+  if (write.kind === "write") return write.at;
+  const ends = ({ slot, callee, verb, at }: Step) =>
+    slot === write.slot && callee === write.callee && verb === "COMMIT" && at > write.at;
+  return steps.find(ends)?.at ?? Infinity;
+}
+
+/** The likeliest cause comes first: a write that names a damaged field, after the latest read. */
+export function overlapsIn(steps: readonly Step[], { differences }: Deviation): Overlap[] {
+  // The outer names of a long path only say where a response has the object, and most statements have an id.
+  const fields = differences
+    .flatMap(({ path }) =>
+      path
+        .slice(1)
+        .filter((key) => key.startsWith("."))
+        .slice(-2),
+    )
+    .map((key) => plain(key.slice(1)))
+    .filter((name) => name !== "id");
+  const writes = steps.filter(({ kind, verb }) => kind !== "read" && verb !== "COMMIT");
+  const rivals = writes.filter((one) => !one.isEmpty && visibleAt(one, steps) < Infinity);
+  // A read that waited for a lock has seen the other's commit.
+  const reads = steps.filter(({ kind, isBlocked }) => kind === "read" && !isBlocked);
+  const all = writes.flatMap((write) => {
+    const words = write.text.match(/\w+/g)?.map(plain) ?? [];
+    const namesField = fields.some(
+      (name) => words.includes(name) && !write.targets.map(plain).includes(name),
+    );
+    return rivals.flatMap((rival): Overlap[] => {
+      const seenAt = visibleAt(rival, steps);
+      const [target = ""] = rival.targets;
+      const read = reads.findLast(
+        ({ slot, callee, targets, at }) =>
+          slot === write.slot &&
+          callee === rival.callee &&
+          targets.includes(target) &&
+          at < Math.min(seenAt, write.at),
+      );
+      // A blocked write goes on only after the other's commit.
+      const isLast = Boolean(write.isBlocked) || seenAt < visibleAt(write, steps);
+      return read && rival.slot !== write.slot
+        ? [{ target, read, rival, write, isLast, namesField }]
+        : [];
+    });
+  });
+  const isInsert = ({ rival }: Overlap) => Number(rival.verb === "INSERT");
+  return all.sort(
+    (a, b) =>
+      Number(b.namesField) - Number(a.namesField) ||
+      isInsert(a) - isInsert(b) ||
+      b.read.at - a.read.at,
+  );
+}
+
+function plain(name: string): string {
+  return name.toLowerCase().replaceAll("_", "");
+}

@@ -1,0 +1,203 @@
+// Names the mistake that a forced order shows. The calls only tell which tables were used, and not which rows. So a pattern also
+// needs the kind of damage that it causes, and gets no name if its calls are ambiguous.
+import type { Damage } from "../compare/differences.ts";
+import type { Deviation } from "../decide/compare-trials.ts";
+import { type PlannedPair, roleOf } from "../lines.ts";
+import { type Overlap, overlapsIn, type Step, visibleAt } from "./overlaps.ts";
+
+type Evidence = {
+  readonly pair: PlannedPair;
+  readonly deviation: Deviation;
+  readonly damage: Damage;
+  readonly steps: readonly Step[];
+  readonly overlaps: readonly Overlap[];
+};
+
+/** The calls that explain a race, each with its part in a few words. Only a `witness` is not at fault. */
+export type Parts = readonly (readonly [step: Step, part: string, witness?: "witness"])[];
+
+type Pattern = {
+  readonly title: string;
+  readonly remedy: string;
+  readonly find: (evidence: Evidence) => Parts | false | undefined;
+};
+
+/** By their anchors in the manual. The first that fits names the race. */
+const patterns: Readonly<Record<string, Pattern>> = {
+  deadlock: {
+    title: "Deadlock",
+    remedy: "Take the locks in the same order in both requests, or retry the transaction",
+    find: (evidence) => failureOf("deadlock", evidence),
+  },
+  "unhandled-conflict": {
+    title: "Unhandled conflict",
+    remedy: "Retry the whole transaction after a serialization failure, or return status 409",
+    find: (evidence) => failureOf("serialization", evidence),
+  },
+  "job-before-commit": {
+    title: "Job before commit",
+    remedy: "Queue the job after the commit, or write it to an outbox in the same transaction",
+    find: earlyJob,
+  },
+  "check-then-act": {
+    title: "Check-then-act",
+    remedy: "Lock or claim the row before the outside call, and send an idempotency key",
+    find: ({ deviation, overlaps, steps }) =>
+      has(deviation, "repeated-effect") &&
+      partsOf(
+        overlaps.find(({ write }) => isOutside(write) && followsTwin(write, steps)),
+        "repeated call",
+      ),
+  },
+  "check-then-insert": {
+    title: "Check-then-insert",
+    remedy: "Add a unique index, and turn its violation into status 409 or use an upsert",
+    find: secondInsert,
+  },
+  "stale-cache-fill": {
+    title: "Stale cache fill",
+    remedy: "Put a version of the data in the cache key, or fill only if no write came in between",
+    find: staleFill,
+  },
+  "check-then-update": {
+    title: "Check-then-update",
+    remedy: "Repeat the check in the condition of the write, or lock the row when you read it",
+    find: (evidence) =>
+      has(evidence.deviation, "double-success") && partsOf(overwrite(evidence), "unchecked write"),
+  },
+  "read-modify-write": {
+    title: "Read-modify-write",
+    remedy:
+      "Write only the changed fields, let the database compute the new value, or lock the row when you read it",
+    find(evidence) {
+      const found = overwrite(evidence);
+      // A statement such as `SET n = n + 1` does not write back what the request has read.
+      const isCopy = found?.namesField && !/[+-] ?\?|\bselect\b|\$inc\b/i.test(found.write.text);
+      const fits =
+        evidence.damage === "lost-effect" || (evidence.damage === "wrong-number" && isCopy);
+      return fits && found?.write.verb !== "DELETE" && partsOf(found, "overwriting write");
+    },
+  },
+};
+
+export type Diagnosis = {
+  readonly pattern?: { readonly name: string; readonly title: string; readonly remedy: string };
+  readonly parts: Parts;
+  /** If no call has a part: the calls that may have one. */
+  readonly candidates: readonly Step[];
+};
+
+export function diagnose(given: Omit<Evidence, "overlaps">): Diagnosis {
+  // The actors of `apart` share tables, but no rows.
+  const overlaps = given.pair.scenario === "apart" ? [] : overlapsIn(given.steps, given.deviation);
+  const evidence = { ...given, overlaps };
+  for (const [name, { find, ...texts }] of Object.entries(patterns)) {
+    const parts = find(evidence);
+    if (parts) return { pattern: { name, ...texts }, parts, candidates: [] };
+  }
+  const parts = partsOf(overwrite(evidence), "later write") ?? [];
+  const open = parts[0] ? [] : overlaps.filter(isOnOneTarget);
+  return { parts, candidates: open.flatMap(({ read, rival, write }) => [read, rival, write]) };
+}
+
+function partsOf(overlap: Overlap | undefined, ofWrite: string): Parts | undefined {
+  return (
+    overlap && [
+      [overlap.read, "stale read"],
+      [overlap.rival, "write that the read missed", "witness"],
+      [overlap.write, ofWrite],
+    ]
+  );
+}
+
+function has({ rulings }: Deviation, wanted: string): boolean {
+  return rulings.some(({ code, outcome }) => code === wanted && outcome === "finding");
+}
+
+function isOutside({ targets }: Step): boolean {
+  return targets.some((target) => target.startsWith("/"));
+}
+
+function followsTwin({ slot, callee, call, at }: Step, steps: readonly Step[]): boolean {
+  return steps.some(
+    (one) => one.slot !== slot && one.at < at && one.callee === callee && one.call === call,
+  );
+}
+
+function isOnOneTarget({ target, write, isLast }: Overlap): boolean {
+  return isLast && write.targets.includes(target);
+}
+
+function failureOf(kind: string, { deviation, steps }: Evidence): Parts | false | undefined {
+  const failed = steps.find(({ failure }) => failure?.startsWith(kind));
+  return has(deviation, "server-error") && failed && [[failed, `failed: ${failed.failure}`]];
+}
+
+/** Among several tables, only one whose write names a damaged field counts. */
+function overwrite({ overlaps, damage }: Evidence): Overlap | undefined {
+  const all = overlaps.filter(
+    (one) => isOnOneTarget(one) && one.write.verb !== "INSERT" && !one.write.isEmpty,
+  );
+  const isClear = all[0]?.namesField || new Set(all.map(({ target }) => target)).size === 1;
+  return isClear && damage !== "server-error" ? all[0] : undefined;
+}
+
+/** A check that found a row has not led to the insertion. */
+function secondInsert({ overlaps, damage, deviation }: Evidence): Parts | undefined {
+  const isDouble =
+    has(deviation, "double-success") || damage === "extra-effect" || damage === "unreadable-data";
+  const found = overlaps.find(
+    (one) =>
+      isOnOneTarget(one) &&
+      one.read.isEmpty &&
+      [one.rival, one.write].every(({ verb }) => verb === "INSERT") &&
+      (one.write.failure ? one.write.failure.startsWith("unique") : isDouble),
+  );
+  return partsOf(found, "second insert");
+}
+
+/** A reader fills a key that it has just found empty. If it writes nothing and still changes later reads, its cache is in memory. */
+function staleFill({ pair, steps, overlaps, damage }: Evidence): Parts | undefined {
+  const slot = [0, 1].find((one) => roleOf(pair, one) === "read");
+  const isOfState = !["server-error", "wrong-response", "unreadable-data"].includes(damage);
+  if (pair.scenario !== "read" || !isOfState) return undefined;
+  const own = steps.filter((one) => one.slot === slot);
+  const followsMiss = ({ targets: [key = ""], at }: Step) =>
+    own.some(
+      (one) => one.kind === "read" && one.isEmpty && one.at < at && one.targets.includes(key),
+    );
+  const fill = overlaps.find(
+    (one) => own.includes(one.write) && one.isLast && !isOnOneTarget(one) && followsMiss(one.write),
+  );
+  if (fill || own.some(({ kind }) => kind !== "read")) return partsOf(fill, "stale fill");
+  const read = own.findLast((one) =>
+    steps.some(
+      (other) => other.kind !== "read" && one.at < visibleAt(other, steps) && shares(one, other),
+    ),
+  );
+  return read && [[read, "stale read"]];
+}
+
+/** The request tells another service about the job, and the worker then uses a table whose change is not yet committed. */
+function earlyJob({ pair, steps }: Evidence): Parts | undefined {
+  const writes = steps.filter(
+    ({ slot, kind }) => pair.scenario === "early" && slot === 0 && kind !== "read",
+  );
+  for (const use of steps.filter(({ slot }) => slot === 1)) {
+    const late = writes.find((one) => shares(one, use) && use.at < visibleAt(one, steps));
+    const push = writes.findLast(
+      ({ kind, callee, at }) => kind === "write" && callee !== use.callee && at < use.at,
+    );
+    if (late && push)
+      return [
+        [push, "queued the job"],
+        [use, "ran before the commit", "witness"],
+        [late, "write that the job missed", "witness"],
+      ];
+  }
+  return undefined;
+}
+
+function shares(one: Step, other: Step): boolean {
+  return one.callee === other.callee && one.targets.some((name) => other.targets.includes(name));
+}

@@ -1,0 +1,71 @@
+// Chooses the calls that a finding shows, and says which part each had, and where the code makes it.
+import type { Anomaly } from "../../contracts/anomaly.ts";
+import type { Damage } from "../compare/differences.ts";
+import type { Deviation } from "../decide/compare-trials.ts";
+import type { Exploration } from "../exploration.ts";
+import type { CallFacts, CallId, PlannedPair, Trial } from "../lines.ts";
+import { stepsOf } from "./overlaps.ts";
+import { type Diagnosis, diagnose } from "./patterns.ts";
+
+/** A call at fault, which the actor in `slot` makes. `at` is its position in the trace. */
+export type Suspect = CallId & { readonly slot: number; readonly at: number };
+
+export type Explained = Diagnosis & { readonly suspects: readonly Suspect[] };
+
+type ShownCalls = NonNullable<Extract<Anomaly["detail"], { kind: "trial" }>["calls"]>;
+
+/** The calls that explain the finding may exceed this. */
+const shownMax = 10;
+
+export function explain(
+  pair: PlannedPair,
+  deviation: Deviation,
+  damage: Damage,
+  exploration: Exploration,
+): Explained {
+  const { trial } = deviation;
+  const { trace = [], lateCall } = trial;
+  const steps = stepsOf(trace);
+  const diagnosis = diagnose({ pair, deviation, damage, steps });
+  const hit = trace.findIndex(({ note }) => note);
+  const fault = exploration.faultOf(trial);
+  if (fault) return { ...diagnosis, suspects: hit < 0 ? [] : [{ ...fault, slot: 0, at: hit }] };
+  const blamed = diagnosis.parts.flatMap(([step, , witness]) => (witness ? [] : step));
+  const other =
+    steps.find(({ failure }) => failure) ??
+    steps.findLast(({ isBlocked }) => isBlocked && lateCall) ??
+    steps.find(({ at }) => at === hit);
+  return { ...diagnosis, suspects: blamed[0] ? blamed : other ? [other] : [] };
+}
+
+export function shownCalls(
+  { trace = [] }: Trial,
+  pair: PlannedPair,
+  { parts = [], candidates = [], suspects = [] }: Partial<Explained>,
+  exploration: Exploration,
+): ShownCalls {
+  const hit = trace.findIndex(({ note }) => note);
+  const all = trace.map(({ facts, ...call }, at) => {
+    const part = parts.find(([step]) => step.at === at)?.[1] ?? troubleOf(facts);
+    const suspect = suspects.find((one) => one.at === at);
+    const frames = suspect && exploration.framesOf(pair.operations[suspect.slot] ?? "", suspect);
+    const isKey = !facts || part || call.note || candidates.some((step) => step.at === at);
+    const rank = isKey ? 0 : rankOf(facts);
+    return { at, rank, shown: { ...call, ...(part && { part }), ...(frames?.[0] && { frames }) } };
+  });
+  return all
+    .sort((a, b) => a.rank - b.rank || Math.abs(a.at - hit) - Math.abs(b.at - hit))
+    .filter(({ rank }, place) => rank === 0 || place < shownMax)
+    .sort((a, b) => a.at - b.at)
+    .map(({ shown }) => shown);
+}
+
+function troubleOf({ failure, isBlocked }: Partial<CallFacts> = {}): string | undefined {
+  if (failure) return `failed: ${failure}`;
+  return isBlocked && "blocked";
+}
+
+function rankOf({ verb, kind }: CallFacts): number {
+  if (verb === "COMMIT") return 1;
+  return kind === "read" ? 3 : 2;
+}

@@ -1,0 +1,72 @@
+// Finds the code behind each finding. It fails each call at fault once more, and keeps the stack trace that the service logs. These
+// trials come after the last snapshot and get no line `trial`, so they cannot change the verdict.
+import { type Suspect, suspectsIn } from "porcupine-ts/internal";
+import { type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
+import { nemesisLine } from "../../../workloads/clients/recorder.ts";
+import type { Aim, SeenCall } from "../../interfaces/named-calls.ts";
+import { Deadline } from "../../interfaces/utilities/deadline.ts";
+import type { Conduct } from "../trials/send-trials.ts";
+import type { Group, TrialRunner } from "../trials/trial-runner.ts";
+import { type CallWatch, pollMs } from "./call-watch.ts";
+import { ownFrames } from "./stack-frames.ts";
+
+type Line = { readonly node: string; readonly text: string };
+
+/** No trial starts after this time. */
+const totalMaxMs = 20_000;
+/** A service may write its log after its response, and the driver passes that on a little later. */
+const logWaitMs = 300;
+const linesMax = 2000;
+/** A service that has logged no frames this often probably never does. */
+const silentMax = 4;
+
+export function* locateCalls(
+  runner: TrialRunner,
+  watch: CallWatch,
+  groups: readonly Group[],
+): Routine {
+  const { clock, followOutput, onProgress } = runner.options;
+  const suspects = suspectsIn(runner.seen).filter((one) => watch.access.mayFail(one));
+  if (followOutput === undefined || suspects.length === 0 || runner.mustStop()) return;
+  onProgress("failing the calls of the findings once more, to find their lines of code");
+  const lines: Line[] = [];
+  followOutput((node, text) => lines.length < linesMax && lines.push({ node, text }));
+  const deadline = new Deadline(clock, totalMaxMs);
+  /** By service: its trials without frames. Negative once it has logged some. */
+  const silent = new Map<string, number>();
+  for (const suspect of suspects) {
+    const { caller, callee, call, occurrence, slot } = suspect;
+    const { pair, scenario } = groups.find((one) => one.pair.name === suspect.pair) as Group;
+    const [f = "", count = 0] = [pair.operations[slot], silent.get(caller)];
+    if (!scenario || count >= silentMax || runner.seen.framesOf(f, suspect)) continue;
+    if (deadline.isDue() || runner.mustStop()) return;
+    const frames: string[] = [];
+    const conduct = failOnce(suspect, watch, lines, frames);
+    const staging = runner.workers?.stagingOf(pair, scenario);
+    const action = { order: `${slot}`, isControl: false };
+    // If the setup fails, an earlier of these trials has brought a service down.
+    if (typeof (yield* runner.sender.send(pair, scenario, action, conduct, staging)) === "string")
+      return;
+    silent.set(caller, frames[0] ? -Infinity : count + 1);
+    runner.record(nemesisLine("call-site", { f, caller, callee, call, occurrence, frames }));
+  }
+}
+
+function failOnce(suspect: Suspect, watch: CallWatch, lines: Line[], frames: string[]): Conduct {
+  const { caller, callee, call: name, occurrence, slot } = suspect;
+  const aim: Aim = { caller, callee, name, occurrence, fault: "reset-before" };
+  return function* (send) {
+    yield* watch.take();
+    yield* watch.setAim(aim, true);
+    lines.length = 0;
+    const sent = [yield* send(slot)];
+    let hit: SeenCall | undefined;
+    for (let ms = 0; ms < logWaitMs; ms += pollMs) {
+      yield* sleep(pollMs);
+      hit ??= (yield* watch.take()).find((one) => one.hit === aim.fault);
+    }
+    yield* watch.setAim(aim, false);
+    frames.push(...ownFrames(lines.flatMap(({ node, text }) => (node === hit?.node ? text : []))));
+    return { sent };
+  };
+}

@@ -1,0 +1,114 @@
+import { asSentence, firstFew, plural, printable, truncated } from "../../wording/describe.ts";
+import type { TrialDetail } from "./trial-view.ts";
+
+/** `remark` has the call's part in the race, and what Whitewater did to it. `code` has the lines that make it. */
+type ShownCall = {
+  readonly who: string;
+  readonly text: string;
+  readonly remark: string;
+  readonly isHit: boolean;
+  readonly code: readonly string[];
+};
+
+/** The fields in which a trial differs from the nearest legal state, and the calls that led there. */
+export type TrialDiff = {
+  readonly caption: string;
+  /** `page` is the path of its remedies in the package. */
+  readonly pattern?: { readonly title: string; readonly remedy: string; readonly page: string };
+  readonly calls: readonly ShownCall[];
+  /** The entry of a schedule that repeats the fault. */
+  readonly schedule: string | undefined;
+  readonly head: readonly string[];
+  readonly rows: readonly (readonly [
+    field: string,
+    observed: string,
+    expected: string,
+    read: string,
+  ])[];
+};
+
+/** A request with a long body, such as a GraphQL query, must not push the values out of view. */
+const readCharsMax = 70;
+
+export function trialDiff(detail: TrialDetail): TrialDiff {
+  const { differences, calls = [], fault, pattern } = detail;
+  return {
+    caption: printable(captionOf(detail)),
+    ...(pattern && {
+      pattern: { ...pattern, page: `cluster/docs/race-remedies.md#${pattern.name}` },
+    }),
+    calls: calls.map(({ who, text, part, note, location, frames = [] }) => ({
+      who: printable(who),
+      text: printable(text),
+      remark: printable([part, note].filter(Boolean).join(", ")),
+      isHit: note !== undefined,
+      code: (location ? [location] : frames).map((line) => printable(`at ${line}`)),
+    })),
+    schedule: fault && printable(scheduleEntry(fault)),
+    head: ["Field", "Observed", "Expected", "Read"],
+    rows: differences.map(({ field, observed, expected, read }) => [
+      printable(field),
+      printable(observed),
+      printable(expected),
+      printable(truncated(read, readCharsMax)),
+    ]),
+  };
+}
+
+function captionOf(detail: TrialDetail): string {
+  const { failure, accept, nearest, differences, more, lateCall, calls = [] } = detail;
+  const [{ field = "", read = "" } = {}] = differences;
+  const [, ...others] = detail.pairs;
+  const hasCause = calls.some(({ part }) => part === "stale read") || detail.pattern;
+  const sentences = [
+    failure && asSentence(failure),
+    accept && "The call got an error, and only a part of it took effect.",
+    !field.includes(read.slice(0, readCharsMax)) &&
+      `The difference is in ${truncated(read, readCharsMax)}.`,
+    nearest && `The nearest legal state is that of ${nearest}.`,
+    more > 0 && `It differs in ${plural(more, "more field")}.`,
+    lateCall &&
+      !hasCause &&
+      `The likely cause is ${lateCall}, which came after the other request's write.`,
+    others.length > 0 &&
+      (lateCall
+        ? `The call ${lateCall} also does damage in ${firstFew(others)}.`
+        : `${accept ? "Such" : "The same"} damage also follows ${firstFew(others)}.`),
+  ];
+  return sentences.filter(Boolean).join(" ");
+}
+
+function scheduleEntry(fault: NonNullable<TrialDetail["fault"]>): string {
+  const keys = Object.entries(fault).map(
+    ([name, value]) =>
+      `${name}: ${/^[a-z][\w-]*$/.test(`${value}`) ? value : JSON.stringify(value)}`,
+  );
+  return `{ fault: fail-call, ${keys.join(", ")} }`;
+}
+
+const columnChars = 52;
+
+/** The calls as plain text, with a column for each actor or edge. The one that Whitewater hit has a mark. */
+export function callLines(calls: TrialDiff["calls"]): string[] {
+  const columns = [...new Set(calls.map(({ who }) => who))];
+  const width = columns.length > 1 ? columnChars : 2 * columnChars;
+  const lines = calls.flatMap(({ who, text, remark, isHit, code }) => {
+    const indent = " ".repeat(columns.indexOf(who) * (columnChars + 3));
+    const remarks = remark.match(new RegExp(`\\S.{0,${width - 3}}(?= |$)`, "g")) ?? [];
+    const below = [
+      ...remarks.map((one, at) => `${at === 0 ? "^" : " "} ${one}`),
+      ...code.map((one) => `  ${one}`),
+    ];
+    return [
+      `${indent}${isHit ? "✗" : " "} ${truncated(text, width)}`,
+      ...below.map((one) => `${indent}  ${one}`),
+    ];
+  });
+  return [
+    columns
+      .map((who) => `  ${who}`.padEnd(columnChars + 3))
+      .join("")
+      .trimEnd(),
+    ...lines,
+  ];
+}

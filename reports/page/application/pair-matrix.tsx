@@ -1,0 +1,53 @@
+import type { VNode } from "preact";
+import type { PairMatrix } from "../../explanation/by-checker/pair-matrix.ts";
+import { statusWords } from "../../explanation/by-checker/trial-view.ts";
+import { Table } from "../shared/table.tsx";
+import { tones } from "./status.tsx";
+
+const marks = { broken: "✕", undecided: "?", held: "✓", untested: "○" };
+
+/** Each two operations, with a mark for what their races showed. The number of a finding opens it. */
+export function Matrix(props: {
+  readonly matrix: PairMatrix;
+  readonly onFinding: (number: number) => void;
+}): VNode {
+  const { actors, rows } = props.matrix;
+  const legend = Object.entries(marks).map(
+    ([status, mark]) => `${mark} ${statusWords[status as keyof typeof marks]}`,
+  );
+  const head = actors.map((name) => (
+    <th key={name} title={name}>
+      <span>{name}</span>
+    </th>
+  ));
+  return (
+    <Table
+      class="pair-matrix"
+      caption={`${legend.join(" · ")} · empty: not paired. A number is that of the finding.`}
+      head={[<td key="" />, ...head]}
+    >
+      {rows.map((cells, row) => (
+        <tr key={row}>
+          <th scope="row" title={actors[row]}>
+            {actors[row]}
+          </th>
+          {cells.map((cell, column) => (
+            <td key={column} class={cell ? tones[cell.status] : ""} title={cell?.title}>
+              {cell?.finding ? (
+                <button type="button" onClick={() => props.onFinding(cell.finding ?? 1)}>
+                  ✕{cell.finding}
+                </button>
+              ) : (
+                cell && (
+                  <span role="img" aria-label={statusWords[cell.status]}>
+                    {marks[cell.status]}
+                  </span>
+                )
+              )}
+            </td>
+          ))}
+        </tr>
+      ))}
+    </Table>
+  );
+}
