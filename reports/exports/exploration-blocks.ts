@@ -11,7 +11,6 @@ import {
 } from "../explanation/by-checker/trial-view.ts";
 import { groupBy } from "../group-by.ts";
 import type { RunResult } from "../result.ts";
-import { shellWord } from "../wording/pasteable.ts";
 import { diffBlocks, storyBlocks } from "./anomaly-blocks.ts";
 import {
   type Block,
@@ -20,7 +19,6 @@ import {
   list,
   paragraph,
   prose,
-  shell,
   short,
   table,
   text,
@@ -46,14 +44,14 @@ export function findingList(result: RunResult): Block[] {
 
 /** One section for each finding. `focuses` starts with them. */
 export function findingDetails(result: RunResult, focuses: readonly Focus[]): Block[][] {
-  return findingsIn(result).map(({ number, text: said, only = "", line }, at) => {
+  return findingsIn(result).map(({ number, text: said, replay = "", line }, at) => {
     const focus = focuses[at] as Focus;
     return [
       heading(2, text(`Finding ${number}: ${focus.title}`)),
       paragraph(...prose(short(said, 1200))),
       ...diffBlocks(focus, at >= wholeMax),
       ...(at < wholeMax ? storyBlocks(focus) : []),
-      shell(`--only ${shellWord(only)} --seed ${result.seed}`),
+      paragraph(text("To repeat it: "), code(replay)),
       ...(line ? [paragraph(text("In a baseline: "), code(line))] : []),
     ];
   });

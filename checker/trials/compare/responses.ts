@@ -56,7 +56,7 @@ function newFailure(call: TrialCall, trial: Trial, { pair, learned }: Controlled
   if (!isError && (isDeclared || conflicts.includes(status))) return [];
   const expected = [...new Set(usual.map(wordsFor))].join(" or ");
   const observed = wordsFor(call) + (isError && trial.failure ? ` after ${trial.failure}` : "");
-  return [differenceOf(isError ? "status" : "refusal", f, ".outcome", expected, observed)];
+  return [differenceOf(isError ? "status" : "rejection", f, ".outcome", expected, observed)];
 }
 
 function wordsFor({ status, outcome }: TrialCall): string {

@@ -1,6 +1,7 @@
 // Finds the reads of a forced order that came before a write of the other actor, and the writes that may have relied on them.
 import type { Deviation } from "../decide/compare-trials.ts";
 import type { CallFacts, TracedCall } from "../lines.ts";
+import { plain } from "../normalize/names.ts";
 
 /** `at` is the position in the trace. */
 export type Step = CallFacts & { readonly at: number; readonly text: string };
@@ -41,15 +42,16 @@ export function overlapsIn(steps: readonly Step[], { differences }: Deviation): 
     )
     .map((key) => plain(key.slice(1)))
     .filter((name) => name !== "id");
+  const hasField = ({ text, targets }: Step) =>
+    (text.match(/\w+/g) ?? []).some(
+      (word) => fields.includes(plain(word)) && !targets.includes(word),
+    );
   const writes = steps.filter(({ kind, verb }) => kind !== "read" && verb !== "COMMIT");
   const rivals = writes.filter((one) => !one.isEmpty && visibleAt(one, steps) < Infinity);
   // A read that waited for a lock has seen the other's commit.
   const reads = steps.filter(({ kind, isBlocked }) => kind === "read" && !isBlocked);
   const all = writes.flatMap((write) => {
-    const words = write.text.match(/\w+/g)?.map(plain) ?? [];
-    const namesField = fields.some(
-      (name) => words.includes(name) && !write.targets.map(plain).includes(name),
-    );
+    const namesField = hasField(write);
     return rivals.flatMap((rival): Overlap[] => {
       const seenAt = visibleAt(rival, steps);
       const [target = ""] = rival.targets;
@@ -67,15 +69,10 @@ export function overlapsIn(steps: readonly Step[], { differences }: Deviation): 
         : [];
     });
   });
-  const isInsert = ({ rival }: Overlap) => Number(rival.verb === "INSERT");
   return all.sort(
     (a, b) =>
       Number(b.namesField) - Number(a.namesField) ||
-      isInsert(a) - isInsert(b) ||
+      Number(hasField(b.rival)) - Number(hasField(a.rival)) ||
       b.read.at - a.read.at,
   );
-}
-
-function plain(name: string): string {
-  return name.toLowerCase().replaceAll("_", "");
 }

@@ -27,12 +27,12 @@ const patterns: Readonly<Record<string, Pattern>> = {
   deadlock: {
     title: "Deadlock",
     remedy: "Take the locks in the same order in both requests, or retry the transaction",
-    find: (evidence) => failureOf("deadlock", evidence),
+    find: (evidence) => failureOf(/^deadlock/, evidence),
   },
   "unhandled-conflict": {
     title: "Unhandled conflict",
-    remedy: "Retry the whole transaction after a serialization failure, or return status 409",
-    find: (evidence) => failureOf("serialization", evidence),
+    remedy: "Retry the whole transaction after a conflict, or return status 409",
+    find: (evidence) => failureOf(/^(serialization|write conflict)/, evidence),
   },
   "job-before-commit": {
     title: "Job before commit",
@@ -42,12 +42,12 @@ const patterns: Readonly<Record<string, Pattern>> = {
   "check-then-act": {
     title: "Check-then-act",
     remedy: "Lock or claim the row before the outside call, and send an idempotency key",
-    find: ({ deviation, overlaps, steps }) =>
-      has(deviation, "repeated-effect") &&
-      partsOf(
-        overlaps.find(({ write }) => isOutside(write) && followsTwin(write, steps)),
-        "repeated call",
-      ),
+    find({ deviation, overlaps, steps }) {
+      const all = overlaps.filter(({ write }) => isOutside(write) && followsTwin(write, steps));
+      // A request checks the state of its object, rather than the records that it adds.
+      const found = all.find(({ rival }) => rival.verb !== "INSERT") ?? all[0];
+      return has(deviation, "repeated-effect") && partsOf(found, "repeated call");
+    },
   },
   "check-then-insert": {
     title: "Check-then-insert",
@@ -128,8 +128,8 @@ function isOnOneTarget({ target, write, isLast }: Overlap): boolean {
   return isLast && write.targets.includes(target);
 }
 
-function failureOf(kind: string, { deviation, steps }: Evidence): Parts | false | undefined {
-  const failed = steps.find(({ failure }) => failure?.startsWith(kind));
+function failureOf(kind: RegExp, { deviation, steps }: Evidence): Parts | false | undefined {
+  const failed = steps.find(({ failure = "" }) => kind.test(failure));
   return has(deviation, "server-error") && failed && [[failed, `failed: ${failed.failure}`]];
 }
 
@@ -142,10 +142,13 @@ function overwrite({ overlaps, damage }: Evidence): Overlap | undefined {
   return isClear && damage !== "server-error" ? all[0] : undefined;
 }
 
-/** A check that found a row has not led to the insertion. */
-function secondInsert({ overlaps, damage, deviation }: Evidence): Parts | undefined {
+/** A check that found a row has not led to the insertion. At a limit, or next to a damaged update, each may be of its own row. */
+function secondInsert(evidence: Evidence): Parts | undefined {
+  const { pair, overlaps, damage, deviation } = evidence;
   const isDouble =
-    has(deviation, "double-success") || damage === "extra-effect" || damage === "unreadable-data";
+    (has(deviation, "double-success") || ["extra-effect", "unreadable-data"].includes(damage)) &&
+    pair.scenario !== "last" &&
+    !overwrite(evidence)?.namesField;
   const found = overlaps.find(
     (one) =>
       isOnOneTarget(one) &&

@@ -2,6 +2,7 @@
 import type { Observed } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
 import { writesOf } from "../lines.ts";
+import { isColumnOf } from "../normalize/names.ts";
 import { isItem, listNameOf, nameOf, valuesAt } from "../normalize/places.ts";
 import { isWord, marksOf, textOf } from "../normalize/values.ts";
 import type { Scene } from "./scene.ts";
@@ -23,14 +24,13 @@ export function isMixedRead(difference: Difference, { trial, pair, learned }: Sc
 export function isStartedWork(difference: Difference, { trial }: Scene): boolean {
   const { read, expected, source } = difference;
   const name = isItem(difference) ? listNameOf(difference) : nameOf(difference);
-  const plain = (word: string) => word.toLowerCase().replaceAll("_", "");
   // A state such as `cancelled` must not be overwritten, although the claim names that field too.
   const replacesData = expected.some(isWord) || marksOf(expected).length > 0;
   return (
     !source &&
     !replacesData &&
     !trial.reads[read]?.isStrict &&
-    (trial.committed ?? []).some((word) => plain(word).endsWith(plain(name)))
+    (trial.committed ?? []).some((word) => isColumnOf(word, name))
   );
 }
 

@@ -24,7 +24,7 @@ type Rule = Row & { readonly applies: (difference: Labelled, scene: Scene) => un
 
 export type Code =
   | "server-error"
-  | "new-refusal"
+  | "new-rejection"
   | "double-success"
   | "equal-results"
   | "mixed-read"
@@ -76,13 +76,13 @@ export const table: Readonly<Record<Code, Rule>> = {
     advice: "Retry the transaction, or return status 409",
     applies: ({ source }) => source === "status",
   },
-  "new-refusal": {
+  "new-rejection": {
     outcome: "warning",
     meaning:
-      "In a race, a call gets a refusal that no control has, other than status 409, 412 or 429",
+      "In a race, a call gets a rejection that no control has, other than status 409, 412 or 429",
     example: "An edit gets status 404 during another edit.",
     advice: "If clients expect this response, add it to the operation's `rejected`",
-    applies: ({ source }) => source === "refusal",
+    applies: ({ source }) => source === "rejection",
   },
   "mixed-read": {
     outcome: "warning",

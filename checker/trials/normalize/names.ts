@@ -1,5 +1,5 @@
-// All that Whitewater guesses from a name. Ids and times help to normalize a response. Any other guess can only turn a finding
-// into an undecided result, so no name grants a pass.
+// All that Whitewater guesses from a name. Ids and times help to normalize a response. A guess from the words of a name can
+// otherwise only turn a finding into an undecided result. Only `isColumnOf` can turn one into a warning, namely `started-work`.
 import type { Value } from "./values.ts";
 
 type Guess = {
@@ -57,6 +57,16 @@ export function suggests(name: string, role: Role): boolean {
 /** Whether a field is `id`, or refers to one, as `authorId` does. */
 export function isReference(name: string): boolean {
   return /\bid$/.test(wordsOf(name));
+}
+
+/** Whether a word of a statement may be the column of a field, as `job_started_at` is for `startedAt`. */
+export function isColumnOf(word: string, field: string): boolean {
+  return plain(word).endsWith(plain(field));
+}
+
+/** The same for `startedAt` and `started_at`. */
+export function plain(name: string): string {
+  return name.toLowerCase().replaceAll("_", "");
 }
 
 /** What Whitewater guesses about a field that has this value. The trial has masked a secret before it was recorded. */

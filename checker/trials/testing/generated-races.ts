@@ -97,19 +97,19 @@ export const races: Readonly<Record<string, Behaviour>> = {
     usual: second(failed(500)),
     calls: second(failed(500)),
   }),
-  "is unavailable to the loser": correct("new-refusal", { calls: second(failed(503)) }),
-  "is unavailable after the work": correct("new-refusal", unavailable),
-  "is unavailable before the work": correct("new-refusal", unavailable, ({ before }) => before),
-  "reports an error with status 200": correct("new-refusal", { calls: second(failed(200)) }),
+  "is unavailable to the loser": correct("new-rejection", { calls: second(failed(503)) }),
+  "is unavailable after the work": correct("new-rejection", unavailable),
+  "is unavailable before the work": correct("new-rejection", unavailable, ({ before }) => before),
+  "reports an error with status 200": correct("new-rejection", { calls: second(failed(200)) }),
 
-  "does not find the object in a race": correct("new-refusal", { calls: second(refused(404)) }),
+  "does not find the object in a race": correct("new-rejection", { calls: second(refused(404)) }),
   "reports a conflict": correct(undefined, { calls: second(refused(409)) }),
   "reports a stale version": correct(undefined, { calls: second(refused(412)) }),
   "limits the rate": correct(undefined, { calls: second(refused(429)) }),
   "refuses as its file declares": correct(undefined, {
     calls: second(refused(423, { isDeclared: true })),
   }),
-  "declares a server error as a refusal": correct(undefined, {
+  "declares a server error as a rejection": correct(undefined, {
     calls: second(refused(500, { isDeclared: true })),
   }),
   "refuses both calls, and changes the state": wrong(

@@ -200,11 +200,7 @@ class ForcedOrder {
   *#collect(actor: Actor): Routine<boolean> {
     const count = actor.calls.length;
     const calls = yield* this.#own.watch.take();
-    const { released } = this.#own.watch;
-    if (actor.isWorker && released && released !== this.#released) {
-      this.#released = released;
-      this.#trace.push({ slot: actor.slot, call: released });
-    }
+    if (actor.isWorker) this.#traceStart(actor);
     for (const call of calls) {
       // The aim is armed in all replicas, so it may also stop the other actor.
       if (call.hit === "hold-before" && this.#hit)
@@ -223,6 +219,15 @@ class ForcedOrder {
     if (isWorker && !this.#own.watch.isIdle(call, this.#marks)) return true;
     const isKnown = this.#own.usualMs(f, { ...call, occurrence: 1 }) !== undefined;
     return isKnown || markedIn(call, this.#marks) === "request";
+  }
+
+  /** The log does not list the call with which a worker starts. A poll has run before it waited at the gate. */
+  #traceStart({ slot }: Actor): void {
+    const { released: call } = this.#own.watch;
+    if (call === undefined || call === this.#released) return;
+    this.#released = call;
+    const next = this.#trace.findIndex((one) => call.kind === "read" && one.call.atMs > call.atMs);
+    this.#trace.splice(next < 0 ? this.#trace.length : next, 0, { slot, call });
   }
 
   /** The log lists a blocked call once it has its response. */

@@ -44,7 +44,7 @@ async function explored(t: Test, failing = 0) {
   const { signal } = new AbortController();
   const request = {
     ...{ runDir, subject, drainSignal: signal, abortSignal: signal, keep: "always" },
-    workload: { nodes: 1, nemesis: { faults: [] } },
+    workload: { nodes: 1, nemesis: { faults: [] }, trials: {} },
     terms: { topology: { roles, application: {} }, recoveryMs: 60_000 },
     onProgress: (line: string) => /^(collecting|removing)/.test(line) && events.push(line),
     onKept: () => undefined,
@@ -94,4 +94,15 @@ t.test("a kill excuses the exit of its callers, also during the next trial", asy
   for (const node of ["web", "db"]) crash(node);
   t.match(access.exits(), [{ blame: "system" }, { blame: "nobody" }, { blame: "system" }]);
   t.same(events, ["start web"]);
+});
+
+t.test("a crash in the trials that look for stack traces is no exit of the run", async (t) => {
+  const { access, crash } = await explored(t);
+  crash("db");
+  access.followOutput?.(() => undefined);
+  crash("api");
+  t.same(
+    access.exits().map(({ node }) => node),
+    ["db"],
+  );
 });

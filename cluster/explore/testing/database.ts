@@ -33,6 +33,8 @@ export class Database {
   readonly locks: Map<string, Connection> = new Map();
   readonly queue: number[] = [];
   lastId = 100;
+  /** What the comment of each statement says. */
+  location: string | undefined;
 
   constructor(proxy: FakeProxy, indexes: Database["indexes"] = {}) {
     this.proxy = proxy;
@@ -133,14 +135,21 @@ export class Connection {
     const end = () => steps ?? this.#end(true);
     let result = [] as Row[] | string;
     if (kind === "write") steps?.push(label);
-    yield* this.#call(
-      { name, text, kind: steps && kind === "write" ? "step" : kind },
+    const { location } = this.#db;
+    const ending = yield* this.#call(
+      {
+        name,
+        text,
+        ...(location && { location }),
+        kind: steps && kind === "write" ? "step" : kind,
+      },
       function* () {
         result = yield* work();
         end();
         return typeof result === "string" ? { failure: result } : { isEmpty: result.length === 0 };
       },
     );
+    if (ending === "reset-before") throw new SqlError(label);
     if (typeof result === "string") throw new SqlError(result);
     return result;
   }

@@ -38,6 +38,10 @@ export type Feature = {
   readonly poll?: (sql: Connection) => Routine<unknown>;
   /** Each worker blocks on the queue, and does this with each entry. */
   readonly consume?: (sql: Connection, id: number) => Routine<unknown>;
+  /** What a replica logs when a statement fails. */
+  readonly logs?: (error: SqlError) => string[];
+  /** The place in the code that each statement names. */
+  readonly location?: string;
 };
 
 const replicas = { api: ["api-1", "api-2"], worker: ["worker-1", "worker-2"] };
@@ -75,6 +79,7 @@ function subjectOf(t: Test, { steps, routes }: Feature): Subject {
 class Server {
   readonly proxy: FakeProxy;
   isRunning = true;
+  onLog: ((node: string, line: string) => void) | undefined;
   readonly #feature: Feature;
   readonly #subject: Subject;
   readonly #db: Database;
@@ -84,6 +89,7 @@ class Server {
   constructor(feature: Feature, subject: Subject, proxy: FakeProxy) {
     [this.#feature, this.#subject, this.proxy] = [feature, subject, proxy];
     this.#db = new Database(proxy, feature.indexes);
+    this.#db.location = feature.location;
   }
 
   *serve(invocation: Invocation, replica: number): Routine<Completion> {
@@ -101,7 +107,7 @@ class Server {
     yield* sleep(1);
     if (onlyLogsIn) return { type: "ok", value: nameOf(user) };
     const name = lookup ? Object.keys(reads)[Number(observes)] : onlySignsUp ? "signUp" : f;
-    const reply = yield* this.#route(name as string, request);
+    const reply = yield* this.#route(name as string, request, replica);
     const [status, body] = typeof reply === "number" ? [reply] : [200, reply.body];
     if (lookup) return { type: "ok", value: { values: { status, body } } };
     const exchange = { request: `POST /${f}`, status };
@@ -124,8 +130,8 @@ class Server {
     }
   }
 
-  *#route(name: string, request: Request): Routine<Reply> {
-    const { routes, thing } = this.#feature;
+  *#route(name: string, request: Request, replica: number): Routine<Reply> {
+    const { routes, thing, logs } = this.#feature;
     const defaults: Feature["routes"] = {
       show,
       *create({ sql, text, user }) {
@@ -139,8 +145,9 @@ class Server {
     try {
       return yield* ((routes[name] ?? defaults[name]) as Route)(request);
     } catch (error) {
-      if (error instanceof SqlError) return 500;
-      throw error;
+      if (!(error instanceof SqlError)) throw error;
+      for (const line of logs?.(error) ?? []) this.onLog?.(replicas.api[replica] as string, line);
+      return 500;
     }
   }
 
@@ -174,6 +181,7 @@ export function exploreFeature(
       subject: { ...subject, commandChecks: undefined },
       workload: { trials: { races: true, ...trials }, durationMs },
       terms: { topology: {} } as ExploreOptions["terms"],
+      followOutput: feature.logs && ((onLog) => Object.assign(server, { onLog })),
       control: () => control as unknown as Control,
       openClient: (replica) => ({
         invoke: (call, done) => interpreter.spawn(respond(server.serve(call, replica % 2), done)),

@@ -42,7 +42,7 @@ export function trialDiff(detail: TrialDetail): TrialDiff {
       text: printable(text),
       remark: printable([part, note].filter(Boolean).join(", ")),
       isHit: note !== undefined,
-      code: (location ? [location] : frames).map((line) => printable(`at ${line}`)),
+      code: codeOf(location, frames).map(printable),
     })),
     schedule: fault && printable(scheduleEntry(fault)),
     head: ["Field", "Observed", "Expected", "Read"],
@@ -53,6 +53,12 @@ export function trialDiff(detail: TrialDetail): TrialDiff {
       printable(truncated(read, readCharsMax)),
     ]),
   };
+}
+
+/** The frames may be those of a later error, such as that of a rollback, so they say where they come from. */
+function codeOf(location: string | undefined, frames: readonly string[]): string[] {
+  if (location) return [`at ${location}`];
+  return frames[0] ? ["Logged when this call failed:", ...frames.map((one) => `  at ${one}`)] : [];
 }
 
 function captionOf(detail: TrialDetail): string {

@@ -1,5 +1,11 @@
 import t from "tap";
-import { exploredRun } from "../../testing/explored-run.ts";
+import { formatRunMarkdown } from "../../exports/run-markdown.ts";
+import {
+  type ExploredPair,
+  exploredRun,
+  forcedOrder,
+  wideExploration,
+} from "../../testing/explored-run.ts";
 import { viewModel } from "../../view-model.ts";
 import { trialFindings, trialResults } from "./trial-view.ts";
 
@@ -20,10 +26,66 @@ t.test("all outputs have the findings in one order, with repeated effects first"
   t.match(result.sentence, "when pay and renew ran at once");
   t.match(trialResults(result)[0], [
     "Findings",
-    order.map((only, at) => ({ number: at + 1, only, text: `Seen in ${only}.` })),
+    order.map((only, at) => ({ number: at + 1, replay: only, text: `Seen in ${only}.` })),
   ]);
   t.match(
     viewModel(files).focuses,
     order.map((pair) => ({ sentence: pair.replace("+", " and ") })),
   );
+});
+
+const operations = ["edit", "move"] as const;
+
+function patternOf(fate: ExploredPair["fate"], calls: Parameters<typeof forcedOrder>[1]) {
+  const { result } = exploredRun([{ operations, fate, race: forcedOrder(operations, calls) }]);
+  return trialFindings(result.checks)[0]?.pattern?.name;
+}
+
+/** Both actors read, and then both write. */
+const crossed = (read: string, ...writes: string[]) =>
+  [
+    [0, read],
+    [1, read],
+    ...([1, 0] as const).flatMap((slot) => writes.map((write) => [slot, write] as const)),
+  ] as const;
+
+t.test("a pattern needs both its calls and its damage", async (t) => {
+  const paying = crossed("SELECT orders", "POST /charges", "UPDATE orders SET state = ?");
+
+  t.equal(patternOf("charges twice", paying), "check-then-act");
+  t.equal(patternOf("miscounts", paying), undefined);
+  t.equal(patternOf("charges twice", crossed("SELECT users", "POST /charges")), undefined);
+  for (const [write, name] of Object.entries({
+    "UPDATE posts SET count = ?": "read-modify-write",
+    "UPDATE posts {_id: ?} {$set: {count: ?}}": "read-modify-write",
+    "UPDATE posts SET count = count + ?": undefined,
+    "UPDATE posts SET count = (SELECT count(*) FROM likes)": undefined,
+    "UPDATE posts {_id: ?} {$inc: {count: ?}}": undefined,
+  }))
+    t.equal(patternOf("miscounts", crossed("FIND posts", write)), name, write);
+});
+
+t.test("a server error gets the name of its conflict", async (t) => {
+  for (const [failure, name] of Object.entries({
+    "deadlock (40P01)": "deadlock",
+    "serialization failure (40001)": "unhandled-conflict",
+    "write conflict (112)": "unhandled-conflict",
+    "lock timeout (55P03)": undefined,
+  }))
+    t.equal(patternOf("fails", [[0, "UPDATE posts", { failure }]]), name, failure);
+});
+
+t.test("report.md has the details of each of twenty findings", async (t) => {
+  const files = wideExploration();
+  const markdown = formatRunMarkdown(files.result, viewModel(files));
+  const sections = markdown.split(/^## /m).filter((one) => one.startsWith("Finding "));
+
+  t.match(markdown, /## Findings\n.*\| 1 \| `repeated-effect` .*## Finding 1: /s);
+  t.same(
+    sections.map((one) => Number(/\d+/.exec(one))),
+    Array.from({ length: 20 }, (_, at) => at + 1),
+  );
+  for (const needed of ["| Observed |", "stale read", "race-remedies.md#", "--only ", ": accepted"])
+    t.equal(sections.filter((one) => one.includes(needed)).length, 20, needed);
+  t.notMatch(markdown.replaceAll("was held until", ""), /\bheld\b/);
 });

@@ -2,6 +2,7 @@ import type { Anomaly, ExplorationStats } from "porcupine-ts";
 import { groupBy } from "../../group-by.ts";
 import type { CheckerResult, RunResult } from "../../result.ts";
 import { asSentence, plural, printable, truncated } from "../../wording/describe.ts";
+import { shellWord } from "../../wording/pasteable.ts";
 
 type TrialResult = NonNullable<ExplorationStats["results"]>[number];
 export type TrialDetail = Extract<Anomaly["detail"], { readonly kind: "trial" }>;
@@ -57,8 +58,8 @@ export type ResultView = {
   readonly text: string;
   /** The entry of a baseline that accepts it. */
   readonly line?: string;
-  /** For a finding: the name with which `--only` repeats it. */
-  readonly only?: string;
+  /** For a finding: the flags that repeat it. */
+  readonly replay?: string;
   /** For a finding: what happened, without the advice, and the title of its pattern. */
   readonly headline?: string;
   readonly pattern?: string;
@@ -74,7 +75,7 @@ const outcomeTitles = {
 export const howToAccept =
   "To accept a result, add its line to a file, and pass that file to `--baseline`.";
 
-type Explored = Pick<RunResult, "checks" | "subject">;
+type Explored = Pick<RunResult, "checks" | "subject"> & { readonly seed?: number | undefined };
 
 /** The results by the titles of their outcomes, the worst first. */
 export function trialResults(result: Explored): [title: string, results: ResultView[]][] {
@@ -88,7 +89,9 @@ export function trialResults(result: Explored): [title: string, results: ResultV
 }
 
 /** The checker lists results and anomalies in the same order. Interrupted starts have no results, and neither have older runs. */
-function numbered(views: readonly ResultView[], { checks }: Explored): ResultView[] {
+function numbered(views: readonly ResultView[], { checks, seed }: Explored): ResultView[] {
+  // The seed chooses the arguments, which a finding may need.
+  const withSeed = seed === undefined ? "" : ` --seed ${seed}`;
   return checks
     .flatMap(({ anomalies }) => anomalies)
     .flatMap(({ class: code = "finding", detail }) =>
@@ -99,7 +102,7 @@ function numbered(views: readonly ResultView[], { checks }: Explored): ResultVie
       number: at + 1,
       headline: printable(asSentence(detail.headline)),
       ...(detail.pattern && { pattern: detail.pattern.title }),
-      only: printable(repeatedBy(detail)),
+      replay: `--only ${shellWord(printable(repeatedBy(detail)))}${withSeed}`,
     }));
 }
 

@@ -87,13 +87,13 @@ function TrialResults({ results: sections }: Pick<Explored, "results">): VNode |
           caption={title}
           head={["Code", "What happened", "Line for a baseline"]}
         >
-          {all.map(({ number, code, text, line }, at) => (
+          {all.map(({ number, code, text, line, replay }, at) => (
             <tr key={at}>
               <td class="nowrap">
                 {number && `${number}. `}
                 <code>{code}</code>
               </td>
-              <td>{prose(text)}</td>
+              <td>{prose(replay ? `${text} To repeat it: \`${replay}\`` : text)}</td>
               <td>
                 <code>{line}</code>
               </td>
