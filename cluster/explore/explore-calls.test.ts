@@ -19,7 +19,7 @@ const faultsOf = ({ stats }: CheckResult) => (stats as ExplorationStats).faults 
 t.test("a correct application holds every fault, and its feed is a warning", async (t) => {
   const result = run("buy@calls,buy@kills,open@calls", { onError: "records it" });
 
-  t.match(result, { verdict: "valid", summary: /^25 of 25 faults held/ });
+  t.match(result, { verdict: "valid", summary: /^25 of 25 faults passed/ });
   t.match(result.stats?.["bestEffort"], [/was 0 instead of 1 .*feed/]);
 });
 
@@ -214,7 +214,9 @@ t.test("a hold shows how two operations interleave", async (t) => {
       { who: "buy#2", text: "INSERT orders" },
       { who: "buy#2", text: "UPDATE wallets" },
       { who: "buy#2", text: "INSERT feed" },
+      { who: "buy#2", text: "SELECT orders" },
       { who: "buy", text: "INSERT orders", note: "was held until buy#2 had finished" },
+      { who: "buy", text: "UPDATE wallets" },
     ],
   });
   t.equal(run("buy+buy").verdict, "valid");

@@ -99,7 +99,7 @@ t.test("a write whose only field is ignored does not count as tested", async (t)
   }));
 
   t.match(result, {
-    summary: /^1 of 2 pairs held/,
+    summary: /^1 of 2 pairs passed/,
     witnesses: { "all-operations": 0, "all-pairs": 0 },
   });
   t.same(result.stats?.["operations"], { pay: "unobserved", edit: "observed" });

@@ -113,7 +113,7 @@ t.test("the printed command and the API pass after the fix", async (t) => {
   await command(0, ...words.slice(words.indexOf("explore")), "--out", "out/fixed");
   t.match(
     JSON.parse(read("out/fixed/result.json")).sentence,
-    /^No anomalies: 2 of 2 pairs held in 24 trials with \d+ controls\b.*could not read the calls/,
+    /^No anomalies: 2 of 2 pairs passed in 24 trials with \d+ controls\b.*could not read the calls/,
   );
   t.notMatch(read("out/fixed/report.md"), /## Faults|never read/i);
 

@@ -17,8 +17,6 @@ const totalMaxMs = 20_000;
 /** A service may write its log after its response, and the driver passes that on a little later. */
 const logWaitMs = 300;
 const linesMax = 2000;
-/** A service that has logged no frames this often probably never does. */
-const silentMax = 4;
 
 export function* locateCalls(
   runner: TrialRunner,
@@ -32,13 +30,11 @@ export function* locateCalls(
   const lines: Line[] = [];
   followOutput((node, text) => lines.length < linesMax && lines.push({ node, text }));
   const deadline = new Deadline(clock, totalMaxMs);
-  /** By service: its trials without frames. Negative once it has logged some. */
-  const silent = new Map<string, number>();
   for (const suspect of suspects) {
     const { caller, callee, call, occurrence, slot } = suspect;
     const { pair, scenario } = groups.find((one) => one.pair.name === suspect.pair) as Group;
-    const [f = "", count = 0] = [pair.operations[slot], silent.get(caller)];
-    if (!scenario || count >= silentMax || runner.seen.framesOf(f, suspect)) continue;
+    const f = pair.operations[slot] as string;
+    if (!scenario || runner.seen.framesOf(f, suspect)) continue;
     if (deadline.isDue() || runner.mustStop()) return;
     const frames: string[] = [];
     const conduct = failOnce(suspect, watch, lines, frames);
@@ -47,7 +43,6 @@ export function* locateCalls(
     // If the setup fails, an earlier of these trials has brought a service down.
     if (typeof (yield* runner.sender.send(pair, scenario, action, conduct, staging)) === "string")
       return;
-    silent.set(caller, frames[0] ? -Infinity : count + 1);
     runner.record(nemesisLine("call-site", { f, caller, callee, call, occurrence, frames }));
   }
 }

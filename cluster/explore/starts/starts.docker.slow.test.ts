@@ -67,7 +67,7 @@ t.test("the corrected job is valid, after the other trials", docker, async (t) =
   const run = await application(t, "none");
   t.match(await run("all", ...explore), {
     verdict: "valid",
-    checks: [{ checker: "trials" }, { summary: "2 of 2 interrupted starts held" }],
+    checks: [{ checker: "trials" }, { summary: "2 of 2 interrupted starts passed" }],
   });
 });
 
