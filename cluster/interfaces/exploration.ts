@@ -78,5 +78,5 @@ export function trialNeeds(trials: ExploreSpec | null | undefined): ("named-call
 
 /** Whether extra trials look for the code behind each finding. A saved test must be quick, and its finding is known. */
 export function locatesCalls(trials: ExploreSpec | null | undefined): boolean {
-  return trialNeeds(trials).length > 0 && !Object(trials).saved;
+  return trialNeeds(trials).length > 0 && !trials?.saved;
 }

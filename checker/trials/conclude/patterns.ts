@@ -14,7 +14,7 @@ type Evidence = {
 };
 
 /** The calls that explain a race, each with its part in a few words. Only a `witness` is not at fault. */
-export type Parts = readonly (readonly [step: Step, part: string, witness?: "witness"])[];
+type Parts = readonly (readonly [step: Step, part: string, witness?: "witness"])[];
 
 type Pattern = {
   readonly title: string;

@@ -7,7 +7,7 @@ import { explorationIn, statusWords, trialFindings } from "./trial-view.ts";
 type Pair = ExplorationStats["pairs"][number];
 
 /** All pairs of two actors, including their scenarios. `finding` is the number of the worst one. */
-export type MatrixCell = {
+type MatrixCell = {
   readonly status: Pair["status"];
   readonly title: string;
   readonly finding?: number;
