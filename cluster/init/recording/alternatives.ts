@@ -17,7 +17,8 @@ type Choice = Source | "recorded" | "unique";
 export type Choices = ReadonlyMap<string, Choice>;
 export type Alternative = { readonly key: string; readonly choice: Choice; readonly field: Field };
 
-const sourcesMax = 100;
+/** A page asks for an id shortly before it sends it. */
+const readsMax = 10;
 
 export function linkKey({ place, name, value }: Field, exchange: Exchange): string {
   return JSON.stringify([graphqlOf(exchange)?.name ?? exchange.url.pathname, place, name, value]);
@@ -27,18 +28,13 @@ export function linkKey({ place, name, value }: Field, exchange: Exchange): stri
 export function idAlternatives(exchange: Exchange, recording: Recording): Alternative[][] {
   const { exchanges, writes, signUp, login, isSecret } = recording;
   const sent = [signUp, login, ...writes];
-  const before = exchanges.filter(
-    (one) => one.at < exchange.at && (sent.includes(one) || !isWrite(one)),
-  );
+  const earlier = exchanges.filter(({ at }) => at < exchange.at);
+  const reads = earlier.filter((one) => !isWrite(one)).slice(-readsMax);
+  const before = earlier.filter((one) => sent.includes(one) || reads.includes(one));
   return openFields(exchange, recording)
     .filter(({ place, name, value }) => (place === "path" || isIdName(name)) && /\d/.test(value))
     .map((field) => {
-      const sources = before
-        .flatMap((one) => sourcesIn(one, field.value))
-        .filter(({ name, expression }) => isIdName(name) && !isSecret(expression));
-      const origins: Source[] = [];
-      for (const one of sources.slice(-sourcesMax))
-        if (!origins.some((other) => isSameObject(one, other))) origins.unshift(one);
+      const origins = originsOf(field.value, before).filter((one) => !isSecret(one.expression));
       const choices: Choice[] = isSecret(field.value) ? origins : ["recorded", ...origins];
       return choices.map((choice) => ({ key: linkKey(field, exchange), choice, field }));
     });
@@ -83,10 +79,18 @@ function openFields(exchange: Exchange, { isSecret }: Recording): Field[] {
     .filter((field) => !isCredential(field) && !isSecret(field.name));
 }
 
-/** Two equal ids belong to one object if they are of the same kind, or if they share a text. */
-function isSameObject(one: Source, other: Source): boolean {
-  const texts = textsNextTo(other);
-  return kindOf(one) === kindOf(other) || textsNextTo(one).some((text) => texts.includes(text));
+/** The first place of each object with this id, latest first. Two places show one object if they are of one kind, or share a text. */
+function originsOf(id: string, exchanges: readonly Exchange[]): Source[] {
+  const [origins, kinds, texts] = [[] as Source[], new Set<string>(), new Set<unknown>()];
+  for (const source of exchanges.flatMap((one) => sourcesIn(one, id))) {
+    const kind = kindOf(source);
+    if (kinds.has(kind) || !isIdName(source.name)) continue;
+    kinds.add(kind);
+    const own = textsNextTo(source);
+    if (!own.some((text) => texts.has(text))) origins.unshift(source);
+    for (const text of own) texts.add(text);
+  }
+  return origins;
 }
 
 function kindOf({ exchange, path = [] }: Source): string {

@@ -300,8 +300,9 @@ export class Links {
   #inOwnItem(source: Source): Source | undefined {
     const { exchange, path = [] } = source;
     const at = path.findLastIndex((step) => typeof step === "number");
-    const item = `${path.slice(0, at + 1)},`;
-    const fields = placesIn(exchange).filter((one) => at >= 0 && `${one.path}`.startsWith(item));
+    const item = path.slice(0, at + 1);
+    const isInItem = (other: Source["path"]) => item.every((step, at) => other?.[at] === step);
+    const fields = at < 0 ? [] : placesIn(exchange).filter((one) => isInItem(one.path));
     const typed = this.typed.find(
       (one) => one.exchange.at <= exchange.at && fields.some(({ value }) => value === one.text),
     );

@@ -114,7 +114,8 @@ class Verifier {
     const exchange = repeat?.exchange ?? recording.signUp;
     if (!exchange) return false;
     const isSent = [recording.signUp, ...recording.writes].includes(exchange);
-    const changes = (one: Alternative) => !isSame(this.#plan([one]), this.#plan());
+    const current = this.#plan();
+    const changes = (one: Alternative) => !isSame(this.#plan([one]), current);
     const values = isSent ? valueAlternatives(exchange, recording) : [];
     const own = [...idAlternatives(exchange, recording).flat(), ...values].filter(changes);
     const pairs = own.flatMap((one, at) =>
