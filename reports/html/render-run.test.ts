@@ -1,6 +1,7 @@
 import t from "tap";
 import { formatRunMarkdown } from "../exports/run-markdown.ts";
 import { type Attempts, attemptsKey } from "../operations/request-attempts.ts";
+import { wideExploration } from "../testing/explored-run.ts";
 import { hostileRun, hostileText } from "../testing/hostile-run.ts";
 import { syntheticRun } from "../testing/synthetic-run.ts";
 import { viewModel } from "../view-model.ts";
@@ -14,6 +15,12 @@ t.test("the page refers to no external resources", async (t) => {
   const references = [...html.matchAll(/\s(?:src|href)="([^"]*)"/g)].map((match) => match[1]);
   t.same(references, ["data:,"]);
   t.notMatch(html, /@import|url\((?!#)/);
+});
+
+t.test("a page for others has no path of this machine", async (t) => {
+  const files = wideExploration();
+  t.ok((await renderReport(files)).includes("file://"));
+  t.notOk((await renderReport(files, undefined, { isForOthers: true })).includes("file://"));
 });
 
 t.test("a page does not bundle the checker, so its scripts are small", async (t) => {

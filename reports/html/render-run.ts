@@ -14,10 +14,11 @@ import { plainPage } from "./plain-page.ts";
 import { projectRoot } from "./project-root.ts";
 import { reportPage, verdictHeader } from "./report-page.ts";
 
-/** Renders a run's page as one self-contained HTML file. */
+/** Renders a run's page as one self-contained HTML file. A page for someone else must not link to the files of this machine. */
 export async function renderReport(
   files: RunFiles,
   view: ViewModel = viewModel(files),
+  { isForOthers = false }: { readonly isForOthers?: boolean } = {},
 ): Promise<string> {
   const { result, table } = files;
   const hasPattern = view.focuses.some(({ diff }) => diff?.pattern);
@@ -28,7 +29,7 @@ export async function renderReport(
     view: {
       ...view,
       ...(files.traffic && { hasTraffic: true }),
-      ...(hasPattern && { manual: pathToFileURL(projectRoot()).href }),
+      ...(hasPattern && !isForOthers && { manual: pathToFileURL(projectRoot()).href }),
     },
     files,
     orders: findOrders(result, table),

@@ -129,7 +129,8 @@ export async function writeReport(
   };
   explained.set(files.result.checks, view.focuses);
   const traffic = await readTraffic(runDir, view.focuses.map(momentsOf));
-  await writeWhole(page, await renderReport({ ...files, traffic }, view));
+  const isForOthers = target?.launcher !== undefined;
+  await writeWhole(page, await renderReport({ ...files, traffic }, view, { isForOthers }));
   await writeRunExports(runDir, files.result, view);
   if (updated !== stored.result) await writeResult(runDir, updated);
   return page;

@@ -1,7 +1,7 @@
 import type { CheckResult } from "porcupine-ts";
 import t from "tap";
 import { locatesCalls } from "../../interfaces/exploration.ts";
-import { exploreFeature, type Feature } from "../testing/framework.ts";
+import { exploreFeature, type Feature, ok } from "../testing/framework.ts";
 import { clubs } from "../testing/write-features.ts";
 
 const logs: Feature["logs"] = ({ message }) => [
@@ -45,5 +45,21 @@ t.test("a statement that names its place needs no extra trial", async (t) => {
 t.test("only a finding gets extra trials, and only with the proxy", async (t) => {
   t.equal(extraCountOf(run({ logs }, "lock")), 0);
   t.same([{}, { races: true }].map(locatesCalls), [true, true]);
-  t.same([null, { calls: false }, { serial: true }].map(locatesCalls), [false, false, false]);
+  t.same([null, { calls: false }, { saved: {} }].map(locatesCalls), [false, false, false]);
+});
+
+t.test("a service with `faults: false` gets no extra trial", async (t) => {
+  const routes: Feature["routes"] = {
+    *join({ sql, id, user }) {
+      const [{ names = [] } = {}] = yield* sql.select("things", { id });
+      yield* sql.push(id);
+      yield* sql.update("things", { id }, () => ({ names: [...new Set([...names, user])] }));
+      return ok;
+    },
+  };
+  const spared = run({ routes, logs, excluded: ["db"] });
+
+  t.equal(extraCountOf(run({ routes, logs })), 2);
+  t.match(callsOf(spared), [{ part: "stale read" }], "the hold was at the queue");
+  t.equal(extraCountOf(spared), 0);
 });

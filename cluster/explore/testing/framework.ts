@@ -42,6 +42,8 @@ export type Feature = {
   readonly logs?: (error: SqlError) => string[];
   /** The place in the code that each statement names. */
   readonly location?: string;
+  /** The services with `faults: false`. */
+  readonly excluded?: readonly string[];
 };
 
 const replicas = { api: ["api-1", "api-2"], worker: ["worker-1", "worker-2"] };
@@ -180,7 +182,9 @@ export function exploreFeature(
     () => ({
       subject: { ...subject, commandChecks: undefined },
       workload: { trials: { races: true, ...trials }, durationMs },
-      terms: { topology: {} } as ExploreOptions["terms"],
+      terms: {
+        topology: { application: { excluded: feature.excluded } },
+      } as ExploreOptions["terms"],
       followOutput: feature.logs && ((onLog) => Object.assign(server, { onLog })),
       control: () => control as unknown as Control,
       openClient: (replica) => ({

@@ -50,7 +50,9 @@ t.test("the report of 30 operations and 20 findings", { skip }, async (t) => {
   t.ok(read && missed && write && read.y < missed.y && missed.y < write.y, "in their order");
   t.ok(read?.x === write?.x && read?.x !== missed?.x, "in two columns");
 
-  const link = new URL(`${await page.getByText("usual remedies").getAttribute("href")}`);
+  const link = new URL(
+    `${await page.getByRole("link", { name: "race-remedies.md" }).getAttribute("href")}`,
+  );
   t.equal(link.hash, "#read-modify-write");
   t.match(await readFile(link, "utf8"), "\n## Read-modify-write\n");
 

@@ -30,7 +30,13 @@ export function TrialEvidence(props: {
       {pattern && (
         <p class="rule">
           <b>{pattern.title}.</b>
-          {pattern.remedy}. See the <a href={`${props.manual}/${pattern.page}`}>usual remedies</a>.
+          {pattern.remedy}. The usual remedies are in{" "}
+          {props.manual ? (
+            <a href={`${props.manual}/${pattern.page}`}>{pattern.page}</a>
+          ) : (
+            pattern.page
+          )}
+          .
         </p>
       )}
       {calls[0] && <Calls calls={calls} />}
