@@ -61,6 +61,7 @@ export class CallProxies {
   /** The replacement of a pod gets these too. */
   readonly #aims = new Map<string, Aim>();
   readonly #onLost: (error: Error, node: NodeName) => void;
+  readonly #passesTls: boolean;
   #failure: Error | null = null;
 
   readonly control: CallProxy = {
@@ -69,8 +70,9 @@ export class CallProxies {
   };
 
   /** `onLost` must end the run, because a pod without its proxy can call nobody. */
-  constructor(onLost: (error: Error, node: NodeName) => void) {
+  constructor(onLost: (error: Error, node: NodeName) => void, passesTls = false) {
     this.#onLost = onLost;
+    this.#passesTls = passesTls;
   }
 
   /** Starts a pod's proxy, which has no callees yet. */
@@ -88,7 +90,7 @@ export class CallProxies {
       this.#failure = new ClusterError("E_AGENT", `the call proxy of ${node} ${ending}`, { node });
       this.#onLost(this.#failure, node);
     }, ignore);
-    await ask("openProxy", { requiresTls: requiresTls(caller.settings) });
+    await ask("openProxy", { requiresTls: this.#passesTls || requiresTls(caller.settings) });
     ask("firstCall", {}, unlimitedMs).then(() => this.#active.add(running), ignore);
     this.#callers.add(running);
     const aims = [...this.#aims.values()].filter((aim) => aim.caller === service);

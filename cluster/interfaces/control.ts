@@ -333,6 +333,8 @@ export type BootOptions = {
   readonly nodes: readonly NodeName[];
   /** The capabilities that the schedule uses. Costly setup (clock preload, proxies) happens only if needed. */
   readonly needs: ReadonlySet<Capability>;
+  /** The call proxy neither declines nor decrypts TLS. */
+  readonly passesTls?: boolean;
   /** A latency needs containers, and `shape-links` in `needs`. */
   readonly zoning?: Pick<Topology, "zones" | "zoneLatencyMs">;
   /** Time 0 of the run's trace lines, in nanoseconds of the host's monotonic clock (`process.hrtime`). */

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -87,6 +89,36 @@ t.test("a local application on an existing store", { skip: withoutRedis }, async
     t.match((await command(1, "test", "moved.yaml", "--out", "moved")).stdout, /✗ moved/);
     write("renamed.yaml", saved.replace("only: pay@", "only: buy@"));
     t.match((await command(64, "test", "renamed.yaml")).stderr, /renamed.yaml: .* got buy@/);
+  });
+
+  await t.test("an application that insists on TLS gets a second boot", async (t) => {
+    // The client asks for TLS as that of PostgreSQL does, and the server agrees.
+    const server = createServer((socket) =>
+      socket.on("data", () => socket.end("S")).on("error", () => {}),
+    );
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    t.teardown(() => server.close());
+    write(
+      "strict.cjs",
+      `const socket = require("node:net").connect(process.argv[2], "127.0.0.1");
+socket.write(Buffer.from("0000000804d2162f", "hex"));
+socket.once("data", (reply) => String(reply) === "S" ? require("./shop.cjs") : process.exit(1));`,
+    );
+    const db = `127.0.0.1:${Object(server.address()).port}`;
+    write(
+      "strict.yaml",
+      `extends: system.yaml\nlocal: node strict.cjs \${ports.db}\nstores: { db: "${db}" }`,
+    );
+    const { stderr } = await command(
+      1,
+      "explore",
+      "strict.yaml",
+      "--only",
+      "like+like",
+      "--out",
+      "strict",
+    );
+    t.match(stderr, "tries again and leaves TLS alone");
   });
 
   await t.test("a run can be repeated from its folder", async (t) => {

@@ -73,7 +73,7 @@ async function createProcesses(boot: Boot, creation: Creation): Promise<RealClus
   const nodes = new Map<NodeName, RealNode>(boot.nodes.map((node) => [node, untouched(node)]));
   const starts: NodeStart[] = [...(containers?.starts ?? [])];
   for (const [node, { port }] of Object.entries(own)) {
-    const caller = { node, requiresTls: requiresTls(application.env(plain)) };
+    const caller = { node, requiresTls: boot.passesTls || requiresTls(application.env(plain)) };
     const routes = proxies
       ? await openProxiedRoutes(caller, callees, proxies, creation)
       : plain.ports;

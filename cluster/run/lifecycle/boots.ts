@@ -22,6 +22,8 @@ export class Boots {
   /** Undefined while no cluster exists. */
   current: Boot | undefined;
   count = 0;
+  /** See `BootOptions.passesTls`. It applies to all later boots. */
+  passesTls = false;
   readonly #request: RunRequest;
   readonly #driver: Driver;
   readonly #problems = new Set<string>();
@@ -51,6 +53,7 @@ export class Boots {
         ...(request.bug?.openClient === null && { bug: request.bug }),
         runDir,
         needs: request.needs,
+        passesTls: this.passesTls,
         zoning: request.terms.topology,
         followsLogs: followsLogs(workload),
         originNs,

@@ -4,7 +4,8 @@ import { ClusterError } from "../../interfaces/errors.ts";
 import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
 import { type DriverResult, headerOf, type RunRequest } from "../run-request.ts";
 import { startsAgain } from "../verdict/checks/node-exits.ts";
-import { Boots } from "./boots.ts";
+import type { ClassifiedExit } from "../verdict/exits/classify-exit.ts";
+import { type Boot, Boots } from "./boots.ts";
 import { emptyLoad, recordRealLoad } from "./record-real-load.ts";
 import { countFromLoad } from "./saved/count-from-load.ts";
 
@@ -12,17 +13,8 @@ import { countFromLoad } from "./saved/count-from-load.ts";
 export async function withCluster(request: RunRequest, driver: Driver): Promise<DriverResult> {
   const boots = new Boots(request, driver);
   const failingSidecars = async () => (await boots.current?.cluster.failingSidecars?.()) ?? [];
-  const mentionProxy = (error: Error & { readonly code?: string }): never => {
-    if (request.needs.has("named-calls") && /^E_(NODE_|INPUT|AGENT)/.test(error.code ?? ""))
-      error.message +=
-        "\n  This boot had the call proxy, which declines or decrypts the TLS of SQL databases. To rule it out, use `try` or `explore --no-calls`.";
-    throw error;
-  };
-  // The boot of a local application ends before its first call.
-  const isLocal = request.subject.deployment.kind === "local";
-  const { cluster, env } = await boots.boot().catch(isLocal ? undefined : mentionProxy);
   try {
-    const exits = await boots.prepare({ cluster, env }).catch(mentionProxy);
+    const { cluster, env, exits } = await start(request, boots);
     // The load is time 0 in all output and charts, because building an image may have taken minutes before it.
     const isUp = exits.length === 0;
     const loadNs = isUp ? env.clock.now() : 0;
@@ -52,5 +44,31 @@ export async function withCluster(request: RunRequest, driver: Driver): Promise<
     const downErrors = await boots.end(false);
     if (downErrors.length === 0) throw error;
     throw new AggregateError([error, ...downErrors], String(error));
+  }
+}
+
+/** The proxy cannot know in advance that a client insists on TLS. An application that does gets a second boot, in which TLS passes. */
+async function start(
+  request: RunRequest,
+  boots: Boots,
+): Promise<Boot & { exits: readonly ClassifiedExit[] }> {
+  let boot: Boot | undefined;
+  try {
+    boot = await boots.boot();
+    return { ...boot, exits: await boots.prepare(boot) };
+  } catch (error) {
+    // The boot of a local application ends before its first call.
+    const hasCalled = boot !== undefined || request.subject.deployment.kind !== "local";
+    const isSuspect = hasCalled && request.needs.has("named-calls");
+    const failure = error as Error & { readonly code?: string };
+    if (!isSuspect || !/^E_(NODE_|INPUT|AGENT)/.test(failure.code ?? "")) throw error;
+    if (boots.passesTls || !failure.code?.startsWith("E_NODE_")) {
+      failure.message +=
+        "\n  This boot had the call proxy. To rule it out, use `try` or `explore --no-calls`.";
+      throw error;
+    }
+    request.onProgress("the boot has failed, so Whitewater tries again and leaves TLS alone");
+    boots.passesTls = true;
+    return start(request, boots);
   }
 }
