@@ -67,6 +67,8 @@ t.test("a local application on an existing store", { skip: withoutRedis }, async
       /^like\+like@like:app:redis:H[GS]ET/,
     );
 
+    t.match((await command(0, "validate", "whitewater-tests/like-like.yaml")).stdout, "valid test");
+
     const before = JSON.parse((await command(1, "test", "--json", "--out", "before")).stdout);
     t.match(before.tests, [
       { name: "like-like", verdict: "invalid", summary: /^body.likes was 1 instead of 2/ },

@@ -4,7 +4,8 @@ import { type FileKind, fileKindOf } from "../../../workloads/reader/file-kind.t
 import { loadSchedule } from "../../../workloads/reader/load-schedule.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { type OnWarning, throwIfAny } from "../../../workloads/yaml/workload-error.ts";
-import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
+import { mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
+import { readTest } from "../../explore/saved/test-files.ts";
 import { containersOf } from "../../interfaces/deployment.ts";
 import { type FullRegistries, loadRegistries } from "../../registry/registry.ts";
 import { type NamedFile, readNamed } from "../../run/prepare/named-file.ts";
@@ -66,16 +67,22 @@ async function validateCommand(names: readonly string[], flags: OutputFlags): Pr
   return worstExitCode(codes);
 }
 
-function kindOf({ file, text }: NamedFile): FileKind {
+type Kind = FileKind | "test";
+
+function kindOf({ file, text }: NamedFile): Kind {
   const source = parseYamlSource(file, text);
   throwIfAny(source.problems);
-  return fileKindOf(source);
+  return "only" in mappingIn(source.value) ? "test" : fileKindOf(source);
 }
 
 /** One reader per kind of file. Each rejects everything that the command for that kind would reject. */
 const readers: Readonly<
-  Record<FileKind, (...of: [NamedFile, FullRegistries, OnWarning]) => Promise<Content>>
+  Record<Kind, (...of: [NamedFile, FullRegistries, OnWarning]) => Promise<Content>>
 > = {
+  test: async ({ file }) => {
+    const value = readTest(file);
+    return { description: `${value.only} of ${value.system}`, value };
+  },
   workload: async (named, registries, onWarning) => {
     const runnable = withSystem(named, registries, onWarning);
     const workload = loadWorkload({ ...runnable, file: named.file, onWarning });
