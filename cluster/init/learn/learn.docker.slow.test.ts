@@ -4,7 +4,8 @@ import t from "tap";
 import { requireEngine } from "../../drivers/docker/engine/engine.ts";
 import { requireDocker } from "../../drivers/docker/testing/require-docker.ts";
 import { startCli } from "../../testing/cli.ts";
-import { learnCommand, quirkyFiles, quirkyPaths } from "./testing/quirky-files.ts";
+import { entry } from "../recording/testing/entries.ts";
+import { learnCommand, password, quirkyFiles, quirkyPaths } from "./testing/quirky-files.ts";
 
 const options = { ...(await requireDocker()), timeout: 300_000 };
 
@@ -18,6 +19,26 @@ t.test("the learned file passes `try`", options, async (t) => {
   t.match(await startCli(["try", "system.yaml"], cwd).ended, {
     code: 0,
     stdout: /All checks passed/,
+  });
+});
+
+t.test("a recording is verified against the running application", options, async (t) => {
+  const [ticket, note] = ["k3J9x2Lm8Qw7", { title: "My note" }];
+  const more = { status: 201, headers: { Authorization: `Token ${ticket}` } };
+  const entries = [
+    entry("POST /login", { username: "admin", password }, { outcome: { ticket } }),
+    entry("POST /notes", note, { outcome: { ...note, uid: "u1" } }, more),
+  ];
+  const cwd = t.testdir({
+    ...(await quirkyFiles({}, 0)),
+    ".env": `APP_PASSWORD=${password}`,
+    "session.har": JSON.stringify({ log: { entries } }),
+  });
+  const command = "init system --from compose.yaml --har session.har --learn".split(" ");
+
+  t.match(await startCli(command, cwd).ended, {
+    code: 0,
+    stdout: /Each step had the recorded status and shape/,
   });
 });
 

@@ -19,6 +19,8 @@ export type Alternative = { readonly key: string; readonly choice: Choice; reado
 
 /** A page asks for an id shortly before it sends it. */
 const readsMax = 10;
+/** Two places seldom have such a value by chance, whatever their names are. */
+const longWord = /^\S{8,}$/;
 
 export function linkKey({ place, name, value }: Field, exchange: Exchange): string {
   return JSON.stringify([graphqlOf(exchange)?.name ?? exchange.url.pathname, place, name, value]);
@@ -32,7 +34,7 @@ export function idAlternatives(exchange: Exchange, recording: Recording): Altern
   const reads = earlier.filter((one) => !isWrite(one)).slice(-readsMax);
   const before = earlier.filter((one) => sent.includes(one) || reads.includes(one));
   return openFields(exchange, recording)
-    .filter(({ place, name, value }) => (place === "path" || isIdName(name)) && /\d/.test(value))
+    .filter((field) => isId(field) || longWord.test(field.value))
     .map((field) => {
       const origins = originsOf(field.value, before).filter((one) => !isSecret(one.expression));
       const choices: Choice[] = isSecret(field.value) ? origins : ["recorded", ...origins];
@@ -61,7 +63,8 @@ export function ambiguousIds(exchange: Exchange, recording: Recording): Alternat
     typeof choice === "object" && recording.writes.includes(choice.exchange);
   return idAlternatives(exchange, recording).flatMap(([recorded, ...origins]) => {
     const own = origins.filter(isOwn);
-    if (recorded?.choice !== "recorded" || own.length === 0 || origins.length < 2) return [];
+    if (recorded?.choice !== "recorded" || !isId(recorded.field)) return [];
+    if (own.length === 0 || origins.length < 2) return [];
     return [own.length < origins.length ? [recorded, ...own] : own];
   });
 }
@@ -70,6 +73,10 @@ export function describeChoice({ choice }: Alternative, recording: Recording): s
   if (typeof choice === "object")
     return `${choice.expression} of ${stepNameOf(choice.exchange, recording, [])}`;
   return choice === "unique" ? "a unique value" : "the recorded value";
+}
+
+function isId({ place, name, value }: Field): boolean {
+  return (place === "path" || isIdName(name)) && /\d/.test(value);
 }
 
 /** Messages name these fields, so a name must be no secret. */
@@ -84,7 +91,7 @@ function originsOf(id: string, exchanges: readonly Exchange[]): Source[] {
   const [origins, kinds, texts] = [[] as Source[], new Set<string>(), new Set<unknown>()];
   for (const source of exchanges.flatMap((one) => sourcesIn(one, id))) {
     const kind = kindOf(source);
-    if (kinds.has(kind) || !isIdName(source.name)) continue;
+    if (kinds.has(kind) || !(isIdName(source.name) || longWord.test(id))) continue;
     kinds.add(kind);
     const own = textsNextTo(source);
     if (!own.some((text) => texts.has(text))) origins.unshift(source);

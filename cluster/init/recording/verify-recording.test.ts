@@ -138,6 +138,21 @@ t.test("an id that only a read has adds that read", async (t) => {
   ]);
 });
 
+t.test("a code that looks like a word is linked if it must be", async (t) => {
+  let code = "TICKET";
+  const sent = { code: "QUIETFOX" };
+  const { steps } = await verify(
+    t,
+    [entry("POST /orders", {}, sent), entry("POST /pay", sent, {})],
+    (line, body) => {
+      if (line === "POST /orders") code += "X";
+      return line === "POST /orders" || body["code"] === code ? { code } : 404;
+    },
+  );
+
+  t.equal(steps[1].body.code, "${createOrder.code}");
+});
+
 t.test("two sources that both work are listed", async (t) => {
   const { text } = await verify(
     t,
