@@ -42,12 +42,7 @@ const patterns: Readonly<Record<string, Pattern>> = {
   "check-then-act": {
     title: "Check-then-act",
     remedy: "Lock or claim the row before the outside call, and send an idempotency key",
-    find({ deviation, overlaps, steps }) {
-      const all = overlaps.filter(({ write }) => isOutside(write) && followsTwin(write, steps));
-      // A request checks the state of its object, rather than the records that it adds.
-      const found = all.find(({ rival }) => rival.verb !== "INSERT") ?? all[0];
-      return has(deviation, "repeated-effect") && partsOf(found, "repeated call");
-    },
+    find: (evidence) => has(evidence.deviation, "repeated-effect") && repeatedCall(evidence),
   },
   "check-then-insert": {
     title: "Check-then-insert",
@@ -116,6 +111,18 @@ function has({ rulings }: Deviation, wanted: string): boolean {
 
 function isOutside({ targets }: Step): boolean {
   return targets.some((target) => target.startsWith("/"));
+}
+
+/** A request checks the state that it sets right after the outside call, rather than the records that it adds. */
+function repeatedCall({ overlaps, steps }: Evidence): Parts | undefined {
+  const isAdded = ({ target }: Overlap) =>
+    Number(steps.some(({ verb, targets }) => verb === "INSERT" && targets.includes(target)));
+  const firstAt = steps.find(isOutside)?.at ?? 0;
+  const isEarly = ({ rival }: Overlap) => Number(rival.at < firstAt);
+  const [found] = overlaps
+    .filter(({ write }) => isOutside(write) && followsTwin(write, steps))
+    .sort((a, b) => isAdded(a) - isAdded(b) || isEarly(a) - isEarly(b) || a.rival.at - b.rival.at);
+  return partsOf(found, "repeated call");
 }
 
 function followsTwin({ slot, callee, call, at }: Step, steps: readonly Step[]): boolean {

@@ -65,6 +65,28 @@ t.test("a pattern needs both its calls and its damage", async (t) => {
     t.equal(patternOf("miscounts", crossed("FIND posts", write)), name, write);
 });
 
+t.test("the check before an outside call is the read of the state that follows it", async (t) => {
+  const reads = ["sessions", "orders", "payments", "lines"].map((name) => `SELECT ${name}`);
+  const writes = [
+    "UPDATE sessions",
+    "POST /charges",
+    "INSERT payments",
+    "UPDATE orders",
+    "UPDATE lines",
+  ];
+  const race = forcedOrder(operations, [
+    ...reads.map((text) => [0, text] as const),
+    ...writes.map((text) => [1, text] as const),
+    [0, "POST /charges"],
+  ]);
+  const { result } = exploredRun([{ operations, fate: "charges twice", race }]);
+
+  t.match(
+    trialFindings(result.checks)[0]?.calls?.find(({ part }) => part === "stale read"),
+    { text: "SELECT orders" },
+  );
+});
+
 t.test("a server error gets the name of its conflict", async (t) => {
   for (const [failure, name] of Object.entries({
     "deadlock (40P01)": "deadlock",
