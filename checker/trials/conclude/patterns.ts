@@ -66,11 +66,13 @@ const patterns: Readonly<Record<string, Pattern>> = {
       "Write only the changed fields, let the database compute the new value, or lock the row when you read it",
     find(evidence) {
       const found = overwrite(evidence);
+      // Another write, such as an entry in a log, may have the old value instead.
+      if (!found?.namesField || found.write.verb === "DELETE") return undefined;
       // A statement such as `SET n = n + 1` does not write back what the request has read.
-      const isCopy = found?.namesField && !/[+-] ?\?|\bselect\b|\$inc\b/i.test(found.write.text);
-      const fits =
-        evidence.damage === "lost-effect" || (evidence.damage === "wrong-number" && isCopy);
-      return fits && found?.write.verb !== "DELETE" && partsOf(found, "overwriting write");
+      const isCopy = !/[+-] ?\?|\bselect\b|\$inc\b/i.test(found.write.text);
+      const { damage } = evidence;
+      const fits = damage === "lost-effect" || (damage === "wrong-number" && isCopy);
+      return fits && partsOf(found, "overwriting write");
     },
   },
 };

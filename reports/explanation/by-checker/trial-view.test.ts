@@ -55,6 +55,11 @@ t.test("a pattern needs both its calls and its damage", async (t) => {
   t.equal(patternOf("charges twice", paying), "check-then-act");
   t.equal(patternOf("miscounts", paying), undefined);
   t.equal(patternOf("charges twice", crossed("SELECT users", "POST /charges")), undefined);
+  t.equal(
+    patternOf("loses", crossed("FIND posts", "UPDATE posts SET texts = ?")),
+    "read-modify-write",
+  );
+  t.equal(patternOf("loses", crossed("FIND posts", "UPDATE posts SET other = ?")), undefined);
   for (const [write, name] of Object.entries({
     "UPDATE posts SET count = ?": "read-modify-write",
     "UPDATE posts {_id: ?} {$set: {count: ?}}": "read-modify-write",
