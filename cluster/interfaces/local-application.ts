@@ -13,7 +13,7 @@ export type LocalPorts = {
 };
 
 /** A stand-in that Whitewater's own process serves. */
-export type LocalStandIn = { readonly serve: RequestListener; ledger(): Ledger };
+type LocalStandIn = { readonly serve: RequestListener; ledger(): Ledger };
 
 /** An application whose own services are processes on this machine. Each service has one node, with the same name. */
 export type LocalApplication = {

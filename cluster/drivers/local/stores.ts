@@ -13,7 +13,7 @@ import type { Creation } from "../real-cluster.ts";
 const allowedHosts = "WHITEWATER_ALLOW_HOSTS";
 const pollMs = 100;
 
-export function isLoopback(host: string): boolean {
+function isLoopback(host: string): boolean {
   return /^(localhost|::1|127(\.\d{1,3}){3})$/i.test(host);
 }
 
