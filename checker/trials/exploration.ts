@@ -101,10 +101,9 @@ export class Exploration {
   }
 
   /** Undefined unless an extra trial has failed this call of the actor `f`. */
-  framesOf(f: string, id: CallId): readonly string[] | undefined {
+  siteOf(f: string, id: CallId): CallSiteLine | undefined {
     const keys = ["caller", "callee", "call", "occurrence"] as const;
-    return this.#sites.find((one) => one.f === f && keys.every((key) => one[key] === id[key]))
-      ?.frames;
+    return this.#sites.find((one) => one.f === f && keys.every((key) => one[key] === id[key]));
   }
 
   /** A race is similar only to those of its own pair. */

@@ -175,7 +175,12 @@ export type CallFacts = CallId & {
 };
 
 /** The line `call-site`: the application's own frames in what it logged when this call of the actor `f` failed. */
-export type CallSiteLine = CallId & { readonly f: string; readonly frames: readonly string[] };
+export type CallSiteLine = CallId & {
+  readonly f: string;
+  readonly frames: readonly string[];
+  /** Without frames: the one place in the application's sources that has the statement. */
+  readonly location?: string;
+};
 
 export type FaultMethod =
   | "reset-before"

@@ -39,6 +39,8 @@ export type ExplorerOptions = SenderOptions & {
   readEffects(): Routine<Snapshot>;
   /** Passes on the output of all nodes from now on. Their exits then no longer count. Absent if the run does not follow it. */
   readonly followOutput?: ((onLog: NodeListener["onLog"]) => void) | undefined;
+  /** The place of a statement in its caller's sources, if those are at hand. */
+  readonly findStatement?: (call: SeenCall) => string | undefined;
   bootAgain(): Routine<string | undefined>;
   isOver(): boolean;
   onProgress(line: string): void;

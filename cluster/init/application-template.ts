@@ -86,14 +86,20 @@ export function applicationTemplate(compose: string, inferred?: InferredOperatio
       ].join(""),
     next: (file) => [
       `# Check the entry, ${entry.text}${entry.isGuess ? " (the port is a guess)" : ""}${inferred?.operations ? "" : ", and add your operations"}.`,
-      ...(inferred?.advice ?? []).map((line) => `# ${line}`),
       ...(ignore.length > 0 ? [`# Check that it works without: ${ignore.join(", ")}.`] : []),
-      ...problemsOf(file).map((problem) => `# Fix ${problem}`),
-      typedCommand("try", file),
-      ...(inferred?.operations ? [] : [readsAdvice]),
-      typedCommand("explore", file),
+      ...stepsToExplore(file, inferred),
     ],
   };
+}
+
+export function stepsToExplore(file: string, inferred?: InferredOperations): string[] {
+  return [
+    ...(inferred?.advice ?? []).map((line) => `# ${line}`),
+    ...problemsOf(file).map((problem) => `# Fix ${problem}`),
+    typedCommand("try", file),
+    ...(inferred?.operations ? [] : [readsAdvice]),
+    typedCommand("explore", file),
+  ];
 }
 
 /** Services of one image, with names such as `db1`, `db2` and `db3`, are a cluster if only tools run next to them. */

@@ -48,10 +48,12 @@ export function shownCalls(
   const all = trace.map(({ facts, ...call }, at) => {
     const part = parts.find(([step]) => step.at === at)?.[1] ?? troubleOf(facts);
     const suspect = suspects.find((one) => one.at === at);
-    const frames = suspect && exploration.framesOf(pair.operations[suspect.slot] ?? "", suspect);
+    const site = suspect && exploration.siteOf(pair.operations[suspect.slot] ?? "", suspect);
+    const { frames, location } = site ?? {};
+    const code = { ...(frames?.[0] && { frames }), ...(location && { location }) };
     const isKey = !facts || part || call.note || candidates.some((step) => step.at === at);
     const rank = isKey ? 0 : rankOf(facts);
-    return { at, rank, shown: { ...call, ...(part && { part }), ...(frames?.[0] && { frames }) } };
+    return { at, rank, shown: { ...call, ...(part && { part }), ...code } };
   });
   return all
     .sort((a, b) => a.rank - b.rank || Math.abs(a.at - hit) - Math.abs(b.at - hit))

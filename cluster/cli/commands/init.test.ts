@@ -171,6 +171,17 @@ t.test("workflows and campaigns run the system file, and get its secrets", async
   t.match(await init(["ci"], cwd), /gh secret set LOGIN\n.*git add \S+ workload\.yaml/s);
 });
 
+t.test("init system adds requests to a file with `local`", async (t) => {
+  const cwd = t.testdir({ "local.yaml": "system: shop\nlocal: npm start" });
+  const output = await init(["system", undefined, "local.yaml"], cwd);
+  t.notMatch(output, "# Fix");
+  t.match(parse(readFileSync(join(cwd, "system.yaml"), "utf8")), {
+    system: "shop",
+    extends: "local.yaml",
+    operations: { ping: {} },
+  });
+});
+
 t.test("init ci runs the saved tests of an application, and explores it", async (t) => {
   const system = `system: shop\nlocal: npm start\nenv: { KEY: "\${secret.KEY}" }\njourneys: { one: [{ name: ping, http: POST /ping }] }`;
   const cwd = t.testdir({ "system.yaml": system, "whitewater-tests": {} });

@@ -10,6 +10,7 @@ import {
   isKubernetes,
   kubernetesTemplate,
 } from "../../init/kubernetes-template.ts";
+import { isLocalFile, localTemplate } from "../../init/local-template.ts";
 import { findNeeds } from "../../init/needed-files.ts";
 import { nameAfterFile, type Template } from "../../init/template.ts";
 import { InputError } from "../../interfaces/errors.ts";
@@ -204,12 +205,12 @@ export function declareInit(command: Command): void {
     .argument("[file]", `the file to write (default: ${files})`)
     .option(
       "--from <example>",
-      `the example to start from. For \`init system\`: ${[...systems.keys()].join(", ")} (default: etcd), a Compose file, a Kubernetes manifest, a folder of manifests or a Helm chart. For \`init checker\`: ${[...customChecks.keys()].join(", ")} (default: javascript)`,
+      `the example to start from. For \`init system\`: ${[...systems.keys()].join(", ")} (default: etcd), a Compose file, a file with \`local\`, a Kubernetes manifest, a folder of manifests or a Helm chart. For \`init checker\`: ${[...customChecks.keys()].join(", ")} (default: javascript)`,
     )
     .option("--values <files...>", "with a Helm chart: the files with its values")
     .option(
       "--openapi <file>",
-      "with a Compose file, manifests or a chart: infer the login, the journeys and their checks from this OpenAPI description",
+      "with an application in --from: infer the login, the journeys and their checks from this OpenAPI description",
     )
     .option(
       "--paths <paths...>",
@@ -225,7 +226,7 @@ export function declareInit(command: Command): void {
     )
     .option(
       "--har <file>",
-      "with a Compose file, manifests or a chart: take the login and a journey from this recording of a browser",
+      "with an application in --from: take the login and a journey from this recording of a browser",
     )
     .addHelpText(
       "after",
@@ -233,6 +234,7 @@ export function declareInit(command: Command): void {
 Writes a commented file and prints the commands to run next. Existing files are never overwritten.
 
 To test an application, pass its Compose file, its manifests or its Helm chart to \`--from\`.
+To start it with a command instead, pass a file with the keys \`local\`, \`stores\` and \`env\`.
 To test your own system, start with \`--from http\` if it has an HTTP API, or with \`--from program\`
 to write a client program in any language. The other examples work without changes.
 
@@ -265,7 +267,7 @@ async function readOpenApi(flags: Flags, isApplication: boolean) {
     );
   if (!isApplication) {
     throw new InputError(
-      "--openapi needs a Compose file, manifests or a chart, as in `init system --from compose.yaml --openapi FILE`",
+      "--openapi needs a Compose file, a file with `local`, manifests or a chart, as in `init system --from compose.yaml --openapi FILE`",
     );
   }
   // Only this flag needs the parsers, so no other command waits for them to load.
@@ -277,9 +279,16 @@ async function readRecording({ har, openapi }: Flags, isApplication: boolean) {
   if (har === undefined) return undefined;
   if (openapi !== undefined) throw new InputError("pass either --har or --openapi, not both");
   if (!isApplication)
-    throw new InputError("--har needs a Compose file, manifests or a chart in --from");
+    throw new InputError(
+      "--har needs a Compose file, a file with `local`, manifests or a chart in --from",
+    );
   const { inferFromRecording } = await import("../../init/recording/infer-from-recording.ts");
   return inferFromRecording(har);
+}
+
+function templateFor(path: string): typeof kubernetesTemplate {
+  if (isLocalFile(path)) return localTemplate;
+  return isKubernetes(path) ? kubernetesTemplate : applicationTemplate;
 }
 
 /** Writes a template's files, and returns the lines to print. */
@@ -301,15 +310,14 @@ export async function writeTemplate(
   if (isApplication) refuseRemoteChart(from);
   if (flags.values && !(isApplication && isChart(from.replace(/Chart\.yaml$/, ""))))
     throw new InputError("--values needs a Helm chart, as in `init system --from ./chart`");
+  const isLocal = isApplication && isLocalFile(from);
+  if (isLocal && flags.extends)
+    throw new InputError(`remove --extends, and move its keys into ${from}`);
   const recorded = await readRecording(flags, isApplication);
   const inferred = (await readOpenApi(flags, isApplication)) ?? recorded;
   const exampleOf = (name: string, operations = inferred): Template =>
     isApplication
-      ? (isKubernetes(name) ? kubernetesTemplate : applicationTemplate)(
-          name,
-          operations,
-          flags.values,
-        )
+      ? templateFor(name)(name, operations, flags.values)
       : findByName("example for --from", name, examples);
   const chosen = from === undefined ? template : exampleOf(from);
   const { sources, file: usual } = chosen;
@@ -330,7 +338,7 @@ export async function writeTemplate(
       ? await learning.learnTemplate(
           (found) => exampleOf(from, found),
           recorded?.recordedHost,
-          flags,
+          isLocal ? { ...flags, extends: from } : flags,
         )
       : chosen;
   if (final === undefined) return [];

@@ -54,7 +54,10 @@ export async function learnTemplate(
     const template = templateOf(inferred);
     const fill = (text: string, file: string) => {
       const own = template.fill?.(text, file) ?? text;
-      const head = base === undefined ? "" : stringify({ extends: relative(dirname(file), base) });
+      const head =
+        base === undefined || /^extends:/m.test(own)
+          ? ""
+          : stringify({ extends: relative(dirname(file), base) });
       return head + ("entry" in given ? own.replace(/^(#.*\n)*entry:.*\n/m, "") : own);
     };
     return { ...template, fill };

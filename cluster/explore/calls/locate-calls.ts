@@ -11,6 +11,7 @@ import { type CallWatch, pollMs } from "./call-watch.ts";
 import { ownFrames } from "./stack-frames.ts";
 
 type Line = { readonly node: string; readonly text: string };
+type Failed = { hit?: SeenCall | undefined };
 
 /** No trial starts after this time. */
 const totalMaxMs = 20_000;
@@ -23,7 +24,7 @@ export function* locateCalls(
   watch: CallWatch,
   groups: readonly Group[],
 ): Routine {
-  const { clock, followOutput, onProgress } = runner.options;
+  const { clock, followOutput, findStatement, onProgress } = runner.options;
   const suspects = suspectsIn(runner.seen).filter((one) => watch.access.mayFail(one));
   if (followOutput === undefined || suspects.length === 0 || runner.mustStop()) return;
   onProgress("failing the calls of the findings once more, to find their lines of code");
@@ -34,20 +35,24 @@ export function* locateCalls(
     const { caller, callee, call, occurrence, slot } = suspect;
     const { pair, scenario } = groups.find((one) => one.pair.name === suspect.pair) as Group;
     const f = pair.operations[slot] as string;
-    if (!scenario || runner.seen.framesOf(f, suspect)) continue;
+    if (!scenario || runner.seen.siteOf(f, suspect)) continue;
     if (deadline.isDue() || runner.mustStop()) return;
-    const frames: string[] = [];
-    const conduct = failOnce(suspect, watch, lines, frames);
+    const failed: Failed = {};
+    const conduct = failOnce(suspect, watch, lines, failed);
     const staging = runner.workers?.stagingOf(pair, scenario);
     const action = { order: `${slot}`, isControl: false };
     // If the setup fails, an earlier of these trials has brought a service down.
     if (typeof (yield* runner.sender.send(pair, scenario, action, conduct, staging)) === "string")
       return;
-    runner.record(nemesisLine("call-site", { f, caller, callee, call, occurrence, frames }));
+    const { hit } = failed;
+    const frames = ownFrames(lines.flatMap(({ node, text }) => (node === hit?.node ? text : [])));
+    const location = hit && frames.length === 0 && findStatement?.(hit);
+    const code = { frames, ...(location && { location }) };
+    runner.record(nemesisLine("call-site", { f, caller, callee, call, occurrence, ...code }));
   }
 }
 
-function failOnce(suspect: Suspect, watch: CallWatch, lines: Line[], frames: string[]): Conduct {
+function failOnce(suspect: Suspect, watch: CallWatch, lines: Line[], failed: Failed): Conduct {
   const { caller, callee, call: name, occurrence, slot } = suspect;
   const aim: Aim = { caller, callee, name, occurrence, fault: "reset-before" };
   return function* (send) {
@@ -55,13 +60,11 @@ function failOnce(suspect: Suspect, watch: CallWatch, lines: Line[], frames: str
     yield* watch.setAim(aim, true);
     lines.length = 0;
     const sent = [yield* send(slot)];
-    let hit: SeenCall | undefined;
     for (let ms = 0; ms < logWaitMs; ms += pollMs) {
       yield* sleep(pollMs);
-      hit ??= (yield* watch.take()).find((one) => one.hit === aim.fault);
+      failed.hit ??= (yield* watch.take()).find((one) => one.hit === aim.fault);
     }
     yield* watch.setAim(aim, false);
-    frames.push(...ownFrames(lines.flatMap(({ node, text }) => (node === hit?.node ? text : []))));
     return { sent };
   };
 }

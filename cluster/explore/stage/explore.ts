@@ -17,6 +17,7 @@ import type { ExplorerOptions } from "../explorer-options.ts";
 import type { Snapshot } from "../trials/responses.ts";
 import { TrialValues } from "../trials/trial-values.ts";
 import { callAccess } from "./call-access.ts";
+import { findStatement, sourceFolderOf } from "./find-statement.ts";
 
 export type ExploreOptions = DrainOptions &
   Pick<StagesOptions, "subject" | "terms"> &
@@ -83,6 +84,10 @@ export function* explore(options: ExploreOptions): Routine {
         })),
     crash: () => crashSince(options, exitCount),
     readEffects: () => readEffects(options),
+    findStatement({ node, text }) {
+      const folder = sourceFolderOf(subject.deployment, node);
+      return folder && findStatement(folder, text);
+    },
     takeRestarts() {
       const fresh = options.exits().filter(isRestarted).slice(restartCount);
       restartCount += fresh.length;

@@ -17,7 +17,7 @@ t.test("the actions of a resource share an object that no check depends on", asy
     ...resource("/carts/{id}"),
     ...resource("/products/{id}"),
     "/carts/{id}/checkout": post(object({ "express?": { type: "boolean", default: false } })),
-    "/carts/{id}/items": post(object({ product_id: integer })),
+    "/carts/{id}/items": post(object({ product_id: integer, guest: text })),
     "/carts/share": post(object({ cartId: integer })),
     "/carts/purge": post(),
     "/carts/{id}/split": post(object({ "lines?": text })),
@@ -27,7 +27,10 @@ t.test("the actions of a resource share an object that no check depends on", asy
   t.has(journeys.find(({ name }) => name === "exploreCart")?.steps, [
     { name: "oneCart", eventually: false },
     { http: "POST /products", eventually: false },
-    { http: "POST /carts/${oneCart}/items", body: { product_id: "${productForExploreCart}" } },
+    {
+      http: "POST /carts/${oneCart}/items",
+      body: { product_id: "${productForExploreCart}", guest: "${value.guest}" },
+    },
     { name: "cartCheckout", http: "POST /carts/${oneCart}/checkout", eventually: false },
     { http: "POST /carts/share", body: { cartId: "${oneCart}" } },
   ]);

@@ -69,7 +69,14 @@ export class Journey {
     const parts = resources.filter((one) => parentShapeOf(one) === read.shape);
     if (parts.length <= partsMax) for (const part of parts) this.#need(part);
     for (const action of actions) {
-      const { args, fields } = this.#fill(action, []);
+      // Only a unique value shows which trial has caused an outside effect.
+      const free = action.sent.filter(
+        ({ isRequired, schema }) => isRequired && !(schema["example"] ?? schema["examples"]),
+      );
+      const { args, fields } = this.#fill(
+        action,
+        action.body?.example ? [] : textFields(free).slice(0, 1),
+      );
       const request = actionRequest(
         action,
         { noun, id: own.id },

@@ -1,0 +1,32 @@
+import t from "tap";
+import { findStatement } from "./find-statement.ts";
+
+const folder = t.testdir({
+  "posts.js": [
+    "db.one('select * from posts where id = $1', id);",
+    "db.one('select * from posts where id = $1 for update', id);",
+    `sql\`UPDATE posts\n  SET likes = \${likes},title=\${title} WHERE id = \${id}\`;`,
+    'db.run("delete from \\"likes\\" where post = ?");',
+    "db.run('delete from tags where post = $1'); db.run('delete from tags where post = $1');",
+  ].join("\n"),
+  app: { "orders.py": '\nrun("""INSERT INTO orders (item, state) VALUES (%(item)s, \'new\');""")' },
+  "posts.test.js": "db.one('select * from posts where id = $1');",
+  node_modules: { "orm.js": "db.one('select * from posts where id = $1');" },
+});
+
+const cases = {
+  "select * from posts where id = ?": "posts.js:1",
+  "select * from posts where id = ? for update": "posts.js:2",
+  "UPDATE posts SET likes = ?, title=? WHERE id = ?": "posts.js:3",
+  "UPDATE posts SET likes = ?, tit…": "posts.js:3",
+  'delete from "likes" where post = ?': "posts.js:5",
+  "INSERT INTO orders (item, state) VALUES (?)": "app/orders.py:2",
+  "delete from tags where post = ?": undefined,
+  "select * from posts": undefined,
+  "COMMIT (UPDATE posts)": undefined,
+};
+
+t.test("finds the one place that has a whole statement", async (t) => {
+  for (const [text, place] of Object.entries(cases))
+    t.equal(findStatement(folder, text), place, text);
+});
