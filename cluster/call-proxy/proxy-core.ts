@@ -21,6 +21,8 @@ type Options = {
   readonly node: NodeName;
   /** Opens a connection to the callee. A probe belongs to no caller. */
   readonly connect?: (destination: Destination, isProbe: boolean) => Socket;
+  /** Called when a connection has failed because the proxy declined or decrypted its TLS. */
+  readonly onTlsFailure?: (() => void) | undefined;
 };
 
 /** The proxy of one replica. It knows nothing of how connections are redirected to it. */
@@ -41,7 +43,11 @@ export class ProxyCore {
   listen(destination: Destination): Promise<number> {
     const { caller, node } = this.#options;
     const { callee, host, port, requiresTls = false } = destination;
-    const tls = { isRequired: requiresTls, toleratedFailures: 0 };
+    const tls = {
+      isRequired: requiresTls,
+      toleratedFailures: 0,
+      onRequired: this.#options.onTlsFailure,
+    };
     const decryptor = new Decryptor(() => listener.probe());
     const listener: Listener = new Listener(
       (isProbe) => this.#options.connect?.(destination, isProbe) ?? connect(port, host),

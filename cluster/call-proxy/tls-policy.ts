@@ -1,5 +1,9 @@
 /** What the connections to one destination have shown about its need for untouched TLS. */
-export type TlsPolicy = { isRequired: boolean; toleratedFailures: number };
+export type TlsPolicy = {
+  isRequired: boolean;
+  toleratedFailures: number;
+  onRequired?: (() => void) | undefined;
+};
 
 /** A client that prefers TLS sends the same bytes as one that requires or verifies it. Only an attempt tells them apart. */
 export class TlsAttempt {
@@ -22,7 +26,9 @@ export class TlsAttempt {
     this.#isPending = false;
     // Once a login has worked, a single failure is more likely a caller that was killed during its login.
     if (login === "accepted") this.#policy.toleratedFailures = 1;
-    else if (login === "refused" && this.#policy.toleratedFailures-- <= 0)
+    else if (login === "refused" && this.#policy.toleratedFailures-- <= 0) {
       this.#policy.isRequired = true;
+      this.#policy.onRequired?.();
+    }
   }
 }

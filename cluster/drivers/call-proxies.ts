@@ -1,7 +1,14 @@
 import type { ProxyCore } from "../call-proxy/proxy-core.ts";
 import { edgeName } from "../interfaces/calls.ts";
 import { ClusterError } from "../interfaces/errors.ts";
-import type { Aim, CallLog, CallProxy, OpaqueEdge, SeenCall } from "../interfaces/named-calls.ts";
+import type {
+  Aim,
+  CallLog,
+  CallProxy,
+  OpaqueEdge,
+  SeenCall,
+  TlsChoice,
+} from "../interfaces/named-calls.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import { hideSecrets } from "../interfaces/secrets/secrets.ts";
 import type { AskAgent } from "./agent/agent-protocol.ts";
@@ -61,7 +68,7 @@ export class CallProxies {
   /** The replacement of a pod gets these too. */
   readonly #aims = new Map<string, Aim>();
   readonly #onLost: (error: Error, node: NodeName) => void;
-  readonly #passesTls: boolean;
+  readonly #tls: TlsChoice | undefined;
   #failure: Error | null = null;
 
   readonly control: CallProxy = {
@@ -70,9 +77,9 @@ export class CallProxies {
   };
 
   /** `onLost` must end the run, because a pod without its proxy can call nobody. */
-  constructor(onLost: (error: Error, node: NodeName) => void, passesTls = false) {
+  constructor(onLost: (error: Error, node: NodeName) => void, tls?: TlsChoice) {
     this.#onLost = onLost;
-    this.#passesTls = passesTls;
+    this.#tls = tls;
   }
 
   /** Starts a pod's proxy, which has no callees yet. */
@@ -90,8 +97,9 @@ export class CallProxies {
       this.#failure = new ClusterError("E_AGENT", `the call proxy of ${node} ${ending}`, { node });
       this.#onLost(this.#failure, node);
     }, ignore);
-    await ask("openProxy", { requiresTls: this.#passesTls || requiresTls(caller.settings) });
+    await ask("openProxy", { requiresTls: this.#tls?.passes || requiresTls(caller.settings) });
     ask("firstCall", {}, unlimitedMs).then(() => this.#active.add(running), ignore);
+    ask("tlsFailure", {}, unlimitedMs).then(this.#tls?.onFailure, ignore);
     this.#callers.add(running);
     const aims = [...this.#aims.values()].filter((aim) => aim.caller === service);
     await Promise.all(aims.map((aim) => running.setAim(aim, true)));

@@ -29,6 +29,8 @@ type Lane = "plain" | "scenario" | "sweep";
 /** The parts of the time. The first tier finds most races, and the later ones get `laterShare` instead. */
 const shares: Readonly<Record<Lane, number>> = { plain: 12, scenario: 3, sweep: 1 };
 const laterShare = 0.5;
+/** One scenario with a slow worker can take a minute, which must not use up a short budget before the plain pairs. */
+const headStart = { maxMs: 20_000, part: 0.2 };
 
 export class Explorer {
   readonly #runner: TrialRunner;
@@ -58,6 +60,8 @@ export class Explorer {
       rng: createRng(options.seed).fork("explore"),
       hasEffect: new Map(),
     };
+    const headMs = Math.min(headStart.maxMs, headStart.part * options.budgetMs);
+    this.#spentNs.plain = (-headMs * 1e6) / shares.plain;
     this.#runner = runner;
     this.#watch = watch;
     this.#background = background;

@@ -9,7 +9,7 @@ import type { IoControl } from "./file-operations.ts";
 import type { KubernetesAccess } from "./kubernetes.ts";
 import type { LinkShape } from "./link-shape.ts";
 import type { MemberControl } from "./members.ts";
-import type { CallProxy } from "./named-calls.ts";
+import type { CallProxy, TlsChoice } from "./named-calls.ts";
 import type { AddressControl, LookupControl } from "./names.ts";
 import type { Address, ClientLauncher, NodeName, ProbeProcess, Requester } from "./node-env.ts";
 import type { NodeStart } from "./node-start.ts";
@@ -333,8 +333,7 @@ export type BootOptions = {
   readonly nodes: readonly NodeName[];
   /** The capabilities that the schedule uses. Costly setup (clock preload, proxies) happens only if needed. */
   readonly needs: ReadonlySet<Capability>;
-  /** The call proxy neither declines nor decrypts TLS. */
-  readonly passesTls?: boolean;
+  readonly tls?: TlsChoice;
   /** A latency needs containers, and `shape-links` in `needs`. */
   readonly zoning?: Pick<Topology, "zones" | "zoneLatencyMs">;
   /** Time 0 of the run's trace lines, in nanoseconds of the host's monotonic clock (`process.hrtime`). */

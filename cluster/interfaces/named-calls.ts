@@ -113,3 +113,6 @@ export type CallProxy = {
   takeLog(done: (error: Error | null, log: CallLog) => void): void;
   setAim(aim: Aim, isArmed: boolean, done: (error: Error | null) => void): void;
 };
+
+/** With `passes`, the proxy neither declines nor decrypts TLS. Otherwise it reports a connection that has failed for that reason. */
+export type TlsChoice = { readonly passes: boolean; onFailure(): void };

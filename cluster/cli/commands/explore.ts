@@ -1,13 +1,12 @@
 import type { Command } from "commander";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
-import { durationIn } from "../../../workloads/yaml/units.ts";
-import { InputError } from "../../interfaces/errors.ts";
 import { driverFlag } from "../choose-driver.ts";
 import { addAccessFlags } from "../kubernetes-access.ts";
 import { readTrials } from "../read-notes.ts";
 import type { RunFlags } from "../single-run.ts";
 import { variantFlag } from "../terminal/inputs.ts";
 import { addOutputFlags, type OutputFlags } from "../terminal/output.ts";
+import { checkBudget } from "../terminal-run.ts";
 import { runCommand } from "./run.ts";
 
 type ExploreFlags = RunFlags &
@@ -75,9 +74,4 @@ export function declareExplore(command: Command): void {
     );
   addAccessFlags(command);
   addOutputFlags(command);
-}
-
-export function checkBudget(budget: string | undefined): void {
-  if (budget !== undefined && !durationIn(budget))
-    throw new InputError(`--budget: expected a time such as 90s or 10m, got ${budget}`);
 }

@@ -9,8 +9,7 @@ import { runSavedTests, type TestFlags } from "../saved-tests.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import { verbatimRow, verdictRow } from "../terminal/layout.ts";
 import { addOutputFlags, type OutputFlags, visiblePath } from "../terminal/output.ts";
-import { checkBudget } from "./explore.ts";
-import { annotate, onTerminal } from "./run.ts";
+import { annotate, checkBudget, onTerminal } from "../terminal-run.ts";
 
 export function declareTest(command: Command): void {
   command

@@ -1,29 +1,22 @@
-import { readFile } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import type { Command } from "commander";
-import { suiteOfRun } from "../../../reports/exports/suite.ts";
 import { runOutcome } from "../../../reports/outcome.ts";
-import type { RunResult } from "../../../reports/result.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
-import type { Driver, KeptNode } from "../../interfaces/control.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import type { RunWatcher } from "../../run/prepare/prepare-run.ts";
-import type { RunRequest } from "../../run/run-request.ts";
 import { driverFlag } from "../choose-driver.ts";
 import { addAccessFlags } from "../kubernetes-access.ts";
 import { reviewOnTerminal, trustFlag } from "../review-run.ts";
-import { executeSingleRun, prepareSingleRun, type RunFlags, removalOf } from "../single-run.ts";
+import type { RunFlags } from "../single-run.ts";
 import { runOrExploreStore } from "../store-exploration.ts";
 import { announceRun } from "../terminal/announce-run.ts";
-import { formatError } from "../terminal/errors.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
-import { writeGitHubAnnotations } from "../terminal/github.ts";
 import { variantFlag } from "../terminal/inputs.ts";
-import { watchInterrupts } from "../terminal/interrupt.ts";
 import { verdictRow } from "../terminal/layout.ts";
 import type { OutputFlags } from "../terminal/output.ts";
-import { addOutputFlags, createOutput, type Output, visiblePath } from "../terminal/output.ts";
+import { addOutputFlags } from "../terminal/output.ts";
 import { printCrashPoints } from "../terminal/print-crash-points.ts";
+
+import { type Amend, annotate, onTerminal } from "../terminal-run.ts";
 
 type CommandFlags = RunFlags & OutputFlags & { readonly trust?: boolean };
 
@@ -95,14 +88,6 @@ Example:
   addOutputFlags(command);
 }
 
-type Amend = (request: RunRequest) => RunRequest;
-
-type Terminal = {
-  readonly output: Output;
-  readonly watcher: RunWatcher;
-  runOnce(name: string, flags: RunFlags, amend?: Amend): ReturnType<typeof executeSingleRun>;
-};
-
 /** `amend` lets another command adjust the run beyond its flags. */
 export function runCommand(name: string, flags: CommandFlags, amend?: Amend): Promise<number> {
   return onTerminal(flags, async ({ output, watcher, runOnce }) => {
@@ -119,57 +104,4 @@ export function runCommand(name: string, flags: CommandFlags, amend?: Amend): Pr
     await annotate(result, outcome.runDir, output);
     return exitCode;
   });
-}
-
-/** Lets a command make runs that print their progress and end on Ctrl-C. Returns its exit code. */
-export async function onTerminal(
-  flags: OutputFlags,
-  work: (terminal: Terminal) => Promise<number>,
-): Promise<number> {
-  const output = createOutput(flags);
-  const interrupt = watchInterrupts(output.warn);
-  const watcher = { ...interrupt, onProgress: output.progress, onNote: output.note };
-  const runOnce: Terminal["runOnce"] = async (name, own, amend = (request) => request) => {
-    const request = withDetails(amend(await prepareSingleRun(name, own, watcher)), output);
-    output.note(`running with seed ${request.seed} in ${visiblePath(request.runDir)}`);
-    const ended = await executeSingleRun(request, own, (nodes) =>
-      printKept(output, request, nodes),
-    );
-    for (const problem of ended.result.environment)
-      output.warn(`error: environment failure: ${problem}`);
-    return ended;
-  };
-  try {
-    const exitCode = await work({ output, watcher, runOnce });
-    // An abandoned checker is still running in its thread, so exit without waiting for it.
-    if (interrupt.abortSignal.aborted) process.exit(exitCode);
-    return exitCode;
-  } catch (error) {
-    if (!interrupt.drainSignal.aborted) throw error;
-    // Exit code 130 takes precedence over errors during shutdown.
-    output.warn(formatError(error));
-    return exitCodes.interrupted;
-  } finally {
-    interrupt.dispose();
-  }
-}
-
-export async function annotate(result: RunResult, runDir: string, output: Output): Promise<void> {
-  const summary = await readFile(join(runDir, "report.md"), "utf8").catch(() => "");
-  writeGitHubAnnotations(suiteOfRun(result), summary, output);
-}
-
-/** Lets the driver print the nodes' output and the setup attempts, with `--verbose`. */
-function withDetails(request: RunRequest, { detail: onDetail }: Output): RunRequest {
-  const { driver } = request;
-  if (onDetail === undefined || !("boot" in driver)) return request;
-  const boot: Driver["boot"] = (options) => driver.boot({ ...options, onDetail });
-  return { ...request, driver: { ...driver, boot } };
-}
-
-function printKept(output: Output, run: RunRequest, nodes: readonly KeptNode[]): void {
-  output.warn(`The cluster is still running. To remove it, run: ${removalOf(run)}`);
-  for (const { node, address, look } of nodes) {
-    output.warn(`  ${node}  ${address ?? "exited"}  ${look}`);
-  }
 }

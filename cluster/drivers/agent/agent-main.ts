@@ -84,6 +84,7 @@ const calls: AgentCalls = {
   openProxy: askProxy("openProxy"),
   setCallees: askProxy("setCallees"),
   firstCall: askProxy("firstCall", unlimitedMs),
+  tlsFailure: askProxy("tlsFailure", unlimitedMs),
   takeLog: askProxy("takeLog"),
   aim: askProxy("aim"),
   ledger: () => askStandIn("ledger"),

@@ -14,6 +14,8 @@ export type ProxyCalls = {
   setCallees(args: { readonly byAddress: Readonly<Record<string, string>> }): Promise<void>;
   /** Resolves when the pod first connects to a callee. */
   firstCall(args: Readonly<Record<string, never>>): Promise<void>;
+  /** Resolves when a connection has failed because of what the proxy did to its TLS. */
+  tlsFailure(args: Readonly<Record<string, never>>): Promise<void>;
   takeLog(args: Readonly<Record<string, never>>): Promise<CallLog>;
   aim(args: { readonly aim: Aim; readonly isArmed: boolean }): Promise<void>;
 };

@@ -71,9 +71,15 @@ async function createProcesses(boot: Boot, creation: Creation): Promise<RealClus
 
   const proxies = boot.needs.has("named-calls") ? new CallProxies(() => undefined) : undefined;
   const nodes = new Map<NodeName, RealNode>(boot.nodes.map((node) => [node, untouched(node)]));
+  // Without an empty log, the report would miss that of each such store.
+  for (const name of Object.keys(application.stores)) creation.sources.set(name, untouched(name));
   const starts: NodeStart[] = [...(containers?.starts ?? [])];
   for (const [node, { port }] of Object.entries(own)) {
-    const caller = { node, requiresTls: boot.passesTls || requiresTls(application.env(plain)) };
+    const caller = {
+      node,
+      onTlsFailure: boot.tls?.onFailure,
+      requiresTls: boot.tls?.passes || requiresTls(application.env(plain)),
+    };
     const routes = proxies
       ? await openProxiedRoutes(caller, callees, proxies, creation)
       : plain.ports;

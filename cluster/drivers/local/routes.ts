@@ -36,13 +36,17 @@ export function openPlainRoutes(
 
 /** Gives one process its own port for each callee, so that the proxy knows who calls. */
 export function openProxiedRoutes(
-  caller: { readonly node: NodeName; readonly requiresTls: boolean },
+  caller: {
+    readonly node: NodeName;
+    readonly requiresTls: boolean;
+    onTlsFailure: (() => void) | undefined;
+  },
   callees: Callees,
   proxies: CallProxies,
   { cleanUps }: Creation,
 ): Promise<Record<string, number>> {
-  const { node, requiresTls } = caller;
-  const core = new ProxyCore({ caller: node, node });
+  const { node, requiresTls, onTlsFailure } = caller;
+  const core = new ProxyCore({ caller: node, node, onTlsFailure });
   cleanUps.push(() => core.close());
   proxies.addOwn(node, core);
   return portsOf(callees, async (callee, to) =>

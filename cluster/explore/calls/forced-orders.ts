@@ -162,8 +162,7 @@ export class ForcedOrders {
       `${name}: ${reason}, so Whitewater tries all orders of this pair`,
     );
     this.isReplay = false;
-    const last = this.#runner.options.spec.saved ? tiers.unforced : Infinity;
-    this.#queue = this.#planned.filter(({ rank }) => rank < last);
+    this.#queue = [...this.#planned];
   }
 
   /** A write that is unusual for its operation may be background work, so it needs a second control. */

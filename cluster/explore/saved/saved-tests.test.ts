@@ -30,6 +30,12 @@ t.test("a test has the verdict of its own pair", async (t) => {
   t.same(verdictOf("like+like", result), { verdict: "invalid", summary: "likes was 1" });
 });
 
+t.test("a test that passes mentions the damage that a baseline accepts", async (t) => {
+  const results = [{ causes: ["edit+star"], outcome: "accepted" }];
+  const { summary } = verdictOf(order, resultOf({ pairs: [pair("edit+star", "held")], results }));
+  t.equal(summary, "5 trials did no damage, apart from 1 accepted result");
+});
+
 t.test("a test passes only if it could have failed", async (t) => {
   const passed = [pair("edit+star", "held")];
   const cases = [

@@ -37,7 +37,19 @@ export function verdictOf(only: string, result: RunResult): TestVerdict {
   if (worst.status === "undecided") return { verdict, summary: String(worst.reason) };
   const trials = pairs.reduce((sum, pair) => sum + pair.trials, 0);
   const tested = pairs[0] ? plural(trials, "trial") : plural(faults.length, "fault");
-  return { verdict, summary: `${tested} did no damage` };
+  const others = (stats.results ?? []).filter(({ causes }) =>
+    own.some(({ name }) => causes.includes(name)),
+  );
+  const exceptions = Object.entries({ accepted: "accepted result", warning: "warning" }).flatMap(
+    ([wanted, noun]) => {
+      const { length } = others.filter(
+        ({ outcome, code }) => outcome === wanted && code !== "changed-order",
+      );
+      return length > 0 ? plural(length, noun) : [];
+    },
+  );
+  const apart = exceptions[0] ? `, apart from ${exceptions.join(" and ")}` : "";
+  return { verdict, summary: `${tested} did no damage${apart}` };
 }
 
 /** A problem of the whole run, which no single pair or fault accounts for. */

@@ -15,7 +15,7 @@ import { tokenName } from "../../system-files/system-secrets.ts";
 import { Explorer } from "../explorer.ts";
 import type { ExplorerOptions } from "../explorer-options.ts";
 import type { Snapshot } from "../trials/responses.ts";
-import { TrialValues } from "../trials/trial-values.ts";
+import { type Distinction, TrialValues } from "../trials/trial-values.ts";
 import { callAccess } from "./call-access.ts";
 import { findStatement, sourceFolderOf } from "./find-statement.ts";
 
@@ -35,9 +35,8 @@ export function* explore(options: ExploreOptions): Routine {
   const { drained = [], invariants = [] } = commandChecks ?? {};
   const { drainMs = drainDefaultMs, restartMs = 0 } = timeouts ?? {};
   const commands = explorable.commands.map((one) => ({ ...one, place: one.name, expect: "" }));
-  // A repeat has the same seed, so the tag cannot come from that.
-  const tag = subject.deployment.kind === "local" ? randomInt(1000, 10_000) : undefined;
-  const values = new TrialValues((name) => secretKey.test(name) || tokenName.test(name), tag);
+  const isSecret = (name: string) => secretKey.test(name) || tokenName.test(name);
+  const values = new TrialValues(isSecret, distinctionOf(subject));
   let checked: CommandRecord[] = [];
   /** Of earlier boots. */
   let exitCount = 0;
@@ -99,6 +98,14 @@ export function* explore(options: ExploreOptions): Routine {
     },
     onProgress: (line) => options.onProgress?.(line),
   }).run();
+}
+
+/** The stores of a local application may keep their data. A repeat has the same seed, so this cannot come from that. */
+function distinctionOf({ deployment, source }: ExploreOptions["subject"]): Distinction | undefined {
+  if (deployment.kind !== "local") return undefined;
+  // A file that takes its values apart may need their numbers to fit into 32 bits.
+  const least = /\.(slice|substring|replace)\(/.test(source?.text ?? "") ? 10 : 1000;
+  return { tag: String(randomInt(least, 10 * least)), offset: randomInt(40_000) };
 }
 
 function crashSince(
@@ -167,6 +174,8 @@ function* readEffects({ subject, readLedger }: ExploreOptions): Routine<Snapshot
         // A request that did not fit had no effect. If only repeats count, it must not hide those of all other trials.
         const isUsable = counted && declaredBy.size === 0 && body.length > 0;
         const problem = error?.message ?? (isUsable ? undefined : ledger?.problem);
+        if (isUsable && ledger?.problem)
+          snapshot[`the other requests at ${standIn}`] = { problem: ledger.problem };
         done(
           problem === undefined
             ? { body, isStrict: true, promisedBy: [...declaredBy.keys()], ...counted }

@@ -4,8 +4,8 @@ import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 /** All values have seven digits, so that sizes do not vary. An expression may also use the number alone, or pad it with zeros. */
 const firstNumber = 7_310_001;
 const valuePattern = /user\d+x[\da-f]{6}|[vk]?(?<![\d.])0*(73\d{5})(?!\d)/gi;
-const taggedPattern = /user\d+x[\da-f]{6}|[vk]?(?<![\d.])0*([1-9]\d{3}73\d{5})(?!\d)/gi;
-const markLength = String(firstNumber).length;
+const taggedPattern = /user\d+x[\da-f]{6}|[vk]?(?<![\d.])0*(\d{0,4}73\d{5})(?!\d)/gi;
+const digits = String(firstNumber).length;
 /** A field with such a name is an entry of a map by id, by value or by date. */
 const entryPattern = /^\d{2}|\d.*\d.*\d|^\d$/;
 
@@ -13,29 +13,36 @@ type Owner = { readonly trial: number; readonly name: string };
 /** Whose values a part of a response has. */
 type Mentions = { own: number; foreign: number };
 
+/**
+ * Keeps the values of a run apart from those that earlier runs have left in a store. `tag` has up to four digits, which precede
+ * each number. The proxy sees only the number, so `offset` moves that too.
+ */
+export type Distinction = { readonly tag: string; readonly offset: number };
+
 /** Issues the unique values of all trials, and recognizes them in responses. */
 export class TrialValues {
   readonly #owners = new Map<string, Owner>();
   /** By trial and name: the keys of `#owners`. */
   readonly #owned = new Map<number, Record<string, string>>();
   readonly isSecretField: (name: string) => boolean;
+  readonly #tag: string;
   readonly #pattern: RegExp;
-  #next = firstNumber;
+  #next: number;
 
-  /**
-   * A store that outlives the run still has the values of earlier runs. A `tag` of four digits then precedes each number. The
-   * proxy sees only the last seven digits, so the tag also moves the first number.
-   */
-  constructor(isSecretField: (name: string) => boolean, tag?: number) {
+  constructor(
+    isSecretField: (name: string) => boolean,
+    { tag, offset }: Distinction = { tag: "", offset: 0 },
+  ) {
     this.isSecretField = isSecretField;
-    this.#pattern = tag === undefined ? valuePattern : taggedPattern;
-    if (tag !== undefined) this.#next += tag * 10 ** markLength + tag * 3;
+    this.#tag = tag;
+    this.#pattern = tag ? taggedPattern : valuePattern;
+    this.#next = firstNumber + offset;
   }
 
   /** `name` is the same in all trials of a pair, such as `rename.title`. */
   issue(prefix: "v" | "k", owner: Owner): string {
     this.#add(String(this.#next), owner);
-    return `${prefix}${this.#next++}`;
+    return `${prefix}${this.#tag}${this.#next++}`;
   }
 
   addUser(name: string, owner: Owner): void {
@@ -43,17 +50,23 @@ export class TrialValues {
   }
 
   marksOf(trial: number): string[] {
-    return Object.values(this.#owned.get(trial) ?? {})
-      .filter(Number)
-      .map((number) => number.slice(-markLength));
+    return Object.values(this.#owned.get(trial) ?? {}).filter(Number);
   }
 
   /** Replaces the values of any trial by those with the same names in this one. */
   translate(text: string, trial: number): string {
     return text.replace(this.#pattern, (whole, number: string = whole) => {
-      const { name = "" } = this.#owners.get(number) ?? {};
-      return whole.replace(number, this.#owned.get(trial)?.[name] ?? number);
+      const { name = "" } = this.#ownerOf(number) ?? {};
+      const key = Number(number) ? number.slice(-digits) : number;
+      return whole.replace(key, this.#owned.get(trial)?.[name] ?? key);
     });
+  }
+
+  /** `text` is the name of a user, or a number. An expression may have cut off the start of its tag. */
+  #ownerOf(text: string): Owner | undefined {
+    if (!/^\d+$/.test(text)) return this.#owners.get(text);
+    const isOwn = this.#tag.endsWith(text.slice(0, -digits));
+    return isOwn ? this.#owners.get(text.slice(-digits)) : undefined;
   }
 
   #add(text: string, owner: Owner): void {
@@ -63,7 +76,7 @@ export class TrialValues {
 
   trialsIn(text: string): number[] {
     return [...text.matchAll(this.#pattern)].flatMap(
-      ([whole, number]) => this.#owners.get(number ?? whole.toLowerCase())?.trial ?? [],
+      ([whole, number]) => this.#ownerOf(number ?? whole.toLowerCase())?.trial ?? [],
     );
   }
 
@@ -86,11 +99,11 @@ export class TrialValues {
             : this.reduce(field, trial, seen),
         ]),
       );
-    if (typeof value !== "string" && !this.#owners.has(String(value))) return value;
+    if (typeof value !== "string" && !this.#ownerOf(String(value))) return value;
     const text = String(value).replace(this.#pattern, (whole, number?: string) => {
-      const owner = this.#owners.get(number ?? whole.toLowerCase());
-      const isEarlier = this.#pattern === taggedPattern && /^[vk]/i.test(whole);
-      if (owner === undefined && number !== undefined && !isEarlier) return whole;
+      const owner = this.#ownerOf(number ?? whole.toLowerCase());
+      const isOfEarlierRun = this.#tag !== "" && /^[vk]/i.test(whole);
+      if (owner === undefined && number !== undefined && !isOfEarlierRun) return whole;
       seen[owner?.trial === trial ? "own" : "foreign"] += 1;
       return owner?.trial === trial ? placeholder(owner.name) : "(of another trial)";
     });

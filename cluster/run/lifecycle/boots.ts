@@ -22,7 +22,9 @@ export class Boots {
   /** Undefined while no cluster exists. */
   current: Boot | undefined;
   count = 0;
-  /** See `BootOptions.passesTls`. It applies to all later boots. */
+  /** Whether the call proxy has failed a connection that needs untouched TLS. */
+  hasFailedTls = false;
+  /** For all later boots. */
   passesTls = false;
   readonly #request: RunRequest;
   readonly #driver: Driver;
@@ -53,7 +55,10 @@ export class Boots {
         ...(request.bug?.openClient === null && { bug: request.bug }),
         runDir,
         needs: request.needs,
-        passesTls: this.passesTls,
+        tls: {
+          passes: this.passesTls,
+          onFailure: () => Object.assign(this, { hasFailedTls: true }),
+        },
         zoning: request.terms.topology,
         followsLogs: followsLogs(workload),
         originNs,

@@ -62,12 +62,12 @@ async function start(
     const isSuspect = hasCalled && request.needs.has("named-calls");
     const failure = error as Error & { readonly code?: string };
     if (!isSuspect || !/^E_(NODE_|INPUT|AGENT)/.test(failure.code ?? "")) throw error;
-    if (boots.passesTls || !failure.code?.startsWith("E_NODE_")) {
+    if (boots.passesTls || !boots.hasFailedTls) {
       failure.message +=
         "\n  This boot had the call proxy. To rule it out, use `try` or `explore --no-calls`.";
       throw error;
     }
-    request.onProgress("the boot has failed, so Whitewater tries again and leaves TLS alone");
+    request.onProgress("a client insists on TLS, so Whitewater tries again and leaves TLS alone");
     boots.passesTls = true;
     return start(request, boots);
   }

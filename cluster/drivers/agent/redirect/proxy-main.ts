@@ -27,6 +27,7 @@ const [caller = "", node = ""] = process.argv.slice(2);
 const inTurn = createTurns();
 const events = new EventEmitter();
 const firstCall = once(events, "call");
+const tlsFailure = once(events, "tls");
 /** The service at each address. */
 const callees = new Map<string, string>();
 const routes = new Map<string, Route>();
@@ -41,6 +42,7 @@ const routesTo = (host: string): Route[] => [...routes.values()].filter((one) =>
 const core = new ProxyCore({
   caller,
   node,
+  onTlsFailure: () => events.emit("tls"),
   // A bind picks a source port that no socket of the program has. If the two shared one, the kernel would give the callee's
   // packets to the program's socket, even in TIME_WAIT, and the connection would hang for a minute.
   connect: (to) =>
@@ -116,6 +118,7 @@ const calls: ProxyCalls = {
   },
   setCallees: ({ byAddress }) => inTurn(() => setCallees(byAddress)),
   firstCall: async () => void (await firstCall),
+  tlsFailure: async () => void (await tlsFailure),
   async takeLog() {
     const log = core.takeLog();
     return { ...log, opaque: [...log.opaque, ...unread.values()] };

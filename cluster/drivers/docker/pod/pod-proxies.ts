@@ -22,7 +22,7 @@ export async function startProxies(
   const proxies = new CallProxies(({ message: reason }, node) => {
     const atNs = Number(process.hrtime.bigint()) - boot.originNs;
     onExit({ node, reason, atNs, isFatal: false, lastLines: [], lost: "runtime" });
-  }, boot.passesTls);
+  }, boot.tls);
   const serviceOf = ({ service, node }: Holder): string => service?.name ?? node;
 
   async function add(holder: Holder): Promise<void> {

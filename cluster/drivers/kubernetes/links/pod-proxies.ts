@@ -6,7 +6,7 @@ import type { PodEnd, PodNetworks } from "./pod-networks.ts";
 
 /** Gives each pod a proxy, and keeps its callees current. */
 export function createPodProxies(networks: PodNetworks, { pods, onLost, boot }: Run): CallProxy {
-  const proxies = new CallProxies(onLost, boot.passesTls);
+  const proxies = new CallProxies(onLost, boot.tls);
   const started = new WeakSet<PodEnd>();
   /** A Service stays a callee while it has no pod, so that no connection to its next pod bypasses the proxy. */
   const services = new Map<string, string>();

@@ -28,7 +28,7 @@ export type TrialAccess = {
   readonly openClient: (replica: number, process: number) => Client;
   readonly readLedger: CallControl["readLedger"];
   control(): Control;
-  /** Replaces the cluster by a healthy one with empty data. Returns why that failed. Calls then fail until a boot succeeds. */
+  /** Replaces the cluster by a healthy one with empty data in its containers. Returns why that failed. Calls then fail until a boot succeeds. */
   bootAgain(): Routine<string | undefined>;
   /** Passes on the output of all nodes from now on. Their exits then no longer count. Absent if the run does not follow it. */
   readonly followOutput?: ((onLog: NodeListener["onLog"]) => void) | undefined;
