@@ -247,6 +247,7 @@ const loginRequest = mapping(
     ),
     value: key(text, "An expression that extracts a secret from the response, such as a token."),
     name: key(text, "The variable that holds `value` in later requests, `headers` and operations."),
+    values: key(texts, "Further variables from the same response, by name."),
   },
   "http",
 );

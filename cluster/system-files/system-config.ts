@@ -64,7 +64,10 @@ export type FindConfig = Omit<ReadConfig, "as"> &
   Readonly<Partial<Record<"items" | "where" | "result" | "next", string>>>;
 
 export type LoginConfig = Omit<RequestConfig, "tcp"> &
-  Pick<OperationConfig, "ok" | "value"> & { readonly name?: string };
+  Pick<OperationConfig, "ok" | "value"> & {
+    readonly name?: string;
+    readonly values?: TemplatesConfig;
+  };
 type UsersConfig = {
   readonly accounts?: readonly TemplatesConfig[];
   readonly signUp?: LoginConfig | readonly LoginConfig[];

@@ -117,7 +117,7 @@ export type LoginRequest = RequestText & {
   readonly always: Readonly<Record<string, Template>>;
   readonly ok: Template | null;
   /** The variable that the response provides. */
-  readonly gives: { readonly name: string; readonly value: Template } | null;
+  readonly gives: Readonly<Record<string, Template>>;
 };
 
 /** How clients get their sessions. */

@@ -32,7 +32,9 @@ export function isBuiltInName(name: string): boolean {
 /** The variables that a session gives to operations. */
 export function sessionNames({ users, auth }: SystemConfig): string[] {
   if (users === undefined) return auth === undefined ? [] : ["cookies"];
-  const named = [users.signUp ?? [], users.login ?? []].flat().flatMap(({ name }) => name ?? []);
+  const named = [users.signUp ?? [], users.login ?? []]
+    .flat()
+    .flatMap(({ name = [], values = {} }) => [name, Object.keys(values)].flat());
   return ["user", "cookies", ...named.filter(canBeVariable)];
 }
 

@@ -3,6 +3,7 @@
 //
 // For example, `star, unstar` leaves 0 stars and `unstar, star` leaves 1. Both at once may leave 0 or 1, but not -1.
 // The same holds for one operation with a fault at one of its calls, with the allowances in `trials/decide/table.ts`.
+import { groupBy } from "../../base/group-by.ts";
 import { plural } from "../../base/plural.ts";
 import type { Checker } from "../../contracts/checker.ts";
 import { part, type ShownResult, withParts } from "../../contracts/parts.ts";
@@ -155,8 +156,11 @@ function witnessesIn(stats: ExplorationStats, unfinished: readonly string[]) {
 
 function whatIsUntested(all: readonly Standing[], noun: string): string | undefined {
   const untested = all.filter(({ status }) => status === "untested");
+  const [[usual] = []] = [...groupBy(untested, ({ reason }) => reason).values()].sort(
+    (a, b) => b.length - a.length,
+  );
   return (
-    untested[0] &&
-    `${plural(untested.length, noun)} not tested, such as ${untested[0].name}, because ${untested[0].reason}`
+    usual &&
+    `${plural(untested.length, noun)} not tested, such as ${usual.name}, because ${usual.reason}`
   );
 }

@@ -177,7 +177,7 @@ function faultsOf(comparison: Comparison, run: Run, results: readonly TrialResul
     if (own.some(shows)) return undefined;
     return effect.length === 0
       ? `no read shows a lasting effect of ${operation}. Add one to \`explore.reads\``
-      : `${operation} returned no result, and every read of its object needs one. Add a list to \`explore.reads\``;
+      : `${operation} returned no result, and every read of its object needs one. Add a list to \`explore.reads\` that does not use that result`;
   }
 
   return (exploration.sweeps.get(pair.name)?.faults ?? []).map((fault) => {

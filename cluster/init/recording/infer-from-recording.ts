@@ -113,7 +113,7 @@ function takeCommonHeaders(requests: object[], users: unknown, { variables, name
 
 /** `uses` is the text in which the variables of a session may occur. */
 function planUsers(recording: Recording, shared: Shared, uses: string): object | undefined {
-  const { exchanges, writes, login, signUp, isSecret, labelOf } = recording;
+  const { exchanges, writes, login, signUp, isSecret } = recording;
   const links = new Links(recording, shared, Infinity);
   // The page of a form may set a cookie that the form needs.
   const needed = [signUp, login].flatMap((form) => {
@@ -132,11 +132,10 @@ function planUsers(recording: Recording, shared: Shared, uses: string): object |
       .map(([name, { expression }]) => ({ name, value: embed(expression) }));
     if (given.length === 0 && !needed.includes(one)) continue;
     const request = { ...links.request(one), ok: successOf(one, () => true) };
-    // A request defines only one variable.
-    if (given.length > 1 && isWrite(one))
-      shared.notes.add(`${labelOf(one)} is sent once for each value. If that fails, use a read.`);
-    const copies = given.length > 0 ? given.map((named) => ({ ...request, ...named })) : [request];
-    lists[signUp && one.at <= signUp.at ? "signUp" : "login"].unshift(...copies);
+    const [first, ...others] = given;
+    const values = Object.fromEntries(others.map(({ name, value }) => [name, value]));
+    const whole = { ...request, ...first, ...(others[0] && { values }) };
+    lists[signUp && one.at <= signUp.at ? "signUp" : "login"].unshift(whole);
   }
   const requests = Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0));
   // Even an empty `users` gives each client its own cookies.

@@ -24,20 +24,19 @@ export function* checkUsers(written: SystemConfig): Generator<Diagnostic> {
     const message = "users: applies only to requests. A client program must log in itself";
     yield { path: ["users"], message, at: "key" };
   }
-  for (const [{ name, value }, path] of [
+  for (const [{ name, value, values = {} }, path] of [
     ...requestsOf(written, "signUp"),
     ...requestsOf(written, "login"),
   ]) {
     if ((name === undefined) !== (value === undefined)) {
       const message = `${path[1]}: expected both \`name\` and \`value\`, or neither. Example: name: token, value: "\${body.token}"`;
       yield { path, message };
-    } else if (
-      name !== undefined &&
-      name !== "token" &&
-      (isBuiltInName(name) || !canBeVariable(name))
-    ) {
-      const message = `name: expected a variable name that the templates do not have yet, such as csrf, got ${name}`;
-      yield { path: [...path, "name"], message };
+    }
+    for (const one of [name ?? [], Object.keys(values)].flat()) {
+      if (one === "token" || (!isBuiltInName(one) && canBeVariable(one))) continue;
+      const key = one === name ? "name" : "values";
+      const message = `${key}: expected a variable name that the templates do not have yet, such as csrf, got ${one}`;
+      yield { path: [...path, key], message };
     }
   }
 }
@@ -60,14 +59,19 @@ export function convertLogin(written: SystemConfig, context: Context): Login | n
     const isKnown = (name: string): boolean => known.includes(name) || name === "variant";
     const usable = Object.entries(headers).filter(([, text]) => variablesIn(text).every(isKnown));
     const [{ name = "" }, value] = [one, reading(one.value, [...path, "value"])];
+    const others = convert.texts(
+      one.values,
+      [...known, "status", "headers", "body"],
+      [...path, "values"],
+    );
     const request = {
       ...convert.request(one, path, known),
       place: context.placeOf(path),
       always: quiet.texts(Object.fromEntries(usable), known, []),
       ok: reading(one.ok, [...path, "ok"]),
-      gives: value && { name, value },
+      gives: { ...(value && { [name]: value }), ...others },
     };
-    if (canBeVariable(name)) known.push(name);
+    known.push(...[name, ...Object.keys(others)].filter(canBeVariable));
     return request;
   }
 
@@ -98,7 +102,7 @@ function convertAuth(
     place: context.placeOf(["auth"]),
     always: {},
     ok: null,
-    gives: { name: "token", value },
+    gives: { token: value },
   };
   return {
     hasUsers: false,

@@ -1,6 +1,7 @@
 import { messageOf } from "porcupine-ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { addSecret, hideSecrets } from "../../interfaces/secrets/secrets.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { asksForPassword } from "../html-forms.ts";
 import type { LoginRequest } from "../system.ts";
 import type { ClientRequest } from "./connections.ts";
@@ -61,8 +62,7 @@ export async function sendLogin(
   for (const [at, request] of requests.entries()) {
     const values = { ...attempt.values, ...named, cookies: attempt.cookies.byName() };
     try {
-      const seen = await sendOne(request, { ...attempt, values }, at - lastForm);
-      if (request.gives !== null) named[request.gives.name] = seen;
+      Object.assign(named, await sendOne(request, { ...attempt, values }, at - lastForm));
     } catch (error) {
       if (error instanceof LoginError) throw error;
       throw new LoginError(
@@ -74,12 +74,8 @@ export async function sendLogin(
   return named;
 }
 
-/** Returns the request's value. `position` is 0 for the form with the credentials, and negative before it. */
-async function sendOne(
-  request: LoginRequest,
-  attempt: Attempt,
-  position: number,
-): Promise<unknown> {
+/** Returns the request's named values. `position` is 0 for the form with the credentials, and negative before it. */
+async function sendOne(request: LoginRequest, attempt: Attempt, position: number): Promise<Values> {
   const { what, channel, values, cookies, pages } = attempt;
   const filled = fillRequest(request, request.always, values);
   const stopsAt = (redirect: Answer) => acceptsRedirect(request, values, redirect);
@@ -106,7 +102,7 @@ async function sendOne(
   try {
     const seen = responseValues({ ...values, cookies: cookies.byName() }, outcome);
     if (position === 0) refuseSameForm(request, attempt, end);
-    return readValue(request, seen, end);
+    return readValues(request, seen, end);
   } catch (error) {
     if (isTransient(outcome) || isElsewhere(outcome))
       throw new LoginError(`${what} failed: ${summaryOf(outcome)}`, false);
@@ -145,7 +141,7 @@ function refuseSameForm({ ok }: LoginRequest, { what, pages }: Attempt, end: Vis
 }
 
 /** Throws with the reason if the response is no success. */
-function readValue(request: LoginRequest, seen: Values, { url, next }: Visit): unknown {
+function readValues(request: LoginRequest, seen: Values, { url, next }: Visit): Values {
   if (!isSuccess(request, seen)) {
     if (request.ok !== null) throw new Error("`ok` is not true");
     if (Number(seen["status"]) >= 400) throw new Error("check the account and the request");
@@ -154,13 +150,14 @@ function readValue(request: LoginRequest, seen: Values, { url, next }: Visit): u
       `the redirect to ${next?.host} leaves the system or never ends. If it means success, accept it in \`ok\``,
     );
   }
-  if (request.gives === null) return null;
-  const value = request.gives.value(seen);
-  if (typeof value === "number") return value;
-  if (typeof value !== "string" || value === "")
-    throw new Error(`the expression for \`${request.gives.name}\` found no text`);
-  addSecret(value);
-  return value;
+  return mapValues(request.gives, (read, name) => {
+    const value = read(seen);
+    if (typeof value === "number") return value;
+    if (typeof value !== "string" || value === "")
+      throw new Error(`the expression for \`${name}\` found no text`);
+    addSecret(value);
+    return value;
+  });
 }
 
 /** If an expression misses the token, nothing has marked that token as a secret. */
