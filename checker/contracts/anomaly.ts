@@ -173,6 +173,8 @@ export type AnomalyDetail =
       /** For `starts`: how the boot failed. */
       readonly failure?: string;
       readonly trial: number;
+      /** The field that a regression test must be able to read. The controls have it too. */
+      readonly shownBy?: string;
       /** The pairs or faults that do this damage to `field`. The trial belongs to the first. */
       readonly pairs: readonly string[];
       readonly field: string;

@@ -15,6 +15,8 @@ export type ExplorationLine = {
   readonly baseline?: readonly string[];
   /** The forced orders that `--only` names. */
   readonly replays?: readonly string[];
+  /** By pair: the fields that showed the damage of its saved tests. It counts as tested only if they are compared. */
+  readonly fields?: Readonly<Record<string, readonly string[]>> | undefined;
   /** For each operation that only repeats a step of another journey, that step. */
   readonly repeats?: Readonly<Record<string, string>>;
   /** Absent in the histories of commit ea1566a2, where each has a `retry` pair. */

@@ -53,6 +53,7 @@ export async function runSavedTests(
     const trials = {
       ...(await readTrials({ only: [...new Set(own.map(({ only }) => only))], baseline })),
       saved: Object.fromEntries(own.map((test) => [pairNameOf(test.only), test.seed])),
+      fields: fieldsOf(own),
     };
     const folder = out !== undefined && { out: boots[1] ? join(out, String(at + 1)) : out };
     const settings = { ...flags, ...folder, ...(variant && { variant }), seed, duration, trials };
@@ -69,6 +70,13 @@ export async function runSavedTests(
       throw new ClusterError("E_INTERRUPTED", "interrupted before the last test");
   }
   return { verdict: mergeVerdicts([...tests, ...runs].map(({ verdict }) => verdict)), tests, runs };
+}
+
+function fieldsOf(tests: readonly SavedTest[]): Record<string, string[]> {
+  const fields: Record<string, string[]> = {};
+  for (const { only, field = [] } of tests)
+    fields[pairNameOf(only)] = (fields[pairNameOf(only)] ?? []).concat(field);
+  return fields;
 }
 
 /** Planning knows the entry of `only`, but not its file. */

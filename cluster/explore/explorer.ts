@@ -85,7 +85,9 @@ export class Explorer {
     const replays = spec.only?.filter(isOrderName) ?? [];
     const idempotent = [...customOperations].flatMap(([f, one]) => (one.isIdempotent ? f : []));
     const plan = { pairs, ignore, accept, baseline, isPart, replays, repeats, idempotent, atMs };
-    runner.record(nemesisLine("exploration", plan));
+    runner.record(
+      nemesisLine("exploration", { ...plan, ...(spec.fields && { fields: spec.fields }) }),
+    );
     const next = () => (runner.hasTime() ? this.#next() : undefined);
     for (let tester = this.#next(); tester; tester = next()) {
       yield* this.#step(tester);

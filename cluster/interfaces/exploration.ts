@@ -63,6 +63,8 @@ export type ExploreSpec = {
   readonly baseline?: readonly string[] | undefined;
   /** Present if the entries of `only` are saved tests. By pair: the seed of its arguments. */
   readonly saved?: Readonly<Record<string, number>> | undefined;
+  /** By pair: the fields that showed the damage of its saved tests. */
+  readonly fields?: Readonly<Record<string, readonly string[]>> | undefined;
   /** This run's part of the pairs and operations. `index` counts from 1. */
   readonly shard?: { readonly index: number; readonly count: number } | undefined;
   /** Sends the calls of each race one after the other, so that any finding is a false alarm. */

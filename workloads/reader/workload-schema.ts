@@ -69,6 +69,10 @@ const trialsSchema = mapping("a mapping with only, serial or calls", {
     },
     "For saved tests: the seed of each pair's arguments. Their orders get fewer trials.",
   ),
+  fields: key(
+    { title: "a mapping of fields by pair", type: "object", additionalProperties: trialNames },
+    "For saved tests: the fields without which a pair does not count as tested.",
+  ),
   shard: key(
     mapping(
       "a mapping with index and count",

@@ -83,6 +83,12 @@ export function usualControls({ orders, singles }: Learned): Observed[] {
   return [...orders.values(), singles].flat();
 }
 
+/** The fields in which damage would show. */
+export function comparedFields(learned: Learned): Set<string> {
+  const all = usualControls(learned).flatMap(({ state }) => placesIn(state).map(fieldOf));
+  return new Set(all.filter((field) => !learned.varying.has(field)));
+}
+
 function unstableAt(
   { read, path }: Location,
   equals: Equals,

@@ -1,7 +1,7 @@
 // What an exploration has tested. A pair or a fault counts only if its damage could have shown.
 import { groupBy } from "../../base/group-by.ts";
 import { plural } from "../../base/plural.ts";
-import { type Observed, usualControls } from "../compare/controls.ts";
+import { comparedFields, type Observed, usualControls } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
 import type { Comparison } from "../decide/compare-trials.ts";
 import {
@@ -96,7 +96,9 @@ export function coverageOf(run: Run, results: readonly TrialResult[]): Coverage 
           results,
           () =>
             whyNotReplayed(one, run) ??
-            (one.passed[0] ? whyBlind(one, effects, run) : whyUntried(one.pair, run)),
+            (one.passed[0]
+              ? (whyUnread(one, run) ?? whyBlind(one, effects, run))
+              : whyUntried(one.pair, run)),
         ),
         trials: one.tests.length,
         differing: one.deviations.length,
@@ -157,6 +159,21 @@ function whyNotReplayed(comparison: Comparison, run: Run): string | undefined {
   return missed.find(({ name }) => named.includes(name))?.reason;
 }
 
+/** Another read may show some effect of the same writes, and so let a saved test pass that cannot see its damage. */
+function whyUnread({ pair, learned }: Comparison, { exploration }: Run): string | undefined {
+  const { fields = {} } = exploration.plan;
+  const required = [pair.name, pair.name.split("+").reverse().join("+")].flatMap(
+    (name) => fields[name] ?? [],
+  );
+  const compared = required[0] ? comparedFields(learned) : undefined;
+  const missing = required.find((field) => !compared?.has(field));
+  if (missing === undefined) return undefined;
+  const reads = usualControls(learned).flatMap(({ reads }) => Object.entries(reads));
+  const [, { problem = "" } = {}] =
+    reads.find(([read, one]) => one.problem && missing.endsWith(read)) ?? [];
+  return `${missing} showed the damage, but ${problem ? `that read has failed (${problem})` : "is now missing or varies. If it has a new name, change `field` in the test"}`;
+}
+
 /** A fault counts only if it fired, and if the trial's reads could have shown whether the operation happened. */
 function faultsOf(comparison: Comparison, run: Run, results: readonly TrialResult[]) {
   const { pair, passed } = comparison;
@@ -174,7 +191,7 @@ function faultsOf(comparison: Comparison, run: Run, results: readonly TrialResul
     const own = passed.filter(({ fault }) => fault === name);
     if (own.length === 0)
       return armed.has(name) && !hasFired ? "the fault never fired" : whyUntried(pair, run);
-    if (own.some(shows)) return undefined;
+    if (own.some(shows)) return whyUnread(comparison, run);
     return effect.length === 0
       ? `no read shows a lasting effect of ${operation}. Add one to \`explore.reads\``
       : `${operation} returned no result, and every read of its object needs one. Add a list to \`explore.reads\` that does not use that result`;

@@ -3,6 +3,7 @@ import { plural } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import { type Story, type StoryEvent, storyOf } from "../../contracts/story.ts";
 import type { Op } from "../../history/history.ts";
+import { comparedFields, type Learned } from "../compare/controls.ts";
 import { byDamage, type Damage, damageOf, isOfResponse, rankOf } from "../compare/differences.ts";
 import type { Comparison, Deviation } from "../decide/compare-trials.ts";
 import { isOpen } from "../decide/judge.ts";
@@ -17,7 +18,7 @@ import {
   type Trial,
   type TrialCall,
 } from "../lines.ts";
-import { fieldOf, pathText } from "../normalize/places.ts";
+import { fieldOf, type Location, pathText } from "../normalize/places.ts";
 import type { Run, Seen } from "./results.ts";
 import { type Explained, explain, type Suspect, shownCalls } from "./shown-calls.ts";
 import {
@@ -39,6 +40,7 @@ type Found = Pick<Seen, "code" | "name" | "isAccepted" | "only"> & {
   readonly total: number;
   readonly deviation?: Deviation;
   readonly explained?: Explained;
+  readonly watched?: { readonly shownBy?: string };
 };
 
 const differencesMax = 8;
@@ -102,7 +104,7 @@ function foundIn({ exploration, comparisons }: Pick<Run, "exploration" | "compar
 }
 
 function wrongStates(
-  { pair, tests, recurring }: Comparison,
+  { pair, tests, recurring, learned }: Comparison,
   exploration: Exploration,
   weightOf: (one: Deviation) => number,
 ): Found[] {
@@ -133,10 +135,19 @@ function wrongStates(
       explained: explain(pair, deviation, damage, exploration),
       damage,
       symptom: describeDifference(difference),
+      watched: isOfResponse(difference) ? {} : comparedAround(difference, learned),
       count: countOf(deviation),
       total,
     };
   });
+}
+
+/** The wrong field itself may exist only after the damage, as an extra item does. */
+function comparedAround({ read, path }: Location, learned: Learned): { shownBy?: string } {
+  const compared = comparedFields(learned);
+  const fields = path.map((_, end) => fieldOf({ read, path: path.slice(0, end + 1) }));
+  const shownBy = [fieldOf({ read, path: [] }), ...fields].findLast((one) => compared.has(one));
+  return shownBy === undefined ? {} : { shownBy };
 }
 
 function outagesOf(pair: PlannedPair, exploration: Exploration): Found[] {
@@ -196,6 +207,7 @@ function anomalyOf(same: readonly Found[], exploration: Exploration, ops: readon
       ...(prefix === "late-call" && { lateCall: `${call} in ${f}` }),
       ...(prefix === "partial-write" && { accept: `${f}=partial` }),
       field: lead ? fieldOf(lead) : damage,
+      ...first.watched,
       ...(deviation &&
         lead &&
         !isOfResponse(lead) && { nearest: describeOrder(deviation.nearest, pair) }),

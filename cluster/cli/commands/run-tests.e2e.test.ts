@@ -93,6 +93,26 @@ t.test("a local application on an existing store", { skip: withoutRedis }, async
     t.match((await command(64, "test", "renamed.yaml")).stderr, /renamed.yaml: .* got buy@/);
   });
 
+  await t.test("a fault also hits the other writes of its operation", async (t) => {
+    const harmless = "only: pay@app:redis:HSET item:{id}:1:reset-after";
+    write("other-write.yaml", `system: system.yaml\n${harmless}\nseed: 1`);
+    const { stdout } = await command(1, "test", "other-write.yaml", "--out", "other-write");
+    t.match(stdout, /✗ other-write .*POST \/charges/);
+  });
+
+  await t.test("a test does not pass without the field that showed its damage", async (t) => {
+    const saved = read("whitewater-tests/like-like.yaml");
+    t.equal(parse(saved).field, "body.likes in GET /items/{add}");
+    write(
+      "unread.yaml",
+      saved.replace("../", "").replace("field: body.likes", "field: body.stars"),
+    );
+    process.env["FIXED"] = "yes";
+    t.teardown(() => void delete process.env["FIXED"]);
+    const { stdout } = await command(3, "test", "unread.yaml", "--out", "unread");
+    t.match(stdout, "body.stars in GET /items/{add} showed the damage, but is now missing");
+  });
+
   await t.test("an application that insists on TLS gets a second boot", async (t) => {
     // The client asks for TLS as that of PostgreSQL does, and the server agrees.
     const server = createServer((socket) =>

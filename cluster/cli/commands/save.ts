@@ -56,6 +56,7 @@ async function save(runDir: string, numbers: readonly string[], folder: string):
         ...(variant && { variant }),
         only: repeatedBy(one),
         seed,
+        ...(one.shownBy && { field: one.shownBy }),
       }),
     );
   }

@@ -156,6 +156,20 @@ function versions({ result: { provenance, seed } }: ViewModel): Block {
   return table([["Component", "Version"].map(text), ...rows, ["Whitewater", own].map(text)]);
 }
 
+function localNeeds(provenance: Readonly<Record<string, string>>): string[] {
+  const { "local processes": processes, "existing stores": stores, engine } = provenance;
+  if (processes === undefined) return [];
+  return [
+    "The application's runtime and packages. Install them in its folder under `run/system`, for example with `npm install`.",
+    ...(stores
+      ? [
+          `Servers for tests, with the databases and accounts that the system file names: ${stores}.`,
+        ]
+      : []),
+    ...(engine ? ["Docker."] : []),
+  ];
+}
+
 function howToRun({ name, view: { result }, shared, images }: BugFacts): Block[] {
   const { driver, provenance, access } = result;
   const { requirement, isDeterministic } = driverTraits(driver);
@@ -171,6 +185,7 @@ function howToRun({ name, view: { result }, shared, images }: BugFacts): Block[]
   const needs = [
     `Node.js 20.12 or later and Whitewater ${version}, which is not on npm. Run \`npm pack\` in its repository, then \`npm install --global whitewater-${version}.tgz\`.`,
     ...(requirement === "" ? [] : [requirement]),
+    ...localNeeds(provenance),
     ...(access?.allow.includes("agent")
       ? [`Your consent to \`--allow agent\`. ${agentWarning}`]
       : []),

@@ -113,8 +113,20 @@ async function createProcesses(boot: Boot, creation: Creation): Promise<RealClus
         ? containers.runCheck?.(node, script, done)
         : runCheck({ run }, script, signal).then(done),
     ...(containers && { save: containers.collect }),
-    provenance: { ...containers?.provenance, driver: "process", clients: "127.0.0.1" },
+    provenance: { ...containers?.provenance, ...factsOf(application) },
     keep: refuse,
+  };
+}
+
+function factsOf({ processes, stores }: LocalApplication): Record<string, string> {
+  const servers = Object.entries(stores).map(
+    ([name, { host, port }]) => `${name} at ${host}:${port}`,
+  );
+  return {
+    driver: "process",
+    clients: "127.0.0.1",
+    "local processes": Object.keys(processes).join(", "),
+    ...(servers[0] && { "existing stores": servers.join(", ") }),
   };
 }
 

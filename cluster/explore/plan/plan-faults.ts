@@ -57,11 +57,13 @@ export function planFaults(
         return { planned, call, how, rank: rankOf(planned, usualRank(how, call, calls), spec) };
       });
     });
-  const faults = all.map(({ planned }) => planned);
-  const named = spec.saved
-    ? only.flatMap((one) => faultsNamed(one, faults)).map(({ name }) => name)
-    : only;
-  const targets = all.filter(({ planned }) => isWhole || named.includes(planned.name));
+  const targets = all.filter(
+    (target) =>
+      isWhole ||
+      only.some(
+        (entry) => entry === target.planned.name || (spec.saved && guards(target, entry, all)),
+      ),
+  );
   if (!isWhole)
     return {
       targets,
@@ -83,14 +85,20 @@ export function planFaults(
   return { targets, leftOut: [...new Set(leftOut)] };
 }
 
-/** The fault of a saved test. A fix may have replaced its call, and the same fault at each call on that edge then stands in for it. */
-export function faultsNamed<Fault extends PlannedFault>(
-  entry: string,
-  faults: readonly Fault[],
-): Fault[] {
-  const withoutCall = (name: string) => name.replace(/(@[^:]*:[^:]*):.*(:[^:]*)$/s, "$1$2");
-  const exact = faults.filter(({ name }) => name === entry);
-  return exact[0] ? exact : faults.filter(({ name }) => withoutCall(name) === withoutCall(entry));
+/**
+ * A fix may only have moved the damage of a saved fault, so the same fault also hits each other write. If the fix has replaced the
+ * named call, it hits each call on that edge too.
+ */
+function guards({ planned, call }: Target, entry: string, all: readonly Target[]): boolean {
+  if (!isSameFault(planned.name, entry)) return false;
+  const isOnEdge = entry.includes(`@${call.caller}:${call.callee}:`);
+  return call.kind === "write" || (isOnEdge && all.every((one) => one.planned.name !== entry));
+}
+
+/** Whether two names of faults have the same operation and method, whatever their calls. */
+export function isSameFault(one: string, other: string): boolean {
+  const withoutCall = (name: string) => name.replace(/@.*:/s, "@");
+  return withoutCall(one) === withoutCall(other);
 }
 
 function methodsFor(call: LearnedCall): FaultMethod[] {

@@ -53,16 +53,16 @@ t.test("a test passes only if it could have failed", async (t) => {
   t.equal(verdictOf(order, result).verdict, "valid", "the doubt of another pair does not count");
 });
 
-t.test("only a fault whose call is gone counts the other calls", async (t) => {
+t.test("a fault's test counts the same fault at the other calls of its operation", async (t) => {
   const faults = [
-    { name: "pay@api:db:UPDATE orders 11aa:1:reset-after", status: "broken" },
+    { name: fault, status: "held" },
     { name: "pay@api:db:COMMIT a9e0:1:reset-before", status: "undecided" },
-    { name: "pay@api:cache:DEL:1:reset-after", status: "undecided" },
+    { name: "ship@api:db:COMMIT a9e0:1:reset-after", status: "undecided" },
   ];
-  t.equal(verdictOf(fault, resultOf({ faults })).verdict, "invalid");
+  t.equal(verdictOf(fault, resultOf({ faults })).verdict, "valid");
   t.equal(verdictOf(fault, resultOf({ faults: faults.slice(1) })).verdict, "vacuous");
-  const withOwn = [...faults, { name: fault, status: "held" }];
-  t.equal(verdictOf(fault, resultOf({ faults: withOwn })).verdict, "valid");
+  const moved = { name: "pay@api:cache:DEL:1:reset-after", status: "broken" };
+  t.equal(verdictOf(fault, resultOf({ faults: [...faults, moved] })).verdict, "invalid");
 });
 
 t.test("tests share a boot, unless one pair needs two seeds", async (t) => {

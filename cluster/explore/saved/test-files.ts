@@ -20,6 +20,7 @@ type Keys = {
   readonly variant?: string;
   readonly only: string;
   readonly seed: number;
+  readonly field?: string;
 };
 
 /** Both paths are relative to the working directory. */
@@ -35,6 +36,7 @@ const schema = mapping(
     variant: key(text("a variant such as db=mysql"), "The variant of the system file."),
     only: key(only, "The pair, forced order or fault to repeat."),
     seed: key(integer(0, seedMax), "The seed of the arguments."),
+    field: key(text("a field and its read"), "The field that showed the damage."),
   },
   "system",
   "only",

@@ -3,7 +3,7 @@ import { explorationIn, isOfTrials } from "../../../reports/explanation/by-check
 import type { RunResult } from "../../../reports/result.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { isChosenBy } from "../plan/pairs.ts";
-import { faultsNamed } from "../plan/plan-faults.ts";
+import { isSameFault } from "../plan/plan-faults.ts";
 
 export type TestVerdict = { readonly verdict: Verdict; readonly summary: string };
 
@@ -19,7 +19,7 @@ export function verdictOf(only: string, result: RunResult): TestVerdict {
   const stats = explorationIn(result.checks);
   if (stats === undefined) return { verdict: "unknown", summary: result.sentence };
   const pairs = stats.pairs.filter((pair) => isChosenBy(pair, only));
-  const faults = faultsNamed(only, stats.faults ?? []);
+  const faults = (stats.faults ?? []).filter(({ name }) => isSameFault(name, only));
   const own = [...pairs, ...faults];
   const verdict = mergeVerdicts(own.map(({ status }) => verdicts[status]));
   const worst = own.find(({ status }) => verdicts[status] === verdict);
