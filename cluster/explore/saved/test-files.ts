@@ -79,7 +79,9 @@ export function readTest(file: string): SavedTest {
 export async function writeTest(folder: string, test: Keys): Promise<string> {
   const system = relative(folder, test.system).replaceAll(sep, "/");
   const content = header + stringify({ ...test, system }, { lineWidth: 0 });
-  const name = pairNameOf(test.only).replace(/[^\p{L}\p{N}_]+/gu, "-");
+  const name = pairNameOf(test.only)
+    .match(/[\p{L}\p{N}_]+/gu)
+    ?.join("-");
   await mkdir(folder, { recursive: true });
   for (let count = 1; ; count++) {
     const file = join(folder, `${name}${count > 1 ? `-${count}` : ""}.yaml`);

@@ -4,7 +4,8 @@ import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { Readiness } from "../../../interfaces/ready.ts";
 import { durationText, raiseTimeout } from "../../../interfaces/timeouts.ts";
 
-const pauseMs = 500;
+/** The pause grows, because a local process may be ready at once. */
+const pause = { firstMs: 50, lastMs: 500, factor: 1.5 };
 const watchEveryMs = 100;
 
 export type ReadyOptions = {
@@ -25,7 +26,11 @@ export async function awaitReady(options: ReadyOptions): Promise<ClusterError | 
   let isOver = false;
   const reasons = Promise.all(
     nodes.map(async (node) => {
-      for (;;) {
+      for (
+        let pauseMs = pause.firstMs;
+        ;
+        pauseMs = Math.min(pause.lastMs, pause.factor * pauseMs)
+      ) {
         const readiness = await check(node);
         if (readiness.isReady || isOver) return [];
         if (performance.now() >= untilMs) return [`${node}: ${readiness.reason}`];
