@@ -42,17 +42,16 @@ export function idAlternatives(exchange: Exchange, recording: Recording): Altern
     });
 }
 
-/** A value that no response had offered may have to be unique, or may have to stay. */
+/** A value that no response had offered may have to be unique. Any value may have to stay. */
 export function valueAlternatives(write: Exchange, recording: Recording): Alternative[] {
   const before = recording.exchanges.filter(({ at }) => at < write.at);
   const isNew = ({ value }: Field) => !before.some(({ text }) => text.includes(value));
   return openFields(write, recording)
     .filter(({ place, value }) => place !== "path" && /\p{L}|\d{3}/u.test(value))
-    .filter((field) => !isSwitch.test(field.value) && isNew(field))
+    .filter((field) => !isSwitch.test(field.value))
     .flatMap((field) => {
-      const choices: Choice[] = recording.isSecret(field.value)
-        ? ["unique"]
-        : ["unique", "recorded"];
+      const choices: Choice[] = isNew(field) ? ["unique"] : [];
+      if (!recording.isSecret(field.value)) choices.push("recorded");
       return choices.map((choice) => ({ key: field.value, choice, field }));
     });
 }

@@ -236,9 +236,9 @@ t.test("an existing object gets no check, because all clients overwrite it", asy
   t.notMatch(infer(t, edit).text, "expect:");
 });
 
-t.test("a sign-up that must be sent twice is listed", async (t) => {
+t.test("a sign-up with two values is sent once", async (t) => {
   const signUp = entry("POST /register", account, { token: "hush-token", user: { id: 3 } });
-  t.match(infer(t, signUp, entry("POST /notes", { userId: 3 })).text, "POST /register is sent");
+  t.match(infer(t, signUp, entry("POST /notes", { userId: 3 })).text, "values: { token:");
 });
 
 t.test("an edit that extends the text replaces it in a run", async (t) => {

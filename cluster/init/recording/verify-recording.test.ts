@@ -2,6 +2,7 @@
 
 import { setMaxListeners } from "node:events";
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import t, { type Test } from "tap";
 import { parse } from "yaml";
 import { listen } from "../../system-files/testing/etag-store.ts";
@@ -203,4 +204,29 @@ t.test("an existing account needs its password, and is refused only once", async
   t.match(text, /FAILED: the login differs/);
   t.notMatch(text, "hush");
   t.equal(count, 1);
+});
+
+t.test("a sign-up with a token and an id is sent once, and a known class name stays", async (t) => {
+  const isNew = createIndex();
+  const made = { sessionToken: "r9f8a7d6c5b4a3f2e1d0c9b8", objectId: "MJLv6Hx48d" };
+  const member = { token: made.sessionToken, userId: made.objectId, className: "Staff member" };
+  const { users, steps, text } = await verify(
+    t,
+    [
+      entry("POST /register", account, made),
+      entry("GET /role", undefined, { users: { className: member.className } }),
+      entry("PUT /role", member, {}),
+      entry("GET /role", undefined, { users: { className: member.className } }),
+    ],
+    (line, { email, token, userId, className }) => {
+      if (line === "POST /register") return isNew(email) ? made : 409;
+      if (line === "GET /role") return { users: { className: member.className } };
+      return isDeepStrictEqual({ token, userId, className }, member) ? {} : 400;
+    },
+  );
+
+  t.equal(users.signUp.length, 1);
+  t.equal(Object.keys(users.signUp[0].values).length, 1);
+  t.equal(steps[0].body.className, member.className);
+  t.notMatch(text, "FAILED");
 });
