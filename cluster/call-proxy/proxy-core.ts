@@ -46,7 +46,7 @@ export class ProxyCore {
     const tls = {
       isRequired: requiresTls,
       toleratedFailures: 0,
-      onRequired: this.#options.onTlsFailure,
+      onRefused: this.#options.onTlsFailure,
     };
     const decryptor = new Decryptor(() => listener.probe());
     const listener: Listener = new Listener(

@@ -2,7 +2,7 @@
 export type TlsPolicy = {
   isRequired: boolean;
   toleratedFailures: number;
-  onRequired?: (() => void) | undefined;
+  onRefused?: (() => void) | undefined;
 };
 
 /** A client that prefers TLS sends the same bytes as one that requires or verifies it. Only an attempt tells them apart. */
@@ -26,9 +26,8 @@ export class TlsAttempt {
     this.#isPending = false;
     // Once a login has worked, a single failure is more likely a caller that was killed during its login.
     if (login === "accepted") this.#policy.toleratedFailures = 1;
-    else if (login === "refused" && this.#policy.toleratedFailures-- <= 0) {
+    else if (login === "refused" && this.#policy.toleratedFailures-- <= 0)
       this.#policy.isRequired = true;
-      this.#policy.onRequired?.();
-    }
+    if (login === "refused") this.#policy.onRefused?.();
   }
 }

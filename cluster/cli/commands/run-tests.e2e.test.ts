@@ -100,6 +100,13 @@ t.test("a local application on an existing store", { skip: withoutRedis }, async
     t.match(stdout, /✗ other-write .*POST \/charges/);
   });
 
+  await t.test("a request without a route does not hide a double charge", async (t) => {
+    const options = { env: { UNROUTED: "yes" }, out: join(folder, "unrouted") };
+    const { tests } = await runTests(join(folder, "whitewater-tests/pay-calls.yaml"), options);
+    t.match(tests, [{ verdict: "invalid" }]);
+    t.match(read("unrouted/result.json"), "matches no route");
+  });
+
   await t.test("a test does not pass without the field that showed its damage", async (t) => {
     const saved = read("whitewater-tests/like-like.yaml");
     t.equal(parse(saved).field, "body.likes in GET /items/{add}");

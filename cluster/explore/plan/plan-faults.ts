@@ -1,5 +1,5 @@
 import type { FaultMethod, PlannedFault } from "porcupine-ts";
-import { edgeName } from "../../interfaces/calls.ts";
+import { type Edge, edgeName } from "../../interfaces/calls.ts";
 import type { ExploreSpec } from "../../interfaces/exploration.ts";
 import { canHit } from "../../interfaces/named-calls.ts";
 import type { Learned, LearnedCall } from "../calls/call-watch.ts";
@@ -91,8 +91,14 @@ export function planFaults(
  */
 function guards({ planned, call }: Target, entry: string, all: readonly Target[]): boolean {
   if (!isSameFault(planned.name, entry)) return false;
-  const isOnEdge = entry.includes(`@${call.caller}:${call.callee}:`);
-  return call.kind === "write" || (isOnEdge && all.every((one) => one.planned.name !== entry));
+  return (
+    call.kind === "write" ||
+    (isOnEdgeOf(call, entry) && all.every((one) => one.planned.name !== entry))
+  );
+}
+
+export function isOnEdgeOf({ caller, callee }: Edge, fault: string): boolean {
+  return fault.includes(`@${caller}:${callee}:`);
 }
 
 /** Whether two names of faults have the same operation and method, whatever their calls. */

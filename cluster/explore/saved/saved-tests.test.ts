@@ -65,6 +65,17 @@ t.test("a fault's test counts the same fault at the other calls of its operation
   t.equal(verdictOf(fault, resultOf({ faults: [...faults, moved] })).verdict, "invalid");
 });
 
+t.test("a fault on another edge cannot make a test pass, and need not be tested", async (t) => {
+  const other = { name: "pay@api:cache:DEL:1:reset-after", caller: "api", callee: "cache" };
+  const replaced = { name: "pay@api:db:COMMIT 0000:1:reset-after", caller: "api", callee: "db" };
+  const verdictWith = (...faults: object[]) => verdictOf(fault, resultOf({ faults })).verdict;
+  const [held, untested] = [{ status: "held" }, { status: "untested" }];
+  t.equal(verdictWith({ ...other, ...held }), "vacuous");
+  t.equal(verdictWith({ name: fault, ...untested }, { ...replaced, ...held }), "vacuous");
+  t.equal(verdictWith({ name: fault, ...held }, { ...other, ...untested }), "valid");
+  t.equal(verdictWith({ ...replaced, ...held }, { ...other, ...untested }), "valid");
+});
+
 t.test("tests share a boot, unless one pair needs two seeds", async (t) => {
   const root = t.testdir({ "system.yaml": "" });
   const [folder, system] = [join(root, "tests"), join(root, "system.yaml")];

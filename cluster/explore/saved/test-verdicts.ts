@@ -2,8 +2,8 @@ import { type ExplorationStats, mergeVerdicts, type Verdict } from "porcupine-ts
 import { explorationIn, isOfTrials } from "../../../reports/explanation/by-checker/trial-view.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import { plural } from "../../../reports/wording/describe.ts";
-import { isChosenBy } from "../plan/pairs.ts";
-import { isSameFault } from "../plan/plan-faults.ts";
+import { isChosenBy, pairNameOf } from "../plan/pairs.ts";
+import { isOnEdgeOf, isSameFault } from "../plan/plan-faults.ts";
 
 export type TestVerdict = { readonly verdict: Verdict; readonly summary: string };
 
@@ -19,7 +19,7 @@ export function verdictOf(only: string, result: RunResult): TestVerdict {
   const stats = explorationIn(result.checks);
   if (stats === undefined) return { verdict: "unknown", summary: result.sentence };
   const pairs = stats.pairs.filter((pair) => isChosenBy(pair, only));
-  const faults = (stats.faults ?? []).filter(({ name }) => isSameFault(name, only));
+  const faults = faultsOf(only, stats);
   const own = [...pairs, ...faults];
   const verdict = mergeVerdicts(own.map(({ status }) => verdicts[status]));
   const worst = own.find(({ status }) => verdicts[status] === verdict);
@@ -52,6 +52,17 @@ export function verdictOf(only: string, result: RunResult): TestVerdict {
   return { verdict, summary: `${tested} did no damage${apart}` };
 }
 
+/** The faults at other calls can fail a test. Only its own fault can make it pass, or one on its edge if its call is gone. */
+function faultsOf(only: string, { faults = [] }: ExplorationStats) {
+  const all = faults.filter(({ name }) => isSameFault(name, only));
+  const named = all.filter(({ name }) => name === only);
+  const own = named[0] ? named : all.filter((fault) => isOnEdgeOf(fault, only));
+  const isTested = own.some(({ status }) => status === "held");
+  const counts = ({ status }: (typeof all)[number]) =>
+    status === "broken" || status === "undecided" || (isTested && status === "held");
+  return all.filter((fault) => counts(fault) || (!isTested && own.includes(fault)));
+}
+
 /** A problem of the whole run, which no single pair or fault accounts for. */
 function doubtAboutAll(result: RunResult, { doubt, pairs, faults = [] }: ExplorationStats) {
   if (result.interrupted) return "the run was interrupted";
@@ -63,5 +74,9 @@ function doubtAboutAll(result: RunResult, { doubt, pairs, faults = [] }: Explora
 function whyAbsent(only: string, { leftOut = [] }: ExplorationStats): string {
   const [f] = only.split("@");
   const reason = leftOut.find((clause) => clause.split(" ").includes(f ?? ""));
-  return reason ?? "its scenario no longer applies to the application";
+  const isFault = pairNameOf(only).includes("@");
+  const otherwise = isFault
+    ? "no call on its edge can be failed"
+    : "its scenario no longer applies";
+  return reason ?? otherwise;
 }

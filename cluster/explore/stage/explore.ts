@@ -104,7 +104,7 @@ export function* explore(options: ExploreOptions): Routine {
 function distinctionOf({ deployment, source }: ExploreOptions["subject"]): Distinction | undefined {
   if (deployment.kind !== "local") return undefined;
   // A file that takes its values apart may need their numbers to fit into 32 bits.
-  const least = /\.(slice|substring|replace)\(/.test(source?.text ?? "") ? 10 : 1000;
+  const least = /\.(slice|substr\w*|replace\w*|match|split)\(/.test(source?.text ?? "") ? 10 : 1000;
   return { tag: String(randomInt(least, 10 * least)), offset: randomInt(40_000) };
 }
 
@@ -172,7 +172,7 @@ function* readEffects({ subject, readLedger }: ExploreOptions): Routine<Snapshot
         );
         const counted = !isAtMostOnce && !mayRepeat && { isCounted: true as const };
         // A request that did not fit had no effect. If only repeats count, it must not hide those of all other trials.
-        const isUsable = counted && declaredBy.size === 0 && body.length > 0;
+        const isUsable = !mayRepeat && declaredBy.size === 0 && body.length > 0;
         const problem = error?.message ?? (isUsable ? undefined : ledger?.problem);
         if (isUsable && ledger?.problem)
           snapshot[`the other requests at ${standIn}`] = { problem: ledger.problem };

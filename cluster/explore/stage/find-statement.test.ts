@@ -10,6 +10,10 @@ const folder = t.testdir({
     "db.run('delete from tags where post = $1'); db.run('delete from tags where post = $1');",
   ].join("\n"),
   app: { "orders.py": '\nrun("""INSERT INTO orders (item, state) VALUES (%(item)s, \'new\');""")' },
+  "users.py":
+    '# select the user\nrun("select 1 from a")\nrun("select id, name from users where id = %s")',
+  "old.js":
+    "// run('delete from drafts where id = $1');\nrun('insert into old select * from drafts where id = $1')",
   "posts.test.js": "db.one('select * from posts where id = $1');",
   node_modules: { "orm.js": "db.one('select * from posts where id = $1');" },
 });
@@ -22,6 +26,9 @@ const cases = {
   'delete from "likes" where post = ?': "posts.js:5",
   "INSERT INTO orders (item, state) VALUES (?)": "app/orders.py:2",
   "delete from tags where post = ?": undefined,
+  "select … from users where id = ?": "users.py:3",
+  "delete from drafts where id = ?": undefined,
+  "select * from drafts where id = ?": undefined,
   "select * from posts": undefined,
   "COMMIT (UPDATE posts)": undefined,
 };

@@ -6,12 +6,18 @@ import { dependencyFolder } from "../../system-files/archive/file-kinds.ts";
 
 const sourceFile = /\.([cm]?[jt]sx?|py|rb|go|php|java|kt|scala|cs|rs|exs?|sql|xml)$/;
 /** These have copies of statements, but no line that a developer would change. */
-const otherFolder = /^(\.|(dist|build|target|tests?|spec|__\w+__|whitewater-runs)$)/;
-const testFile = /^test_|[._](test|spec)\.\w+$/;
+const otherFolder =
+  /^(\.|(dist|build|target|seeds?|migrat\w+|tests?|spec|__\w+__|whitewater-runs)$)/;
+const testFile = /^(test_|seeds?\b)|[._](test|spec)\.\w+$/;
 const filesMax = 5000;
 const bytesMax = 2 ** 20;
 /** A parameter or a literal in any common style. The proxy writes a list of them as one. */
 const value = String.raw`(?:\$\{[^{}]*\}|#\{[^{}]*\}|[$?]\d*|%(?:\(\w+\))?s|[:@]\w+|'[^']*'|-?[\d.]+|true|false|null)`;
+
+/** The columns that the proxy leaves out of a long statement. */
+const elided = String.raw`(?:(?!\b(?:select|from)\b)[^;]){0,2000}?`;
+/** A statement starts a string, an XML element or a line. */
+const start = String.raw`\b(?<=(?:["'\x60>]|^|\n)\s*)`;
 
 /** The folder of the code that a node runs. Undefined for an image that Whitewater does not build. */
 export function sourceFolderOf(deployment: Deployment, node: string): string | undefined {
@@ -26,15 +32,19 @@ export function findStatement(folder: string, text: string): string | undefined 
   if (!/^(select|insert|update|delete|with) .{10}/i.test(text)) return undefined;
   const tokens = (text.match(/\w+|\S/g) ?? []).map((token) => {
     if (token === "?") return String.raw`${value}(?:\s*,\s*${value})*`;
-    return token === "…" ? "[^;]{0,2000}?" : token.replace(/\W/, "\\\\?\\$&");
+    return token === "…" ? elided : token.replace(/\W/, "\\\\?\\$&");
   });
   const end = text.endsWith("…") ? "" : String.raw`(?=\s*(?:[;"'\x60<]|$))`;
-  const pattern = new RegExp(String.raw`(?<![\w(])${tokens.join(String.raw`\s*`)}${end}`, "gi");
+  const pattern = new RegExp(`${start}${tokens.join("\\s*")}${end}`, "gi");
   try {
     const [only, other] = sourcesIn(folder).flatMap((file) => {
       const code = readFileSync(join(folder, file), "utf8");
       const lineOf = (at: number) => code.slice(0, at).split("\n").length;
-      return [...code.matchAll(pattern)].map(({ index }) => `${file}:${lineOf(index)}`);
+      const isComment = (at: number) =>
+        /^\s*(\/\/|#|--|\*)/.test(code.slice(code.lastIndexOf("\n", at) + 1, at));
+      return [...code.matchAll(pattern)].flatMap(({ index }) =>
+        isComment(index) ? [] : `${file}:${lineOf(index)}`,
+      );
     });
     return other === undefined ? only : undefined;
   } catch {
