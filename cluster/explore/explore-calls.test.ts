@@ -162,7 +162,7 @@ t.test("a request that does not fit a counted route hides no other effects", asy
   const unreadWith = (misfit: "counted route" | "strict route") =>
     Object(run("buy+buy", { charges: "item", misfit }).stats).ignored.unread;
 
-  t.same(unreadWith("counted route"), []);
+  t.same(unreadWith("counted route"), ["the other requests at bank: it does not fit"]);
   t.match(unreadWith("strict route"), ["it does not fit"]);
 });
 
