@@ -1,12 +1,12 @@
 import { isMapping } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
-import type { RunOutcome } from "../interfaces/run-outcome.ts";
+import type { RunOutcome, TestsOutcome } from "../interfaces/run-outcome.ts";
 import { learnSecret } from "../interfaces/secrets/secrets.ts";
 import { withEnvironment } from "../interfaces/utilities/environment.ts";
 import { isSecretName } from "../system-files/system-secrets.ts";
 import { readTrials } from "./read-notes.ts";
 import { reviewRun } from "./review-run.ts";
-import { runSavedTests, type TestsOutcome } from "./saved-tests.ts";
+import { runSavedTests } from "./saved-tests.ts";
 import { executeSingleRun, prepareSingleRun } from "./single-run.ts";
 import { runOrExploreStore } from "./store-exploration.ts";
 import { visible } from "./terminal/output.ts";
@@ -14,8 +14,7 @@ import { visible } from "./terminal/output.ts";
 /** The public API of `import ... from "whitewater"`. */
 
 export * from "../custom-code/api.ts";
-export type { RunOutcome } from "../interfaces/run-outcome.ts";
-export type { TestOutcome, TestsOutcome } from "./saved-tests.ts";
+export type { RunOutcome, TestOutcome, TestsOutcome } from "../interfaces/run-outcome.ts";
 
 /** The keys of a workload file. `name` is optional, and paths are relative to the working directory. */
 export type InlineWorkload = Readonly<Record<string, unknown>>;

@@ -1,34 +1,15 @@
 // What the `test` command and the library's `runTests` share.
 import { join } from "node:path";
-import { mergeVerdicts, type Verdict } from "porcupine-ts";
+import { mergeVerdicts } from "porcupine-ts";
 import type { RunResult } from "../../reports/result.ts";
 import { pairNameOf } from "../explore/plan/pairs.ts";
 import { bootsOf, readTests, type SavedTest, testsFolder } from "../explore/saved/test-files.ts";
 import { verdictOf } from "../explore/saved/test-verdicts.ts";
 import { ClusterError, InputError } from "../interfaces/errors.ts";
-import type { RunOutcome } from "../interfaces/run-outcome.ts";
+import type { RunOutcome, TestOutcome, TestsOutcome } from "../interfaces/run-outcome.ts";
 import { hideSecrets } from "../interfaces/secrets/secrets.ts";
 import { readTrials } from "./read-notes.ts";
 import type { RunFlags } from "./single-run.ts";
-
-export type TestOutcome = {
-  /** The name of the file, without its extension. */
-  readonly name: string;
-  readonly file: string;
-  /** `valid` if the test has passed, and `invalid` if it has found damage. With another verdict, it could not tell. */
-  readonly verdict: Verdict;
-  readonly summary: string;
-  /** The HTML report of the test's boot. */
-  readonly report: string | null;
-};
-
-export type TestsOutcome = {
-  /** The worst verdict of the tests and their runs. */
-  readonly verdict: Verdict;
-  readonly tests: readonly TestOutcome[];
-  /** One exploration for each boot. */
-  readonly runs: readonly RunOutcome[];
-};
 
 export type TestFlags = Omit<RunFlags, "duration" | "trials" | "baselineFile"> & {
   readonly budget?: string | undefined;

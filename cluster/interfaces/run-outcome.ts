@@ -80,3 +80,22 @@ export type RunOutcome = {
     readonly remove: string;
   };
 };
+
+export type TestOutcome = {
+  /** The name of the file, without its extension. */
+  readonly name: string;
+  readonly file: string;
+  /** `valid` if the test has passed, and `invalid` if it has found damage. With another verdict, it could not tell. */
+  readonly verdict: RunOutcome["verdict"];
+  readonly summary: string;
+  /** The HTML report of the test's boot. */
+  readonly report: string | null;
+};
+
+export type TestsOutcome = {
+  /** The worst verdict of the tests and their runs. */
+  readonly verdict: RunOutcome["verdict"];
+  readonly tests: readonly TestOutcome[];
+  /** One exploration for each boot. */
+  readonly runs: readonly RunOutcome[];
+};
