@@ -9,11 +9,11 @@ const failing = "run quickstart --driver sim --bug M28 --seed 56 --out".split(" 
 t.before(() => startCli([...failing, runFolder], folder).ended);
 
 for (const page of [
-  "cluster/docs/built-in-systems.md",
-  "cluster/docs/ci.md",
-  "cluster/docs/first-run.md",
-  "cluster/docs/diagnose.md",
-  "cluster/docs/simulator.md",
+  "cluster/docs/courses/built-in-systems.md",
+  "cluster/docs/nightly/ci.md",
+  "cluster/docs/start/first-run.md",
+  "cluster/docs/failures/diagnose.md",
+  "cluster/docs/courses/simulator.md",
   "nemesis/docs/schedules.md",
   "reports/docs/run-report.md",
   "workloads/docs/campaigns.md",

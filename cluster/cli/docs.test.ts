@@ -9,16 +9,17 @@ import { callCliIn } from "./testing/call-cli.ts";
 
 const generated = /^(node_modules|dist|runs|\..*)$/;
 
-function* pagesIn(folder: string): Generator<string> {
+function* filesIn(folder: string): Generator<string> {
   for (const entry of readdirSync(join(projectRoot, folder), { withFileTypes: true })) {
     const path = join(folder, entry.name);
-    if (entry.isDirectory() && !generated.test(entry.name)) yield* pagesIn(path);
-    else if (entry.name.endsWith(".md")) yield path;
+    if (entry.isDirectory() && !generated.test(entry.name)) yield* filesIn(path);
+    else if (entry.isFile()) yield path;
   }
 }
 
 const parts = ["cluster", "workloads", "nemesis", "checker", "reports", ".github"];
-const pages = ["README.md", ...parts.flatMap((part) => [...pagesIn(part)])];
+const files = parts.flatMap((part) => [...filesIn(part)]);
+const pages = ["README.md", ...files.filter((file) => file.endsWith(".md"))];
 const read = (page: string): string => readFileSync(join(projectRoot, page), "utf8");
 const proseOf = (page: string): string => read(page).replace(fence, "");
 
@@ -52,6 +53,18 @@ t.test("every link leads to a file and a heading that exist", async (t) => {
       .map(({ target, anchor = "" }) => `${page}: ${target}#${anchor}`),
   );
   t.same(broken, []);
+});
+
+t.test("every page that a message, a template or a comment names exists", async (t) => {
+  const named = files
+    .filter((file) => /\.(tsx?|yaml|go)$/.test(file))
+    .flatMap((file) => [...read(file).matchAll(/\b\w+\/docs\/[\w/-]+\.md/g)].map(([page]) => page))
+    .filter((page) => parts.some((part) => page.startsWith(`${part}/`)));
+  t.ok(named.length > 20);
+  t.same(
+    named.filter((page) => !pages.includes(page)),
+    [],
+  );
 });
 
 t.test("the index links to every page of the manual, and each page links back", async (t) => {

@@ -41,7 +41,7 @@ export async function runArguments(args: readonly string[]): Promise<void> {
     .showSuggestionAfterError()
     .showHelpAfterError("Run `whitewater --help` for usage.")
     .addHelpText("after", exitCodeHelp)
-    .addHelpText("after", manualHelp("cluster/docs/cli-reference.md"))
+    .addHelpText("after", manualHelp("cluster/docs/reference/cli-reference.md"))
     .hook("preAction", checkTimeoutScale)
     .exitOverride();
   for (const [task, commands] of Object.entries(commandGroups)) {

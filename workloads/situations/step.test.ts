@@ -50,7 +50,7 @@ t.test("an entry can be copied from a stored schedule, because it has no YAML al
 });
 
 t.test("the manual describes every situation", async (t) => {
-  const manual = ["default-run", "application-faults"]
+  const manual = ["systems/default-run", "applications/application-faults"]
     .map((page) => readFileSync(new URL(`../../cluster/docs/${page}.md`, import.meta.url), "utf8"))
     .join("")
     .replaceAll("SERVICE", "ROLE");

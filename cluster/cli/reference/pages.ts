@@ -21,10 +21,10 @@ import { describeFault, typeAndDefault } from "./describe-fault.ts";
 import { type KeyRow, keyRows } from "./key-rows.ts";
 
 const pages = [
-  "cluster/docs/cli-reference.md",
-  "cluster/docs/system-reference.md",
-  "cluster/docs/explore-results.md",
-  "cluster/docs/maelstrom.md",
+  "cluster/docs/reference/cli-reference.md",
+  "cluster/docs/reference/system-reference.md",
+  "cluster/docs/explore/explore-results.md",
+  "cluster/docs/courses/maelstrom.md",
   "workloads/docs/workload-reference.md",
   "workloads/docs/campaign-reference.md",
   "nemesis/docs/faults.md",
@@ -244,7 +244,7 @@ function commandSection(
   const flags = items
     .filter((item) => shared.has(item))
     .map((item) => `\`${/--[\w-]+/.exec(item)}\``);
-  const guide = manual.endsWith("cli-reference.md") ? "" : ` ([guide](../../${manual}))`;
+  const guide = manual.endsWith("cli-reference.md") ? "" : ` ([guide](../../../${manual}))`;
   return paragraphs(
     `### whitewater ${call.split(" ")[0]}`,
     `\`${call}\`: ${description}${guide}.`,

@@ -35,7 +35,7 @@ export function trialDiff(detail: TrialDetail): TrialDiff {
   return {
     caption: printable(captionOf(detail)),
     ...(pattern && {
-      pattern: { ...pattern, page: `cluster/docs/race-remedies.md#${pattern.name}` },
+      pattern: { ...pattern, page: `cluster/docs/explore/race-remedies.md#${pattern.name}` },
     }),
     calls: calls.map(({ who, text, part, note, location, frames = [] }) => ({
       who: printable(who),

@@ -11,7 +11,7 @@ import (
 	"6.5840/labrpc"
 )
 
-// A question is a request line, as `cluster/docs/client-programs.md` describes.
+// A question is a request line, as `cluster/docs/systems/client-programs.md` describes.
 type question struct {
 	ID      int    `json:"id"`
 	Client  int    `json:"client"`
