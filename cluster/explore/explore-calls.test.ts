@@ -158,12 +158,17 @@ t.test("a retry that charges an older object again is a finding", async (t) => {
   });
 });
 
-t.test("a request that does not fit a counted route hides no other effects", async (t) => {
-  const unreadWith = (misfit: "counted route" | "strict route") =>
-    Object(run("buy+buy", { charges: "item", misfit }).stats).ignored.unread;
+t.test("a request that fits no route of a stand-in prevents a pass", async (t) => {
+  const summary = "the stand-in bank may have missed effects, because it does not fit";
+  t.equal(run("buy+buy", { charges: "item" }).verdict, "valid");
 
-  t.same(unreadWith("counted route"), ["the other requests at bank: it does not fit"]);
-  t.match(unreadWith("strict route"), ["it does not fit"]);
+  const counted = run("buy+buy", { charges: "item", misfit: "counted route" });
+  t.match(counted, { verdict: "unknown", summary });
+  t.same(Object(counted.stats).ignored.unread, [], "repeats are still counted");
+  t.match(run("buy+buy", { charges: "item", misfit: "strict route" }), {
+    verdict: "unknown",
+    summary,
+  });
 });
 
 t.test("the history has the scenario and the schedule of each trial", async (t) => {

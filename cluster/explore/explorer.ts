@@ -101,7 +101,11 @@ export class Explorer {
       ),
       lateWriters: this.#background?.unheld() ?? [],
       unfinished: this.#open().map(({ group }) => group.pair.name),
-      doubts: [runner.problem ?? [], this.#unexplainedChecks()].flat(),
+      doubts: [
+        runner.problem ?? [],
+        this.#unexplainedChecks(),
+        runner.options.doubtsAboutEffects(),
+      ].flat(),
       isCutShort: runner.problem !== undefined,
       leftOut: this.#watch?.leftOut() ?? ["this run could not read the calls between services"],
     };

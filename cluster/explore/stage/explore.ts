@@ -43,6 +43,8 @@ export function* explore(options: ExploreOptions): Routine {
   let restartCount = 0;
   const { baseline = [] } = workload.trials ?? {};
   const prefix = `${subject.name}, `;
+  /** By stand-in: its first request that fits no route. A new boot starts an empty ledger. */
+  const misfits = new Map<string, string>();
 
   function* readShared(): Routine<Snapshot> {
     checked = yield* runAll(options, invariants);
@@ -54,7 +56,7 @@ export function* explore(options: ExploreOptions): Routine {
         ...(commands[at]?.isRequired && { isRequired: true }),
       },
     ]);
-    return { ...Object.fromEntries(outputs), ...(yield* readEffects(options)) };
+    return { ...Object.fromEntries(outputs), ...(yield* readEffects(options, misfits)) };
   }
 
   yield* new Explorer({
@@ -82,7 +84,12 @@ export function* explore(options: ExploreOptions): Routine {
           lines: (one.output ?? "").split("\n"),
         })),
     crash: () => crashSince(options, exitCount),
-    readEffects: () => readEffects(options),
+    readEffects: () => readEffects(options, misfits),
+    doubtsAboutEffects: () =>
+      [...misfits].map(
+        ([standIn, problem]) =>
+          `the stand-in ${standIn} may have missed effects, because ${problem}. Add or correct a route in \`standIns.${standIn}.routes\``,
+      ),
     findStatement({ node, text }) {
       const folder = sourceFolderOf(subject.deployment, node);
       return folder && findStatement(folder, text);
@@ -158,7 +165,10 @@ function observationOf({ output, error }: CommandRecord): Observation {
 }
 
 /** Lists each effect once for each time that it happened, unless its route allows repeats. */
-function* readEffects({ subject, readLedger }: ExploreOptions): Routine<Snapshot> {
+function* readEffects(
+  { subject, readLedger }: ExploreOptions,
+  misfits: Map<string, string>,
+): Routine<Snapshot> {
   const snapshot: Snapshot = {};
   if (readLedger === undefined) return snapshot;
   const routes = (subject.explorable?.effectRoutes ?? []).filter(
@@ -174,8 +184,7 @@ function* readEffects({ subject, readLedger }: ExploreOptions): Routine<Snapshot
         // A request that did not fit had no effect. If only repeats count, it must not hide those of all other trials.
         const isUsable = !mayRepeat && declaredBy.size === 0 && body.length > 0;
         const problem = error?.message ?? (isUsable ? undefined : ledger?.problem);
-        if (isUsable && ledger?.problem)
-          snapshot[`the other requests at ${standIn}`] = { problem: ledger.problem };
+        if (ledger?.problem && !misfits.has(standIn)) misfits.set(standIn, ledger.problem);
         done(
           problem === undefined
             ? { body, isStrict: true, promisedBy: [...declaredBy.keys()], ...counted }
