@@ -27,6 +27,12 @@ export const driverFlag = [
   "docker, process, sim, or auto, which uses Docker if it is available and local processes otherwise",
 ] as const;
 
+/** For the commands that take only a system file, which the `process` and `sim` drivers cannot run. */
+export const systemDriverFlag = [
+  "--driver <name>",
+  "docker, or auto, which uses what the system file needs: Docker, Kubernetes or a local process",
+] as const;
+
 /**
  * Chooses the driver. `auto` uses Docker if it is available and otherwise local processes, and prints the choice and the
  * reason. Throws a `ClusterError` if the requested driver cannot work here.

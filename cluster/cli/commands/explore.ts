@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
-import { driverFlag } from "../choose-driver.ts";
+import { systemDriverFlag } from "../choose-driver.ts";
 import { addAccessFlags } from "../kubernetes-access.ts";
 import { readTrials } from "../read-notes.ts";
 import type { RunFlags } from "../single-run.ts";
@@ -44,7 +44,7 @@ export function declareExplore(command: Command): void {
       "--seed <number>",
       "the seed for the order of the pairs, the arguments and the offsets (default: random)",
     )
-    .option(...driverFlag, "auto")
+    .option(...systemDriverFlag, "auto")
     .option(...variantFlag)
     .option("--image <name>", "overrides the image of the system file")
     .option("--out <folder>", `the output folder (default: ${runsFolder()}/RUN)`)

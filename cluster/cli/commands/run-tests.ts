@@ -3,7 +3,7 @@ import { runOutcome } from "../../../reports/outcome.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { testsFolder } from "../../explore/saved/test-files.ts";
-import { driverFlag } from "../choose-driver.ts";
+import { systemDriverFlag } from "../choose-driver.ts";
 import { addAccessFlags } from "../kubernetes-access.ts";
 import { runSavedTests, type TestFlags } from "../saved-tests.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
@@ -16,7 +16,7 @@ export function declareTest(command: Command): void {
     .argument("[paths...]", `saved tests, or folders of them (default: ${testsFolder})`)
     .option("--budget <time>", "the time limit for the trials of one boot (default: 10m)")
     .option("--baseline <file>", "accept the results that this baseline file lists")
-    .option(...driverFlag, "auto")
+    .option(...systemDriverFlag, "auto")
     .option("--image <name>", "overrides the image of the system file")
     .option("--out <folder>", `the output folder (default: ${runsFolder()}/RUN)`)
     .addHelpText("after", `\nExample:\n  whitewater test ${testsFolder}/pay-pay.yaml`)
