@@ -10,8 +10,8 @@ type Example = {
   readonly file: string;
   /** Replaces parts of the file's `kubernetes`. */
   readonly kubernetes?: object;
-  /** Replaces the default faults. */
-  readonly nemesis?: string;
+  /** The command and its own flags. The default is `run`. */
+  readonly command?: readonly string[];
   readonly verdict: RunResult["verdict"];
   readonly runs: number;
 };
@@ -22,6 +22,7 @@ const etcd = {
   runs: 5,
 };
 const shop = { file: "tickets/kubernetes/system", runs: 1 };
+const explore = ["explore", "--budget", "3m"];
 
 function shopWith(bug: string): Example {
   const manifests = ["manifests", `bugs/${bug}.yaml`].map((path) =>
@@ -38,11 +39,13 @@ const examples: Readonly<Record<string, Example>> = {
   shop: { ...shop, verdict: "valid" },
   "shop-named-calls": {
     ...shop,
-    nemesis: resolve("cluster/testing/kubernetes/named-calls.yaml"),
+    command: ["run", "--nemesis", resolve("cluster/testing/kubernetes/named-calls.yaml")],
     verdict: "valid",
   },
   "shop-early-ack": shopWith("early-ack"),
   "shop-unsafe-retry": shopWith("unsafe-retry"),
+  "shop-explore": { ...shop, command: explore, verdict: "valid" },
+  "shop-explore-double-checkout": { ...shopWith("double-checkout"), command: explore },
 };
 
 /** `npm run test:kubernetes`. */
@@ -57,7 +60,7 @@ export const kubernetesChecks: Checks = [
 ];
 
 async function checkExample(
-  { file, kubernetes, nemesis, verdict, runs }: Example,
+  { file, kubernetes, command = ["run"], verdict, runs }: Example,
   folder: string,
   { context, agentImage }: TestAccess,
 ): Promise<void> {
@@ -65,12 +68,11 @@ async function checkExample(
   await mkdir(folder, { recursive: true });
   await writeFile(system, JSON.stringify({ extends: exampleOf(`${file}.yaml`), kubernetes }));
   const flags = ["--context", context, "--allow", "agent", "--agent-image", agentImage];
-  if (nemesis !== undefined) flags.push("--nemesis", nemesis);
   let count = 0;
   for (let seed = 1; seed <= runs; seed += 1) {
     const own = ["--seed", String(seed), "--out", join(folder, String(seed))];
-    if ((await runAndPrint(`seed ${seed}`, ["run", system, ...flags, ...own])).verdict === verdict)
-      count += 1;
+    const result = await runAndPrint(`seed ${seed}`, [...command, system, ...flags, ...own]);
+    if (result.verdict === verdict) count += 1;
   }
   check(
     `${count} of ${runs} runs are ${verdict}`,
