@@ -56,7 +56,8 @@ export type Code =
 export const table: Readonly<Record<Code, Rule>> = {
   "double-success": {
     outcome: "finding",
-    meaning: "Both calls succeed, and no order [allows that](explore-reference.md#responses)",
+    meaning:
+      "Both requests of a race succeed, although the controls [reject the second one](explore-reference.md#responses)",
     example: "Two buyers get the last seat.",
     advice:
       "Check and write in one statement, or lock the row first. If a repeat may succeed, make the operation `idempotent`",
@@ -64,36 +65,38 @@ export const table: Readonly<Record<Code, Rule>> = {
   },
   "equal-results": {
     outcome: "finding",
-    meaning: "Two calls return the same `value`, which differs in every order",
-    example: "Two invoices get one number.",
+    meaning:
+      "Both requests of a race return the same `value`, although their values differ in every control",
+    example: "Two invoices get the same number.",
     advice: "Take the value from a sequence, or from the statement that changes it",
     applies: ({ source }) => source === "results",
   },
   "server-error": {
     outcome: "finding",
-    meaning: "In a race, a call gets a server error that no control has, other than status 503",
-    example: "The second of two equal tags violates a unique index.",
+    meaning:
+      "In a race, a request gets a 5xx status other than 503, which it never gets in the controls",
+    example: "Two requests add the same tag, and a unique index makes one fail with status 500.",
     advice: "Retry the transaction, or return status 409",
     applies: ({ source }) => source === "status",
   },
   "new-rejection": {
     outcome: "warning",
     meaning:
-      "In a race, a call gets a rejection that no control has, other than status 409, 412 or 429",
+      "In a race, a request gets a rejection that it never gets in the controls. Statuses 409, 412 and 429 do not count",
     example: "An edit gets status 404 during another edit.",
     advice: "If clients expect this response, add it to the operation's `rejected`",
     applies: ({ source }) => source === "rejection",
   },
   "mixed-read": {
     outcome: "warning",
-    meaning: "The response of a read that is in the race mixes the states of the controls",
-    example: "A ticket is still `open`, but has its resolution.",
+    meaning: "A read that takes part in a race returns a mix of the old and the new state",
+    example: "A ticket is still `open`, but already shows its resolution.",
     advice: "If clients need a consistent response, read it in one statement or one snapshot",
     applies: isMixedRead,
   },
   "wrong-response": {
     outcome: "finding",
-    meaning: "Two reads get responses that neither order gives",
+    meaning: "In a race of two reads, one gets a response that it never gets in the controls",
     example: "A search returns the results of another user's search.",
     advice: "Look for a variable or a client that all requests of one process share",
     applies: (one, scene) =>
@@ -104,7 +107,7 @@ export const table: Readonly<Record<Code, Rule>> = {
   "started-work": {
     outcome: "warning",
     meaning:
-      "A request comes between two commits of a worker, and a field that the worker had already written keeps its value",
+      "A request arrives between two commits of a worker, and a field differs whose [name matches](#names-that-can-let-damage-pass) a column that the worker had already written",
     example: "A job is `cancelled`, and has `startedAt`.",
     advice: "That is usual if a request may change a running job",
     applies: isStartedWork,
@@ -112,7 +115,7 @@ export const table: Readonly<Record<Code, Rule>> = {
   "best-effort": {
     outcome: "warning",
     meaning:
-      "After a fault, a [best-effort read](explore-calls.md#best-effort-reads) only lacks its new entry",
+      "After a fault, a [list that is not `required`](explore-calls.md#best-effort-reads) lacks only the operation's new entry",
     example: "A post exists, but the feed lacks it.",
     advice: "If the list must be complete, make its read `required`, or declare the effect",
     applies: (one, scene) =>
@@ -120,21 +123,24 @@ export const table: Readonly<Record<Code, Rule>> = {
   },
   "unclear-response": {
     outcome: "undecided",
-    meaning: "With `ambiguousOk`, the trial is a finding only if its call succeeded",
-    example: "A form redirects after a success and after an error.",
+    meaning:
+      "The operation has `ambiguousOk`, so its response does not prove success. The state is wrong if the request succeeded, but not if it failed",
+    example:
+      "A form redirects to the same page after a success and after an error, and its data is not saved.",
     advice: "If the operation's `ok` excludes all failures, remove `ambiguousOk`",
     applies: (_, { mayHaveFailed }) => mayHaveFailed,
   },
   "unreadable-data": {
     outcome: "finding",
     meaning: "A read gets a server error",
-    example: "The row has the new name, and the folder has the old one.",
+    example: "A renamed project gets status 500, because its folder still has the old name.",
     advice: "Look for the read's error in the service's log",
     applies: (one) => damageOf(one) === "unreadable-data",
   },
   "new-error": {
     outcome: "undecided",
-    meaning: "`errorIf` matches an error that no control has",
+    meaning:
+      "The response to a read matches your `errorIf` expression, with an error that no control has",
     example: "A failed job has the field `error`.",
     advice:
       "If that error is harmless, as in the record of a failed job, exclude it from `errorIf`",
@@ -143,13 +149,14 @@ export const table: Readonly<Record<Code, Rule>> = {
   "blocked-name": {
     outcome: "finding",
     meaning: "The name of a deleted or renamed object cannot be used again",
-    example: "The folder of a deleted project stays.",
+    example: "The folder of a deleted project remains, so a new project cannot have that name.",
     advice: "Clean up after the error, or let the creation replace what is left",
     applies: ({ source }) => source === "name",
   },
   "blocked-retry": {
     outcome: "undecided",
-    meaning: "An operation had no effect, and its retry keeps failing",
+    meaning:
+      "After a fault, the operation had no effect, and Whitewater's retry of it keeps failing",
     example: "The failed request still holds a lock.",
     advice: "A lock may expire later. If so, raise `timeouts.recovery`",
     applies: ({ source }) => source === "retry",
@@ -157,15 +164,15 @@ export const table: Readonly<Record<Code, Rule>> = {
   "retried-effect": {
     outcome: "warning",
     meaning:
-      "A retry repeats an outside effect, the operation is not `idempotent`, and no earlier step made the object",
-    example: "A sign-up fails after its email, and the second try sends another.",
+      "Whitewater's retry of a failed operation repeats an outside effect. The operation is not `idempotent`, and the effect is not for an object from an earlier step, so the retry counts as a new request",
+    example: "A sign-up fails after sending its email, and the retry sends a second email.",
     advice: "If clients may retry this operation, make it `idempotent`",
     applies: (one, scene) => one.source === "retried effect" && isOwnRetry(one, scene),
   },
   "repeated-effect": {
     outcome: "finding",
     meaning:
-      "An outside effect happens more often than in any control. After a fault, only an `atMostOnce` effect counts",
+      "An outside effect happens more often than in any control. After a fault, this applies only to routes with `atMostOnce`",
     example: "A commit fails after the charge, and the retry charges the order again.",
     advice: "Send an idempotency key, or record the effect before you cause it",
     applies: (one, scene) =>
@@ -174,14 +181,16 @@ export const table: Readonly<Record<Code, Rule>> = {
   },
   "stray-effect": {
     outcome: "warning",
-    meaning: "After a fault, an outside effect is there without its operation",
+    meaning:
+      "After a fault, an outside effect has happened, but the operation that caused it has not taken effect",
     example: "The card is charged, but the order is unpaid.",
     advice: "Make sure that the application undoes the effect, or finishes the operation",
     applies: isUnpromised,
   },
   "failed-check": {
     outcome: "finding",
-    meaning: "An `expect` is false, or a `check` or a promised effect has an extra line",
+    meaning:
+      "The `expect` of a lookup is false, a command in `check` prints an extra line, or a stand-in has an extra effect",
     example: "The check prints an order without lines.",
     advice: "Compare the check's output with that of a control",
     applies: (one, { trial }) =>
@@ -190,28 +199,32 @@ export const table: Readonly<Record<Code, Rule>> = {
   },
   "mixed-rows": {
     outcome: "undecided",
-    meaning: "Items without a unique value have the usual values in other combinations",
+    meaning:
+      "The items of a list have no unique values, and their fields have the usual values, but in the wrong items",
     example: "The wrong line of a cart has the new quantity.",
     advice: "If a field only orders the items, add it to `explore.ignore`",
     applies: ({ source }) => source === "rows",
   },
   "shifted-time": {
     outcome: "undecided",
-    meaning: "A time is more than ten minutes from those of the controls, but on the same day",
-    example: "A meeting has its new start, and its old end.",
+    meaning:
+      "A [time](explore-reference.md#times) differs from the controls by more than ten minutes, but is equal when rounded to days",
+    example: "A meeting was moved by an hour, but still has its old end time.",
     advice: "If the time only says when to try again, add it to `explore.ignore`",
     applies: ({ source }) => source === "time",
   },
   "vanished-data": {
     outcome: "undecided",
-    meaning: "The operation moves data, and neither place has it",
+    meaning:
+      "The operation moves data, and after a fault the data is in neither the old nor the new place",
     example: "A concert has left the drafts, and the public list lacks it.",
     advice: "If the new place is no mere log, make its read `required`",
     applies: ({ source }) => source === "move",
   },
   "noisy-number": {
     outcome: "undecided",
-    meaning: "A number differs whose name suggests a wait or a retry",
+    meaning:
+      "A number differs, and [its name](#names-that-turn-a-finding-into-an-undecided-result) suggests that it measures a duration or counts retries",
     example: "`attempts` is 2 instead of 1.",
     advice: "A correct application may record that a call waited or was retried",
     applies: (one, scene) =>
@@ -219,8 +232,10 @@ export const table: Readonly<Record<Code, Rule>> = {
   },
   "later-state": {
     outcome: "undecided",
-    meaning: "After a race, lists only lack the state between the two calls",
-    example: "After two quick edits, a job indexes the second title twice.",
+    meaning:
+      "After a race, the only difference is that a list lacks the intermediate state between the two requests",
+    example:
+      "After two quick edits, a background job records the second title twice, and never the first.",
     advice: "A background job may have seen only the later call",
     applies: ({ source }, scene) =>
       !scene.hasFault &&
@@ -232,14 +247,15 @@ export const table: Readonly<Record<Code, Rule>> = {
   },
   "lost-data": {
     outcome: "finding",
-    meaning: "The label is *lost*",
+    meaning: "Data is missing that every legal state has (the label *lost*)",
     example: "A rename saves the whole row, and so undoes an edit.",
     advice: "Look for a write, a cache or a job that relies on data from before the other call",
     applies: ({ label }) => label === "lost",
   },
   "repeated-entry": {
     outcome: "undecided",
-    meaning: "After a fault, an item is *repeated* in a list whose name suggests a log",
+    meaning:
+      "After a fault, a list has a duplicate item, and [the list's name](#names-that-turn-a-finding-into-an-undecided-result) suggests that it is a log",
     example: "`history` has two entries for one payment.",
     advice:
       "That list may have an entry for each attempt. If it must not, make its read `required`",
@@ -252,14 +268,16 @@ export const table: Readonly<Record<Code, Rule>> = {
   },
   "repeated-data": {
     outcome: "finding",
-    meaning: "The label is *repeated*",
-    example: "A driver repeats a statement whose response was lost.",
+    meaning:
+      "A list item is duplicated, or a number has changed by twice the usual amount (the label *repeated*)",
+    example: "A database driver repeats an `INSERT` whose response was lost.",
     advice: "Add a unique constraint, or repeat only idempotent statements",
     applies: ({ label }) => label === "repeated",
   },
   "gave-up": {
     outcome: "undecided",
-    meaning: "After a fault, work is *not applied*, and some read has a new word, error or refund",
+    meaning:
+      "After a fault, a part of the operation's effect is missing, but the application seems to have recorded the failure with a new status, an error or a refund",
     example: "An order has `state: failed`, and no tickets.",
     advice:
       "The application may have recorded that it gave up. If the work may only be late, add `drained`",
@@ -267,7 +285,7 @@ export const table: Readonly<Record<Code, Rule>> = {
   },
   "new-value": {
     outcome: "undecided",
-    meaning: "After a fault, the label is *new*",
+    meaning: "After a fault, a field has a value that it has in no control (the label *new*)",
     example: "A file has `preview: null`.",
     advice:
       "No control has that value, so it may be intended. If the work may only be late, add `drained`",
@@ -275,7 +293,8 @@ export const table: Readonly<Record<Code, Rule>> = {
   },
   "partial-write": {
     outcome: "finding",
-    meaning: "An operation got an error, and each field is between its old and its new value",
+    meaning:
+      "The client got an error, and the operation is half done: each field has its old value, its new value, or a number in between",
     example: "An import has stored two of five rows.",
     advice: "Use one transaction. The line below accepts every partial write of this operation",
     applies: (_, { partial }) => partial,
