@@ -27,10 +27,10 @@ export const driverFlag = [
   "docker, process, sim, or auto, which uses Docker if it is available and local processes otherwise",
 ] as const;
 
-/** For the commands that take only a system file, which the `process` and `sim` drivers cannot run. */
+/** For the commands that take only a system file, which the simulator cannot run. */
 export const systemDriverFlag = [
   "--driver <name>",
-  "docker, or auto, which uses what the system file needs: Docker, Kubernetes or a local process",
+  "docker, process (only for a local application), or auto, which uses what the system file needs",
 ] as const;
 
 /**

@@ -10,6 +10,12 @@ const mistakes: readonly { name: string; from: string; to: string; says: string 
     says: "w.yaml:3:1: unknown key duratoin: expected one of .*; did you mean duration\\?",
   },
   {
+    name: "merge key",
+    from: "name: ",
+    to: "<<: { summary: shared }\nname: ",
+    says: "w.yaml:1:1: this file does not support YAML merge keys",
+  },
+  {
     name: "missing key",
     from: "name: ",
     to: "summary: ",

@@ -39,7 +39,10 @@ function describeError(error: ErrorObject, path: Path): Diagnostic {
     case "additionalProperties": {
       const key = String(params["additionalProperty"]);
       const known = Object.keys((parent["properties"] ?? {}) as object);
-      const message = `unknown key ${key}: expected one of ${known.join(", ")}`;
+      const message =
+        key === "<<"
+          ? "this file does not support YAML merge keys (<<): write the keys in full"
+          : `unknown key ${key}: expected one of ${known.join(", ")}`;
       return { path: [...path, key], message: message + didYouMean(key, known), at: "key" };
     }
     case "required": {

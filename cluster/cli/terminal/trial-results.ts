@@ -16,8 +16,8 @@ export function printTrialResults(
         `${number ? `${number}. ` : ""}[${[code, pattern?.toLowerCase() ?? []].flat().join(", ")}] ${text}`,
         "    ",
       );
-      if (replay) output.say(`      ${replay}`);
-      if (line && title !== "Accepted") output.say(`      ${line}`);
+      if (replay) output.say(`      Replay:   ${replay}`);
+      if (line && title !== "Accepted") output.say(`      Baseline: ${line}`);
     }
     if (all.length > resultsShownMax)
       output.say(`    The report has ${all.length - resultsShownMax} more.`);
