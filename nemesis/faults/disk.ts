@@ -72,7 +72,7 @@ export const fault: Fault = {
       type: "string",
       pattern: "^[0-9]+ ?(kB|KiB|MB|MiB)$",
       description:
-        "With `rot` in Docker, the bit is in the first half of a file's data, and at least this far from its end. Files are chosen by their amount of such data.",
+        "With `rot` in Docker: flips a bit in the first half of a file's data, and at least this far from the end of the data. Files with more eligible data are more likely to be chosen.",
     },
     slowBy: {
       ...durationSchema,

@@ -27,7 +27,8 @@ const parameters = {
   occurrence: {
     type: "integer",
     minimum: 1,
-    description: "Which such call of each replica fails, counted from the injection. Default: `1`.",
+    description:
+      "Which matching call fails. With 2, each replica's second matching call after the injection fails. Default: `1`.",
   },
   evenIfEmpty: {
     type: "boolean",

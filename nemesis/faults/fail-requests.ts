@@ -19,7 +19,7 @@ export const fault: Fault = edgeFault({
     with: {
       enum: failures,
       description:
-        "The status, and whether it comes before or after the effect. Default: a random one.",
+        "The status of the response. With `-before`, the request has no effect. With `-after`, it takes effect despite the error. Default: a random one.",
     },
   },
   trap(detail) {

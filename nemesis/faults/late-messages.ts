@@ -31,7 +31,7 @@ const onLinks = linkFault({
     withhold: {
       ...shareSchema,
       description:
-        "The chance that a kept message is not delivered on time. The link then also drops that message type for up to 1 s. Default: `5%`.",
+        "The simulator saves some messages to deliver them again later. This is the chance that it also drops the original of a saved message, and all messages of that type on the link for up to 1 s. Default: `5%`.",
     },
   },
   detail: {

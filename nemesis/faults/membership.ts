@@ -40,7 +40,7 @@ export const fault: Fault = {
     as: {
       ...wordsSchema(changes),
       description:
-        "Whether the nodes stay `removed` during the fault, or each rejoins at once as a `learner` (built-in Raft only). With `spares`, the nodes can be `replaced`, or spares can be `added` to their role. Default: chosen at random.",
+        "The change. `removed`: the nodes leave the cluster until the fault ends. `learner` (built-in Raft only): each node rejoins at once without a vote. If the system file has `spares`, `replaced` swaps the nodes for spares, and `added` adds spares to the nodes' role. Default: chosen at random.",
     },
     handover: {
       type: "boolean",

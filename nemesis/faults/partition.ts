@@ -73,7 +73,7 @@ export const fault: Fault = {
     from: {
       ...nodesSchema,
       description:
-        "With `shape: isolate` and `nodes`: the nodes that they lose, such as `{ peers: leader }`. Default: all others.",
+        "With `shape: isolate` and `nodes`: cuts `nodes` off from only these nodes, such as `{ peers: leader }`. Default: all others.",
     },
   },
   // Either `shape` or `groups` is required, which `checkNemesis` enforces.

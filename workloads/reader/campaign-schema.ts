@@ -81,7 +81,7 @@ const explore = key(
 
 const exploreParts = key(
   integer(1, 256),
-  "The number of runs that divide the trials of each exploration, for parallel jobs or workers. Default: one for each shard.",
+  "Divides each exploration into this many runs, so that parallel jobs or workers can share it. Default: one for each shard.",
 );
 
 const maxVacuous: Schema = {
@@ -119,7 +119,7 @@ export function campaignSchema(registries: Registries): Schema {
     ),
     schedules: key(
       listOf("schedules", schedule),
-      "Fault schedules, by name or path. Each workload runs with each schedule. `own` is the workload's `nemesis`. Default: `[own]`, plus `delayed-messages` (reported as `late-answers`) for the default run of a system that reports its leader, and `durability` if it survives `power-loss`.",
+      "Fault schedules, by name or path. Each workload runs with each schedule. `own` is the workload's `nemesis`. Without this key, the default run of a system file also gets `delayed-messages` if the system reports its leader, and `durability` if its `survives` lists `power-loss`. Reports show `delayed-messages` under its older name, `late-answers`. Default: `[own]`.",
     ),
     bugs: key(
       listOf("planted bugs", bug),
@@ -134,7 +134,7 @@ export function campaignSchema(registries: Registries): Schema {
     budget: {
       ...key(
         duration,
-        "The time budget. No run starts after this time. For a resumed campaign, the time of all its starts counts. Default: no limit.",
+        "The time budget. No run starts after this time. For a resumed campaign, the time before the interruption counts too. Default: no limit.",
       ),
       title: "a duration such as 8h or 30m",
     },

@@ -29,12 +29,12 @@ const every = key(
 const timing = {
   at: key(
     duration,
-    "Injects the fault at this time, counted from the start of the load or phase. With `when`, the fault waits for the first such event from then on. Without `every`, it is injected once. Not allowed with `sequential`.",
+    "Injects the fault at this time, counted from the start of the load or phase. If `when` is also set, the fault waits for the first event after this time. Without `every`, the fault is injected once. Not allowed with `sequential`.",
   ),
   every,
   when: key(
     triggerSchema,
-    "Injects the fault at each such event, unless the entry's previous injection is still active. Not allowed with `sequential`.",
+    "Injects the fault each time this event happens, unless the entry's previous injection is still active. Not allowed with `sequential`.",
   ),
   after: key(
     durationRange,
@@ -44,35 +44,38 @@ const timing = {
 
 const outage = key(
   oneOf(["allowed"]),
-  "With `allowed`, the system owes no service until this fault is healed, and no failover.",
+  "With `allowed`, the system need not serve requests or elect a new leader until this fault is healed.",
 );
 
 const inSequence = {
   until: key(
     oneOf(["failover", "write", "end"]),
-    "With `sequential`: `failover` heals a fault on the leader after a failover. `write` heals a fault when the other nodes have acknowledged a write, which they must. For both, `for` is the time limit. `end` ends the load during the last fault.",
+    "With `sequential`: when the fault ends. `failover`: after another node has become the leader. `write`: after the unaffected nodes have acknowledged a write. For both, `for` is the time limit. `end`: the fault runs last, and is still active when the load ends.",
   ),
   unless: key(
     oneOf(["covered", "unavailable"]),
-    "With `sequential`: leaves the entry out if this fault has already hit its role, shard or zone (`covered`), or if the system `needs` its targets (`unavailable`).",
+    "With `sequential`: when to skip the entry. `covered`: an earlier fault of the same type has already taken effect within the role, shard or zone that the entry targets. `unavailable`: the fault would leave fewer nodes than the system file's `needs` requires.",
   ),
-  situation: key(sentence, "With `sequential`: makes the entry a claim with this name."),
+  situation: key(
+    sentence,
+    "With `sequential`: a name for the entry. The run reports whether the entry was tested, as a claim with this name.",
+  ),
   optional: key(
     boolean,
     "With `sequential`: whether the entry runs only if there is time. Default: `false`.",
   ),
   shuffle: key(
     kebabCase,
-    "With `sequential`: neighbouring entries with the same label run in an order that the seed chooses.",
+    "With `sequential`: any label. Adjacent entries with the same label run in a random order.",
   ),
   load: key(
     oneOf(episodeLoads),
-    "With `episodes`: the load until the next episode. `split`, `patient` and `read-only` end with their own. Default: the workload's own load.",
+    "With `episodes`: changes what the clients send, for example to more `reads` or to a `light` rate. The change lasts until the next episode starts, but `split`, `patient` and `read-only` last only until this episode ends. Default: the workload's own load.",
   ),
   // `checkNemesis` checks the steps, because their schema in each fault would make this one many times as large.
   script: key(
     { title: "a list of steps", type: "array", items: { title: "a step", type: "object" } },
-    "With `sequential`: the steps that follow `for` or the failover, while the fault is still active.",
+    "With `sequential`: further steps, which run while this fault is still active. They start when `for` has passed, or after the failover with `until: failover`.",
   ),
 };
 
@@ -103,11 +106,11 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
     ),
     gap: key(
       durationRange,
-      "The healthy time between two faults. Without `sequential`, each entry without `at`, `every` or `when` starts at once, and repeats this long after each heal. Default: with `sequential`, `1500ms..2500ms`, or `200ms..400ms` in an application.",
+      "The fault-free time between two faults. In a schedule that is not `sequential`, it applies to each entry that has no `at`, `every` or `when`: the entry starts at once, and repeats this long after each heal. Default: with `sequential`, `1500ms..2500ms`, or `200ms..400ms` in an application.",
     ),
     episodes: key(
       { title: "true or a duration", ...when({ type: "boolean" }, boolean, duration) },
-      "With `sequential`: the `optional` entries are the episodes of a search. Each needs a full recovery before it, and gets fresh keys. A duration limits their total time. Default: `false`.",
+      "With `sequential`: runs the `optional` entries as a search runs its episodes. Each entry starts only after the system has fully recovered, and the clients then switch to new keys. A duration limits the total time of these entries. Default: `false`.",
     ),
     swarm: key(
       boolean,
@@ -115,7 +118,7 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
     ),
     faultLimits: key(
       withAlias(aliases.keys.faultLimits, oneOf(["within", "beyond"])),
-      "The fault limits. `within` injects only faults that a correct Raft cluster must tolerate. `beyond` allows more, such as data loss on a majority. Only safety is then checked, as far as it is still defined. Default: `within`, but a timed script is limited only if you set `within` explicitly. The same holds for steps and sequential schedules, unless they inject disk faults in Docker.",
+      "`within` skips the faults that a correct Raft cluster need not tolerate, such as data loss on a majority. `beyond` injects them, and relaxes the checks that such damage would fail. Default: `within` for timed schedules. Sequential schedules and scripts without `at` default to `within` only if they inject disk faults in Docker. Other schedules have no limits.",
     ),
     faults: {
       title: "a list of faults",
@@ -215,7 +218,7 @@ export function stepSchema(faults: readonly Fault[]): Schema {
   );
   const load = key(
     oneOf(episodeLoads),
-    "In a step of an episode without `fault`: changes the load, and replaces the keys.",
+    "With `episodes`, in a step that has no `fault`: changes what the clients send, and makes them switch to new keys.",
   );
   const step = when(
     { required: ["fault"] },

@@ -38,7 +38,7 @@ export const storeKeys: KeySchemas = {
   ),
   shortLived: key(
     percentage,
-    "The share of the operations that use a second set of `count` keys, but at most five. These keys have the distribution `zipf`, and are replaced after 4 to 24 uses. Default: none.",
+    "The share of the operations that use short-lived keys, which are replaced after 4 to 24 uses. There are `count` such keys in addition to the ordinary keys, but at most five. Their distribution is `zipf`. Default: none.",
   ),
 };
 

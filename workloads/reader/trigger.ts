@@ -25,16 +25,19 @@ export const triggerSchema: Schema = {
       ...mapping("a mapping with one of log, writes and event", {
         log: key(
           { title: "a regular expression", type: "string", minLength: 1 },
-          "A node logs a line that matches this regular expression.",
+          "Triggers when a node logs a line that matches this regular expression.",
         ),
-        writes: key(integer(1, 1_000_000_000), "The system acknowledges this many more writes."),
+        writes: key(
+          integer(1, 1_000_000_000),
+          "Triggers after this many more acknowledged writes.",
+        ),
         event: key(
           orListOf("any, a kind of event, or a list of kinds", eventKind) as Schema,
-          "Simulator only: a node shows a protocol event, such as `leader`, `vote` or `send installSnapshot`.",
+          "Simulator only: triggers at a protocol event of a node, such as `leader`, `vote` or `send installSnapshot`.",
         ),
         oncePer: key(
           duration,
-          "With `event`: each kind of event fires about once in this time, however often it happens. `0s` is every event. Default: `0s` for one kind, and otherwise `10s`.",
+          "With `event`: limits each kind of event to about one trigger in this time, so that frequent events do not crowd out rare ones. With `0s`, every event triggers the fault. Default: `0s` for one kind, and otherwise `10s`.",
         ),
       }),
       minProperties: 1,

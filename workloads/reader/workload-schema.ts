@@ -49,29 +49,38 @@ export const afterKeys: KeySchemas = {
 
 const trialNames = { title: "a list of names", type: "array", items: { type: "string" } };
 const trialsSchema = mapping("a mapping with only, serial or calls", {
-  only: key(trialNames, "The writes, pairs, forced orders or faults to try. Default: all."),
+  only: key(
+    trialNames,
+    "Limits `explore` to these writes, pairs of writes, forced orders or faults, as `--only` does. Default: all.",
+  ),
   edge: key(
     { title: "CALLER:CALLEE", type: "string" },
-    "Fails only the calls on this edge, and sends no races.",
+    "Makes `explore` fail only the calls from one service to another, such as `api:db`, and try no races.",
   ),
-  races: key(boolean, "Whether only the races are tried, and no faults.", false),
+  races: key(boolean, "Whether `explore` tries only races, and no faults.", false),
   tested: key(
     trialNames,
-    "The faults and forced orders that held in earlier campaigns, oldest first. They go last.",
+    "The faults and forced orders that passed in earlier campaigns, oldest first. `explore` tries them last.",
   ),
-  known: key(trialNames, "The faults that earlier campaigns planned. Any others go first."),
-  baseline: key(trialNames, "The names of the results to accept, as a baseline has them."),
+  known: key(
+    trialNames,
+    "The faults that earlier campaigns knew of. `explore` treats any other fault as new, and tries it first.",
+  ),
+  baseline: key(
+    trialNames,
+    "The results of `explore` that do not affect the verdict, by their names in a baseline file.",
+  ),
   saved: key(
     {
       title: "a mapping of seeds by pair",
       type: "object",
       additionalProperties: integer(0, seedMax),
     },
-    "For saved tests: the seed of each pair's arguments. Their orders get fewer trials.",
+    "For saved regression tests: the seed that generates the arguments of each pair of operations. A saved test runs fewer trials than an exploration.",
   ),
   fields: key(
     { title: "a mapping of fields by pair", type: "object", additionalProperties: trialNames },
-    "For saved tests: the fields without which a pair does not count as tested.",
+    "For saved regression tests: the response fields that showed the bug of each pair of operations. If `explore` cannot compare these fields, the pair counts as untested.",
   ),
   shard: key(
     mapping(
@@ -83,9 +92,13 @@ const trialsSchema = mapping("a mapping with only, serial or calls", {
       "index",
       "count",
     ),
-    "The part of the trials to run. Default: all.",
+    "Divides the trials of `explore` into parts, and runs one part. Default: all.",
   ),
-  serial: key(boolean, "Whether the calls of each race are sent one after the other.", false),
+  serial: key(
+    boolean,
+    "Whether `explore` sends the two calls of each race one after the other. Any finding is then a false alarm, so this tests your setup.",
+    false,
+  ),
   calls: key(
     boolean,
     "Whether a proxy reads the calls between services, so that trials can fail them.",
@@ -113,11 +126,11 @@ export function workloadSchema(registries: Registries): Schema {
     ),
     search: key(
       boolean,
-      "Whether each seed chooses the keys that this file omits: the cluster size, options, load, faults and checks. On a real cluster, it chooses episodes of faults, and `duration` is their total time. Default: `false`.",
+      "Whether the seed chooses the settings that this file omits: the cluster size, options, load, faults and checks. On a real cluster, the seed chooses short sequences of faults (episodes), and `duration` is their total time. Default: `false`.",
     ),
     trials: key(
       trialsSchema,
-      "Replaces the load and the faults by the trials of `whitewater explore`, with `duration` as their budget. Default: no trials.",
+      "Makes the run an exploration, as `whitewater explore` does, instead of running the load and the faults. `duration` is then its time budget. Default: no trials.",
     ),
     randomStreams: key(
       { enum: ["shared", "separate"] },
@@ -135,7 +148,7 @@ export function workloadSchema(registries: Registries): Schema {
     ...loadKeys,
     model: key(
       when({ type: "string", pattern: pathPattern.source }, {}, oneOf(models.keys())),
-      "The built-in model whose operations the clients run, or the path of a custom model, which adds a `linearizable` check. Default: the first built-in model of a check. With custom checks, the system's first model that has all of the workload's operations.",
+      "The built-in model whose operations the clients run, or the path of a custom model, which adds a `linearizable` check. Default: the first built-in model that an entry of `check` names. If only custom checks apply, the first of the system's models that has all of the workload's operations.",
     ),
     keys: keysSchema,
     operations: key(

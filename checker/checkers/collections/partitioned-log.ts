@@ -78,7 +78,7 @@ export const checker: Checker = columnChecker({
       enum: ["at-least-once", "exactly-once"],
       default: "at-least-once",
       description:
-        "Whether a transaction of a group's member commits the offsets that it polled, so that the group processes each message once.",
+        "With `exactly-once`, each transaction also commits the offsets that it polled, so a consumer group must process each message only once.",
     },
     compareReplicas: {
       type: "boolean",

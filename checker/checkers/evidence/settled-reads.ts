@@ -9,7 +9,7 @@ export const settledOption = {
   type: "number",
   minimum: 0,
   description:
-    "Allow stale reads until this long after the last write to any key. Use it for eventual consistency. Default: no such allowance.",
+    "Allow stale reads until this long after the last write to any key. Use it for eventual consistency. Default: no grace period.",
 } as const;
 
 const nsPerMs = 1_000_000;

@@ -95,7 +95,7 @@ export const checker: Checker = {
     order: {
       enum: ["causal", "real-time"],
       description:
-        "When a write to a register supersedes another. `causal`: its client had written or read the other. `real-time`: also if it started after the other had ended. Default: `causal`.",
+        "When write B to a register counts as newer than write A. `causal`: B's client had written or read A. `real-time`: also if B started after A had ended. Default: `causal`.",
     },
     conflicts: conflictsOption,
   },

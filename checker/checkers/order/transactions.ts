@@ -25,7 +25,7 @@ export const checker: Checker = {
       items: { enum: Object.keys(assumptions) },
       default: [],
       description:
-        "Additional guarantees that the database gives for each single key. They order the writes of registers at levels that do not imply them. Default: none.",
+        "Additional guarantees that the database gives for each single key. They let the checker infer the order of the writes to a register, even if the isolation level does not. Default: none.",
     },
     allow: {
       type: "array",
@@ -40,7 +40,7 @@ export const checker: Checker = {
     knownOrder: {
       enum: knownOrders,
       description:
-        "What the history records about the order of its transactions. Levels that need more are not checked. Default: `real-time`.",
+        "Which order of the transactions the history records: their real-time order, only each client's own order (`session`), or none. Isolation levels that need a missing order are not checked. Default: `real-time`.",
     },
     witness: {
       type: "boolean",

@@ -33,18 +33,18 @@ export const checker: Checker = {
       exclusiveMinimum: 0,
       default: withinMsDefault,
       description:
-        "The time limit from healing a core of the nodes until every live node has caught up. Default: `10s`.",
+        "The time limit for every live node to catch up, counted from the final heal. Default: `10s`.",
     },
     heal: {
       type: "string",
       enum: ["all", "majority"],
       description:
-        "Which nodes are reconnected when the load ends. With `majority`, the other nodes cannot help the core to recover. Only the simulator supports `majority`. Default: `all`.",
+        "Which nodes are reconnected when the load ends. With `majority`, only a majority is reconnected, and it must recover without the other nodes. Only the simulator supports `majority`. Default: `all`.",
     },
     idle: {
       type: "boolean",
       description:
-        "Whether the nodes must also have a leader and catch up before the write, while no client sends requests. The nodes of a system file report no log positions, so they need only respond and have a leader. Default: `false`.",
+        "Whether the nodes must elect a leader and catch up while no client sends requests, before the check sends its write. The nodes of a system file report no log positions, so they need only respond and have a leader. Default: `false`.",
     },
   },
   required: [],

@@ -7,7 +7,7 @@ export function backgroundSchema(...actions: readonly Action[]): object {
   return {
     enum: actions,
     description:
-      "With `sequential`: the entry's script continues while this action runs. Default: the script waits.",
+      "With `sequential`: the entry's script does not wait for this part of the fault to finish, so its next step can interrupt it. Default: the script waits.",
   };
 }
 

@@ -46,7 +46,7 @@ export const loadKeys: KeySchemas = {
   ),
   arrivals: key(
     oneOf(["even", "poisson", "staggered"]),
-    "With a rate: when operations start. `even`: one at a random time in each interval. `poisson`: independently of each other, so that they come in bursts and gaps. `staggered`: after a gap of up to twice the mean, or as soon after it as a client is free. Default: `even`.",
+    "With `rate`: how operations are spread over time. At `10/s`, `even` starts one operation at a random time in every 100 ms. `poisson` starts them independently, so they come in bursts. `staggered` waits between 0 and 200 ms after each start, and then until a client is free. Default: `even`.",
   ),
   collisions: key(
     {
@@ -132,7 +132,7 @@ export function phasesSchema(operations: Schema, faults: KeySchemas): Schema {
     ),
     until: key(
       triggerSchema,
-      "The event that ends the phase. Without it in time, the run is `vacuous`.",
+      "The event that ends the phase. If the event does not happen within the phase's `duration`, the run is `vacuous`.",
     ),
     operations: key(operations, "The operations of all clients in this phase. Default: their own."),
     rate: key(
@@ -141,7 +141,7 @@ export function phasesSchema(operations: Schema, faults: KeySchemas): Schema {
         type: "string",
         pattern: phaseRatePattern,
       },
-      "The total rate, or a linear ramp from one rate to another. `0/s` pauses the clients. Default: their own rate.",
+      "The total rate in this phase. A range such as `50/s..400/s` changes the rate linearly over the phase. `0/s` pauses the clients. Default: the rate of the workload or of each group.",
     ),
     ...contentionKeys("the group's, or the workload's"),
     groups: key(

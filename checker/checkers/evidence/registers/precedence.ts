@@ -5,7 +5,7 @@ export const orderOption = {
   enum: ["real-time", "causal"],
   default: "real-time",
   description:
-    "What makes a write newer than another. `real-time`: the other was known before it started. `causal`: its client had written or read the other.",
+    "When write B counts as newer than write A. `causal`: B's client had written or read A. `real-time`: also if A was acknowledged or read before B started.",
 } as const;
 
 /**
