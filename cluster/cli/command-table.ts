@@ -55,14 +55,13 @@ export const commandGroups: Readonly<Record<string, readonly CommandEntry[]>> = 
     },
     {
       call: "explore <system>",
-      description:
-        "find what races, failed calls and crash points break, with no written expectation",
+      description: "find bugs that races, failed calls and crashes cause, without a written check",
       manual: "cluster/docs/explore/explore.md",
       load: async () => (await import("./commands/explore.ts")).declareExplore,
     },
     {
       call: "test [paths...]",
-      description: "run the regression tests that `save` wrote, in one boot",
+      description: "start the system once, and run the regression tests that `save` wrote",
       manual: "cluster/docs/explore/regression-tests.md",
       load: async () => (await import("./commands/run-tests.ts")).declareTest,
     },

@@ -36,7 +36,8 @@ export type SessionFlags = OutputFlags &
 export const confidenceDefault = "99";
 
 export function addSessionFlags(command: Command): void {
-  const confidence = "how certain it must be that a version without a failed run is good";
+  const confidence =
+    "the confidence that is required to call a version good; a higher value needs more runs without a failure";
   const replay =
     "inject the recorded faults, on the same nodes at the same times (default: generate them from the seed)";
   command.option("--confidence <percent>", confidence, confidenceDefault);

@@ -53,7 +53,7 @@ export const customKeys: KeySchemas = {
   ),
   readOnly: key(
     boolean,
-    "For a custom operation: whether it leaves the data unchanged. Default: `false`, but `true` with `final` and for names such as `read` and `get`.",
+    "For a custom operation: whether it leaves the data unchanged. Default: `false`, but `true` with `final` and for the names `get`, `read`, `read-tail`, `stat`, `sync-get`, `watch`, `move-session` and `drop-session`.",
   ),
   final: key(boolean, "For a custom operation: whether it is one of the final reads.", false),
   key: key(boolean, "For a custom operation: whether it has a key.", true),
@@ -64,7 +64,7 @@ export const customKeys: KeySchemas = {
   ),
   ambiguousOk: key(
     boolean,
-    "For a custom write: whether a failure may satisfy `ok` too, as when a form always redirects to the same page. If such a call leaves no effect, `eventually` and `explore` give `unknown` instead of `invalid`.",
+    "For a custom write: whether `ok` can also be true for a failed call, as when a form redirects to the same page after a success and after an error. If an acknowledged call then has no effect, `eventually` and `explore` give `unknown` instead of `invalid`.",
     false,
   ),
   idempotent: key(

@@ -26,7 +26,7 @@ export const guaranteeKeys: KeySchemas = {
   ),
   order: key(
     oneOf(["fifo", "any", "total", "per-key"]),
-    "For a queue: whether messages are delivered in the order in which they were sent. Default: `fifo`, or `any` with `consistency: eventual`. For a change feed: whether events are in order across keys (`total`, the default) or `per-key`.",
+    "For a queue: whether messages are delivered in the order in which they were sent (`fifo`) or in `any` order. For a change feed: whether events are in order across all keys (`total`) or only `per-key`. Default: `total` for a change feed. For a queue `fifo`, or `any` if it has `consistency: eventual`.",
   ),
   changes: key(
     oneOf(["all", "latest"]),

@@ -76,11 +76,11 @@ const find = mapping("a mapping with http, or with in and run", {
   ),
   where: key(
     condition,
-    "An expression that is true if `item` belongs to the call. Default: the item has the call's unique value where the items of acknowledged calls have theirs.",
+    "An expression that is true if `item` belongs to the call. Default: the item contains the call's `unique` argument, in the same field as the items of acknowledged calls do.",
   ),
   result: key(
     text,
-    "An expression for the result that the call would have returned. Default: `item.id`, or the first column.",
+    "An expression that gets the call's missing `result`, such as the object's id, from its `item`. Default: `item.id`, or the first column.",
   ),
 });
 const eventually = mapping(
@@ -89,7 +89,7 @@ const eventually = mapping(
     ...asked,
     as: key(
       text,
-      "With `users`: the named user who sends the lookup, or `user` for the journey's own. Default: the user of the step.",
+      "With `users`: who sends the lookup. This is a name such as `guest`, or `user` for the user who runs the journey. Default: the user who sent the step.",
     ),
     operation: key(
       text,
@@ -107,15 +107,15 @@ const eventually = mapping(
     ),
     part: key(
       text,
-      "The item or field that the call changes, such as `${value.item}`. Each part must show its own last call. Default: the whole object.",
+      "The item or field that the call changes, such as `${value.item}`. Whitewater then checks the last call on each part, instead of only the last call on the object. Default: the whole object.",
     ),
     find: key(
       find,
-      "For a lookup that uses `result`: how to find objects by the call's `unique` argument. This checks calls with an unknown outcome, and finds duplicates.",
+      "If the lookup needs an id from the call's `result`: a list or search in which Whitewater finds the object by the call's `unique` argument. With it, Whitewater can check calls that got no response, and detect duplicates.",
     ),
     inferred: key(
       boolean,
-      "For an application: whether it counts only once it has held in the warm-up. Otherwise it is dropped and listed.",
+      "For an application: whether this `eventually` is only a guess. Whitewater checks a guess only if it was true in the warm-up before the faults. Otherwise the summary lists it as dropped.",
       false,
     ),
     ignoredAfter: key(
@@ -151,11 +151,11 @@ const operationKeys: KeySchemas = {
   ...customKeys,
   effects: key(
     texts,
-    "For routes of the `standIns`: the value that each acknowledged call must cause at least once, or null for none.",
+    "The requests that this operation must cause at the `standIns`. For each route, give the `value` that the route must record at least once after an acknowledged call, or null if this call needs none.",
   ),
   eventually: key(
     { if: { const: false }, else: eventually },
-    "For a custom write: the request that looks up its object, and the state that the object must reach. `false`: no lookup sees the effect of this write.",
+    "For a custom write: the request that looks up its object, and the state that the object must reach. Write `false` if the write changes nothing that any lookup reads.",
   ),
 };
 
@@ -203,7 +203,7 @@ const read = mapping("a request such as GET /orders, or a mapping with http, or 
   ...http,
   http: key(
     request,
-    "A request that changes nothing. With `page` or `offset`, Whitewater reads all pages.",
+    "A request that changes nothing. If it uses the variable `page` or `offset`, Whitewater reads all pages.",
   ),
   in: key(
     text,
@@ -213,7 +213,7 @@ const read = mapping("a request such as GET /orders, or a mapping with http, or 
   as: key(text, "With `users`: the named user who sends the request, such as `guest`."),
   required: key(
     boolean,
-    "Whether an entry that is missing from this list after a fault is a finding.",
+    "Whether the list that this request returns must be complete. If so, an entry that is missing after a fault is a finding.",
     false,
   ),
 });
@@ -221,19 +221,19 @@ const read = mapping("a request such as GET /orders, or a mapping with http, or 
 export const explore: Schema = mapping("a mapping with reads or ignore", {
   reads: key(
     { title: "a list of reads", type: "array", items: when({ type: "string" }, request, read) },
-    "The reads of a snapshot, besides the lookups and the read-only operations. Each can use the results of operations under their names.",
+    "More requests with which `explore` observes the application's state, in addition to the lookups and the read-only operations. A request can use an operation's result by that operation's name, as in `GET /orders/${order}`.",
   ),
   starts: key(
     { title: "a list of services", type: "array", items: text },
-    "The services and jobs to kill after each write of their first start. Each must then start again.",
+    "The services and jobs whose first start `explore` interrupts, such as a migration. It kills each after every write in turn, and the service must then be able to start again.",
   ),
   ignore: key(
     { title: "a list of fields", type: "array", items: text },
-    "The fields that snapshots leave out, such as `version` or `owner.lastLogin`.",
+    "The response fields that `explore` does not compare, such as `version` or `owner.lastLogin`.",
   ),
   accept: key(
     { title: "a list of fields", type: "array", items: text },
-    "What the application may record after a fault, such as `state=failed`, or `attempts` for any value.",
+    "Differences that are intended after a fault. `state=failed` lets the field `state` become `failed`, and `attempts` lets that field have any value.",
   ),
 });
 
@@ -243,7 +243,7 @@ const loginRequest = mapping(
     ...http,
     ok: key(
       condition,
-      "An expression that is true if the request succeeded. Default: it ends with a status from 200 to 299, and not at the same form.",
+      "An expression that is true if the request succeeded. Default: the last response after redirects has a status from 200 to 299, and does not show the submitted form again.",
     ),
     value: key(text, "An expression that extracts a secret from the response, such as a token."),
     name: key(text, "The variable that holds `value` in later requests, `headers` and operations."),

@@ -106,7 +106,7 @@ const program = mapping(
 const software: KeySchemas = {
   image: key(
     images,
-    "The nodes' image: a name, `{ build: FOLDER }`, `{ packages: [...] }` from Debian or `{ conda: [...] }` from conda-forge. In a list, the first available image wins, and other CPU architectures come last. Not needed with `compose`, `kubernetes` or an existing cluster.",
+    "The nodes' image: a name, `{ build: FOLDER }`, `{ packages: [...] }` from Debian or `{ conda: [...] }` from conda-forge. From a list, Whitewater uses the first available image, and prefers those for the Docker host's CPU architecture. Not needed with `compose`, `kubernetes` or an existing cluster.",
   ),
   compose: key(
     {
@@ -149,7 +149,7 @@ const dataAndVersions: KeySchemas = {
   ),
   versions: key(
     versionsSchema(software),
-    "Targets of the `upgrade` fault by name. Each can set `image`, `command`, `user`, `env` and `files`.",
+    "Named versions of the system, to which the `upgrade` fault can switch a node. Each can set `image`, `command`, `user`, `env` and `files`.",
   ),
   variants: variantsSchema,
 };
@@ -187,7 +187,7 @@ const clientKeys: KeySchemas = {
   ),
   errorIf: key(
     text,
-    "An expression for responses that report an error despite a status from 200 to 299. Their outcome is unknown.",
+    "An expression that is true if a response reports an error despite a status from 200 to 299. The operation's outcome is then unknown.",
   ),
   tryNextNode: withAlias(
     aliases.keys.tryNextNode,
@@ -226,7 +226,7 @@ const requiredOfRoles: Readonly<Record<string, string[]>> = { kubernetes: ["pods
 
 const rateKey = key(
   rate,
-  "The operations per second of the default run. Default: lowered to fit the system.",
+  "The operations per second of the default run. Default: a rate that the system sustains, measured before the first fault.",
 );
 
 const applicationKeys: KeySchemas = {
@@ -237,12 +237,12 @@ const applicationKeys: KeySchemas = {
   ),
   drained: key(
     { title: "a mapping with in, run and expect, or a list of them", ...drainedSchema },
-    "The commands that show that an application has finished its background work.",
+    "Commands whose output shows that an application has finished its background work, such as a count of the queued jobs.",
   ),
   explore: key(explore, "What `whitewater explore` observes and ignores."),
   learn: key(
     { title: "a mapping of names or writes to values", type: "object" },
-    "Values for `init --learn`, by the name of a parameter or field, or by a write such as `POST /orders`. A run ignores them.",
+    "Values that `init --learn` puts in its requests. `region: eu-west` fills each field or parameter named `region`, and a key such as `POST /orders` lists fields for that request's body. A run ignores them.",
   ),
   standIns: key(
     standInsSchema,
@@ -284,7 +284,7 @@ export function systemSchema(
     ),
     setup: key(
       { title: "a command, or a list of commands", anyOf: [text, { type: "array", items: text }] },
-      "Commands that initialize the cluster. They are retried in the first node. For an application in `local`, they run once on this machine before it starts.",
+      "Commands that initialize the cluster. Each runs in the first node, and is retried until it succeeds. For an application in `local`, they run once on this machine before it starts.",
     ),
     ready: key(
       ready,
@@ -292,7 +292,7 @@ export function systemSchema(
     ),
     restart: key(
       oneOf(["always"]),
-      "With `always`, Whitewater restarts a node that exits unexpectedly. Default: such an exit is a finding.",
+      "With `always`, Whitewater restarts a node that exits unexpectedly. Default: an unexpected exit is a finding.",
     ),
     leader: key(leader, "A request that reports whether a node is the leader."),
     rate: rateKey,

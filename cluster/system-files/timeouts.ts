@@ -40,11 +40,11 @@ const keys = {
   failover: key(duration, "How long the default run waits for another node to take over.", "30s"),
   call: key(
     duration,
-    `The longest timeout with which an application's services call each other. The default run delays responses beyond it. Default: \`${durationText(callDefaultMs)}\`.`,
+    `The longest timeout with which an application's services call each other. The default run delays responses for longer than this, to make those calls time out. Default: \`${durationText(callDefaultMs)}\`.`,
   ),
   drain: key(
     duration,
-    `The limit until \`drained\` and \`eventually\` hold. It must exceed your queue's redelivery timeout. Default: \`${durationText(drainDefaultMs)}\`.`,
+    `How long an application may take to finish its background work, so that its \`drained\` and \`eventually\` conditions become true. It must exceed your queue's redelivery timeout. Default: \`${durationText(drainDefaultMs)}\`.`,
   ),
   operation: key(
     duration,

@@ -34,7 +34,8 @@ const partsByName: Schema = {
 
 export const variantsSchema: Schema = {
   title: "a mapping of dimensions by name",
-  description: "Configurations that a campaign samples, as dimensions by name.",
+  description:
+    "Settings with several values, such as `nodes: [3, 5]`. A campaign tests combinations of these values.",
   type: "object",
   propertyNames: { title: "a name such as snapshotCount", pattern: "^[a-z][a-zA-Z0-9]*$" },
   additionalProperties: when(

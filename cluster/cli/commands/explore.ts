@@ -23,26 +23,35 @@ type ExploreFlags = RunFlags &
 export function declareExplore(command: Command): void {
   command
     .argument("<system>", "the system file of an application or a store")
-    .option("--budget <time>", "the time for the trials, without the boot (default: 10m)")
+    .option(
+      "--budget <time>",
+      "the time for the trials, not counting the system's start (default: 10m)",
+    )
     .option(
       "--only <names>",
-      "try only these writes, pairs, orders, faults or crash points, such as star,edit+rename,pay@calls",
+      "try only these, separated by commas: a write (star), a pair of writes (edit+rename), a write's failed calls (pay@calls), or the name of a forced order, fault or crash point",
     )
     .option("--races", "try only the races, and no faults")
-    .option("--edge <caller:callee>", "fail only the calls on this edge, and send no races")
+    .option(
+      "--edge <caller:callee>",
+      "fail only the calls from one service to another, such as api:db, and try no races",
+    )
     .option(
       "--crash-points",
-      "crash a store at its file operations (default without custom writes)",
+      "crash a store at each of its file operations; this is the default if the system file has no custom writes",
     )
     .option("--baseline <file>", "accept the results that this baseline file lists")
-    .option("--serial", "send each race in sequence, so that any finding is a false alarm")
+    .option(
+      "--serial",
+      "test for false alarms: send the writes of each race one after the other, which should find nothing",
+    )
     .option(
       "--no-calls",
-      "try only unforced races, without a proxy that holds and fails the calls between services",
+      "only send writes at the same time; use no proxy to hold back or fail the calls between services",
     )
     .option(
       "--seed <number>",
-      "the seed for the order of the pairs, the arguments and the offsets (default: random)",
+      "the seed for the order of the races, their arguments and their timing (default: random)",
     )
     .option(...systemDriverFlag, "auto")
     .option(...variantFlag)

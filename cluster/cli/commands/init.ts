@@ -214,11 +214,11 @@ export function declareInit(command: Command): void {
     )
     .option(
       "--paths <paths...>",
-      "with --openapi: test the resources at these paths. A final * matches any rest (default: up to 5 resources, or all with --learn)",
+      "with --openapi: test the resources at these paths. A * at the end matches the rest of a path (default: up to 5 resources, or all with --learn)",
     )
     .option(
       "--learn",
-      "start the application. With --openapi: send each write, and keep only what works. With --har: replay the recording, and repair what differs",
+      "start the application and test the generated requests. With --openapi: keep only the writes that succeed. With --har: replay the recording, and repair the steps that get another response",
     )
     .option(
       "--extends <file>",

@@ -14,7 +14,7 @@ import { annotate, checkBudget, onTerminal } from "../terminal-run.ts";
 export function declareTest(command: Command): void {
   command
     .argument("[paths...]", `saved tests, or folders of them (default: ${testsFolder})`)
-    .option("--budget <time>", "the time limit for the trials of one boot (default: 10m)")
+    .option("--budget <time>", "the time limit for all tests of one system (default: 10m)")
     .option("--baseline <file>", "accept the results that this baseline file lists")
     .option(...systemDriverFlag, "auto")
     .option("--image <name>", "overrides the image of the system file")

@@ -18,7 +18,7 @@ function byService(title: string, additionalProperties: Schema): Schema {
 
 export const localSchema: Schema = key(
   when({ type: "object" }, byService("a mapping of commands by service", text), text),
-  "The command that starts an application on this machine, or a command for each of its services. With `image`, the command that starts a node without Docker.",
+  "For an application: the command that starts it on this machine, or one command for each of its services. For a cluster, which also has `image`: the command that starts a node without Docker.",
 );
 
 export const storesSchema: Schema = key(
@@ -30,7 +30,7 @@ export const storesSchema: Schema = key(
       pattern: "^([\\w.-]+|\\[[\\da-fA-F:]+\\]):[1-9]\\d{0,4}$",
     }),
   ),
-  "The stores of an application in `local`. Each is the address of a running server, or the container port of the Compose service with that name.",
+  "The databases and queues of an application that runs with `local`. Each is the address of a running server, or the container port of the Compose service with that name.",
 );
 
 const clusterKeys = ["image", "nodes", "roles", "model"];

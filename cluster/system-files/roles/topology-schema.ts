@@ -46,7 +46,7 @@ const service = mapping("a mapping with faults, survives or job", {
   ),
   job: key(
     boolean,
-    "Whether the service runs once and exits. Default: `true` if another service waits for its completion, or if it has a name such as `migrate` or `db-init`.",
+    "Whether the service runs once and exits. Default: `true` if another service waits for its completion, or if its name or command looks like a migration or a setup step.",
   ),
 });
 
@@ -120,7 +120,7 @@ export function topologyKeys(top: KeySchemas, requiredOfRole: readonly string[])
     ),
     entry: key(
       when({ type: "array" }, { ...names, items: entry }, entry),
-      "Where clients connect: one value or a list. For an application (`compose` or `kubernetes`, without `nodes` or `roles`), a service or workload and its container port, such as `api:8080`. With `local`, one of its services, with a port only if that is fixed. Otherwise a role. With `kubernetes`, also `{ service: NAME }`. Default: all roles with a port.",
+      "Where clients connect, as one value or a list. For a cluster, name a role. For an application in Compose or Kubernetes, name a service or workload and its container port, such as `api:8080`. For an application in `local`, name a service, and add a port only if the service has a fixed one. With `kubernetes`, `{ service: NAME }` names a Service. Default: all roles with a port.",
     ),
     services: key(
       { title: "a mapping of services by name", type: "object", additionalProperties: service },
@@ -141,7 +141,10 @@ export function topologyKeys(top: KeySchemas, requiredOfRole: readonly string[])
         mapping("a mapping with needs, leaders or failovers", {
           needs: key(needs, "How many nodes of each shard must be up and connected."),
           leaders: key(needs, "How many of the shards' leaders must be up and connected."),
-          failovers: key(integer(1, 1000), "The most shards in which a run forces a failover."),
+          failovers: key(
+            integer(1, 1000),
+            "The maximum number of shards in which a run forces a failover.",
+          ),
         }),
       ),
       "Settings for a system whose nodes report their shards. `false` removes inherited settings.",

@@ -54,7 +54,7 @@ export function declareMaelstrom(command: Command): void {
   for (const [flag, help, byDefault] of options) command.option(flag, help, byDefault);
   command.option(
     "-n, --node <name>",
-    "one more node for --nodes; repeatable",
+    "add a node with this name to --nodes; repeatable",
     (name, names: string[] = []) => [...names, name],
   );
   addOutputFlags(command);

@@ -20,15 +20,15 @@ const route = mapping(
     ),
     value: key(
       text,
-      "An expression that identifies the effect of a request, such as `${body.order}`. A route without it has no effect.",
+      "An expression that identifies what a request does, such as `${body.order}` for the order that it charges. Whitewater records this value as the request's effect. A route without `value` records no effect.",
     ),
     idempotencyHeader: key(
       text,
-      "A request that repeats a value of this header has no effect, and gets the first response again.",
+      "The name of a header, such as `Idempotency-Key`. A request that repeats an earlier value of this header has no effect, and gets the first response again.",
     ),
     atMostOnce: key(
       boolean,
-      "Whether each value may take effect only once. Default: whether the route has an `idempotencyHeader`.",
+      "Whether it is a finding if the same `value` takes effect twice, as in a double charge. Default: whether the route has an `idempotencyHeader`.",
     ),
     status: key(integer(200, 599), "The status of the response.", 200),
     headers: key(texts, "The headers of the response."),
@@ -45,14 +45,14 @@ export const standInsSchema: Schema = byName(
   mapping(
     "a stand-in: a mapping with routes",
     {
-      port: key(integer(1, 60_000), "The port on which it serves plain HTTP.", 80),
+      port: key(integer(1, 60_000), "The port on which the fake service accepts plain HTTP.", 80),
       hosts: key(
         { title: "a list of host names", type: "array", items: name },
-        "Further names by which the services reach it.",
+        "More host names by which the application reaches the fake service.",
       ),
       routes: key(
         byName("a mapping of routes by name", route),
-        "Its routes. The first one that matches a request serves it.",
+        "The routes of the fake service. The first route that matches a request serves that request.",
       ),
     },
     "routes",
