@@ -59,6 +59,18 @@ t.test("the names of its results accept a behaviour, and no other damage", async
   }
 });
 
+t.test("a worker excuses a field only if it names the field's whole words", async (t) => {
+  const { application } = caseOf(0);
+  const verdictWith = (prefix: string) =>
+    exploreGenerated(application, {
+      ...(races["keeps a number that a worker had committed"] as Behaviour),
+      actors: { committed: ({ count }) => ["UPDATE", prefix + count] },
+    }).verdict;
+
+  t.equal(verdictWith("job_"), "valid");
+  t.not(verdictWith("ac"), "valid");
+});
+
 t.test("an accepted failure accepts no other word, and no new number next to it", async (t) => {
   const { application } = caseOf(1);
   const leaving = (change: object, baseline: string[] = []) =>
