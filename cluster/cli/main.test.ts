@@ -155,7 +155,7 @@ t.test("help is no error, and every command has an example", async (t) => {
     const { code, stdout } = await callCli(command, "--help");
     t.equal(code, 0);
     t.match(stdout, /Example:\n {2}whitewater /, command);
-    t.match(stdout, /\nManual: \S.*docs.[a-z-]+\.md\n$/, command);
+    t.match(stdout, /\nManual: \S.*docs.[a-z/-]+\.md\n$/, command);
   }
 });
 
