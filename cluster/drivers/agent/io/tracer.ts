@@ -2,6 +2,7 @@
 //
 // At a point, the node's disk seems to hang: the thread that got there stalls, and so does any thread that starts another file
 // operation. The others run on, so an acknowledgement that does not wait for the disk reaches its client before the crash.
+// Without the stall of those later operations, a checkpoint could save the write that the log lacks.
 import { type ChildProcess, spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
