@@ -1,8 +1,7 @@
 // Replaces "tap" in a batch. The default export is the subtest of the current file, so its hooks and timeout apply to it alone.
-import { createRequire } from "node:module";
+import { loadTap } from "./uncaught-errors.mjs";
 
-// On Node.js 20, an import would send each of tap's modules through the thread of the hooks.
-const root = createRequire(import.meta.url)("tap").t;
+const root = loadTap();
 const fileTimeoutMs = 420_000;
 
 let current = root;
