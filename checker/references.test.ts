@@ -1,10 +1,11 @@
 import t from "tap";
 import { createRandom } from "./testing/random.ts";
 import { compareWithReference, referenced } from "./testing/reference.ts";
+import { sweepSize } from "./testing/sweeps.ts";
 
 // A quick sample of `npm run fuzz:checker`.
 const countOf = (name: string): number =>
-  ({ "partitioned-log": 100, "change-feed": 100 })[name] ?? 1500;
+  ({ "partitioned-log": 100, "change-feed": 100 })[name] ?? sweepSize(1500, 400);
 
 for (const name of referenced) {
   t.test(`${name} agrees with its reference in both directions`, async (t) => {

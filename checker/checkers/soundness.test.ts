@@ -9,13 +9,14 @@ import { generateHistory } from "../testing/histories.ts";
 import { toLines } from "../testing/lines.ts";
 import { createRandom } from "../testing/random.ts";
 import { SmallHistories } from "../testing/small-histories.ts";
+import { sweepSize } from "../testing/sweeps.ts";
 
 // These checkers report `invalid` only for violations that no linearizable history has. On random small histories, both valid
 // and invalid, none may report a violation if brute force finds an order. Each must also detect a good share of the invalid
 // histories.
 
 const budget: Budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
-const historiesCount = 600;
+const historiesCount = sweepSize(600, 300);
 
 type Case = {
   readonly checker: string;
@@ -75,7 +76,7 @@ t.test(
   async (t) => {
     for (const { checker: name, model, options = {} } of cases) {
       const random = createRandom(13);
-      for (let round = 0; round < 10; round++) {
+      for (let round = 0; round < sweepSize(10); round++) {
         const shape = {
           model,
           operations: 300,

@@ -10,10 +10,11 @@ import { corrupt } from "../testing/corrupt.ts";
 import { generateHistory } from "../testing/histories.ts";
 import { createRandom, type Random } from "../testing/random.ts";
 import { searchOf } from "../testing/search-of.ts";
+import { sweepSize } from "../testing/sweeps.ts";
 import { defineModel, type ModelSpec, stateKey } from "./define-model.ts";
 import { defineNondeterministic } from "./define-nondeterministic.ts";
 
-const historiesCount = 600;
+const historiesCount = sweepSize(600, 200);
 
 /** Small histories of a built-in model. Every second history has a corrupted result. */
 function* histories(model: string, random: Random): Iterable<readonly Operation[]> {
@@ -85,7 +86,7 @@ t.test("a nondeterministic specification can be checked", async (t) => {
     if (result !== expected) t.fail(`${result}: ${JSON.stringify(heard)}`);
     verdicts[expected]++;
   }
-  t.ok(verdicts.valid > 100 && verdicts.invalid > 100, JSON.stringify(verdicts));
+  t.ok(Math.min(verdicts.valid, verdicts.invalid) > historiesCount / 6, JSON.stringify(verdicts));
   t.equal(model.describeState(["a", "a!"]), `"a" or "a!"`);
 });
 

@@ -5,6 +5,7 @@ import { OperationsBuilder } from "../history/operations-builder.ts";
 import { generateHistory } from "../testing/histories.ts";
 import { createRandom } from "../testing/random.ts";
 import { readInChunks } from "../testing/read-in-chunks.ts";
+import { sweepSize } from "../testing/sweeps.ts";
 import { detectFormat, formats } from "./detect-format.ts";
 
 const ops = generateHistory(
@@ -151,10 +152,11 @@ t.test("a file that is not a history is rejected with the list of formats", asyn
 
 t.test("readers terminate on mutated files, with operations or a HistoryError", async (t) => {
   const random = createRandom(9);
+  const rounds = sweepSize(1000);
   const tally = { read: 0, refused: 0 };
   for (const [name, text] of Object.entries(samples)) {
     const good = new TextEncoder().encode(text);
-    for (let round = 0; round < 1000; round++) {
+    for (let round = 0; round < rounds; round++) {
       let bytes = good.slice();
       for (let changes = 1 + random.below(3); changes > 0; changes--) {
         const at = random.below(bytes.length);
@@ -178,8 +180,8 @@ t.test("readers terminate on mutated files, with operations or a HistoryError", 
       }
     }
   }
-  t.ok(tally.read > 500, `${tally.read} were read`);
-  t.ok(tally.refused > 1000, `${tally.refused} were refused`);
+  t.ok(tally.read > rounds / 2, `${tally.read} were read`);
+  t.ok(tally.refused > rounds, `${tally.refused} were refused`);
 });
 
 t.test("lines are limited to 64 MiB, and nesting depth is limited", async (t) => {

@@ -10,6 +10,7 @@ import { models } from "../models.ts";
 import { generateHistory } from "../testing/histories.ts";
 import { createRandom, type Random } from "../testing/random.ts";
 import { readInChunks } from "../testing/read-in-chunks.ts";
+import { sweepSize } from "../testing/sweeps.ts";
 import { JsonLinesReader } from "./json-lines-reader.ts";
 
 const header: HistoryHeader = { whitewater: 1, run: "r", seed: 1, subject: "s", model: "register" };
@@ -185,7 +186,8 @@ t.test("both readers return the same result for mutated lines, or both reject th
   const shape = { operations: 4, clients: 2, keys: 1, rotateAfter: 9, lost: 0.2, maybe: 0.1 };
   const letters = ' "\\,:{}[]01234567890123456789 -+.eEnul\n\u0000ü';
   const tally = { read: 0, refused: 0, different: 0 };
-  for (let round = 0; round < 3000; round++) {
+  const rounds = sweepSize(3000);
+  for (let round = 0; round < rounds; round++) {
     const model = random.pick(["versioned-kv", "cas-register", "append-list"]);
     let text = textOf(generateHistory({ ...shape, model, values: null }, random));
     const start = text.indexOf("\n") + 1;
@@ -202,7 +204,7 @@ t.test("both readers return the same result for mutated lines, or both reject th
     tally[fast === refused ? "refused" : "read"]++;
   }
   t.equal(tally.different, 0);
-  t.ok(tally.read > 200 && tally.refused > 500, JSON.stringify(tally));
+  t.ok(tally.read > rounds / 15 && tally.refused > rounds / 6, JSON.stringify(tally));
 });
 
 function outcomeOf(make: () => Operations): string {

@@ -1,10 +1,10 @@
-let share = 0.2;
+let isFull = false;
 
-/** The number of rounds for a seeded sweep: a fifth of `full` in `npm test`, and all of them in `sweeps.slow.test.ts`. */
-export function sweepSize(full: number): number {
-  return Math.ceil(full * share);
+/** The number of rounds for a seeded sweep: `quick` in CI, and `full` in a `sweeps.slow.test.ts`. */
+export function sweepSize(full: number, quick: number = Math.ceil(full / 5)): number {
+  return isFull ? full : quick;
 }
 
 export function runFullSweeps(): void {
-  share = 1;
+  isFull = true;
 }

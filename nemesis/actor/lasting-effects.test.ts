@@ -1,4 +1,5 @@
 import t from "tap";
+import { sweepSize } from "../../checker/testing/sweeps.ts";
 import type { Instance } from "../fault.ts";
 import type { ScriptStep } from "../plan/nemesis-spec.ts";
 import { beginRun, entry, everything } from "../testing/begin-run.ts";
@@ -6,7 +7,7 @@ import { beginRun, entry, everything } from "../testing/begin-run.ts";
 // Faults that need more than a simple heal: nodes that lost data, and admin commands that must be reverted.
 
 t.test("nodes that lost data never come back, and are no more than a minority", async (t) => {
-  for (let seed = 0; seed < 20; seed++) {
+  for (let seed = 0; seed < sweepSize(20); seed++) {
     const kind = ["rot", "lost-writes", "misdirected-writes"];
     const faults = [
       ...everything,

@@ -1,4 +1,5 @@
 import t from "tap";
+import { sweepSize } from "../../checker/testing/sweeps.ts";
 import type { Effect } from "../effect.ts";
 import type { Fault } from "../fault.ts";
 import { scriptOf } from "../plan/format-schedule.ts";
@@ -13,7 +14,7 @@ import { Leadership } from "../verdict/leadership.ts";
 const beyond = new Set(["wipe"]);
 
 t.test("every type of fault takes effect and is fully healed at the end", async (t) => {
-  for (let seed = 0; seed < 10; seed++) {
+  for (let seed = 0; seed < sweepSize(10); seed++) {
     const run = beginRun({ faults: everything }, { seed, durationMs: 120_000 });
     const records = run.finish();
 

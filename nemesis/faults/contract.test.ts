@@ -1,5 +1,6 @@
 import { Ajv } from "ajv";
 import t from "tap";
+import { sweepSize } from "../../checker/testing/sweeps.ts";
 import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { ClusterView, Fault, Instance, Observation } from "../fault.ts";
 import { fiveServices } from "../testing/fake-calls.ts";
@@ -83,7 +84,7 @@ for (const [file, fault] of await loadFaults()) {
   });
 
   t.test(`${file}: an effect is seen while it is active and gone after heal`, async (t) => {
-    for (let seed = 0; seed < 20; seed++) {
+    for (let seed = 0; seed < sweepSize(20, 10); seed++) {
       const cluster = createFakeCluster(seed);
       const instance = resolve(fault, seed);
 
@@ -132,7 +133,7 @@ for (const [file, fault] of await loadFaults()) {
   });
 
   t.test(`${file}: touches no node but those of the cluster`, async (t) => {
-    for (let seed = 0; seed < 50; seed++) {
+    for (let seed = 0; seed < sweepSize(50); seed++) {
       const cluster = createFakeCluster(seed);
       const instance = resolve(fault, seed);
       t.ok(instance.targets.every((target) => fiveNodes.includes(target)));
@@ -164,7 +165,7 @@ for (const [file, fault] of await loadFaults()) {
   t.test(`${file}: a script that says what was drawn is accepted, and does the same`, async (t) => {
     const detail = { additionalProperties: false, properties: fault.detail?.(view.nodes) };
     const isAccepted = new Ajv({ strict: false }).compile(detail);
-    for (let seed = 0; seed < 20; seed++) {
+    for (let seed = 0; seed < sweepSize(20, 10); seed++) {
       const instance = resolve(fault, seed);
       t.ok(isAccepted(instance.detail), JSON.stringify(instance.detail));
       t.same(fault.effectOf?.(instance, view), instance.effect);

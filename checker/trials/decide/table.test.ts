@@ -15,12 +15,14 @@ const caseOf = (seed: number, among = all) => {
 
 t.test("each behaviour gets the result of its row, under any names", async (t) => {
   const [codes, wrong] = [new Set<string>(), [] as string[]];
-  const sweep = (some: typeof behaviours, full: number) =>
-    Array.from({ length: sweepSize(full) }, (_, seed) => caseOf(seed, Object.entries(some)));
+  const sweep = (some: typeof behaviours, full: number, namings: number) =>
+    Array.from({ length: sweepSize(full, namings * Object.keys(some).length) }, (_, seed) =>
+      caseOf(seed, Object.entries(some)),
+    );
   // The rules on responses use few names.
   for (const { seed, title, behaviour, application } of [
-    ...sweep(behaviours, 10_000),
-    ...sweep(races, 1000),
+    ...sweep(behaviours, 10_000, 6),
+    ...sweep(races, 1000, 2),
   ]) {
     const { verdict, results } = exploreGenerated(application, behaviour);
     const due = behaviour.due(application.names);
