@@ -96,7 +96,8 @@ t.test("the arguments select stages and seeds, and held-out bugs only by name", 
 t.test("a campaign is interrupted when one of its runs is enough", async (t) => {
   const root = t.testdir();
   const out = join(root, "b/seed-2/campaign/runs/one");
-  await runCli("run", "quickstart", "--driver", "sim", "--out", out);
+  const briefly = ["--nemesis", "none", "--duration", "500ms"];
+  await runCli("run", "sim-default", ...briefly, "--driver", "sim", "--out", out);
   t.capture(console, "log");
   const start = (args: readonly string[]) => {
     t.match(args.join(" "), "--budget 15m --seeds 2000..2999");
