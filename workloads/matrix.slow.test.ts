@@ -2,7 +2,7 @@ import t from "tap";
 import { behaviors } from "./testing/matrix/behaviors.ts";
 import { wrongCells } from "./testing/matrix/run-cells.ts";
 
-// Like matrix.test.ts, with every isolation level, and a load that is long enough for the keys to rotate.
+// Like matrix.sim.e2e.test.ts, with every isolation level, and a load that is long enough for the keys to rotate.
 
 for (const behavior of Object.values(behaviors)) {
   t.test(`a store that ${behavior.does}`, async (t) => {

@@ -10,8 +10,8 @@ export { current as default };
 
 /** Resolves when all tests that `load` declares have finished. */
 export async function runFile(name, load) {
-  // The runner ends a slow test that is stuck.
-  const timeout = name.includes(".slow.") ? 0 : fileTimeoutMs;
+  // A simulated test may wait long for the CPU. The runner ends it, or a slow test, if it is stuck.
+  const timeout = /\.(slow|sim\.e2e)\./.test(name) ? 0 : fileTimeoutMs;
   await root.test(name, { timeout }, async (t) => {
     current = t;
     await load();

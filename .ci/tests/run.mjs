@@ -1,10 +1,11 @@
 // Runs the tests: `node .ci/tests/run.mjs unit|integration|slow [PATH...]`. A path selects the files that contain it.
+// With a path, `unit` includes the end-to-end tests, because they need neither Docker nor a browser.
 //
 // Loading tap and the sources takes longer than most test files do, so unit tests of related folders share a process.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { availableParallelism } from "node:os";
+import { availableParallelism, getPriority, setPriority } from "node:os";
 import { fileURLToPath } from "node:url";
 import { Reporter } from "./reporter.mjs";
 
@@ -15,7 +16,7 @@ const silenceMaxMs = (process.argv[2] === "slow" ? 120 : 15) * 60_000;
 /** A file that has this comment gets its own process. */
 const isolatedMark = "// Runs in its own process";
 
-/** Unit tests that match the same pattern first share a process. The slowest come first, so that the jobs end together. */
+/** Unit tests, or end-to-end tests, that match the same pattern first share a process. The slowest come first, so that the jobs end together. */
 const sharedProcesses = [
   // These mostly wait for real nodes.
   /^cluster\/(cli\/commands\/(run|running-nodes|start)\.|labs\/)/,
@@ -27,6 +28,13 @@ const sharedProcesses = [
   /^(nemesis|workloads)\//,
   /^cluster\//,
   /^reports\//,
+  /./,
+];
+/** The same for the end-to-end tests in virtual time. */
+const simulatedProcesses = [
+  /^cluster\/explore\//,
+  /^cluster\/(cli|diagnose)\//,
+  /^cluster\/(simulator|campaign)\//,
   /./,
 ];
 /** Tests run most code only briefly, and all cores are busy, so V8's background threads cost more than they save. */
@@ -51,19 +59,38 @@ function suiteOf(file) {
   return /\.(docker|browser|e2e)\./.test(file) ? "integration" : "unit";
 }
 
+function isSelected(file) {
+  if (paths.length === 0) return suiteOf(file) === suite;
+  const isInSuite = suiteOf(file) === suite || (suite === "unit" && file.endsWith(".e2e.test.ts"));
+  return isInSuite && paths.some((path) => file.includes(path));
+}
+
+/** Such a file only computes, so it can use the CPU time that tests in real time leave. */
+function isSimulated(file) {
+  return file.endsWith(".sim.e2e.test.ts");
+}
+
 /** Files with the same key share a process. The key depends only on the file, so a failure can be reproduced. */
 function batchKey(file) {
   if (file.endsWith(".browser.test.ts")) return "browser";
   if (readFileSync(file, "utf8").includes(isolatedMark)) return file;
-  if (file.endsWith(".e2e.test.ts")) return "e2e";
-  if (suiteOf(file) !== "unit") return file;
-  return sharedProcesses.find((pattern) => pattern.test(file));
+  const matches = (pattern) => pattern.test(file);
+  if (isSimulated(file)) return simulatedProcesses.find(matches);
+  if (file.endsWith(".e2e.test.ts")) return `e2e ${sharedProcesses.find(matches)}`;
+  return suiteOf(file) === "unit" ? sharedProcesses.find(matches) : file;
 }
 
 function batchesOf(files) {
   // Tests of the command line that run alone are slow, so they must not start last.
   const slow = files.filter((file) => file.startsWith("cluster/cli/"));
-  const keys = ["browser", "e2e", ...sharedProcesses.slice(0, 4), ...slow, ...sharedProcesses];
+  const keys = [
+    "browser",
+    ...sharedProcesses.map((pattern) => `e2e ${pattern}`),
+    ...simulatedProcesses,
+    ...sharedProcesses.slice(0, 4),
+    ...slow,
+    ...sharedProcesses,
+  ];
   const batches = new Map(keys.map((key) => [key, []]));
   for (const file of files) {
     const key = batchKey(file);
@@ -72,7 +99,7 @@ function batchesOf(files) {
   return [...batches.values()].filter((batch) => batch.length > 0);
 }
 
-async function runBatch(files, reporter) {
+async function runBatch(files, reporter, isInBackground) {
   const flags = ["--import=./.ci/typescript.mjs", "--conditions=porcupine-source"];
   const args = [...flags, ...v8Flags, ".ci/tests/batch.mjs", ...files];
   const child = spawn(process.execPath, args, {
@@ -80,12 +107,22 @@ async function runBatch(files, reporter) {
     // Each file has its own timeout, and `removeFixtures` replaces tap's removal.
     env: { ...process.env, TAP_TIMEOUT: "0", TAP_SAVE_FIXTURE: "1" },
   });
+  if (isInBackground) setPriority(child.pid, Math.min(19, getPriority() + 10));
   const watchdog = setTimeout(() => child.kill("SIGKILL"), silenceMaxMs);
   child.stdout.on("data", () => watchdog.refresh());
   const exit = once(child, "exit").then(([code, signal]) => signal ?? code);
   await reporter.read(files, child.stdout, exit);
   clearTimeout(watchdog);
   removeFixtures(files);
+}
+
+async function runAll(files, reporter, { jobs, isInBackground = false }) {
+  const queue = batchesOf(files);
+  await Promise.all(
+    Array.from({ length: jobs }, async () => {
+      while (queue.length > 0) await runBatch(queue.shift(), reporter, isInBackground);
+    }),
+  );
 }
 
 /** tap would remove a test's folder as soon as the test ends, and fail the test if a late log line arrived meanwhile. */
@@ -100,11 +137,7 @@ function removeFixtures(files) {
 
 process.chdir(fileURLToPath(new URL("../..", import.meta.url)));
 const [suite, ...paths] = process.argv.slice(2);
-const files = folders
-  .flatMap(findTests)
-  .filter((file) => suiteOf(file) === suite)
-  .filter((file) => paths.length === 0 || paths.some((path) => file.includes(path)))
-  .sort();
+const files = folders.flatMap(findTests).filter(isSelected).sort();
 if (files.length === 0) {
   process.stderr.write(`error: no ${suite} tests in ${paths.join(", ") || "the project"}\n`);
   process.exit(64);
@@ -122,14 +155,17 @@ if (suite !== "slow") {
 }
 
 const reporter = new Reporter((line) => process.stdout.write(`${line}\n`));
-const queue = batchesOf(files);
 // Many tests start threads or processes, so a job can use two cores. Others wait, so even two cores need a third job.
-const jobs = suite === "unit" ? Math.max(3, availableParallelism() >> 1) : 2;
-await Promise.all(
-  Array.from({ length: jobs }, async () => {
-    while (queue.length > 0) await runBatch(queue.shift(), reporter);
-  }),
-);
+const jobs = { unit: Math.max(3, availableParallelism() >> 1), integration: 3, slow: 2 }[suite];
+const isInBackground = (file) => suite === "integration" && isSimulated(file);
+await Promise.all([
+  runAll(
+    files.filter((file) => !isInBackground(file)),
+    reporter,
+    { jobs },
+  ),
+  runAll(files.filter(isInBackground), reporter, { jobs: 2, isInBackground: true }),
+]);
 process.exitCode = reporter.finish() ? 0 : 1;
 // The installation is the last slow test. It runs alone, because it packs the checkout.
 if (suite === "slow" && paths.length === 0 && process.exitCode === 0) {

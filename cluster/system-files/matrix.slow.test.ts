@@ -15,7 +15,7 @@ import {
 import { ReplicatedStore, type Request } from "../../workloads/testing/matrix/replicated-store.ts";
 import { callCli } from "../cli/testing/call-cli.ts";
 
-// A few cells of workloads/matrix.test.ts as system files. The store runs in this process, and each node forwards to it.
+// A few cells of workloads/matrix.sim.e2e.test.ts as system files. The store runs in this process, and each node forwards to it.
 
 const forwarder = `
 import { connect, createServer } from "node:net";
