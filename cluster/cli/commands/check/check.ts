@@ -230,7 +230,7 @@ function requestOf(flags: CheckFlags, isNamed: boolean): Omit<CheckRequest, "rep
     isExplained: flags.explain === true,
     isNamed,
     isTrusted: flags.trust === true,
-    reuseThread: isNamed,
+    reuseThread: true,
   };
 }
 
