@@ -16,10 +16,10 @@ const silenceMaxMs = (process.argv[2] === "slow" ? 120 : 15) * 60_000;
 /** A file that has this comment gets its own process. */
 const isolatedMark = "// Runs in its own process";
 
-/** Unit tests, or end-to-end tests, that match the same pattern first share a process. The slowest come first, so that the jobs end together. */
+/** Unit tests that match the same pattern first share a process. The slowest come first, so that the jobs end together. */
 const sharedProcesses = [
   // These mostly wait for real nodes.
-  /^cluster\/(cli\/commands\/(run|running-nodes|start)\.|labs\/)/,
+  /^cluster\/labs\//,
   /^cluster\/cli\//,
   /^checker\/(?!node|mutation)/,
   /^cluster\/(simulator|built-in|bench)\//,
@@ -30,7 +30,13 @@ const sharedProcesses = [
   /^reports\//,
   /./,
 ];
-/** The same for the end-to-end tests in virtual time. */
+/** The same for the end-to-end tests in real time. */
+const e2eProcesses = [
+  /^cluster\/(cli\/commands\/(run|running-nodes|start)\.|labs\/)/,
+  /^cluster\/cli\//,
+  /./,
+];
+/** The same for those in virtual time. */
 const simulatedProcesses = [
   /^cluster\/explore\//,
   /^cluster\/(cli|diagnose)\//,
@@ -76,7 +82,7 @@ function batchKey(file) {
   if (readFileSync(file, "utf8").includes(isolatedMark)) return file;
   const matches = (pattern) => pattern.test(file);
   if (isSimulated(file)) return simulatedProcesses.find(matches);
-  if (file.endsWith(".e2e.test.ts")) return `e2e ${sharedProcesses.find(matches)}`;
+  if (file.endsWith(".e2e.test.ts")) return e2eProcesses.find(matches);
   return suiteOf(file) === "unit" ? sharedProcesses.find(matches) : file;
 }
 
@@ -85,7 +91,7 @@ function batchesOf(files) {
   const slow = files.filter((file) => file.startsWith("cluster/cli/"));
   const keys = [
     "browser",
-    ...sharedProcesses.map((pattern) => `e2e ${pattern}`),
+    ...e2eProcesses,
     ...simulatedProcesses,
     ...sharedProcesses.slice(0, 4),
     ...slow,
