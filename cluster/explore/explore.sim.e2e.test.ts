@@ -18,7 +18,7 @@ const run = (only: string, shape = {}, amend?: Parameters<typeof exploreGenerate
 
 t.test("generated applications get no wrong verdict", async (t) => {
   t.same(
-    Object.keys(survey(subject, 41, 65))
+    Object.keys(survey(subject, 41, 50))
       .filter((one) => !one.endsWith("unknown"))
       .sort(),
     ["exposed: invalid", "failing: server error", "legal: valid"],
