@@ -106,6 +106,26 @@ t.test("the plain pair of the same write misses these defects", async (t) => {
     t.equal(run(t, feature, pair).verdict, "valid", pair);
 });
 
+t.test("a hold that blocks the other request is followed by one before the lock", async (t) => {
+  const take: Route = function* ({ sql, id }) {
+    if (!(yield* sql.select("things", { id, state: "waiting" }))[0]) return ok;
+    const state = yield* sql.transaction(function* () {
+      const [thing] = yield* sql.lock("things", { id });
+      if (thing?.state === "waiting")
+        yield* sql.update("things", { id }, () => ({ state: "busy" }));
+      return thing?.state;
+    });
+    if (state === "waiting") yield* sql.update("things", { id }, () => ({ state: "done" }));
+    return state === "done" ? 500 : ok;
+  };
+  const feature = { steps: { take: {} }, thing: { state: "waiting" }, routes: { take } };
+  const { results, trials } = run(t, feature, "take+take");
+  const [commit, next] = trials.flatMap(({ schedule }) => schedule?.hold ?? []);
+
+  t.match(commit, { call: /^COMMIT/, blocked: [/^SELECT things/] });
+  t.match(results, [{ code: "server-error", only: next?.call }]);
+});
+
 t.test("the last place is found by filling all others", async (t) => {
   t.match(run(t, seats("lock"), "last:book").trials[0]?.scenario, { fillers: 2 });
   t.match(run(t, coupons("lock"), "last:redeem/create").trials[0]?.scenario, {

@@ -3,7 +3,7 @@ import { exactName, orderName, partsOfName, replaysOf } from "porcupine-ts/inter
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import { isWrite, labelOf } from "../plan/conflicts.ts";
 import { isWhole, serialOrders } from "../plan/pairs.ts";
-import { type PlannedOrder, planOrders, tiers } from "../plan/plan-orders.ts";
+import { holdBeforeLocks, type PlannedOrder, planOrders, tiers } from "../plan/plan-orders.ts";
 import { type Action, type Conduct, plainly } from "../trials/send-trials.ts";
 import type { Group, TrialRunner } from "../trials/trial-runner.ts";
 import { holdCall } from "./hold-call.ts";
@@ -129,7 +129,23 @@ export class ForcedOrders {
       yield { ...schedule, isControl: false };
       if (this.#lines().at(-1)?.miss) yield { ...schedule, isControl: false };
       if (this.isReplay && this.#hasChanged()) return this.#tryAll();
+      this.#advanceAfterBlock(tier);
     }
+  }
+
+  /** If the latest hold has blocked the other actor, the hold before that transaction comes next. */
+  #advanceAfterBlock(rank: number): void {
+    const { order = "", hold } = this.#lines().at(-1)?.schedule ?? {};
+    if (!hold?.blocked?.length) return;
+    const idOfHold = (one: typeof hold) => idOf({ ...one, name: one.call });
+    const [own = [], others = []] = [...order].map((slot) => this.#calls[Number(slot)]);
+    const held = own.findIndex((call) => idOf(call) === idOfHold(hold));
+    const call = holdBeforeLocks(own, held, others);
+    const next = this.#queue.find(
+      ({ schedule }) =>
+        call && schedule.order === order && schedule.hold && idOfHold(schedule.hold) === idOf(call),
+    );
+    if (next) this.#queue = [{ ...next, rank }, ...this.#queue.filter((one) => one !== next)];
   }
 
   /** Whether a named order has had a few trials, and none went as named. */

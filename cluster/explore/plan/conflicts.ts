@@ -39,6 +39,19 @@ export function inConflict(one: readonly SeenCall[], other: readonly SeenCall[])
   );
 }
 
+/** The position of the first statement in the transaction that this commit ends. */
+export function startOfTransaction(calls: readonly SeenCall[], commit: number): number {
+  const { connection, transaction } = calls[commit] ?? {};
+  if (transaction) return calls.findIndex((call) => call.transaction === transaction);
+  const before = calls.findLastIndex(
+    (call, at) =>
+      at < commit && call.connection === connection && ["write", "boundary"].includes(call.kind),
+  );
+  return calls.findIndex(
+    (call, at) => at > before && call.connection === connection && call.kind !== "upkeep",
+  );
+}
+
 /**
  * The first write from the call at this position on, preferably to a table that the other operation writes too. A commit stands
  * for the writes of its transaction.
@@ -48,13 +61,7 @@ export function firstWriteFrom(
   from: number,
   others: readonly SeenCall[],
 ): SeenCall | undefined {
-  const { connection, transaction } = calls[from] ?? {};
-  const endsEarlier = (call: SeenCall, at: number) =>
-    at < from && call.connection === connection && call.kind === "write";
-  const begin = transaction
-    ? calls.findIndex((call) => call.transaction === transaction)
-    : calls.findLastIndex(endsEarlier) + 1;
-  const start = isCommit(calls[from]) ? begin : from;
+  const start = isCommit(calls[from]) ? startOfTransaction(calls, from) : from;
   const writes = calls.slice(start).filter((call) => isWrite(call) && !isCommit(call));
   const shared = writes.filter((call) => usesWritesOf(call, others));
   // An insertion overwrites nothing.

@@ -1,7 +1,7 @@
 import type { PlannedPair } from "porcupine-ts";
 import { orderName, roleOf, type Schedule } from "porcupine-ts/internal";
 import type { NumberedCall } from "../calls/own-calls.ts";
-import { isWrite, usesWritesOf } from "./conflicts.ts";
+import { isCommit, isWrite, startOfTransaction, usesWritesOf } from "./conflicts.ts";
 import { ranks } from "./plan-faults.ts";
 
 /** Every pair finishes a tier before any starts the next. A hold at a call that shares nothing rarely adds an order. */
@@ -38,6 +38,20 @@ export function planOrders(
       return { name, schedule, rank: age >= 0 ? ranks.tested + age : tier };
     });
   });
+}
+
+/**
+ * The call at which to hold an actor whose held commit has blocked the other. Only a hold before the transaction lets the other
+ * finish between that transaction and what the actor read earlier. Undefined if it has read nothing that the other writes.
+ */
+export function holdBeforeLocks(
+  own: readonly NumberedCall[],
+  held: number,
+  others: readonly NumberedCall[],
+): NumberedCall | undefined {
+  if (!isCommit(own[held])) return undefined;
+  const start = startOfTransaction(own, held);
+  return own.slice(0, start).some((call) => usesWritesOf(call, others)) ? own[start] : undefined;
 }
 
 /** A scenario leaves out the last tier, because there are many more of them than plain pairs. */

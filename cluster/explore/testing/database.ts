@@ -92,6 +92,7 @@ export class Connection {
     const steps: string[] = [];
     this.#steps = steps;
     try {
+      yield* this.#call({ name: "BEGIN", text: "BEGIN", kind: "boundary" }, () => atOnce({}));
       const result = yield* body();
       const text = `COMMIT (${steps.join(", ")})`;
       const call = { name: nameOf("COMMIT", text), text, isEmpty: this.#draft.size === 0 };
