@@ -122,7 +122,7 @@ t.test("init writes a campaign, and the files that run it nightly from this fold
   const shards = ["whitewater-0", "whitewater-3"];
   const cwd = t.testdir(
     Object.fromEntries(
-      [...shards, "whitewater-runs", "whitewater-1.1.0.tgz"].map((one) => [one, {}]),
+      [...shards, "whitewater-runs", "whitewater-1.2.0.tgz"].map((one) => [one, {}]),
     ),
   );
   const merged = `echo ${/whitewater merge (.*)/.exec(nightly)?.[1]}`;
@@ -191,7 +191,7 @@ t.test("init ci runs the saved tests of an application, and explores it", async 
 });
 
 const added = (output: string): string[] => /git add (.*)/.exec(output)?.[1]?.split(" ") ?? [];
-const packageFiles = ["package.json", "package-lock.json", "./whitewater-1.1.0.tgz"];
+const packageFiles = ["package.json", "package-lock.json", "./whitewater-1.2.0.tgz"];
 
 t.test("init and init ci provide for a client that needs a library", async (t) => {
   const cwd = t.testdir();
