@@ -42,7 +42,7 @@ const http: KeySchemas = {
       title: 'a mapping of fields, or an expression such as "${value}"',
       type: ["object", "string"],
     },
-    "The fields of a URL-encoded form, instead of `body`. A list repeats its field, and null omits it.",
+    "The fields of a URL-encoded form, instead of `body`. A list repeats its field, and null omits it. A string is sent unchanged.",
   ),
 };
 const asked: KeySchemas = {

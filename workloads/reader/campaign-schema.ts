@@ -156,7 +156,7 @@ export function campaignSchema(registries: Registries): Schema {
         slack: key(address, "The URL of a Slack or Mattermost incoming webhook."),
         json: key(
           address,
-          "The URL of a webhook that receives the result as JSON, with the fields of each finding.",
+          "The URL of a webhook that receives the verdict and the new findings as JSON, in a POST request.",
         ),
       }),
       description: "Webhooks that receive the verdict and the new findings of every campaign.",

@@ -73,7 +73,7 @@ export const operationKeys: KeySchemas = {
   ),
   shape: key(
     oneOf(["mixed", "read", "write", "read-then-write"]),
-    "For a transaction: its access pattern. `mixed` reads or writes each key. `read` reads all keys, and `write` writes all keys. `read-then-write` reads all keys and then writes one. Default: `mixed`.",
+    "What a transaction does with the keys that it has picked. `mixed` reads or writes each at random. `read` reads each, and `write` writes each. `read-then-write` reads each, and then writes one of them. Default: `mixed`.",
   ),
 };
 
