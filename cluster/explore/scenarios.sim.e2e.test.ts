@@ -124,6 +124,12 @@ t.test("a hold that blocks the other request is followed by one before the lock"
 
   t.match(commit, { call: /^COMMIT/, blocked: [/^SELECT things/] });
   t.match(results, [{ code: "server-error", only: next?.call }]);
+
+  const only = [commit, next].map((hold) => `take+take@take:api:db:${hold?.call}:1`);
+  const replays = exploreFeature(t, feature, { only }).ops.filter(
+    ({ f, value }) => f === "trial" && Object(value).schedule?.hold?.call === next?.call,
+  );
+  t.ok(replays.length >= 10, "a replay of both orders keeps all trials of the second");
 });
 
 t.test("the last place is found by filling all others", async (t) => {

@@ -23,6 +23,9 @@ export type CallFault = (typeof callFaults)[number];
 /** The number in each unique value of a trial. It is the only part of a parameter that leaves the proxy. */
 export const markPattern: RegExp = /73\d{5}(?!\d)/g;
 
+/** Sets a savepoint, releases it, or rolls back to it. */
+export const savepointStatement: RegExp = /^(savepoint|release|rollback (\w+ )?to)\b/i;
+
 /** What a protocol knows about a request. No field has a value or a password. */
 export type NamedCall = {
   /** Short, the same in every run, and without a comma: `UPDATE user 3fa2`, `COMMIT 91bc` or `POST /charges/{id}`. */

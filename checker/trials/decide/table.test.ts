@@ -1,6 +1,7 @@
 import t from "tap";
 import { createRandom } from "../../testing/random.ts";
 import { sweepSize } from "../../testing/sweeps.ts";
+import { isColumnOf } from "../normalize/names.ts";
 import { exploreGenerated } from "../testing/explore-generated.ts";
 import { applicationOf, type Behaviour, behaviours } from "../testing/generated-applications.ts";
 import { races } from "../testing/generated-races.ts";
@@ -71,6 +72,8 @@ t.test("a worker excuses a field only if it names the field's whole words", asyn
 
   t.equal(verdictWith("job_"), "valid");
   t.not(verdictWith("ac"), "valid");
+  t.ok(isColumnOf("job_startedat", "startedAt"));
+  t.notOk(isColumnOf("address_line2", "line1"));
 });
 
 t.test("an accepted failure accepts no other word, and no new number next to it", async (t) => {

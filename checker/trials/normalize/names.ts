@@ -61,8 +61,8 @@ export function isReference(name: string): boolean {
 
 /** Whether a word of a statement may be the column of a field, as `job_started_at` is for `startedAt`. */
 export function isColumnOf(word: string, field: string): boolean {
-  const words = wordsOf(field);
-  return plain(word) === plain(field) || (words !== "" && wordsOf(word).endsWith(` ${words}`));
+  const parts = word.split(/_|(?<=[a-z])(?=[A-Z])/);
+  return parts.some((_, at) => plain(parts.slice(at).join("")) === plain(field));
 }
 
 /** The same for `startedAt` and `started_at`. */

@@ -1,3 +1,4 @@
+import { savepointStatement } from "../../interfaces/named-calls.ts";
 import { locationOf } from "./code-location.ts";
 import { clip, shortHash } from "./shapes.ts";
 import { type Dialect, templatesOf } from "./sql-template.ts";
@@ -39,7 +40,7 @@ export const unknownStatement: Statement = {
 
 /** The first match wins. */
 const roles: readonly (readonly [RegExp, Role])[] = [
-  [/^(savepoint|release|rollback (\w+ )?to)\b/i, "savepoint"],
+  [savepointStatement, "savepoint"],
   [/^(begin(?! not atomic)|start transaction|xa (start|begin))\b/i, "begin"],
   [/^(commit(?! prepared)|end|xa commit)\b/i, "commit"],
   [/^(rollback|abort|xa rollback)\b/i, "rollback"],

@@ -7,7 +7,7 @@ import { holdBeforeLocks, type PlannedOrder, planOrders, tiers } from "../plan/p
 import { type Action, type Conduct, plainly } from "../trials/send-trials.ts";
 import type { Group, TrialRunner } from "../trials/trial-runner.ts";
 import { holdCall } from "./hold-call.ts";
-import { idOf, type NumberedCall, type OwnCalls, stillMs } from "./own-calls.ts";
+import { idOf, indexOfHold, type NumberedCall, type OwnCalls, stillMs } from "./own-calls.ts";
 
 const ordersPerBatch = 16;
 /** How often an order is tried if `--only` names it. */
@@ -134,18 +134,17 @@ export class ForcedOrders {
   }
 
   /** If the latest hold has blocked the other actor, the hold before that transaction comes next. */
-  #advanceAfterBlock(rank: number): void {
+  #advanceAfterBlock(tier: number): void {
     const { order = "", hold } = this.#lines().at(-1)?.schedule ?? {};
     if (!hold?.blocked?.length) return;
-    const idOfHold = (one: typeof hold) => idOf({ ...one, name: one.call });
     const [own = [], others = []] = [...order].map((slot) => this.#calls[Number(slot)]);
-    const held = own.findIndex((call) => idOf(call) === idOfHold(hold));
-    const call = holdBeforeLocks(own, held, others);
+    const call = holdBeforeLocks(own, indexOfHold(own, hold), others);
     const next = this.#queue.find(
-      ({ schedule }) =>
-        call && schedule.order === order && schedule.hold && idOfHold(schedule.hold) === idOf(call),
+      ({ schedule, rank }) =>
+        rank > tier && schedule.order === order && own[indexOfHold(own, schedule.hold)] === call,
     );
-    if (next) this.#queue = [{ ...next, rank }, ...this.#queue.filter((one) => one !== next)];
+    if (call && next)
+      this.#queue = [{ ...next, rank: tier }, ...this.#queue.filter((one) => one !== next)];
   }
 
   /** Whether a named order has had a few trials, and none went as named. */

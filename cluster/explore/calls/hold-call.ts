@@ -9,7 +9,7 @@ import { firstWriteFrom, isCommit, isWrite, labelOf } from "../plan/conflicts.ts
 import type { Conduct, Conducted } from "../trials/send-trials.ts";
 import type { Sent } from "../trials/trial-calls.ts";
 import { markedIn } from "./call-watch.ts";
-import { idOf, type NumberedCall, numbered, type OwnCalls } from "./own-calls.ts";
+import { indexOfHold, type NumberedCall, numbered, type OwnCalls } from "./own-calls.ts";
 import { type RaceCall, raceTrace } from "./race-trace.ts";
 
 export type Order = {
@@ -278,8 +278,7 @@ class ForcedOrder {
     for (const { f, blockedAt } of this.#actors)
       if (typeof blockedAt === "object") return { f, call: labelOf(blockedAt) };
     const [own = [], others = []] = [calls[slot], calls[1 - slot]];
-    const at = own.findIndex((call) => idOf(call) === idOf({ ...hold, name: hold.call }));
-    const write = firstWriteFrom(own, at, others);
+    const write = firstWriteFrom(own, indexOfHold(own, hold), others);
     return write && { f: this.#actors[0].f, call: labelOf(write) };
   }
 }

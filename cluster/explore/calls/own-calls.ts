@@ -1,4 +1,5 @@
 // Learns from the controls which calls an operation makes before its response. Unlike `CallWatch.learn`, it costs no trials.
+import type { Schedule } from "porcupine-ts/internal";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import type { SeenCall } from "../../interfaces/named-calls.ts";
 import { isWrite } from "../plan/conflicts.ts";
@@ -107,6 +108,11 @@ export function numbered(calls: readonly SeenCall[]): NumberedCall[] {
     counts.set(keyOf(call), occurrence);
     return { ...call, occurrence };
   });
+}
+
+/** The position of the call at which a schedule holds its actor. */
+export function indexOfHold(calls: readonly NumberedCall[], hold: Schedule["hold"]): number {
+  return calls.findIndex((call) => hold && idOf(call) === idOf({ ...hold, name: hold.call }));
 }
 
 export function idOf(

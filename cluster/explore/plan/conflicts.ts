@@ -1,5 +1,5 @@
 // Which tables, keys and paths two calls share. That is read from their names and texts, so it only sets priorities and names.
-import type { SeenCall } from "../../interfaces/named-calls.ts";
+import { type SeenCall, savepointStatement } from "../../interfaces/named-calls.ts";
 
 export function isWrite({ kind }: SeenCall): boolean {
   return kind === "write" || kind === "step";
@@ -43,13 +43,15 @@ export function inConflict(one: readonly SeenCall[], other: readonly SeenCall[])
 export function startOfTransaction(calls: readonly SeenCall[], commit: number): number {
   const { connection, transaction } = calls[commit] ?? {};
   if (transaction) return calls.findIndex((call) => call.transaction === transaction);
-  const before = calls.findLastIndex(
-    (call, at) =>
-      at < commit && call.connection === connection && ["write", "boundary"].includes(call.kind),
-  );
-  return calls.findIndex(
-    (call, at) => at > before && call.connection === connection && call.kind !== "upkeep",
-  );
+  const own = calls.slice(0, commit + 1).filter((call) => call.connection === connection);
+  const inside = own.slice(own.slice(0, -1).findLastIndex(separatesTransactions) + 1);
+  const first = inside.find((call) => call.kind === "read" || isWrite(call));
+  return first ? calls.indexOf(first) : commit;
+}
+
+/** A savepoint is a boundary too, but within a transaction. */
+function separatesTransactions({ kind, text }: SeenCall): boolean {
+  return kind === "write" || (kind === "boundary" && !savepointStatement.test(text));
 }
 
 /**

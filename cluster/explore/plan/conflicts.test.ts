@@ -1,0 +1,34 @@
+import t from "tap";
+import type { SeenCall } from "../../interfaces/named-calls.ts";
+import { firstWriteFrom, startOfTransaction } from "./conflicts.ts";
+
+function callsOf(...calls: [text: string, kind: SeenCall["kind"]][]): SeenCall[] {
+  return calls.map(([text, kind]) => ({ name: text, text, kind, connection: 1 }) as SeenCall);
+}
+
+t.test("a transaction starts after its BEGIN, and includes its savepoints", async (t) => {
+  const calls = callsOf(
+    ["SELECT jobs", "read"],
+    ["BEGIN", "boundary"],
+    ["SAVEPOINT s", "boundary"],
+    ["UPDATE jobs", "step"],
+    ["ROLLBACK TO SAVEPOINT s", "boundary"],
+    ["release savepoint s", "boundary"],
+    ["COMMIT", "write"],
+  );
+
+  t.equal(startOfTransaction(calls, 6), 3);
+  t.equal(firstWriteFrom(calls, 6, []), calls[3]);
+});
+
+t.test("without BEGIN, a transaction starts after the previous one", async (t) => {
+  const calls = callsOf(
+    ["SELECT jobs", "read"],
+    ["ROLLBACK", "boundary"],
+    ["SELECT jobs FOR UPDATE", "read"],
+    ["UPDATE jobs", "step"],
+    ["COMMIT", "write"],
+  );
+
+  t.equal(startOfTransaction(calls, 4), 2);
+});
