@@ -25,6 +25,11 @@ t.test("generated applications get no wrong verdict", async (t) => {
   );
 });
 
+t.test("the objects of other trials are no damage", async (t) => {
+  t.same(survey(subject, 2554, 2554), { "failing: server error": [2554] }, "an id in a list");
+  t.same(survey(subject, 9084, 9084), { "failing: server error": [9084] }, "a list's total");
+});
+
 t.test("a finding leads with its worst field, and groups the pairs that damage it", async (t) => {
   const { anomalies } = run("pay+pay retry:pay unstar+unstar", { bug: "decides early" }).result;
   const found = anomalies.map(

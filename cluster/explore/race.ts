@@ -132,7 +132,9 @@ export class Race implements Tester {
       this.#hasRecurred = recurring.length > 0;
       const wanted = lacking.filter((order) => this.#mayRepeat(`control ${order}`, controlsMax));
       if (wanted.length > 0) {
-        yield* runner.batch(group, [], wanted.map(controlOf));
+        // Settled trials are not read again. A new control of an old order shows what has changed since, such as a list's total.
+        const old = group.open.length === 0 ? [...learned.orders.keys()].slice(0, 1) : [];
+        yield* runner.batch(group, [], [...wanted, ...old].map(controlOf));
         continue;
       }
       // Next to a finding, only another kind of damage needs to recur.
@@ -150,7 +152,8 @@ export class Race implements Tester {
       const orders = [
         ...new Set([...serialOrders(group.pair), ...(hasErrors ? learned.orders.keys() : [])]),
       ];
-      yield* runner.batch(group, orders, this.#again(open.trial));
+      // Equal controls need different predecessors, because a list may show an earlier trial's object under one of their ids.
+      yield* runner.batch(group, orders.reverse(), this.#again(open.trial));
     }
   }
 
