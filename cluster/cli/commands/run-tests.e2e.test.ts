@@ -100,6 +100,12 @@ t.test("a local application on an existing store", { skip: withoutRedis }, async
     t.match(stdout, /✗ other-write .*POST \/charges/);
   });
 
+  await t.test("try waits for a charge that follows the response", async (t) => {
+    write("late.yaml", "extends: system.yaml\nenv: { LATE: 'yes' }\ntimeouts: { drain: 10s }");
+    const { stdout } = await command(0, "try", "late.yaml", "--out", "late");
+    t.match(stdout, "All checks passed");
+  });
+
   await t.test("a request without a route does not hide a double charge", async (t) => {
     const options = { env: { UNROUTED: "yes" }, out: join(folder, "unrouted") };
     const { tests } = await runTests(join(folder, "whitewater-tests/pay-calls.yaml"), options);

@@ -27,7 +27,8 @@ async function respond({ method, url }, body) {
   else if (action === "pay") {
     const charge = { method: "POST", body: await redis.hget(key, "name"), headers: FIXED ? { key } : {} };
     if (process.env.UNROUTED) await fetch(PAYMENTS + "/other").catch(() => {});
-    await fetch(PAYMENTS, charge).catch(() => fetch(PAYMENTS, charge));
+    if (process.env.LATE) setTimeout(fetch, 700, PAYMENTS, charge);
+    else await fetch(PAYMENTS, charge).catch(() => fetch(PAYMENTS, charge));
     await redis.hset(key, "paid", "yes");
   } else return [200, { ...(await redis.hgetall(key)), likes: Number(await redis.hget(key, "likes")) }];
   return [200, {}];
