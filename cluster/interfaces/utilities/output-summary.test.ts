@@ -27,6 +27,7 @@ t.test("the stack traces of other runtimes give way to their messages", async (t
     "KeyError: 'HOST'": `Traceback (most recent call last):\n${frames('  File "/a.py", line 3, in f\n    g()\n    ^^^')}\nKeyError: 'HOST'\n`,
     "panic: no seeds": `panic: no seeds\n\ngoroutine 1 [running]:\n${frames("main.f()\n\t/a.go:5 +0x27")}`,
     "a.rb:1:in 'f': no role (RuntimeError)": `a.rb:1:in 'f': no role (RuntimeError)\n${frames("\tfrom a.rb:2:in 'g'")}`,
+    "Error: Cannot find module 'pg'": `Error: Cannot find module 'pg'\nRequire stack:\n${frames("- /app/knex.js")}\n${frames("    at f (/a.js:1:2)")}`,
     "Error: slow disk | retrying | giving up": `Error: slow disk\n${frames("    at f (/a.js:1:2)")}\nretrying\nretrying\ngiving up`,
   };
   for (const [summary, output] of Object.entries(cases)) t.equal(outputSummary(output), summary);

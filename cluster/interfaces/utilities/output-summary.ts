@@ -9,7 +9,8 @@ const messageLinesMax = 3;
 const frame =
   /^\s+(?:at \S.*(?:[):]\d*|\{)$|File ".*", line \d|from \S+:\d|\.\.\. \d+ |\d+: \S+::)|^#\d+ (?:\/|\{main)/;
 /** Lines around a stack trace that say nothing about the error. */
-const filler = /^(?:\s|[}\]]|Node\.js v\d|Traceback \(|[Ss]tack (?:back)?trace:|note: |$)/;
+const filler =
+  /^(?:\s|[}\]]|Require stack:|- \/|Node\.js v\d|Traceback \(|[Ss]tack (?:back)?trace:|note: |$)/;
 /** Go prints the stacks of its goroutines last. */
 const goroutines = /\ngoroutine \d+ \[[\s\S]*/;
 
