@@ -45,7 +45,10 @@ const examples: Readonly<Record<string, Example>> = {
   "shop-early-ack": shopWith("early-ack"),
   "shop-unsafe-retry": shopWith("unsafe-retry"),
   "shop-explore": { ...shop, command: explore, verdict: "valid" },
-  "shop-explore-double-checkout": { ...shopWith("double-checkout"), command: explore },
+  "shop-double-checkout": {
+    ...shopWith("double-checkout"),
+    command: [...explore, "--races", "--only", "checkout"],
+  },
 };
 
 /** `npm run test:kubernetes`. */
