@@ -1,6 +1,6 @@
 import type { ViewModel } from "../../../view-model.ts";
 import { isByPosition, nsPerPosition } from "../../../wording/notation.ts";
-import { frame, type Viewport, zoom } from "./viewport.ts";
+import { between, frame, type Viewport } from "./viewport.ts";
 
 export type Run = Pick<ViewModel, "endNs" | "focuses"> & Partial<Pick<ViewModel, "bands">>;
 
@@ -15,10 +15,10 @@ export function homeOf({ endNs, focuses, bands = [] }: Run, anomaly: number): Vi
   const core = cause ? withCause(focus, cause) : coreStretch(focus);
   if (core === null) return { from: 0, to: endNs };
   const near = frame(core.from, core.to, endNs);
-  const span = near.to - near.from;
   const middle = (core.from + core.to) / 2;
   const spanMin = isByPosition() ? homePositions * nsPerPosition : homeSpanNs;
-  return span >= spanMin ? near : zoom(near, spanMin / span, middle, endNs);
+  if (near.to - near.from >= spanMin) return near;
+  return between(middle - spanMin / 2, middle + spanMin / 2, endNs);
 }
 
 /** From the start of the fault, or from an earlier call that it harmed. A failure that was noticed much later is left out. */
