@@ -18,16 +18,11 @@ const isolatedMark = "// Runs in its own process";
 
 /** Unit tests that match the same pattern first share a process. The slowest come first, so that the jobs end together. */
 const sharedProcesses = [
-  // These mostly wait for real nodes.
-  /^cluster\/labs\//,
-  /^cluster\/cli\//,
+  /^cluster\/(cli|labs)\//,
   /^checker\/(?!node|mutation)/,
-  /^cluster\/(simulator|built-in|bench)\//,
-  /^cluster\/(system-files|custom-code|init)\//,
-  /^cluster\/(run|campaign|diagnose)\//,
-  /^(nemesis|workloads)\//,
+  /^cluster\/(run|campaign|diagnose|simulator|built-in|bench)\//,
   /^cluster\//,
-  /^reports\//,
+  /^(nemesis|workloads|reports)\//,
   /./,
 ];
 /** The same for the end-to-end tests in real time. */
@@ -36,7 +31,9 @@ const e2eProcesses = [
   /^cluster\/cli\//,
   /./,
 ];
-/** The same for those in virtual time. */
+/** The same for the tests in Docker. */
+const dockerProcesses = [/^cluster\/drivers\//, /./];
+/** The same for the end-to-end tests in virtual time. */
 const simulatedProcesses = [
   /^cluster\/explore\//,
   /^cluster\/(cli|diagnose)\//,
@@ -47,7 +44,9 @@ const simulatedProcesses = [
 const v8Flags = [
   "--min-semi-space-size=32",
   "--max-semi-space-size=32",
-  "--no-parallel-scavenge",
+  "--initial-old-space-size=512",
+  "--single-threaded-gc",
+  "--no-flush-bytecode",
   // Delays the optimizer. Later versions lack this flag.
   ...(process.version.startsWith("v20.") ? ["--interrupt-budget=700000"] : []),
 ];
@@ -83,6 +82,7 @@ function batchKey(file) {
   const matches = (pattern) => pattern.test(file);
   if (isSimulated(file)) return simulatedProcesses.find(matches);
   if (file.endsWith(".e2e.test.ts")) return e2eProcesses.find(matches);
+  if (file.endsWith(".docker.test.ts")) return dockerProcesses.find(matches);
   return suiteOf(file) === "unit" ? sharedProcesses.find(matches) : file;
 }
 
@@ -90,12 +90,12 @@ function batchesOf(files) {
   // Tests of the command line that run alone are slow, so they must not start last.
   const slow = files.filter((file) => file.startsWith("cluster/cli/"));
   const keys = [
-    "browser",
-    ...e2eProcesses,
-    ...simulatedProcesses,
-    ...sharedProcesses.slice(0, 4),
-    ...slow,
+    ...e2eProcesses.slice(0, 2),
+    ...dockerProcesses,
     ...sharedProcesses,
+    ...simulatedProcesses,
+    ...slow,
+    "browser",
   ];
   const batches = new Map(keys.map((key) => [key, []]));
   for (const file of files) {
