@@ -10,6 +10,7 @@ const workload = `name: clocks
 system: ${join(projectRoot, "workloads/systems/etcd/system.yaml")}
 clients: 4
 duration: 5s
+rate: 100/s
 timeout: 2s
 keys: { count: 2 }
 operations: [{ f: get }, { f: put, value: unique, version: last-seen }]

@@ -7,6 +7,7 @@ import { runEtcd } from "./testing/run-etcd.ts";
 
 /** The majority keeps writing during one long partition. Few puts and a short timeout keep the isolated node's clients reading. */
 const isolated = `timeout: 300ms
+rate: 100/s
 operations: [{ f: get, weight: 8 }, { f: put, weight: 2, value: unique, version: last-seen }]
 nemesis: { faults: [{ fault: partition, shape: halves, every: 1s, for: 8s }] }`;
 

@@ -45,6 +45,7 @@ const workload = `name: guarded
 system: ./system.yaml
 clients: 3
 duration: 2s
+rate: 20/s
 timeout: 30s
 operations: [{ f: get }, { f: put, value: unique, version: last-seen }]
 after: { settle: 0s }

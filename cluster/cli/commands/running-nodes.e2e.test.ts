@@ -53,7 +53,7 @@ const options = { duration: "5s", seed: 1 };
 
 t.test("an existing cluster is checked, and left untouched", async (t) => {
   const { child, port } = await startStore();
-  const folder = t.testdir({ "staging.yaml": system(port) });
+  const folder = t.testdir({ "staging.yaml": system(port, "rate: 100/s") });
   const out = join(folder, "run");
 
   const { verdict, sentence, repeat, faults } = await run(join(folder, "staging.yaml"), {

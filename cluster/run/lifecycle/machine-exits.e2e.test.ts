@@ -16,6 +16,7 @@ name: long
 subject: raft-kv
 nodes: 3
 duration: 1h
+rate: 50/s
 operations: [{ f: get }, { f: put, value: unique, version: last-seen }]
 check: [{ checker: linearizable, model: versioned-kv }, { checker: liveness }]
 `;
