@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import t, { type Test } from "tap";
+import { readResult } from "../../reports/store/run-folder.ts";
 import { launchBrowser, skip } from "../../reports/testing/browser.ts";
 import { buildFolder } from "../drivers/docker/engine/build-folder.ts";
 import { requireEngine } from "../drivers/docker/engine/engine.ts";
@@ -71,6 +72,22 @@ t.test("demo and check", { timeout }, async (t) => {
   const expected = { ...stale, only: /^(?!.* run (quickstart( --bug M28)?$|workload\.yaml))/ };
   const line = "whitewater demo; whitewater check whitewater-runs/demo-* --report check.html";
   await follow(t, desk, line, { ...expected, limits: { shrink: null } }, /--seed 56/, / init /);
+});
+
+t.test("the commands of a simulated failure and of its shrunk run work", { timeout }, async (t) => {
+  const desk = openDesk(t, { "my puts.yaml": staleWorkload });
+  // The folder has the name of a built-in workload.
+  const first = "whitewater run 'my puts.yaml' --driver sim --bug M28 --seed 1 --out quickstart";
+  const { printed } = await desk.sh(first);
+
+  const limits = { shrink: "--budget 1ms", repro: null, bundle: null };
+  // The test of a sweep runs a second shrink, and the command in the shrunk file.
+  const only = /^(?!npx|.* shrink .*shrunk)/;
+  const commands = await followCommands(t, desk, printed, { finding: /stale read/, limits, only });
+
+  t.match(commands.join("\n"), / run \.\/quickstart\n.* shrink .* run quickstart\/shrunk$/ms);
+  const { repeat } = await readResult(join(desk.folder, "quickstart/shrunk"));
+  t.match(repeat, / run quickstart\/shrunk$/, "the shrunk run does not name the original");
 });
 
 t.test("a sweep", { timeout }, async (t) => {
