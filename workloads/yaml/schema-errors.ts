@@ -8,9 +8,12 @@ const bySchema = new WeakMap<Schema, ValidateFunction>();
 /** Callers build equal schemas again and again. */
 const byJson = new Map<string, ValidateFunction>();
 
+/** Returns a part of a schema. It is a function, because Ajv would search an object for ids. */
+type Deferred = (root: Schema) => Schema;
+
 /** Ajv overwrites the `data` of a keyword's errors, so they travel inside one error. */
-const validateDeferred: SchemaValidateFunction = function (this: Schema, part, value) {
-  const errors = schemaErrors(value, typeof part === "string" ? resolve(part, this) : part, this);
+const validateDeferred: SchemaValidateFunction = function (this: Schema, part: Deferred, value) {
+  const errors = schemaErrors(value, part(this), this);
   validateDeferred.errors = [{ keyword: "deferred", params: { errors } }];
   return errors.length === 0;
 };
@@ -57,7 +60,8 @@ function deferParts(schema: unknown): unknown {
   if (Array.isArray(schema)) return schema.map(deferParts);
   if (typeof schema !== "object" || schema === null) return schema;
   const { $ref, ...others } = schema as Schema;
-  if ($ref !== undefined) return { ...others, deferred: $ref };
+  if ($ref !== undefined)
+    return { ...others, deferred: (root: Schema) => resolve(String($ref), root) };
   const tag = (schema as { discriminator?: { propertyName: string } }).discriminator?.propertyName;
   return mapValues(schema as Schema, (inner, keyword) => {
     if (keyword === "properties") return mapValues(inner as KeySchemas, deferKey);
@@ -69,10 +73,13 @@ function deferParts(schema: unknown): unknown {
 /** The message for a missing key uses its title, or its whole schema if it has none. */
 function deferKey(schema: Schema): unknown {
   const { title } = schema;
-  return title === undefined ? deferParts(schema) : { title, deferred: schema };
+  return title === undefined ? deferParts(schema) : { title, deferred: () => schema };
 }
 
 /** A branch keeps the tag that selects it. */
 function deferBranch(branch: Schema, tag: string): unknown {
-  return { properties: { [tag]: (branch["properties"] as KeySchemas)[tag] }, deferred: branch };
+  return {
+    properties: { [tag]: (branch["properties"] as KeySchemas)[tag] },
+    deferred: () => branch,
+  };
 }
