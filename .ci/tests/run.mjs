@@ -19,10 +19,11 @@ const isolatedMark = "// Runs in its own process";
 /** Unit tests that match the same pattern first share a process. The slowest come first, so that the jobs end together. */
 const sharedProcesses = [
   /^cluster\/(cli|labs)\//,
+  /^cluster\/(system-files|custom-code|init)\//,
   /^checker\/(?!node|mutation)/,
   /^cluster\/(run|campaign|diagnose|simulator|built-in|bench)\//,
-  /^cluster\//,
   /^(nemesis|workloads|reports)\//,
+  /^cluster\//,
   /./,
 ];
 /** The same for the end-to-end tests in real time. */

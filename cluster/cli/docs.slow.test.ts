@@ -9,6 +9,7 @@ const failing = "run quickstart --driver sim --bug M28 --seed 56 --out".split(" 
 t.before(() => startCli([...failing, runFolder], folder).ended);
 
 for (const page of [
+  "README.md",
   "cluster/docs/courses/built-in-systems.md",
   "cluster/docs/nightly/ci.md",
   "cluster/docs/start/first-run.md",

@@ -133,7 +133,6 @@ t.test("every example with a file name is valid", async (t) => {
 
 // docs.slow.test.ts runs the commands of more pages.
 for (const [page, expected] of Object.entries({
-  "README.md": [0],
   "workloads/docs/first-workload.md": [0, 0, 1],
   "checker/docs/isolation-levels.md": [1, 0],
 })) {
