@@ -73,6 +73,9 @@ t.test("a worker excuses a field only if it names the field's whole words", asyn
   t.equal(verdictWith("job_"), "valid");
   t.not(verdictWith("ac"), "valid");
   t.ok(isColumnOf("job_startedat", "startedAt"));
+  t.ok(isColumnOf("job_done_count", "done-count"));
+  t.ok(isColumnOf("step1DoneCount", "doneCount"));
+  t.ok(isColumnOf("lastHTTPCount", "count"));
   t.notOk(isColumnOf("address_line2", "line1"));
 });
 

@@ -61,8 +61,9 @@ export function isReference(name: string): boolean {
 
 /** Whether a word of a statement may be the column of a field, as `job_started_at` is for `startedAt`. */
 export function isColumnOf(word: string, field: string): boolean {
-  const parts = word.split(/_|(?<=[a-z])(?=[A-Z])/);
-  return parts.some((_, at) => plain(parts.slice(at).join("")) === plain(field));
+  const parts = word.split(/_|(?<=[a-z\d])(?=[A-Z])|(?=[A-Z][a-z])/);
+  const wanted = plain(field.replaceAll("-", ""));
+  return parts.some((_, at) => plain(parts.slice(at).join("")) === wanted);
 }
 
 /** The same for `startedAt` and `started_at`. */
