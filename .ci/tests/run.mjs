@@ -1,7 +1,7 @@
 // Runs the tests: `node .ci/tests/run.mjs unit|integration|slow [PATH...]`. A path selects the files that contain it.
 // With a path, `unit` includes the end-to-end tests, because they need neither Docker nor a browser.
 //
-// Loading tap and the sources takes longer than most test files do, so unit tests of related folders share a process.
+// Loading tap and the sources takes longer than most test files do, so the tests of related folders share a process.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
