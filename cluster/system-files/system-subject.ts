@@ -21,6 +21,7 @@ import {
 import type { Answered, FirstCheck, Numbering } from "./preflight/first-check.ts";
 import { operationLimitMs, runPreflight } from "./preflight/run-preflight.ts";
 import { operationsOf, type System } from "./system.ts";
+import { maskTokenFields } from "./system-secrets.ts";
 import { environmentOf } from "./used-environment.ts";
 
 /**
@@ -220,7 +221,7 @@ export async function checkSystem(options: {
         route: "pinned",
         timeoutMs: Math.max(operationLimitMs(system), startMs),
         onAnswer: (outcome) => {
-          last = { outcome, said: outcome.kind === "answer" ? summaryOf(outcome) : outcome.error };
+          last = { outcome, said: outcome.kind === "answer" ? quoteOf(outcome) : outcome.error };
         },
       });
       client.invoke(invocation, ({ error, ...rest }) => {
@@ -244,4 +245,9 @@ export async function checkSystem(options: {
     for (const user of kept.values()) clients.programs?.leave(user);
     if (options.clients === undefined) end();
   }
+}
+
+/** A token that no step uses is no known secret. An error response has a message in its place, as in `"password": "too short"`. */
+function quoteOf({ status, text }: Parameters<typeof summaryOf>[0]): string {
+  return summaryOf({ status, text: Number(status) >= 400 ? text : maskTokenFields(text) });
 }

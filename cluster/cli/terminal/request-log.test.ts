@@ -48,12 +48,3 @@ t.test("a binary value is not printed", async (t) => {
     ['n1 get\n    ok {"image":"(binary data)"}'],
   );
 });
-
-t.test("a token that no step uses is masked, and the other fields stay", async (t) => {
-  const said = '200 {"token":"aZ81kQ0pLm3xT7vB","user":{"id":"u7Kq2mXz9LpA"},"fencingToken":17}';
-  const completion = { type: "ok" };
-  t.same(
-    logged((log) => log.hear("up", "n1", { f: "signUp" }, { completion, said } as never)),
-    ['n1 signUp\n    200 {"token":"***","user":{"id":"u7Kq2mXz9LpA"},"fencingToken":17}  ->  ok '],
-  );
-});

@@ -1,7 +1,6 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
 import { unlessBinary } from "../../interfaces/utilities/plain-text.ts";
-import { redactFile } from "../../system-files/archive/redact.ts";
 import type { Answered } from "../../system-files/preflight/first-check.ts";
 import { visible } from "./output.ts";
 
@@ -36,8 +35,7 @@ export class RequestLog {
     // A restarted script repeats the requests before the one that stopped it.
     if (!isSame && this.#printed.has(shown)) return;
     if (!isSame) this.end();
-    // A response can hold a token that no step uses, and that is therefore no known secret.
-    this.#last = { question, shown, answer: visible(redactFile("try.log", answerOf(answered))) };
+    this.#last = { question, shown, answer: visible(answerOf(answered)) };
   }
 
   /** Prints the last request. */
