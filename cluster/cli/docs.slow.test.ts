@@ -32,6 +32,6 @@ for (const page of [
       if (/^sim (search-|--)/.test(command)) expected.push(3);
       t.ok(expected.includes(code ?? -1), command, { code, stderr });
     }
-    t.ok(t.counts.total > 0, "the page has commands");
+    t.ok(t.count > 0, "the page has commands");
   });
 }
