@@ -18,6 +18,7 @@ const triggers: Readonly<Record<string, readonly string[]>> = {
 
 export const applicationChecks: Checks = [
   ["application/correct", checkCorrect],
+  ["application/explore", checkExploration],
   ...Object.keys(triggers).map((bug): Checks[number] => [
     `application/${bug}`,
     (folder) => checkBug({ folder, bug }),
@@ -53,6 +54,14 @@ async function checkCorrect(folder: string): Promise<void> {
   const results = await runSeeds({ folder, bug: "none" }, 10);
   const valid = results.filter(({ verdict }) => verdict === "valid").length;
   check(`${valid} of ${results.length} runs are valid`, valid === results.length);
+}
+
+async function checkExploration(folder: string): Promise<void> {
+  process.env["BUG"] = "none";
+  const flags = ["--seed", "1", "--out", join(folder, "1")];
+  const args = ["explore", "workloads/systems/tickets/system.yaml", ...flags];
+  const { verdict } = await runAndPrint("seed 1", args);
+  check("the exploration is valid", verdict === "valid");
 }
 
 async function checkBug(series: Series): Promise<void> {

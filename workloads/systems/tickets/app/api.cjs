@@ -67,7 +67,7 @@ async function findShow(id) {
   if (title) return { title };
   const [show] = await query("SELECT * FROM shows WHERE id = $1", [id]);
   if (show) await cacheShow(show);
-  return show;
+  return show && { title: show.title };
 }
 
 serve({
