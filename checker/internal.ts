@@ -21,4 +21,4 @@ export {
   type Schedule,
   writesOf,
 } from "./trials/lines.ts";
-export { suggests } from "./trials/normalize/names.ts";
+export { suggests, writtenWordsOf } from "./trials/normalize/names.ts";

@@ -138,7 +138,7 @@ export type TrialLine = {
   readonly trace?: readonly TracedCall[];
   /** Why its forced order did not happen, as a clause. */
   readonly miss?: string;
-  /** If a worker was held: the words in the statements that it had committed by then, such as its tables and columns. */
+  /** If a worker was held: the words in the writes that it had committed by then, such as their tables and columns. */
   readonly committed?: readonly string[];
   /** After a server error: the last call between services that failed, with the kind of its error. */
   readonly failure?: string;

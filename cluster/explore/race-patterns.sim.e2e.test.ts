@@ -11,7 +11,9 @@ const show = "GET /things/{create}";
 function explore(feature: Feature, pair: string) {
   const { anomalies, stats } = exploreFeature(t, feature, { only: [pair] });
   const { pattern, calls = [] } = Object(anomalies[0]).detail as TrialDetail;
-  const parts = calls.flatMap(({ who, text, part }) => (part ? `${who}: ${text}: ${part}` : []));
+  const parts = calls.flatMap(({ who, text, part }) =>
+    part ? `${who}: ${text.replace(/ RETURNING .*/, "")}: ${part}` : [],
+  );
   return { pattern, calls, parts, advice: Object(stats).results[0].advice };
 }
 

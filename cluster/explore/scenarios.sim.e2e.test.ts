@@ -282,11 +282,12 @@ t.test("a read that names no object gets the steps that fill it", async (t) => {
 });
 
 t.test("a cancelled job may keep the values of its claim, but not finish", async (t) => {
-  const codesOf = (how: "finish anyway" | "finish if running") =>
+  const codesOf = (how: Parameters<typeof longJobs>[0]) =>
     run(t, longJobs(how), "cancel+work of create").results.map(({ code }) => code);
 
   t.same(codesOf("finish if running"), ["started-work"]);
   t.same(codesOf("finish anyway")[0], "illegal-state");
+  t.same(codesOf("count anyway")[0], "illegal-state", "the claim only returned that column");
 });
 
 t.test("`idempotent` excuses only the repeat of one call", async (t) => {

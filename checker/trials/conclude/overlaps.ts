@@ -1,7 +1,7 @@
 // Finds the reads of a forced order that came before a write of the other actor, and the writes that may have relied on them.
 import type { Deviation } from "../decide/compare-trials.ts";
 import type { CallFacts, TracedCall } from "../lines.ts";
-import { plain } from "../normalize/names.ts";
+import { plain, writtenWordsOf } from "../normalize/names.ts";
 
 /** `at` is the position in the trace. */
 export type Step = CallFacts & { readonly at: number; readonly text: string };
@@ -42,9 +42,9 @@ export function overlapsIn(steps: readonly Step[], { differences }: Deviation): 
     )
     .map((key) => plain(key.slice(1)))
     .filter((name) => name !== "id");
-  const hasField = ({ text, targets }: Step) =>
-    (text.match(/\w+/g) ?? []).some(
-      (word) => fields.includes(plain(word)) && !targets.includes(word),
+  const hasField = (write: Step) =>
+    writtenWordsOf(write).some(
+      (word) => fields.includes(plain(word)) && !write.targets.includes(word),
     );
   const writes = steps.filter(({ kind, verb }) => kind !== "read" && verb !== "COMMIT");
   const rivals = writes.filter((one) => !one.isEmpty && visibleAt(one, steps) < Infinity);

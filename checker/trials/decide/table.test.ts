@@ -76,7 +76,11 @@ t.test("a worker excuses a field only if it names the field's whole words", asyn
   t.ok(isColumnOf("job_done_count", "done-count"));
   t.ok(isColumnOf("step1DoneCount", "doneCount"));
   t.ok(isColumnOf("lastHTTPCount", "count"));
+  t.ok(isColumnOf("done-count", "doneCount"));
+  t.ok(isColumnOf("job_done_count", "done count"));
   t.notOk(isColumnOf("address_line2", "line1"));
+  t.notOk(isColumnOf("imageURLs", "ls"));
+  t.notOk(isColumnOf("class_", "%"));
 });
 
 t.test("an accepted failure accepts no other word, and no new number next to it", async (t) => {

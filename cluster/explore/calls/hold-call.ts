@@ -1,7 +1,7 @@
 // A forced order holds one request at a call, and runs the other until it ends or is blocked. If that one waits for a lock of the
 // first, the first goes on, and the response to the blocked call is withheld until the first ends or is blocked in turn.
 import type { PlannedPair, TrialLine } from "porcupine-ts";
-import { actorName, type Hold, roleOf } from "porcupine-ts/internal";
+import { actorName, type Hold, roleOf, writtenWordsOf } from "porcupine-ts/internal";
 import { inParallel, type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { Aim, SeenCall } from "../../interfaces/named-calls.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
@@ -269,7 +269,7 @@ class ForcedOrder {
       calls.slice(0, calls.indexOf(this.#hit as SeenCall)),
     ].flat();
     const durable = before.slice(0, before.findLastIndex(({ kind }) => kind === "write") + 1);
-    return [...new Set(durable.filter(isWrite).flatMap(({ text }) => text.match(/\w+/g) ?? []))];
+    return [...new Set(durable.filter(isWrite).flatMap(writtenWordsOf))];
   }
 
   /** The call that was blocked last, or else the first write after the hold. */

@@ -75,7 +75,8 @@ export class Connection {
 
   /** A change to undefined deletes the row. Returns the new rows, or the deleted ones. */
   update(table: string, where: Where, change: (row: Row) => Where | undefined): Routine<Row[]> {
-    const text = `UPDATE ${table} SET ${Object.keys(change({ ...blank, id: 0 }) ?? {})}`;
+    const columns = Object.keys(change({ ...blank, id: 0 }) ?? {});
+    const text = `UPDATE ${table} SET ${columns} RETURNING ${Object.keys(blank)}`;
     const work = () => this.#changed(table, where, change);
     return this.#run(`UPDATE ${table}`, "write", where, work, text);
   }

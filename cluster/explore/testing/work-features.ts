@@ -76,13 +76,14 @@ export function polledTotals(how: "read and write" | "increment"): Feature {
 }
 
 /** A worker claims a job, and finishes it in a second commit. Its owner may cancel it in between. */
-export function longJobs(how: "finish anyway" | "finish if running"): Feature {
+export function longJobs(how: "finish anyway" | "finish if running" | "count anyway"): Feature {
   function* poll(sql: Connection): Routine {
     for (const { id } of yield* sql.select("things", { state: "queued" })) {
       const claim = () => ({ state: "running", names: ["worker"] });
       if (!(yield* sql.update("things", { id, state: "queued" }, claim))[0]) continue;
       const where = how === "finish anyway" ? { id } : { id, state: "running" };
       yield* sql.update("things", where, () => ({ state: "done" }));
+      if (how === "count anyway") yield* sql.update("things", { id }, () => ({ count: 5 }));
     }
   }
   const cancel = ({ sql, id }: Request) =>
