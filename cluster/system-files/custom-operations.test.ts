@@ -172,34 +172,6 @@ t.test("`try` sends every operation after its source, and a run only the reads",
   t.same(requests, ["GET /total"]);
 });
 
-t.test("`try` masks a token that no step uses, but not a message about a field", async (t) => {
-  const { system } = open(
-    t,
-    "operations: { join: { args: { n: 1 }, http: POST /join }, bad: { http: POST /bad, rejected: bad } }",
-  );
-  const port = await listen(t, ({ url }, response) => {
-    if (url === "/bad") response.writeHead(400).end('{"password":"needs 12 characters"}');
-    else
-      response.end(JSON.stringify({ authToken: "aZ8".repeat(99), fencingToken: "1234", id: "u7" }));
-  });
-  const said = new Set<string>();
-  const check = { system, env: envOf(port), nodes: ["n1"], signal: new AbortController().signal };
-
-  await checkSystem({
-    ...check,
-    sendsCustomWrites: true,
-    onStep: (_question, _node, _call, answered) => void said.add(answered.said),
-  });
-
-  t.same(
-    [...said],
-    [
-      '200 {"authToken":"***","fencingToken":"1234","id":"u7"}',
-      '400 {"password":"needs 12 characters"}',
-    ],
-  );
-});
-
 t.test("only a custom operation can have a rejection of its own", async (t) => {
   const text = `operations:
   get: { http: GET /, rejected: busy }

@@ -4,13 +4,7 @@ import { stringify } from "yaml";
 import { isMapping, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
 import { addToken } from "../interfaces/secrets/mask-data.ts";
 import { isSecretValue } from "../interfaces/secrets/secret-objects.ts";
-import {
-  addName,
-  addSecret,
-  hideInField,
-  hideSecrets,
-  secretLengthMin,
-} from "../interfaces/secrets/secrets.ts";
+import { addName, addSecret, hideInField, secretLengthMin } from "../interfaces/secrets/secrets.ts";
 import { mapValues } from "../interfaces/utilities/callbacks.ts";
 import { environment } from "../interfaces/utilities/environment.ts";
 import { readEnvFile } from "./compose/read-env-file.ts";
@@ -37,14 +31,6 @@ export function hideTokens(result: unknown, source: unknown, credentials = ""): 
     const isSent = part.length >= secretLengthMin && credentials.includes(part);
     if ((isSent || tokenName.test(name)) && JSON.stringify(result)?.includes(part)) addToken(part);
   }
-}
-
-/** Masks each string of a JSON text that has the name of a token. Digits stay, as they do in the history. */
-export function maskTokenFields(json: string): string {
-  // A known secret may have a quote, which would end the match.
-  return hideSecrets(json).replace(/("([\w-]+)"\s*:\s*")([^"]*)/g, (whole, before, name, text) =>
-    tokenName.test(name) && /\D/.test(text) ? `${before}***` : whole,
-  );
 }
 
 /** Keys and variables whose values are names. */

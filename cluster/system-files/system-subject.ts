@@ -6,6 +6,7 @@ import type { ClientContext, StatusProbe, Subject } from "../interfaces/subject.
 import { plainText } from "../interfaces/utilities/plain-text.ts";
 import { openSuite } from "./application/suite/open-suite.ts";
 import { keepSystem } from "./archive/archived-system.ts";
+import { redactResponse } from "./archive/redact.ts";
 import { trustRun } from "./archive/trusted-runs.ts";
 import type { ProgramUser } from "./clients/client-programs.ts";
 import { summaryOf } from "./clients/http-messages.ts";
@@ -21,7 +22,6 @@ import {
 import type { Answered, FirstCheck, Numbering } from "./preflight/first-check.ts";
 import { operationLimitMs, runPreflight } from "./preflight/run-preflight.ts";
 import { operationsOf, type System } from "./system.ts";
-import { maskTokenFields } from "./system-secrets.ts";
 import { environmentOf } from "./used-environment.ts";
 
 /**
@@ -221,12 +221,14 @@ export async function checkSystem(options: {
         route: "pinned",
         timeoutMs: Math.max(operationLimitMs(system), startMs),
         onAnswer: (outcome) => {
-          last = { outcome, said: outcome.kind === "answer" ? quoteOf(outcome) : outcome.error };
+          const said = outcome.kind === "answer" ? summaryOf(outcome) : outcome.error;
+          last = { outcome, said: redactResponse(said) };
         },
       });
       client.invoke(invocation, ({ error, ...rest }) => {
         if (!kept.has(home)) client.close();
-        const completion = { ...rest, ...(error !== undefined && { error: plainText(error) }) };
+        const shown = error !== undefined && { error: redactResponse(plainText(error)) };
+        const completion = { ...rest, ...shown };
         const { problem } = clients;
         const isTimeout = error?.startsWith("timeout") === true;
         if (rest.session === "refused") reject(new InputError(String(completion.error)));
@@ -245,9 +247,4 @@ export async function checkSystem(options: {
     for (const user of kept.values()) clients.programs?.leave(user);
     if (options.clients === undefined) end();
   }
-}
-
-/** A token that no step uses is no known secret. An error response has a message in its place, as in `"password": "too short"`. */
-function quoteOf({ status, text }: Parameters<typeof summaryOf>[0]): string {
-  return summaryOf({ status, text: Number(status) >= 400 ? text : maskTokenFields(text) });
 }

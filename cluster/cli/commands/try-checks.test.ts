@@ -32,3 +32,38 @@ t.test("try says whether each `find` works", async (t) => {
   );
   t.match(stdout, /\? find of bad +`find` failed/);
 });
+
+t.test("try masks the tokens that no step uses, but not a message about a field", async (t) => {
+  const responses = {
+    "/looked-up": [200, { id: "u7", fencingToken: "1234", token: "LEAK1".repeat(99) }],
+    "/whole": [200, { secretKey: "LEAK2", link: "/reset?token=LEAK3" }],
+    "/bad": [400, { password: "needs 12 characters", access: "eyJhbGciOiJI.eyJzdWIiOiJ1.LEAK4" }],
+    "/busy": [200, { error: "busy", token: "LEAK5" }],
+  };
+  const folder = t.testdir({
+    "s.cjs": `const [host, port] = process.argv[2].split(":");
+require("node:http").createServer(({ url }, response) => {
+  const [status, body] = ${JSON.stringify(responses)}[url] ?? [200, {}];
+  response.writeHead(status).end(JSON.stringify(body));
+}).listen(Number(port), host);`,
+    "s.yaml": `system: s
+image: s
+nodes: 1
+port: 1
+local: node s.cjs \${address}
+timeouts: { start: 2s }
+operations:
+  lookedUp: { http: POST /looked-up, eventually: { http: GET /looked-up, expect: "\${body.id === 'u7'}" } }
+  whole: { http: POST /whole, value: "\${body}" }
+  bad: { http: POST /bad, rejected: "\${status === 400}" }
+  busy: { http: POST /busy, ok: "\${!body.error}" }`,
+  });
+
+  const { stdout, stderr } = await callCliIn(folder, "try", "s.yaml", "--driver", "process");
+
+  t.notMatch(stdout + stderr, "LEAK");
+  t.match(stdout, 'GET /looked-up: 200 {"id":"u7","fencingToken":"1234","token":"***  ->  holds');
+  t.match(stdout, '->  ok {"secretKey":"***","link":"/reset?token=***"}');
+  t.match(stdout, '400 {"password":"needs 12 characters","access":"***"}');
+  t.match(stdout, '\n    info 200 {"error":"busy","token":"***"}');
+});

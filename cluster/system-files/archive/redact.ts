@@ -193,6 +193,15 @@ export function redactFile(name: string, text: string, onFound?: (secret: string
   return JSON.stringify(revived, null, name.endsWith(".json") ? 2 : 0);
 }
 
+/** Masks the tokens in a response. One that no step uses is no known secret. */
+export function redactResponse(text: string): string {
+  // A fencing token stays, and so does a message, as in `"password": "too short"`.
+  const mask = (whole: string, before: string, secret: string): string =>
+    /^\d+$| /.test(secret) || isCode.test(secret) ? whole : `${before}***`;
+  // The added quote ends a string that was cut off.
+  return anywhere.reduce((rest, pattern) => rest.replace(pattern, mask), `${text}"`).slice(0, -1);
+}
+
 /** Whether `value` is only words, and follows a name such as `token`. A random string has digits, or cannot be pronounced. */
 function isPlainToken(before: string, value: string): boolean {
   const [name] = beforeToken.exec(before) ?? [];

@@ -18,6 +18,7 @@ import type { ClientEnv } from "../../../../interfaces/node-env.ts";
 import { maskResult } from "../../../../interfaces/secrets/mask-data.ts";
 import type { Client, Completion, Invocation, Subject } from "../../../../interfaces/subject.ts";
 import { createRng } from "../../../../interfaces/utilities/rng.ts";
+import { redactResponse } from "../../../../system-files/archive/redact.ts";
 import { checkCommands } from "../../../verdict/checks/check-commands.ts";
 import { checkEffects } from "../../../verdict/checks/check-effects.ts";
 import { type DrainOptions, drainAndCheck } from "./drain.ts";
@@ -111,7 +112,7 @@ export function createTrialChecks(trial: Trial): TrialChecks {
         const response = truncated(responses.get(request) ?? "no response", responseCharsMax);
         const seen = missing
           ? `not sent, because \`${missing}\` has no value`
-          : `${request}: ${response}`;
+          : `${request}: ${redactResponse(response)}`;
         log(f, `eventually ${seen}  ->  ${result}`);
       };
       const timer = setInterval(() => hasPending(ops) && print("does not hold yet"), pendingMs);
