@@ -286,8 +286,30 @@ t.test("a cancelled job may keep the values of its claim, but not finish", async
     run(t, longJobs(how), "cancel+work of create").results.map(({ code }) => code);
 
   t.same(codesOf("finish if running"), ["started-work"]);
+  t.same(codesOf("claim in a transaction"), ["started-work"], "the request waits for that commit");
   t.same(codesOf("finish anyway")[0], "illegal-state");
   t.same(codesOf("count anyway")[0], "illegal-state", "the claim only returned that column");
+});
+
+t.test("a request that waits for a worker's lock can still lose the worker's update", async (t) => {
+  const increment: Route = function* ({ sql, id }) {
+    const [row] = yield* sql.select("things", { id });
+    return (yield* sql.update("things", { id }, () => ({ count: (row?.count ?? 0) + 1 }))) && ok;
+  };
+  const poll: Feature["poll"] = function* (sql) {
+    for (const { id } of yield* sql.select("things", { state: "queued" }))
+      yield* sql.transaction(() =>
+        sql.update("things", { id }, ({ count }) => ({ state: "done", count: count + 5 })),
+      );
+  };
+  const feature = {
+    steps: { increment: {} },
+    thing: { state: "queued" },
+    routes: { increment },
+    poll,
+  };
+
+  t.equal(run(t, feature, "increment+work of create").verdict, "invalid");
 });
 
 t.test("`idempotent` excuses only the repeat of one call", async (t) => {

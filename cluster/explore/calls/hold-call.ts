@@ -263,11 +263,12 @@ class ForcedOrder {
 
   /** The poll of a worker may be its claim too. */
   #committedWords(): string[] {
-    const { calls } = this.#actors[0];
-    const before = [
-      this.#own.watch.released ?? [],
-      calls.slice(0, calls.indexOf(this.#hit as SeenCall)),
-    ].flat();
+    const [{ calls }, request] = this.#actors;
+    const hit = calls.indexOf(this.#hit as SeenCall);
+    // A request that waits for the worker's lock goes on only after the next commit.
+    const commit = calls.findIndex(({ kind }, at) => at >= hit && kind === "write");
+    const end = typeof request.blockedAt === "object" && commit >= 0 ? commit + 1 : hit;
+    const before = [this.#own.watch.released ?? [], calls.slice(0, end)].flat();
     const durable = before.slice(0, before.findLastIndex(({ kind }) => kind === "write") + 1);
     return [...new Set(durable.filter(isWrite).flatMap(writtenWordsOf))];
   }

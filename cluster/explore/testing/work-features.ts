@@ -76,11 +76,18 @@ export function polledTotals(how: "read and write" | "increment"): Feature {
 }
 
 /** A worker claims a job, and finishes it in a second commit. Its owner may cancel it in between. */
-export function longJobs(how: "finish anyway" | "finish if running" | "count anyway"): Feature {
+export function longJobs(
+  how: "finish anyway" | "finish if running" | "count anyway" | "claim in a transaction",
+): Feature {
   function* poll(sql: Connection): Routine {
     for (const { id } of yield* sql.select("things", { state: "queued" })) {
-      const claim = () => ({ state: "running", names: ["worker"] });
-      if (!(yield* sql.update("things", { id, state: "queued" }, claim))[0]) continue;
+      const claim = () =>
+        sql.update("things", { id, state: "queued" }, () => ({
+          state: "running",
+          names: ["worker"],
+        }));
+      const [claimed] = yield* how === "claim in a transaction" ? sql.transaction(claim) : claim();
+      if (!claimed) continue;
       const where = how === "finish anyway" ? { id } : { id, state: "running" };
       yield* sql.update("things", where, () => ({ state: "done" }));
       if (how === "count anyway") yield* sql.update("things", { id }, () => ({ count: 5 }));
