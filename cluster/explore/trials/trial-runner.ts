@@ -152,7 +152,15 @@ export class TrialRunner {
       this.#keep(group, yield* this.send(group, { order, isControl: true }));
     if (group.pair.kind === "sweep" && group.open.length > count) yield* this.drain();
     const suspects: TrialLine[] = [];
+    const { clock, onProgress } = this.options;
+    let announcedNs = clock.now();
     for (const action of tests) {
+      if (clock.now() > announcedNs + progressNs) {
+        onProgress(
+          `${group.pair.name}: still running (${this.sender.count} trials and controls so far)`,
+        );
+        announcedNs = clock.now();
+      }
       const sent = yield* this.send(group, action);
       if (sent === undefined) return;
       const hasMissed = Boolean(action.fault ?? action.hold) && sent.line.trace === undefined;
