@@ -5,6 +5,7 @@ import { exploreFeature, type Feature, hasText, ok, type Route } from "./testing
 import { cache, context, defaults, listing } from "./testing/read-features.ts";
 import {
   deliveries,
+  lockedTotals,
   longJobs,
   polledTotals,
   timers,
@@ -291,25 +292,9 @@ t.test("a cancelled job may keep the values of its claim, but not finish", async
   t.same(codesOf("count anyway")[0], "illegal-state", "the claim only returned that column");
 });
 
-t.test("a request that waits for a worker's lock can still lose the worker's update", async (t) => {
-  const increment: Route = function* ({ sql, id }) {
-    const [row] = yield* sql.select("things", { id });
-    return (yield* sql.update("things", { id }, () => ({ count: (row?.count ?? 0) + 1 }))) && ok;
-  };
-  const poll: Feature["poll"] = function* (sql) {
-    for (const { id } of yield* sql.select("things", { state: "queued" }))
-      yield* sql.transaction(() =>
-        sql.update("things", { id }, ({ count }) => ({ state: "done", count: count + 5 })),
-      );
-  };
-  const feature = {
-    steps: { increment: {} },
-    thing: { state: "queued" },
-    routes: { increment },
-    poll,
-  };
-
-  t.equal(run(t, feature, "increment+work of create").verdict, "invalid");
+t.test("a wait for a worker's lock excuses no lost update", async (t) => {
+  for (const stale of ["request", "worker"] as const)
+    t.equal(run(t, lockedTotals(stale), "add+work of create").verdict, "invalid", stale);
 });
 
 t.test("`idempotent` excuses only the repeat of one call", async (t) => {

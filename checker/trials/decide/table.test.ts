@@ -75,7 +75,7 @@ t.test("a worker excuses a field only if it names the field's whole words", asyn
   t.ok(isColumnOf("job_startedat", "startedAt"));
   t.ok(isColumnOf("job_done_count", "done-count"));
   t.ok(isColumnOf("step1DoneCount", "doneCount"));
-  t.ok(isColumnOf("lastHTTPCount", "count"));
+  t.ok(isColumnOf("lastHTTPId", "id"));
   t.ok(isColumnOf("done-count", "doneCount"));
   t.ok(isColumnOf("job_done_count", "done count"));
   t.notOk(isColumnOf("address_line2", "line1"));

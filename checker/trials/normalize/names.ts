@@ -59,26 +59,27 @@ export function isReference(name: string): boolean {
   return /\bid$/.test(wordsOf(name));
 }
 
-/** The words of a write that may name what it changes. `WHERE` and `RETURNING` only read, and an ORM lists every column there. */
+/** The words of a write that may name what it changes. Some clauses only read, and an ORM lists every column after `RETURNING`. */
 export function writtenWordsOf({ text }: { readonly text: string }): string[] {
   const words: string[] = [];
   /** Whether the current clause only reads, for the statement and for each open parenthesis. */
   const levels = [false];
-  for (const token of text.match(/[();]|\w+(?:-\w+)*/g) ?? []) {
+  // A word with a quote, a `$` or a colon is no keyword of SQL.
+  for (const [token, word] of text.matchAll(/[();]|duplicate key|["`$]?(\w+(?:-\w+)*):?/gi)) {
     const top = levels.length - 1;
     if (token === "(") levels.push(levels[top] === true);
     else if (token === ")") levels.length = Math.max(1, top);
-    else if (/^(where|returning)$/i.test(token)) levels[top] = true;
+    else if (/^(select|where|returning)$/i.test(token)) levels[top] = true;
     // An upsert may write again after the `WHERE` of its query.
-    else if (/^(;|set|duplicate)$/i.test(token)) levels[top] = false;
-    if (!levels.at(-1) && /\w/.test(token)) words.push(token);
+    else if (/^(;|set|duplicate key)$/i.test(token)) levels[top] = false;
+    if (word && !levels.at(-1)) words.push(word);
   }
   return words;
 }
 
 /** Whether a word of a statement may be the column of a field, as `job_started_at` is for `startedAt`. */
 export function isColumnOf(word: string, field: string): boolean {
-  const parts = word.split(/[_-]|(?<=[a-z\d])(?=[A-Z])|(?=[A-Z][a-z]{2})/).filter(Boolean);
+  const parts = word.split(/[_-]|(?<=[a-z\d])(?=[A-Z])|(?=[A-Z](?!s$)[a-z])/).filter(Boolean);
   const wanted = plain(field.replace(/[^\p{L}\p{N}]/gu, ""));
   return parts.some((_, at) => plain(parts.slice(at).join("")) === wanted);
 }

@@ -5,7 +5,7 @@ import { actorName, type Hold, roleOf, writtenWordsOf } from "porcupine-ts/inter
 import { inParallel, type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { Aim, SeenCall } from "../../interfaces/named-calls.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
-import { firstWriteFrom, isCommit, isWrite, labelOf } from "../plan/conflicts.ts";
+import { firstWriteFrom, isCommit, isWrite, labelOf, usesWritesOf } from "../plan/conflicts.ts";
 import type { Conduct, Conducted } from "../trials/send-trials.ts";
 import type { Sent } from "../trials/trial-calls.ts";
 import { markedIn } from "./call-watch.ts";
@@ -263,14 +263,26 @@ class ForcedOrder {
 
   /** The poll of a worker may be its claim too. */
   #committedWords(): string[] {
-    const [{ calls }, request] = this.#actors;
-    const hit = calls.indexOf(this.#hit as SeenCall);
-    // A request that waits for the worker's lock goes on only after the next commit.
-    const commit = calls.findIndex(({ kind }, at) => at >= hit && kind === "write");
-    const end = typeof request.blockedAt === "object" && commit >= 0 ? commit + 1 : hit;
-    const before = [this.#own.watch.released ?? [], calls.slice(0, end)].flat();
+    const before = [this.#own.watch.released ?? [], this.#workBeforeRequest()].flat();
     const durable = before.slice(0, before.findLastIndex(({ kind }) => kind === "write") + 1);
     return [...new Set(durable.filter(isWrite).flatMap(writtenWordsOf))];
+  }
+
+  /** A request that waits for the worker's lock comes after the next commit, unless the worker uses what it has already written. */
+  #workBeforeRequest(): SeenCall[] {
+    const [{ calls }, { slot, blockedAt }] = this.#actors;
+    const hit = calls.indexOf(this.#hit as SeenCall);
+    const [before, after] = [calls.slice(0, hit), calls.slice(hit)];
+    if (typeof blockedAt !== "object") return before;
+    const commit = after.findIndex(
+      (one) => one.kind === "write" && one.callee === blockedAt.callee,
+    );
+    const awaited = after.slice(0, commit + 1);
+    const block = this.#trace.findIndex(({ isBlocked }) => isBlocked);
+    const written = this.#trace
+      .slice(0, block)
+      .flatMap((one) => (one.slot === slot && one.call.kind === "write" ? one.call : []));
+    return awaited.some((call) => usesWritesOf(call, written)) ? before : [...before, ...awaited];
   }
 
   /** The call that was blocked last, or else the first write after the hold. */

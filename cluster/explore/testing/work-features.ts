@@ -1,6 +1,6 @@
 // Features with background work. The first variant of each has the defect.
 import { type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
-import type { Connection } from "./database.ts";
+import type { Connection, Row } from "./database.ts";
 import { type Feature, ok, type Reply, type Request } from "./framework.ts";
 
 /** Workers poll for queued things, and deliver each once. Until then, its owner can cancel it. */
@@ -86,7 +86,14 @@ export function longJobs(
           state: "running",
           names: ["worker"],
         }));
-      const [claimed] = yield* how === "claim in a transaction" ? sql.transaction(claim) : claim();
+      function* claimAndAnnounce() {
+        yield* sql.lock("things", { id });
+        yield* sql.push(id);
+        return yield* claim();
+      }
+      const [claimed] = yield* how === "claim in a transaction"
+        ? sql.transaction(claimAndAnnounce)
+        : claim();
       if (!claimed) continue;
       const where = how === "finish anyway" ? { id } : { id, state: "running" };
       yield* sql.update("things", where, () => ({ state: "done" }));
@@ -100,6 +107,40 @@ export function longJobs(
       return (yield* sql.update("things", { id }, () => ({ state: "cancelled" }))) && ok;
     });
   return { steps: { cancel: {} }, thing: { state: "queued" }, routes: { cancel }, poll };
+}
+
+/** A worker adds 5 to a total while it has locked its job. A request adds 1, and also touches the job. */
+export function lockedTotals(stale: "request" | "worker"): Feature {
+  function* add(sql: Connection, parent: number, amount: number, isStale: boolean): Routine {
+    const [seen] = isStale ? yield* sql.select("totals", { parent }) : [];
+    yield* sql.update("totals", { parent }, (row) => ({ count: (seen ?? row).count + amount }));
+  }
+  const routes: Feature["routes"] = {
+    *create({ sql, text }) {
+      const [{ id }] = (yield* sql.transaction(function* () {
+        const rows = yield* sql.insert("things", { state: "queued", text });
+        yield* sql.insert("totals", { parent: rows[0]?.id ?? 0 });
+        return rows;
+      })) as [Row];
+      return { body: id };
+    },
+    *show({ sql, id }) {
+      const [total] = yield* sql.select("totals", { parent: id });
+      return { body: { count: total?.count } };
+    },
+    *add({ sql, id }) {
+      yield* add(sql, id, 1, stale === "request");
+      return (yield* sql.update("things", { id }, () => ({ parent: 1 }))) && ok;
+    },
+  };
+  function* poll(sql: Connection): Routine {
+    for (const { id } of yield* sql.select("things", { state: "queued" }))
+      yield* sql.transaction(function* () {
+        yield* sql.update("things", { id }, () => ({ state: "done" }));
+        yield* add(sql, id, 5, stale === "worker");
+      });
+  }
+  return { steps: { add: {} }, routes, poll };
 }
 
 /** A timer in the application sends each submitted thing after a delay. Until then, its owner can cancel it. */
