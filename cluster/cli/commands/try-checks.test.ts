@@ -36,7 +36,7 @@ t.test("try says whether each `find` works", async (t) => {
 t.test("try masks the tokens that no step uses, but not a message about a field", async (t) => {
   const responses = {
     "/looked-up": [200, { id: "u7", fencingToken: "1234", token: "LEAK1".repeat(99) }],
-    "/whole": [200, { secretKey: "LEAK2", link: "/reset?token=LEAK3" }],
+    "/whole": [200, { secretKey: '-a"LEAK2', csrf: "LEAK6", link: "/reset?token=LEAK3" }],
     "/bad": [400, { password: "needs 12 characters", access: "eyJhbGciOiJI.eyJzdWIiOiJ1.LEAK4" }],
     "/busy": [200, { error: "busy", token: "LEAK5" }],
   };
@@ -63,7 +63,7 @@ operations:
 
   t.notMatch(stdout + stderr, "LEAK");
   t.match(stdout, 'GET /looked-up: 200 {"id":"u7","fencingToken":"1234","token":"***  ->  holds');
-  t.match(stdout, '->  ok {"secretKey":"***","link":"/reset?token=***"}');
+  t.match(stdout, '->  ok {"secretKey":"***","csrf":"***","link":"/reset?token=***"}');
   t.match(stdout, '400 {"password":"needs 12 characters","access":"***"}');
   t.match(stdout, '\n    info 200 {"error":"busy","token":"***"}');
 });

@@ -21,7 +21,7 @@ import {
   secretLengthMin,
 } from "../../interfaces/secrets/secrets.ts";
 import { envLine } from "../compose/read-env-file.ts";
-import { isSecretName } from "../system-secrets.ts";
+import { isSecretName, tokenName } from "../system-secrets.ts";
 import { isDependency, isProgram } from "./file-kinds.ts";
 
 // A run must stay repeatable, so it masks only known secrets and named variables (`hideByName`). A file that gets published
@@ -193,13 +193,19 @@ export function redactFile(name: string, text: string, onFound?: (secret: string
   return JSON.stringify(revived, null, name.endsWith(".json") ? 2 : 0);
 }
 
+/** A field of JSON, which may be cut off inside its string. */
+const stringField = /("([\w-]+)"\s*:\s*")((?:\\.|[^"\\])*)/g;
+/** A fencing token, or a message of short words, as in `"password": "too short"`. */
+const isPlainInResponse = /^\d*$|^(\S{1,19} )+\S{1,19}$/;
+
 /** Masks the tokens in a response. One that no step uses is no known secret. */
 export function redactResponse(text: string): string {
-  // A fencing token stays, and so does a message, as in `"password": "too short"`.
   const mask = (whole: string, before: string, secret: string): string =>
-    /^\d+$| /.test(secret) || isCode.test(secret) ? whole : `${before}***`;
-  // The added quote ends a string that was cut off.
-  return anywhere.reduce((rest, pattern) => rest.replace(pattern, mask), `${text}"`).slice(0, -1);
+    isPlainInResponse.test(secret) || isCode.test(secret) ? whole : `${before}***`;
+  const named = text.replace(stringField, (whole, before, name, secret) =>
+    tokenName.test(name) || secretKey.test(name) ? mask(whole, before, secret) : whole,
+  );
+  return anywhere.reduce((rest, pattern) => rest.replace(pattern, mask), named);
 }
 
 /** Whether `value` is only words, and follows a name such as `token`. A random string has digits, or cannot be pronounced. */
