@@ -309,6 +309,33 @@ t.test("a write that fails on its own is announced, and counted next to a findin
   ]);
 });
 
+t.test("a slow pair shows progress from its first controls on, and a quick one adds none", (t) => {
+  const linesOf = (delayMs: number) => {
+    const lines: { text: string; atMs: number }[] = [];
+    const { result } = run("edit+star", {}, ({ openClient, clock }) => ({
+      onProgress: (text) => lines.push({ text, atMs: clock.now() / 1e6 }),
+      openClient(...given) {
+        const client = openClient(...given);
+        return {
+          ...client,
+          invoke: (call, done) =>
+            void clock.setTimer(call.f === "create" ? delayMs : 0, () => client.invoke(call, done)),
+        };
+      },
+    }));
+    t.equal(result.verdict, "valid");
+    return lines;
+  };
+  const isReminder = (line?: { text: string }) => line?.text.startsWith("edit+star: still running");
+  const slow = linesOf(8000);
+  const gapsMs = slow.map(({ atMs }, at) => atMs - (slow[at - 1]?.atMs ?? atMs));
+
+  t.ok(Math.max(...gapsMs) < 45_000, `the longest silence was ${Math.max(...gapsMs)} ms`);
+  t.ok(Math.min(...gapsMs.filter((_, at) => isReminder(slow[at]))) >= 30_000);
+  t.same(linesOf(0).filter(isReminder), []);
+  t.end();
+});
+
 t.test("a step called `page` hides the number of the page", async (t) => {
   const site = [{ name: "page", http: "POST /pages", value: `\${body.id}` }];
   const explore = { reads: [`GET /pages/\${page}`] };

@@ -9,6 +9,7 @@ import {
 import { inParallel, type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { SnapshotRead } from "../../interfaces/exploration.ts";
 import { racedReads, sourcesOf } from "../plan/scenarios.ts";
+import type { Progress } from "./progress.ts";
 import type { Snapshot } from "./responses.ts";
 import { type SenderOptions, type Sent, TrialCalls, type Via } from "./trial-calls.ts";
 import { labelOf, type OwnCall, type Party, TrialObjects } from "./trial-objects.ts";
@@ -73,10 +74,12 @@ export class TrialSender {
   readonly fastestMs: Map<string, number> = new Map();
   readonly calls: TrialCalls;
   readonly #options: SenderOptions;
+  readonly #progress: Progress;
   readonly #reads: ReadonlyMap<string, SnapshotRead>;
 
-  constructor(options: SenderOptions) {
+  constructor(options: SenderOptions, progress: Progress) {
     this.#options = options;
+    this.#progress = progress;
     this.calls = new TrialCalls(options);
     this.#reads = racedReads(options);
   }
@@ -89,6 +92,7 @@ export class TrialSender {
     conduct: Conduct = plainly(action),
     staging?: Staging,
   ): Routine<SentTrial | string> {
+    this.#progress.remind(`${pair.name}: still running (${this.count} trials and controls so far)`);
     const objects = new TrialObjects(++this.count, pair, this.#options);
     const trial = { objects, scenario, staging, setup: [] };
     this.calls.wasRefused = false;

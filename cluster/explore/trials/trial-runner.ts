@@ -13,6 +13,7 @@ import { type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { type JournalLine, nemesisLine } from "../../../workloads/clients/recorder.ts";
 import { Deadline } from "../../interfaces/utilities/deadline.ts";
 import type { ExplorerOptions } from "../explorer-options.ts";
+import { Progress } from "./progress.ts";
 import type { Snapshot } from "./responses.ts";
 import {
   type Action,
@@ -39,7 +40,6 @@ export type Group = {
 };
 
 const pollMs = 250;
-const progressNs = 30e9;
 /** How many of a batch's last tests may have caused an outage. An exit may be noticed one trial late. */
 const suspectsMax: Record<OutageLine["kind"], number> = {
   "unfinished-work": 1,
@@ -62,6 +62,7 @@ export class TrialRunner {
   outageCount = 0;
   /** Whether the current boot has had an outage. */
   isDamaged = false;
+  readonly #progress: Progress;
   readonly #snapshots: Snapshots;
   readonly #groups = new Set<Group>();
   readonly #start: Deadline;
@@ -72,8 +73,9 @@ export class TrialRunner {
   #suspects: TrialLine[] = [];
 
   constructor(options: ExplorerOptions) {
-    this.options = options;
-    this.sender = new TrialSender(options);
+    this.#progress = new Progress(options.clock, options.onProgress);
+    this.options = { ...options, onProgress: (line) => this.#progress.print(line) };
+    this.sender = new TrialSender(options, this.#progress);
     this.#snapshots = new Snapshots(options);
     this.#start = new Deadline(options.clock, options.recoveryMs);
     this.#endNs = options.clock.now() + options.budgetMs * 1e6;
@@ -152,15 +154,7 @@ export class TrialRunner {
       this.#keep(group, yield* this.send(group, { order, isControl: true }));
     if (group.pair.kind === "sweep" && group.open.length > count) yield* this.drain();
     const suspects: TrialLine[] = [];
-    const { clock, onProgress } = this.options;
-    let announcedNs = clock.now();
     for (const action of tests) {
-      if (clock.now() > announcedNs + progressNs) {
-        onProgress(
-          `${group.pair.name}: still running (${this.sender.count} trials and controls so far)`,
-        );
-        announcedNs = clock.now();
-      }
       const sent = yield* this.send(group, action);
       if (sent === undefined) return;
       const hasMissed = Boolean(action.fault ?? action.hold) && sent.line.trace === undefined;
@@ -245,12 +239,8 @@ export class TrialRunner {
         : `observing each trial again ${drainMs / 1000}s after its end. To finish sooner, add \`drained\` or lower \`timeouts.drain\``,
     );
     let shared = { reads: {} as Snapshot, atNs: -Infinity };
-    let announcedNs = clock.now();
     for (const [done, group] of groups.sort((a, b) => endOf(a) - endOf(b)).entries()) {
-      if (clock.now() > announcedNs + progressNs) {
-        onProgress(`observing the trials again: ${done} of ${groups.length} groups done`);
-        announcedNs = clock.now();
-      }
+      this.#progress.remind(`observing the trials again: ${done} of ${groups.length} groups done`);
       // `drained` knows nothing about caches.
       const differs = this.#differing(group).length > 0;
       const wait = new Deadline(clock, drain && !differs ? 0 : drainMs, endOf(group));
