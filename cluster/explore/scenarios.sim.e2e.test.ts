@@ -4,6 +4,7 @@ import { sleep } from "../../nemesis/actor/interpreter.ts";
 import { exploreFeature, type Feature, hasText, ok, type Route } from "./testing/framework.ts";
 import { cache, context, defaults, listing } from "./testing/read-features.ts";
 import {
+  countedItems,
   deliveries,
   lockedTotals,
   longJobs,
@@ -283,11 +284,13 @@ t.test("a read that names no object gets the steps that fill it", async (t) => {
 });
 
 t.test("a cancelled job may keep the values of its claim, but not finish", async (t) => {
-  const codesOf = (how: Parameters<typeof longJobs>[0]) =>
-    run(t, longJobs(how), "cancel+work of create").results.map(({ code }) => code);
+  const codesOf = (...how: Parameters<typeof longJobs>) =>
+    run(t, longJobs(...how), "cancel+work of create").results.map(({ code }) => code);
 
   t.same(codesOf("finish if running"), ["started-work"]);
   t.same(codesOf("claim in a transaction"), ["started-work"], "the request waits for that commit");
+  for (const cancelHow of ["logs first", "saves the row"] as const)
+    t.same(codesOf("claim in a transaction", cancelHow), ["started-work"], cancelHow);
   t.same(codesOf("finish anyway")[0], "illegal-state");
   t.same(codesOf("count anyway")[0], "illegal-state", "the claim only returned that column");
 });
@@ -295,6 +298,8 @@ t.test("a cancelled job may keep the values of its claim, but not finish", async
 t.test("a wait for a worker's lock excuses no lost update", async (t) => {
   for (const stale of ["request", "worker"] as const)
     t.equal(run(t, lockedTotals(stale), "add+work of create").verdict, "invalid", stale);
+  t.equal(run(t, countedItems("recount"), "add+work of create").verdict, "invalid", "a subquery");
+  t.equal(run(t, countedItems("lock and recount"), "add+work of create").verdict, "valid");
 });
 
 t.test("`idempotent` excuses only the repeat of one call", async (t) => {

@@ -5,7 +5,7 @@ import { actorName, type Hold, roleOf, writtenWordsOf } from "porcupine-ts/inter
 import { inParallel, type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { Aim, SeenCall } from "../../interfaces/named-calls.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
-import { firstWriteFrom, isCommit, isWrite, labelOf, usesWritesOf } from "../plan/conflicts.ts";
+import { firstWriteFrom, isCommit, isWrite, labelOf } from "../plan/conflicts.ts";
 import type { Conduct, Conducted } from "../trials/send-trials.ts";
 import type { Sent } from "../trials/trial-calls.ts";
 import { markedIn } from "./call-watch.ts";
@@ -261,28 +261,26 @@ class ForcedOrder {
       open.call = { ...open.call, failure };
   }
 
-  /** The poll of a worker may be its claim too. */
+  /** What the worker had committed when the request arrived. A request that waits for its lock arrives after the next commit. */
   #committedWords(): string[] {
-    const before = [this.#own.watch.released ?? [], this.#workBeforeRequest()].flat();
-    const durable = before.slice(0, before.findLastIndex(({ kind }) => kind === "write") + 1);
-    return [...new Set(durable.filter(isWrite).flatMap(writtenWordsOf))];
-  }
-
-  /** A request that waits for the worker's lock comes after the next commit, unless the worker uses what it has already written. */
-  #workBeforeRequest(): SeenCall[] {
     const [{ calls }, { slot, blockedAt }] = this.#actors;
+    // The poll of a worker may be its claim too.
+    const wordsBefore = (end: number) =>
+      durableWordsOf([this.#own.watch.released ?? [], calls.slice(0, end)].flat());
     const hit = calls.indexOf(this.#hit as SeenCall);
-    const [before, after] = [calls.slice(0, hit), calls.slice(hit)];
-    if (typeof blockedAt !== "object") return before;
-    const commit = after.findIndex(
-      (one) => one.kind === "write" && one.callee === blockedAt.callee,
+    if (typeof blockedAt !== "object") return wordsBefore(hit);
+    const commit = calls.findIndex(
+      ({ kind, callee }, at) => at >= hit && kind === "write" && callee === blockedAt.callee,
     );
-    const awaited = after.slice(0, commit + 1);
-    const block = this.#trace.findIndex(({ isBlocked }) => isBlocked);
-    const written = this.#trace
-      .slice(0, block)
-      .flatMap((one) => (one.slot === slot && one.call.kind === "write" ? one.call : []));
-    return awaited.some((call) => usesWritesOf(call, written)) ? before : [...before, ...awaited];
+    // The request began these writes before that commit, so a column that both write may have lost an update.
+    const contested = this.#trace
+      .slice(0, this.#trace.findIndex(({ isBlocked }) => isBlocked) + 1)
+      .flatMap((one) => (one.slot === slot && isWrite(one.call) ? writtenWordsOf(one.call) : []))
+      .map((word) => word.toLowerCase());
+    const awaited = wordsBefore(commit + 1).filter(
+      (word) => !contested.includes(word.toLowerCase()),
+    );
+    return [...new Set([...wordsBefore(hit), ...awaited])];
   }
 
   /** The call that was blocked last, or else the first write after the hold. */
@@ -294,6 +292,12 @@ class ForcedOrder {
     const write = firstWriteFrom(own, indexOfHold(own, hold), others);
     return write && { f: this.#actors[0].f, call: labelOf(write) };
   }
+}
+
+/** The words of the writes up to the last commit. */
+function durableWordsOf(calls: readonly SeenCall[]): string[] {
+  const durable = calls.slice(0, calls.findLastIndex(({ kind }) => kind === "write") + 1);
+  return [...new Set(durable.filter(isWrite).flatMap(writtenWordsOf))];
 }
 
 function isOnConnection(call: SeenCall, of: SeenCall | "unknown" | undefined): boolean {

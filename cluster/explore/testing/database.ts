@@ -81,6 +81,16 @@ export class Connection {
     return this.#run(`UPDATE ${table}`, "write", where, work, text);
   }
 
+  /** Sets a thing's count with a subquery. As in PostgreSQL, that keeps its result while the update waits for a lock. */
+  recount(id: number, table: string): Routine<Row[]> {
+    const text = `UPDATE things SET count = (SELECT count(*) FROM ${table} WHERE parent = ?)`;
+    const work = () => {
+      const count = this.#find(table, { parent: id }).length;
+      return this.#changed("things", { id }, () => ({ count }));
+    };
+    return this.#run("UPDATE things", "write", { count: id }, work, text);
+  }
+
   /** Deletes the first row that matches, in one statement. */
   claim(table: string, where: Where): Routine<Row[]> {
     return this.#run(`DELETE ${table}`, "write", where, () => {

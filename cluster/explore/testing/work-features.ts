@@ -78,6 +78,7 @@ export function polledTotals(how: "read and write" | "increment"): Feature {
 /** A worker claims a job, and finishes it in a second commit. Its owner may cancel it in between. */
 export function longJobs(
   how: "finish anyway" | "finish if running" | "count anyway" | "claim in a transaction",
+  cancelHow?: "logs first" | "saves the row",
 ): Feature {
   function* poll(sql: Connection): Routine {
     for (const { id } of yield* sql.select("things", { state: "queued" })) {
@@ -89,6 +90,7 @@ export function longJobs(
       function* claimAndAnnounce() {
         yield* sql.lock("things", { id });
         yield* sql.push(id);
+        yield* sql.insert("events", { parent: id });
         return yield* claim();
       }
       const [claimed] = yield* how === "claim in a transaction"
@@ -100,13 +102,34 @@ export function longJobs(
       if (how === "count anyway") yield* sql.update("things", { id }, () => ({ count: 5 }));
     }
   }
-  const cancel = ({ sql, id }: Request) =>
-    sql.transaction(function* (): Routine<Reply> {
+  function* cancel({ sql, id }: Request): Routine<Reply> {
+    if (cancelHow === "logs first") yield* sql.insert("events", { parent: id });
+    return yield* sql.transaction(function* (): Routine<Reply> {
       const [row] = yield* sql.lock("things", { id });
       if (row?.state === "done" || row?.state === "cancelled") return 409;
-      return (yield* sql.update("things", { id }, () => ({ state: "cancelled" }))) && ok;
+      const saved = { ...(cancelHow === "saves the row" && row), state: "cancelled" };
+      return (yield* sql.update("things", { id }, () => saved)) && ok;
     });
+  }
   return { steps: { cancel: {} }, thing: { state: "queued" }, routes: { cancel }, poll };
+}
+
+/** A worker and a request each add an item to a thing, and update its count in the same transaction. */
+export function countedItems(how: "recount" | "lock and recount"): Feature {
+  const add = ({ sql, id }: Request) =>
+    sql.transaction(function* (): Routine<Reply> {
+      if (how === "lock and recount") yield* sql.lock("things", { id });
+      yield* sql.insert("items", { parent: id });
+      return (yield* sql.recount(id, "items")) && ok;
+    });
+  function* poll(sql: Connection): Routine {
+    for (const { id } of yield* sql.select("things", { state: "queued" }))
+      yield* sql.transaction(function* () {
+        yield* sql.update("things", { id }, ({ count }) => ({ state: "done", count: count + 1 }));
+        yield* sql.insert("items", { parent: id });
+      });
+  }
+  return { steps: { add: {} }, thing: { state: "queued" }, routes: { add }, poll };
 }
 
 /** A worker adds 5 to a total while it has locked its job. A request adds 1, and also touches the job. */
