@@ -1,5 +1,5 @@
 import t from "tap";
-import { redactFile } from "./redact.ts";
+import { redactFile, redactResponse } from "./redact.ts";
 
 t.test("in a program, plain words under a name such as token are not a secret", async (t) => {
   const code = `const TOKEN = 'identifier', CSRF_TOKEN = 'X-CSRF-Token', token = 'placeholder';
@@ -23,4 +23,20 @@ t.test("passwords and real-looking tokens in a program are secrets", async (t) =
   };
   for (const [name, value] of Object.entries(secrets))
     t.equal(redactFile("login.js", `${name} = "${value}";`), `${name} = "***";`);
+});
+
+t.test("a response loses a token that is cut off, or that starts a form", async (t) => {
+  const cases = {
+    '200 {"body":"{\\"token\\":\\"a1B2c3': '200 {"body":"{\\"token\\":\\"***',
+    '200 <script>x = {token: "a1B2c3': '200 <script>x = {token: "***',
+    "200 access_token=a1B2c3&scope=repo": "200 access_token=***&scope=repo",
+    "409 stale token=17": "409 stale token=17",
+  };
+  for (const [response, masked] of Object.entries(cases)) t.equal(redactResponse(response), masked);
+});
+
+t.test("a response can have a string of 10 MB", async (t) => {
+  const file = `{"file":"${"a".repeat(10e6)}"`;
+
+  t.ok(redactResponse(`${file},"csrf":"a1B2c3"}`) === `${file},"csrf":"***"}`);
 });

@@ -194,7 +194,9 @@ export function redactFile(name: string, text: string, onFound?: (secret: string
 }
 
 /** A field of JSON, which may be cut off inside its string. */
-const stringField = /("([\w-]+)"\s*:\s*")((?:\\.|[^"\\])*)/g;
+const stringField = /("([\w-]+)"\s*:\s*")([^"\\]*(?:\\.[^"\\]*)*)/g;
+/** The first field of a form, as in the response of an OAuth server. */
+const formField = new RegExp(String.raw`((?:^|[\s"])[\w-]{0,30}${names}=)(\w[^\s"'&#\\]*)`, "gi");
 /** A fencing token, or a message of short words, as in `"password": "too short"`. */
 const isPlainInResponse = /^\d*$|^(\S{1,19} )+\S{1,19}$/;
 
@@ -205,7 +207,10 @@ export function redactResponse(text: string): string {
   const named = text.replace(stringField, (whole, before, name, secret) =>
     tokenName.test(name) || secretKey.test(name) ? mask(whole, before, secret) : whole,
   );
-  return anywhere.reduce((rest, pattern) => rest.replace(pattern, mask), named);
+  // The added quote ends a string that was cut off.
+  return [...anywhere, formField]
+    .reduce((rest, pattern) => rest.replace(pattern, mask), `${named}"`)
+    .slice(0, -1);
 }
 
 /** Whether `value` is only words, and follows a name such as `token`. A random string has digits, or cannot be pronounced. */
