@@ -6,6 +6,7 @@ import { cache, context, defaults, listing } from "./testing/read-features.ts";
 import {
   countedItems,
   deliveries,
+  doubledCounts,
   lockedTotals,
   longJobs,
   polledTotals,
@@ -284,8 +285,9 @@ t.test("a read that names no object gets the steps that fill it", async (t) => {
 });
 
 t.test("a cancelled job may keep the values of its claim, but not finish", async (t) => {
-  const codesOf = (...how: Parameters<typeof longJobs>) =>
-    run(t, longJobs(...how), "cancel+work of create").results.map(({ code }) => code);
+  const codesOf = (...how: Parameters<typeof longJobs>) => [
+    ...new Set(run(t, longJobs(...how), "cancel+work of create").results.map(({ code }) => code)),
+  ];
 
   t.same(codesOf("finish if running"), ["started-work"]);
   t.same(codesOf("claim in a transaction"), ["started-work"], "the request waits for that commit");
@@ -300,6 +302,8 @@ t.test("a wait for a worker's lock excuses no lost update", async (t) => {
     t.equal(run(t, lockedTotals(stale), "add+work of create").verdict, "invalid", stale);
   t.equal(run(t, countedItems("recount"), "add+work of create").verdict, "invalid", "a subquery");
   t.equal(run(t, countedItems("lock and recount"), "add+work of create").verdict, "valid");
+  const { results } = run(t, doubledCounts(), "double+work of create");
+  t.same(new Set(results.map(({ code }) => code)), new Set(["illegal-state"]), "only one commit");
 });
 
 t.test("`idempotent` excuses only the repeat of one call", async (t) => {

@@ -92,7 +92,9 @@ function linesOfTwo(
       ...more?.[at],
     }));
     const isBefore = readers < 2 && slots.every((slot) => roles[slot] === "read");
-    const usual = isBefore ? application.before : { ...application.after, ...behaviour.usual };
+    const own = order === "10" && actors.reversed;
+    const after = { ...application.after, ...behaviour.usual, ...own };
+    const usual = isBefore ? application.before : after;
     const reads = readsOf(application, isControl ? usual : behaviour.world(application), id + 1);
     reads["charges"] = { ...reads["charges"], ...actors.charges };
     for (const slot of slots.filter((one) => roles[one] === "read")) {

@@ -56,6 +56,13 @@ const viewing = (inRace: readonly number[], atEnd = 3): Partial<Behaviour> => ({
 
 const claimed: Actors = { committed: ({ state, count }) => ["UPDATE", "SET", state, count] };
 
+/** A worker has committed a field. Both orders leave the same value in it, and the race leaves another. */
+const claiming = (field: string, usual: unknown, inRace: unknown): Partial<Behaviour> => ({
+  usual: { more: { [field]: usual } },
+  world: done(() => ({ more: { [field]: inRace } })),
+  actors: { committed: () => [field] },
+});
+
 export const races: Readonly<Record<string, Behaviour>> = {
   "serves both calls": correct(undefined, {}),
 
@@ -143,9 +150,19 @@ export const races: Readonly<Record<string, Behaviour>> = {
 
   "keeps a number that a worker had committed": correct(
     "started-work",
-    claimed,
+    { ...claimed, reversed: { count: 120 } },
     done((_, { count }) => ({ count })),
   ),
+  "keeps the lock of a claim": { ...correct("started-work", {}), ...claiming("lock", null, 7) },
+  "keeps the flag of a claim": { ...correct("started-work", {}), ...claiming("busy", false, true) },
+  "keeps the note of a claim": {
+    ...correct("started-work", {}),
+    ...claiming("notes", [1], [1, 2]),
+  },
+  "counts a repeated claim": { ...correct("started-work", {}), ...claiming("attempts", 1, 2) },
+  "saves a repeated claim": { ...correct("started-work", {}), ...claiming("version", 3, 4) },
+  "loses the decrement of a claim": { ...wrong("illegal-state", {}), ...claiming("stock", 0, 1) },
+  "loses the flag of a claim": { ...wrong("illegal-state", {}), ...claiming("ready", true, false) },
   "overwrites a state that a worker had committed": wrong(
     "illegal-state",
     claimed,

@@ -263,24 +263,24 @@ class ForcedOrder {
 
   /** What the worker had committed when the request arrived. A request that waits for its lock arrives after the next commit. */
   #committedWords(): string[] {
-    const [{ calls }, { slot, blockedAt }] = this.#actors;
+    const [{ calls }, { blockedAt }] = this.#actors;
+    const { calls: usual, hold, slot } = this.#order;
+    const commitIn = (some: readonly SeenCall[], from: number) =>
+      some.findIndex(
+        ({ kind, callee }, at) =>
+          at >= from &&
+          kind === "write" &&
+          typeof blockedAt === "object" &&
+          callee === blockedAt.callee,
+      );
+    const [hit, own = []] = [calls.indexOf(this.#hit as SeenCall), usual[slot]];
+    // After its last commit, a worker has finished, so the request must leave the state of a control.
+    const goesOn = own.findLastIndex(isWrite) > commitIn(own, indexOfHold(own, hold));
+    const end = goesOn ? Math.max(hit, commitIn(calls, hit) + 1) : hit;
     // The poll of a worker may be its claim too.
-    const wordsBefore = (end: number) =>
-      durableWordsOf([this.#own.watch.released ?? [], calls.slice(0, end)].flat());
-    const hit = calls.indexOf(this.#hit as SeenCall);
-    if (typeof blockedAt !== "object") return wordsBefore(hit);
-    const commit = calls.findIndex(
-      ({ kind, callee }, at) => at >= hit && kind === "write" && callee === blockedAt.callee,
-    );
-    // The request began these writes before that commit, so a column that both write may have lost an update.
-    const contested = this.#trace
-      .slice(0, this.#trace.findIndex(({ isBlocked }) => isBlocked) + 1)
-      .flatMap((one) => (one.slot === slot && isWrite(one.call) ? writtenWordsOf(one.call) : []))
-      .map((word) => word.toLowerCase());
-    const awaited = wordsBefore(commit + 1).filter(
-      (word) => !contested.includes(word.toLowerCase()),
-    );
-    return [...new Set([...wordsBefore(hit), ...awaited])];
+    const before = [this.#own.watch.released ?? [], calls.slice(0, end)].flat();
+    const durable = before.slice(0, before.findLastIndex(({ kind }) => kind === "write") + 1);
+    return [...new Set(durable.filter(isWrite).flatMap(writtenWordsOf))];
   }
 
   /** The call that was blocked last, or else the first write after the hold. */
@@ -292,12 +292,6 @@ class ForcedOrder {
     const write = firstWriteFrom(own, indexOfHold(own, hold), others);
     return write && { f: this.#actors[0].f, call: labelOf(write) };
   }
-}
-
-/** The words of the writes up to the last commit. */
-function durableWordsOf(calls: readonly SeenCall[]): string[] {
-  const durable = calls.slice(0, calls.findLastIndex(({ kind }) => kind === "write") + 1);
-  return [...new Set(durable.filter(isWrite).flatMap(writtenWordsOf))];
 }
 
 function isOnConnection(call: SeenCall, of: SeenCall | "unknown" | undefined): boolean {

@@ -88,9 +88,9 @@ export function longJobs(
           names: ["worker"],
         }));
       function* claimAndAnnounce() {
-        yield* sql.lock("things", { id });
+        if (!(yield* sql.lock("things", { id, state: "queued" }))[0]) return [];
         yield* sql.push(id);
-        yield* sql.insert("events", { parent: id });
+        yield* sql.insert("parts", { parent: id });
         return yield* claim();
       }
       const [claimed] = yield* how === "claim in a transaction"
@@ -103,7 +103,7 @@ export function longJobs(
     }
   }
   function* cancel({ sql, id }: Request): Routine<Reply> {
-    if (cancelHow === "logs first") yield* sql.insert("events", { parent: id });
+    if (cancelHow === "logs first") yield* sql.insert("parts", { parent: id });
     return yield* sql.transaction(function* (): Routine<Reply> {
       const [row] = yield* sql.lock("things", { id });
       if (row?.state === "done" || row?.state === "cancelled") return 409;
@@ -114,7 +114,7 @@ export function longJobs(
   return { steps: { cancel: {} }, thing: { state: "queued" }, routes: { cancel }, poll };
 }
 
-/** A worker and a request each add an item to a thing, and update its count in the same transaction. */
+/** A worker's claim and a request each add an item to a thing, and update its count in the same transaction. */
 export function countedItems(how: "recount" | "lock and recount"): Feature {
   const add = ({ sql, id }: Request) =>
     sql.transaction(function* (): Routine<Reply> {
@@ -123,13 +123,32 @@ export function countedItems(how: "recount" | "lock and recount"): Feature {
       return (yield* sql.recount(id, "items")) && ok;
     });
   function* poll(sql: Connection): Routine {
-    for (const { id } of yield* sql.select("things", { state: "queued" }))
+    for (const { id } of yield* sql.select("things", { state: "queued" })) {
       yield* sql.transaction(function* () {
-        yield* sql.update("things", { id }, ({ count }) => ({ state: "done", count: count + 1 }));
+        yield* sql.update("things", { id }, ({ count }) => ({ state: "busy", count: count + 1 }));
         yield* sql.insert("items", { parent: id });
       });
+      yield* sql.update("things", { id }, () => ({ state: "done" }));
+    }
   }
   return { steps: { add: {} }, thing: { state: "queued" }, routes: { add }, poll };
+}
+
+/** A worker adds 1 to a count in its only commit. A request doubles the count that it read before it took the lock. */
+export function doubledCounts(): Feature {
+  const double = ({ sql, id }: Request) =>
+    sql.transaction(function* (): Routine<Reply> {
+      const [{ count }] = (yield* sql.select("things", { id })) as [Row];
+      yield* sql.lock("things", { id });
+      return (yield* sql.update("things", { id }, () => ({ count: 2 * count }))) && ok;
+    });
+  function* poll(sql: Connection): Routine {
+    for (const { id } of yield* sql.select("things", { state: "queued" }))
+      yield* sql.transaction(() =>
+        sql.update("things", { id }, ({ count }) => ({ state: "done", count: count + 1 })),
+      );
+  }
+  return { steps: { double: {} }, thing: { state: "queued", count: 3 }, routes: { double }, poll };
 }
 
 /** A worker adds 5 to a total while it has locked its job. A request adds 1, and also touches the job. */
