@@ -4,7 +4,7 @@ import { type Difference, growthOf } from "../compare/differences.ts";
 import { writesOf } from "../lines.ts";
 import { isColumnOf, suggests } from "../normalize/names.ts";
 import { isItem, listNameOf, nameOf, valuesAt } from "../normalize/places.ts";
-import { isEmpty, isWord, marksOf, textOf } from "../normalize/values.ts";
+import { isEmpty, isWord, lacking, marksOf, textOf } from "../normalize/values.ts";
 import type { Scene } from "./scene.ts";
 
 /**
@@ -22,11 +22,11 @@ export function isMixedRead(difference: Difference, { trial, pair, learned }: Sc
 
 /** Whether the worker had written this field before its hold, as it does with `startedAt` or `progress`. */
 export function isStartedWork(difference: Difference, scene: Scene): boolean {
-  const { read, expected, source } = difference;
+  const { read, expected, observed, source } = difference;
   const { trial } = scene;
   const name = isItem(difference) ? listNameOf(difference) : nameOf(difference);
   // A state such as `cancelled` must not be overwritten, although the claim names that field too.
-  const replacesData = expected.some(isWord) || marksOf(expected).length > 0;
+  const replacesData = lacking(expected, observed).some(isWord) || marksOf(expected).length > 0;
   return (
     !source &&
     !replacesData &&

@@ -157,7 +157,15 @@ export const races: Readonly<Record<string, Behaviour>> = {
   "keeps the flag of a claim": { ...correct("started-work", {}), ...claiming("busy", false, true) },
   "keeps the note of a claim": {
     ...correct("started-work", {}),
-    ...claiming("notes", [1], [1, 2]),
+    ...claiming("notes", ["cancelled"], ["claimed", "cancelled"]),
+  },
+  "keeps the row of a claim": {
+    ...correct("started-work", {}),
+    ...claiming("notes", [{ event: "cancelled" }], [{ event: "claimed" }, { event: "cancelled" }]),
+  },
+  "replaces a note with those of two claims": {
+    ...wrong("repeated-data", {}),
+    ...claiming("notes", ["cancelled"], ["claimed", "claimed"]),
   },
   "counts a repeated claim": { ...correct("started-work", {}), ...claiming("attempts", 1, 2) },
   "saves a repeated claim": { ...correct("started-work", {}), ...claiming("version", 3, 4) },
