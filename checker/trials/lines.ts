@@ -140,6 +140,8 @@ export type TrialLine = {
   readonly miss?: string;
   /** If a worker was held: the words in the writes that it had committed by then, such as their tables and columns. */
   readonly committed?: readonly string[];
+  /** Next to `committed`: the words in the request's writes, apart from its insertions. */
+  readonly requested?: readonly string[];
   /** After a server error: the last call between services that failed, with the kind of its error. */
   readonly failure?: string;
   /** In a forced order: the call that followed the other actor's writes, and may so have relied on older data. */

@@ -302,8 +302,15 @@ t.test("a wait for a worker's lock excuses no lost update", async (t) => {
     t.equal(run(t, lockedTotals(stale), "add+work of create").verdict, "invalid", stale);
   t.equal(run(t, countedItems("recount"), "add+work of create").verdict, "invalid", "a subquery");
   t.equal(run(t, countedItems("lock and recount"), "add+work of create").verdict, "valid");
-  const { results } = run(t, doubledCounts(), "double+work of create");
-  t.same(new Set(results.map(({ code }) => code)), new Set(["illegal-state"]), "only one commit");
+  for (const [feature, pair] of [
+    [doubledCounts(), "double+work of create"],
+    [lockedTotals("worker", "doubles"), "add+work of create"],
+  ] as const)
+    t.same(
+      new Set(run(t, feature, pair).results.map(({ code }) => code)),
+      new Set(["illegal-state"]),
+      pair,
+    );
 });
 
 t.test("`idempotent` excuses only the repeat of one call", async (t) => {

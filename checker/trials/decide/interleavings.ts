@@ -1,6 +1,6 @@
 // A read and a worker have many steps by nature, so another actor may rightly come between two of them.
 import type { Observed } from "../compare/controls.ts";
-import { type Difference, growthOf } from "../compare/differences.ts";
+import type { Difference } from "../compare/differences.ts";
 import { writesOf } from "../lines.ts";
 import { isColumnOf, suggests } from "../normalize/names.ts";
 import { isItem, listNameOf, nameOf, valuesAt } from "../normalize/places.ts";
@@ -20,34 +20,45 @@ export function isMixedRead(difference: Difference, { trial, pair, learned }: Sc
   return isDetail && learned.controls.some((control) => isAlsoIn(control, difference, read));
 }
 
-/** Whether the worker had written this field before its hold, as it does with `startedAt` or `progress`. */
+/** A lost update needs two writers. A request that leaves a field blank if it goes first has only saved the whole row. */
 export function isStartedWork(difference: Difference, scene: Scene): boolean {
-  const { read, expected, observed, source } = difference;
-  const { trial } = scene;
-  const name = isItem(difference) ? listNameOf(difference) : nameOf(difference);
-  // A state such as `cancelled` must not be overwritten, although the claim names that field too.
-  const replacesData = lacking(expected, observed).some(isWord) || marksOf(expected).length > 0;
+  const isBlank = difference.expected.every((one) => isEmpty(one) || one.text === "0");
   return (
-    !source &&
-    !replacesData &&
-    !trial.reads[read]?.isStrict &&
-    (trial.committed ?? []).some((word) => isColumnOf(word, name)) &&
-    !isLostUpdate(difference, scene)
+    isClaimed(difference, scene) &&
+    (!isAmong(scene.trial.requested, difference) ||
+      (isBlank && !isLeftByBothOrders(difference, scene)))
   );
 }
 
-/** A value that both orders leave does not depend on when the request arrives. Started work can only add a trace or a retry to it. */
-function isLostUpdate(difference: Difference, { learned }: Scene): boolean {
-  const { expected } = difference;
-  const isLeftBy = (order: string) =>
-    learned.orders
-      .get(order)
-      ?.some(({ state }) => textOf(valuesAt(state, difference)) === textOf(expected));
-  const isUnset = expected.every((one) => isEmpty(one) || one.text === "false");
-  const countsRetries = (["measure", "version"] as const).some((role) =>
-    suggests(nameOf(difference), role),
+/** A value that both orders leave has surely lost an update, unless it is a lock that the worker clears or a version that a retry raises. */
+export function mayBeStartedWork(difference: Difference, scene: Scene): boolean {
+  return (
+    isClaimed(difference, scene) &&
+    (!isLeftByBothOrders(difference, scene) ||
+      difference.expected.every(isEmpty) ||
+      suggests(nameOf(difference), "version"))
   );
-  return ["01", "10"].every(isLeftBy) && growthOf(difference) <= 0 && !isUnset && !countsRetries;
+}
+
+/** Whether the worker had written this field before its hold, as it does with `startedAt` or `progress`. */
+function isClaimed(difference: Difference, { trial }: Scene): boolean {
+  const { read, expected, observed, source } = difference;
+  // A state such as `cancelled` must not be overwritten, although the claim names that field too.
+  const replacesData = lacking(expected, observed).some(isWord) || marksOf(expected).length > 0;
+  return (
+    !source && !replacesData && !trial.reads[read]?.isStrict && isAmong(trial.committed, difference)
+  );
+}
+
+function isAmong(words: readonly string[] | undefined, difference: Difference): boolean {
+  const name = isItem(difference) ? listNameOf(difference) : nameOf(difference);
+  return (words ?? []).some((word) => isColumnOf(word, name));
+}
+
+function isLeftByBothOrders(difference: Difference, { learned }: Scene): boolean {
+  const isExpected = ({ state }: Observed) =>
+    textOf(valuesAt(state, difference)) === textOf(difference.expected);
+  return ["01", "10"].every((order) => learned.orders.get(order)?.some(isExpected));
 }
 
 function isAlsoIn({ state }: Observed, { path, observed }: Difference, read: string): boolean {

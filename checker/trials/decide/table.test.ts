@@ -67,7 +67,7 @@ t.test("a worker excuses a field only if it names the field's whole words", asyn
   const verdictWith = (prefix: string) =>
     exploreGenerated(application, {
       ...(races["keeps a number that a worker had committed"] as Behaviour),
-      actors: { committed: ({ count }) => ["UPDATE", prefix + count], reversed: { count: 120 } },
+      actors: { committed: ({ count }) => ["UPDATE", prefix + count] },
     }).verdict;
 
   t.equal(verdictWith("job_"), "valid");

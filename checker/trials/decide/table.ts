@@ -3,7 +3,7 @@ import { type Difference, damageOf, growthOf, stateDamageOf } from "../compare/d
 import { suggests } from "../normalize/names.ts";
 import { isItem, listNameOf, nameOf } from "../normalize/places.ts";
 import { isMissingEntry, isUnpromised } from "./best-effort.ts";
-import { isMixedRead, isStartedWork } from "./interleavings.ts";
+import { isMixedRead, isStartedWork, mayBeStartedWork } from "./interleavings.ts";
 import { type Labelled, mostAt } from "./labels.ts";
 import { showsLaterState } from "./later-state.ts";
 import { isSign, replacesOldData } from "./recorded-failures.ts";
@@ -30,6 +30,7 @@ export type Code =
   | "mixed-read"
   | "wrong-response"
   | "started-work"
+  | "shared-field"
   | "best-effort"
   | "unclear-response"
   | "unreadable-data"
@@ -111,6 +112,14 @@ export const table: Readonly<Record<Code, Rule>> = {
     example: "A job is `cancelled`, and has `startedAt`.",
     advice: "That is usual if a request may change a running job",
     applies: isStartedWork,
+  },
+  "shared-field": {
+    outcome: "undecided",
+    meaning:
+      "A request arrives between two commits of a worker, and a field differs that [both have written](#fields-that-a-worker-and-a-request-both-write). The controls do not show whether an update is lost",
+    example: "A worker and a cancellation each raise `version`.",
+    advice: "Check whether the second write builds on the first. If it does, accept this result",
+    applies: mayBeStartedWork,
   },
   "best-effort": {
     outcome: "warning",

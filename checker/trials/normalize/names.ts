@@ -1,5 +1,5 @@
 // All that Whitewater guesses from a name. Ids and times help to normalize a response. A guess from the words of a name can
-// otherwise only turn a finding into an undecided result. Only the rule `started-work` can turn one into a warning.
+// otherwise only turn a finding into an undecided result. Only `isColumnOf` can turn one into a warning, namely `started-work`.
 import type { Value } from "./values.ts";
 
 type Guess = {

@@ -106,8 +106,8 @@ function linesOfTwo(
       const name = `${responsePrefix}${readers === 2 && slot === 1 ? "#2" : ""} to main`;
       reads[name] = { body: seen["main"]?.["body"], responseTo: "main" };
     }
-    const committed = actors.committed?.(application.names);
-    lines.push(["trial", { id, pair: pair.name, isControl, setup: [], calls, ids: {}, committed }]);
+    const words = { committed: actors.committed?.(application.names), requested: actors.requested };
+    lines.push(["trial", { id, pair: pair.name, isControl, setup: [], calls, ids: {}, ...words }]);
     lines.push(["snapshot", { trial: id, isSettled: true, reads }]);
   }
   return lines;

@@ -139,6 +139,8 @@ export type Actors = {
   readonly isIdempotent?: true;
   /** The words of the statements that a held worker had committed. */
   readonly committed?: (names: Application["names"]) => string[];
+  /** The words of the request's writes in that race. */
+  readonly requested?: string[];
   /** What a control leaves if the second actor goes first, where that differs from the other order. */
   readonly reversed?: Partial<World>;
   /** Further fields for the effects at the stand-in. */

@@ -57,11 +57,20 @@ const viewing = (inRace: readonly number[], atEnd = 3): Partial<Behaviour> => ({
 const claimed: Actors = { committed: ({ state, count }) => ["UPDATE", "SET", state, count] };
 
 /** A worker has committed a field. Both orders leave the same value in it, and the race leaves another. */
-const claiming = (field: string, usual: unknown, inRace: unknown): Partial<Behaviour> => ({
+const claiming = (
+  field: string,
+  usual: unknown,
+  inRace: unknown,
+  actors: Actors = {},
+): Partial<Behaviour> => ({
   usual: { more: { [field]: usual } },
   world: done(() => ({ more: { [field]: inRace } })),
-  actors: { committed: () => [field] },
+  actors: { committed: () => [field], ...actors },
 });
+
+/** The request writes that field too. With two usual values, each order leaves one. */
+const sharing = (field: string, [usual, reversed = usual]: unknown[], inRace: unknown) =>
+  claiming(field, usual, inRace, { requested: [field], reversed: { more: { [field]: reversed } } });
 
 export const races: Readonly<Record<string, Behaviour>> = {
   "serves both calls": correct(undefined, {}),
@@ -150,11 +159,10 @@ export const races: Readonly<Record<string, Behaviour>> = {
 
   "keeps a number that a worker had committed": correct(
     "started-work",
-    { ...claimed, reversed: { count: 120 } },
+    claimed,
     done((_, { count }) => ({ count })),
   ),
-  "keeps the lock of a claim": { ...correct("started-work", {}), ...claiming("lock", null, 7) },
-  "keeps the flag of a claim": { ...correct("started-work", {}), ...claiming("busy", false, true) },
+  "keeps the slot of a claim": { ...correct("started-work", {}), ...claiming("active", 0, 1) },
   "keeps the note of a claim": {
     ...correct("started-work", {}),
     ...claiming("notes", ["cancelled"], ["claimed", "cancelled"]),
@@ -167,10 +175,21 @@ export const races: Readonly<Record<string, Behaviour>> = {
     ...wrong("repeated-data", {}),
     ...claiming("notes", ["cancelled"], ["claimed", "claimed"]),
   },
-  "counts a repeated claim": { ...correct("started-work", {}), ...claiming("attempts", 1, 2) },
-  "saves a repeated claim": { ...correct("started-work", {}), ...claiming("version", 3, 4) },
-  "loses the decrement of a claim": { ...wrong("illegal-state", {}), ...claiming("stock", 0, 1) },
-  "loses the flag of a claim": { ...wrong("illegal-state", {}), ...claiming("ready", true, false) },
+  "saves a claim's progress": {
+    ...correct("started-work", {}),
+    ...sharing("progress", [0, 100], 50),
+  },
+  "saves a claim's lock": { ...correct("shared-field", {}), ...sharing("lock", [null], 7) },
+  "saves a repeated claim": { ...correct("shared-field", {}), ...sharing("version", [3], 4) },
+  "doubles a number without its claim": {
+    ...wrong("shared-field", {}),
+    ...sharing("price", [7, 8], 6),
+  },
+  "loses the decrement of a claim": { ...wrong("illegal-state", {}), ...sharing("stock", [0], 1) },
+  "loses a flag to a claim": {
+    ...wrong("illegal-state", {}),
+    ...sharing("visible", [false], true),
+  },
   "overwrites a state that a worker had committed": wrong(
     "illegal-state",
     claimed,

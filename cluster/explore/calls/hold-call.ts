@@ -1,7 +1,7 @@
 // A forced order holds one request at a call, and runs the other until it ends or is blocked. If that one waits for a lock of the
 // first, the first goes on, and the response to the blocked call is withheld until the first ends or is blocked in turn.
 import type { PlannedPair, TrialLine } from "porcupine-ts";
-import { actorName, type Hold, roleOf, writtenWordsOf } from "porcupine-ts/internal";
+import { actorName, type Hold, roleOf } from "porcupine-ts/internal";
 import { inParallel, type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { Aim, SeenCall } from "../../interfaces/named-calls.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
@@ -11,6 +11,7 @@ import type { Sent } from "../trials/trial-calls.ts";
 import { markedIn } from "./call-watch.ts";
 import { indexOfHold, type NumberedCall, numbered, type OwnCalls } from "./own-calls.ts";
 import { type RaceCall, raceTrace } from "./race-trace.ts";
+import { type Meeting, wordsOfMeeting } from "./started-work.ts";
 
 export type Order = {
   readonly pair: PlannedPair;
@@ -106,9 +107,9 @@ class ForcedOrder {
     const lateCall = this.#lateCall();
     const hold = { ...this.#order.hold, blocked };
     const meetsRequest = held.isWorker && !other.isWorker;
-    const committed = meetsRequest && { committed: this.#committedWords() };
+    const words = meetsRequest && wordsOfMeeting(this.#meeting());
     const trace = raceTrace(this.#trace, this.#order.pair);
-    return { sent, trace, hold, ...(lateCall && { lateCall }), ...committed };
+    return { sent, trace, hold, ...(lateCall && { lateCall }), ...words };
   }
 
   *#overtake(sending: Routine): Routine {
@@ -261,26 +262,18 @@ class ForcedOrder {
       open.call = { ...open.call, failure };
   }
 
-  /** What the worker had committed when the request arrived. A request that waits for its lock arrives after the next commit. */
-  #committedWords(): string[] {
-    const [{ calls }, { blockedAt }] = this.#actors;
-    const { calls: usual, hold, slot } = this.#order;
-    const commitIn = (some: readonly SeenCall[], from: number) =>
-      some.findIndex(
-        ({ kind, callee }, at) =>
-          at >= from &&
-          kind === "write" &&
-          typeof blockedAt === "object" &&
-          callee === blockedAt.callee,
-      );
-    const [hit, own = []] = [calls.indexOf(this.#hit as SeenCall), usual[slot]];
-    // After its last commit, a worker has finished, so the request must leave the state of a control.
-    const goesOn = own.findLastIndex(isWrite) > commitIn(own, indexOfHold(own, hold));
-    const end = goesOn ? Math.max(hit, commitIn(calls, hit) + 1) : hit;
+  #meeting(): Meeting {
+    const [{ calls, slot }] = this.#actors;
+    const [hit, usual = []] = [calls.indexOf(this.#hit as SeenCall), this.#order.calls[slot]];
     // The poll of a worker may be its claim too.
-    const before = [this.#own.watch.released ?? [], calls.slice(0, end)].flat();
-    const durable = before.slice(0, before.findLastIndex(({ kind }) => kind === "write") + 1);
-    return [...new Set(durable.filter(isWrite).flatMap(writtenWordsOf))];
+    const before = [this.#own.watch.released ?? [], calls.slice(0, hit)].flat();
+    const request = this.#trace.filter((one) => one.slot !== slot);
+    return {
+      worker: { before, rest: calls.slice(hit) },
+      usualRest: usual.slice(indexOfHold(usual, this.#order.hold)),
+      request: request.map(({ call }) => call),
+      blockedAt: request.findIndex(({ isBlocked }) => isBlocked),
+    };
   }
 
   /** The call that was blocked last, or else the first write after the hold. */

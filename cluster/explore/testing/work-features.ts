@@ -151,8 +151,8 @@ export function doubledCounts(): Feature {
   return { steps: { double: {} }, thing: { state: "queued", count: 3 }, routes: { double }, poll };
 }
 
-/** A worker adds 5 to a total while it has locked its job. A request adds 1, and also touches the job. */
-export function lockedTotals(stale: "request" | "worker"): Feature {
+/** A worker adds 5 to a total while it has locked its job. A request adds 1 or doubles the total, and also touches the job. */
+export function lockedTotals(stale: "request" | "worker", how?: "doubles"): Feature {
   function* add(sql: Connection, parent: number, amount: number, isStale: boolean): Routine {
     const [seen] = isStale ? yield* sql.select("totals", { parent }) : [];
     yield* sql.update("totals", { parent }, (row) => ({ count: (seen ?? row).count + amount }));
@@ -161,7 +161,7 @@ export function lockedTotals(stale: "request" | "worker"): Feature {
     *create({ sql, text }) {
       const [{ id }] = (yield* sql.transaction(function* () {
         const rows = yield* sql.insert("things", { state: "queued", text });
-        yield* sql.insert("totals", { parent: rows[0]?.id ?? 0 });
+        yield* sql.insert("totals", { parent: rows[0]?.id ?? 0, count: 3 });
         return rows;
       })) as [Row];
       return { body: id };
@@ -171,16 +171,19 @@ export function lockedTotals(stale: "request" | "worker"): Feature {
       return { body: { count: total?.count } };
     },
     *add({ sql, id }) {
-      yield* add(sql, id, 1, stale === "request");
+      if (how) yield* sql.update("totals", { parent: id }, ({ count }) => ({ count: 2 * count }));
+      else yield* add(sql, id, 1, stale === "request");
       return (yield* sql.update("things", { id }, () => ({ parent: 1 }))) && ok;
     },
   };
   function* poll(sql: Connection): Routine {
-    for (const { id } of yield* sql.select("things", { state: "queued" }))
+    for (const { id } of yield* sql.select("things", { state: "queued" })) {
       yield* sql.transaction(function* () {
         yield* sql.update("things", { id }, () => ({ state: "done" }));
         yield* add(sql, id, 5, stale === "worker");
       });
+      yield* sql.push(id);
+    }
   }
   return { steps: { add: {} }, routes, poll };
 }
