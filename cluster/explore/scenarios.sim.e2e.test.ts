@@ -302,15 +302,21 @@ t.test("a wait for a worker's lock excuses no lost update", async (t) => {
     t.equal(run(t, lockedTotals(stale), "add+work of create").verdict, "invalid", stale);
   t.equal(run(t, countedItems("recount"), "add+work of create").verdict, "invalid", "a subquery");
   t.equal(run(t, countedItems("lock and recount"), "add+work of create").verdict, "valid");
-  for (const [feature, pair] of [
-    [doubledCounts(), "double+work of create"],
-    [lockedTotals("worker", "doubles"), "add+work of create"],
-  ] as const)
-    t.same(
-      new Set(run(t, feature, pair).results.map(({ code }) => code)),
-      new Set(["illegal-state"]),
-      pair,
-    );
+  t.equal(run(t, lockedTotals("worker", "doubles"), "add+work of create").verdict, "invalid");
+});
+
+t.test("a worker with only one commit has no started work", async (t) => {
+  const { verdict, trials } = run(t, doubledCounts(), "double+work of create");
+  const waits = trials.filter(
+    ({ committed, schedule }) => committed && schedule?.hold?.blocked?.[0],
+  );
+
+  t.equal(verdict, "invalid");
+  t.ok(waits.length > 0);
+  t.same(
+    waits.flatMap(({ committed }) => committed),
+    [],
+  );
 });
 
 t.test("`idempotent` excuses only the repeat of one call", async (t) => {
