@@ -291,8 +291,8 @@ t.test("a cancelled job may keep the values of its claim, but not finish", async
 
   t.same(codesOf("finish if running"), ["started-work"]);
   t.same(codesOf("claim in a transaction"), ["started-work"], "the request waits for that commit");
-  for (const cancelHow of ["logs first", "saves the row"] as const)
-    t.same(codesOf("claim in a transaction", cancelHow), ["started-work"], cancelHow);
+  t.same(codesOf("claim in a transaction", "logs first"), ["started-work"]);
+  t.same(codesOf("claim in a transaction", "saves the row"), ["shared-field", "started-work"]);
   t.same(codesOf("finish anyway")[0], "illegal-state");
   t.same(codesOf("count anyway")[0], "illegal-state", "the claim only returned that column");
 });

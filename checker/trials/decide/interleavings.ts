@@ -4,7 +4,7 @@ import type { Difference } from "../compare/differences.ts";
 import { writesOf } from "../lines.ts";
 import { isColumnOf, suggests } from "../normalize/names.ts";
 import { isItem, listNameOf, nameOf, valuesAt } from "../normalize/places.ts";
-import { isEmpty, isWord, lacking, marksOf, textOf } from "../normalize/values.ts";
+import { countOf, isWord, marksOf, numberOf, textOf, type Value } from "../normalize/values.ts";
 import type { Scene } from "./scene.ts";
 
 /**
@@ -20,31 +20,26 @@ export function isMixedRead(difference: Difference, { trial, pair, learned }: Sc
   return isDetail && learned.controls.some((control) => isAlsoIn(control, difference, read));
 }
 
-/** A lost update needs two writers. A request that leaves a field blank if it goes first has only saved the whole row. */
+/** A lost update needs two writers. */
 export function isStartedWork(difference: Difference, scene: Scene): boolean {
-  const isBlank = difference.expected.every((one) => isEmpty(one) || one.text === "0");
-  return (
-    isClaimed(difference, scene) &&
-    (!isAmong(scene.trial.requested, difference) ||
-      (isBlank && !isLeftByBothOrders(difference, scene)))
-  );
+  return isClaimed(difference, scene) && !isAmong(scene.trial.requested, difference);
 }
 
-/** A value that both orders leave has surely lost an update, unless it is a lock that the worker clears or a version that a retry raises. */
+/** Only a sum that both orders reach proves a lost update. A worker may reset a number to 0 at its end, and a retry raises a version. */
 export function mayBeStartedWork(difference: Difference, scene: Scene): boolean {
-  return (
-    isClaimed(difference, scene) &&
-    (!isLeftByBothOrders(difference, scene) ||
-      difference.expected.every(isEmpty) ||
-      suggests(nameOf(difference), "version"))
-  );
+  const isSum =
+    Math.abs(numberOf(difference.expected)) > 0 &&
+    !suggests(nameOf(difference), "version") &&
+    isLeftByBothOrders(difference, scene);
+  return isClaimed(difference, scene) && !isSum;
 }
 
 /** Whether the worker had written this field before its hold, as it does with `startedAt` or `progress`. */
 function isClaimed(difference: Difference, { trial }: Scene): boolean {
   const { read, expected, observed, source } = difference;
-  // A state such as `cancelled` must not be overwritten, although the claim names that field too.
-  const replacesData = lacking(expected, observed).some(isWord) || marksOf(expected).length > 0;
+  // A state such as `cancelled` must not be overwritten or repeated, although the claim names that field too.
+  const isChanged = (one: Value) => countOf(observed, one) !== countOf(expected, one);
+  const replacesData = expected.filter(isWord).some(isChanged) || marksOf(expected).length > 0;
   return (
     !source && !replacesData && !trial.reads[read]?.isStrict && isAmong(trial.committed, difference)
   );

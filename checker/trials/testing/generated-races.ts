@@ -175,21 +175,22 @@ export const races: Readonly<Record<string, Behaviour>> = {
     ...wrong("repeated-data", {}),
     ...claiming("notes", ["cancelled"], ["claimed", "claimed"]),
   },
+  "repeats the note of a claim": {
+    ...wrong("repeated-data", {}),
+    ...claiming("notes", ["charged"], ["charged", "charged"]),
+  },
   "saves a claim's progress": {
-    ...correct("started-work", {}),
+    ...correct("shared-field", {}),
     ...sharing("progress", [0, 100], 50),
   },
-  "saves a claim's lock": { ...correct("shared-field", {}), ...sharing("lock", [null], 7) },
+  "saves a claim's lock": { ...correct("shared-field", {}), ...sharing("pid", [0], 7) },
+  "saves a claim's flag": { ...correct("shared-field", {}), ...sharing("idle", [true], false) },
   "saves a repeated claim": { ...correct("shared-field", {}), ...sharing("version", [3], 4) },
   "doubles a number without its claim": {
     ...wrong("shared-field", {}),
     ...sharing("price", [7, 8], 6),
   },
-  "loses the decrement of a claim": { ...wrong("illegal-state", {}), ...sharing("stock", [0], 1) },
-  "loses a flag to a claim": {
-    ...wrong("illegal-state", {}),
-    ...sharing("visible", [false], true),
-  },
+  "loses the decrement of a claim": { ...wrong("illegal-state", {}), ...sharing("stock", [8], 9) },
   "overwrites a state that a worker had committed": wrong(
     "illegal-state",
     claimed,

@@ -24,7 +24,10 @@ export type Conduct = (
 ) => Routine<Conducted>;
 
 /** `hold` is that of the schedule, with the calls that were blocked. */
-export type Conducted = Pick<TrialLine, "trace" | "miss" | "lateCall" | "failure" | "committed"> &
+export type Conducted = Pick<
+  TrialLine,
+  "trace" | "miss" | "lateCall" | "failure" | "committed" | "requested"
+> &
   Pick<Schedule, "hold"> & { readonly sent: readonly Sent[] };
 
 /** Controls the background work around one trial. */

@@ -30,6 +30,7 @@ t.test("a response loses a token that is cut off, or that starts a form", async 
     '200 {"body":"{\\"token\\":\\"a1B2c3': '200 {"body":"{\\"token\\":\\"***',
     '200 <script>x = {token: "a1B2c3': '200 <script>x = {token: "***',
     "200 access_token=a1B2c3&scope=repo": "200 access_token=***&scope=repo",
+    '200 {"password":"пароль"}': '200 {"password":"***"}',
     "409 stale token=17, expected 18": "409 stale token=17, expected 18",
   };
   for (const [response, masked] of Object.entries(cases)) t.equal(redactResponse(response), masked);

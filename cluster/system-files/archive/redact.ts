@@ -198,7 +198,7 @@ const stringField = /("([\w-]+)"\s*:\s*")([^"\\]*(?:\\.[^"\\]*)*)/g;
 /** The first field of a form, as in the response of an OAuth server. */
 const formField = new RegExp(String.raw`((?:^|[\s"])[\w-]{0,30}${names}=)(\w[^\s"'&#\\]*)`, "gi");
 /** A fencing token, or a message of short words, as in `"password": "too short"`. */
-const isPlainInResponse = /^\d*\W*$|^(\S{1,19} )+\S{1,19}$/;
+const isPlainInResponse = /^(\d+[,.;)]?)?$|^(\S{1,19} )+\S{1,19}$/;
 
 /** Masks the tokens in a response. One that no step uses is no known secret. */
 export function redactResponse(text: string): string {
