@@ -118,7 +118,8 @@ export const table: Readonly<Record<Code, Rule>> = {
     meaning:
       "A request arrives between two commits of a worker, and a field differs that [both have written](#fields-that-a-worker-and-a-request-both-write). The controls do not show whether an update is lost",
     example: "A worker and a cancellation each raise `version`.",
-    advice: "Check whether the second write builds on the first. If it does, accept this result",
+    advice:
+      "The worker and the request both write that field. Accept this result if the later write keeps the earlier one's change",
     applies: mayBeStartedWork,
   },
   "best-effort": {
