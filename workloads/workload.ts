@@ -35,7 +35,7 @@ export type Workload = Contention & {
   readonly phases?: readonly LoadPhase[];
   /** With `endsWithSchedule`, only an estimate for planning. With `phases`, the sum of their durations. */
   readonly durationMs: number;
-  /** The file sets no `duration`, and the load ends when its sequential schedule has run once, or at the `end` of its script. */
+  /** The file sets no `duration`, and the load ends when its sequential schedule has run once, or at the `end` of its script. An exploration completes its first tier. */
   readonly endsWithSchedule?: true;
   /** Operations per second in an open loop. If absent, the clients run in a closed loop. */
   readonly ratePerSecond?: number;

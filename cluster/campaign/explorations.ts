@@ -97,7 +97,10 @@ function cellOf(
   shard: ExploreSpec["shard"],
 ): Unseeded {
   const registries = { ...all, subjects: new Map([...all.subjects, [subject.name, subject]]) };
-  const value = explorationOf({ file, text }, registries, shard ? { shard } : {});
+  const value = explorationOf({ file, text }, registries, {
+    sample: true,
+    ...(shard && { shard }),
+  });
   return {
     name: "explore",
     schedule: shard ? `part-${shard.index}-of-${shard.count}` : "none",

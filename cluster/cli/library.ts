@@ -107,8 +107,10 @@ export type ExploreOptions = Omit<
   RunOptions,
   "system" | "subject" | "nemesis" | "duration" | "bug" | "skipUnsupported" | "keepGoing"
 > & {
-  /** The time for the trials, e.g. `3m`; default: `10m`. */
+  /** The time for the trials, e.g. `3m`; default: `10m`, or longer if the first tier of all pairs needs it. */
   readonly budget?: string;
+  /** Tests only what fits the budget, and may pass although pairs are untested. */
+  readonly sample?: boolean;
   /** Writes, pairs such as `edit+rename`, or faults such as `pay@calls`; default: all. */
   readonly only?: readonly string[];
   /** Fails only the calls on this edge, such as `api:db`, and sends no races. */
@@ -128,12 +130,13 @@ export type ExploreOptions = Omit<
 /** Sends races and fails calls in an application, or tries the crash points of a store. Its result and its errors are those of `run`. */
 export async function explore(
   system: string,
-  { budget, only, edge, races, serial, calls, baseline, ...options }: ExploreOptions = {},
+  { budget, only, edge, races, sample, serial, calls, baseline, ...options }: ExploreOptions = {},
 ): Promise<RunOutcome> {
   const trials = await readTrials({
     only,
     edge: edge || undefined,
     races,
+    sample,
     serial,
     calls,
     baseline,

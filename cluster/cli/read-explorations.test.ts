@@ -62,7 +62,7 @@ t.test("the images of the explorable systems share a third of the budget", async
   const resumed = first.map((run) => planCell(withTimeShare(run, first, means, 570_000), means));
   t.match(
     resumed[1]?.repeat,
-    / explore \S*system.yaml --driver docker --budget 30s --image new --seed 1$/,
+    / explore \S*system.yaml --driver docker --budget 30s --image new --sample --seed 1$/,
   );
 });
 

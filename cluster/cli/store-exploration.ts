@@ -27,7 +27,7 @@ export async function runOrExploreStore(
 ): Promise<Executed> {
   const store = flags.trials && (await findStore(file, flags, watcher));
   if (!store) return runOnce(file, flags);
-  const { trials: { only, ...others } = {}, duration = "10m", out, ...common } = flags;
+  const { trials: { only, sample: _, ...others } = {}, duration = "10m", out, ...common } = flags;
   if (Object.keys(others).length > 0 || flags.keep)
     throw new InputError(
       "--edge, --races, --serial, --no-calls, --baseline and --keep do not apply to crash points",

@@ -122,25 +122,6 @@ t.test("calls in sequence, or an early end, prove nothing", async (t) => {
   t.match(stopped.result, { verdict: "unknown", summary: /before its last snapshots/ });
 });
 
-t.test("the budget ends the trials, and the rest is listed", async (t) => {
-  const { ops, result } = run("edit", {}, ({ workload }) => ({
-    workload: { ...workload, durationMs: 10_000 },
-  }));
-
-  t.ok(Number(ops.at(-1)?.time) < 15e9);
-  t.equal(result.stats?.["isShortened"], true);
-  t.match(result, { verdict: "valid", summary: /pairs not tested, .* the budget ended first/ });
-});
-
-t.test("a pair that got only its first races leaves the claim of all pairs open", async (t) => {
-  const summaryAfter = (durationMs: number) =>
-    run("edit+edit", {}, ({ workload }) => ({ workload: { ...workload, durationMs } })).result
-      .summary;
-
-  t.match(summaryAfter(1), "cut short the races of 1 tested pair, such as edit+edit");
-  t.notMatch(summaryAfter(600_000), "cut short");
-});
-
 t.test(
   "a difference that does not recur, or an application that breaks, is undecided",
   async (t) => {

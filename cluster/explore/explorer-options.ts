@@ -14,6 +14,8 @@ export type CallAccess = {
   restart(call: SeenCall, aim: Aim): Routine<string | undefined>;
   mayFail(edge: Edge): boolean;
   mayKill(service: string): boolean;
+  /** All stores that the file names, if none has got a call since the first trial. */
+  unusedStores(): readonly string[];
 };
 
 export type ExplorerOptions = SenderOptions & {
@@ -21,6 +23,8 @@ export type ExplorerOptions = SenderOptions & {
   /** The names of the accepted results, without that of the system. */
   readonly baseline: readonly string[];
   readonly budgetMs: number;
+  /** Whether the first tier goes on after the budget. */
+  readonly mayOverrun: boolean;
   readonly drainMs: number;
   readonly restartMs: number;
   /** Absent without the proxy. */

@@ -10,6 +10,7 @@ import { locateCalls } from "./calls/locate-calls.ts";
 import { OwnCalls } from "./calls/own-calls.ts";
 import { Sweep } from "./calls/sweep.ts";
 import type { ExplorerOptions } from "./explorer-options.ts";
+import { BudgetRunner, Forecast, type Lane, lacksFirstTier, laneOf } from "./first-tier.ts";
 import { isOrderName, plannedPairs, serialOrders } from "./plan/pairs.ts";
 import { ranks } from "./plan/plan-faults.ts";
 import { tiers } from "./plan/plan-orders.ts";
@@ -19,13 +20,11 @@ import { repeatsMax, type Tester } from "./tester.ts";
 import { Casts } from "./trials/casts.ts";
 import { followUp } from "./trials/follow-up.ts";
 import { Setups } from "./trials/setups.ts";
-import { TrialRunner } from "./trials/trial-runner.ts";
 
 /** An application that keeps breaking for no known cause would lose its trials again and again. */
 const unexplainedMax = 3;
 const announceNs = 1e9;
 
-type Lane = "plain" | "scenario" | "sweep";
 /** The parts of the time. The first tier finds most races, and the later ones get `laterShare` instead. */
 const shares: Readonly<Record<Lane, number>> = { plain: 12, scenario: 3, sweep: 1 };
 const laterShare = 0.5;
@@ -33,7 +32,8 @@ const laterShare = 0.5;
 const headStart = { maxMs: 20_000, part: 0.2 };
 
 export class Explorer {
-  readonly #runner: TrialRunner;
+  readonly #runner: BudgetRunner;
+  readonly #forecast = new Forecast();
   readonly #watch: CallWatch | undefined;
   readonly #testers: readonly Tester[];
   readonly #background: Background | undefined;
@@ -47,7 +47,7 @@ export class Explorer {
   readonly #repeats = new Map<string, number>();
 
   constructor(options: ExplorerOptions) {
-    const runner = new TrialRunner(options);
+    const runner = new BudgetRunner(options);
     const watch = options.calls && new CallWatch(runner, options.calls);
     const own = watch && new OwnCalls(watch, writesIn(options));
     const setups = new Setups(runner, own);
@@ -88,10 +88,9 @@ export class Explorer {
     runner.record(
       nemesisLine("exploration", { ...plan, ...(spec.fields && { fields: spec.fields }) }),
     );
-    const next = () => (runner.hasTime() ? this.#next() : undefined);
-    for (let tester = this.#next(); tester; tester = next()) {
+    for (let tester = this.#firstOf(this.#open()); tester; tester = this.#next()) {
       yield* this.#step(tester);
-      if (next() === undefined) yield* this.#conclude();
+      if (this.#next() === undefined) yield* this.#conclude();
     }
     yield* this.#conclude();
     const end = {
@@ -101,6 +100,9 @@ export class Explorer {
       ),
       lateWriters: this.#background?.unheld() ?? [],
       unfinished: this.#open().map(({ group }) => group.pair.name),
+      isSample: spec.sample === true,
+      lacking: this.#lacking().map(({ group }) => group.pair.name),
+      unusedStores: runner.options.calls?.unusedStores() ?? [],
       doubts: [
         runner.problem ?? [],
         this.#unexplainedChecks(),
@@ -115,10 +117,18 @@ export class Explorer {
     runner.close();
   }
 
-  /** Plain pairs, scenarios and sweeps take turns. Kills wait for the last race. Repeated steps follow, and fatal faults come last. */
   #next(): Tester | undefined {
+    const runner = this.#runner;
+    if (runner.hasTime()) return this.#firstOf(this.#open());
+    return runner.options.mayOverrun && !runner.hasEnded()
+      ? this.#firstOf(this.#lacking())
+      : undefined;
+  }
+
+  /** Plain pairs, scenarios and sweeps take turns. Kills wait for the last race. Repeated steps follow, and fatal faults come last. */
+  #firstOf(testers: readonly Tester[]): Tester | undefined {
     const { repeats } = this.#runner.options.explorable;
-    const sorted = this.#open().sort((a, b) => a.rank() - b.rank());
+    const sorted = testers.toSorted((a, b) => a.rank() - b.rank());
     const all = sorted.filter((one) => one.rank() < ranks.fatal);
     if (all.length === 0) return sorted[0];
     const originals = all.filter(
@@ -134,6 +144,12 @@ export class Explorer {
   #open(): Tester[] {
     return this.#testers.filter(
       (one) => one.rank() < Infinity && !(one.group.pair.name in this.#runner.skipped),
+    );
+  }
+
+  #lacking(): Tester[] {
+    return this.#testers.filter(
+      (one) => lacksFirstTier(one) && !(one.group.pair.name in this.#runner.skipped),
     );
   }
 
@@ -153,14 +169,17 @@ export class Explorer {
     const lane = laneOf(tester);
     const share = lane === "sweep" || tester.rank() < tiers.shared ? shares[lane] : laterShare;
     const startNs = options.clock.now();
-    // Settling may have found an outage, which changes the plan.
-    if (tester.rank() < Infinity) yield* tester.step();
-    yield* tester.pursue();
+    const isFirstTier = lacksFirstTier(tester);
+    yield* this.#runner.step(tester);
     yield* this.#pursueOutages();
     for (const one of this.#testers) one.plan();
     for (const sweep of this.#testers.filter((one) => one instanceof Sweep))
       sweep.postpone(seen.outages.fatalFamilies());
-    this.#spentNs[lane] += (options.clock.now() - startNs) / share;
+    const nowNs = options.clock.now();
+    this.#spentNs[lane] += (nowNs - startNs) / share;
+    if (isFirstTier) this.#forecast.add(tester, nowNs - startNs);
+    const forecast = this.#forecast.lineAt(nowNs, this.#lacking());
+    if (forecast && !options.spec.sample) options.onProgress(forecast);
   }
 
   /** Settles all trials. A late difference gets its new trials, and their wait, afterwards. */
@@ -227,8 +246,4 @@ export class Explorer {
     this.#handledOutages = runner.outageCount;
     for (const tester of this.#testers) tester.replan();
   }
-}
-
-function laneOf({ group: { pair } }: Tester): Lane {
-  return pair.kind === "sweep" ? "sweep" : pair.scenario ? "scenario" : "plain";
 }

@@ -47,6 +47,9 @@ export class Race implements Tester {
   readonly #repeats = new Map<string, number>();
   #hasRecurred = false;
   #isFatal = false;
+  #hasTests = false;
+  /** Whether the budget has ended within a batch of the first tier. */
+  #isCut = false;
 
   /** `turn` counts the earlier pairs of its scenario. */
   constructor(pair: PlannedPair, turn: number, shared: Shared) {
@@ -79,6 +82,11 @@ export class Race implements Tester {
     return Math.min(this.#forced?.tier() ?? Infinity, this.#unforcedTier()) + this.#place;
   }
 
+  /** A pair without a trial in the first tier needs those of its next one. */
+  lacksFirstTier(): boolean {
+    return this.#isCut || this.rank() < (this.#hasTests ? tiers.shared : Infinity);
+  }
+
   trialsLeft(): number {
     // Most scenarios turn out not to apply.
     if (this.group.pair.scenario && !this.#isOpened) return 0;
@@ -106,14 +114,28 @@ export class Race implements Tester {
     const tier = this.#forced?.tier() ?? Infinity;
     if (this.isUnrelated) group.open.length = 0;
     if (runner.mustStop() || this.isUnrelated) return;
+    const isFirstTier = this.lacksFirstTier();
     if (this.#forced && tier < this.#unforcedTier()) {
       // One control of each order is enough for the first tier. A second one shows what varies.
       const second = tier > tiers.durable && !group.pair.scenario ? this.#unlearned(orders) : [];
-      yield* runner.batch(group, [...this.#ordersAlone(), ...second], this.#forced.nextBatch());
+      const tests = this.#inTime(this.#forced.nextBatch(), isFirstTier);
+      yield* runner.batch(group, [...this.#ordersAlone(), ...second], tests);
     } else {
       const controls = this.#forced?.holdsBoth() ? this.#unlearned(orders) : orders;
-      yield* runner.batch(group, [...this.#ordersAlone(), ...controls], this.#races());
+      const tests = this.#inTime(this.#races(), isFirstTier);
+      yield* runner.batch(group, [...this.#ordersAlone(), ...controls], tests);
       if (!runner.isDamaged) this.#round += 1;
+    }
+  }
+
+  /** One trial with a worker that never rests can take half a minute, so the budget also ends a batch. */
+  *#inTime(tests: Iterable<Action>, isFirstTier: boolean): Generator<Action> {
+    for (const test of tests) {
+      if (!this.#shared.runner.hasTime()) {
+        this.#isCut ||= isFirstTier;
+        return;
+      }
+      yield test;
     }
   }
 
@@ -123,6 +145,7 @@ export class Race implements Tester {
     while (group.scenario && !runner.mustStop()) {
       const comparison = runner.seen.compare(group.pair);
       const { deviations, lacking, recurring, learned } = comparison;
+      this.#hasTests = comparison.tests.length > 0;
       for (const [f, effect] of runner.seen.effectsIn(comparison))
         hasEffect.set(f, hasEffect.get(f) || effect.length > 0);
       if (recurring[0] && !this.#hasRecurred)

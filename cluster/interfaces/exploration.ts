@@ -55,6 +55,8 @@ export type ExploreSpec = {
   readonly edge?: string | undefined;
   /** Tries only the races, with the proxy. */
   readonly races?: boolean | undefined;
+  /** The run may pass although its budget ends before each pair has had its first tier. */
+  readonly sample?: boolean | undefined;
   /** The faults and forced orders that held in earlier runs, the oldest first. They go last. */
   readonly tested?: readonly string[] | undefined;
   /** The faults that earlier runs planned. Any others go first. */

@@ -67,11 +67,13 @@ export function parseWorkload(
   const after = withDefaults<WrittenAfter>(written.after, afterKeys);
   const durationMs =
     duration === undefined
-      ? (phasesDurationMs(written) ?? defaultDurationMs(nemesis))
+      ? (phasesDurationMs(written) ?? (written.trials ? exploreMs : defaultDurationMs(nemesis)))
       : parseDurationMs(duration);
   const endsWithSchedule =
     (duration ?? written.phases) === undefined &&
-    (nemesis.sequential === true || nemesis.endMs !== undefined);
+    (written.trials
+      ? !written.trials.sample
+      : nemesis.sequential === true || nemesis.endMs !== undefined);
   const varies = endsWithSchedule || written.phases?.some(({ until }) => until !== undefined);
   const check = written.check.map((one) => {
     const { options: known = {}, waitsForRecovery } = checkers.get(one.checker ?? "") ?? {};
@@ -127,6 +129,8 @@ export function parseWorkload(
     ...(written.randomStreams === "separate" && { randomStreams: "separate" }),
   };
 }
+
+const exploreMs = 600_000;
 
 /** One minute, or as long as the schedule of an earlier run needs. */
 function defaultDurationMs({ script = [], endMs }: NemesisSpec): number {

@@ -58,6 +58,11 @@ const trialsSchema = mapping("a mapping with only, serial or calls", {
     "Makes `explore` fail only the calls from one service to another, such as `api:db`, and try no races.",
   ),
   races: key(boolean, "Whether `explore` tries only races, and no faults.", false),
+  sample: key(
+    boolean,
+    "Whether the run may pass although `duration` ends before each pair has had its first tier.",
+    false,
+  ),
   tested: key(
     trialNames,
     "The faults and forced orders that passed in earlier campaigns, oldest first. `explore` tries them last.",
@@ -130,7 +135,7 @@ export function workloadSchema(registries: Registries): Schema {
     ),
     trials: key(
       trialsSchema,
-      "Makes the run an exploration, as `whitewater explore` does, instead of running the load and the faults. `duration` is then its time budget. Default: no trials.",
+      "Makes the run an exploration, as `whitewater explore` does, instead of running the load and the faults. `duration` is then its `--budget`. Default: no trials.",
     ),
     randomStreams: key(
       { enum: ["shared", "separate"] },

@@ -35,7 +35,8 @@ export const checker: Checker = {
 function check(ops: readonly Op[]): ShownResult {
   // Like every checker, it refuses a history that is not well-formed.
   exchangesOf(ops);
-  const { writes = [], leftOut = [] } = checkedLines.named(ops, "start-writes")[0]?.value ?? {};
+  const plan = checkedLines.named(ops, "start-writes")[0]?.value;
+  const { writes = [], leftOut = [], needsAll } = plan ?? {};
   const boots = checkedLines
     .named(ops, "start-trial")
     .map(({ value, time }) => ({ ...value, time }));
@@ -63,6 +64,10 @@ function check(ops: readonly Op[]): ShownResult {
   if (having("held").length === 0) {
     const why = untested?.reason ?? leftOut[0] ?? "the run ended first";
     return { ...result, verdict: "vacuous", summary: `no start was interrupted, because ${why}` };
+  }
+  if (isShortened && needsAll) {
+    const summary = `${shareOf("untested")} not tested. Leave out \`--budget\` to test them all, or pass \`--sample\` if a sample is enough`;
+    return { ...result, verdict: "vacuous", summary };
   }
   const gap = untested
     ? `${shareOf("untested")} not tested, such as ${untested.name}, because ${untested.reason}`

@@ -11,7 +11,7 @@ import { exchangesOf } from "../../history/exchanges.ts";
 import type { Op } from "../../history/history.ts";
 import { checkedLines } from "../../history/nemesis-lines.ts";
 import { damageClasses } from "../../trials/compare/differences.ts";
-import type { Standing } from "../../trials/conclude/coverage.ts";
+import { type Standing, whyIncomplete } from "../../trials/conclude/coverage.ts";
 import { findingsOf } from "../../trials/conclude/findings.ts";
 import { resultsOf } from "../../trials/conclude/results.ts";
 import { type ExplorationStats, statsOf } from "../../trials/conclude/stats.ts";
@@ -68,8 +68,11 @@ function check(ops: readonly Op[]): ShownResult {
     return { ...result, verdict: "invalid", summary };
   }
   if (doubt !== undefined) return { ...result, verdict: "unknown", summary: doubt };
+  const incomplete = whyIncomplete(run);
+  if (incomplete) return { ...result, verdict: "vacuous", summary: incomplete };
   if (!all.some(({ status }) => status === "held")) {
-    const why = all[0]?.reason ?? leftOut[0] ?? "the history has no trials";
+    const first = pairs.find(({ trials }) => trials > 0) ?? all[0];
+    const why = first?.reason ?? leftOut[0] ?? "the history has no trials";
     return { ...result, verdict: "vacuous", summary: `nothing was tested, because ${why}` };
   }
   const unplayed = pairs.find(
@@ -81,7 +84,7 @@ function check(ops: readonly Op[]): ShownResult {
   }
   if (end === undefined)
     return { ...result, verdict: "unknown", summary: "the run ended before its last snapshots" };
-  const summary = `${shareOf("held", { pair: pairs, fault: faults })} passed in ${plural(stats.trials, "trial")} with ${plural(stats.controls, "control")}${exceptionsIn(stats)}`;
+  const summary = `${stats.isSample ? "in a sample, " : ""}${shareOf("held", { pair: pairs, fault: faults })} passed in ${plural(stats.trials, "trial")} with ${plural(stats.controls, "control")}${exceptionsIn(stats)}`;
   return { ...result, verdict: "valid", summary, shown: witnessesIn(stats, end.unfinished ?? []) };
 }
 

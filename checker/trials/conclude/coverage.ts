@@ -5,6 +5,7 @@ import { comparedFields, type Observed, usualControls } from "../compare/control
 import type { Difference } from "../compare/differences.ts";
 import type { Comparison } from "../decide/compare-trials.ts";
 import {
+  type ExploredLine,
   type Observation,
   orderName,
   type PlannedFault,
@@ -48,7 +49,39 @@ export type Coverage = {
   readonly leftOut?: readonly string[];
   /** Whether the budget ended before the first trial of some pair or fault. */
   readonly isShortened: boolean;
+  /** Whether the user has asked for only what fits the budget. */
+  readonly isSample?: boolean;
 };
+
+/** The fields of the line `explored` that say whether the run has tested enough. Earlier releases lack them. */
+type Effort = {
+  readonly isSample?: boolean;
+  /** The pairs whose first tier is incomplete. */
+  readonly lacking?: readonly string[];
+  /** The stores that the file names, if none of them got a call. */
+  readonly unusedStores?: readonly string[];
+};
+
+function effortOf({ end }: Run): Partial<ExploredLine> & Effort {
+  return end ?? {};
+}
+
+/** Why a run without damage has not tested enough to pass, with what to change. */
+export function whyIncomplete(run: Run): string | undefined {
+  const { isSample, lacking, skipped = {} } = effortOf(run);
+  if (isSample || lacking === undefined) return undefined;
+  if (lacking[0])
+    return `the budget ended before the first tier of ${plural(lacking.length, "pair")}, such as ${lacking[0]}. Leave out \`--budget\` to test them all, or pass \`--sample\` if a sample is enough`;
+  const planned = run.comparisons.flatMap(({ pair }) => (pair.scenario ? [] : pair));
+  const tried = planned.filter(({ name }) => !(name in skipped)).flatMap(writesOf);
+  // Two writes may exclude each other, but each must work in some pair.
+  const isLost = (f: string) => !tried.includes(f) && `${f}+${f}` in skipped;
+  const lost = planned.flatMap(writesOf).find(isLost);
+  return (
+    lost &&
+    `no pair with ${lost} was tested, because ${skipped[`${lost}+${lost}`]}. Correct or remove that write`
+  );
+}
 
 /** By operation: what it changes in the controls. */
 type Effects = ReadonlyMap<string, readonly Difference[]>;
@@ -77,6 +110,7 @@ export function coverageOf(run: Run, results: readonly TrialResult[]): Coverage 
     trials: trials.length - controls,
     controls,
     isShortened: faults.some(({ name }) => !armed.has(name)) || comparisons.some(isUntried),
+    ...(effortOf(run).isSample && { isSample: true }),
     operations: Object.fromEntries(
       comparisons
         .flatMap(({ pair }) => writesOf(pair))
@@ -96,8 +130,9 @@ export function coverageOf(run: Run, results: readonly TrialResult[]): Coverage 
           results,
           () =>
             whyNotReplayed(one, run) ??
+            whyCut(one.pair, run) ??
             (one.passed[0]
-              ? (whyUnread(one, run) ?? whyBlind(one, effects, run))
+              ? (whyBypassed(run) ?? whyUnread(one, run) ?? whyBlind(one, effects, run))
               : whyUntried(one.pair, run)),
         ),
         trials: one.tests.length,
@@ -124,6 +159,19 @@ function standingOf(
 
 function whyUntried({ name }: PlannedPair, { end }: Run): string {
   return end?.skipped[name] ?? `the ${end && !end.isCutShort ? "budget" : "run"} ended first`;
+}
+
+function whyCut(pair: PlannedPair, run: Run): string | undefined {
+  const { isSample, lacking } = effortOf(run);
+  return !isSample && lacking?.includes(pair.name) ? whyUntried(pair, run) : undefined;
+}
+
+function whyBypassed(run: Run): string | undefined {
+  const { unusedStores = [] } = effortOf(run);
+  return (
+    unusedStores[0] &&
+    `no store (${unusedStores.join(", ")}) got a call during the trials, so the application keeps its data elsewhere. Make it use the addresses in \`env\``
+  );
 }
 
 function ordersOf(comparison: Comparison, run: Run): Standing[] {
@@ -191,7 +239,7 @@ function faultsOf(comparison: Comparison, run: Run, results: readonly TrialResul
     const own = passed.filter(({ fault }) => fault === name);
     if (own.length === 0)
       return armed.has(name) && !hasFired ? "the fault never fired" : whyUntried(pair, run);
-    if (own.some(shows)) return whyUnread(comparison, run);
+    if (own.some(shows)) return whyBypassed(run) ?? whyUnread(comparison, run);
     return effect.length === 0
       ? `no read shows a lasting effect of ${operation}. Add one to \`explore.reads\``
       : `${operation} returned no result, and every read of its object needs one. Add a list to \`explore.reads\` that does not use that result`;

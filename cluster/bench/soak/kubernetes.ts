@@ -22,7 +22,7 @@ const etcd = {
   runs: 5,
 };
 const shop = { file: "tickets/kubernetes/system", runs: 1 };
-const explore = ["explore", "--budget", "3m"];
+const explore = ["explore", "--sample", "--budget", "3m"];
 
 function shopWith(bug: string): Example {
   const manifests = ["manifests", `bugs/${bug}.yaml`].map((path) =>

@@ -16,6 +16,7 @@ type ExploreFlags = RunFlags &
     readonly edge?: string;
     readonly baseline?: string;
     readonly races?: true;
+    readonly sample?: true;
     readonly serial?: true;
     readonly calls: boolean;
   };
@@ -25,7 +26,11 @@ export function declareExplore(command: Command): void {
     .argument("<system>", "the system file of an application or a store")
     .option(
       "--budget <time>",
-      "the time for the trials, not counting the system's start (default: 10m)",
+      "the time for the trials, not counting the system's start (default: 10m, or longer if the first tier of all pairs needs it)",
+    )
+    .option(
+      "--sample",
+      "test only what fits the budget, and pass even if that leaves pairs untested",
     )
     .option(
       "--only <names>",
@@ -58,17 +63,18 @@ export function declareExplore(command: Command): void {
     .option("--image <name>", "overrides the image of the system file")
     .option("--out <folder>", `the output folder (default: ${runsFolder()}/RUN)`)
     .option("--keep", "leave the application running; `whitewater clean RUN` removes it")
-    .addHelpText("after", "\nExample:\n  whitewater explore system.yaml --budget 3m")
+    .addHelpText("after", "\nExample:\n  whitewater explore system.yaml --sample --budget 3m")
     .action(
       async (
         system: string,
-        { budget, only, edge, races, serial, calls, baseline, ...flags }: ExploreFlags,
+        { budget, only, edge, races, sample, serial, calls, baseline, ...flags }: ExploreFlags,
       ) => {
         checkBudget(budget);
         const trials = await readTrials({
           only: only?.split(","),
           edge,
           races,
+          sample,
           serial,
           calls,
           baseline,

@@ -186,7 +186,7 @@ t.test("init ci runs the saved tests of an application, and explores it", async 
   const env = { KEY: `\${{ secrets.KEY }}` };
   t.match(steps.slice(3, 5), [
     { if: /whitewater-tests/, run: /whitewater test /, env },
-    { if: /!cancelled/, run: /whitewater explore system\.yaml --budget 3m /, env },
+    { if: /!cancelled/, run: /whitewater explore system\.yaml --sample --budget 3m /, env },
   ]);
 });
 

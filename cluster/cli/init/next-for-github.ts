@@ -15,7 +15,7 @@ const applicationSteps = `# The regression tests that \`whitewater save\` has wr
         run: exec node_modules/.bin/whitewater test --out whitewater-runs/tests
       # To accept a known finding, add its line to a file, and pass that file to --baseline.
       - if: \${{ !cancelled() }}
-        run: exec node_modules/.bin/whitewater explore system.yaml --budget 3m --out whitewater-runs/ci`;
+        run: exec node_modules/.bin/whitewater explore system.yaml --sample --budget 3m --out whitewater-runs/ci`;
 
 /** An application needs no written check for `explore`. Another system gets one boot of the search, so that every push tries new faults. */
 export function fillPushWorkflow(text: string): string {

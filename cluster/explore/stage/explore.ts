@@ -22,7 +22,10 @@ import { findStatement, sourceFolderOf } from "./find-statement.ts";
 export type ExploreOptions = DrainOptions &
   Pick<StagesOptions, "subject" | "terms"> &
   TrialAccess & {
-    readonly workload: Pick<StagesOptions["workload"], "trials" | "durationMs">;
+    readonly workload: Pick<
+      StagesOptions["workload"],
+      "trials" | "durationMs" | "endsWithSchedule"
+    >;
   };
 
 const pollMs = 100;
@@ -69,6 +72,7 @@ export function* explore(options: ExploreOptions): Routine {
       name.startsWith(prefix) ? name.slice(prefix.length) : [],
     ),
     budgetMs: workload.durationMs,
+    mayOverrun: workload.endsWithSchedule === true,
     drainMs,
     restartMs,
     recoveryMs: actors.recoveryMs,

@@ -30,7 +30,7 @@ export async function runTrials(
   const { trials: spec = {}, durationMs: budgetMs } = workload;
   const [trials, wanted] = [withoutStarts(spec), wantedStarts(spec, subject)];
   const shareMs = wanted.length > 0 ? budgetMs / 3 : 0;
-  const rest = trials && { trials, durationMs: budgetMs - shareMs };
+  const rest = trials && { ...workload, trials, durationMs: budgetMs - shareMs };
   const stage = rest && { actors, workload: rest, subject, terms, clock, isOver, onProgress };
   const watched = new TrialExits(options, exits);
   const watcher = setInterval(() => watched.update(), 500);
@@ -50,7 +50,7 @@ export async function runTrials(
     seed,
     boot: (write) => bootAndTry(options.request, boots, write, usual),
     record: actors.recorder.record,
-    hasTime: () => clock.now() < endNs,
+    hasTime: () => workload.endsWithSchedule ?? clock.now() < endNs,
     isOver,
     onProgress,
   });

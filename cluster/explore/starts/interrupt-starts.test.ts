@@ -68,10 +68,14 @@ t.test("a short budget goes to the write that has waited longest", async (t) => 
     [create, insert],
     [insert, create],
   ])
-    t.match(await explored("", { hasTime: () => false, tested, known: tested }), {
+    t.match(await explored("", { hasTime: () => false, sample: true, tested, known: tested }), {
       summary: `not tested, such as ${tested[1]}, because the budget ended first`,
       stats: { isShortened: true },
     });
+});
+
+t.test("only a sample passes with starts that the budget did not reach", async (t) => {
+  t.match(await explored("", { hasTime: () => false }), { verdict: "vacuous" });
 });
 
 t.test("a write that fails or no longer exists is no pass", async (t) => {

@@ -12,7 +12,7 @@ import type { ExploreSpec } from "../../interfaces/exploration.ts";
 import type { CallLog } from "../../interfaces/named-calls.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
 
-export type StartOptions = Pick<ExploreSpec, "tested" | "known"> & {
+export type StartOptions = Pick<ExploreSpec, "tested" | "known" | "sample"> & {
   /** See `wantedStarts`. */
   readonly wanted: readonly string[];
   readonly seed: number;
@@ -44,7 +44,7 @@ export async function interruptStarts(options: StartOptions): Promise<void> {
   const log = await boot();
   if (log === undefined) return;
   const plan = writesIn(log, options.wanted);
-  record(nemesisLine("start-writes", plan));
+  record(nemesisLine("start-writes", { ...plan, ...(!options.sample && { needsAll: true }) }));
   for (const [at, write] of inOrder(plan.writes, options).entries()) {
     if (at > 0 && !hasTime()) return;
     onProgress(`${write.name}: ${at} of ${plan.writes.length} starts done`);

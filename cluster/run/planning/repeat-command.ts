@@ -54,6 +54,7 @@ export function repeatCommand(options: {
   if (trials?.only) words.push("--only", trials.only.join(","));
   if (trials?.edge) words.push("--edge", trials.edge);
   if (trials?.races) words.push("--races");
+  if (trials?.sample) words.push("--sample");
   if (trials?.serial) words.push("--serial");
   if (trials?.calls === false) words.push("--no-calls");
   if (flags.baselineFile) words.push("--baseline", flags.baselineFile);
@@ -73,7 +74,7 @@ export function repeatCommands(options: Parameters<typeof repeatCommand>[0]): {
   const repeatPairs = (only: readonly string[]) =>
     repeatCommand({
       ...options,
-      flags: { ...flags, duration: undefined, trials: { ...flags.trials, only } },
+      flags: { ...flags, duration: undefined, trials: { ...flags.trials, only, sample: false } },
     });
   return { repeat: repeatCommand(options), ...(flags.trials && { repeatPairs }) };
 }

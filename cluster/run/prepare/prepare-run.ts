@@ -64,7 +64,7 @@ export async function prepareRun(
     value:
       settings.workload ??
       settings.inline ??
-      (flags.trials && explorationOf({ file, text }, registries, flags.trials)),
+      (flags.trials && withoutDuration(explorationOf({ file, text }, registries, flags.trials))),
     registries,
     overrides: { subject, nemesis, duration, nodes },
     isSimulated: driverTraits(flags.driver).isDeterministic,
@@ -95,6 +95,10 @@ export async function prepareRun(
   const needsMs = tooShortForFailover(plan.workload);
   if (needsMs !== null) onNote(tooShortNote(needsMs));
   return plan;
+}
+
+function withoutDuration({ duration: _, ...workload }: Mapping): Mapping {
+  return workload;
 }
 
 /** Reads the workload of a file, a system file or an earlier run. `isWritten`: the user wrote it, and gets its warnings. */

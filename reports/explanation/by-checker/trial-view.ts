@@ -127,12 +127,12 @@ function viewOf(
 
 /** Such as "28 of 105 pairs and 3 of 40 faults tested". Undefined unless the run is an exploration. */
 export function testedShare(checks: readonly CheckerResult[]): string | undefined {
-  const { pairs = [], faults = [] } = explorationIn(checks) ?? {};
+  const { pairs = [], faults = [], isSample } = explorationIn(checks) ?? {};
   const shares = Object.entries({ pair: pairs, fault: faults }).flatMap(([noun, all]) => {
     const count = all.filter(({ status }) => status !== "untested").length;
     return all.length > 0 ? `${count} of ${plural(all.length, noun)}` : [];
   });
-  return shares[0] && `${shares.join(" and ")} tested`;
+  return shares[0] && `${isSample ? "only a sample, with " : ""}${shares.join(" and ")} tested`;
 }
 
 /** How many pairs and faults were not tested for each of the most common reasons. */

@@ -16,6 +16,8 @@ export type StartWrite = {
 export type StartWritesLine = {
   readonly writes: readonly StartWrite[];
   readonly leftOut: readonly string[];
+  /** Whether the run passes only if it tries them all. Absent in a sample, and in earlier releases. */
+  readonly needsAll?: true;
 };
 
 /** The value of a line `start-trial`: one boot with empty data. */

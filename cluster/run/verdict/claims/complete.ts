@@ -3,15 +3,22 @@ import { formatMoment } from "../../../../reports/wording/describe.ts";
 import { endedInWarmUp } from "../checks/check-phases.ts";
 import { type ClaimRun, type Entry, type Family, type Gap, requiredIf } from "./family.ts";
 
+const whole = {
+  id: "complete",
+  text: "the end of the run",
+  need: "required",
+  source: "every run",
+} as const;
+
 /** That the run reached its end, with every fault healed, and that all of it was checked. */
 export const completeClaims: Family = {
   list: ({ mayExceedLimits, hasOwnChecks, workload }) => [
     {
-      id: "complete",
-      text: "the end of the run",
-      need: "required",
-      source: "every run",
+      ...whole,
       settle(run) {
+        // Its trials so far lack the last snapshots, which alone decide.
+        if (workload.trials && run.isInterrupted)
+          return { ...whole, status: "undecided", reason: "the run was interrupted" };
         const end = earlyEnd(run);
         const gaps = end === null ? [...notHealed(run), ...nothingChecked(run)] : [end];
         const shown = `the run reached its end${workload.trials ? "" : ", and every fault was healed"}`;
