@@ -1,9 +1,9 @@
 import { isMapping } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
 import type { RunOutcome, TestsOutcome } from "../interfaces/run-outcome.ts";
+import { isSecretName } from "../interfaces/secrets/secret-names.ts";
 import { learnSecret } from "../interfaces/secrets/secrets.ts";
 import { withEnvironment } from "../interfaces/utilities/environment.ts";
-import { isSecretName } from "../system-files/system-secrets.ts";
 import { readTrials } from "./read-notes.ts";
 import { reviewRun } from "./review-run.ts";
 import { runSavedTests } from "./saved-tests.ts";

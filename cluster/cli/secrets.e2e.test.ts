@@ -103,10 +103,8 @@ t.test("only the history has a secret that the store echoes", async (t) => {
   await command(1, "check", run, "--follow", "--json");
   await command(0, "report", run);
   const masked = join(run, "history.masked.jsonl");
-  t.match(
-    await command(0, "export", run, "--out", join(folder, "real.edn")),
-    "keeps the history's secrets",
-  );
+  await command(0, "export", run, "--out", join(out, "run.edn"));
+  await command(0, "export", join(run, "history.jsonl"), "--out", join(out, "history.edn"));
   await command(0, "export", masked, "--out", join(out, "masked.edn"));
   t.same(files().filter(leaks).length, 2);
 
@@ -133,6 +131,7 @@ t.test("only the history has a secret that the store echoes", async (t) => {
   // A full disk leaves a run with an empty masked history.
   truncateSync(masked);
   t.match(await command(64, "report", run), "do not publish it");
+  t.match(await command(64, "export", run, "--out", "-"), "do not publish it");
   await command(0, "bundle", run, "--allow-unknown-secrets", "--out", join(out, "unfinished"));
   await rebuildReports(out, { runDir: "run" } as CampaignRun, async () => null, assert.fail);
   t.match(await command(64, "bundle", run), /ECHO_LOGIN: set.*--allow-unknown-secrets/s);

@@ -3,11 +3,11 @@ import { basename, dirname, join, parse, relative, resolve } from "node:path";
 import { customCheckOf, mapPath } from "../../workloads/custom-check.ts";
 import { faultFilesIn, hasCustomCode } from "../../workloads/fault-files.ts";
 import type { Workload } from "../../workloads/workload.ts";
+import { isSecretName } from "../interfaces/secrets/secret-names.ts";
 import { writeCopy } from "../system-files/archive/archived-system.ts";
 import { copySystem } from "../system-files/archive/copy-system.ts";
 import { checksFolder } from "../system-files/archive/stored-checks.ts";
 import { trustRun } from "../system-files/archive/trusted-runs.ts";
-import { isSecretName } from "../system-files/system-secrets.ts";
 
 /** Copies the files of the custom checks into a run's folder. Returns the workload with the paths of the copies. */
 export async function keepChecks(workload: Workload, runDir: string): Promise<Workload> {

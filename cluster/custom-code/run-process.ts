@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import type { Readable } from "node:stream";
+import { learnEnvironment } from "../interfaces/secrets/secret-variables.ts";
 import { environment } from "../interfaces/utilities/environment.ts";
 import { signalGroup } from "../interfaces/utilities/signal-group.ts";
 
@@ -44,6 +45,7 @@ require("node:child_process").spawn(command, args, { stdio: descriptors })
 /** Runs a command without a shell, in its own process group. No process of that group outlives the call. Never rejects. */
 export function runProcess(job: ProcessJob): Promise<ProcessEnd> {
   const { words, cwd, input, timeoutMs, replyOn, signal } = job;
+  learnEnvironment();
   // Python's cache files would change a run's folder, which would then no longer be trusted.
   const env = { ...environment(), PYTHONDONTWRITEBYTECODE: "1" };
   const descriptors = replyOn === 3 ? [0, 1, 2, 3] : [0, 1, 2];

@@ -1,6 +1,7 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { NodeFile } from "../interfaces/node-launch.ts";
+import { redactText } from "../interfaces/secrets/guess-secrets.ts";
 import { hideSecretBytes } from "../interfaces/secrets/secrets.ts";
 import { clipLog, logBytesMax } from "../interfaces/utilities/clip-log.ts";
 import type { RealNode } from "./real-node.ts";
@@ -33,7 +34,9 @@ export async function saveFiles(
 
 async function readLog(source: FileSource): Promise<Buffer> {
   // Reading more than is kept shows whether anything is left out.
-  return clipLog(hideSecretBytes(await source.read("log", 2 * logBytesMax)));
+  const known = hideSecretBytes(await source.read("log", 2 * logBytesMax));
+  // Latin-1 keeps the bytes of any encoding.
+  return clipLog(Buffer.from(redactText(known.toString("latin1")), "latin1"));
 }
 
 async function save(path: string, read: () => Promise<Buffer | null>): Promise<void> {

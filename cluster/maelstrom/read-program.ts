@@ -8,6 +8,7 @@ import { findSchemaProblems } from "../../workloads/yaml/schema-problems.ts";
 import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
 import { parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
 import type { Prepared } from "../guests/guest.ts";
+import { learnEnvironment } from "../interfaces/secrets/secret-variables.ts";
 import type { Subject } from "../interfaces/subject.ts";
 import { sha256 } from "../system-files/archive/archived-system.ts";
 import { trustRun } from "../system-files/archive/trusted-runs.ts";
@@ -30,6 +31,7 @@ export function readProgram(path: string): { subject: Subject; text: string; con
   if (!existsSync(config.bin))
     throwIfAny([locate({ path: ["bin"], message: `bin: ${config.bin} does not exist` })]);
 
+  learnEnvironment();
   let prepared: Promise<PreparedSystem> | undefined;
   const prepare = (): Promise<PreparedSystem> => {
     prepared ??= build(config).then((program) => ({

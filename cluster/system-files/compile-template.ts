@@ -2,6 +2,7 @@ import { compileFunction, createContext } from "node:vm";
 import { type AnyNode, type Expression, type Node, parseExpressionAt } from "acorn";
 import { messageOf } from "porcupine-ts";
 import type { Path } from "../../workloads/yaml/diagnostic.ts";
+import { isFormSecret } from "../interfaces/secrets/secret-names.ts";
 import { addSecret, containsSecret } from "../interfaces/secrets/secrets.ts";
 import { findField } from "./html-forms.ts";
 
@@ -36,7 +37,7 @@ const helpers = {
   json: (value: unknown) => JSON.stringify(value),
   formField: (html: unknown, name: string) => {
     const value = findField(String(html), name);
-    if (value !== null && /[cx]srf|token|nonce/i.test(name)) addSecret(value);
+    if (value !== null && isFormSecret(name)) addSecret(value);
     return value;
   },
 };

@@ -5,7 +5,7 @@ import { models, type Op } from "porcupine-ts";
 import t from "tap";
 import { notedSecrets, noteSecrets } from "../interfaces/secrets/history-secrets.ts";
 import { maskOp } from "../interfaces/secrets/mask-data.ts";
-import { hideSecrets } from "../interfaces/secrets/secrets.ts";
+import { hashed, hideSecrets } from "../interfaces/secrets/secrets.ts";
 import { readStarts, saveStarts } from "../run/lifecycle/saved/saved-starts.ts";
 import { keepSystem, readArchivedSystem } from "./archive/archived-system.ts";
 import { readSystem } from "./read-system.ts";
@@ -81,7 +81,7 @@ t.test("the history and the start commands keep the names too", async (t) => {
     return noteSecrets(run);
   };
   t.same([note({ node: "postgres" }), note(value), notedSecrets(run)], [false, true, []]);
-  t.same(maskOp({ value } as unknown as Op).value, { ...value, password: "***" });
+  t.same(maskOp({ value } as unknown as Op).value, { ...value, password: hashed("postgres") });
 
   const env = { PGUSER: "postgres", PGPASSWORD: "postgres" };
   const words = ["postgres", "--password", "postgres"];

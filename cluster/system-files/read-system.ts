@@ -19,7 +19,6 @@ import {
   type YamlSource,
 } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
-import { learnUrlPasswords } from "../interfaces/secrets/secrets.ts";
 import { mapValues } from "../interfaces/utilities/callbacks.ts";
 import { allVariants, type Variant } from "../interfaces/variants.ts";
 import { checkJourneys, withSteps } from "./application/journeys.ts";
@@ -47,6 +46,7 @@ import { entryPorts, isApplication, withServiceRoles } from "./roles/application
 import { checkTopology } from "./roles/check-topology.ts";
 import { roleFiles, withAllNodes } from "./roles/role-files.ts";
 import { checkRunningNodes, ownNodeKeys, runningPlaces } from "./running-nodes.ts";
+import { learnSystemSecrets } from "./surrounding-secrets.ts";
 import type { System, SystemPart } from "./system.ts";
 import { checkSystemChecks, readSystemChecks } from "./system-checks.ts";
 import type { RoleConfig, SystemConfig } from "./system-config.ts";
@@ -85,7 +85,6 @@ export function readSystem(
   const reading = { folderOf, placeOf, variant: chosen?.values };
   const { written, ...nodes } = readNodes(source, reading, kept);
   const { compose, kubernetes, local } = nodes;
-  compose?.variables.forEach(learnUrlPasswords);
   const problems = [
     ...(written.load ? [] : [...checkOperationNames(written), ...checkCustomOperations(written)]),
     ...checkUsers(written),
@@ -104,8 +103,6 @@ export function readSystem(
   const report = (finding: Diagnostic): number => problems.push(finding);
   const system = convertSystem(written, resolve(path), { ...reading, report, ...nodes });
   throwIfAny([...problems.map(source.locate), ...(compose?.problems ?? [])]);
-  const text = textToKeep(whole.value);
-  const isWhole = text === stringify(whole.value);
   const files = copiedFiles(written, folderOf);
   const { name: _, ...certificates } = typeof written.tls === "object" ? written.tls : {};
   const ofTls = Object.entries(certificates).map(([key, file]) =>
@@ -120,6 +117,9 @@ export function readSystem(
     ...(system.suite ? [{ path: system.suite.folder, files: [] }] : []),
     ...(local ? [{ path: folderOf(["local"]), files: [] }] : []),
   ];
+  learnSystemSecrets(parts, compose?.variables);
+  const text = textToKeep(whole.value);
+  const isWhole = text === stringify(whole.value);
   const warnings = [...warnAnswers(written), ...warnCertificates(parts)].map(source.locate);
   printWarnings([...warnings, ...((compose ?? kubernetes)?.notes ?? [])], onWarning);
   const sources = [...parts.map(({ path }) => path), ...namedFolders(system)];

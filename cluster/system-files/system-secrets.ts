@@ -3,25 +3,12 @@ import { join, resolve } from "node:path";
 import { stringify } from "yaml";
 import { isMapping, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
 import { addToken } from "../interfaces/secrets/mask-data.ts";
+import { isSecretField, isSecretName } from "../interfaces/secrets/secret-names.ts";
 import { isSecretValue } from "../interfaces/secrets/secret-objects.ts";
 import { addName, addSecret, hideInField, secretLengthMin } from "../interfaces/secrets/secrets.ts";
 import { mapValues } from "../interfaces/utilities/callbacks.ts";
 import { environment } from "../interfaces/utilities/environment.ts";
 import { readEnvFile } from "./compose/read-env-file.ts";
-
-/** Names of variables and headers whose values are secrets, wherever they come from. */
-const secretName = /(PASSWORD|PASSWD|PASSPHRASE|SECRET|TOKEN|[_-](KEY|PASS|PWD))$/i;
-
-export function isSecretName(name: string): boolean {
-  return secretName.test(name);
-}
-
-/** Narrower than `secretName`, because in a response a name such as `order_key` is usually an id. */
-export const tokenName: RegExp = /(token|secret|password|jwt|csrf|api[-_]?key)$/i;
-
-export function isCredentialHeader(name: string): boolean {
-  return tokenName.test(name) || /(authorization|cookie)$/i.test(name);
-}
 
 /** From now on, hides each text in a step's result that has the name of a token in `source`, or is a part of `credentials`. */
 export function hideTokens(result: unknown, source: unknown, credentials = ""): void {
@@ -29,7 +16,7 @@ export function hideTokens(result: unknown, source: unknown, credentials = ""): 
     if (typeof part === "object") hideTokens(result, part, credentials);
     if (typeof part !== "string") continue;
     const isSent = part.length >= secretLengthMin && credentials.includes(part);
-    if ((isSent || tokenName.test(name)) && JSON.stringify(result)?.includes(part)) addToken(part);
+    if ((isSent || isSecretField(name)) && JSON.stringify(result)?.includes(part)) addToken(part);
   }
 }
 
@@ -43,7 +30,7 @@ export function learnNames(value: unknown, key = ""): void {
   if (Array.isArray(value)) for (const one of value) learnNames(one, key);
   else if (isMapping(value)) {
     for (const [name, one] of Object.entries(value)) {
-      if (key === "services" || key === "roles") add(name);
+      if (/^(services|roles|stores|operations|journeys)$/.test(key)) add(name);
       learnNames(one, name);
     }
   } else if (typeof value === "string") {

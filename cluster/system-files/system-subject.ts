@@ -2,14 +2,14 @@ import { type ModelName, models } from "../../workloads/models.ts";
 import { InputError } from "../interfaces/errors.ts";
 import type { ClientEnv, NodeName } from "../interfaces/node-env.ts";
 import { adminCommandsAmong } from "../interfaces/running.ts";
+import { learnGuesses, redactText } from "../interfaces/secrets/guess-secrets.ts";
 import type { ClientContext, StatusProbe, Subject } from "../interfaces/subject.ts";
 import { plainText } from "../interfaces/utilities/plain-text.ts";
 import { openSuite } from "./application/suite/open-suite.ts";
 import { keepSystem } from "./archive/archived-system.ts";
-import { redactResponse } from "./archive/redact.ts";
 import { trustRun } from "./archive/trusted-runs.ts";
 import type { ProgramUser } from "./clients/client-programs.ts";
-import { summaryOf } from "./clients/http-messages.ts";
+import { parseBody, summaryOf } from "./clients/http-messages.ts";
 import { ShardsError } from "./clients/read-shards.ts";
 import { type ClientPlace, RunClients } from "./clients/run-clients.ts";
 import {
@@ -221,13 +221,15 @@ export async function checkSystem(options: {
         route: "pinned",
         timeoutMs: Math.max(operationLimitMs(system), startMs),
         onAnswer: (outcome) => {
+          // The operation's value may be a secret of the response, without its name.
+          if (outcome.kind === "answer") learnGuesses(parseBody(outcome.text));
           const said = outcome.kind === "answer" ? summaryOf(outcome) : outcome.error;
-          last = { outcome, said: redactResponse(said) };
+          last = { outcome, said: redactText(said) };
         },
       });
       client.invoke(invocation, ({ error, ...rest }) => {
         if (!kept.has(home)) client.close();
-        const shown = error !== undefined && { error: redactResponse(plainText(error)) };
+        const shown = error !== undefined && { error: redactText(plainText(error)) };
         const completion = { ...rest, ...shown };
         const { problem } = clients;
         const isTimeout = error?.startsWith("timeout") === true;

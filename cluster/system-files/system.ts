@@ -146,6 +146,8 @@ export type SystemPart = {
   readonly holds?: "yaml" | "variables" | "secret" | "kubernetes";
   /** For a folder, the relative paths of the files to include. Default: all. */
   readonly files?: readonly string[];
+  /** Whether a Compose service mounts it. */
+  readonly isMounted?: true;
 };
 
 /** A parsed system file: how to run an unmodified store and send it requests. */

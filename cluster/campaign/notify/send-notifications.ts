@@ -8,6 +8,7 @@ import {
 } from "../../../reports/campaign/campaign.ts";
 import type { CampaignSummary } from "../../../reports/campaign/campaign-summary.ts";
 import { campaignMessage, slackMessage } from "../../../reports/exports/campaign-message.ts";
+import { maskResult } from "../../interfaces/secrets/mask-data.ts";
 import { type FilledAddresses, labels } from "./fill-addresses.ts";
 import { postJson } from "./post-json.ts";
 
@@ -45,8 +46,7 @@ export async function sendNotifications(
   const reportUrl = template?.href.replace(placeholder, encodeURIComponent(basename(folder)));
   const summary = campaignMessage(result, earlier, campaignEnd.trouble);
   const message = {
-    ...summary,
-    news: [...problems, ...summary.news],
+    ...maskResult({ ...summary, news: [...problems, ...summary.news] }),
     ...(reportUrl && { reportUrl }),
   };
   const { campaign, verdict, sentence } = message;

@@ -23,7 +23,7 @@ type BundleFlags = OutputFlags & {
 };
 
 const leftOutAdvice =
-  "To include what was left out, restore it to its original place, or raise --context-limit. Private files are never included.";
+  "To include what was left out, restore it to its original place, or raise --context-limit, as in --context-limit 20. Private files are never included.";
 
 export function declareBundle(command: Command): void {
   command
@@ -34,8 +34,8 @@ export function declareBundle(command: Command): void {
     )
     .option(
       "--context-limit <MiB>",
-      "the size limit for Docker build contexts and large files; 0 leaves them out",
-      "20",
+      "include source code (build contexts, a local application, a suite) and large files up to this size",
+      "0",
     )
     .option(
       "--allow-unknown-secrets",

@@ -97,7 +97,10 @@ t.test("`repro` and a bundle repeat only the worst pair, and `shrink` refuses", 
   await command(1, "repro", run, "--runs", "1");
   t.match(JSON.parse(read(run, "repro.json")), { same: 1 });
 
-  t.notMatch((await command(0, "bundle", run, "--out", "empty")).stdout, "shrink");
+  t.notMatch(
+    (await command(0, "bundle", run, "--context-limit", "20", "--out", "empty")).stdout,
+    "shrink",
+  );
   const name = "blog-lost-effect-retitle-tag";
   t.match(read("empty", `${name}.md`), "Send the last two at once");
   execFileSync("tar", ["-xzf", `${name}.tar.gz`], { cwd: join(folder, "empty") });

@@ -1,7 +1,7 @@
 import { once } from "node:events";
-import { createWriteStream, existsSync, rmSync } from "node:fs";
+import { createWriteStream, rmSync } from "node:fs";
 import { stat } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname } from "node:path";
 import { Readable, type Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { type Command, Option } from "commander";
@@ -11,8 +11,8 @@ import { readRun } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import {
   awaitsMasking,
-  maskedHistoryName,
-  storedHistory,
+  shownHistory,
+  unmaskedAdvice,
 } from "../../../reports/store/shown-history.ts";
 import { viewModel } from "../../../reports/view-model.ts";
 import { plural } from "../../../reports/wording/describe.ts";
@@ -61,13 +61,6 @@ async function exportCommand(input: string, flags: ExportFlags): Promise<void> {
   if (out === "-" && json === true) {
     throw new InputError("--json and --out - both write to stdout. Use only one of them.");
   }
-  const runDir = basename(input) === "history.jsonl" ? dirname(input) : input;
-  const masked = join(runDir, maskedHistoryName);
-  // Another checker must see the real values, so the export does not mask them.
-  if (flags.format === "edn" && existsSync(masked) && storedHistory(runDir) !== masked) {
-    const advice = awaitsMasking(runDir) ? "" : `. To mask them, export ${visiblePath(masked)}`;
-    output.warn(`the export keeps the history's secrets${advice}`);
-  }
   const fail = (error: unknown) => Promise.reject(explain(error, input, out));
   if (out === "-") {
     await write(input, process.stdout, flags).catch(fail);
@@ -90,12 +83,15 @@ async function exportCommand(input: string, flags: ExportFlags): Promise<void> {
 /** Returns the number of operations written (for a history, the number of lines). */
 async function write(input: string, stream: Writable, flags: ExportFlags): Promise<number> {
   const isFolder = (await stat(input)).isDirectory();
+  const runDir = isFolder ? input : dirname(input);
   if (flags.format === "edn") {
-    return exportEdn(isFolder ? storedHistory(input) : input, stream, {
+    const isOfRun = isFolder || basename(input) === "history.jsonl";
+    if (isOfRun && awaitsMasking(runDir)) throw new InputError(unmaskedAdvice(runDir));
+    return exportEdn(isOfRun ? shownHistory(runDir) : input, stream, {
       transactions: flags.elle === true,
     });
   }
-  const files = await readRun(isFolder ? input : dirname(input));
+  const files = await readRun(runDir);
   const pieces = chromeTrace(viewModel(files), files.table);
   await pipeline(Readable.from(pieces), stream, { end: stream !== process.stdout });
   return files.table.size;

@@ -62,7 +62,7 @@ operations:
   const { stdout, stderr } = await callCliIn(folder, "try", "s.yaml", "--driver", "process");
 
   t.notMatch(stdout + stderr, "LEAK");
-  t.match(stdout, 'GET /looked-up: 200 {"id":"u7","fencingToken":"1234","token":"***  ->  holds');
+  t.match(stdout, 'GET /looked-up: 200 {"id":"u7","fencingToken":"1234","token":"***"}  ->  holds');
   t.match(stdout, '->  ok {"secretKey":"***","csrf":"***","link":"/reset?token=***"}');
   t.match(stdout, '400 {"password":"needs 12 characters","access":"***"}');
   t.match(stdout, '\n    info 200 {"error":"busy","token":"***"}');

@@ -1,7 +1,7 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
+import { redactText } from "../../interfaces/secrets/guess-secrets.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
 import { unlessBinary } from "../../interfaces/utilities/plain-text.ts";
-import { redactResponse } from "../../system-files/archive/redact.ts";
 import type { Answered } from "../../system-files/preflight/first-check.ts";
 import { visible } from "./output.ts";
 
@@ -56,6 +56,6 @@ function answerOf({ completion: { type, value, error }, said }: Answered): strin
   const shown = JSON.stringify(value, (_, part) =>
     typeof part === "string" ? unlessBinary(part) : part,
   );
-  const means = type === "ok" ? `ok ${redactResponse(shown ?? "")}` : `${type} ${error ?? ""}`;
+  const means = type === "ok" ? `ok ${redactText(shown ?? "")}` : `${type} ${error ?? ""}`;
   return said === "" || said === error ? means : `${said}  ->  ${means}`;
 }

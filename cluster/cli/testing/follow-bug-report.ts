@@ -24,7 +24,16 @@ export async function followBugReport(
   const empty = mkdtempSync(join(tmpdir(), "whitewater-recipient-"));
   t.teardown(() => rmSync(empty, { recursive: true }));
   const { kind } = await openFailure(join(project, "run"));
-  const bundled = await callCliIn(project, "bundle", "run", "--out", empty, "--json");
+  const bundled = await callCliIn(
+    project,
+    "bundle",
+    "run",
+    "--out",
+    empty,
+    "--json",
+    "--context-limit",
+    "20",
+  );
   assert.equal(bundled.code, 0, bundled.stderr);
   const report = readFileSync(resolve(project, JSON.parse(bundled.stdout).bugReport), "utf8");
   rmSync(project, { recursive: true });

@@ -172,7 +172,7 @@ t.test("the archive holds the shrunk run, and a context over the limit is left o
   t.match(report, /The workload below has the planned times.*rule\.mjs.*the rule/s);
   t.match(report, /^\| Whitewater \| [^`]*, seed \d+ \|$/m);
   t.notMatch(report, /`[^`\n]* or later`/);
-  t.same(omitted, { "system/store": "over the limit of 0 MiB" });
+  t.same(omitted, { "system/store": "it may be private, so it needs --context-limit" });
   rmSync(join(run, "../alice"), { recursive: true });
   t.equal(
     readArchivedSystem(join(top, "run"), known).system.file,
@@ -330,7 +330,7 @@ t.test("no file of an example system looks like it has a secret", async (t) => {
   const found: string[] = [];
   for (const name of files)
     redactFile(name, readFileSync(join("workloads/systems", name), "utf8"), (secret) =>
-      found.push(`${name}: ${secret}`),
+      String(found.push(`${name}: ${secret}`)),
     );
   t.same(found, []);
 });

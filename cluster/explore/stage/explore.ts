@@ -10,8 +10,6 @@ import type { StagesOptions, TrialAccess } from "../../run/lifecycle/stages/stag
 import { describeCommand, holds } from "../../run/verdict/checks/check-commands.ts";
 import type { ClassifiedExit } from "../../run/verdict/exits/classify-exit.ts";
 import { rowsIn } from "../../system-files/application/find.ts";
-import { secretKey } from "../../system-files/archive/redact.ts";
-import { tokenName } from "../../system-files/system-secrets.ts";
 import { Explorer } from "../explorer.ts";
 import type { ExplorerOptions } from "../explorer-options.ts";
 import type { Snapshot } from "../trials/responses.ts";
@@ -38,8 +36,7 @@ export function* explore(options: ExploreOptions): Routine {
   const { drained = [], invariants = [] } = commandChecks ?? {};
   const { drainMs = drainDefaultMs, restartMs = 0 } = timeouts ?? {};
   const commands = explorable.commands.map((one) => ({ ...one, place: one.name, expect: "" }));
-  const isSecret = (name: string) => secretKey.test(name) || tokenName.test(name);
-  const values = new TrialValues(isSecret, distinctionOf(subject));
+  const values = new TrialValues(distinctionOf(subject));
   let checked: CommandRecord[] = [];
   /** Of earlier boots. */
   let exitCount = 0;

@@ -2,6 +2,7 @@ import { type PlannedPair, placedLeaves, type TrialCall } from "porcupine-ts";
 import { suggests } from "porcupine-ts/internal";
 import type { CustomArgument, CustomOperation } from "../../interfaces/custom-operations.ts";
 import type { ExploreSpec } from "../../interfaces/exploration.ts";
+import { isSecretField } from "../../interfaces/secrets/secret-names.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
@@ -168,7 +169,7 @@ export class TrialObjects {
       .flatMap(({ label, result }) =>
         placedLeaves(result, label).filter(({ path }) => path === label || suggests(path, "id")),
       )
-      .filter(({ path }) => !this.#context.values.isSecretField(path.replace(/.*\./, "")))
+      .filter(({ path }) => !isSecretField(path.replace(/.*\./, "")))
       .map(({ path, leaf }) => [path, String(leaf)] as const)
       .filter(([, id]) => /\d/.test(id) && this.#context.values.reduce(id, this.id) === id);
     return Object.fromEntries(ids);

@@ -2,7 +2,7 @@ import t from "tap";
 import { TrialValues } from "./trial-values.ts";
 
 t.test("a tag keeps the values of an earlier run out of a snapshot", async (t) => {
-  const values = new TrialValues(() => false, { tag: "48", offset: 20 });
+  const values = new TrialValues({ tag: "48", offset: 20 });
   const own = values.issue("v", { trial: 1, name: "add.name" });
   const next = values.issue("v", { trial: 2, name: "add.name" });
 

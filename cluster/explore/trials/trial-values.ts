@@ -1,5 +1,7 @@
-import { placeholder, placeholdersIn } from "porcupine-ts";
-import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
+import { placeholder } from "porcupine-ts";
+import { redactValue } from "../../interfaces/secrets/guess-secrets.ts";
+import { maskName } from "../../interfaces/secrets/mask-data.ts";
+import { hashed, hideInField } from "../../interfaces/secrets/secrets.ts";
 
 /** All values have seven digits, so that sizes do not vary. An expression may also use the number alone, or pad it with zeros. */
 const firstNumber = 7_310_001;
@@ -24,16 +26,11 @@ export class TrialValues {
   readonly #owners = new Map<string, Owner>();
   /** By trial and name: the keys of `#owners`. */
   readonly #owned = new Map<number, Record<string, string>>();
-  readonly isSecretField: (name: string) => boolean;
   readonly #tag: string;
   readonly #pattern: RegExp;
   #next: number;
 
-  constructor(
-    isSecretField: (name: string) => boolean,
-    { tag, offset }: Distinction = { tag: "", offset: 0 },
-  ) {
-    this.isSecretField = isSecretField;
+  constructor({ tag, offset }: Distinction = { tag: "", offset: 0 }) {
     this.#tag = tag;
     this.#pattern = tag ? taggedPattern : valuePattern;
     this.#next = firstNumber + offset;
@@ -80,12 +77,16 @@ export class TrialValues {
     );
   }
 
-  /** Replaces the trial's values by placeholders, removes the list items of other trials, and masks secrets. */
-  reduce(value: unknown, trial: number, seen: Mentions = { own: 0, foreign: 0 }): unknown {
+  /** Replaces the trial's values by placeholders, removes the list items of other trials, and replaces secrets by hashes. */
+  reduce(value: unknown, trial: number): unknown {
+    return redactValue(this.#reduce(value, trial, { own: 0, foreign: 0 }), hashedPieces);
+  }
+
+  #reduce(value: unknown, trial: number, seen: Mentions): unknown {
     if (Array.isArray(value))
       return Array.from(value).flatMap((item) => {
         const inner = { own: 0, foreign: 0 };
-        const reduced = this.reduce(item, trial, inner);
+        const reduced = this.#reduce(item, trial, inner);
         seen.own += inner.own;
         seen.foreign += inner.foreign;
         return inner.foreign > 0 && inner.own === 0 ? [] : [reduced];
@@ -93,10 +94,8 @@ export class TrialValues {
     if (typeof value === "object" && value !== null)
       return Object.fromEntries(
         fieldsOf(value).map(([name, field]) => [
-          hideSecrets(name),
-          this.isSecretField(name)
-            ? masked(this.reduce(field, trial, seen))
-            : this.reduce(field, trial, seen),
+          maskName(name, hashed),
+          this.#reduce(field, trial, seen),
         ]),
       );
     if (typeof value !== "string" && !this.#ownerOf(String(value))) return value;
@@ -107,7 +106,7 @@ export class TrialValues {
       seen[owner?.trial === trial ? "own" : "foreign"] += 1;
       return owner?.trial === trial ? placeholder(owner.name) : "(of another trial)";
     });
-    return hideSecrets(text);
+    return hideInField("", text, hashed);
   }
 }
 
@@ -120,9 +119,11 @@ function fieldsOf(object: object): [string, unknown][] {
     : [...all.filter(([key]) => !entryPattern.test(key)), ["*", entries]];
 }
 
-/** A response can have a secret that no request has sent. A value of the trial is none. */
-function masked(value: unknown): unknown {
-  return JSON.parse(JSON.stringify(value), (_, part) =>
-    typeof part === "string" && part !== "" && placeholdersIn(part).length === 0 ? "***" : part,
-  );
+/** The comparison gives these parts of a text a meaning, so a hash must not cover them. */
+const meaningful =
+  /(‹[^‹›]+›|\(of another trial\)|\*{3}#[\da-f]{16}|\b20\d\d-\d\d-\d\d[\dT:.+Z-]*|\b(?:undefined|NaN|null|None|object Object)\b)/;
+
+function hashedPieces(secret: string): string {
+  const pieces = secret.split(meaningful);
+  return pieces.map((piece, at) => (piece === "" || at % 2 === 1 ? piece : hashed(piece))).join("");
 }

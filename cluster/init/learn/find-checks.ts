@@ -1,8 +1,8 @@
 // Searches the responses of reads for the effect of a write. Each result is only a candidate until it is confirmed.
 
+import { isSecretField } from "../../interfaces/secrets/secret-names.ts";
 import { containsSecret } from "../../interfaces/secrets/secrets.ts";
 import type { Values } from "../../system-files/clients/http-messages.ts";
-import { tokenName } from "../../system-files/system-secrets.ts";
 import { findValue, type Leaf, leavesOf } from "../find-value.ts";
 import { locationExpression } from "../openapi/find-ids.ts";
 import { identifier, member } from "../quote.ts";
@@ -41,7 +41,7 @@ export function withReturned(
       .slice(within.length)
       .filter((step) => typeof step === "string")
       .reverse();
-    if (value === null || value === "" || tokenName.test(name)) continue;
+    if (value === null || value === "" || isSecretField(name)) continue;
     const isPath = name === "name" && /^[\w-]+(\/[\w-]+)+$/.test(`${value}`);
     add(name, member("body", path) + (isPath ? "?.split('/').at(-1)" : ""), value);
     // As for `{owner}`, which is in `owner.login`.
@@ -91,7 +91,7 @@ export function checksOfChanges(
     /^([a-z_-]{1,20}|[A-Z][a-z]{1,19}|[A-Z_]{1,20}|\d)$/.test(`${value}`) &&
     !passingState.test(`${value}`) &&
     !/id$/i.test(path.join()) &&
-    !tokenName.test(path.join()) &&
+    !isSecretField(path.join()) &&
     !containsSecret(`${value}`);
   return leavesOf(after.body)
     .filter((leaf) => links.has(leaf.value) || (leaf.value !== null && isConstant(leaf)))

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
+import { redactStrictly } from "../../interfaces/secrets/guess-secrets.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { Connections } from "../../system-files/clients/connections.ts";
 import {
@@ -8,7 +9,6 @@ import {
   summaryOf,
   type Values,
 } from "../../system-files/clients/http-messages.ts";
-import { withoutTokens } from "../../system-files/clients/login.ts";
 import { sendInSession } from "../../system-files/clients/send-in-session.ts";
 import { Sessions } from "../../system-files/clients/sessions.ts";
 import { compileTemplate, variablesIn } from "../../system-files/compile-template.ts";
@@ -91,7 +91,7 @@ export function openLiveClient(
       const summary = summaryOf({
         status: null,
         ...outcome,
-        text: withoutTokens(text.slice(0, 5_000)),
+        text: redactStrictly(text.slice(0, 5_000)),
       });
       if (outcome.kind !== "answer")
         return {

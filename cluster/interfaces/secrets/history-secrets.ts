@@ -1,5 +1,7 @@
 import { existsSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { learnGuesses, sign } from "./guess-secrets.ts";
+import { dataOf } from "./mask-data.ts";
 import { hideSecretBytes, knowsSecrets, secretForms } from "./secrets.ts";
 
 // A history keeps what the store returned, so that checking it again gives the same verdict. The run therefore notes where its
@@ -8,6 +10,8 @@ import { hideSecretBytes, knowsSecrets, secretForms } from "./secrets.ts";
 const placesFile = "secret-places.json";
 /** A history can be larger than a string. */
 const pieceBytes = 2 ** 24;
+/** A system may return a new token in each response. Beyond this many forms, such a token is masked only next to its name. */
+const formsMax = 2000;
 
 /** Byte ranges in a history of this size. */
 type Places = { readonly bytes: number; readonly ranges: readonly (readonly number[])[] };
@@ -20,11 +24,12 @@ export function reserveNote(runDir: string): void {
 /** Notes the first place of each secret in the run's history. Returns whether there is any. */
 export function noteSecrets(runDir: string): boolean {
   const file = join(runDir, placesFile);
+  const history = readFileSync(join(runDir, "history.jsonl"));
+  const hasGuess = learnFromLines(history);
   if (!knowsSecrets()) {
     rmSync(file, { force: true });
     return false;
   }
-  const history = readFileSync(join(runDir, "history.jsonl"));
   const headerEnd = history.indexOf("\n");
   const ranges = [...secretForms].flatMap((form) => {
     const escaped = Buffer.from(JSON.stringify(form).slice(1, -1));
@@ -35,13 +40,27 @@ export function noteSecrets(runDir: string): boolean {
   const note = `${JSON.stringify(places)}\n`;
   writeFileSync(file, note, { flag: existsSync(file) ? "r+" : "w" });
   truncateSync(file, note.length);
-  if (ranges.length > 0) return true;
+  if (hasGuess || ranges.length > 0) return true;
   // A weak secret gets no place, because a later command would mask it everywhere.
   for (let at = headerEnd; at < history.length; at += pieceBytes) {
     const piece = history.subarray(at, at + pieceBytes + 1000);
     if (!hideSecretBytes(piece).equals(piece)) return true;
   }
   return false;
+}
+
+/** Learns the secrets that only their names reveal. A check may compare one with a value elsewhere, so both must get its mask. */
+function learnFromLines(history: Buffer): boolean {
+  let hasGuess = false;
+  for (
+    let at = 0, end = history.indexOf(10);
+    end >= 0;
+    at = end + 1, end = history.indexOf(10, at)
+  ) {
+    const line = history.toString("utf8", at, end);
+    if (sign.test(line) && learnGuesses(dataOf(JSON.parse(line)), formsMax)) hasGuess = true;
+  }
+  return hasGuess;
 }
 
 /** The secrets in the run's history. Null if the run did not note them, or if the history has changed since. */

@@ -1,12 +1,16 @@
 import type { Op } from "porcupine-ts";
+import { isDistinct, redactValue } from "./guess-secrets.ts";
+import { isSecretName } from "./secret-names.ts";
 import {
   addSecret,
   formsNear,
   formsOf,
+  hashed,
   hideInField,
-  hideSecrets,
   knowsSecrets,
+  type Mask,
   secretForms,
+  stars,
 } from "./secrets.ts";
 
 /** Programs read these fields of a result. They must survive a password that is an ordinary word, such as `register`. */
@@ -27,23 +31,41 @@ const abridgedLengthMin = 4;
 /** A result without secrets. All reports and exports are built from masked results and masked operations. */
 export function maskResult<Result>(result: Result): Result {
   if (!knowsSecrets()) return result;
-  return mapLeaves(result, "", (leaf, field) =>
-    typeof leaf === "string" && !identifiers.has(field) ? maskText(leaf, field) : leaf,
+  return mapLeaves(
+    result,
+    "",
+    (leaf, field) =>
+      typeof leaf === "string" && !identifiers.has(field) ? maskText(leaf, field) : leaf,
+    maskName,
   ) as Result;
 }
 
+/** The masks are hashes, so a check of the masked history still sees which values are equal. */
 export function maskOp(op: Op): Op {
-  if (!knowsSecrets()) return op;
-  const masked = mapLeaves(dataOf(op), "", (leaf, field) =>
-    typeof leaf === "string" || secretForms.has(String(leaf))
-      ? maskText(String(leaf), field)
-      : leaf,
-  );
+  const inLeaf: Change = (leaf, field) => {
+    // Any other number stays, because a check may calculate with it.
+    const isPin = typeof leaf === "number" && secretForms.has(`${leaf}`) && isSecretName(field);
+    return typeof leaf === "string" || isPin ? maskText(String(leaf), field, hashed) : leaf;
+  };
+  const known = mapLeaves(dataOf(op), "", inLeaf, (name) => maskName(name, hashed));
+  const masked = redactValue(known, (secret) => (isDistinct(secret) ? hashed(secret) : secret));
   return { ...op, ...(masked as Partial<Op>) };
 }
 
+/** A response may be a map by token. A word is the name of a field, which checks may look for. */
+export function maskName(name: string, mask: Mask = stars): string {
+  return /^[a-z][A-Za-z_]{0,15}$/.test(name) ? name : hideInField("", name, mask);
+}
+
 /** The fields that may quote a request or a response. */
-function dataOf({ key, value, error, wire, events, journey }: Op & { readonly wire?: unknown }) {
+export function dataOf({
+  key,
+  value,
+  error,
+  wire,
+  events,
+  journey,
+}: Op & { readonly wire?: unknown }): object {
   return { key, value, error, wire, events, ...(journey && { journey }) };
 }
 
@@ -80,28 +102,32 @@ export function withoutTokens(op: Op): Op {
 
 type Change = (leaf: unknown, field: string) => unknown;
 
-function mapLeaves(value: unknown, field: string, change: Change, rename = hideSecrets): unknown {
+function mapLeaves(
+  value: unknown,
+  field: string,
+  change: Change,
+  rename: (name: string) => string,
+): unknown {
   if (Array.isArray(value)) return value.map((one) => mapLeaves(one, field, change, rename));
   if (value == null || Object.getPrototypeOf(value) !== Object.prototype)
     return change(value, field);
-  // A response may be a map by token. A short word is the name of a field.
   const entries = Object.entries(value).map(([name, part]) => [
-    /^[a-z]{1,10}$/.test(name) ? name : rename(name),
+    rename(name),
     mapLeaves(part, name, change, rename),
   ]);
   return Object.fromEntries(entries);
 }
 
 /** Messages shorten long values, so a text may hold only the start or the end of a secret. */
-function maskText(text: string, field: string): string {
-  let rest = hideInField(field, text);
+export function maskText(text: string, field = "", mask: Mask = stars): string {
+  let rest = hideInField(field, text, mask);
   for (const form of formsNear(rest)) {
     const ends = [form.slice(0, abridgedLengthMin), form.slice(-partLengthMin)];
     if (!ends.some((end) => rest.includes(end))) continue;
     for (let length = Math.min(form.length, rest.length); length >= abridgedLengthMin; length--) {
       const [start, end] = [form.slice(0, length), form.slice(-length)];
       const parts = length >= partLengthMin ? [start, end] : [`${start}…`, `${start}...`];
-      for (const part of parts) rest = rest.replaceAll(part, "***");
+      for (const part of parts) rest = rest.replaceAll(part, mask);
     }
   }
   return rest;

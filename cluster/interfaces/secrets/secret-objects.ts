@@ -1,5 +1,6 @@
 import type { KubernetesObject } from "../kubernetes.ts";
 import { addToken } from "./mask-data.ts";
+import { fieldNames, mayBeSecretName } from "./secret-names.ts";
 import {
   addWeakSecret,
   isName,
@@ -10,10 +11,11 @@ import {
 } from "./secrets.ts";
 
 /** Secrets also hold the public parts of a connection. */
-const publicKey =
-  /^(?!.*(pass|pwd|secret|token))(.*[-_.])?(user(name)?|host(name)?|port|db(name)?|database|name(space)?)$/i;
-const passwordInFile =
-  /(?:pass(?:word|wd|phrase)?|pwd|secret|token|key|auth)["']?[ \t]*[ :=][ \t]*["']?([^\s"',;]+)/gi;
+const publicKey = /(^|[-_.])(user(name)?|host(name)?|port|db(name)?|database|name(space)?)$/i;
+const passwordInFile = new RegExp(
+  String.raw`(?:${fieldNames}|pass|pwd|key|auth)["']?[ \t]*[ :=][ \t]*["']?([^\s"',;]+)`,
+  "gi",
+);
 /** Such as `CONFIRMED` or `eu-west-1`. A custom check may compare a response with it, so it stays in the raw history. */
 const settingValue = /^([A-Z_]+|[A-Z]?[a-z._-]+)\d?$/;
 /** A shorter line of a configuration file, such as `enabled: true`, also occurs in other files. */
@@ -48,7 +50,8 @@ export function learnSecretObject({ kind, data, stringData }: KubernetesObject):
 function learnValue(key: string, whole: string): void {
   // `echo password | base64` adds a newline.
   const value = whole.trim();
-  if (publicKey.test(key) && /^([\d.]+|(?!(.*\d){5})[\w.-]+)$/.test(value)) {
+  const isNamed = mayBeSecretName(key.replaceAll(/[-.]/g, "_"));
+  if (!isNamed && publicKey.test(key) && /^([\d.]+|(?!(.*\d){5})[\w.-]+)$/.test(value)) {
     addWeakSecret(value);
     return;
   }
@@ -58,8 +61,7 @@ function learnValue(key: string, whole: string): void {
   if (value.includes("\n")) {
     for (const line of value.split("\n").map((one) => one.trim()))
       if (line.length >= lineLengthMin || /^(?=.*\d)[\w+/:-]{8,}=*$/.test(line)) addToken(line);
-  } else if (settingValue.test(value) && !/pass|pwd|secret|token|key|auth/i.test(key))
-    learnSecret(value);
+  } else if (settingValue.test(value) && !isNamed) learnSecret(value);
   else learnPassword(value);
 }
 

@@ -1,4 +1,6 @@
+import { createHmac, randomBytes } from "node:crypto";
 import { unescape as unescapeUrl } from "node:querystring";
+import { passwordNames } from "./secret-names.ts";
 
 /**
  * Strings that this process never prints or writes: passwords, tokens and keys of systems under test. The set is global
@@ -16,24 +18,35 @@ const fewForms = 200;
 
 /** Secrets that also occur as ordinary text, such as `postgres`. They are masked only where they are written as a password. */
 const weak = new Set<string>();
-/** The names of services, images and users. */
-const names = new Set<string>();
+/** The names of services, images and users, and the words that examples use as passwords. */
+const names = new Set(["postgresql", "password", "development", "production"]);
 
 /** Shorter secrets would match unrelated text. */
 export const secretLengthMin = 8;
 /** Values that are not secrets, as in `ALLOW_EMPTY_PASSWORD: yes`. */
-export const isSwitch: RegExp = /^(|null|yes|no|true|false|[01])$/i;
-const mask = "***";
+export const isSwitch: RegExp = /^(|null|yes|no|true|false|enabled|disabled|[01])$/i;
 const quote = String.raw`\\?["'\`]`;
 /** What precedes a password: a name and an operator, the name in a call, or a flag. */
 const beforePassword = new RegExp(
   [
-    String.raw`(pass(word|wd|phrase)?|pwd|secret|token|[_-]key|masterauth|identified by)(${quote})?\]?[ \t]*([ =]|:[-=]?|=>|\|\||\?\?)[ \t]*(${quote})?$`,
+    String.raw`(${passwordNames}|pass|pwd|token|[_-]key|identified by)(${quote})?\]?[ \t]*([ =]|:[-=]?|=>|\|\||\?\?)[ \t]*(${quote})?$`,
     String.raw`pass(word)?${quote}(,|\) *(or|\|\||\?\?)) *${quote}$`,
     " -p$",
   ].join("|"),
   "i",
 );
+
+/** What replaces a secret. */
+export type Mask = (secret: string) => string;
+
+export const stars = (): string => "***";
+
+/** It is never stored, so a reader cannot test a guess against a hash. */
+const hashKey = randomBytes(32);
+
+/** The mask for data that checks compare. Within this process, two masks are equal exactly if their secrets are. */
+export const hashed: Mask = (secret) =>
+  `***#${createHmac("sha256", hashKey).update(secret).digest("hex").slice(0, 16)}`;
 
 /** Whether the occurrence of `form` at this position is to be masked. */
 export type SecretFilter = (form: string, at: number, text: string) => boolean;
@@ -142,29 +155,42 @@ export function unicodeEscape(character: string): string {
 }
 
 export function hideSecrets(text: string, filter?: SecretFilter): string {
-  return replaceAll(text, (form) => form, filter);
+  return replaceAll(text, (form) => form, stars, filter);
 }
 
 /** Masks the value of a field, whose name shows whether a weak secret is a password there. */
-export function hideInField(field: string, text: string): string {
-  return weak.has(text) && beforePassword.test(`${field}=`) ? mask : hideSecrets(text);
+export function hideInField(field: string, text: string, mask: Mask = stars): string {
+  const isPassword = weak.has(text) && beforePassword.test(`${field}=`);
+  return isPassword ? mask(text) : replaceAll(text, (form) => form, mask);
 }
 
 /** Masks secrets in a buffer of any encoding and leaves all other bytes unchanged. */
 export function hideSecretBytes(bytes: Buffer, filter?: SecretFilter): Buffer {
   if (!knowsSecrets()) return bytes;
   const encode = (form: string): string => Buffer.from(form).toString("latin1");
-  return Buffer.from(replaceAll(bytes.toString("latin1"), encode, filter), "latin1");
+  return Buffer.from(replaceAll(bytes.toString("latin1"), encode, stars, filter), "latin1");
 }
 
 /** Replaces the longest strings first, because one may contain another. */
-function replaceAll(text: string, encode: (form: string) => string, filter?: SecretFilter): string {
+function replaceAll(
+  text: string,
+  encode: (form: string) => string,
+  mask: Mask,
+  filter?: SecretFilter,
+): string {
   const replace = (rest: string, form: string): string =>
     rest.replaceAll(encode(form), (found, at: number) => {
-      const isSecret = hidden.has(form) || isPasswordAt(found, at, rest);
-      return isSecret && (filter?.(found, at, rest) ?? true) ? mask : found;
+      const isSecret = hidden.has(form)
+        ? !isInNumber(found, at, rest)
+        : isPasswordAt(found, at, rest);
+      return isSecret && (filter?.(found, at, rest) ?? true) ? mask(form) : found;
     });
   return [...formsNear(text), ...weak].sort((a, b) => b.length - a.length).reduce(replace, text);
+}
+
+/** The password 12345678 is not in the time 1712345678000. */
+function isInNumber(form: string, at: number, text: string): boolean {
+  return /^\d+$/.test(form) && /\d/.test(text.charAt(at - 1) + text.charAt(at + form.length));
 }
 
 function isPasswordAt(form: string, at: number, text: string): boolean {

@@ -37,7 +37,7 @@ export function convertCustomOperations(written: SystemConfig, context: Context)
   const operations = new Map(parseCustomOperations(written));
   const scopes = lookupScopes(written, context);
   const isProgram = written.client !== undefined;
-  const hide = written.users || written.journeys ? createNumberingMask() : hideSecrets;
+  const hide = createNumberingMask();
   for (const [f, config] of writtenOperations(written)) {
     const { eventually, http, tcp, headers, body, form, env, value } = config;
     const parsed = operations.get(f);

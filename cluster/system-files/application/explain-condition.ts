@@ -3,11 +3,10 @@
 import type { AnyNode } from "acorn";
 import type { Mismatch } from "porcupine-ts";
 import type { FalsePart } from "../../interfaces/custom-operations.ts";
+import { isSecretName } from "../../interfaces/secrets/secret-names.ts";
 import { plainText } from "../../interfaces/utilities/plain-text.ts";
-import { secretKey } from "../archive/redact.ts";
 import type { Values } from "../clients/http-messages.ts";
 import { childrenOf, expressionsIn, type Template } from "../compile-template.ts";
-import { isSecretName } from "../system-secrets.ts";
 import { pathsOf } from "./expression-paths.ts";
 
 const responseNames = ["status", "headers", "body"];
@@ -94,8 +93,7 @@ function oneLine(code: string): string {
 function format(value: unknown, code: string): string {
   // Without its name next to it, the search for secrets in a bundle would miss it.
   const name = code.match(/[\w-]+/g)?.at(-1) ?? "";
-  if (value && typeof value === "string" && (secretKey.test(name) || isSecretName(name)))
-    return '"***"';
+  if (value && typeof value === "string" && isSecretName(name)) return '"***"';
   const masked = (_: string, one: unknown) =>
     typeof one === "string" || typeof one === "bigint" ? plainText(String(one)) : one;
   const text = plainText(JSON.stringify(value, masked) ?? "undefined");

@@ -46,6 +46,8 @@ export type Contents = {
   }[];
   /** The folder of `load` or of an application in `local`. It is not stored, because a test runner would also find the copies. */
   readonly suite?: string;
+  /** The files and folders that Compose services mount. Absent in older files. */
+  readonly mounts?: readonly string[];
   /** Only in a bundle: the build contexts that it includes, relative to the run's folder. */
   readonly contexts?: readonly string[];
 };
@@ -68,6 +70,9 @@ export async function keepSystem(
     environment: { ...system.storedEnvironment, ...environmentOf(system) },
     lacks: Object.fromEntries(copy.lacks),
     builds: buildsOf(system, copy.root),
+    mounts: system.parts.flatMap(({ path, isMounted }) =>
+      isMounted ? relative(copy.root, path) : [],
+    ),
     ...(folder !== undefined && { suite: relative(copy.root, folder) }),
   };
   await writeFile(join(runDir, contentsFile), `${JSON.stringify(contents, null, 2)}\n`);

@@ -7,7 +7,7 @@ import type { System, SystemPart } from "../system.ts";
 import { dependencyFolder, hasPrivateKey, hasPrivateName } from "./file-kinds.ts";
 import { publicKubernetesFile, withoutOtherValues } from "./kubernetes-files.ts";
 import { programFiles } from "./program-files.ts";
-import { hideByName, hideInUrls, secretPlaces } from "./redact.ts";
+import { hideByName, hideInUrls, learnConfiguration, secretPlaces } from "./redact.ts";
 
 /** The limit per run. A campaign has thousands of runs. */
 const mebibytesMax = 8;
@@ -44,19 +44,27 @@ export function copySystem({ parts, programs }: Pick<System, "parts" | "programs
       const used = part.holds === "kubernetes" ? withoutOtherValues(part.path, [...paths]) : paths;
       const found = listWithin(used, room, (path) => !copy.entries.has(relative(root, path)));
       for (const { path, mode, size } of found) {
-        const name = relative(root, path);
-        const content =
-          size === null
-            ? { bytes: null, isHidden: false }
-            : readPublic(path, name, kinds.get(path) ?? part.holds);
-        if (content === null) copy.lacks.set(name, "private");
-        else copy.entries.set(name, { mode, ...content });
+        const [name, holds] = [relative(root, path), kinds.get(path) ?? part.holds];
+        const bytes = size === null || holds === "secret" ? null : readFileSync(path);
+        if (bytes && holds === undefined) learnConfiguration(name, bytes);
+        if (holds) kinds.set(path, holds);
+        if (size !== null && bytes === null) copy.lacks.set(name, "private");
+        else copy.entries.set(name, { mode, bytes, isHidden: false });
         room -= size ?? 0;
       }
     } catch (error) {
       // The run itself does not need the copy, so it continues.
       copy.lacks.set(relative(root, part.path), messageOf(error));
     }
+  }
+  // Masking comes last, because a later file may reveal a secret of an earlier one.
+  for (const [name, { mode, bytes: written }] of copy.entries) {
+    if (written === null) continue;
+    const bytes = publicBytes(name, written, kinds.get(join(root, name)));
+    if (bytes === null) {
+      copy.entries.delete(name);
+      copy.lacks.set(name, "private");
+    } else copy.entries.set(name, { mode, bytes, isHidden: !bytes.equals(written) });
   }
   return copy;
 }
@@ -97,22 +105,13 @@ function* pathsOf(
 }
 
 /** Null if the whole file is secret. */
-function readPublic(path: string, name: string, holds: SystemPart["holds"]) {
-  if (holds === "kubernetes") {
-    const written = readFileSync(path);
-    const bytes = publicKubernetesFile(name, written);
-    return bytes && { bytes, isHidden: !bytes.equals(written) };
-  }
-  const isPrivate = hasPrivateName(name);
-  if (holds === "secret" || (holds === undefined && isPrivate)) return null;
-  const written = readFileSync(path);
-  if (hasPrivateKey(name, written)) return null;
-  // A file such as `.env` is where people keep their real database's URL.
-  const bytes =
-    holds === undefined
-      ? hideSecretBytes(written, secretPlaces(name))
-      : hideByName(isPrivate ? hideInUrls(written) : written, holds);
-  return { bytes, isHidden: !bytes.equals(written) };
+function publicBytes(name: string, written: Buffer, holds: SystemPart["holds"]): Buffer | null {
+  if (holds === "kubernetes") return publicKubernetesFile(name, written);
+  const isPrivate = holds === undefined && hasPrivateName(name);
+  if (holds === "secret" || isPrivate || hasPrivateKey(name, written)) return null;
+  if (holds === undefined) return hideSecretBytes(written, secretPlaces(name));
+  // An env file is where people keep their real database's URL.
+  return hideByName(holds === "variables" ? hideInUrls(written) : written, holds);
 }
 
 function isFolder(path: string): boolean {

@@ -11,21 +11,31 @@ import {
   type Scalar,
   visit,
 } from "yaml";
+import {
+  anywhere,
+  inUrl,
+  isCode,
+  outsidePrograms,
+} from "../../interfaces/secrets/guess-secrets.ts";
+import { isSecretField, isSecretName } from "../../interfaces/secrets/secret-names.ts";
 import { isSecretValue } from "../../interfaces/secrets/secret-objects.ts";
+import { isPath } from "../../interfaces/secrets/secret-variables.ts";
 import {
   hideInField,
   hideSecrets,
   isName,
   isSwitch,
+  learnSecret,
+  type Mask,
   type SecretFilter,
   secretLengthMin,
+  stars,
 } from "../../interfaces/secrets/secrets.ts";
 import { envLine } from "../compose/read-env-file.ts";
-import { isSecretName, tokenName } from "../system-secrets.ts";
-import { isDependency, isProgram } from "./file-kinds.ts";
+import { hasOnlyExamples, isDependency, isProgram } from "./file-kinds.ts";
 
-// A run must stay repeatable, so it masks only known secrets and named variables (`hideByName`). A file that gets published
-// is also searched for text that looks like a secret (`redactFile`).
+// A run must stay repeatable, so it masks only known secrets and named variables (`hideByName`). In a file that gets published,
+// all text that looks like a secret is masked too (`redactFile`).
 
 const withDefault = /\$\{(\w+)(:?-)[^${}]+\}/g;
 /** With every scalar a string, `0755` and large integers are written back as they were. */
@@ -33,52 +43,8 @@ const failsafe = { schema: "failsafe" } as const;
 
 const helmExpression = /^\{\{.*\}\}/;
 /** In a chart's values, these keys have the name of a Secret. */
-const secretReference = /^(existing\w*|\w*[pP]ull|tls)Secret$/;
-const camelCaseKey = /^(?!existing)(\w*(?:api|access|private|secret))Key$/i;
+const secretReference = /^(existing\w*|\w*[pP]ull|tls)Secret$|^existing\w*Key$/;
 
-const names =
-  "(?:pass(?:word|wd|phrase)|[_-]pass|[_-]pwd|secret|(?<!cluster[_-])token|(?:api|access|private|secret)[_-]?key|authorization|cookie)";
-export const secretKey: RegExp = new RegExp(`(?:${names}|requirepass|masterauth)$`, "i");
-const scheme = "(?:(?:Basic|Bearer|Token) )?";
-/** Does not start like a variable, an expression or the rest of a string concatenation. */
-const start = String.raw`[^\s"'\`\\$%{}()[\]<|>+,;:.=*-]`;
-const value = String.raw`(${start}[^\s"'\`\\]*)`;
-/** It is escaped in JSON that a log line quotes. */
-const quote = String.raw`\\?["']`;
-
-/** In each pattern, the first group stays and the second is the secret. */
-const inUrl = /(:\/\/[^\s:/@"']*:)([^\s/@${%"'][^\s/@]*)(?=@)/g;
-const anywhere = [
-  inUrl,
-  /(https?:\/\/)([\w-]{16,})(?=@)/g,
-  /(\b(?:Basic|Bearer) )(?![A-Z]?[a-z]+\b)([\w.~+/=-]{8,})/g,
-  /()\b(gh[pousr]_\w{20,}|AKIA[A-Z\d]{16}|xox[abp]-[\w-]{10,}|eyJ[\w-]{8,}\.[\w-]{8,}\.[\w-]+)/g,
-  new RegExp(String.raw`([?&][\w-]{0,30}${names}=)(\w[^\s"'&#\\]*)`, "gi"),
-  // A connection string. No comma separates its fields, unlike the arguments of a call.
-  /(\b(?:host|server|port|dbname|database|user(?: id)?|uid)=[^\s;,"']+[ ;](?:password|pwd)=)(\w[^\s;"'`\\]*)/gi,
-  // The lookbehind skips `isHidden ? "password" : "text"`.
-  new RegExp(
-    String.raw`((?:${names}(?:${quote}(?<!\?\s{0,20}["'][\w-]{1,40}["']))?[ \t]*(?::|:?=)|password |identified by)[ \t]*${quote}${scheme})(?!Basic |Bearer |Token )(${start}[^"'\n\\]*)(?=${quote})`,
-    "gi",
-  ),
-  new RegExp(
-    String.raw`((?:--[\w-]{0,30}${names}[ =]|requirepass |masterauth |auth-pass \S+ )["']?)${value}`,
-    "gi",
-  ),
-];
-/** In a program, these would match variables. */
-const outsidePrograms = [
-  // In a comment, a first line without a key is a sample. In a log, each line may start with a negative time.
-  /()(-----BEGIN [A-Z ]*PRIVATE KEY-----(?:(?<!#.{0,120})|(?=[^-]*[A-Za-z\d+/]{40}))[^-]*(?:(?<=\n)-\d[^-]*)*(?:-----END [A-Z ]*-----)?)/g,
-  new RegExp(
-    String.raw`(${names}[ \t]*[:=][ \t]*${scheme})(?!Basic |Bearer |Token )${value}`,
-    "gi",
-  ),
-  new RegExp(String.raw`(_KEY=["']?|\bENV \w*(?:PASSWORD|SECRET|TOKEN|_KEY) +)${value}`, "g"),
-];
-/** A version range in a manifest, as in `"jsonwebtoken": "^9.0.2"`, a type in a schema, and the start of a call. */
-const isCode =
-  /^(npm:)?([~^>=]+[\d.x]+|\d+(\.[\dx]+){2})([-+ ,(].*)?$|^(\*|latest|[Ss]tring|required|undefined)$|^[\w.]+\((.*\)[;,]?)?$/;
 /** The name of a field or a message about it, as in `ACCESS_TOKEN = "access_token"` and `password: "Password is required"`. */
 const isLabel =
   /^((access|refresh|csrf|x)[_-]?)?(password|token|api[_-]?key)$|^(?=.*\b(password|token)\b)[a-z]+( [a-z]+)+[.!:]?$/i;
@@ -116,7 +82,7 @@ export function hideByName(bytes: Buffer, holds: "yaml" | "kubernetes" | "variab
   };
   // A value that the chart does not render in this run is not a known secret.
   const inValues = (key: string, value: string): string =>
-    inScalar(key.replace(camelCaseKey, "$1_KEY"), value).replace(inUrl, "$1***");
+    inScalar(key, value).replace(inUrl, "$1***");
   const change = holds === "kubernetes" ? inValues : inScalar;
   const hidden = hideSecrets(
     holds === "variables" ? hideInVariables(text) : mapScalars(text, change),
@@ -153,8 +119,23 @@ function hideInVariables(text: string): string {
   });
 }
 
-/** Replaces secrets with `***`, and keeps JSON and YAML valid. `onFound` receives each secret that a pattern found. */
-export function redactFile(name: string, text: string, onFound?: (secret: string) => void): string {
+/** From now on, masks the secrets that a file reveals by their names, because they may appear without a name elsewhere. */
+export function learnFile(name: string, text: string): void {
+  redactFile(name, text, (secret) => {
+    if (!isPath(secret)) learnSecret(secret);
+    return stars();
+  });
+}
+
+/** Like `learnFile`, for a file of a running system. A program or a sample is left alone, so that the run stays repeatable. */
+export function learnConfiguration(name: string, bytes: Buffer): void {
+  if (bytes.length > 2 ** 20 || bytes.includes(0) || hasOnlyExamples(name)) return;
+  const text = bytes.toString();
+  if (name.endsWith(".sql") || !isProgram(name, text)) learnFile(name, text);
+}
+
+/** Replaces secrets with `***`, and keeps JSON and YAML valid. `maskFound` replaces those that a pattern found. */
+export function redactFile(name: string, text: string, maskFound: Mask = stars): string {
   const [isSource, places] = [isProgram(name, text), secretPlaces(name)];
   const mask = (whole: string, before: string, secret: string, at = 0, all = ""): string => {
     // A switch may end a call, as in `update(must_change_password: false)`.
@@ -165,8 +146,7 @@ export function redactFile(name: string, text: string, onFound?: (secret: string
     if ((isSource || name.endsWith(".json")) && isLabel.test(secret)) return whole;
     if (isSource && isPlainToken(all.slice(Math.max(0, at - 80), at) + before, secret))
       return whole;
-    onFound?.(secret);
-    return `${before}***`;
+    return before + maskFound(secret);
   };
   const patterns = isSource ? anywhere : [...anywhere, ...outsidePrograms];
   const inText = (part: string): string => {
@@ -175,7 +155,7 @@ export function redactFile(name: string, text: string, onFound?: (secret: string
   };
   // A key that is just `token` belongs to a lock operation, or holds an expression.
   const inValue = (key: string, part: string): string =>
-    secretKey.test(key) && key !== "token" && /^[^$]+$/.test(part) && !part.includes("***")
+    isSecretField(key) && key !== "token" && /^[^$]+$/.test(part) && !part.includes("***")
       ? hideInField(key, mask(part, "", part))
       : hideInField(key, inText(part));
 
@@ -191,26 +171,6 @@ export function redactFile(name: string, text: string, onFound?: (secret: string
   const [revived, inPlace] = [parseJson(text, revive), parseJson(redacted)];
   if (revived === undefined || isDeepStrictEqual(revived, inPlace)) return redacted;
   return JSON.stringify(revived, null, name.endsWith(".json") ? 2 : 0);
-}
-
-/** A field of JSON, which may be cut off inside its string. */
-const stringField = /("([\w-]+)"\s*:\s*")([^"\\]*(?:\\.[^"\\]*)*)/g;
-/** The first field of a form, as in the response of an OAuth server. */
-const formField = new RegExp(String.raw`((?:^|[\s"])[\w-]{0,30}${names}=)(\w[^\s"'&#\\]*)`, "gi");
-/** A fencing token, or a message of short words, as in `"password": "too short"`. */
-const isPlainInResponse = /^(\d+[,.;)]?)?$|^(\S{1,19} )+\S{1,19}$/;
-
-/** Masks the tokens in a response. One that no step uses is no known secret. */
-export function redactResponse(text: string): string {
-  const mask = (whole: string, before: string, secret: string): string =>
-    isPlainInResponse.test(secret) || isCode.test(secret) ? whole : `${before}***`;
-  const named = text.replace(stringField, (whole, before, name, secret) =>
-    tokenName.test(name) || secretKey.test(name) ? mask(whole, before, secret) : whole,
-  );
-  // The added quote ends a string that was cut off.
-  return [...anywhere, formField]
-    .reduce((rest, pattern) => rest.replace(pattern, mask), `${named}"`)
-    .slice(0, -1);
 }
 
 /** Whether `value` is only words, and follows a name such as `token`. A random string has digits, or cannot be pronounced. */

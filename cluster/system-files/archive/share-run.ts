@@ -9,15 +9,16 @@ import { parseDocument } from "yaml";
 import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { isHistoryMasked, notedSecrets } from "../../interfaces/secrets/history-secrets.ts";
-import { hideSecretBytes, learnSecret } from "../../interfaces/secrets/secrets.ts";
+import { learnEnvironment } from "../../interfaces/secrets/secret-variables.ts";
+import { hashed, hideSecretBytes, learnSecret, stars } from "../../interfaces/secrets/secrets.ts";
 import type { SharedRun, ShareOptions } from "../../interfaces/shared-run.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { learnManifestSecrets } from "../kubernetes/read-manifests.ts";
-import { hideDeclaredSecrets, isSecretName, learnNames, secretValue } from "../system-secrets.ts";
+import { hideDeclaredSecrets, learnNames, secretValue } from "../system-secrets.ts";
 import { sha256 } from "./archived-system.ts";
 import { findDependencies } from "./dependencies.ts";
 import { hasOnlyExamples, hasPrivateKey, hasPrivateName, isHelmTemplate } from "./file-kinds.ts";
-import { hideByName, redactFile, secretPlaces } from "./redact.ts";
+import { hideByName, learnFile, redactFile, secretPlaces } from "./redact.ts";
 import { entriesIn, listSystemFiles, type SharedFiles } from "./shared-files.ts";
 import { checksFolder } from "./stored-checks.ts";
 import { lostReason, restoreFiles } from "./stored-files.ts";
@@ -136,13 +137,12 @@ async function learnSecrets(shared: SharedFiles): Promise<void> {
     const isYaml = /\.ya?ml$/.test(path) && !isHelmTemplate(text);
     learnNames(isYaml ? parseYamlSource(path, text).value : lines);
     if (originals.includes(path)) learnManifestSecrets(text);
-    redactFile(basename(path), text, learnSecret);
+    learnFile(basename(path), text);
     // Compose secrets have one value in each file.
     if (originals.includes(path) && /^[^\s=]+=*\s*$/.test(text)) learnSecret(text.trim());
   }
   // Client programs and custom checks inherit the environment, and may print it.
-  for (const [name, value = ""] of Object.entries(process.env))
-    if (isSecretName(name)) learnSecret(value);
+  learnEnvironment();
 }
 
 /** Throws an `InputError` if the run had a secret whose value is no longer available. */
@@ -246,7 +246,8 @@ function withoutHome(text: string): string {
 async function copyRecording(path: string, to: string, signal: AbortSignal): Promise<void> {
   if (!(await lstat(path)).isFile()) return;
   await mkdir(dirname(to), { recursive: true });
-  const redact = (text: string): string => withoutHome(redactFile(basename(path), text));
+  const mask = basename(to) === "history.jsonl" ? hashed : stars;
+  const redact = (text: string): string => withoutHome(redactFile(basename(path), text, mask));
   if (!path.endsWith(".jsonl")) return writeFile(to, redact(await readFile(path, "utf8")));
   // One search of many lines is much faster, and usually finds nothing.
   const redactLines = (text: string): string =>

@@ -7,7 +7,7 @@ import { buildContextEntries } from "../../interfaces/utilities/build-context.ts
 import { filesInGit } from "../compose/mounts.ts";
 import { type Contents, readContents } from "./archived-system.ts";
 import { folderOfAll } from "./copy-system.ts";
-import { dependencyFolder } from "./file-kinds.ts";
+import { dependencyFolder, isProgram } from "./file-kinds.ts";
 import { programFiles } from "./program-files.ts";
 
 const testOutput = /(^|\/)(test-results|playwright-report|__pycache__|\.pytest_cache)(\/|$)/;
@@ -71,6 +71,7 @@ export function listSystemFiles(runDir: string, mebibytesMax: number): SharedFil
       hidden: moved(stored.hidden),
       lacks: moved(stored.lacks),
       builds: builds.map((one) => ({ ...one, folder: inside(one.folder) })),
+      ...(stored.mounts && { mounts: stored.mounts.map(inside) }),
       ...(stored.suite !== undefined && { suite: inside(stored.suite) }),
     },
   };
@@ -111,7 +112,21 @@ export function listSystemFiles(runDir: string, mebibytesMax: number): SharedFil
     if (!shared.files.has(to) && !shared.omitted.has(to)) shared.omitted.set(to, why);
   }
   addPackages();
+  if (mebibytesMax === 0)
+    for (const mount of stored?.mounts ?? []) omitPrograms(join("system", inside(mount)), shared);
   return shared;
+}
+
+const unasked = "it may be private, so it needs --context-limit";
+
+/** A mounted folder may have the source code of a service, next to its settings and its schema. */
+function omitPrograms(mount: string, { files, omitted }: SharedFiles): void {
+  for (const name of files.keys()) {
+    const isInside = join(name, sep).startsWith(join(mount, sep));
+    if (!isInside || !isProgram(name, "") || name.endsWith(".sql")) continue;
+    files.delete(name);
+    omitted.set(mount, unasked);
+  }
 }
 
 function addProgram(bin: string, add: Add, { omitted }: SharedFiles): void {
@@ -134,7 +149,10 @@ function limitedAdder(shared: SharedFiles, mebibytesMax: number) {
     const fresh = entries.filter(([to]) => !shared.files.has(to));
     const bytes = fresh.reduce((sum, [, path]) => sum + lstatSync(path).size, 0);
     if (bytes > room) {
-      shared.omitted.set(name, `over the limit of ${mebibytesMax} MiB`);
+      shared.omitted.set(
+        name,
+        mebibytesMax === 0 ? unasked : `over the limit of ${mebibytesMax} MiB`,
+      );
       return false;
     }
     room -= bytes;

@@ -1,6 +1,7 @@
 import { appendFileSync, mkdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
+import { redactText } from "../../interfaces/secrets/guess-secrets.ts";
+import { maskText } from "../../interfaces/secrets/mask-data.ts";
 
 /** How much of one client program's standard error is kept. */
 const logLengthMax = 2 ** 20;
@@ -13,7 +14,7 @@ export function boundedLog(file: string): (text: string) => void {
     const end = text.length > left ? "\n... (further output is not saved)\n" : "";
     try {
       mkdirSync(dirname(file), { recursive: true });
-      appendFileSync(file, hideSecrets(text.slice(0, left)) + end);
+      appendFileSync(file, redactText(maskText(text)).slice(0, left) + end);
     } catch {
       // A log that cannot be written must not end a run.
     }

@@ -1,5 +1,6 @@
 import { messageOf } from "porcupine-ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
+import { redactStrictly } from "../../interfaces/secrets/guess-secrets.ts";
 import { addSecret, hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { asksForPassword } from "../html-forms.ts";
@@ -114,7 +115,7 @@ async function sendOne(request: LoginRequest, attempt: Attempt, position: number
       );
     const target = outcome.headers.location?.replace(/[;?#].*/, "");
     const response =
-      summaryOf({ ...outcome, text: withoutTokens(outcome.text) }, responseCharsMax) +
+      summaryOf({ ...outcome, text: redactStrictly(outcome.text) }, responseCharsMax) +
       (target ? ` (redirect to ${target})` : "");
     throw new LoginError(
       `${request.place}: the ${what} was refused: ${messageOf(error)}. The response was ${response}`,
@@ -158,12 +159,4 @@ function readValues(request: LoginRequest, seen: Values, { url, next }: Visit): 
     addSecret(value);
     return value;
   });
-}
-
-/** If an expression misses the token, nothing has marked that token as a secret. */
-export function withoutTokens(text: string): string {
-  const named = /("[\w-]*(?:token|secret|key|jwt|session|access|refresh)[\w-]*"\s*:\s*")[^"]+/gi;
-  return text
-    .replace(named, "$1***")
-    .replace(/[\w.+=-]{20,}/g, (word) => (/\d/.test(word) ? "***" : word));
 }

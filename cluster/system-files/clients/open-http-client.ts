@@ -2,6 +2,7 @@ import { isReadOnly, messageOf } from "porcupine-ts";
 import type { RunCheck } from "../../interfaces/command-checks.ts";
 import type { Call } from "../../interfaces/custom-operations.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
+import { isSecretField } from "../../interfaces/secrets/secret-names.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import type {
   Client,
@@ -15,7 +16,7 @@ import { runCommandStep } from "../application/command-steps.ts";
 import { lookUp } from "../application/look-up.ts";
 import { requestValues } from "../place-values.ts";
 import type { RequestOperation, System, SystemClient } from "../system.ts";
-import { hideTokens, isCredentialHeader } from "../system-secrets.ts";
+import { hideTokens } from "../system-secrets.ts";
 import { Connections } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
 import {
@@ -219,7 +220,7 @@ function hideStepTokens(spec: HttpClient, f: string, values: Values, { text }: A
     .flatMap((one) => (one && "headers" in one ? Object.entries(one.headers) : []))
     .flatMap(([name, template]) => {
       try {
-        return isCredentialHeader(name) ? String(template(values)) : [];
+        return isSecretField(name) ? String(template(values)) : [];
       } catch {
         return []; // It needs another step.
       }

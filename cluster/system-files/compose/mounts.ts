@@ -146,7 +146,7 @@ function copyOf(
   const copied = files?.map((file) => join(from, file)) ?? (isFolder ? filesIn(from) : [from]);
   const problem = findCopyProblem(from, copied);
   if (problem !== null) return refuse(problem);
-  source.addPart(mount.source, place, files === null ? {} : { files });
+  source.addPart(mount.source, place, { isMounted: true, ...(files && { files }) });
   if (files !== null && hasOthers(from, files)) {
     const begins = files.length === 0 ? "empty" : "with only the files that Git tracks";
     const message = `volumes: ${mount.source} starts ${begins}, and your folder is not modified. To copy all its files, mount it read-only (:ro)`;

@@ -6,11 +6,12 @@ import { findDeepText, findDeepValue } from "../../../workloads/yaml/nesting.ts"
 import { mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { KubernetesObject, Manifest } from "../../interfaces/kubernetes.ts";
+import { isSecretName } from "../../interfaces/secrets/secret-names.ts";
 import { learnSecretObject } from "../../interfaces/secrets/secret-objects.ts";
 import { learnSecret, learnUrlPasswords } from "../../interfaces/secrets/secrets.ts";
 import { readText } from "../read-text.ts";
 import type { SystemPart } from "../system.ts";
-import { isSecretName, learnNames } from "../system-secrets.ts";
+import { learnNames } from "../system-secrets.ts";
 import { parseDocuments } from "./kubectl-yaml.ts";
 import { findKustomization, kustomize } from "./kustomize.ts";
 

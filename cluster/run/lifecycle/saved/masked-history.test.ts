@@ -6,7 +6,7 @@ import { join } from "node:path";
 import t from "tap";
 import { readRun } from "../../../../reports/store/run-folder.ts";
 import { notedSecrets } from "../../../interfaces/secrets/history-secrets.ts";
-import { addSecret } from "../../../interfaces/secrets/secrets.ts";
+import { addSecret, hashed } from "../../../interfaces/secrets/secrets.ts";
 import { openJournalFile } from "./journal-file.ts";
 import { finishMasking, requireMasking } from "./masked-history.ts";
 
@@ -41,7 +41,7 @@ t.test("a failed masking keeps the history, blocks reports, and can be repeated"
   t.same(notedSecrets(runDir), [secret]);
   await t.rejects(readRun(runDir, {} as never), { message: /history\.jsonl.*do not publish/ });
   await finishMasking(runDir);
-  t.match(read(runDir, masked), '"***"');
+  t.match(read(runDir, masked), hashed(secret));
 });
 
 /** The masked, the plain, the killed and the unmasked run, after the steps of a workflow. */
@@ -68,7 +68,7 @@ for (const name of ["ci", "nightly"]) {
     const runs = await afterWorkflow(t.testdir({}), workflow);
 
     t.match(workflow, /upload-artifact.*\n +!whitewater-runs\/\*\*\/history\.jsonl\n/s);
-    t.strictSame(valuesIn(runs, masked), ["***", "plain", null, null]);
+    t.strictSame(valuesIn(runs, masked), [hashed(secret), "plain", null, null]);
     t.strictSame(valuesIn(runs, raw), [secret, "plain", secret, secret]);
   });
 }
@@ -79,5 +79,5 @@ t.test("the workflows of 1.0.0, which upload history.jsonl, leave no secret in i
     find whitewater-runs -name history.masked.jsonl -execdir cp {} history.jsonl \;`;
   const runs = await afterWorkflow(t.testdir({}), workflow);
 
-  t.strictSame(valuesIn(runs, raw), ["***", "plain", null, null]);
+  t.strictSame(valuesIn(runs, raw), [hashed(secret), "plain", null, null]);
 });

@@ -15,10 +15,10 @@ import { runLines } from "../../../../../workloads/clients/run-lines.ts";
 import type { Cluster } from "../../../../interfaces/control.ts";
 import type { Call, LookupResponse } from "../../../../interfaces/custom-operations.ts";
 import type { ClientEnv } from "../../../../interfaces/node-env.ts";
+import { redactText } from "../../../../interfaces/secrets/guess-secrets.ts";
 import { maskResult } from "../../../../interfaces/secrets/mask-data.ts";
 import type { Client, Completion, Invocation, Subject } from "../../../../interfaces/subject.ts";
 import { createRng } from "../../../../interfaces/utilities/rng.ts";
-import { redactResponse } from "../../../../system-files/archive/redact.ts";
 import { checkCommands } from "../../../verdict/checks/check-commands.ts";
 import { checkEffects } from "../../../verdict/checks/check-effects.ts";
 import { type DrainOptions, drainAndCheck } from "./drain.ts";
@@ -112,7 +112,7 @@ export function createTrialChecks(trial: Trial): TrialChecks {
         const response = truncated(responses.get(request) ?? "no response", responseCharsMax);
         const seen = missing
           ? `not sent, because \`${missing}\` has no value`
-          : `${request}: ${redactResponse(response)}`;
+          : `${request}: ${redactText(response)}`;
         log(f, `eventually ${seen}  ->  ${result}`);
       };
       const timer = setInterval(() => hasPending(ops) && print("does not hold yet"), pendingMs);
