@@ -22,6 +22,8 @@ import { timestamp } from "../run/planning/run-id.ts";
 import { runKey } from "./resume-state.ts";
 import { isUnfinished, mergeShards, type Part } from "./shards.ts";
 
+const hourMs = 3_600_000;
+
 export type MergedCampaign = {
   readonly folder: string;
   readonly result: CampaignResult;
@@ -45,6 +47,7 @@ export async function mergeCampaigns(
   const name = commonName(parts);
   const merged = mergeShards(parts);
   if (merged === undefined) rejectCommonRuns(parts);
+  rejectOtherNights(parts);
   // Folders that record no shard have no index to be listed by.
   const unfinished = merged ? undefined : parts.find(({ result }) => isUnfinished(result));
   const maxVacuousPercent = parts[0]?.result.maxVacuousPercent;
@@ -65,6 +68,7 @@ export async function mergeCampaigns(
     // The parts ran in parallel.
     durationMs: Math.max(...results.map(({ durationMs }) => durationMs)),
     ...(merged !== undefined && { merged }),
+    ...(results.some((part) => part.hasListedSeeds) && { hasListedSeeds: true }),
     ...(unfinished !== undefined && { stopped: `${unfinished.folder} is unfinished` }),
     ...(maxVacuousPercent !== undefined && { maxVacuousPercent }),
     ...(Object.keys(variants).length > 0 && { variants }),
@@ -120,6 +124,21 @@ function rejectCommonRuns(parts: readonly Part[]): void {
       }
       seen.set(runKey(run), folder);
     }
+  }
+}
+
+/** A shard from another night tested another version. Shards that follow each other on one machine may take any time. */
+function rejectOtherNights(parts: readonly Part[]): void {
+  const startMs = ({ result }: Part): number => Date.parse(result.startedAt);
+  let dueMs: number | undefined;
+  for (const part of parts.toSorted((a, b) => startMs(a) - startMs(b))) {
+    if (dueMs !== undefined && startMs(part) > dueMs) {
+      throw new InputError(
+        `${part.folder} started at ${part.result.startedAt}, long after the shards before it, so it belongs to another night. Pass the shards of one night, or run them all again`,
+      );
+    }
+    const waitMs = Math.max(12 * hourMs, part.result.durationMs + hourMs);
+    dueMs = Math.max(dueMs ?? 0, startMs(part) + waitMs);
   }
 }
 

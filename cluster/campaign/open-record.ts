@@ -80,7 +80,7 @@ export async function openRecord(
     name,
     startedAt,
     durationMs: spent(),
-    ...(seeds !== undefined && { seeds }),
+    ...(seeds === undefined ? { hasListedSeeds: true } : { seeds }),
     ...(shard !== undefined && { shard }),
     ...(maxVacuousPercent !== undefined && { maxVacuousPercent }),
     ...(stopped !== undefined && { stopped }),

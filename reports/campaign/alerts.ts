@@ -45,12 +45,12 @@ export function gapsOf(result: Current, earlier: Earlier): Gap[] {
     ...titled(true, {
       "Out of time": budgetInWords(result),
       Incomplete: incompleteInWords(result),
+      "Inconclusive checks": undecidedInWords(result),
       "Missed canary": missedCanaries(result),
       "Earlier campaigns": lostCampaigns(result, earlier),
       "Too little evidence": vacuousInWords(result).flatMap((one) => (one.isAlarm ? one.text : [])),
     }),
     ...titled(false, {
-      "Inconclusive checks": undecidedInWords(result),
       "Repeated runs": rerunsInWords(result),
       ...claimGaps(result),
       Variants: untestedVariantsInWords(result),

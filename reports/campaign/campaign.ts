@@ -30,6 +30,8 @@ export type CampaignResult = {
   readonly searches?: readonly SearchProgress[];
   /** The range that was chosen for `seeds: { count: N }`, in the form that `--seeds` accepts. */
   readonly seeds?: string;
+  /** Set if the user listed the seeds, so that each must run. Absent in files from earlier versions. */
+  readonly hasListedSeeds?: true;
   /** The campaign's `maxVacuous`, if its file sets one. */
   readonly maxVacuousPercent?: number;
   /** Why the campaign stopped before it used up its runs or its budget. */
@@ -206,15 +208,24 @@ export type VacuousRuns = {
   readonly isTolerated: boolean;
 };
 
+/** The parts of an exploration are one test, and one of them may get only trials that are impossible. */
+function keyOf({ workload, schedule, subject, bug, image, explored }: CampaignRun): string {
+  return JSON.stringify([workload, explored ? null : schedule, subject, bug, image]);
+}
+
+/** The skipped runs that a pass needs: each listed seed, and with random seeds, one run of each cell. */
+export function owedRuns({ runs, hasListedSeeds }: Evidence): CampaignRun[] {
+  const seen = new Set(runs.filter(({ skipped }) => skipped === undefined).map(keyOf));
+  const isFirst = (run: CampaignRun) => !seen.has(keyOf(run)) && seen.add(keyOf(run));
+  return runs.filter((run) => run.skipped !== undefined && (hasListedSeeds ?? isFirst(run)));
+}
+
 export function vacuousRuns(
   result: Pick<CampaignResult, "runs" | "maxVacuousPercent">,
 ): VacuousRuns {
   const { maxVacuousPercent: maxPercent = defaultMaxVacuousPercent } = result;
   const done = result.runs.filter((run) => run.skipped === undefined);
   const runs = done.filter((run) => outcomeOf(run) === "vacuous");
-  // The parts of an exploration are one test, and one of them may get only trials that are impossible.
-  const keyOf = ({ workload, schedule, subject, bug, image, explored }: CampaignRun): string =>
-    JSON.stringify([workload, explored ? null : schedule, subject, bug, image]);
   const seen = new Set(done.filter((run) => outcomeOf(run) !== "vacuous").map(keyOf));
   const cells = runs.filter((run) => !seen.has(keyOf(run)) && seen.add(keyOf(run)));
   const isOverShare = isOverVacuousShare({ vacuous: runs.length, total: done.length }, maxPercent);
@@ -225,13 +236,13 @@ export function vacuousRuns(
 /** What a campaign's verdict depends on. */
 export type Evidence = Pick<
   CampaignResult,
-  "runs" | "canaries" | "maxVacuousPercent" | "stopped" | "merged"
+  "runs" | "canaries" | "maxVacuousPercent" | "stopped" | "merged" | "hasListedSeeds"
 >;
 
 /**
  * The worst verdict of the finished runs, ignoring tolerated vacuous runs, or `vacuous` if no run finished. After a missed
- * canary only an anomaly counts, because other bugs may have been missed too. A campaign that stopped early or lacks a shard
- * is never `valid`.
+ * canary only an anomaly counts, because other bugs may have been missed too. A campaign that stopped early, or lacks a shard,
+ * a cell or a listed seed, is never `valid`.
  */
 export function campaignVerdict(result: Evidence): Verdict {
   const { runs, canaries, stopped, merged } = result;
@@ -241,7 +252,7 @@ export function campaignVerdict(result: Evidence): Verdict {
     if (outcome === "interrupted") return ["vacuous"];
     return [outcome === "environment" ? "unknown" : outcome];
   });
-  const lacking = [...(merged?.missing ?? []), ...(merged?.unfinished ?? [])];
+  const lacking = [...(merged?.missing ?? []), ...(merged?.unfinished ?? []), ...owedRuns(result)];
   if (stopped !== undefined || lacking.length > 0) verdicts.push("vacuous");
   const worst = mergeVerdicts(verdicts);
   return worst !== "invalid" && canaries?.every(isCaught) === false ? "vacuous" : worst;

@@ -1,44 +1,47 @@
+import { groupBy } from "../group-by.ts";
 import { formatCount, plural } from "../wording/describe.ts";
 import {
   type CampaignResult,
   type CampaignRun,
+  type Evidence,
   firstAttemptFolder,
+  owedRuns,
   skipReasons,
   vacuousRuns,
 } from "./campaign.ts";
-import { cellInWords, cellName, cellsOf, runInWords, subjectName } from "./cells.ts";
+import { cellInWords, cellName, runInWords, subjectName } from "./cells.ts";
+import type { RunDigest } from "./files/digest.ts";
 import { isKnownRun } from "./findings/notes.ts";
 
 // Sentences about the evidence that a campaign lacks, for the terminal, reports and notifications.
 
 /** Why the campaign did not run to its end, one sentence for each reason. */
-export function incompleteInWords({
-  stopped,
-  merged,
-}: Pick<CampaignResult, "stopped" | "merged">): string[] {
+export function incompleteInWords(result: Evidence): string[] {
+  const { stopped, merged } = result;
   const { count = 0, missing = [], unfinished = [] } = merged ?? {};
   const shards = (those: readonly number[]): string => those.map((k) => `${k}/${count}`).join(", ");
   return [
-    ...(stopped === undefined ? [] : [`The campaign stopped early: ${stopped}.`]),
+    ...(stopped === undefined ? owedInWords(result) : [`The campaign stopped early: ${stopped}.`]),
     ...(missing.length === 0 ? [] : [`Missing shards: ${shards(missing)}.`]),
     ...(unfinished.length === 0 ? [] : [`Unfinished shards: ${shards(unfinished)}.`]),
   ];
 }
 
-/** A spent budget does not change the verdict, so a pass may rest on a small part of the matrix. */
+function owedInWords(result: Evidence): string[] {
+  const noun = result.hasListedSeeds ? "listed run" : "cell";
+  const fewer = result.hasListedSeeds ? "use `seeds: { count: N }`" : "list fewer cells";
+  return groupBy(owedRuns(result), ({ skipped }) => skipped).map((all) => {
+    const [first] = all;
+    const advice = first.skipped === skipReasons.budget ? ` Raise \`budget\`, or ${fewer}.` : "";
+    return `${plural(all.length, noun)} never ran, such as ${runInWords(first)}: ${first.skipped}.${advice}`;
+  });
+}
+
+/** A spent budget may cut random seeds, so a pass can rest on few of them. */
 export function budgetInWords({ runs }: Pick<CampaignResult, "runs">): string[] {
-  const isCut = ({ skipped }: CampaignRun): boolean => skipped === skipReasons.budget;
-  if (!runs.some(isCut)) return [];
+  if (!runs.some(({ skipped }) => skipped === skipReasons.budget)) return [];
   const ran = runs.filter(({ skipped }) => skipped === undefined).length;
-  const cells = cellsOf(runs);
-  const untested = cells.filter((cell) => cell.runs.every(isCut)).length;
-  return [
-    `The time budget ran out after ${formatCount(ran)} of ${plural(runs.length, "run")}. The verdict covers only the runs that finished.${
-      untested === 0
-        ? ""
-        : ` ${formatCount(untested)} of ${plural(cells.length, "cell")} had no run.`
-    }`,
-  ];
+  return [`The time budget ran out after ${formatCount(ran)} of ${plural(runs.length, "run")}.`];
 }
 
 /** Names the vacuous runs, and says whether they exceed what the campaign allows. */
@@ -90,9 +93,13 @@ export function rerunsInWords({ runs }: Pick<CampaignResult, "runs">): string[] 
 type WithBaseline = Pick<CampaignResult, "runs" | "baseline">;
 
 /** `invalid` outranks `unknown`, so a known finding would hide a check that reached no verdict. */
+export function undecidedCheck({ digest }: CampaignRun): RunDigest["checks"][number] | undefined {
+  return digest?.checks.find(({ verdict }) => verdict === "unknown");
+}
+
 export function undecidedInWords({ runs, baseline }: WithBaseline): string[] {
   const examples = runs.flatMap((run) => {
-    const check = run.digest?.checks.find(({ verdict }) => verdict === "unknown");
+    const check = undecidedCheck(run);
     return check && isKnownRun(run, baseline)
       ? `${check.checker} in ${runInWords(run)}: ${check.summary}`
       : [];

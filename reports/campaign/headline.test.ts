@@ -24,6 +24,8 @@ const crash = { checker: "exits", class: "gave-up", rule: null } as const;
 const crashed = { ...found, digest: { ...digest, symptoms: [...digest.symptoms, crash] } };
 const stuck = { checker: "recovery", class: "stuck", rule: null } as const;
 const hung = { ...found, digest: { ...digest, symptoms: [...digest.symptoms, stuck] } };
+const twice = { checker: "unique-ids", class: "duplicate", rule: null } as const;
+const doubled = { ...found, digest: { ...digest, symptoms: [...digest.symptoms, twice] } };
 const checks = [{ checker: "recovery", verdict: "unknown", summary: "stalled" }] as const;
 const undecided = { ...found, digest: { ...digest, checks } };
 const claims = { ids: { required: ["fault/kill"] } };
@@ -55,7 +57,13 @@ const cases: [string, Partial<CampaignResult>, typeof yesterday?][] = [
   ["proved nothing (the machine was overloaded in 1 run).", { runs: [valid, starved] }],
   ["Action needed: nothing was tested.", { runs: [skipped] }],
   ["passed, but only 1 of 3 runs tested anything.", { runs: [valid, skipped, skipped] }],
-  ["passed, but 1 of 2 cells", { runs: [valid, { ...skipped, schedule: "clocks" }] }],
+  ["Action needed: 1 of 2 cells", { runs: [valid, { ...skipped, schedule: "clocks" }] }],
+  [
+    "Action needed: 1 of 2 cells",
+    { runs: [valid, { ...skipped, skipped: "unsupported", schedule: "clocks" }] },
+  ],
+  ["Action needed: 1 of 2 runs never ran.", { runs: [valid, skipped], hasListedSeeds: true }],
+  ["Action needed: 1 new finding.", { runs: [doubled], baseline }],
   ["Action needed: 1 new finding.", { runs: [crashed], baseline }, yesterday],
   ["Action needed: 1 new finding.", { runs: [hung], baseline }],
   [
@@ -74,7 +82,10 @@ const cases: [string, Partial<CampaignResult>, typeof yesterday?][] = [
     "unnoticed (the machine was overloaded in 1 run).",
     { runs: [valid], canaries: [{ name: "M1", runs: [starved] }] },
   ],
-  ["also had an inconclusive check", { runs: [undecided, valid], baseline }],
+  [
+    "Action needed: a run with a known finding also had an inconclusive check",
+    { runs: [undecided, valid], baseline },
+  ],
   ["1 cell was only partly tested", { runs: [{ ...found, claims }], baseline }],
   ["No action needed", { runs: [{ ...found, claims }, found], baseline }],
   [

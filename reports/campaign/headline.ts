@@ -6,13 +6,14 @@ import {
   type CampaignRun,
   campaignVerdict,
   isCaught,
+  owedRuns,
   vacuousRuns,
 } from "./campaign.ts";
 import { type CampaignSummary, summaryOf } from "./campaign-summary.ts";
 import { cellsOf } from "./cells.ts";
 import { partlyTestedCells, untestedClaims } from "./claims-in-words.ts";
 import { countRuns } from "./count-runs.ts";
-import { undecidedInWords } from "./evidence-gaps.ts";
+import { undecidedCheck, undecidedInWords } from "./evidence-gaps.ts";
 import { type FindingLists, listFindings } from "./findings/list-findings.ts";
 import { isKnown, isKnownRun } from "./findings/notes.ts";
 import { missedCampaigns } from "./missed-campaigns.ts";
@@ -23,10 +24,13 @@ export type Headline = { readonly level: "act" | "look" | "fine"; readonly text:
 
 export const headlineMarks = { act: "✕", look: "!", fine: "✓" } as const;
 
-/** What decides the exit code. Runs that show only findings in the baseline count as valid. */
+/** What decides the exit code. Runs that show only findings in the baseline get the verdict of their other checks. */
 export function campaignOutcome(result: CampaignResult): Verdict | "environment" {
   const runs = result.runs.map(
-    (run): CampaignRun => (isKnownRun(run, result.baseline) ? { ...run, verdict: "valid" } : run),
+    (run): CampaignRun =>
+      isKnownRun(run, result.baseline)
+        ? { ...run, verdict: undecidedCheck(run)?.verdict ?? "valid" }
+        : run,
   );
   const verdict = campaignVerdict({ ...result, runs });
   const isBroken = runs.some(({ environment }) => environment !== undefined);
@@ -108,7 +112,12 @@ function gapOf(result: CampaignResult): string | undefined {
   if (unknown > 0 || !vacuousRuns(result).isTolerated) {
     return `${ofAll(unknown + vacuous)} proved nothing`;
   }
-  if ((valid + invalid) * 2 < planned) return `only ${ofAll(valid + invalid)} tested anything`;
+  if (undecidedInWords(result).length > 0)
+    return "a run with a known finding also had an inconclusive check";
+  const owed = owedRuns(result).length;
+  if (owed > 0 && result.hasListedSeeds) return `${ofAll(owed)} never ran`;
+  if (owed === 0 && (valid + invalid) * 2 < planned)
+    return `only ${ofAll(valid + invalid)} tested anything`;
   const cells = cellsOf(result.runs);
   const idle = cells.filter(({ counts }) => !counts.valid && !counts.invalid).length;
   return idle > 0 ? `${idle} of ${cells.length} cells of the matrix went untested` : undefined;
@@ -124,8 +133,6 @@ function changeOf(
   if (lists.known.some(({ state }) => state === "worse")) return "a known finding is more frequent";
   if (result.runs.some((run) => run.missedLimitBefore))
     return "the system missed a time limit in a run that was repeated because of overload";
-  if (undecidedInWords(result).length > 0)
-    return "a run with a known finding also had an inconclusive check";
   const partial = partlyTestedCells(result).length;
   if (partial > 0) return `${plural(partial, "cell was", "cells were")} only partly tested`;
   const [slower] = slowdowns([...earlier, summaryOf(result, "")]);

@@ -48,7 +48,7 @@ t.test("invalid is a failure; unknown, vacuous and environment are errors", asyn
 
 t.test("baseline findings are skipped and do not fail a suite", async (t) => {
   const stale = { checker: "linearizable", class: "stale-read", rule: null };
-  const digest = { symptoms: [stale], repeat: "again" } as unknown as RunDigest;
+  const digest = { symptoms: [stale], checks: [], repeat: "again" } as unknown as RunDigest;
   const found: CampaignRun = { ...run, subject: "raft-kv", verdict: "invalid", digest };
   const caught = { name: "M1", runs: [found] };
   const [finding = ""] = findingsIn(found);
@@ -69,7 +69,7 @@ t.test("a campaign in which nothing ran is never green", async (t) => {
   for (const runs of [[], mixed.runs.slice(-1)]) {
     const xml = formatJUnit(campaign(runs));
     t.match(xml, / errors="1"/);
-    t.match(xml, "nothing ran");
+    t.match(xml, runs[0] ? "1 cell never ran" : "nothing ran");
     t.equal(campaignVerdict(campaign(runs)), "vacuous");
   }
 });

@@ -8,7 +8,7 @@ import {
   runInWords,
   subjectName,
 } from "../campaign/cells.ts";
-import { incompleteInWords } from "../campaign/evidence-gaps.ts";
+import { incompleteInWords, undecidedCheck } from "../campaign/evidence-gaps.ts";
 import { type ClaimDigest, claimDigest } from "../campaign/files/claim-digest.ts";
 import { isKnownRun } from "../campaign/findings/notes.ts";
 import { claimsOf } from "../claims/claims-of.ts";
@@ -114,7 +114,8 @@ export function suiteOfCampaign(campaign: CampaignResult): Suite {
     ...canaries.map((canary) => caseOfCanary(name, canary)),
     ...runs.map((run) => {
       const [finding] = findingsIn(run);
-      const found = finding === undefined ? {} : { finding, isKnown: isKnownRun(run, baseline) };
+      const isKnown = isKnownRun(run, baseline) && !undecidedCheck(run);
+      const found = finding === undefined ? {} : { finding, isKnown };
       const vacuous = outcomeOf(run) === "vacuous" ? { isTolerated } : {};
       return { ...caseOf(name, run, isMixed), ...found, ...vacuous };
     }),

@@ -37,3 +37,16 @@ t.test("each failed assertion is a finding, which a known one does not hide", as
   t.equal(isKnownRun(failing("sum"), { [known]: "ticket 1" }), true);
   t.equal(isKnownRun(failing("sum", "sum, rounded"), { [known]: "ticket 1" }), false);
 });
+
+t.test("a known anomaly does not hide another kind in the same check", async (t) => {
+  const failing = (...classes: ("lost-call" | "duplicate")[]): CampaignRun =>
+    runWith("a", {
+      checker: "eventually",
+      verdict: "invalid",
+      class: "lost-call",
+      anomalies: classes.map((own) => ({ kind: "custom", class: own, related: [] })),
+    });
+  const baseline = { [findingsIn(failing("lost-call"))[0] ?? ""]: "ticket 1" };
+  t.equal(isKnownRun(failing("lost-call", "lost-call"), baseline), true);
+  t.equal(isKnownRun(failing("lost-call", "duplicate"), baseline), false);
+});

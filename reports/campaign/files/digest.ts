@@ -1,12 +1,13 @@
 import { createHash } from "node:crypto";
 import type { Verdict } from "porcupine-ts";
 import type { AnomalyClass } from "../../explanation/anomaly-classes.ts";
-import { classOfIsolation } from "../../explanation/by-checker/isolation-class.ts";
+import { classByChecker } from "../../explanation/by-checker/explain-by-checker.ts";
 import { trialStats } from "../../explanation/by-checker/trial-view.ts";
 import { classOf, leadingAnomaly, worstClass } from "../../explanation/classify.ts";
 import { loggedErrorOf } from "../../explanation/nodes/logged-error.ts";
 import { invariantOf } from "../../explanation/raft/broken-invariant.ts";
 import { namingCheck, worstAnomaly, worstCheck } from "../../explanation/ranking.ts";
+import { groupBy } from "../../group-by.ts";
 import type { AssertionResult, ClusterAccess, RunResult } from "../../result.ts";
 import { checkName, phaseOf } from "../../wording/check-name.ts";
 import { printable } from "../../wording/describe.ts";
@@ -19,7 +20,7 @@ import type { HistoryFigures } from "../history-figures.ts";
 export type RunDigest = HistoryFigures & {
   readonly run: string;
   readonly nodes: readonly string[];
-  /** One per check that found something, starting with the check that names the finding. */
+  /** One per kind of anomaly of each check, starting with the check that names the finding. */
   readonly symptoms: readonly Symptom[];
   /** The class that the run's report leads with, if it is not that of the first symptom. */
   readonly worst?: AnomalyClass;
@@ -124,12 +125,17 @@ export function symptomsOf({ checks }: Pick<RunResult, "checks">): Symptom[] {
       one.detail?.kind === "assertion" ? one.detail.message : (loggedErrorOf(one)?.signature ?? []),
     );
     if (rules.length > 0) return rules.map((rule) => ({ checker, class: found, rule }));
-    // Transaction anomalies do not follow from the first anomaly. Each concerns a different isolation level.
-    const others = check.anomalies.flatMap(({ isolation }) =>
-      isolation === undefined ? [] : classOfIsolation(isolation),
-    );
-    const rule = invariantOf(anomaly)?.name ?? inPhase;
-    return [...new Set([found, ...others])].map((name) => ({ checker, class: name, rule }));
+    // A baseline that lists the first anomaly must not hide another kind. `found` is only the more exact class of the first.
+    const all = check.anomalies.map((one): Symptom => {
+      const own = classByChecker(one);
+      const isLikeFirst = one.isolation === undefined && own === classByChecker(anomaly);
+      return {
+        checker,
+        class: one === anomaly || isLikeFirst ? found : own,
+        rule: invariantOf(one)?.name ?? inPhase,
+      };
+    });
+    return groupBy(all, (one) => `${one.class} ${one.rule}`).map(([first]) => first);
   });
 }
 

@@ -113,6 +113,7 @@ function parseCampaign(value: unknown): CampaignResult | null {
     ...canariesIn(value),
     ...(Array.isArray(value.shrinks) && { shrinks: value.shrinks.filter(isShrinkAttempt) }),
     ...(isListOf(value.searches, isSearchProgress) && { searches: value.searches }),
+    ...(value.hasListedSeeds === true && { hasListedSeeds: true }),
     ...detailsIn(value),
     ...variantsIn(value),
   };

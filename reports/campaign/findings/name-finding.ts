@@ -133,17 +133,17 @@ export function leadingSymptom(symptoms: readonly Symptom[]): Symptom | undefine
   return [...symptoms].sort((a, b) => rankOf(a) - rankOf(b))[0];
 }
 
-/**
- * The symptoms that a known finding in the same run must not hide: assertions, logged errors, races, crashes and outages. Several checks
- * report the same failure to recover, so only the leading one counts.
- */
+/** The symptoms that each need an entry in a baseline. Several checks report the same failure to recover, so only the leading one counts. */
 export function independentSymptoms(symptoms: readonly Symptom[]): Symptom[] {
   const own = symptoms.filter(
-    (one) => isOfOutput(one) || isOfExits(one) || isOfTrials(one) || kindOf(one) === "service",
+    (one) =>
+      one.class !== "stuck" ||
+      isOfOutput(one) ||
+      isOfExits(one) ||
+      isOfTrials(one) ||
+      kindOf(one) === "service",
   );
-  const outage = leadingSymptom(
-    symptoms.filter((one) => one.class === "stuck" && !own.includes(one)),
-  );
+  const outage = leadingSymptom(symptoms.filter((one) => !own.includes(one)));
   return outage === undefined ? own : [...own, outage];
 }
 
