@@ -57,7 +57,7 @@ export type RunOptions = {
   readonly skipUnsupported?: boolean;
   /** Continues the default run of a system file after an anomaly is certain. */
   readonly keepGoing?: boolean;
-  /** Suppresses the warning for a run folder from another machine, whose commands are executed. */
+  /** Runs the commands in a run folder from another machine. Without it, such a folder is refused. */
   readonly trust?: boolean;
   /**
    * Ends the run early: heals the faults, checks what was recorded, and removes the cluster. `run` rejects if the load had not

@@ -34,13 +34,9 @@ function copyOf(runDir: string, name: string): string {
   return join(root, name);
 }
 
-async function warningOf(runDir: string, response?: boolean): Promise<string> {
+async function warningOf(runDir: string, response = true): Promise<string> {
   let warning = "";
-  const ask = async () => response === true;
-  await reviewRun(runDir, {
-    warn: (text) => (warning += text),
-    ...(response !== undefined && { ask }),
-  });
+  await reviewRun(runDir, { warn: (text) => (warning += text), ask: async () => response });
   return warning;
 }
 
@@ -62,18 +58,17 @@ t.test("a folder that was written here runs without a warning until it changes",
 
 t.test("a folder from elsewhere shows its commands, including inherited ones", async (t) => {
   const copy = copyOf(own, "copy");
+  await t.rejects(reviewRun(copy, { warn: () => {} }), { message: /pass --trust/ });
+  await t.rejects(warningOf(copy, false), { name: "InputError" });
   const warning = await warningOf(copy);
   t.match(warning, "\n  local: node store.mjs\n");
   t.match(warning, `\n  operations.read.value: \${body}\n`);
   t.notMatch(warning, "PUT /k");
-  t.equal(await warningOf(copy), warning, "continuing without a terminal confirms nothing");
-  await t.rejects(warningOf(copy, false), { name: "InputError" });
-  t.equal(await warningOf(copy, true), warning);
   t.equal(await warningOf(copy), "", "a confirmation is remembered");
   rmSync(copy, { recursive: true });
 });
 
-t.test("run asks on a terminal, and continues without one", async (t) => {
+t.test("run asks on a terminal, and needs --trust without one", async (t) => {
   // The run itself stops at the empty result.json, which shows that the review let it pass.
   const passed = /result\.json/;
   const copy = copyOf(own, "from-elsewhere");
@@ -82,7 +77,8 @@ t.test("run asks on a terminal, and continues without one", async (t) => {
     runCli("run", copy, "--trust"),
   ]);
   t.match(piped.stderr, "local: node store.mjs");
-  t.match(piped.stderr, passed);
+  t.match(piped, { code: 64, stderr: /pass --trust/ });
+  t.notMatch(piped.stderr, passed);
   t.notMatch(trusted.stderr, "warning");
   t.match(trusted.stderr, passed);
 
@@ -109,7 +105,7 @@ t.test("a foreign run's schedule is reviewed if it has a custom fault", async (t
   const review = async (name: string, run: string) => {
     const warnings: string[] = [];
     const warn = (text: string) => void warnings.push(text);
-    await reviewRun(name, { warn }, join(folder, run, "schedule.yaml"));
+    await reviewRun(name, { warn }, join(folder, run, "schedule.yaml")).catch(() => {});
     return warnings;
   };
 

@@ -23,13 +23,13 @@ export const trustFlag = [
 
 type Reviewer = {
   readonly warn: (text: string) => void;
-  /** Absent without a terminal: the run then continues after the warning. */
+  /** Absent without a terminal: the folder is then refused. */
   readonly ask?: (question: string) => Promise<boolean>;
 };
 
 /**
  * Shows what a run folder from another machine would execute. Call it before the system is read, because reading
- * evaluates expressions. Throws an `InputError` if the user declines.
+ * evaluates expressions. Throws an `InputError` unless the user confirms.
  */
 export async function reviewRun(name: string, reviewer: Reviewer, nemesis = ""): Promise<void> {
   await reviewFolder(name, reviewer);
@@ -56,10 +56,13 @@ async function reviewFolder(name: string, { warn, ask }: Reviewer): Promise<void
         : []),
       ...(checks.length > 0 ? ["Running it executes these custom checks and faults:"] : []),
       ...checks.map((check) => `  ${describeCode(check)}`),
-      "They run with your permissions, and can use any file in that folder. Pass --trust to skip this warning.",
+      "They run with your permissions, and can use any file in that folder.",
     ].join("\n"),
   );
-  if (ask === undefined) return;
+  if (ask === undefined)
+    throw new InputError(
+      `${name} was not run, because it comes from elsewhere. If you trust it, pass --trust, or set \`trust\` in the JavaScript API`,
+    );
   if (!(await ask("Run them?"))) throw new InputError(`${name} was not run: you did not confirm`);
   await trustRun(name);
 }
