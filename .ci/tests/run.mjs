@@ -161,6 +161,9 @@ if (suite !== "slow") {
   process.env.GOFLAGS ??= "-ldflags=-w";
 }
 
+// The tests' applications name no real server, so they may also run on a machine that cannot isolate them.
+process.env.WHITEWATER_ALLOW_UNISOLATED = "1";
+
 const reporter = new Reporter((line) => process.stdout.write(`${line}\n`));
 // Many tests start threads or processes, so a job can use two cores. Others wait, so even two cores need a third job.
 const jobs = { unit: Math.max(3, availableParallelism() >> 1), integration: 3, slow: 2 }[suite];

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Address } from "../interfaces/node-env.ts";
 import { reset } from "./relay.ts";
 
 const probeEveryMs = 50;
@@ -8,6 +9,9 @@ const firstProbeMs = 200;
 const probeTimeoutMs = 1000;
 /** The kernel may offer the port of a listener that is closed for now. */
 const assignedPorts = new Set<number>();
+
+/** Makes a server start to listen, possibly in another network namespace. */
+export type Listen = (server: Server, address: Address) => unknown;
 
 /**
  * The loopback port of one destination. It is closed while the callee refuses connections, because start scripts and client
@@ -17,13 +21,17 @@ export class Listener {
   readonly #server: Server;
   readonly #connect: (isProbe: boolean) => Socket;
   readonly #sockets = new Set<Socket>();
+  readonly #listen: Listen;
+  #host = "127.0.0.1";
   #port = 0;
   #isClosed = false;
 
   constructor(
     connect: (isProbe: boolean) => Socket,
     join: (caller: Socket, callee: Socket) => void,
+    listen: Listen = (server, { host, port }) => server.listen(port, host),
   ) {
+    this.#listen = listen;
     this.#connect = (isProbe) => this.#track(connect(isProbe));
     this.#server = createServer({ allowHalfOpen: true, pauseOnConnect: true }, (caller) => {
       this.#track(caller);
@@ -38,8 +46,13 @@ export class Listener {
     this.#server.on("error", () => {});
   }
 
-  async start(): Promise<number> {
+  /** Listens at `fixed`, or else on a free port of 127.0.0.1. Returns the port. */
+  async start(fixed?: Address): Promise<number> {
     const isDown = await this.#isRefused(firstProbeMs);
+    if (fixed) {
+      [this.#host, this.#port] = [fixed.host, fixed.port];
+      await this.#bind();
+    }
     while (this.#port === 0) {
       await this.#bind();
       const { port } = this.#server.address() as AddressInfo;
@@ -65,7 +78,8 @@ export class Listener {
   }
 
   async #bind(): Promise<void> {
-    await once(this.#server.listen(this.#port, "127.0.0.1"), "listening");
+    const address = { host: this.#host, port: this.#port };
+    await Promise.all([once(this.#server, "listening"), this.#listen(this.#server, address)]);
   }
 
   async #refuseUntilUp(): Promise<void> {
@@ -77,6 +91,7 @@ export class Listener {
       // Another socket may have the port for the moment.
       await this.#bind().catch(() => {});
     }
+    if (this.#isClosed) this.#server.close();
   }
 
   /** A callee that is silent, as in a partition, does not refuse. */

@@ -4,7 +4,7 @@ import type { NodeName } from "../interfaces/node-env.ts";
 import { ArmedAim } from "./armed-aim.ts";
 import { CallBuffer } from "./call-buffer.ts";
 import { Decryptor } from "./decryptor.ts";
-import { Listener } from "./listener.ts";
+import { type Listen, Listener } from "./listener.ts";
 import type { Transaction } from "./protocol.ts";
 import { Relay } from "./relay.ts";
 
@@ -21,6 +21,8 @@ type Options = {
   readonly node: NodeName;
   /** Opens a connection to the callee. A probe belongs to no caller. */
   readonly connect?: (destination: Destination, isProbe: boolean) => Socket;
+  /** Absent: the caller is in the network of this process. */
+  readonly listen?: Listen | undefined;
   /** Called when a connection has failed because the proxy declined or decrypted its TLS. */
   readonly onTlsFailure?: (() => void) | undefined;
 };
@@ -63,6 +65,7 @@ export class ProxyCore {
         };
         new Relay({ caller: from, callee: to }, context, decryptor).start();
       },
+      this.#options.listen,
     );
     this.#hosts.set(listener, host);
     return listener.start();

@@ -11,7 +11,12 @@ import type { ScriptEnd, ScriptLimits } from "./shell.ts";
 
 const outputBytesMax = 16 * 2 ** 20;
 
-/** Runs a command of a system file on this machine. A string is a script for `sh`, and a list is a program with its arguments. */
+/** A string is a script for `sh`, and a list is a program with its arguments. */
+export function wordsOf(script: string | readonly string[]): readonly string[] {
+  return typeof script === "string" ? ["sh", "-c", script] : script;
+}
+
+/** Runs a command of a system file on this machine. */
 export async function runOnMachine(
   script: string | readonly string[],
   { withinMs = commandWithinMs, signal, separatesErrors }: ScriptLimits,
@@ -21,7 +26,7 @@ export async function runOnMachine(
   // Files and not pipes: a server left in the background keeps writing, and must be neither awaited nor killed.
   const [saidFile, errorFile] = [join(folder, "output"), join(folder, "errors")];
   const [said, errors] = await Promise.all([open(saidFile, "a"), open(errorFile, "a")]);
-  const [program = "", ...words] = typeof script === "string" ? ["sh", "-c", script] : script;
+  const [program = "", ...words] = wordsOf(script);
   const stdio = ["ignore" as const, said.fd, (separatesErrors ? errors : said).fd];
   const child = spawn(program, words, { ...place, stdio, detached: true });
   let isStopped = false;

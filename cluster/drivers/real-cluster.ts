@@ -6,6 +6,7 @@ import type { ProcessExit } from "../interfaces/exits.ts";
 import type { Address, ClientLauncher, NodeName } from "../interfaces/node-env.ts";
 import type { NodeListener } from "../interfaces/run-events.ts";
 import { createReadyCheck, type ReadyAccess } from "./check-ready.ts";
+import { explainIsolation, type Isolation } from "./explain-isolation.ts";
 import { createHttpRequester } from "./http-requester.ts";
 import { createNodeOutput, type NodeOutput } from "./node-output.ts";
 import { type ClientProxy, startClientProxy } from "./proxy/client-proxy.ts";
@@ -69,6 +70,7 @@ export type Creation = {
   /** The sources of saved logs, by name. A driver adds each before starting it, so that a failed boot has logs too. */
   readonly sources: Map<string, FileSource>;
   readonly watchOutput: NodeOutput["watch"];
+  readonly isolation: Isolation;
 };
 
 /** Boots what `create` creates, and removes it at `down`, or at once when something fails. */
@@ -85,12 +87,15 @@ export async function bootCluster(
   const crashes = new RealCrashes();
   const sources: Creation["sources"] = new Map();
   const { listen, onStart, output } = createFeed(boot);
+  const isolation: Isolation = { isOn: false };
+  const explainFailure = (error: unknown) => explainIsolation(error, isolation, sources.values());
   let down: Promise<void> | null = null;
   try {
     const cluster = await create({
       cleanUps,
       detachers,
       sources,
+      isolation,
       onStart,
       watchOutput: output.watch,
       onExit: (exit) => crashes.count(exit) || exits.push(exit),
@@ -127,6 +132,7 @@ export async function bootCluster(
       hasLeaderLabels: cluster.hasLeaderLabels,
       collect: (folder) => collect(folder, cluster, sources),
       failingSidecars: () => findFailing(cluster.sidecars ?? new Map()),
+      explainFailure,
       clockErrorNs: cluster.clockErrorNs ?? (() => 0),
       keep: () => cluster.keep().then((kept) => detach().then(() => kept)),
       down: () => {
@@ -136,6 +142,7 @@ export async function bootCluster(
     };
   } catch (error) {
     if (boot.runDir !== undefined) await saveFiles(boot.runDir, sources);
+    await explainFailure(error);
     throw await undoBoot(error, cleanUps, signal, explain);
   }
 }

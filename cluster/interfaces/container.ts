@@ -61,6 +61,8 @@ export type ServiceSettings = {
   readonly stopSignal: string | null;
   readonly stopWithinMs: number | null;
   readonly isKnownStore: boolean;
+  /** Whether another service mounts one of its named volumes. */
+  readonly sharesVolume: boolean;
 };
 
 export type FileAccess = { readonly mode: number; readonly uid: number; readonly gid: number };
@@ -111,7 +113,7 @@ type NetworkPlace = {
   readonly searchDomains: readonly string[];
   /** Null lets Docker choose the address. */
   readonly ip: string | null;
-  /** Whether the container cannot open connections to addresses outside the run's network. */
+  /** Whether the container stays isolated even in a plan with `hasOpenNetwork`. */
   readonly isInternal: boolean;
 };
 
@@ -249,6 +251,8 @@ export type ContainerPlan = {
   readonly dataBytes?: number;
   /** Whether the run collects the assertions of the Antithesis SDKs. Default: false. */
   readonly hasAssertions?: boolean;
+  /** Whether the containers may reach servers outside the test. Default: false. */
+  readonly hasOpenNetwork?: boolean;
   readonly topology?: ComposeTopology;
   /** The local process that replaces a container when Docker is unavailable. If absent, Docker is required. */
   readonly localOf?: (place: LocalPlace) => LocalProgram;

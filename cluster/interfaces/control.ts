@@ -302,6 +302,8 @@ export type Cluster = {
   unexpectedExits(): readonly ProcessExit[];
   /** Describes each failing side container in a sentence, since the system may not be set up as intended. Never throws. */
   failingSidecars?(): Promise<readonly string[]>;
+  /** Adds advice to the message of an error that the isolation of the system may have caused. Never throws. */
+  explainFailure?(error: unknown): Promise<void>;
   /** The host PIDs of the running nodes. Empty if the host cannot see those processes. */
   pids(): ReadonlyMap<NodeName, number>;
   /** For nodes without such a PID: the milliseconds that each has waited for a core since the last call. The empty name stands for the clients. */

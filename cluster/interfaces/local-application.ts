@@ -24,6 +24,10 @@ export type LocalApplication = {
   readonly entry: NodeName;
   /** The variables that the file adds to the environment of its processes and commands. */
   readonly env: (ports: LocalPorts) => LocalProgram["env"];
+  /** The names in `env`. */
+  readonly variables: readonly string[];
+  /** Whether the application may reach servers outside the test. */
+  readonly hasOpenNetwork: boolean;
   readonly folder: string;
   /** The services whose addresses the templates use. */
   readonly callees: readonly string[];

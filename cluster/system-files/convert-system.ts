@@ -54,9 +54,10 @@ export function convertSystem(
   const [model = customModel, ...otherModels] = builtInModels(written);
   // The top-level `setup` runs in the first node, so its `address` has that node's port.
   const { port } = roleFiles(written)[0]?.merged ?? written;
+  const hasOpenNetwork = written.network === "open";
   const deployment =
     places === null
-      ? convert.containers({ ...written, port }, compose)
+      ? { ...convert.containers({ ...written, port }, compose), hasOpenNetwork }
       : convert.running(places, written);
   const tls = convert.tls(written, compose);
   const effectRoutes = convertStandIns(written, context);

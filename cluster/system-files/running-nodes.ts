@@ -9,6 +9,7 @@ export const ownNodeKeys = [
   "versions",
   "variants",
   "assertions",
+  "network",
   "roles",
   "entry",
   "spares",

@@ -232,6 +232,7 @@ export type SystemConfig = MembershipConfig & {
   readonly errorIf?: string;
   readonly tryNextNode?: readonly string[];
   readonly logs?: readonly string[];
+  readonly network?: "isolated" | "open";
   readonly assertions?: boolean;
   readonly version?: string;
 };

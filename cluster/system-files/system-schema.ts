@@ -258,6 +258,11 @@ export function systemSchema(
   const keys: KeySchemas = {
     system: key(text, "The name of the system in reports and campaigns."),
     summary: key(sentence, "A one-sentence description of the system."),
+    network: key(
+      { enum: ["isolated", "open"] },
+      "What containers and a local application can reach: only the test, or with `open` also the internet and this machine's servers.",
+      "isolated",
+    ),
     extends: key(text, "Another system file, whose keys this file inherits and overrides."),
     ...software,
     ...dataAndVersions,

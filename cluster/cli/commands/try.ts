@@ -263,6 +263,9 @@ async function trySystem(
       })),
     );
     return { sent, checks };
+  } catch (error) {
+    await cluster.explainFailure?.(error);
+    throw error;
   } finally {
     subject.endClients?.(env);
   }

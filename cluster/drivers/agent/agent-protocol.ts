@@ -51,8 +51,12 @@ export type AgentCalls = ProxyCalls &
       /** Whether the node may already have open connections. */
       readonly mayBeLate?: boolean;
     }): Promise<void>;
-    /** Rejects all packets to addresses outside the subnet, except responses. It lasts as long as the pod. */
-    isolate(args: { readonly subnet: string }): Promise<void>;
+    /** Rejects all packets to addresses outside the subnet and to its gateway, except responses. It lasts as long as the pod. */
+    isolate(args: {
+      readonly subnet: string;
+      readonly gateway: string;
+      readonly resolvesAtGateway: boolean;
+    }): Promise<void>;
     /** Adds permanent ARP entries. */
     pin(args: { readonly peers: readonly (readonly [ip: string, mac: string])[] }): Promise<void>;
     /** Drops all packets that come from these addresses; already blocked ones stay blocked. */

@@ -19,7 +19,12 @@ import { createClusterDisks, fuseCapabilities, loopCapabilities } from "./disk/c
 import { type Engine, requireEngine, unavailable } from "./engine/engine.ts";
 import { engineError } from "./engine/engine-error.ts";
 import { findMachineProblems } from "./engine/find-machine-problem.ts";
-import { createNetwork, createNetworkForMoves, reachNetwork } from "./engine/network.ts";
+import {
+  createNetwork,
+  createNetworkForMoves,
+  reachNetwork,
+  requirePublishing,
+} from "./engine/network.ts";
 import { ensureNodeImage, type ImageChoice, type NodeImage } from "./engine/node-image.ts";
 import { removeBoot, removeLeftovers } from "./engine/remove-leftovers.ts";
 import { ensureSystemImages, type SystemImages } from "./engine/system-image.ts";
@@ -33,7 +38,14 @@ import { keepPods } from "./pod/keep-pods.ts";
 import { startingPods, withMemberCommands } from "./pod/member-control.ts";
 import { startFronts, withNameFaults } from "./pod/name-faults.ts";
 import { createNodeContainer } from "./pod/node-container.ts";
-import { type Holder, introducePeers, type Pod, type PodPlan, startHolder } from "./pod/pod.ts";
+import {
+  type Holder,
+  introducePeers,
+  type Pod,
+  type PodPlan,
+  startHolder,
+  startSideHolder,
+} from "./pod/pod.ts";
 import { createPodCalls, watchCalls } from "./pod/pod-calls.ts";
 import { createPodLinks, delayZones } from "./pod/pod-links.ts";
 import { type PodProxies, startProxies } from "./pod/pod-proxies.ts";
@@ -95,9 +107,11 @@ export function dockerDriver(
 }
 
 /** Gets the images, and creates the network. */
-async function preparePods(boot: BootOptions, choice: ImageChoice, { cleanUps }: Creation) {
+async function preparePods(boot: BootOptions, choice: ImageChoice, creation: Creation) {
+  const { cleanUps, isolation } = creation;
   const { signal, onProgress, ready } = boot;
   const engine = await requireEngine();
+  await requirePublishing(engine);
   await removeLeftovers(engine, onProgress);
   const agent = await bundleModule("./agent/agent-main");
   const image = await ensureNodeImage(engine, choice, { signal, onProgress });
@@ -132,10 +146,34 @@ async function preparePods(boot: BootOptions, choice: ImageChoice, { cleanUps }:
     },
     ...wantsOf(boot),
     hasAssertions: containersOf(boot)?.hasAssertions === true,
+    hasOpenNetwork: containersOf(boot)?.hasOpenNetwork === true,
     topology: composeTopologyOf(boot),
     onLeftOut: leftOut.add,
   };
+  // A built-in system calls nothing outside, and has no file that could open its network.
+  isolation.isOn = boot.deployment.kind === "containers" && !plan.hasOpenNetwork;
   return { engine, image, software, images, leftOut, plan };
+}
+
+/** Starts all that must exist before the system's own containers. */
+async function startHolders(engine: Engine, plan: PodPlan, boot: BootOptions, creation: Creation) {
+  const starting = boot.nodes.map(async (node) => {
+    const holder = await startHolder(engine, plan, node);
+    creation.cleanUps.push(holder.agent.close);
+    return holder;
+  });
+  const beside = plan.topology.sidecars.map(({ name }) =>
+    startSideHolder(engine, plan, name, creation),
+  );
+  const creating = createClusterDisks(engine, plan, boot, creation);
+  const collecting = startCollector(engine, plan, boot, creation);
+  await allSettled<unknown>([...starting, ...beside, creating, collecting]);
+  return {
+    holders: await Promise.all(starting),
+    sideHolders: new Map((await Promise.all(beside)).map((holder) => [holder.node, holder])),
+    disks: await creating,
+    assertions: await collecting,
+  };
 }
 
 async function createContainers(
@@ -144,22 +182,15 @@ async function createContainers(
   creation: Creation,
 ): Promise<RealCluster> {
   const { cleanUps } = creation;
-  const { signal, nodes, originNs } = boot;
+  const { signal, originNs } = boot;
   const prepared = await preparePods(boot, choice, creation);
   const { engine, image, software, images, leftOut, plan } = prepared;
-  const starting = nodes.map(async (node) => {
-    const holder = await startHolder(engine, plan, node);
-    cleanUps.push(holder.agent.close);
-    return holder;
-  });
-  const creating = createClusterDisks(engine, plan, boot, creation);
-  const collecting = startCollector(engine, plan, boot, creation);
-  await allSettled<unknown>([...starting, creating, collecting]);
-  const [holders, disks, assertions] = await Promise.all([
-    Promise.all(starting),
-    creating,
-    collecting,
-  ]);
+  const { holders, sideHolders, disks, assertions } = await startHolders(
+    engine,
+    plan,
+    boot,
+    creation,
+  );
   const [{ agent: anyAgent }] = holders as [Holder];
   const clock = await openEngineClock(anyAgent, originNs);
   cleanUps.push(clock.close);
@@ -174,10 +205,12 @@ async function createContainers(
   signal.throwIfAborted();
 
   const fronts = await startFronts(holders, plan, creation);
-  const parts = { boot, pods, fronts, software, images, creation };
-  const { containers, clients, others, told, proxies } = await startPods(engine, plan, parts);
-  const forClients = { boot, holders: fronts ?? holders, images };
-  const clientContainer = await startClientContainer(engine, plan, forClients);
+  const parts = { boot, pods, fronts, sideHolders, software, images, creation };
+  const { containers, clients, others, told, proxies, clientContainer } = await startPods(
+    engine,
+    plan,
+    parts,
+  );
   const { runReady } = software;
   const podOf = new Map(pods.map((pod) => [pod.node, pod]));
   const { Version: engineVersion } = await engine.version();
@@ -256,6 +289,7 @@ async function startPods(
     boot,
     pods,
     fronts,
+    sideHolders,
     software,
     images,
     creation,
@@ -263,6 +297,7 @@ async function startPods(
     readonly boot: BootOptions;
     readonly pods: readonly Pod[];
     readonly fronts: readonly Holder[] | null;
+    readonly sideHolders: ReadonlyMap<string, Holder>;
     readonly software: PodSoftware;
     readonly images: SystemImages;
     readonly creation: Creation;
@@ -290,10 +325,16 @@ async function startPods(
     startMs: boot.timeouts?.startMs ?? scaled(defaultStartMs.plain),
   };
   const entrances = pods.map((pod) => fronts?.find(({ node }) => node === pod.node) ?? pod);
-  const [clients, others] = await Promise.all([
+  const forClients = { boot, holders: fronts ?? pods, images, creation };
+  const startingClients = startClientContainer(engine, plan, forClients);
+  // The cleanup would miss containers that are still being created.
+  creation.cleanUps.push(() => startingClients.catch(() => undefined));
+  const [clientContainer, clients, others] = await Promise.all([
+    startingClients,
     findClientAddresses(entrances, { ...plan, engine: engine.endpoint }),
     startContainers(engine, plan, {
       pods: startingPods(boot, pods, containers),
+      sideHolders,
       nodes: containers,
       images,
       limits,
@@ -302,7 +343,8 @@ async function startPods(
     }),
   ]);
   const setup = { ...boot, ...limits, clients: clients.addresses, hasNodeEnded: () => hasEnded };
-  return { containers, clients, others, proxies, told: await software.settle(pods, setup) };
+  const told = await software.settle(pods, setup);
+  return { containers, clients, others, proxies, told, clientContainer };
 }
 
 async function softwareOf(

@@ -2,19 +2,18 @@ import assert from "node:assert/strict";
 import { rm } from "node:fs/promises";
 import { sumOfTraps } from "../../interfaces/calls.ts";
 import type { BootOptions, CallControl, Cluster, Driver } from "../../interfaces/control.ts";
-import type { LocalApplication } from "../../interfaces/local-application.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import type { NodeStart } from "../../interfaces/node-start.ts";
 import { probeOf } from "../../interfaces/ready.ts";
 import { CallProxies, requiresTls } from "../call-proxies.ts";
-import { runOnMachine } from "../machine-shell.ts";
 import { processDriver } from "../process/process-driver.ts";
 import { createWorkspace, removeDeadWorkspaces } from "../process/workspace.ts";
 import { bootCluster, type Creation, type RealCluster } from "../real-cluster.ts";
 import type { RealNode } from "../real-node.ts";
 import { runCheck } from "../run-check.ts";
 import type { Shell } from "../shell.ts";
-import { chooseAddresses, placeOf, runSetup, startProcess } from "./processes.ts";
+import { chooseNetwork } from "./isolation/choose-network.ts";
+import { chooseAddresses, type Placed, runCommand, runSetup, startProcess } from "./processes.ts";
 import { openPlainRoutes, openProxiedRoutes } from "./routes.ts";
 import { type ServedStandIn, serveStandIns } from "./stand-ins.ts";
 import { checkExisting, startContainers } from "./stores.ts";
@@ -33,8 +32,13 @@ export function localDriver(docker: () => Promise<Driver>): Driver {
       const create = async (creation: Creation): Promise<RealCluster> => {
         await checkExisting(application.stores);
         const own = await chooseAddresses(application);
+        await removeDeadWorkspaces();
+        const workspace = await createWorkspace(boot.run);
+        creation.cleanUps.push(() => rm(workspace, { recursive: true, force: true }));
+        const network = await chooseNetwork(application, { ...boot, workspace }, creation);
         containers = await startContainers(application, boot, docker, creation);
-        return createProcesses({ ...boot, application, own, containers }, creation);
+        const placed = { application: { ...application, network }, own, workspace, containers };
+        return createProcesses({ ...boot, ...placed }, creation);
       };
       const cluster = await bootCluster(boot, create, (error) => error);
       const exits = () => [cluster, containers].flatMap((one) => one?.unexpectedExits() ?? []);
@@ -44,17 +48,16 @@ export function localDriver(docker: () => Promise<Driver>): Driver {
 }
 
 type Boot = BootOptions & {
-  readonly application: LocalApplication;
+  readonly application: Placed;
+  readonly workspace: string;
   /** Where the processes listen. */
   readonly own: Readonly<Record<NodeName, Address>>;
   readonly containers: Cluster | undefined;
 };
 
 async function createProcesses(boot: Boot, creation: Creation): Promise<RealCluster> {
-  const { application, own, containers, signal, originNs } = boot;
-  await removeDeadWorkspaces();
-  const workspace = await createWorkspace(boot.run);
-  creation.cleanUps.push(() => rm(workspace, { recursive: true, force: true }));
+  const { application, own, containers, workspace, signal, originNs } = boot;
+  const { listen, publish } = application.network;
   const standIns = await serveStandIns(application, creation);
   const all = { ...containers?.addresses, ...application.stores, ...standIns, ...own };
   const callees = Object.fromEntries(
@@ -65,9 +68,19 @@ async function createProcesses(boot: Boot, creation: Creation): Promise<RealClus
     }),
   );
   const entry = own[application.entry] as Address;
+  const probe = probeOf(boot.ready, application.entry);
+  const readyPort = (probe?.kind === "http" && probe.port) || entry.port;
+  const called = application.callees.flatMap((name) => own[name]?.port ?? []);
+  const ownPorts = new Set([entry.port, readyPort, ...called]);
+  await Promise.all([...ownPorts].map(publish));
+  if (listen) Object.assign(creation.isolation, { isOn: true, ownPorts });
   // The file's own commands bypass the proxy, so no trial takes their calls for the application's.
-  const plain = { port: entry.port, ports: await openPlainRoutes(callees, creation) };
-  await runSetup(application, plain, boot);
+  const plain = {
+    port: entry.port,
+    ports: await openPlainRoutes(callees, { own, listen }, creation),
+  };
+  for (const port of Object.values(plain.ports)) ownPorts.add(port);
+  await runSetup(application, plain, boot, creation);
 
   const proxies = boot.needs.has("named-calls") ? new CallProxies(() => undefined) : undefined;
   const nodes = new Map<NodeName, RealNode>(boot.nodes.map((node) => [node, untouched(node)]));
@@ -77,6 +90,7 @@ async function createProcesses(boot: Boot, creation: Creation): Promise<RealClus
   for (const [node, { port }] of Object.entries(own)) {
     const caller = {
       node,
+      listen,
       onTlsFailure: boot.tls?.onFailure,
       requiresTls: boot.tls?.passes || requiresTls(application.env(plain)),
     };
@@ -84,6 +98,7 @@ async function createProcesses(boot: Boot, creation: Creation): Promise<RealClus
       ? await openProxiedRoutes(caller, callees, proxies, creation)
       : plain.ports;
     const ports = { port, ports: routes };
+    for (const route of Object.values(routes)) ownPorts.add(route);
     signal.throwIfAborted();
     nodes.set(
       node,
@@ -95,9 +110,7 @@ async function createProcesses(boot: Boot, creation: Creation): Promise<RealClus
   boot.onProgress(`started ${Object.keys(own).join(", ")} on this machine`);
 
   const run: Shell["run"] = (script, limits) =>
-    runOnMachine(script, { signal, ...limits }, placeOf(application, plain));
-  const probe = probeOf(boot.ready, application.entry);
-  const readyPort = (probe?.kind === "http" && probe.port) || entry.port;
+    runCommand(application, plain, script, { signal, ...limits });
   return {
     nodes,
     starts,
@@ -118,13 +131,14 @@ async function createProcesses(boot: Boot, creation: Creation): Promise<RealClus
   };
 }
 
-function factsOf({ processes, stores }: LocalApplication): Record<string, string> {
+function factsOf({ processes, stores, network }: Placed): Record<string, string> {
   const servers = Object.entries(stores).map(
     ([name, { host, port }]) => `${name} at ${host}:${port}`,
   );
   return {
     driver: "process",
     clients: "127.0.0.1",
+    network: network.listen ? "isolated" : "open",
     "local processes": Object.keys(processes).join(", "),
     ...(servers[0] && { "existing stores": servers.join(", ") }),
   };

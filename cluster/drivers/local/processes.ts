@@ -7,11 +7,16 @@ import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { environment } from "../../interfaces/utilities/environment.ts";
 import { commandWithinMs, describeFailure } from "../command-end.ts";
-import { runOnMachine } from "../machine-shell.ts";
+import { runOnMachine, wordsOf } from "../machine-shell.ts";
 import { findFreePorts } from "../process/find-free-ports.ts";
 import { createNodeProcess, type NodeProcess } from "../process/node-process.ts";
 import type { Creation } from "../real-cluster.ts";
-import { whyClosed } from "./stores.ts";
+import type { ScriptEnd, ScriptLimits } from "../shell.ts";
+import { whyClosed } from "./forwarder.ts";
+import type { Network } from "./isolation/namespace.ts";
+
+/** An application, and the network in which it runs. */
+export type Placed = LocalApplication & { readonly network: Network };
 
 /** Ends the whole process group when standard input closes, so that no server outlives a Whitewater that was killed. */
 const withGuard = 'exec 3<&0; (read -r _ <&3; kill -KILL 0) & exec sh -c "$0" </dev/null 3<&-';
@@ -33,7 +38,7 @@ export async function chooseAddresses({
 }
 
 /** The folder and the whole environment of a process or a command. */
-export function placeOf(
+function placeOf(
   { folder, env }: LocalApplication,
   ports: LocalPorts,
 ): { cwd: string; env: Record<string, string> } {
@@ -42,30 +47,41 @@ export function placeOf(
   return { cwd: folder, env: Object.fromEntries(set) };
 }
 
+/** Runs a command of the system file where the application runs. */
+export function runCommand(
+  application: Placed,
+  ports: LocalPorts,
+  script: string | readonly string[],
+  limits: ScriptLimits,
+): Promise<ScriptEnd> {
+  const place = placeOf(application, ports);
+  return runOnMachine(application.network.enter(wordsOf(script), place.cwd), limits, place);
+}
+
 export async function runSetup(
-  application: LocalApplication,
+  application: Placed,
   ports: LocalPorts,
   boot: BootOptions,
+  { sources }: Creation,
 ): Promise<void> {
   const { signal, timeouts, onProgress, onDetail } = boot;
   const withinMs = timeouts?.setupMs ?? commandWithinMs;
   if (application.setup[0]) onProgress("running the setup");
   for (const { place, script } of application.setup) {
-    const end = await runOnMachine(
-      script(ports),
-      { withinMs, signal },
-      placeOf(application, ports),
-    );
+    const end = await runCommand(application, ports, script(ports), { withinMs, signal });
     signal.throwIfAborted();
     if (end.said) onDetail?.(`setup | ${end.said.replaceAll("\n", "\nsetup | ")}`);
     if (end.code === 0) continue;
     const stopped = `did not finish within ${durationText(withinMs)} (${raiseTimeout("setup", withinMs)})`;
-    throw new ClusterError("E_NODE_UNHEALTHY", `${place}: setup ${describeFailure(end, stopped)}`);
+    const message = `${place}: setup ${describeFailure(end, stopped)}`;
+    // The message has only a summary of the output.
+    sources.set("setup", { read: async (file) => Buffer.from(file === "log" ? end.said : "") });
+    throw new ClusterError("E_NODE_UNHEALTHY", message);
   }
 }
 
 export async function startProcess(
-  application: LocalApplication,
+  application: Placed,
   launch: { node: NodeName; ports: LocalPorts; originNs: number; workspace: string },
   creation: Creation,
 ): Promise<NodeProcess> {
@@ -73,7 +89,8 @@ export async function startProcess(
   const folder = join(workspace, node);
   await mkdir(folder);
   const { cwd, env } = placeOf(application, ports);
-  const words = ["sh", "-c", withGuard, application.processes[node]?.script(ports) ?? ""];
+  const script = application.processes[node]?.script(ports) ?? "";
+  const words = application.network.enter(["sh", "-c", withGuard, script], cwd);
   const created = createNodeProcess({
     ...creation,
     launch: { node, originNs, folder },
@@ -86,6 +103,6 @@ export async function startProcess(
   if (node !== application.entry) return created;
   const advice = application.processes[node]?.port ? "" : ". It must listen on the port in PORT";
   const whyUnhealthy = async () =>
-    (await whyClosed({ host: "127.0.0.1", port: ports.port }))?.concat(advice) ?? null;
+    (await application.network.whyClosed(ports.port))?.concat(advice) ?? null;
   return { ...created, whyUnhealthy };
 }

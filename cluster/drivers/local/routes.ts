@@ -1,9 +1,9 @@
-import { connect } from "node:net";
-import { Listener } from "../../call-proxy/listener.ts";
 import { ProxyCore } from "../../call-proxy/proxy-core.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import type { CallProxies } from "../call-proxies.ts";
 import type { Creation } from "../real-cluster.ts";
+import { forwarder } from "./forwarder.ts";
+import type { Network } from "./isolation/namespace.ts";
 
 type Callees = Readonly<Record<string, Address>>;
 
@@ -15,22 +15,14 @@ async function portsOf(callees: Callees, open: (callee: string, to: Address) => 
 /** Gives each callee a port on 127.0.0.1 whose bytes nobody reads, because a file may pass a port without its host. */
 export function openPlainRoutes(
   callees: Callees,
+  { own, listen }: Pick<Network, "listen"> & { readonly own: Callees },
   { cleanUps }: Creation,
 ): Promise<Record<string, number>> {
-  return portsOf(callees, async (_, to) => {
-    if (to.host === "127.0.0.1") return to.port;
-    const listener = new Listener(
-      () => connect({ ...to, allowHalfOpen: true, noDelay: true }),
-      (caller, callee) => {
-        caller
-          .setNoDelay(true)
-          .on("error", () => callee.destroy())
-          .pipe(callee);
-        callee.on("error", () => caller.destroy()).pipe(caller);
-      },
-    );
-    cleanUps.push(() => listener.close());
-    return listener.start();
+  return portsOf(callees, async (callee, to) => {
+    if (callee in own) return to.port;
+    const route = forwarder(to, listen);
+    cleanUps.push(() => route.close());
+    return route.start();
   });
 }
 
@@ -39,14 +31,15 @@ export function openProxiedRoutes(
   caller: {
     readonly node: NodeName;
     readonly requiresTls: boolean;
+    readonly listen: Network["listen"];
     onTlsFailure: (() => void) | undefined;
   },
   callees: Callees,
   proxies: CallProxies,
   { cleanUps }: Creation,
 ): Promise<Record<string, number>> {
-  const { node, requiresTls, onTlsFailure } = caller;
-  const core = new ProxyCore({ caller: node, node, onTlsFailure });
+  const { node, requiresTls, listen, onTlsFailure } = caller;
+  const core = new ProxyCore({ caller: node, node, listen, onTlsFailure });
   cleanUps.push(() => core.close());
   proxies.addOwn(node, core);
   return portsOf(callees, async (callee, to) =>

@@ -41,6 +41,7 @@ export async function withCluster(request: RunRequest, driver: Driver): Promise<
     // A side service that failed to form the cluster is the likely cause.
     if (error instanceof ClusterError)
       error.message = [error.message, ...(await failingSidecars())].join("\n");
+    await boots.current?.cluster.explainFailure?.(error);
     const downErrors = await boots.end(false);
     if (downErrors.length === 0) throw error;
     throw new AggregateError([error, ...downErrors], String(error));

@@ -57,7 +57,11 @@ export function replicaDisks({ container }: Service, node: NodeName): Record<str
   );
 }
 
-export function settingsOf(source: ComposeSource, service: Service): ServiceSettings {
+export function settingsOf(
+  source: ComposeSource,
+  service: Service,
+  all: readonly Service[],
+): ServiceSettings {
   const { name, written, restart } = service;
   const { stop_signal: signal, stop_grace_period: grace } = written;
   const stopWithinMs = grace === undefined ? null : readDuration(grace);
@@ -72,5 +76,14 @@ export function settingsOf(source: ComposeSource, service: Service): ServiceSett
     stopSignal: signal === undefined ? null : String(signal),
     stopWithinMs,
     isKnownStore: storeOf(name, written) !== null,
+    sharesVolume: all.some(
+      (other) =>
+        other !== service && volumesOf(other).some((one) => volumesOf(service).includes(one)),
+    ),
   };
+}
+
+function volumesOf({ container }: Service): string[] {
+  const names = Object.values(container.disks ?? {}).map(({ name }) => name);
+  return names.filter((name) => name.startsWith("volume "));
 }

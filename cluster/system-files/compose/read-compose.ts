@@ -105,7 +105,7 @@ export function readCompose(file: string, text: string, choice: Choice): Compose
     healthyWithinMs: Math.max(0, ...[...checks.values()].map(healthyWithinMs)),
     topology: {
       ...readPlaces(source, all, nodesOf, ignored),
-      ...(application && { services: byNode(services, (one) => settingsOf(source, one)) }),
+      ...(application && { services: byNode(services, (one) => settingsOf(source, one, all)) }),
       sidecars: sidecars.map((service) => ({
         name: service.name,
         images: [service.image],

@@ -66,7 +66,9 @@ export const serviceEntrySchema: Schema = mapping(
 
 const setByManifests = "image compose ignore command user env files".split(" ");
 const unsupported =
-  "local versions commands logs assertions spares join leave members joinCommand".split(" ");
+  "local versions commands logs assertions network spares join leave members joinCommand".split(
+    " ",
+  );
 const accessKeys = ["context", "kubeconfig", "kubeContext", "namespace"];
 
 export function problemAt(path: Path, text: string): Diagnostic {

@@ -18,7 +18,7 @@ const calleePattern = /\b(?:addresses|ports)(?:\.(\w+)|\[["']([^"']+)["']\])/g;
 /** `containers` has the Compose services, if there are any. */
 export function convertLocal(
   written: Local,
-  { standIns = {} }: SystemConfig,
+  { standIns = {}, network }: SystemConfig,
   containers: ContainerPlan | null,
   context: Context,
 ): LocalApplication {
@@ -69,6 +69,8 @@ export function convertLocal(
     processes,
     entry,
     env: (ports) => mapValues(variables, (fill) => forProxy(fill(ports))),
+    variables: Object.keys(env),
+    hasOpenNetwork: network === "open",
     folder: folderOf(["local"]),
     callees: [...callees],
     setup: steps,
@@ -84,6 +86,8 @@ export function convertLocal(
 /** A MongoDB driver would otherwise leave the proxy for the hosts that a replica set announces. */
 function forProxy(value: string): string {
   const [, server, path = "/", query] = /^(mongodb:\/\/[^/?]+)(\/[^?]*)?(\?.*)?$/.exec(value) ?? [];
-  if (!server?.includes("127.0.0.1:") || /directConnection=/i.test(value)) return value;
+  // Drivers reject the option for several hosts.
+  const isProxy = /(\/\/|@)(127\.0\.0\.1|localhost):\d+$/i.test(server ?? "");
+  if (!isProxy || /directConnection=/i.test(value)) return value;
   return `${server}${path}${query ? `${query}&` : "?"}directConnection=true`;
 }

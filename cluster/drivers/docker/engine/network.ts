@@ -1,5 +1,6 @@
 import type { ComposeTopology } from "../../../interfaces/container.ts";
 import { byName } from "../../../interfaces/utilities/callbacks.ts";
+import { requireAllowedHost } from "../../allowed-hosts.ts";
 import type { Labels } from "../../run-labels.ts";
 import { remoteHost } from "../settings/find-endpoint.ts";
 import type { Engine } from "./engine.ts";
@@ -83,6 +84,14 @@ export async function createNetworkForMoves(
     return [24, 16, 8, 0].map((shift) => (free >>> shift) & 255).join(".");
   };
   return byName(nodes, () => Array.from({ length: addressesPerNode }, take));
+}
+
+/** A remote engine must publish the nodes' ports to its whole network, so it needs the user's permission. */
+export async function requirePublishing(engine: Engine): Promise<void> {
+  const host = remoteHost(engine.endpoint);
+  if (host === null || (await findOwnContainer(engine)) !== null) return;
+  const risk = `Docker runs on ${host}, which would publish the nodes' ports on all its interfaces`;
+  requireAllowedHost(host, risk);
 }
 
 /**

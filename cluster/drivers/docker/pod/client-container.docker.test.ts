@@ -5,9 +5,11 @@ import t, { type Test } from "tap";
 import type { BootOptions, Cluster } from "../../../interfaces/control.ts";
 import type { ClientLauncher } from "../../../interfaces/node-env.ts";
 import { theClients } from "../../../interfaces/utilities/planned-images.ts";
+import { bundleModule } from "../../bundle-program.ts";
 import { bootLabel } from "../../run-labels.ts";
 import { dockerDriver } from "../docker-driver.ts";
 import { requireEngine } from "../engine/engine.ts";
+import { createNetwork } from "../engine/network.ts";
 import { ensureNodeImage } from "../engine/node-image.ts";
 import { removeBoot } from "../engine/remove-leftovers.ts";
 import { settled } from "../testing/boot-echo.ts";
@@ -79,7 +81,9 @@ t.test("client programs run in a container on the run's network", docker, async 
 
   const engine = await requireEngine();
   const all = await engine.listContainers({ filters: { label: [`whitewater.run=${run}`] } });
-  const own = all.find(({ Names: names }) => names.some((name) => name.endsWith("-clients")));
+  const own = all.find(({ Names: names }) =>
+    names.some((name) => name.endsWith("-clients-holder")),
+  );
   const { NetworkSettings: settings } = await engine.getContainer(own?.Id ?? "").inspect();
   t.match(
     Object.keys(settings.Networks),
@@ -132,14 +136,22 @@ for (const [name, source] of Object.entries(engineFolders)) {
     });
     const id = `copy-test-${process.pid}`;
     t.teardown(() => removeBoot(engine, id).then(() => undefined));
+    const image = await ensureNodeImage(engine, {}, progress);
+    const labels = { [bootLabel]: id };
+    await createNetwork(engine, { name: id, labels, subnet: null });
     const plan = {
       boot: id,
-      network: "none",
-      labels: { [bootLabel]: id },
+      network: id,
+      labels,
+      image: image.id,
+      agentCode: (await bundleModule("./agent/agent-main")).code,
+      nodeCode: null,
+      portsOf: () => ({}),
       publishOn: "127.0.0.1",
-      topology: {},
+      topology: { places: {} },
     };
-    const image = await ensureNodeImage(engine, {}, progress);
+    const detachers: (() => unknown)[] = [];
+    t.teardown(() => Promise.all(detachers.map((detach) => detach())));
 
     const launcher = await startClientContainer(engine, plan as unknown as PodPlan, {
       boot: {
@@ -147,6 +159,7 @@ for (const [name, source] of Object.entries(engineFolders)) {
         ...progress,
       } as unknown as BootOptions,
       holders: [],
+      creation: { detachers },
       images: new Map([[theClients, { ...image, digest: image.id }]]),
     });
 

@@ -8,7 +8,7 @@ import { hasHistory } from "../../../interfaces/secrets/history-secrets.ts";
 import { theClients } from "../../../interfaces/utilities/planned-images.ts";
 import { bundleModule } from "../../bundle-program.ts";
 import type { ProxyProcess, StartProxy } from "../../proxy/proxy-process.ts";
-import type { ClientContainer } from "../../real-cluster.ts";
+import type { ClientContainer, Creation } from "../../real-cluster.ts";
 import { memberOf } from "../../real-control.ts";
 import { nodeLabel } from "../../run-labels.ts";
 import type { Engine } from "../engine/engine.ts";
@@ -25,6 +25,7 @@ import {
   confined,
   type Holder,
   type PodPlan,
+  startSideHolder,
   volumeOf,
 } from "./pod.ts";
 import type { Container } from "./pod-software.ts";
@@ -40,19 +41,24 @@ export async function startClientContainer(
     readonly boot: BootOptions;
     readonly holders: readonly Holder[];
     readonly images: SystemImages;
+    readonly creation: Pick<Creation, "detachers">;
   },
 ): Promise<ClientContainer | null> {
-  const { boot, holders, images } = options;
+  const { boot, holders, images, creation } = options;
   const client = containersOf(boot)?.client ?? null;
   if (client === null) return null;
   const { folder, outside = [] } = client;
   // A Windows path cannot be used in the container.
   const target = folder.startsWith("/") ? folder : "/whitewater-client";
   const { id: image, platform } = memberOf(images, theClients);
+  const extraHosts = holders.map(({ node, address }) => `${node}:${address}`);
+  const holder = await startSideHolder(engine, { ...plan, extraHosts }, "ww-clients", creation);
 
   async function start(mounts: Docker.MountSettings[], files: string[] | null): Promise<Container> {
     const container = await createDescribed(engine, plan, {
       name: "clients",
+      // The label has it removed before its holder.
+      labels: { [nodeLabel]: "" },
       image,
       platform,
       described: withAssertions(plan, "clients", {
@@ -71,11 +77,7 @@ export async function startClientContainer(
         ],
       }),
       network: {
-        HostConfig: {
-          NetworkMode: plan.network,
-          ExtraHosts: holders.map(({ node, address }) => `${node}:${address}`),
-          Mounts: mounts,
-        },
+        HostConfig: { NetworkMode: `container:${holder.containerId}`, Mounts: mounts },
       },
     });
     await container.start();
@@ -112,7 +114,7 @@ export async function startClientContainer(
     return {
       addresses: Object.fromEntries(addresses),
       launch: launchInContainer(container, target),
-      startProxy: proxyInContainer(engine, plan, container.id),
+      startProxy: proxyInContainer(engine, plan, holder.containerId),
     };
   } catch (error) {
     throw engineError("cannot start the client container", error);
@@ -138,7 +140,7 @@ function* filesIn(folder: string, inside: string): Generator<string> {
 }
 
 /** Runs a proxy in the network namespace of the client programs, which reach it on their own 127.0.0.1. */
-function proxyInContainer(engine: Engine, plan: PodPlan, clientsId: string): StartProxy {
+function proxyInContainer(engine: Engine, plan: PodPlan, holderId: string): StartProxy {
   return async <Command extends { readonly kind: string }>(path: string, start: Command) => {
     const { code } = await bundleModule(path);
     let close = (): void => undefined;
@@ -152,7 +154,7 @@ function proxyInContainer(engine: Engine, plan: PodPlan, clientsId: string): Sta
         HostConfig: {
           ...confined,
           LogConfig: { Type: "none", Config: {} },
-          NetworkMode: `container:${clientsId}`,
+          NetworkMode: `container:${holderId}`,
         },
       });
       const stream = await container.attach(allStreams);

@@ -12,7 +12,13 @@ import {
   timeoutScale,
   timeoutScaleVariable,
 } from "../../../interfaces/utilities/timeout-scale.ts";
-import { agentPort, clockCapabilities, ownProcessesVariable } from "../../agent/agent-protocol.ts";
+import {
+  type AgentCalls,
+  agentPort,
+  clockCapabilities,
+  ownProcessesVariable,
+} from "../../agent/agent-protocol.ts";
+import type { Creation } from "../../real-cluster.ts";
 import type { Labels } from "../../run-labels.ts";
 import { type Engine, isPodman } from "../engine/engine.ts";
 import { engineError } from "../engine/engine-error.ts";
@@ -59,6 +65,9 @@ export type PodPlan = {
   readonly addresses?: Readonly<Record<string, readonly string[]>> | undefined;
   /** Whether the holder forwards packets to a node. */
   readonly isFront?: boolean;
+  /** Entries for the /etc/hosts of the pod, as `NAME:ADDRESS`. */
+  readonly extraHosts?: readonly string[];
+  readonly hasOpenNetwork: boolean;
   readonly topology: ComposeTopology;
   /** Reports something that the system's files ask for and this run goes without. */
   readonly onLeftOut: (message: string) => void;
@@ -127,9 +136,12 @@ export async function startHolder(engine: Engine, plan: PodPlan, node: string): 
         turnsClocks: plan.turnsClocks,
       }),
     ]);
-    const { IPAddress = "", IPPrefixLen, MacAddress = "" } = settings.Networks[plan.network] ?? {};
-    if (plan.topology.places[node]?.isInternal)
-      await isolate(agent, node, `${IPAddress}/${IPPrefixLen}`);
+    const joined = settings.Networks[plan.network];
+    const { IPAddress = "", IPPrefixLen, MacAddress = "", Gateway: gateway = "" } = joined ?? {};
+    if (isIsolated(plan, node)) {
+      const subnet = `${IPAddress}/${IPPrefixLen}`;
+      await isolate(agent, node, { subnet, gateway, resolvesAtGateway: await isPodman(engine) });
+    }
     return {
       engine,
       node,
@@ -158,11 +170,41 @@ export async function startHolder(engine: Engine, plan: PodPlan, node: string): 
   }
 }
 
-async function isolate(agent: Agent, node: string, subnet: string): Promise<void> {
-  await agent.ask("isolate", { subnet }).catch((error: Error) => {
-    throw engineError(`cannot isolate ${node}, whose networks are internal`, error.message, {
+/**
+ * Starts the holder of a container that is no node. Each start gives a container a new namespace, so only a holder has the
+ * rules before the first instruction, and after a restart.
+ */
+export async function startSideHolder(
+  engine: Engine,
+  plan: PodPlan,
+  name: string,
+  { detachers }: Pick<Creation, "detachers">,
+): Promise<Holder> {
+  const plain = {
+    publishOn: null,
+    wantsShaping: false,
+    turnsClocks: false,
+    sharesProcesses: false,
+  };
+  const holder = await startHolder(engine, { ...plan, ...plain }, name);
+  detachers.push(holder.agent.close);
+  await holder.agent.ask("stay", {});
+  return holder;
+}
+
+function isIsolated({ hasOpenNetwork, topology }: PodPlan, node: string): boolean {
+  return !hasOpenNetwork || topology.places[node]?.isInternal === true;
+}
+
+async function isolate(
+  agent: Agent,
+  node: string,
+  network: Parameters<AgentCalls["isolate"]>[0],
+): Promise<void> {
+  await agent.ask("isolate", network).catch((error: Error) => {
+    throw engineError(`cannot isolate ${node}`, error.message, {
       advice:
-        "the Docker host's kernel needs iptables with connection tracking. To run with access to the internet, write `ignore: [internal]` in the system file",
+        "the node image needs iptables, and the Docker host's kernel needs connection tracking. To run without isolation, write `network: open` and `ignore: [internal]` in the system file",
     });
   });
 }
@@ -216,7 +258,7 @@ async function createHolder(engine: Engine, plan: PodPlan, node: string) {
   const toAnyPort = [{ HostIp: plan.publishOn ?? "", HostPort: "" }];
   // Docker may forward lookups of outside names from the host's namespace, where the pod's rules do not apply. It forwards
   // them from the pod to a server that is named here. Podman would no longer resolve the names of the services.
-  const hasNoResolver = place?.isInternal && !(await isPodman(engine));
+  const hasNoResolver = isIsolated(plan, node) && !(await isPodman(engine));
   return engine.createContainer({
     name: `${name}-holder`,
     Image: plan.image,
@@ -242,6 +284,7 @@ async function createHolder(engine: Engine, plan: PodPlan, node: string) {
       NetworkMode: plan.network,
       ...(hasNoResolver && { Dns: ["127.0.0.1"] }),
       ...(plan.isFront && { Sysctls: { "net.ipv4.ip_forward": "1" } }),
+      ExtraHosts: [...(plan.extraHosts ?? [])],
       DnsSearch: [...(place?.searchDomains ?? [])],
       // Used where this machine does not route to the pod's address.
       PortBindings: Object.fromEntries(ports.map((port) => [port, toAnyPort])),

@@ -1,4 +1,3 @@
-import type Docker from "dockerode";
 import type { EarlyControl } from "../../../interfaces/control.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { Creation, Sidecar } from "../../real-cluster.ts";
@@ -11,7 +10,7 @@ import { withAssertions } from "./assertion-volume.ts";
 import { createDescribed } from "./create-described.ts";
 import { followContainer } from "./follow-container.ts";
 import type { NodeContainer } from "./node-container.ts";
-import { type Pod, type PodPlan, startHolder } from "./pod.ts";
+import type { Holder, Pod, PodPlan } from "./pod.ts";
 import type { PodProxies } from "./pod-proxies.ts";
 import { readLogs } from "./read-logs.ts";
 import { type Startable, type StartLimits, startInOrder, untilReached } from "./start-in-order.ts";
@@ -24,6 +23,7 @@ export async function startContainers(
   plan: PodPlan,
   {
     pods,
+    sideHolders,
     nodes,
     images,
     limits,
@@ -31,6 +31,7 @@ export async function startContainers(
     early,
   }: {
     readonly pods: readonly Pod[];
+    readonly sideHolders: ReadonlyMap<string, Holder>;
     readonly nodes: ReadonlyMap<NodeName, NodeContainer>;
     readonly images: SystemImages;
     readonly limits: StartLimits;
@@ -38,7 +39,7 @@ export async function startContainers(
     readonly early?: Early | undefined;
   },
 ): Promise<ReadonlyMap<string, Sidecar>> {
-  const others = await createSidecars(engine, plan, images, creation, early?.proxies);
+  const others = await createSidecars(engine, plan, sideHolders, images, creation, early?.proxies);
   const own = pods.map(({ node, container }) => {
     const { start, hasCrashed, whyUnhealthy } = memberOf(nodes, node);
     return [node, { container, start, hasCrashed, whyUnhealthy }] as const;
@@ -99,26 +100,26 @@ async function findFailure(container: Startable["container"]): Promise<string | 
 async function createSidecars(
   engine: Engine,
   plan: PodPlan,
+  holders: ReadonlyMap<string, Holder>,
   images: SystemImages,
   { watchOutput, detachers }: Creation,
   proxies: PodProxies | undefined,
 ): Promise<ReadonlyMap<string, Startable>> {
-  const { sidecars, places } = plan.topology;
-  const created = sidecars.map(async ({ name, container: described, restarts }) => {
-    const hasHolder = places[name]?.isInternal === true || proxies !== undefined;
-    const network = hasHolder
-      ? await inHolder(engine, plan, name, { proxies, detachers })
-      : inNetwork(plan, name);
+  const created = plan.topology.sidecars.map(async ({ name, container: described, restarts }) => {
+    const holder = memberOf(holders, name);
+    await proxies?.add(holder);
     const container = await createDescribed(engine, plan, {
       name: `beside-${name}`,
       // The label has it removed before its holder.
-      labels: hasHolder ? { [nodeLabel]: "" } : {},
+      labels: { [nodeLabel]: "" },
       image: memberOf(images, name).id,
       platform: memberOf(images, name).platform,
       described: withAssertions(plan, name, described),
       network: {
-        ...network,
-        HostConfig: { ...network.HostConfig, RestartPolicy: { Name: restarts } },
+        HostConfig: {
+          NetworkMode: `container:${holder.containerId}`,
+          RestartPolicy: { Name: restarts },
+        },
       },
     });
     const start = async (): Promise<void> => {
@@ -130,40 +131,4 @@ async function createSidecars(
   // The cleanup would miss containers that are still being created.
   await Promise.allSettled(created);
   return new Map(await Promise.all(created));
-}
-
-function inNetwork({ network, topology }: PodPlan, name: string): Docker.ContainerCreateOptions {
-  const { [name]: place } = topology.places;
-  const { hostname = name, aliases = [name], ip = null, searchDomains = [] } = place ?? {};
-  const address = ip === null ? {} : { IPAMConfig: { IPv4Address: ip } };
-  return {
-    Hostname: hostname,
-    NetworkingConfig: { EndpointsConfig: { [network]: { Aliases: [...aliases], ...address } } },
-    HostConfig: { NetworkMode: network, DnsSearch: [...searchDomains] },
-  };
-}
-
-/** Each start gives a container a new namespace. Only a holder has the rules before the first instruction, and after a restart. */
-async function inHolder(
-  engine: Engine,
-  plan: PodPlan,
-  name: string,
-  {
-    proxies,
-    detachers,
-  }: Pick<Creation, "detachers"> & { readonly proxies: PodProxies | undefined },
-): Promise<Docker.ContainerCreateOptions> {
-  const plain = {
-    ...plan,
-    publishOn: null,
-    wantsShaping: false,
-    turnsClocks: false,
-    sharesProcesses: false,
-  };
-  const holder = await startHolder(engine, plain, name);
-  const { agent, containerId } = holder;
-  detachers.push(agent.close);
-  await agent.ask("stay", {});
-  await proxies?.add(holder);
-  return { HostConfig: { NetworkMode: `container:${containerId}` } };
 }

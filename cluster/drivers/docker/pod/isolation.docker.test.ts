@@ -1,4 +1,5 @@
 // Nothing leaves the machine, even if the isolation fails: the "outside" is a container of this test on a second network.
+import { createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type Docker from "dockerode";
@@ -47,7 +48,7 @@ async function startOutsider(t: Test, engine: Engine, Image: string) {
   return { network, container, address };
 }
 
-function bootApplication(folder: string, image: string, OUTSIDER: string): Promise<Cluster> {
+function bootApplication(folder: string, image: string, OUTSIDER: string, hasOpenNetwork: boolean) {
   const on = (...networks: string[]) => ({
     image,
     command: ["node", "-e", program],
@@ -56,7 +57,7 @@ function bootApplication(folder: string, image: string, OUTSIDER: string): Promi
   });
   const text = JSON.stringify({
     services: { api: on("back"), gateway: on("back", "front"), migrate: on("back") },
-    networks: { back: { internal: true }, front: {} },
+    networks: { back: { internal: hasOpenNetwork }, front: {} },
   });
   const choice = { nodes: ["api"], ignored: [], application: {} };
   const { topology, containers } = readCompose(join(folder, "compose.yaml"), text, choice);
@@ -74,6 +75,7 @@ function bootApplication(folder: string, image: string, OUTSIDER: string): Promi
       version: null,
       client: null,
       isRestarted: false,
+      hasOpenNetwork,
       topology,
     },
   });
@@ -106,12 +108,12 @@ async function rulesOf(holder: Docker.Container): Promise<string> {
   return said;
 }
 
-t.test("a service on internal networks has no way out", await requireDocker(), async (t) => {
+async function start(t: Test, hasOpenNetwork: boolean) {
   const engine = await requireEngine();
   const progress = { signal: new AbortController().signal, onProgress: () => undefined };
   const { name: image } = await ensureNodeImage(engine, {}, progress);
   const outsider = await startOutsider(t, engine, image);
-  const cluster = await bootApplication(t.testdir(), image, outsider.address);
+  const cluster = await bootApplication(t.testdir(), image, outsider.address, hasOpenNetwork);
   t.teardown(() => cluster.down());
   const all = await engine.listContainers({
     all: true,
@@ -119,10 +121,25 @@ t.test("a service on internal networks has no way out", await requireDocker(), a
   });
   const named = (end: string) =>
     engine.getContainer(all.find(({ Names: [name] }) => name?.endsWith(end))?.Id ?? "");
+  const direct = (node: string): string => `http://${cluster.addresses[node]?.host}:8080`;
+  return { outsider, cluster, named, direct };
+}
+
+t.test("an open network isolates only internal networks", await requireDocker(), async (t) => {
+  const { outsider, named, direct } = await start(t, true);
+  const holders = [named("-api-holder"), named("-gateway-holder")];
+  for (const { id } of holders) await outsider.network.connect({ Container: id });
+  t.equal(await get(`${direct("gateway")}/${outsider.address}`), "connected");
+  t.equal(await get(`${direct("api")}/${outsider.address}`), "ENETUNREACH");
+  t.notOk((await named("-gateway-holder").inspect()).HostConfig.Dns);
+  for (const { id } of holders) await outsider.network.disconnect({ Container: id });
+});
+
+t.test("a service has no way out by default", await requireDocker(), async (t) => {
+  const { outsider, cluster, named, direct } = await start(t, false);
   const [api, gateway] = [named("-api-holder"), named("-gateway-holder")];
   const { NetworkSettings, HostConfig } = await api.inspect();
   const published = `http://127.0.0.1:${NetworkSettings.Ports["8080/tcp"]?.[0]?.HostPort}`;
-  const direct = (node: string): string => `http://${cluster.addresses[node]?.host}:8080`;
 
   t.equal(await get(published), "ENETUNREACH", "its first call fails, and its port is published");
   t.equal(await get(direct("api")), "ENETUNREACH");
@@ -132,8 +149,13 @@ t.test("a service on internal networks has no way out", await requireDocker(), a
   const rules = await rulesOf(api);
   t.match(rules, "-A OUTPUT ! -o lo -j INTERNAL");
   t.match(rules, "-A OUTPUT ! -o lo -j DROP", "IPv6 is closed");
-  t.notMatch(await rulesOf(gateway), "-A", "one ordinary network keeps the route");
-  t.notOk((await gateway.inspect()).HostConfig.Dns);
+
+  const dockerHost = Object.values(NetworkSettings.Networks)[0]?.Gateway ?? "";
+  const server = createServer((socket) => socket.destroy()).listen(8080, dockerHost);
+  // The address exists here only if the engine runs on this machine.
+  server.on("error", () => {});
+  t.teardown(() => server.close());
+  t.equal(await get(`${published}/${dockerHost}`), "ENETUNREACH", "the host is out of reach");
 
   await get(direct("gateway"));
   await disturb(cluster);
@@ -144,7 +166,7 @@ t.test("a service on internal networks has no way out", await requireDocker(), a
 
   // With a direct path to the outsider, only the pod's rules decide.
   for (const { id } of [api, gateway]) await outsider.network.connect({ Container: id });
-  t.equal(await get(`${direct("gateway")}/${outsider.address}`), "connected");
+  t.equal(await get(`${direct("gateway")}/${outsider.address}`), "ENETUNREACH");
   t.equal(await get(`${direct("api")}/${outsider.address}`), "ENETUNREACH");
   const host = (await api.inspect()).NetworkSettings.Networks[run]?.IPAddress;
   const client = `node -e 'http.get(process.argv[1], (one) => console.log(one.resume().statusCode))' "$1"`;
