@@ -66,7 +66,7 @@ function envFilesIn(folder: string, depth: number): string[] {
 }
 
 /** The folders above this one, up to the top of its Git repository. None outside a repository. */
-function parentsInRepository(folder: string): string[] {
+export function parentsInRepository(folder: string): string[] {
   const parents: string[] = [];
   for (let at = folder; !existsSync(join(at, ".git")); at = dirname(at)) {
     if (at === dirname(at)) return [];

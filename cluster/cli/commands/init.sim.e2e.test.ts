@@ -1,6 +1,7 @@
 import { execSync } from "node:child_process";
 import {
   existsSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -26,6 +27,8 @@ const cli = (...args: string[]) => callCliIn(folder, ...args);
 /** Runs `init` in this process, and returns its output. */
 async function init(args: Parameters<typeof writeTemplate>, cwd = folder): Promise<string> {
   const before = process.cwd();
+  // The folders of tap are inside this checkout.
+  if (!cwd.endsWith("api")) mkdirSync(join(cwd, ".git"), { recursive: true });
   process.chdir(cwd);
   const lines = await writeTemplate(...args).finally(() => process.chdir(before));
   return `${lines.join("\n")}\n`;
@@ -183,11 +186,28 @@ t.test("init ci runs the saved tests of an application, and explores it", async 
   const cwd = t.testdir({ "system.yaml": system, "whitewater-tests": {} });
   t.match(await init(["ci", "ci"], cwd), /steps that install it.*git add .*whitewater-tests/s);
   const { steps } = parse(readFileSync(join(cwd, "ci"), "utf8")).jobs.run;
-  const env = { KEY: `\${{ secrets.KEY }}` };
-  t.match(steps.slice(3, 5), [
+  const env = { KEY: `\${{ secrets.KEY }}`, WHITEWATER_ALLOW_UNISOLATED: /github-hosted/ };
+  t.match(steps.slice(3, 6), [
+    { if: /github-hosted/, run: /apparmor_restrict_unprivileged_userns=0/ },
     { if: /whitewater-tests/, run: /whitewater test /, env },
     { if: /!cancelled/, run: /whitewater explore system\.yaml --sample --budget 3m /, env },
   ]);
+});
+
+t.test("a workflow for a subfolder is at the top of the repository", async (t) => {
+  const top = t.testdir({ ".git": {}, "package-lock.json": "", services: { api: {} } });
+  for (const [what, name] of [
+    ["ci", "whitewater"],
+    ["nightly", "whitewater-nightly"],
+  ] as const) {
+    t.match(await init([what], join(top, "services/api")), /git add .* \.\.\/\.\.\/package-lock/);
+    const text = readFileSync(join(top, `.github/workflows/${name}-services-api.yml`), "utf8");
+    t.same(parse(text).defaults, { run: { "working-directory": "services/api" } });
+    t.match(text, 'cache-dependency-path: "package-lock.json"');
+    t.match(text, "exec ../../node_modules/.bin/whitewater");
+    t.match(text, "!services/api/whitewater-runs/**/history.jsonl");
+    t.notMatch(text, /^ +!?(whitewater-runs|\$\{\{ env)/m);
+  }
 });
 
 const added = (output: string): string[] => /git add (.*)/.exec(output)?.[1]?.split(" ") ?? [];

@@ -24,6 +24,7 @@ import { refuseRemoteChart } from "../../system-files/kubernetes/render-chart.ts
 import type { LearnFlags } from "../init/learn-template.ts";
 import { fillPushWorkflow, nextForGitHub } from "../init/next-for-github.ts";
 import { unattendedTemplates } from "../init/unattended-templates.ts";
+import { workflowFile } from "../init/workflow-place.ts";
 import { addAccessFlags, parseAccess } from "../kubernetes-access.ts";
 import { createOutput, visiblePath } from "../terminal/output.ts";
 
@@ -321,7 +322,7 @@ export async function writeTemplate(
       : findByName("example for --from", name, examples);
   const chosen = from === undefined ? template : exampleOf(from);
   const { sources, file: usual } = chosen;
-  const file = named ?? usual;
+  const file = named ?? (usual.startsWith(".github/") ? workflowFile(usual) : usual);
   const targets = sources.map((source, at) => {
     const inside = relative(dirname(sources[0]), source);
     return at === 0

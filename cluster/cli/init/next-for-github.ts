@@ -9,6 +9,7 @@ import { shellWord } from "../../run/planning/shell-word.ts";
 import { dependencyFolder, hasPrivateName } from "../../system-files/archive/file-kinds.ts";
 import { installInVenv } from "../../system-files/clients/missing-library.ts";
 import { visiblePath } from "../terminal/output.ts";
+import { besideLock, inSubfolder } from "./workflow-place.ts";
 
 const applicationSteps = `# The regression tests that \`whitewater save\` has written.
       - if: hashFiles('${testsFolder}/**') != ''
@@ -16,6 +17,14 @@ const applicationSteps = `# The regression tests that \`whitewater save\` has wr
       # To accept a known finding, add its line to a file, and pass that file to --baseline.
       - if: \${{ !cancelled() }}
         run: exec node_modules/.bin/whitewater explore system.yaml --sample --budget 3m --out whitewater-runs/ci`;
+
+const allowNamespaces = `
+      # Whitewater isolates the application in a network namespace, which Ubuntu forbids by default.
+      - if: runner.environment == 'github-hosted' && runner.os == 'Linux'
+        run: sudo sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0`;
+const mayBeUnisolated = `
+          # A runner that GitHub discards may start the application even if it cannot isolate it.
+          WHITEWATER_ALLOW_UNISOLATED: \${{ runner.environment == 'github-hosted' && '1' || '' }}`;
 
 /** An application needs no written check for `explore`. Another system gets one boot of the search, so that every push tries new faults. */
 export function fillPushWorkflow(text: string): string {
@@ -31,15 +40,17 @@ export function fillPushWorkflow(text: string): string {
 /** Only the step that runs Whitewater gets the secrets, so that the scripts of `npm ci` cannot read them. */
 export function fillWorkflow(text: string, ...others: readonly string[]): string {
   const lines = testedSecrets().map((name) => `\n          ${name}: \${{ secrets.${name} }}`);
+  const { packages, isLocal } = findNeeds([testedFile(), ...others]);
+  if (isLocal) lines.push(mayBeUnisolated);
   const env = lines.length === 0 ? "" : `\n        env:${lines.join("")}`;
-  const { packages } = findNeeds([testedFile(), ...others]);
   const install = installInVenv(packages.map(shellWord).join(" "));
   const script = [install, 'echo "$PWD/.venv/bin" >> "$GITHUB_PATH"'];
   const python = packages.length === 0 ? "" : ["\n      - run: |", ...script].join("\n          ");
-  return text
+  const filled = text
     .replaceAll("workload.yaml", testedFile())
-    .replace(/run: npm ci .*/, (run) => run + python)
+    .replace(/run: npm ci .*/, (run) => run + python + (isLocal ? allowNamespaces : ""))
     .replace(/run: exec .*/g, (run) => run + env);
+  return inSubfolder(filled);
 }
 
 /**
@@ -53,16 +64,17 @@ export function nextForGitHub(file: string, ...others: readonly string[]): strin
   const named = /^file:(.+\.tgz)$/.exec(spec)?.[1];
   const tarball = named ?? `/path/to/whitewater-${projectVersion}.tgz`;
   const isHere = !/^(\.\.)?\//.test(tarball);
-  const copy = isHere ? tarball : `./${basename(tarball)}`;
+  const copy = isHere ? besideLock(tarball) : `./${basename(tarball)}`;
   const install = [
     `cp ${shellWord(tarball)} .  # create it with npm pack in a checkout of Whitewater`,
     `npm install --save-dev ${shellWord(copy)}`,
   ];
   const { needed, notes } = divideNeeds(findNeeds(executed));
   const tests = existsSync(testsFolder) ? [testsFolder] : [];
-  const committed = [...new Set([file, ...needed, ...tests, "package.json", "package-lock.json"])];
+  const ofNpm = ["package.json", "package-lock.json"].map(besideLock);
+  const committed = [...new Set([file, ...needed, ...tests, ...ofNpm])];
   const permission = isAddress ? permissionFor(spec) : null;
-  if (permission !== null) committed.push(".npmrc");
+  if (permission !== null) committed.push(besideLock(".npmrc"));
   return [
     ...missing(executed),
     ...notes,
@@ -70,7 +82,9 @@ export function nextForGitHub(file: string, ...others: readonly string[]): strin
     ...(isAddress || isHere ? [] : install),
     ...(permission === null || isConfigured(permission)
       ? []
-      : [`printf '\\n${permission}=root\\n' >> .npmrc  # npm 12 refuses this URL otherwise`]),
+      : [
+          `printf '\\n${permission}=root\\n' >> ${besideLock(".npmrc")}  # npm 12 refuses this URL otherwise`,
+        ]),
     `git add ${[...committed, ...(isAddress ? [] : [copy])].map(shellWord).join(" ")}`,
   ];
 }
@@ -133,13 +147,15 @@ function permissionFor(spec: string): string | null {
 }
 
 function isConfigured(setting: string): boolean {
-  const npmrc = existsSync(".npmrc") ? readFileSync(".npmrc", "utf8") : "";
+  const file = besideLock(".npmrc");
+  const npmrc = existsSync(file) ? readFileSync(file, "utf8") : "";
   return new RegExp(`^${setting}\\s*=\\s*(root|all)`, "m").test(npmrc);
 }
 
-/** Where the local package.json installs Whitewater from; empty if it does not say. */
+/** Where the package.json installs Whitewater from; empty if it does not say. */
 function installedFrom(): string {
-  if (!existsSync("package.json")) return "";
-  const { dependencies, devDependencies } = JSON.parse(readFileSync("package.json", "utf8"));
+  const file = besideLock("package.json");
+  if (!existsSync(file)) return "";
+  const { dependencies, devDependencies } = JSON.parse(readFileSync(file, "utf8"));
   return { ...dependencies, ...devDependencies }["whitewater"] ?? "";
 }
