@@ -202,6 +202,25 @@ t.test("a trigger that never fires makes the run vacuous despite other kills", a
   }
 });
 
+t.test("a script that waits in vain is vacuous, unless its step is optional", async (t) => {
+  const cut = "fault: partition, shape: isolate, nodes: follower";
+  for (const [duration, nemesis] of [
+    ["2s", `script: [{ ${cut} }, { until: new leader, MAY }, { heal: partition }]`],
+    ["2s", `script: [{ ${cut} }, { until: { log: no such line }, MAY, fault: kill }]`],
+    ["4s", `sequential: true, faults: [{ ${cut}, for: 1s, script: [{ until: new leader, MAY }] }]`],
+    [
+      "12s",
+      `sequential: true, faults: [{ ${cut}, for: 1s, script: [{ until: new leader, MAY }] }]`,
+    ],
+  ] as const) {
+    const [owed, excused] = ["false", "true"].map(
+      (may) => simulated(lasting(duration, nemesis.replace("MAY", `optional: ${may}`))).judged,
+    );
+    t.match(owed, { verdict: "vacuous", vacuous: [/never fired/] }, nemesis);
+    t.same(excused?.vacuous, [], nemesis);
+  }
+});
+
 t.test("the faults of a phase stay within it, next to those of the whole load", async (t) => {
   const text = `nemesis: { faults: [{ fault: clock, nodes: n1, offset: 5s, for: 1h }] }
 phases:

@@ -2,7 +2,7 @@ import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { RunEvents } from "../../cluster/interfaces/run-events.ts";
 import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { ClusterView } from "../fault.ts";
-import { faultKinds, injectsIn } from "../plan/fault-kinds.ts";
+import { injectsIn, kindsRequested } from "../plan/fault-kinds.ts";
 import type { FaultCall } from "../plan/nemesis-spec.ts";
 import { hasStateProof } from "../probes/state-probe.ts";
 import { findLeader, viewCluster, wholeView } from "../probes/view-cluster.ts";
@@ -183,6 +183,8 @@ export class Scope {
 
   /** The fault types that are not yet accounted for. Call it when no instance is active. */
   missingKinds(): string[] {
-    return faultKinds(this.options.spec).filter((kind) => !this.#accounted.has(kind));
+    return kindsRequested({ ...this.options.spec, swarm: false }, []).filter(
+      (kind) => !this.#accounted.has(kind),
+    );
   }
 }

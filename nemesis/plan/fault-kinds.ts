@@ -30,13 +30,21 @@ export function entriesOf({ faults, script = [], steps = [], phases = [] }: Neme
     ...faults.flatMap((entry) =>
       callsOf(entry).map((call) => ({
         ...entryOf(call),
-        ...(entry.optional && { optional: entry.optional }),
+        ...((entry.optional ?? isOptional(call, entry.steps)) && { optional: true as const }),
       })),
     ),
     ...script.filter((step) => step.action === "inject").map(scriptedEntryOf),
-    ...injectsIn(steps).map(entryOf),
+    ...injectsIn(steps).map((act) => ({
+      ...entryOf(act),
+      ...(isOptional(act, steps) && { optional: true as const }),
+    })),
     ...phases.flatMap(({ schedule }) => entriesOf(schedule).map((one) => ({ ...one, schedule }))),
   ];
+}
+
+/** Whether this fault follows an event that may not come. */
+function isOptional(call: FaultCall, steps: readonly Step[] = []): boolean {
+  return steps.slice(0, steps.findIndex(({ act }) => act === call) + 1).some((one) => one.optional);
 }
 
 export function injectsIn(steps: readonly Step[]): Inject[] {

@@ -89,6 +89,8 @@ type Heal = Pick<Injection, "atMs" | "id"> & { readonly action: "heal" };
 export type Step = {
   /** Waits for an event. A leader is new if it differs from the one at the start of the script, or at its previous wait. */
   readonly until?: "new leader" | Trigger;
+  /** The event may not come, and the faults from this step on may therefore not happen. */
+  readonly optional?: true;
   /** The delay after the previous step finished, in milliseconds. */
   readonly afterMs: Range;
   readonly act?: Act;

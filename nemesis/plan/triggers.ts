@@ -53,3 +53,6 @@ export function triggered(
     delayMs: Math.round((nowNs - atNs) / 1e5) / 10,
   };
 }
+
+/** Takes the place of the fault in the record of a wait that was in vain. */
+export const waitKind = "until";

@@ -16,6 +16,8 @@ export function* checkSteps(steps: readonly Mapping[], entry?: Mapping): Generat
     hasNewLeader ||= until === "new leader";
     hasEvent ||= until !== undefined;
     yield* checkTrigger(until, ["script", at, "until"]);
+    if (step["optional"] && until === undefined)
+      yield { path: ["script", at, "optional"], message: "optional: needs until in the same step" };
     if (!hasEvent)
       yield* refuseEventNode(step, ["script", at], "is available only after a step with until");
     if (typeof heal === "string" && !begun.has(heal)) {

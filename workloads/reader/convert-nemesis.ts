@@ -38,6 +38,7 @@ type WrittenMoment<Step> = Step extends ScriptStep
   : never;
 type StepConfig = Observation & {
   readonly until?: WrittenTrigger;
+  readonly optional?: boolean;
   readonly after?: string;
   readonly fault?: string;
   readonly id?: string;
@@ -87,10 +88,11 @@ function parseMoment({ at, ...step }: WrittenMoment<ScriptStep>): ScriptStep {
 }
 
 function parseStep(step: StepConfig): Step {
-  const { until, after = "0s", fault, heal, id, outage, load, ...written } = step;
+  const { until, optional, after = "0s", fault, heal, id, outage, load, ...written } = step;
   const call = { parameters: parseParameters(written), ...(outage && { outage }) };
   return {
     ...(until && { until: until === "new leader" ? until : parseTrigger(until) }),
+    ...(optional && { optional }),
     afterMs: parseDurationRange(after),
     ...(load && { load }),
     ...(heal !== undefined && { act: { kind: "heal", id: heal } }),
@@ -164,9 +166,13 @@ export function formatNemesis(
   };
 }
 
-function formatStep({ until, afterMs, act, load }: Step, faults: Registries["faults"]): object {
+function formatStep(
+  { until, optional, afterMs, act, load }: Step,
+  faults: Registries["faults"],
+): object {
   return {
     ...(until && { until: until === "new leader" ? until : formatTrigger(until) }),
+    ...(optional && { optional }),
     ...(afterMs.to > 0 && { after: formatDurationRange(afterMs) }),
     ...(load && { load }),
     ...(act?.kind === "heal" && { heal: act.id }),

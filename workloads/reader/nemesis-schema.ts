@@ -183,6 +183,11 @@ export function stepSchema(faults: readonly Fault[]): Schema {
       triggerSchema,
       "Waits for this event. Later steps can name its node as `event-node`.",
     ),
+    optional: key(
+      boolean,
+      "Whether the run may pass although the event in `until` never comes.",
+      false,
+    ),
     after: key(
       durationRange,
       "The delay after the previous step has finished, and after `until`.",

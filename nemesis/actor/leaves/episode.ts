@@ -4,10 +4,10 @@ import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { marked } from "../../effect.ts";
 import { isInBackground } from "../../faults/shared/background.ts";
 import { injectsIn } from "../../plan/fault-kinds.ts";
-import type { FaultCall, FaultSpec, Inject } from "../../plan/nemesis-spec.ts";
+import type { FaultCall, FaultSpec, Inject, Step } from "../../plan/nemesis-spec.ts";
 import { drawMs } from "../../plan/plan-faults.ts";
 import { failoverLimitMs, isEpisode } from "../../plan/sequence.ts";
-import { type Cause, logTriggersIn } from "../../plan/triggers.ts";
+import { type Cause, logTriggersIn, neverFired, waitKind } from "../../plan/triggers.ts";
 import { nodesIn, wholeView } from "../../probes/view-cluster.ts";
 import { type Cast, castRoles, namesRole, withCast } from "../../targets/roles.ts";
 import { peersOf } from "../../targets/subsets.ts";
@@ -47,6 +47,8 @@ export class Episode {
   readonly #logged = new Map<Trigger, RunEvent>();
   #onLogged: (() => void) | undefined;
   #cause: Cause | undefined;
+  /** The event that a step waits for, unless it may not come. */
+  #owed: Step["until"];
   /** By the ids of their steps. */
   readonly #strikes = new Map<string, Strike>();
 
@@ -136,12 +138,17 @@ export class Episode {
         this.#onLogged?.();
       }),
     );
-    for (const { until, afterMs, act, load } of first.run.phase === "active" ? steps : []) {
+    for (const { until, optional, afterMs, act, load } of first.run.phase === "active"
+      ? steps
+      : []) {
       this.#cause = undefined;
-      if (until === "new leader") yield* this.#untilNewLeader();
-      else if (until?.kind === "ready") yield* this.#untilReady();
-      else if (until?.kind === "writes") yield* this.#untilWritten(until.count);
-      else if (until !== undefined && !(yield* this.#untilLogged(until))) break;
+      const isLog = typeof until === "object" && until.kind === "log";
+      const mayNotCome = optional ?? this.#entry.optional ?? (!isLog && this.#isExcused());
+      this.#owed = mayNotCome ? undefined : until;
+      const hasCome = until === undefined || (yield* this.#awaited(until, first));
+      if (!hasCome) this.giveUp();
+      this.#owed = undefined;
+      if (!hasCome && isLog) break;
       yield* sleep(drawMs(afterMs, rng));
       if (act !== undefined) this.#logged.clear();
       if (act?.kind === "inject") yield* this.#inject(act, first);
@@ -149,6 +156,31 @@ export class Episode {
       if (load) scope.options.sequence?.onEpisode?.(load, this.cast.leader ?? null);
     }
     for (const unwatch of watches) unwatch?.();
+  }
+
+  /** Records that the current wait was in vain. */
+  giveUp(): void {
+    if (this.#owed) this.#options.scope.unmet(waitKind, "trigger", neverFired(this.#owed));
+  }
+
+  /** Returns whether the event came. */
+  *#awaited(until: NonNullable<Step["until"]>, { sinceNs }: Strike): Routine<boolean> {
+    const { leadership } = this.#options;
+    if (until === "new leader") {
+      // The wait also ends if the faults have missed the leader.
+      const isOver = yield* this.#untilNewLeader();
+      return leadership.knowsLeader ? leadership.failovers.some(({ at }) => at > sinceNs) : isOver;
+    }
+    if (until.kind === "ready") return yield* this.#untilReady();
+    return yield* until.kind === "writes"
+      ? this.#untilWritten(until.count)
+      : this.#untilLogged(until);
+  }
+
+  #isExcused(): boolean {
+    return this.#runs().some(
+      ({ phase, instance }) => phase === "active" && instance.effect.excused,
+    );
   }
 
   /** Heals the remaining faults. Returns when the heals are verified. */
@@ -259,7 +291,7 @@ export class Episode {
   }
 
   /** An earlier fault on the same nodes may have caused the failover already. */
-  *#untilNewLeader(): Routine {
+  *#untilNewLeader(): Routine<boolean> {
     const { scope, takeovers } = this.#options;
     const strikes = [...this.#strikes.values()];
     // The wait belongs to the latest fault, not to an action that runs next to it.
@@ -268,12 +300,12 @@ export class Episode {
     const isReplaced = (strike: Strike): boolean =>
       String(strike.run.instance.targets) === String(latest.run.instance.targets) &&
       takeovers.hasHappened(strike);
-    if (strikes.some(isReplaced)) return;
-    yield* takeovers.until(latest, failoverLimitMs(scope.options.spec) ?? failoverDefaultMs);
+    if (strikes.some(isReplaced)) return true;
+    return yield* takeovers.until(latest, failoverLimitMs(scope.options.spec) ?? failoverDefaultMs);
   }
 
   /** A node may be unable to start while the other faults last. */
-  *#untilReady(): Routine {
+  *#untilReady(): Routine<boolean> {
     const { scope, recovery } = this.#options;
     const { restartMs, startMs } = recovery;
     const restarted = this.#runs().flatMap(({ healedNs, instance }) =>
@@ -284,18 +316,19 @@ export class Episode {
     const isReady = (): boolean => this.#runs().every(({ phase }) => phase !== "verifying");
     yield* poll(scope, isReady, scope.nowMs() + patienceMs(restartMs));
     yield* poll(scope, () => false, startedMs);
+    return isReady();
   }
 
   /** Where service is owed, the wait shows whether it resumes within the limit. Otherwise it allows for a restart and an election. */
-  *#untilWritten(count: number): Routine {
+  *#untilWritten(count: number): Routine<boolean> {
     const { scope, leadership, recovery, takeovers, recoveryMs } = this.#options;
     const [sinceNs, countMin] = [scope.nowNs(), leadership.writeCount + count];
-    const isExcused = this.#runs().some(
-      ({ phase, instance }) => phase === "active" && instance.effect.excused,
-    );
-    const limitMs = isExcused ? patienceMs(recovery.restartMs + takeovers.longestMs) : recoveryMs;
+    const limitMs = this.#isExcused()
+      ? patienceMs(recovery.restartMs + takeovers.longestMs)
+      : recoveryMs;
     const isMet = () => leadership.hasWrittenSince(sinceNs) && leadership.writeCount >= countMin;
     yield* poll(scope, isMet, scope.nowMs() + limitMs);
+    return isMet();
   }
 
   /** The next step must follow closely, to hit a window such as a start. */

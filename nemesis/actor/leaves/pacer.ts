@@ -80,6 +80,7 @@ export class Pacer {
   #isRested = false;
   /** What the system lacked, if the load ends because it did not recover. */
   #stuck: string | undefined;
+  #playing: Episode | undefined;
   readonly #budget: Budget;
   readonly #takeovers: Takeovers;
   readonly #recovery: Recovery;
@@ -170,6 +171,7 @@ export class Pacer {
       turn?.runs.push(run);
       const hit = this.#takeovers.seatsHitBy(run, seat?.name);
       const strike = yield* this.#hold(run, entry, limitMs, hit);
+      this.#playing = episode;
       yield* episode.play(strike);
       if (entry.until === "end") yield* this.#endLoadAfterWrite(strike);
       this.#load.onEpisodeEnd?.();
@@ -230,6 +232,7 @@ export class Pacer {
   }
 
   #skipPending(): void {
+    if (this.#pass === 1) this.#playing?.giveUp();
     if (this.#pass > 1) return;
     for (const entry of new Set(this.#pending.map((one) => one.entry)))
       if (!namesRole(entry.parameters, "each") && this.#budget.recordsSkip(entry))

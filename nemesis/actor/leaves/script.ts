@@ -5,7 +5,7 @@ import { injectsIn } from "../../plan/fault-kinds.ts";
 import { leaderUseOf } from "../../plan/leader-use.ts";
 import type { Inject, Range, Step } from "../../plan/nemesis-spec.ts";
 import { drawMs } from "../../plan/plan-faults.ts";
-import { type Cause, neverFired, triggerText } from "../../plan/triggers.ts";
+import { type Cause, neverFired, triggerText, waitKind } from "../../plan/triggers.ts";
 import { nodesIn } from "../../probes/view-cluster.ts";
 import { type Cast, castRoles, namesRole, subsetsIn, withCast } from "../../targets/roles.ts";
 import type { Target } from "../admission.ts";
@@ -85,12 +85,14 @@ export class Script implements Task {
     const [scope, until] = [this.#scope, this.#awaited];
     this.#baselines.stop();
     this.obstacle = until && `the script was waiting for \`${triggerText(until)}\``;
-    const missed = injectsIn(this.#steps.slice(this.#reached));
-    if (until === undefined) for (const { fault } of missed) scope.cutShort.add(fault);
-    else if (this.#count === 1) {
-      for (const { fault } of missed) scope.unmet(fault, "trigger", neverFired(until));
-      if (missed.length === 0) scope.skip("until", neverFired(until));
-    }
+    const left = this.#steps.slice(this.#reached);
+    const missed = injectsIn(left).map(({ fault }) => fault);
+    if (until === undefined) for (const fault of missed) scope.cutShort.add(fault);
+    const waiting = left.find((step) => step.until !== undefined);
+    // Where the load ended before a wait began, the faults after it have their own claims.
+    if (!waiting?.until || waiting.optional || this.#count > 1 || (!until && missed[0])) return;
+    for (const fault of missed[0] ? missed : [waitKind])
+      scope.unmet(fault, "trigger", neverFired(waiting.until));
   }
 
   /** When another round is due, heals the faults that this one left active. Returns whether there is time for that round. */

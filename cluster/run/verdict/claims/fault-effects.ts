@@ -1,6 +1,7 @@
 // Why a fault does not count as evidence, as far as its own probes tell.
 import { hitsOnlyClients, linksIn } from "../../../../nemesis/effect.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
+import { waitKind } from "../../../../nemesis/plan/triggers.ts";
 import type { FaultRecord, Unmet } from "../../../../nemesis/verdict/fault-records.ts";
 import { printable } from "../../../../reports/wording/describe.ts";
 import { currentName } from "../../../interfaces/aliases.ts";
@@ -19,7 +20,10 @@ const remediesIfUnmet: Readonly<Record<Unmet, string>> = {
 export function neverHappened(records: readonly FaultRecord[]): Gap[] {
   return records.flatMap(({ fault, unmet, skipped }) => {
     if (unmet === undefined) return [];
-    const text = `a scheduled ${currentName("faults", fault)} fault never happened, because ${skipped}. ${remediesIfUnmet[unmet]}`;
+    const text =
+      fault === waitKind
+        ? `a script waited in vain: ${skipped}. Make the schedule cause this event in time, or add \`optional: true\` to the step`
+        : `a scheduled ${currentName("faults", fault)} fault never happened, because ${skipped}. ${remediesIfUnmet[unmet]}`;
     return { code: `unmet-${unmet}:${fault}`, text: printable(text) };
   });
 }

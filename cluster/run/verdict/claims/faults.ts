@@ -4,6 +4,7 @@ import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { entriesOf, kindsRequested } from "../../../../nemesis/plan/fault-kinds.ts";
 import type { NemesisSpec } from "../../../../nemesis/plan/nemesis-spec.ts";
 import { hasSequence, isEpisode } from "../../../../nemesis/plan/sequence.ts";
+import { waitKind } from "../../../../nemesis/plan/triggers.ts";
 import { type FaultRecord, whyExcluded } from "../../../../nemesis/verdict/fault-records.ts";
 import { formatMoment, plural } from "../../../../reports/wording/describe.ts";
 import { currentName } from "../../../interfaces/aliases.ts";
@@ -115,7 +116,7 @@ function entryOf(kind: string, isCertain: boolean): Entry {
   const name = currentName("faults", kind);
   return {
     id: `fault/${name}`,
-    text: `${name} faults`,
+    text: kind === waitKind ? "the events that a script waits for" : `${name} faults`,
     need: requiredIf(isCertain),
     source: "`nemesis`",
     settle: (run) => evidenceOf(kind, run),
