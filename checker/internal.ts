@@ -22,3 +22,4 @@ export {
   writesOf,
 } from "./trials/lines.ts";
 export { suggests, writtenWordsOf } from "./trials/normalize/names.ts";
+export { hasTime } from "./trials/normalize/states.ts";

@@ -27,11 +27,11 @@ t.test("an id that equals a constant in one control identifies no item", async (
   );
 });
 
-/** The last body is that of a test, and the others are those of its controls. */
+/** The last body is that of a test, and the others are those of its controls. Each takes ten seconds. */
 function compare(...bodies: object[]) {
   const exploration = new Exploration("settled");
   const push = (f: string, value: object) =>
-    exploration.push({ process: "nemesis", f, value } as Op);
+    exploration.push({ process: "nemesis", f, value, time: exploration.trials.size * 1e10 } as Op);
   const pair = { name: "a", kind: "retry", operations: ["a", "a"] } as const;
   const line = {
     pair: "a",
@@ -60,7 +60,7 @@ t.test("an accepted field excuses nothing without a fault", async (t) => {
     lines: all.map((quantity, at) => ({ sku: at, quantity })),
   });
   t.match(compare(cart(5, 2), cart(5, 2), cart(2, 5)).deviations[0]?.rulings, [
-    { code: "mixed-rows" },
+    { code: "unclear-state" },
   ]);
 });
 
@@ -70,10 +70,14 @@ t.test("a control that has lost its value is no mere variation", async (t) => {
 
 t.test("neither a time nor a varying field accepts just any value", async (t) => {
   for (const [field, count, ...values] of [
-    ["changed", 0, "2027-01-01T09:00:01Z", "2027-01-01T09:00:01Z", "2027-01-01 11:00:09+02"],
-    ["paidUntil", 0, "2027-01-31T09:00:01Z", "2027-01-31T09:00:01Z", "2027-01-31T09:01:07Z"],
+    ["changed", 0, "2027-01-01T09:00:01Z", "2027-01-01T09:00:11Z", "2027-01-01 11:00:29+02"],
+    ["changed", 1, "2027-01-01T09:00:01Z", "2027-01-01T09:00:11Z", "2027-01-01T09:02:21Z"],
+    ["paidUntil", 0, "2027-01-31T09:00:01Z", "2027-01-31T09:00:11Z", "2027-01-31T09:00:21Z"],
+    ["paidUntil", 1, "2027-01-31T09:00:01Z", "2027-01-31T09:00:11Z", "2027-01-31T09:05:21Z"],
+    ["ends", 1, "2027-01-31T09:00:00Z", "2027-01-31T09:00:00Z", "2027-01-31T09:00:10Z"],
     ["paidUntil", 1, "2027-01-31", "2027-01-31", "2027-03-02"],
-    ["expires", 0, 1_830_000_000, 1_830_000_000, 1_830_000_001],
+    ["expires", 0, 1_830_000_000, 1_830_000_010, 1_830_000_021],
+    ["expires", 1, 1_830_000_000, 1_830_000_000, 1_830_000_001],
     ["usedBytes", 1, 1_830_000_000, 1_830_000_000, 1_830_000_001],
     ["url", 0, "/files/1", "/files/2", "/files/3"],
     ["url", 1, "/files/1", "/files/2", "/files/undefined"],

@@ -21,7 +21,7 @@ import {
   type SweepLine,
   type Trial,
 } from "./lines.ts";
-import { fieldOf, type Place } from "./normalize/places.ts";
+import { fieldOf, type Place, type State } from "./normalize/places.ts";
 import { stateOf } from "./normalize/states.ts";
 import { typed } from "./normalize/values.ts";
 import { Outages } from "./outages.ts";
@@ -48,16 +48,18 @@ export class Exploration {
   readonly #fields = new Set<string>();
   /** By pair: the reads that some snapshot of a control had. */
   readonly #worked = new Map<string, Set<string>>();
+  /** The time of the latest snapshot. A trial is recorded late, but always before the next snapshot. */
+  #observedAtMs = 0;
 
   constructor(snapshots: "settled" | "all") {
     this.#needsSettled = snapshots === "settled";
   }
 
-  push(op: Pick<Op, "process" | "f" | "value">): void {
-    const line = checkedLines.read(op);
+  push(op: Pick<Op, "process" | "f" | "value" | "time">): void {
+    const [line, nowMs] = [checkedLines.read(op), (op.time ?? 0) / 1e6];
     switch (line?.f) {
       case "exploration":
-        this.plan = line.value;
+        [this.plan, this.#observedAtMs] = [line.value, nowMs];
         break;
       case "sweep":
         this.sweeps.set(line.value.pair, line.value);
@@ -74,7 +76,10 @@ export class Exploration {
         this.#varying.clear();
         break;
       case "trial":
-        this.trials.set(line.value.id, { ...line.value, reads: {}, isSettled: false });
+        this.trials.set(line.value.id, {
+          ...line.value,
+          ...{ reads: {}, isSettled: false, sentAtMs: this.#observedAtMs, seenAtMs: {} },
+        });
         for (const [name, id] of Object.entries(line.value.ids))
           this.#highest.set(
             kindOf(name),
@@ -82,15 +87,18 @@ export class Exploration {
           );
         break;
       case "snapshot":
-        this.#addSnapshot(line.value);
+        this.#addSnapshot(line.value, nowMs);
     }
   }
 
-  #addSnapshot({ trial: id, reads, ...rest }: SnapshotLine): void {
+  #addSnapshot({ trial: id, reads, ...rest }: SnapshotLine, nowMs: number): void {
+    this.#observedAtMs = nowMs;
     const trial = this.trials.get(id);
     if (trial === undefined) return;
     const usable = trial.isControl ? this.#withoutErrors(trial.pair, reads) : reads;
-    this.trials.set(id, { ...trial, ...rest, reads: { ...trial.reads, ...usable } });
+    const seenAtMs = { ...trial.seenAtMs };
+    for (const read of Object.keys(reads)) seenAtMs[read] = nowMs;
+    this.trials.set(id, { ...trial, ...rest, reads: { ...trial.reads, ...usable }, seenAtMs });
     this.#provisional.add(id);
     this.outages.noteWorking(id);
     this.#varying.delete(trial.pair);
@@ -173,6 +181,15 @@ export class Exploration {
     }
   }
 
+  /** False if a control has shown that the worker of this pair changes no read. A read that fails leaves that open. */
+  showsWork(pair: PlannedPair): boolean {
+    const trial = [...this.trials.values()].findLast((one) => one.pair === pair.name && one.work);
+    if (!trial?.work || Object.values(trial.work[0]).some(hasFailed)) return true;
+    const [before, after] = trial.work;
+    const changes = differences(this.#stateOf(before, trial), this.#stateOf(after, trial));
+    return !changes.every(this.ignoredIn(pair));
+  }
+
   #effectOf({ pair, learned: { orders } }: Comparison, order: Order): Difference[] | undefined {
     const [before, after] = [orders.get(order.slice(0, -1))?.[0], orders.get(order)?.[0]];
     if (before === undefined || after?.calls.at(-1)?.outcome !== "ok") return undefined;
@@ -195,16 +212,19 @@ export class Exploration {
   }
 
   #observed({ name }: PlannedPair, isControl: boolean): Observed[] {
-    const normalize = (reads: Trial["reads"], { ids }: Trial) =>
-      stateOf({ reads, ids }, this.plan, (id) => this.#highest.get(kindOf(id)) ?? Infinity);
     return [...this.trials.values()]
       .filter((one) => one.pair === name && one.isControl === isControl)
       .filter((one) => one.isSettled || (!this.#needsSettled && this.#provisional.has(one.id)))
       .map((trial) => ({
         ...trial,
-        state: normalize(trial.reads, trial),
-        retried: normalize(trial.followUp?.effects ?? {}, trial),
+        state: this.#stateOf(trial.reads, trial),
+        retried: this.#stateOf({ ...trial.followUp?.reads, ...trial.followUp?.effects }, trial),
+        mayBeImpossible: this.faultOf(trial)?.mayBeImpossible === true,
       }));
+  }
+
+  #stateOf(reads: Trial["reads"], { ids }: Trial): State {
+    return stateOf({ reads, ids }, this.plan, (id) => this.#highest.get(kindOf(id)) ?? Infinity);
   }
 }
 

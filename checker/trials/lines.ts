@@ -138,10 +138,14 @@ export type TrialLine = {
   readonly trace?: readonly TracedCall[];
   /** Why its forced order did not happen, as a clause. */
   readonly miss?: string;
-  /** If a worker was held: the words in the writes that it had committed by then, such as their tables and columns. */
+  /** One user sends the same write twice. */
+  readonly isRepeat?: boolean;
+  /** If a worker was held: whether the request ran after one of its commits, and before the next. */
+  readonly isBetweenCommits?: boolean;
+  /** Older histories have this instead: the words of those earlier commits. */
   readonly committed?: readonly string[];
-  /** Next to `committed`: the words in the request's writes, apart from its insertions. */
-  readonly requested?: readonly string[];
+  /** For a control that only shows what a worker does: the reads before and after its work. */
+  readonly work?: readonly [before: Reads, after: Reads];
   /** After a server error: the last call between services that failed, with the kind of its error. */
   readonly failure?: string;
   /** In a forced order: the call that followed the other actor's writes, and may so have relied on older data. */
@@ -206,6 +210,8 @@ export type PlannedFault = {
   readonly how: FaultMethod;
   /** The call has no rows in the controls either. */
   readonly evenIfEmpty?: true;
+  /** It is a deadlock, and the proxy cannot know whether any transaction takes those locks in the other order. */
+  readonly mayBeImpossible?: true;
 };
 
 /** The line `sweep`, which follows the controls in which Whitewater learned the calls of an operation. */
@@ -235,7 +241,9 @@ export type FollowUp = {
   readonly problem?: string | undefined;
   readonly isIdempotent?: boolean | undefined;
   /** After a retry: the effects at the stand-ins. */
-  readonly effects?: Readonly<Record<string, Observation>>;
+  readonly effects?: Reads;
+  /** After the retry of an idempotent operation that had left a stray effect: the whole snapshot. */
+  readonly reads?: Reads;
 };
 
 /** The line `service-restart`: a service has exited, and its restart policy covers that. `after` is the latest race or fault. */
@@ -257,24 +265,30 @@ export type Observation = {
   readonly isStrict?: true;
   /** The request names an object or the fresh user of the trial. */
   readonly isOwn?: true;
-  /** A fault does not excuse a missing entry in it. */
-  readonly isRequired?: true;
+  /** Whether its list must be complete after a fault. Absent if the file does not say. */
+  readonly isRequired?: boolean | undefined;
   /** For the effects at a stand-in: the operations that declare one. */
   readonly promisedBy?: readonly string[];
   /** For the effects at a stand-in: the route says nothing about repeats. */
   readonly isCounted?: true;
+  /** The route has no `value` either, so each effect is a request, named by the unique values in it. */
+  readonly isUnnamed?: true;
+  /** It has by how much the trial has changed the numbers that all trials share. */
+  readonly isChange?: true;
   /** For the response that an actor got: the name of the same read in the snapshot. */
   readonly responseTo?: string;
   /** Why there is no usable response. */
   readonly problem?: string;
 };
 
+type Reads = Readonly<Record<string, Observation>>;
+
 /** The line `snapshot`. It has only the reads that differ from the trial's previous snapshot. */
 export type SnapshotLine = {
   readonly trial: number;
   /** Whether `drained` held after the trial, or `timeouts.drain` has passed. */
   readonly isSettled: boolean;
-  readonly reads: Readonly<Record<string, Observation>>;
+  readonly reads: Reads;
   readonly followUp?: FollowUp;
 };
 
@@ -296,8 +310,12 @@ export type ExploredLine = {
   readonly leftOut?: readonly string[];
 };
 
-/** A trial with its latest snapshot. */
-export type Trial = TrialLine & Omit<SnapshotLine, "trial">;
+/** A trial with its latest snapshot. It began after `sentAtMs`. `seenAtMs` says for each read when its response last changed. */
+export type Trial = TrialLine &
+  Omit<SnapshotLine, "trial"> & {
+    readonly sentAtMs: number;
+    readonly seenAtMs: Readonly<Record<string, number>>;
+  };
 
 /** The read that stands for what the acknowledged call of a sweep returned. */
 export const resultRead = "the result";

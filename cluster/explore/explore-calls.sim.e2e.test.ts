@@ -135,13 +135,22 @@ t.test("a settled result survives a new boot", async (t) => {
   );
 });
 
-t.test("an exit that a restart policy covers is a warning", async (t) => {
+t.test("an exit that a restart policy covers is undecided", async (t) => {
   t.match(run("buy@calls", { bug: "exits on any reset", hasRestartPolicy: true, feed: "none" }), {
-    verdict: "valid",
-    summary: "1 warning",
+    verdict: "unknown",
     stats: {
       results: [{ name: "restarted-service, api:db:connection", text: /api exited.*6 exits/ }],
     },
+  });
+});
+
+t.test("damage after a deadlock that may be impossible is undecided", async (t) => {
+  const result = run("buy@calls", { bug: "crashes", mayDeadlock: true, feed: "none" });
+
+  t.same(acceptedCrashes([{ ...result, checker: "trials" } as never]), ["api"]);
+  t.match(result, {
+    verdict: "unknown",
+    stats: { results: [{ code: "unconfirmed", advice: "injected that deadlock" }] },
   });
 });
 
@@ -153,8 +162,8 @@ t.test("a retry that charges an older object again is a finding", async (t) => {
     stats: { results: [{ code: "repeated-effect", text: "was 2 instead of 1 after a retry" }] },
   });
   t.match(run(fault, { charges: "item" }), {
-    verdict: "valid",
-    stats: { results: [{ code: "retried-effect" }, { code: "stray-effect" }] },
+    verdict: "unknown",
+    stats: { results: [{ code: "possible-repeat" }, { code: "stray-effect" }] },
   });
 });
 

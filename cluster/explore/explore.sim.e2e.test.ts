@@ -115,7 +115,7 @@ t.test("calls in sequence, or an early end, prove nothing", async (t) => {
     workload: { ...workload, trials: { ...workload.trials, serial: true } },
   }));
   const stopped = run("edit", { work: "background with drained" }, ({ clock }) => ({
-    isOver: () => clock.now() > 15e9,
+    isOver: () => clock.now() > 25e9,
   }));
 
   t.match(serial.result, { verdict: "vacuous", summary: /never overlapped/ });

@@ -41,7 +41,9 @@ export type ExplorerOptions = SenderOptions & {
   takeRestarts(): string[];
   /** What the stand-ins show now. */
   readEffects(): Routine<Snapshot>;
-  /** Why those effects may be incomplete. */
+  /** The numbers that all trials may share, apart from those of requests. */
+  readCounters(): Routine<Snapshot>;
+  /** Why the effects may be incomplete. */
   doubtsAboutEffects(): string[];
   /** Passes on the output of all nodes from now on. Their exits then no longer count. Absent if the run does not follow it. */
   readonly followOutput?: ((onLog: NodeListener["onLog"]) => void) | undefined;

@@ -14,6 +14,7 @@ import { repeatsMax, type Tester } from "./tester.ts";
 import type { Casts } from "./trials/casts.ts";
 import type { Action } from "./trials/send-trials.ts";
 import type { Group, TrialRunner } from "./trials/trial-runner.ts";
+import { watchWork } from "./trials/watch-work.ts";
 
 type Shared = {
   readonly runner: TrialRunner;
@@ -106,7 +107,10 @@ export class Race implements Tester {
     const { group } = this;
     const orders = serialOrders(group.pair);
     if (!(yield* runner.prepare(group, orders))) return;
-    if (group.scenario && !this.#isOpened) yield* this.#forced?.learn() ?? [];
+    if (group.scenario && !this.#isOpened) {
+      yield* watchWork(group.pair, group.scenario, runner);
+      yield* this.#forced?.learn() ?? [];
+    }
     if (!group.scenario || (group.pair.scenario === "first" && this.#forced?.onlyReads()))
       this.isUnrelated = true;
     this.plan();

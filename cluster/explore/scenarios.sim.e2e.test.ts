@@ -1,19 +1,9 @@
-import type { ExplorationStats, TrialLine } from "porcupine-ts";
-import t, { type Test } from "tap";
+import t from "tap";
 import { sleep } from "../../nemesis/actor/interpreter.ts";
 import { exploreFeature, type Feature, hasText, ok, type Route } from "./testing/framework.ts";
 import { cache, context, defaults, listing } from "./testing/read-features.ts";
-import {
-  countedItems,
-  deliveries,
-  doubledCounts,
-  lockedTotals,
-  longJobs,
-  polledTotals,
-  timers,
-  totals,
-  uploads,
-} from "./testing/work-features.ts";
+import { run } from "./testing/run-feature.ts";
+import { deliveries, polledTotals, timers, totals, uploads } from "./testing/work-features.ts";
 import {
   accounts,
   clubs,
@@ -24,13 +14,6 @@ import {
   seededSeat,
   tags,
 } from "./testing/write-features.ts";
-
-function run(t: Test, feature: Feature, only?: string, budgetMs?: number) {
-  const result = exploreFeature(t, feature, only ? { only: [only] } : {}, budgetMs);
-  const { pairs, results = [] } = result.stats as ExplorationStats;
-  const trials = result.ops.flatMap(({ f, value }) => (f === "trial" ? (value as TrialLine) : []));
-  return { ...result, pairs, results, trials };
-}
 
 /** The defect must be a finding with this code in the pair, and each remedy must hold there. */
 function scenario<How extends string>(
@@ -66,10 +49,10 @@ function scenario<How extends string>(
 const show = "GET /things/{create}";
 
 scenario("twice:tag", tags, ["check", "repeated-data"], ["index and 409", "upsert", "lock"]);
-scenario("twice:users.signUp", accounts, ["check", "double-success"], ["index and 409", "upsert"]);
+scenario("twice:users.signUp", accounts, ["check", "wrong-response"], ["index and 409", "upsert"]);
 scenario("shared:join/create", clubs, ["whole list", "lost-data"], ["lock", "append", "version"]);
 scenario("shared:accept/create", parties, ["whole list", "lost-data"], ["lock", "append"]);
-scenario("shared:issue/user", invoices, ["count", "equal-results"], ["lock", "sequence"]);
+scenario("shared:issue/user", invoices, ["count", "wrong-response"], ["lock", "sequence"]);
 scenario("last:book", seats, ["check", "repeated-data"], ["lock", "conditional update"]);
 scenario("last:redeem/create", coupons, ["check", "illegal-state"], ["lock"]);
 scenario(`rename+${show}`, cache, ["fill", "lost-data"], ["generation", "mutex"]);
@@ -284,41 +267,6 @@ t.test("a read that names no object gets the steps that fill it", async (t) => {
   t.equal(run(t, feature, "apart:GET /things").verdict, "invalid");
 });
 
-t.test("a cancelled job may keep the values of its claim, but not finish", async (t) => {
-  const codesOf = (...how: Parameters<typeof longJobs>) => [
-    ...new Set(run(t, longJobs(...how), "cancel+work of create").results.map(({ code }) => code)),
-  ];
-
-  t.same(codesOf("finish if running"), ["started-work"]);
-  t.same(codesOf("claim in a transaction"), ["started-work"], "the request waits for that commit");
-  t.same(codesOf("claim in a transaction", "logs first"), ["started-work"]);
-  t.same(codesOf("claim in a transaction", "saves the row"), ["shared-field", "started-work"]);
-  t.same(codesOf("finish anyway")[0], "illegal-state");
-  t.same(codesOf("count anyway")[0], "illegal-state", "the claim only returned that column");
-});
-
-t.test("a wait for a worker's lock excuses no lost update", async (t) => {
-  for (const stale of ["request", "worker"] as const)
-    t.equal(run(t, lockedTotals(stale), "add+work of create").verdict, "invalid", stale);
-  t.equal(run(t, countedItems("recount"), "add+work of create").verdict, "invalid", "a subquery");
-  t.equal(run(t, countedItems("lock and recount"), "add+work of create").verdict, "valid");
-  t.equal(run(t, lockedTotals("worker", "doubles"), "add+work of create").verdict, "invalid");
-});
-
-t.test("a worker with only one commit has no started work", async (t) => {
-  const { verdict, trials } = run(t, doubledCounts(), "double+work of create");
-  const waits = trials.filter(
-    ({ committed, schedule }) => committed && schedule?.hold?.blocked?.[0],
-  );
-
-  t.equal(verdict, "invalid");
-  t.ok(waits.length > 0);
-  t.same(
-    waits.flatMap(({ committed }) => committed),
-    [],
-  );
-});
-
 t.test("`idempotent` excuses only the repeat of one call", async (t) => {
   const closing = (state: string): Route =>
     function* ({ sql, id }) {
@@ -372,7 +320,7 @@ t.test("a result may name its replica, or have a count", async (t) => {
   t.equal(run(t, { steps, routes: { note } }, "note+note").verdict, "valid");
 });
 
-t.test("a server error that does not recur is a warning", async (t) => {
+t.test("a server error that does not recur is undecided", async (t) => {
   const feature = tags("lock");
   let [active, hasFailed] = [0, false];
   const tag: Route = function* (request) {
@@ -387,7 +335,7 @@ t.test("a server error that does not recur is a warning", async (t) => {
   };
 
   t.match(run(t, { ...feature, routes: { tag } }, "tag+tag"), {
-    verdict: "valid",
-    results: [{ code: "rare-error", name: "server-error, race, tag" }],
+    verdict: "unknown",
+    results: [{ code: "unconfirmed", name: "server-error, race, tag" }],
   });
 });

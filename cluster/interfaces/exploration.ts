@@ -14,7 +14,7 @@ export type SnapshotRead = {
   /** The name of the user who sends it, if that is not the trial's own. */
   readonly as?: string;
   readonly isPaged?: boolean;
-  readonly isRequired?: boolean;
+  readonly isRequired?: boolean | undefined;
 };
 
 /** What `explore` needs to know about a system file. */
@@ -27,9 +27,9 @@ export type Explorable = {
   readonly repeats: ReadonlyMap<string, string>;
   readonly reads: readonly SnapshotRead[];
   readonly commands: readonly (Pick<CommandCheck, "name" | "nodes" | "run"> & {
-    readonly isRequired: boolean;
+    readonly isRequired: boolean | undefined;
   })[];
-  /** Every route of a stand-in that has a `value`, including those that a run does not check. */
+  /** Every route of a stand-in that has effects, including those that a run does not check. */
   readonly effectRoutes: readonly EffectRoute[];
   /** The services and jobs whose first start is interrupted. */
   readonly starts?: readonly string[] | undefined;

@@ -37,8 +37,14 @@ export type NamedCall = {
    * a write inside a transaction. `BEGIN`, `ROLLBACK` and other commits are a `boundary`. `SET`, `PING` and `AUTH` are `upkeep`.
    */
   readonly kind: "write" | "step" | "read" | "boundary" | "upkeep";
+  /** If it stands for several calls, as a commit does for its writes: their verbs and targets, such as `UPDATE user`. */
+  readonly parts?: readonly string[] | undefined;
+  /** Words that may be the further tables or collections that it reads. */
+  readonly sources?: readonly string[] | undefined;
   /** The error that the callee could really return to this call. */
   readonly error?: "unavailable" | "conflict";
+  /** That conflict is a deadlock, which needs another transaction that takes the same locks in the other order. */
+  readonly isDeadlock?: boolean;
 };
 
 export function canHit(fault: CallFault, { error }: NamedCall): boolean {

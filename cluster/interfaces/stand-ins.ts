@@ -5,7 +5,7 @@ import type { Call } from "./custom-operations.ts";
 export type StandInRoute = {
   /** Such as `POST /charges/{id}/refund`. */
   readonly http: string;
-  /** Identifies the effect of a request. A route without it has no effect. */
+  /** Identifies the effect of a request. Without it, the unique values of `explore` in the request do that. */
   readonly value?: string;
   readonly idempotencyHeader?: string;
   readonly atMostOnce?: boolean;
@@ -30,6 +30,8 @@ export type EffectRoute = {
   readonly isAtMostOnce: boolean;
   /** The route says `atMostOnce: false`. Without that key, it leaves open whether a repeat does harm. */
   readonly mayRepeat: boolean;
+  /** The route has no `value`. */
+  readonly isUnnamed?: boolean;
   /** By operation: the value that a call must cause. The expression is the user's, so it may throw. */
   readonly declaredBy: ReadonlyMap<string, (call: Call) => unknown>;
 };

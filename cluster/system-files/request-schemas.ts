@@ -213,8 +213,7 @@ const read = mapping("a request such as GET /orders, or a mapping with http, or 
   as: key(text, "With `users`: the named user who sends the request, such as `guest`."),
   required: key(
     boolean,
-    "Whether the list that this request returns must be complete. If so, an entry that is missing after a fault is a finding.",
-    false,
+    "Whether the list that this request returns must be complete. An entry that is missing after a fault is a finding with `true`, is accepted with `false`, and is otherwise undecided.",
   ),
 });
 

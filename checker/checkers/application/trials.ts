@@ -56,6 +56,7 @@ function check(ops: readonly Op[]): ShownResult {
     end?.doubts[0] ??
     exploration.outages.unprovoked() ??
     (undecided && `${undecided.name}: ${undecided.reason}`) ??
+    stats.results?.find(({ outcome }) => outcome === "undecided")?.text ??
     (end ? undefined : unsettledDifference(ops, all));
   const result = { anomalies, stats: { ...stats, ...(doubt && { doubt }) } };
   if (anomalies[0]) {

@@ -1,17 +1,10 @@
 // The differences between a trial and one legal state.
 import { groupBy } from "../../base/group-by.ts";
-import {
-  fieldOf,
-  itemsAt,
-  type Location,
-  parentOf,
-  placesIn,
-  valuesAt,
-} from "../normalize/places.ts";
+import { fieldOf, type Location, parentOf, placesIn, valuesAt } from "../normalize/places.ts";
 import { idText } from "../normalize/states.ts";
 import { phrase, textOf } from "../normalize/values.ts";
 import { type Learned, type Observed, orderOf } from "./controls.ts";
-import { byDamage, type Difference, damageOf, differences, growthOf } from "./differences.ts";
+import { byDamage, type Difference, damageOf, differences } from "./differences.ts";
 
 export type IsIgnored = (difference: Difference) => boolean;
 
@@ -35,7 +28,7 @@ export function compareStates(
       !isIgnored(one) &&
       !needsUnknownId(one) &&
       !isTrace(one, trial) &&
-      !isHarmlessEffect(one, trial, control),
+      !isOthersEffect(one, trial),
   );
   const unlike = trial.fault
     ? unlikeVarying(trial, learned.orders.get(orderOf(control)), learned)
@@ -48,13 +41,9 @@ export function compareStates(
   ];
 }
 
-/** If a route says nothing about repeats, only a higher total is one. An effect that no operation declares may be missing. */
-function isHarmlessEffect(difference: Difference, trial: Observed, control: Observed): boolean {
-  const { read } = difference;
-  const { isCounted, promisedBy = [] } = trial.reads[read] ?? {};
-  if (!isCounted) return false;
-  const totalIn = ({ state }: Observed) => itemsAt(state, { read, path: [".body"] }, "[‹").length;
-  return growthOf(difference) > 0 ? totalIn(trial) <= totalIn(control) : promisedBy.length === 0;
+/** The effects without a value or an id of the trial may be those of other trials. */
+function isOthersEffect({ read, path }: Difference, { reads }: Observed): boolean {
+  return reads[read]?.isCounted === true && path.includes("[]");
 }
 
 /** A call whose `absent` is true may leave traces. */

@@ -16,8 +16,12 @@ import { isContainer, marksOf, textOf } from "../normalize/values.ts";
 import { differences } from "./differences.ts";
 import { aspectsOf, isUnstable } from "./variation.ts";
 
-/** `retried` is the state of the outside effects after its follow-up. */
-export type Observed = Trial & { readonly state: State; readonly retried: State };
+/** `retried` is the state after its follow-up. `mayBeImpossible` is that of its fault. */
+export type Observed = Trial & {
+  readonly state: State;
+  readonly retried: State;
+  readonly mayBeImpossible: boolean;
+};
 
 /** The actors that a control runs, such as `10` for the second and then the first. */
 export type Order = string;

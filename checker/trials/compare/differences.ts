@@ -21,7 +21,7 @@ export type Difference = Location & {
 };
 
 /** The `read` of such a difference is the name of an actor. */
-const responseSources = ["status", "rejection", "successes", "results"] as const;
+const responseSources = ["status", "rejection", "successes", "repeat", "results"] as const;
 type ResponseSource = (typeof responseSources)[number];
 
 export function isOfResponse({ source }: Difference): boolean {

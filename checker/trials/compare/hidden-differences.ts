@@ -12,6 +12,7 @@ import {
 import { lacking, phrase, textOf, type Value, type Values } from "../normalize/values.ts";
 import { type Learned, type Observed, orderOf } from "./controls.ts";
 import type { Difference } from "./differences.ts";
+import { shiftedTimes } from "./times.ts";
 import { isLikeControls } from "./variation.ts";
 
 /** `isExempt` holds for a place whose values say nothing. */
@@ -26,6 +27,7 @@ export function hiddenDifferences(
   return [
     ...errors.flatMap((read) => newError(read, trial, control, learned)),
     ...placesIn(control.state).flatMap((place) => mixedRows(place, trial, equals, isExempt)),
+    ...placesIn(control.state).flatMap((place) => shiftedTimes(place, trial, equals)),
     ...failedFollowUp(trial, equals),
     ...retriedEffects(trial, learned),
   ];
@@ -44,7 +46,7 @@ function mixedRows(
     const one = { read, path: [...path, ...column.path] };
     const isPlain = column.parts.size === 0 && column.path.every((key) => key.startsWith("."));
     const isSame = textOf(column.values) === textOf(valuesAt(trial.state, one));
-    return isPlain && isSame && column.path.join() !== ".id" && !isExempt(one);
+    return isPlain && isSame && !isExempt(one);
   });
   const rowsIn = ({ state }: Observed): Values =>
     (placeAt(state, place)?.rows?.() ?? []).flatMap((row) => {
@@ -105,12 +107,12 @@ function failedFollowUp({ followUp }: Observed, equals: readonly Observed[]): Di
 }
 
 /** The effects that happened more often after Whitewater's retry than after one whole operation. Those under `[]` may be other trials'. */
-function retriedEffects({ retried }: Observed, { orders }: Learned): Difference[] {
+function retriedEffects({ retried, followUp }: Observed, { orders }: Learned): Difference[] {
   return placesIn(retried).flatMap((place) => {
     const { read, path, values: observed } = place;
     const expected = valuesAt(orders.get("0")?.[0].state ?? new Map(), place);
     const isRepeated = path.at(-1) !== "[]" && observed.length > Math.max(1, expected.length);
-    return isItem(place) && isRepeated
+    return isItem(place) && isRepeated && followUp?.effects?.[read]
       ? { read, path, expected, observed, source: "retried effect" }
       : [];
   });

@@ -27,7 +27,11 @@ function doubleSuccess(trial: Trial, controlled: Controlled): Difference[] {
   if (!isSure || !refused || serial.some(allows)) return [];
   const read = [...new Set(pair.operations)].join(" and ");
   const [expected, observed] = [`one success and ${wordsFor(refused)}`, "two successes"];
-  return [differenceOf("successes", read, ".outcome", expected, observed)];
+  // Archiving a post twice may succeed twice. Two different results show that the second call was no mere repeat.
+  const hasOneResult =
+    new Set(trial.calls.map(({ results }) => JSON.stringify(results))).size === 1;
+  const source = trial.isRepeat && hasOneResult ? "repeat" : "successes";
+  return [differenceOf(source, read, ".outcome", expected, observed)];
 }
 
 function equalResults(trial: Trial, { pair, learned }: Controlled): Difference[] {

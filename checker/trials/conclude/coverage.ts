@@ -272,6 +272,8 @@ function whyBlind(
     return effects.has(unseen)
       ? `no read shows a lasting effect of ${unseen} in a field that is compared. Add one to \`explore.reads\``
       : `${unseen} was not tried on its own`;
+  if (!run.exploration.showsWork(pair))
+    return `no read shows a result of the work of ${pair.step}. Add one to \`explore.reads\``;
   const isTelling = ({ responseTo, body }: Observation) =>
     responseTo && placeholdersIn(JSON.stringify(body ?? null)).length > 0;
   const areReads = pair.scenario === "apart" && writesOf(pair).length === 0;

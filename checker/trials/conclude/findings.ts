@@ -5,7 +5,7 @@ import { type Story, type StoryEvent, storyOf } from "../../contracts/story.ts";
 import type { Op } from "../../history/history.ts";
 import { comparedFields, type Learned } from "../compare/controls.ts";
 import { byDamage, type Damage, damageOf, isOfResponse, rankOf } from "../compare/differences.ts";
-import type { Comparison, Deviation } from "../decide/compare-trials.ts";
+import { type Comparison, type Deviation, impossibleAdvice } from "../decide/compare-trials.ts";
 import { isOpen } from "../decide/judge.ts";
 import { isKnownFinding, lateCallName } from "../decide/result-names.ts";
 import type { Exploration } from "../exploration.ts";
@@ -58,7 +58,7 @@ export function findingsOf(
       const { code, name, isAccepted = false, trial, only, explained } = one;
       const text = headlineOf(one, exploration);
       const path = one.deviation && pathText(one.deviation.differences[0].path);
-      const advice = explained?.pattern?.remedy;
+      const advice = code === "unconfirmed" ? impossibleAdvice : explained?.pattern?.remedy;
       return { code, name, isAccepted, cause: causeOf(trial), text, only, path, advice };
     }),
   };
@@ -75,7 +75,7 @@ export function suspectsIn(exploration: Exploration): (Suspect & { readonly pair
 }
 
 function byName(found: readonly Found[]): Found[][] {
-  const open = found.filter(({ isAccepted }) => !isAccepted);
+  const open = found.filter(({ isAccepted, code }) => !isAccepted && code !== "unconfirmed");
   return [...groupBy(open, ({ name }) => name).values()];
 }
 
@@ -160,7 +160,8 @@ function outagesOf(pair: PlannedPair, exploration: Exploration): Found[] {
         .join(", ");
       const isAccepted = isKnownFinding(name, damage, trial, plan);
       const total = outages.bootsWith(causeOf(trial));
-      return { code: "outage", name, isAccepted, pair, trial, damage, symptom, count, total };
+      const code = exploration.faultOf(trial)?.mayBeImpossible ? "unconfirmed" : "outage";
+      return { code, name, isAccepted, pair, trial, damage, symptom, count, total };
     });
 }
 

@@ -58,7 +58,7 @@ const patterns: Readonly<Record<string, Pattern>> = {
     title: "Check-then-update",
     remedy: "Repeat the check in the condition of the write, or lock the row when you read it",
     find: (evidence) =>
-      has(evidence.deviation, "double-success") && partsOf(overwrite(evidence), "unchecked write"),
+      succeedsTwice(evidence.deviation) && partsOf(overwrite(evidence), "unchecked write"),
   },
   "read-modify-write": {
     title: "Read-modify-write",
@@ -111,6 +111,10 @@ function has({ rulings }: Deviation, wanted: string): boolean {
   return rulings.some(({ code, outcome }) => code === wanted && outcome === "finding");
 }
 
+function succeedsTwice({ differences }: Deviation): boolean {
+  return differences.some(({ source }) => source === "successes" || source === "repeat");
+}
+
 function isOutside({ targets }: Step): boolean {
   return targets.some((target) => target.startsWith("/"));
 }
@@ -155,7 +159,7 @@ function overwrite({ overlaps, damage }: Evidence): Overlap | undefined {
 function secondInsert(evidence: Evidence): Parts | undefined {
   const { pair, overlaps, damage, deviation } = evidence;
   const isDouble =
-    (has(deviation, "double-success") || ["extra-effect", "unreadable-data"].includes(damage)) &&
+    (succeedsTwice(deviation) || ["extra-effect", "unreadable-data"].includes(damage)) &&
     pair.scenario !== "last" &&
     !overwrite(evidence)?.namesField;
   const found = overlaps.find(

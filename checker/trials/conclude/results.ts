@@ -66,7 +66,7 @@ export type Seen = Pick<TrialResult, "code" | "name" | "text" | "only"> & {
 const pathsMax = 8;
 const order = ["finding", "undecided", "warning", "accepted"];
 /** An application can have dozens of these, which must not bury a crash. */
-const minor = ["unstable-field", "best-effort", "mixed-read"];
+const minor = ["unstable-field", "missing-entry", "odd-response"];
 
 /** A pair or fault with a finding lists no doubts next to it. */
 export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
@@ -86,7 +86,7 @@ export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
   ]
     .filter((one) => outcomeOf(one) !== "undecided" || !broken.includes(one.cause))
     .filter(
-      ({ code, name }) => code !== "rare-error" || !findings.some((one) => one.name === name),
+      ({ code, name }) => code !== "unconfirmed" || !findings.some((one) => one.name === name),
     );
   const tests = groupBy(
     comparisons.flatMap((one) => one.tests),
@@ -126,7 +126,7 @@ function ruledIn(
   { pair, passed, deviations, recurring }: Comparison,
   { exploration }: Run,
 ): Seen[] {
-  const seenOf = (trial: Trial, { code, name, outcome, difference }: Ruling): Seen => {
+  const seenOf = (trial: Trial, { code, name, outcome, difference, advice }: Ruling): Seen => {
     const text = describeDifference(difference);
     const where = text.includes(shortRead(difference.read))
       ? ""
@@ -141,17 +141,19 @@ function ruledIn(
       trial: trial.id,
       isAccepted,
       path,
+      advice,
     };
   };
   const unconfirmed = deviations.filter((one) => !recurring.flat().includes(one));
   return [
     ...unconfirmed.flatMap(({ trial, rulings, doubt }): Seen[] => {
-      if (doubt) return rulings.map((one) => seenOf(trial, one));
-      if (rulings.filter(isOpen).every(({ code }) => code === "server-error"))
-        return [{ ...seenOf(trial, rulings[0]), code: "rare-error" }];
-      const place = placeName(rulings[0].difference, exploration.plan);
-      const name = `no-recurrence, ${whoIn(pair, exploration.plan)}, ${place}`;
-      return [{ ...seenOf(trial, rulings[0]), code: "no-recurrence", name }];
+      const [worst] = rulings;
+      if (worst.outcome === "undecided") return rulings.map((one) => seenOf(trial, one));
+      // These keep the name of the finding, so that one line accepts both.
+      const isNamed = doubt || rulings.filter(isOpen).every(({ code }) => code === "server-error");
+      const place = placeName(worst.difference, exploration.plan);
+      const name = isNamed ? worst.name : `unconfirmed, ${whoIn(pair, exploration.plan)}, ${place}`;
+      return [{ ...seenOf(trial, worst), code: "unconfirmed", name, advice: doubt }];
     }),
     ...passed.flatMap((trial) => trial.rulings.map((one) => seenOf(trial, one))),
   ];
@@ -175,14 +177,15 @@ function openIn(comparison: Comparison, { exploration, end }: Run): Seen[] {
       ? "a read failed on only one side"
       : "no two controls had the same outcomes";
   const hung = tests.filter(({ fault, calls }) => !fault && calls.some((one) => one.isUnanswered));
-  const counted = (code: Seen["code"], text: string, some: readonly Trial[]) =>
-    some.map((trial) => ({ ...seenOf(code, text, trial), trial: trial.id }));
+  const counted = (text: string, some: readonly Trial[], advice?: string) =>
+    some.map((trial) => ({ ...seenOf("not-compared", text, trial), trial: trial.id, advice }));
+  const advice = "The two may deadlock. If they are only slow, raise `timeouts.operation`";
   return [
-    ...outages.map((one) => seenOf("unconfirmed-outage", describeSuspicion(one), one.trial)),
+    ...outages.map((one) => seenOf("unconfirmed", describeSuspicion(one), one.trial)),
+    ...counted("a call got no response", hung.length > 1 ? hung : [], advice),
     ...(lost
-      ? tests.map((trial) => seenOf("unreliable-read", lost, trial))
-      : counted("not-compared", lack, open)),
-    ...counted("no-response", "a call got no response", hung.length > 1 ? hung : []),
+      ? counted(lost, tests, "Check that read after a single request")
+      : counted(lack, open)),
   ];
 }
 
@@ -211,8 +214,9 @@ function changedReplays({ pair, tests }: Comparison, { exploration }: Run): stri
 
 function changedOrders(comparison: Comparison, run: Run): Seen[] {
   return changedReplays(comparison, run).map((name) => ({
-    code: "changed-order",
-    name: `changed-order, ${comparison.pair.name}`,
+    code: "outdated-setting",
+    name: `outdated-setting, ${comparison.pair.name}`,
+    advice: "That is usual after a fix. From now on, give `--only` the name of the pair",
     text: `the order ${name} no longer happens, so Whitewater went on with all orders of the pair`,
     cause: comparison.pair.name,
   }));
@@ -248,7 +252,7 @@ function unusedRules({ exploration: { plan }, comparisons }: Run): Seen[] {
     // A run of some trials does not see the fields of the others.
     const problem = problemOf(rule, plan, plan.isPart ? undefined : names);
     const text = `the rule \`${rule}\` of \`explore.accept\` ${problem}`;
-    return problem ? [{ code: "unused-rule", name: `unused-rule, ${rule}`, text }] : [];
+    return problem ? [{ code: "outdated-setting", name: `outdated-setting, ${rule}`, text }] : [];
   });
 }
 

@@ -10,12 +10,14 @@ import { placesOf, type Run, type TrialResult } from "./results.ts";
 export type ExplorationStats = Coverage & {
   /** The worst comes first. */
   readonly results?: readonly TrialResult[];
-  /** The texts of the warnings with the code `best-effort`. */
+  /** The texts of the results with the code `missing-entry`. */
   readonly bestEffort?: readonly string[];
   /** What Whitewater guessed from names, each as a sentence. */
   readonly guesses?: readonly string[];
   /** The first thing that is undecided, also next to a finding. */
   readonly doubt?: string;
+  /** No race or fault is the proven cause of some outage. */
+  readonly hasOpenOutage?: true;
   /** By reason: the fields and reads that were not compared. */
   readonly ignored: Readonly<
     Record<"varying" | "times" | "declared" | "unread", readonly string[]>
@@ -30,7 +32,8 @@ export function statsOf(run: Run, results: readonly TrialResult[]): ExplorationS
   return {
     ...coverageOf(run, results),
     results,
-    bestEffort: results.flatMap(({ code, text }) => (code === "best-effort" ? text : [])),
+    ...(exploration.outages.doubt() && { hasOpenOutage: true }),
+    bestEffort: results.flatMap(({ code, text }) => (code === "missing-entry" ? text : [])),
     guesses: guessesIn(run),
     ignored: {
       varying,

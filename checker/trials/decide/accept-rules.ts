@@ -3,10 +3,11 @@ import type { Difference } from "../compare/differences.ts";
 import type { ExplorationLine } from "../lines.ts";
 import { isItem, listNameOf, nameOf, placesWithin } from "../normalize/places.ts";
 import { isWord, lacking, marksOf } from "../normalize/values.ts";
+import { isNoisy } from "./doubts.ts";
 import type { Labelled } from "./labels.ts";
 import { isSign, reverses } from "./recorded-failures.ts";
 import type { Scene } from "./scene.ts";
-import type { Code } from "./table.ts";
+import { type Code, table } from "./table.ts";
 
 export function isAcceptedByRule(difference: Labelled, code: Code, scene: Scene): boolean {
   const { plan, nearest, signs } = scene;
@@ -14,32 +15,41 @@ export function isAcceptedByRule(difference: Labelled, code: Code, scene: Scene)
   const has = (rule: string | undefined) => rule !== undefined && accept.includes(rule);
   if (!scene.hasFault) return false;
   const [name, list] = [nameOf(difference), listNameOf(difference)];
+  if (difference.source === "move") return has(`${list}=incomplete`);
+  const { isRequired, promisedBy } = scene.trial.reads[difference.read] ?? {};
   switch (code) {
-    case "repeated-entry":
+    case "missing-entry":
+      return isRequired === false || has(`${list}=incomplete`);
+    case "possible-repeat":
     case "repeated-data":
-      return has(isItem(difference) ? `${list}=repeated` : name);
-    case "vanished-data":
-      return has(`${list}=incomplete`);
+      return !promisedBy && has(isItem(difference) ? `${list}=repeated` : name);
     case "lost-data": {
       // A list without unique values may be derived from the state, like a list of `actions`.
       const values = placesWithin(nearest.state, difference).flatMap((one) => one.values);
       return has(name) && !isItem(difference) && marksOf(values).length === 0;
     }
-    case "gave-up":
-    case "new-value":
-    case "noisy-number":
-    case "partial-write":
-    case "illegal-state": {
-      const isNew = difference.label === "new";
-      const rules = [name, valueRule(difference, scene), ...(isNew ? newRules(difference) : [])];
+    // No rule accepts a failed check, or a doubt about anything but a number.
+    case "illegal-state":
+      return !table[code].applies(difference, scene) && fieldRules(difference, scene).some(has);
+    case "unclear-state":
+      return isNoisy(difference, scene) && fieldRules(difference, scene).some(has);
+    case "gave-up": {
       // A retry that succeeds may leave its error message too, so a name alone says nothing about the work.
       const ofWork = signs.flatMap((one) => [valueRule(one, scene), `${nameOf(one)}=unfinished`]);
-      const isWork = code === "gave-up" && !isSign(difference, scene);
-      return [...rules, ...(isWork ? ofWork : [])].some(has);
+      const isWork = !isSign(difference, scene);
+      return [...fieldRules(difference, scene), ...(isWork ? ofWork : [])].some(has);
     }
+    case "new-value":
+    case "partial-write":
+      return fieldRules(difference, scene).some(has);
     default:
       return false;
   }
+}
+
+function fieldRules(difference: Labelled, scene: Scene): (string | undefined)[] {
+  const ofNew = difference.label === "new" ? newRules(difference) : [];
+  return [nameOf(difference), valueRule(difference, scene), ...ofNew];
 }
 
 /** Such as `state=failed` or `amount=reversed`. Undefined unless the trial has a word or a refund here. */

@@ -70,7 +70,7 @@ t.test("a rename may not lose its object, even if that has no unique value", asy
   const left = (...seen: object[]) =>
     judgeFault([here, gone, here], [gone, here, here], [...seen, here], batch);
   t.equal(left(here, here), "legal");
-  t.match(left(gone, gone), "vanished-data");
+  t.match(left(gone, gone), "unclear-state");
 });
 
 t.test("a move is undecided exactly if neither place has the object", async (t) => {
@@ -144,7 +144,7 @@ t.test("a job may record its failure in any form", async (t) => {
   for (const error of [14, true, "gave up", { code: 14 }]) {
     const job = (more: object) => [{ id: 1, title: "‹x›", done: true, error: 0, ...more }];
     const states = [job({ done: false }), job({ file: { name: "‹x›" } }), job({ error })] as const;
-    t.match(judgeFault(...states, []), "new-error");
+    t.match(judgeFault(...states, []), "unclear-state");
     t.equal(
       judgeFault(...states, ["error=unfinished", "code=unfinished"], () => false),
       "legal",
@@ -161,7 +161,7 @@ t.test("an error in a header must be that of a control", async (t) => {
   ] as const) {
     const left = (text: string) => judgeFault([{ a: 1 }], failing(known), failing(text), []);
     t.equal(left(known), "legal");
-    t.match(left(other), "new-error");
+    t.match(left(other), "unclear-state");
   }
 });
 
@@ -196,7 +196,7 @@ t.test("a failed job may have lost the object that it renames", async (t) => {
     [{ state: "done" }, gone, here],
     [{ state: "failed" }, gone, gone],
   ] as const;
-  t.match(judgeFault(...states, failedJob), "vanished-data");
+  t.match(judgeFault(...states, failedJob), "unclear-state");
 });
 
 t.test("a refund counts against the operation's own debits", async (t) => {

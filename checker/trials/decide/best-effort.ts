@@ -1,6 +1,7 @@
-// Applications write feeds, statistics and notifications on a best-effort basis, so a fault may cost them an entry.
-import { type Difference, growthOf } from "../compare/differences.ts";
-import { placeholdersIn, resultRead } from "../lines.ts";
+// Applications may write feeds and notifications on a best-effort basis. Only the user knows whether a list or a route is one of those.
+import type { Observed } from "../compare/controls.ts";
+import { type Difference, differences, growthOf } from "../compare/differences.ts";
+import { hasFailed, placeholdersIn, resultRead } from "../lines.ts";
 import {
   fieldOf,
   isInList,
@@ -12,13 +13,36 @@ import {
   valuesAt,
 } from "../normalize/places.ts";
 import { lacking, marksOf, numberOf } from "../normalize/values.ts";
-import type { Scene } from "./scene.ts";
+import type { Ground, Scene } from "./scene.ts";
 
-/** As in an ordinary run, an effect at a stand-in is due only after an acknowledged call that declares it. */
-export function isUnpromised({ read }: Difference, { pair, trial, hasFault }: Scene): boolean {
-  const { promisedBy } = trial.reads[read] ?? {};
-  if (!hasFault || promisedBy === undefined) return false;
-  return trial.calls[0]?.outcome !== "ok" || !promisedBy.includes(pair.operations[0]);
+/**
+ * Whether the system file leaves open that a stand-in must have the control's effects. After a fault, an effect is due only after an
+ * acknowledged call that declares it. In a race, a route that says nothing about repeats must only keep to the control's total.
+ */
+export function isUnpromised(difference: Difference, scene: Scene): boolean {
+  const { pair, trial, nearest, hasFault } = scene;
+  const { read } = difference;
+  const { promisedBy, isCounted, isUnnamed } = trial.reads[read] ?? {};
+  if (promisedBy === undefined) return false;
+  if (hasFault) return trial.calls[0]?.outcome !== "ok" || !promisedBy.includes(pair.operations[0]);
+  if (!isCounted || isUnnamed) return isUnnamed === true;
+  const totalIn = (state: State) => itemsAt(state, { read, path: [".body"] }, "[‹").length;
+  return growthOf(difference) > 0
+    ? totalIn(trial.state) <= totalIn(nearest.state)
+    : promisedBy.length === 0;
+}
+
+/** Whether Whitewater's retry of an idempotent operation has left the state of one whole call, with each outside effect once. */
+export function isCompletedByRetry(
+  { followUp, retried, reads }: Observed,
+  ground: Ground,
+): boolean {
+  const { isIdempotent, problem, reads: again } = followUp ?? {};
+  const isFine = (one: Difference) => reads[one.read]?.isChange || ground.isIgnored(one);
+  const isRead = again !== undefined && !Object.values(again).some(hasFailed);
+  return Boolean(
+    isIdempotent && !problem && isRead && differences(ground.after, retried).every(isFine),
+  );
 }
 
 /** Whether a list only lacks the operation's new entry, while another read shows the operation and its unique values. */
@@ -49,10 +73,10 @@ export function isTotalOf(
   return states.every((state, at) => itemsAt(state, list).length === numbers[at]);
 }
 
-function hasHappened({ trial, differences, before, effect }: Scene): boolean {
-  const fields = differences.map(fieldOf);
+function hasHappened({ trial, differences: found, before, effect }: Scene): boolean {
+  const fields = found.map(fieldOf);
   const shows = (read: string) =>
-    !differences.some((one) => one.read === read && isItem(one)) &&
+    !found.some((one) => one.read === read && isItem(one)) &&
     (!before.has(read) ||
       effect.some((one) => one.read === read && !fields.includes(fieldOf(one))));
   return [...trial.state.keys()].some(

@@ -15,13 +15,14 @@ import {
   failsAlike,
   isOpen,
   judge,
+  openIn,
   type Reading,
   type Ruling,
   unacknowledged,
   withResponses,
 } from "./judge.ts";
 import { isInBaseline, lateCallName } from "./result-names.ts";
-import { type Ground, groundOf } from "./scene.ts";
+import { type Ground, groundOf, type Scene } from "./scene.ts";
 import { table } from "./table.ts";
 
 /** A trial that ended in no legal state. */
@@ -32,8 +33,10 @@ export type Deviation = {
   readonly rulings: readonly [Ruling, ...Ruling[]];
   /** Those that are neither accepted nor warnings. The worst comes first. */
   readonly differences: readonly [Difference, ...Difference[]];
-  /** Present if it is undecided: the advice of its row. */
+  /** Present if it is undecided: the advice. */
   readonly doubt?: string | undefined;
+  /** Present if the operation itself has left the state of this order, and only a feed or an outside effect differs. */
+  readonly order?: Order | undefined;
 };
 
 /** A trial that ended in the state of `order`, apart from its warnings and accepted results. */
@@ -51,6 +54,9 @@ export type Comparison = {
   /** For each class of damage and each fault, the deviations that share a field, if it recurred between new controls. */
   readonly recurring: readonly (readonly [Deviation, ...Deviation[]])[];
 };
+
+export const impossibleAdvice =
+  "Whitewater injected that deadlock. It is a bug if another transaction can take the same locks in the other order";
 
 export function compareTrials(tests: readonly Observed[], given: Ground): Comparison {
   const ground = withAcceptedCalls(tests, given);
@@ -85,7 +91,7 @@ function compareTrial(
   if (worst && isOpen(worst))
     return lacking.length > 0 && !isError
       ? { lacking }
-      : { deviation: deviationOf(trial, scene.nearest, [worst, ...rest]) };
+      : { deviation: deviationOf(scene, [worst, ...rest]) };
   // An order without controls may still show that the nearest one is not legal.
   if (pair.kind === "race" && lacking.length > 0 && !acknowledgesAll(scene.nearest, trial))
     return { lacking };
@@ -117,11 +123,14 @@ function withAcceptedCalls(tests: readonly Observed[], ground: Ground): Ground {
   return { ...ground, plan: { ...plan, baseline: [...(plan.baseline ?? []), ...damage] } };
 }
 
-function deviationOf(trial: Observed, nearest: Observed, rulings: Deviation["rulings"]): Deviation {
+function deviationOf(scene: Scene, rulings: Deviation["rulings"]): Deviation {
+  const { trial, nearest } = scene;
   const [worst, ...rest] = rulings;
   const others = rest.filter(isOpen).map(({ difference }) => difference);
-  const doubt = worst.outcome === "undecided" ? table[worst.code].advice : undefined;
-  return { trial, nearest, rulings, differences: [worst.difference, ...others], doubt };
+  const ofFault = trial.mayBeImpossible ? impossibleAdvice : undefined;
+  const doubt = worst.outcome === "undecided" ? worst.advice : ofFault;
+  const order = openIn({ scene, rulings })[0] ? undefined : orderOf(nearest);
+  return { trial, nearest, rulings, differences: [worst.difference, ...others], doubt, order };
 }
 
 /** The controls between and after the deviations rule out a state that only drifts, such as the first page of a growing list. */

@@ -2,9 +2,10 @@
 import type { Observed } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
 import { writesOf } from "../lines.ts";
-import { isColumnOf, suggests } from "../normalize/names.ts";
+import { plain, suggests } from "../normalize/names.ts";
 import { isItem, listNameOf, nameOf, valuesAt } from "../normalize/places.ts";
 import { countOf, isWord, marksOf, numberOf, textOf, type Value } from "../normalize/values.ts";
+import type { Labelled } from "./labels.ts";
 import type { Scene } from "./scene.ts";
 
 /**
@@ -20,34 +21,27 @@ export function isMixedRead(difference: Difference, { trial, pair, learned }: Sc
   return isDetail && learned.controls.some((control) => isAlsoIn(control, difference, read));
 }
 
-/** A lost update needs two writers. */
-export function isStartedWork(difference: Difference, scene: Scene): boolean {
-  return isClaimed(difference, scene) && !isAmong(scene.trial.requested, difference);
-}
-
-/** Only a sum that both orders reach proves a lost update. A worker may reset a number to 0 at its end, and a retry raises a version. */
-export function mayBeStartedWork(difference: Difference, scene: Scene): boolean {
+/**
+ * No control has a request between two commits of a worker, so such a trial may rightly keep what the worker has written so far. But
+ * that must not damage a unique value, a state word, a check, an outside effect, or a sum on which both orders agree.
+ */
+export function mayBeOverlappedWork(difference: Labelled, scene: Scene): boolean {
+  const { read, expected, observed, source, label } = difference;
+  const { isBetweenCommits, committed = [], reads } = scene.trial;
+  // An older history keeps its findings in the fields that those commits did not name.
+  const name = plain(isItem(difference) ? listNameOf(difference) : nameOf(difference));
+  const isBetween = isBetweenCommits ?? committed.some((word) => plain(word).endsWith(name));
+  if (!isBetween || source || reads[read]?.isStrict) return false;
+  const isChanged = (one: Value) => countOf(observed, one) !== countOf(expected, one);
+  const replacesData =
+    label === "lost" || marksOf(expected).length > 0 || expected.filter(isWord).some(isChanged);
+  // A worker may reset a number to 0 at its end, and a retry raises a version. A status is no sum.
   const isSum =
-    Math.abs(numberOf(difference.expected)) > 0 &&
+    difference.path.length > 0 &&
+    Math.abs(numberOf(expected)) > 0 &&
     !suggests(nameOf(difference), "version") &&
     isLeftByBothOrders(difference, scene);
-  return isClaimed(difference, scene) && !isSum;
-}
-
-/** Whether the worker had written this field before its hold, as it does with `startedAt` or `progress`. */
-function isClaimed(difference: Difference, { trial }: Scene): boolean {
-  const { read, expected, observed, source } = difference;
-  // A state such as `cancelled` must not be overwritten or repeated, although the claim names that field too.
-  const isChanged = (one: Value) => countOf(observed, one) !== countOf(expected, one);
-  const replacesData = expected.filter(isWord).some(isChanged) || marksOf(expected).length > 0;
-  return (
-    !source && !replacesData && !trial.reads[read]?.isStrict && isAmong(trial.committed, difference)
-  );
-}
-
-function isAmong(words: readonly string[] | undefined, difference: Difference): boolean {
-  const name = isItem(difference) ? listNameOf(difference) : nameOf(difference);
-  return (words ?? []).some((word) => isColumnOf(word, name));
+  return !replacesData && !isSum;
 }
 
 function isLeftByBothOrders(difference: Difference, { learned }: Scene): boolean {

@@ -53,15 +53,17 @@ t.test("only an error may leave the state before the operation", async (t) => {
   t.same([judge("ok", before), judge("rejected", after)], ["wrong", "wrong"]);
 });
 
-t.test("a secondary list may lack its new entry, and nothing else", async (t) => {
-  t.equal(judge("ok", { ...after, log: [] }), "legal");
+t.test("a list may lack its new entry only if the file says so, and nothing else", async (t) => {
+  t.equal(judge("ok", { ...after, log: [] }), "undecided");
+  t.equal(judge("ok", { ...after, log: [] }, { log: { isRequired: false } }), "legal");
+  t.equal(judge("ok", { ...after, log: [] }, {}, { accept: ["log=incomplete"] }), "legal");
   t.equal(judge("ok", { ...after, ...wallet({ tags: [] }) }), "wrong");
   t.equal(judge("ok", { ...after, orders: [order("paid")] }), "wrong");
   t.equal(judge("ok", { ...after, orders: [old] }, { orders: { isRequired: true } }), "wrong");
 });
 
 t.test("an entry may be the only one with a value that the operation did not bring", async (t) => {
-  t.equal(judge("ok", { ...after, feed: [{ of: "‹pay.item›", by: "‹key›" }] }), "legal");
+  t.equal(judge("ok", { ...after, feed: [{ of: "‹pay.item›", by: "‹key›" }] }), "undecided");
   t.equal(judge("ok", { ...after, feed: [] }), "wrong");
 });
 
@@ -94,7 +96,7 @@ t.test("`accept` and `absent` excuse no other damage", async (t) => {
 });
 
 t.test("a stand-in's effect is due only if it is promised, and never twice", async (t) => {
-  t.equal(judge("ok", { ...after, charges: [] }), "legal");
+  t.equal(judge("ok", { ...after, charges: [] }), "undecided");
   t.equal(
     judge("ok", { ...after, charges: [] }, { charges: { isStrict: true, promisedBy: ["pay"] } }),
     "wrong",
@@ -336,7 +338,7 @@ t.test("a repeated entry excuses the length of its list, and no other number", a
   t.same([judgeFrom(0), judgeFrom(5)], ["legal", "wrong"]);
 });
 
-t.test("a best-effort list must keep its older items", async (t) => {
+t.test("an incomplete list must keep its older items", async (t) => {
   const [old, whole, seen] = [["a"], ["a", "b"], ["b"]].map((tags, at) => ({ n: at && 1, tags }));
   const controls = [old, old, whole, whole] as object[];
   t.equal(judge("ok", seen as object, {}, { controls, accept: ["tags=incomplete"] }), "wrong");

@@ -9,12 +9,19 @@ import { hasFailed } from "../lines.ts";
 import { isItem, nameOf, placesIn } from "../normalize/places.ts";
 import { textOf } from "../normalize/values.ts";
 import { isAcceptedByRule } from "./accept-rules.ts";
-import { isTotalOf } from "./best-effort.ts";
+import { isCompletedByRetry, isTotalOf } from "./best-effort.ts";
+import { doubtAbout } from "./doubts.ts";
 import { type Labelled, labelled } from "./labels.ts";
 import { lossesIn } from "./losses.ts";
 import { failedOperation, hasNewGaps, isHalfway } from "./partial-writes.ts";
 import { isSign, signsIn } from "./recorded-failures.ts";
-import { acceptsPartial, isInBaseline, isKnownFinding, resultName } from "./result-names.ts";
+import {
+  acceptsPartial,
+  findingName,
+  isInBaseline,
+  isKnownFinding,
+  resultName,
+} from "./result-names.ts";
 import type { Ground, Scene } from "./scene.ts";
 import { type Code, codeOf, type Outcome, table } from "./table.ts";
 
@@ -24,6 +31,7 @@ export type Ruling = {
   readonly outcome: Outcome | "accepted";
   /** The name of its result, which a baseline can list. */
   readonly name: string;
+  readonly advice: string;
 };
 
 /** The worst ruling comes first. */
@@ -33,6 +41,13 @@ const grades = { accepted: 1, warning: 1, undecided: 2, finding: 3 } as const;
 
 export function isOpen({ outcome }: Ruling): boolean {
   return grades[outcome] > 1;
+}
+
+/** Whether a ruling says how far the operation got. Its feeds, its outside effects and the shared numbers do not. */
+function isOfOperation(one: Ruling, { trial }: Scene): boolean {
+  const { isChange, isCounted } = trial.reads[one.difference.read] ?? {};
+  const isAside = ["missing-entry", "stray-effect"].includes(one.code) || isChange;
+  return !isAside && !(isCounted && one.code === "possible-repeat");
 }
 
 /** Undefined if no control can be compared with the trial. */
@@ -79,15 +94,19 @@ function readingsOf(trial: Observed, ground: Ground): Reading[] {
   // After a fault, only what the operation found is certain. In a race, so is what the acknowledged calls wrote.
   const losses = lossesIn(trial, ground.hasFault ? ground.learned.controls : legal, ground);
   const scenes = legal.map((nearest): Scene => {
-    const differences = compareStates(trial, nearest, ground.learned, ground.isIgnored);
+    const differences = compareStates(trial, nearest, ground.learned, ground.isIgnored).filter(
+      ({ read }) => !(trial.reads[read]?.promisedBy && isCompletedByRetry(trial, ground)),
+    );
     const signs = ground.hasFault && differences[0] ? signsIn(trial, nearest, ground) : [];
     return { ...ground, trial, nearest, differences, signs, losses };
   });
   const equal = scenes.filter(({ differences }) => differences.length === 0);
   const readings = ranked((equal[0] ? equal : scenes).map(read));
-  const partial = readings[0]?.rulings.some(isOpen) && failedOperation(readings[0].scene);
+  const [best] = readings;
+  const partial = best && openIn(best)[0] && failedOperation(best.scene);
   if (!partial) return readings;
-  const isBeyond = (one: Ruling) => isOpen(one) && !isHalfway(one.difference, scenes);
+  const isBeyond = (one: Ruling) =>
+    isOpen(one) && isOfOperation(one, best.scene) && !isHalfway(one.difference, scenes);
   if (!readings.some(({ rulings }) => rulings.some(isBeyond)))
     return ranked(scenes.map((scene) => read({ ...scene, partial })));
   if (!acceptsPartial(partial, ground.plan)) return readings;
@@ -104,7 +123,12 @@ function read(scene: Scene): Reading {
   // The signs lead, also from inside a new item. They form one result with the undone work that they may explain.
   const code = doubted.some((one) => one.code === "gave-up") ? "gave-up" : "new-value";
   const signs = (doubted[0] ? scene.signs : []).map((one) => ruleOn(one, scene, code));
-  const rest = rulings.filter((one) => !doubted.includes(one) || !isSign(one.difference, scene));
+  const isUndone = (one: Ruling) => signs[0] && one.code === "missing-entry" && isOpen(one);
+  const rest = rulings
+    .filter((one) => !doubted.includes(one) || !isSign(one.difference, scene))
+    .map((one) =>
+      code === "gave-up" && isUndone(one) ? ruleOn(one.difference, scene, code) : one,
+    );
   return worstFirst(scene, [...signs, ...rest]);
 }
 
@@ -113,13 +137,16 @@ function ruleOn(given: Difference, scene: Scene, chosen?: Code): Ruling {
   const code = chosen ?? codeOf(difference, scene);
   const name = resultName(difference, code, scene);
   const { outcome } = table[code];
+  const advice = (code === "unclear-state" && doubtAbout(difference, scene)) || table[code].advice;
+  const ruling = { difference, code, name, advice, outcome };
+  const { trial, plan, partial } = scene;
+  const isPart = code === "missing-entry" || isOfOperation(ruling, scene);
   const isAccepted =
     isAcceptedByRule(difference, code, scene) ||
-    (!difference.source && acceptsPartial(scene.partial, scene.plan)) ||
-    (outcome === "finding"
-      ? isKnownFinding(name, damageOf(difference), scene.trial, scene.plan)
-      : isInBaseline(name, scene.plan));
-  return { difference, code, name, outcome: isAccepted ? "accepted" : outcome };
+    (!difference.source && acceptsPartial(partial, plan) && isPart) ||
+    isInBaseline(name, plan) ||
+    isKnownFinding(findingName(difference, scene), damageOf(difference), trial, plan);
+  return isAccepted ? { ...ruling, outcome: "accepted" } : ruling;
 }
 
 /** A difference shares the result of another if it only follows that one. */
@@ -129,7 +156,7 @@ function leaderOf(own: Ruling, all: readonly Ruling[], scene: Scene): Ruling | u
     ({ difference: one, code, outcome }) =>
       one.read === difference.read &&
       isItem(one) &&
-      (["best-effort", "repeated-entry"].includes(code) ||
+      (["missing-entry", "possible-repeat"].includes(code) ||
         (code === "repeated-data" && outcome === "accepted")),
   );
   // Another read shows the same field of an accepted finding.
@@ -159,9 +186,10 @@ function withHidden({ scene, rulings }: Reading): Reading {
   // A message to a stand-in may mention data, but is no place for it.
   const isEntry = (one: Difference) => isItem(one) && !trial.reads[one.read]?.promisedBy;
   const hasVanished = ({ difference, code }: Ruling) =>
-    code === "best-effort"
+    code === "missing-entry"
       ? isEntry(difference) && losses.isInNeither(difference, nearest.state, true)
       : code !== "stray-effect" &&
+        !trial.reads[difference.read]?.isChange &&
         difference.label === "not applied" &&
         losses.isInNeither(difference, nearest.state, false);
   const moved = rulings.filter(
@@ -174,8 +202,12 @@ function withHidden({ scene, rulings }: Reading): Reading {
     ...placesIn(nearest.state).flatMap((one) => maskedChanges(one, trial, equals, scene.isIgnored)),
     ...moved.map(({ difference }): Difference => ({ ...difference, source: "move" })),
   ];
-  const others = rulings.filter((one) => one.outcome !== "warning" || !moved.includes(one));
+  const others = rulings.filter((one) => one.code !== "missing-entry" || !moved.includes(one));
   return worstFirst(scene, [...hidden.map((one) => ruleOn(one, scene)), ...others]);
+}
+
+export function openIn({ scene, rulings }: Reading): Ruling[] {
+  return rulings.filter((one) => isOpen(one) && isOfOperation(one, scene));
 }
 
 function worstFirst(scene: Scene, rulings: readonly Ruling[]): Reading {
@@ -187,7 +219,7 @@ function ranked(readings: readonly Reading[]): Reading[] {
     (a, b) =>
       gradeOf(a) - gradeOf(b) ||
       distanceOf(a) - distanceOf(b) ||
-      mixesOf(a) - mixesOf(b) ||
+      doubtsIn(a) - doubtsIn(b) ||
       Number(failsAlike(b)) - Number(failsAlike(a)),
   );
 }
@@ -196,13 +228,15 @@ function gradeOf({ rulings: [worst] }: Reading): number {
   return worst ? grades[worst.outcome] : 0;
 }
 
-function mixesOf({ rulings }: Reading): number {
-  return rulings.filter(({ code }) => code === "mixed-read").length;
+function doubtsIn({ rulings }: Reading): number {
+  return rulings.filter(({ code, outcome }) => code === "odd-response" || outcome === "undecided")
+    .length;
 }
 
 /** A half-made object is one difference from the state without it, but the whole object shows what it lacks. */
-function distanceOf({ scene, rulings }: Reading): number {
-  const open = rulings.filter(isOpen).map(({ difference }) => difference);
+function distanceOf(reading: Reading): number {
+  const { scene } = reading;
+  const open = openIn(reading).map(({ difference }) => difference);
   const isMade =
     scene.nearest.calls.length === 0 && open.some((one) => damageOf(one) === "extra-effect");
   return isMade ? Number.MAX_SAFE_INTEGER : open.length;

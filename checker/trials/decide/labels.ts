@@ -24,8 +24,13 @@ function labelOf(difference: Difference, scene: Scene): Label {
   return isNew(difference, scene) ? "new" : "not applied";
 }
 
+export function isRepeatedEffect(difference: Difference, scene: Scene): boolean {
+  const isEffect = scene.trial.reads[difference.read]?.promisedBy !== undefined;
+  return isEffect && difference.observed.length > Math.max(1, mostAt(difference, scene));
+}
+
 /** The most values that any control has at a place. */
-export function mostAt(difference: Difference, { learned }: Scene): number {
+function mostAt(difference: Difference, { learned }: Scene): number {
   const counts = learned.controls.map(({ state }) => valuesAt(state, difference).length);
   return Math.max(difference.expected.length, ...counts);
 }

@@ -27,7 +27,7 @@ t.test("the items may match any legal state, in any order", async (t) => {
   t.equal(judgeFault(cart("211"), cart("112"), reversed, []), "legal");
   t.equal(
     judgeFault(cart("000", "position"), cart("123", "position"), cart("213", "position"), []),
-    "mixed-rows",
+    "unclear-state",
     "a name grants no pass",
   );
 });
@@ -46,7 +46,7 @@ t.test(
       ].map((all) =>
         [all.map((quantity, at) => ({ ...keyOf(at), quantity }))].map((lines) => ({ lines })),
       );
-      t.match(judgeFault(before, after, seen, []), "mixed-rows");
+      t.match(judgeFault(before, after, seen, []), "unclear-state");
       t.equal(judgeFault(before, after, seen, ["quantity"]), "legal");
     }
   },

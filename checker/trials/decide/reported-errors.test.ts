@@ -54,7 +54,7 @@ t.test("a failed job is undecided until errorIf excludes it", async (t) => {
       { state: "done", result: { pages: 2 } },
     ];
     const failed = { state: "failed", result: null, error: "gave up" };
-    for (const rules of [[], accept]) t.match(judge(before, after, failed, rules), "new-error");
+    for (const rules of [[], accept]) t.match(judge(before, after, failed, rules), "unclear-state");
     t.equal(
       judge(before, after, failed, accept, () => false),
       "legal",
@@ -79,11 +79,11 @@ t.test("the data next to a known error has the usual rules", async (t) => {
 t.test("a job that fails when it runs again is no failing read", async (t) => {
   const ready = (pages: number) => ({ id: "ID", status: "ready", output: { pages } });
   const failed = { id: "ID", status: "failed", output: null, error: "gave up" };
-  t.match(judge(ready(1), ready(2), failed, []), "new-error");
+  t.match(judge(ready(1), ready(2), failed, []), "unclear-state");
 });
 
 t.test("an error counts in the read of a new object or of an empty list", async (t) => {
   const crash = { code: 500, data: null, error: "db down" };
-  t.match(judge([{ n: 0 }], [{ n: 1 }, file], [{ n: 0 }, crash], []), "new-error");
-  t.equal(judge({ code: 0, data: [] }, { code: 0, data: [1] }, crash, []), "new-error");
+  t.match(judge([{ n: 0 }], [{ n: 1 }, file], [{ n: 0 }, crash], []), "unclear-state");
+  t.equal(judge({ code: 0, data: [] }, { code: 0, data: [1] }, crash, []), "unclear-state");
 });

@@ -1,4 +1,4 @@
-// Users keep these names in their baselines, so they must not change. A name is `CODE, OPERATION, SUBJECT`.
+// Users keep these names in their baselines, so each must keep accepting its result. A name is `CODE, OPERATION, SUBJECT`.
 import {
   type Damage,
   type Difference,
@@ -28,17 +28,45 @@ import { isSign } from "./recorded-failures.ts";
 import type { Scene } from "./scene.ts";
 import { type Code, table } from "./table.ts";
 
+/** Earlier releases had more codes, and the baselines of their users have those. */
+const formerCodes: Readonly<Record<string, readonly string[]>> = {
+  "odd-response": ["new-rejection", "mixed-read"],
+  "possible-repeat": ["double-success", "retried-effect", "repeated-entry"],
+  "missing-entry": ["best-effort"],
+  "unclear-state":
+    "unclear-response new-error blocked-retry mixed-rows shifted-time vanished-data noisy-number later-state".split(
+      " ",
+    ),
+  "overlapped-work": ["started-work", "shared-field"],
+  unconfirmed: ["no-recurrence", "unconfirmed-outage"],
+  "not-compared": ["unreliable-read", "no-response"],
+  "outdated-setting": ["changed-order", "unused-rule"],
+  // The application's word for a failure is the same with and without undone work.
+  "new-value": ["gave-up"],
+};
+
+const responseKinds: Partial<Record<NonNullable<Difference["source"]>, string>> = {
+  successes: "double-success",
+  repeat: "double-success",
+  results: "equal-results",
+};
+
 export function resultName(difference: Labelled, code: Code, scene: Scene): string {
   const { pair, plan, partial, signs } = scene;
   if (code === "partial-write") return `${code}, ${partial}`;
-  const who = whoIn(pair, plan);
+  if (table[code].outcome === "finding") return findingName(difference, scene);
   const { responseTo: read = difference.read } = scene.trial.reads[difference.read] ?? {};
-  if (isOfResponse(difference) || code === "mixed-read")
-    return `${code}, ${who}, ${readName({ read }, plan)}`;
-  if (table[code].outcome === "finding")
-    return `${damageOf(difference)}, ${who}, ${placeName(difference, plan)}`;
-  const named = code === "gave-up" && !isSign(difference, scene) ? signs[0] : difference;
-  return `${code}, ${who}, ${subjectOf(named ?? difference, scene)}`;
+  const named = (code === "gave-up" && !isSign(difference, scene) && signs[0]) || difference;
+  const subject = code === "odd-response" ? readName({ read }, plan) : subjectOf(named, scene);
+  return `${code}, ${whoIn(pair, plan)}, ${subject}`;
+}
+
+/** A finding is named after its damage. */
+export function findingName(difference: Difference, { pair, plan }: Scene): string {
+  const { source } = difference;
+  const kind = (source && responseKinds[source]) ?? damageOf(difference);
+  const place = isOfResponse(difference) ? readName(difference, plan) : placeName(difference, plan);
+  return `${kind}, ${whoIn(pair, plan)}, ${place}`;
 }
 
 /** One call can damage other fields in each pair, so the findings of forced orders have its name. */
@@ -77,9 +105,10 @@ export function acceptsPartial(f: string | undefined, plan: ExplorationLine): bo
   );
 }
 
-/** The application's word for a failure is the same with and without undone work. */
 export function isInBaseline(name: string, { baseline = [] }: ExplorationLine): boolean {
-  return baseline.includes(name) || baseline.includes(name.replace(/^new-value/, "gave-up"));
+  const [code = ""] = name.split(",");
+  const codes = [code, ...(formerCodes[code] ?? [])];
+  return codes.some((one) => baseline.includes(one + name.slice(code.length)));
 }
 
 /** A campaign names a finding after its damage and its pair or fault. */

@@ -1,7 +1,6 @@
 import t from "tap";
 import { createRandom } from "../../testing/random.ts";
 import { sweepSize } from "../../testing/sweeps.ts";
-import { isColumnOf } from "../normalize/names.ts";
 import { exploreGenerated } from "../testing/explore-generated.ts";
 import { applicationOf, type Behaviour, behaviours } from "../testing/generated-applications.ts";
 import { races } from "../testing/generated-races.ts";
@@ -62,25 +61,21 @@ t.test("the names of its results accept a behaviour, and no other damage", async
   }
 });
 
-t.test("a worker excuses a field only if it names the field's whole words", async (t) => {
-  const { application } = caseOf(0);
-  const verdictWith = (prefix: string) =>
-    exploreGenerated(application, {
-      ...(races["keeps a number that a worker had committed"] as Behaviour),
-      actors: { committed: ({ count }) => ["UPDATE", prefix + count] },
-    }).verdict;
-
-  t.equal(verdictWith("job_"), "valid");
-  t.not(verdictWith("ac"), "valid");
-  t.ok(isColumnOf("job_startedat", "startedAt"));
-  t.ok(isColumnOf("job_done_count", "done-count"));
-  t.ok(isColumnOf("step1DoneCount", "doneCount"));
-  t.ok(isColumnOf("lastHTTPId", "id"));
-  t.ok(isColumnOf("done-count", "doneCount"));
-  t.ok(isColumnOf("job_done_count", "done count"));
-  t.notOk(isColumnOf("address_line2", "line1"));
-  t.notOk(isColumnOf("imageURLs", "ls"));
-  t.notOk(isColumnOf("class_", "%"));
+t.test("the lines of an older baseline still accept their results", async (t) => {
+  const { application } = caseOf(1);
+  const cases = { ...behaviours, ...races };
+  for (const [title, line] of Object.entries({
+    "skips a secondary list": `best-effort, act, ${application.names.entries}`,
+    "keeps the slot of a claim": "started-work, race, active",
+    "saves a claim's lock": "shared-field, race, pid",
+    "moves a time by hours": "shifted-time, act, ends",
+    "accepts the same request twice, where it refuses a second": "double-success, race, act",
+  })) {
+    const { verdict } = exploreGenerated(application, cases[title] as Behaviour, {
+      baseline: [line],
+    });
+    t.equal(verdict, "valid", title);
+  }
 });
 
 t.test("an accepted failure accepts no other word, and no new number next to it", async (t) => {
@@ -149,9 +144,9 @@ t.test("a rule that is malformed or names nothing gets a warning", async (t) => 
 
   t.same(
     warned(false),
-    ["stat=failed", "pay=partial", "a == b"].map((one) => `unused-rule, ${one}`),
+    ["stat=failed", "pay=partial", "a == b"].map((one) => `outdated-setting, ${one}`),
   );
-  t.same(warned(true), ["unused-rule, a == b"]);
+  t.same(warned(true), ["outdated-setting, a == b"]);
 });
 
 t.test("the guesses match whole words, and are listed", async (t) => {

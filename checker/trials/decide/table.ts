@@ -1,11 +1,10 @@
-// The first row that applies decides a difference. The worst difference decides its trial.
-import { type Difference, damageOf, growthOf, stateDamageOf } from "../compare/differences.ts";
-import { suggests } from "../normalize/names.ts";
-import { isItem, listNameOf, nameOf } from "../normalize/places.ts";
+// The first row that applies decides a difference. The worst difference decides its trial. Only a response can be a warning, because
+// every other difference has lasted until the final snapshot.
+import { damageOf, growthOf } from "../compare/differences.ts";
 import { isMissingEntry, isUnpromised } from "./best-effort.ts";
-import { isMixedRead, isStartedWork, mayBeStartedWork } from "./interleavings.ts";
-import { type Labelled, mostAt } from "./labels.ts";
-import { showsLaterState } from "./later-state.ts";
+import { doubtAbout, mayRepeat } from "./doubts.ts";
+import { isMixedRead, mayBeOverlappedWork } from "./interleavings.ts";
+import { isRepeatedEffect, type Labelled } from "./labels.ts";
 import { isSign, replacesOldData } from "./recorded-failures.ts";
 import type { Scene } from "./scene.ts";
 
@@ -24,54 +23,23 @@ type Rule = Row & { readonly applies: (difference: Labelled, scene: Scene) => un
 
 export type Code =
   | "server-error"
-  | "new-rejection"
-  | "double-success"
-  | "equal-results"
-  | "mixed-read"
+  | "odd-response"
+  | "possible-repeat"
+  | "missing-entry"
+  | "unclear-state"
   | "wrong-response"
-  | "started-work"
-  | "shared-field"
-  | "best-effort"
-  | "unclear-response"
   | "unreadable-data"
-  | "new-error"
-  | "blocked-name"
-  | "blocked-retry"
-  | "retried-effect"
+  | "overlapped-work"
   | "repeated-effect"
   | "stray-effect"
-  | "failed-check"
-  | "mixed-rows"
-  | "shifted-time"
-  | "vanished-data"
-  | "noisy-number"
-  | "later-state"
+  | "illegal-state"
   | "lost-data"
-  | "repeated-entry"
   | "repeated-data"
   | "gave-up"
   | "new-value"
-  | "partial-write"
-  | "illegal-state";
+  | "partial-write";
 
 export const table: Readonly<Record<Code, Rule>> = {
-  "double-success": {
-    outcome: "finding",
-    meaning:
-      "Both requests of a race succeed, although the controls [reject the second one](explore-reference.md#responses)",
-    example: "Two buyers get the last seat.",
-    advice:
-      "Check and write in one statement, or lock the row first. If a repeat may succeed, make the operation `idempotent`",
-    applies: ({ source }) => source === "successes",
-  },
-  "equal-results": {
-    outcome: "finding",
-    meaning:
-      "Both requests of a race return the same `value`, although their values differ in every control",
-    example: "Two invoices get the same number.",
-    advice: "Take the value from a sequence, or from the statement that changes it",
-    applies: ({ source }) => source === "results",
-  },
   "server-error": {
     outcome: "finding",
     meaning:
@@ -80,65 +48,51 @@ export const table: Readonly<Record<Code, Rule>> = {
     advice: "Retry the transaction, or return status 409",
     applies: ({ source }) => source === "status",
   },
-  "new-rejection": {
+  "odd-response": {
     outcome: "warning",
     meaning:
-      "In a race, a request gets a rejection that it never gets in the controls. Statuses 409, 412 and 429 do not count",
+      "In a race, a request gets a rejection that it never gets in the controls, apart from statuses 409, 412 and 429. Or a read returns a mix of the old and the new state",
     example: "An edit gets status 404 during another edit.",
-    advice: "If clients expect this response, add it to the operation's `rejected`",
-    applies: ({ source }) => source === "rejection",
+    advice:
+      "If clients expect a rejection, add it to the operation's `rejected`. If they need a consistent read, use one statement or one snapshot",
+    applies: (one, scene) => one.source === "rejection" || isMixedRead(one, scene),
   },
-  "mixed-read": {
-    outcome: "warning",
-    meaning: "A read that takes part in a race returns a mix of the old and the new state",
-    example: "A ticket is still `open`, but already shows its resolution.",
-    advice: "If clients need a consistent response, read it in one statement or one snapshot",
-    applies: isMixedRead,
+  "possible-repeat": {
+    outcome: "undecided",
+    meaning: "Something has happened twice, and [the repeat may be harmless](#possible-repeats)",
+    example: "The application sends an email again after it has lost the provider's response.",
+    advice:
+      "Say whether it may repeat: with `atMostOnce` in a stand-in's route, `idempotent` in an operation, or `required` in a read",
+    applies: mayRepeat,
   },
-  "wrong-response": {
-    outcome: "finding",
-    meaning: "In a race of two reads, one gets a response that it never gets in the controls",
-    example: "A search returns the results of another user's search.",
-    advice: "Look for a variable or a client that all requests of one process share",
-    applies: (one, scene) =>
-      scene.trial.reads[one.read]?.responseTo &&
-      (one.source ?? "text") === "text" &&
-      !isNoisy(one, scene),
-  },
-  "started-work": {
-    outcome: "warning",
-    meaning:
-      "A request arrives between two commits of a worker, and a field differs whose [name matches](#names-that-can-let-damage-pass) a column that the worker had already written",
-    example: "A job is `cancelled`, and has `startedAt`.",
-    advice: "That is usual if a request may change a running job",
-    applies: isStartedWork,
-  },
-  "shared-field": {
+  "missing-entry": {
     outcome: "undecided",
     meaning:
-      "A request arrives between two commits of a worker, and a field differs that [both have written](#fields-that-a-worker-and-a-request-both-write). The controls do not show whether an update is lost",
-    example: "A worker and a cancellation each raise `version`.",
-    advice:
-      "The worker and the request both write that field. Accept this result if the later write keeps the earlier one's change",
-    applies: mayBeStartedWork,
-  },
-  "best-effort": {
-    outcome: "warning",
-    meaning:
-      "After a fault, a [list that is not `required`](explore-calls.md#best-effort-reads) lacks only the operation's new entry",
+      "After a fault, [a list](explore-calls.md#missing-entries) lacks only the operation's new entry. Or an outside effect is missing that the operation does not declare",
     example: "A post exists, but the feed lacks it.",
-    advice: "If the list must be complete, make its read `required`, or declare the effect",
+    advice:
+      "If it must be there, give the read `required: true`, or declare the effect. If a list may lack entries, give its read `required: false`",
     applies: (one, scene) =>
       !one.source && (isUnpromised(one, scene) ? growthOf(one) < 0 : isMissingEntry(one, scene)),
   },
-  "unclear-response": {
+  "unclear-state": {
     outcome: "undecided",
+    meaning: "A correct application [could cause this difference too](#unclear-states)",
+    example: "`attempts` is 2 instead of 1.",
+    advice: "Accept this result if the application intends that state",
+    applies: doubtAbout,
+  },
+  "wrong-response": {
+    outcome: "finding",
     meaning:
-      "The operation has `ambiguousOk`, so its response does not prove success. The state is wrong if the request succeeded, but not if it failed",
-    example:
-      "A form redirects to the same page after a success and after an error, and its data is not saved.",
-    advice: "If the operation's `ok` excludes all failures, remove `ambiguousOk`",
-    applies: (_, { mayHaveFailed }) => mayHaveFailed,
+      "Two racing requests get [responses](explore-reference.md#responses) that they never get in the controls: two successes, the same `value`, or the data of another read",
+    example: "Two buyers get the last seat.",
+    advice:
+      "Check and write in one statement, or lock the row first. For two reads, look for a variable that all requests share",
+    applies: ({ read, source = "text" }, { trial }) =>
+      source === "successes" ||
+      source === "results" ||
+      (source === "text" && trial.reads[read]?.responseTo),
   },
   "unreadable-data": {
     outcome: "finding",
@@ -147,113 +101,42 @@ export const table: Readonly<Record<Code, Rule>> = {
     advice: "Look for the read's error in the service's log",
     applies: (one) => damageOf(one) === "unreadable-data",
   },
-  "new-error": {
+  "overlapped-work": {
     outcome: "undecided",
     meaning:
-      "The response to a read matches your `errorIf` expression, with an error that no control has",
-    example: "A failed job has the field `error`.",
+      "A request has run [between two commits of a worker](#a-request-between-two-commits-of-a-worker), so no control shows the right state",
+    example: "A job is `cancelled`, and has `startedAt`.",
     advice:
-      "If that error is harmless, as in the record of a failed job, exclude it from `errorIf`",
-    applies: ({ source }) => source === "errorIf",
-  },
-  "blocked-name": {
-    outcome: "finding",
-    meaning: "The name of a deleted or renamed object cannot be used again",
-    example: "The folder of a deleted project remains, so a new project cannot have that name.",
-    advice: "Clean up after the error, or let the creation replace what is left",
-    applies: ({ source }) => source === "name",
-  },
-  "blocked-retry": {
-    outcome: "undecided",
-    meaning:
-      "After a fault, the operation had no effect, and Whitewater's retry of it keeps failing",
-    example: "The failed request still holds a lock.",
-    advice: "A lock may expire later. If so, raise `timeouts.recovery`",
-    applies: ({ source }) => source === "retry",
-  },
-  "retried-effect": {
-    outcome: "warning",
-    meaning:
-      "Whitewater's retry of a failed operation repeats an outside effect. The operation is not `idempotent`, and the effect is not for an object from an earlier step, so the retry counts as a new request",
-    example: "A sign-up fails after sending its email, and the retry sends a second email.",
-    advice: "If clients may retry this operation, make it `idempotent`",
-    applies: (one, scene) => one.source === "retried effect" && isOwnRetry(one, scene),
+      "The request ran between two commits of the worker. Accept this result if the half-done job explains that value",
+    applies: mayBeOverlappedWork,
   },
   "repeated-effect": {
     outcome: "finding",
-    meaning:
-      "An outside effect happens more often than in any control. After a fault, this applies only to routes with `atMostOnce`",
+    meaning: "An outside effect happens more often than in any control",
     example: "A commit fails after the charge, and the retry charges the order again.",
     advice: "Send an idempotency key, or record the effect before you cause it",
-    applies: (one, scene) =>
-      scene.trial.reads[one.read]?.promisedBy &&
-      one.observed.length > Math.max(1, mostAt(one, scene)),
+    applies: isRepeatedEffect,
   },
   "stray-effect": {
-    outcome: "warning",
+    outcome: "undecided",
     meaning:
-      "After a fault, an outside effect has happened, but the operation that caused it has not taken effect",
+      "An outside effect has happened that [the control lacks](explore-calls.md#stray-effects), usually because the operation then failed",
     example: "The card is charged, but the order is unpaid.",
-    advice: "Make sure that the application undoes the effect, or finishes the operation",
+    advice:
+      "Undo the effect, or finish the operation. If clients retry the operation until it succeeds, make it `idempotent`",
     applies: isUnpromised,
   },
-  "failed-check": {
+  "illegal-state": {
     outcome: "finding",
     meaning:
-      "The `expect` of a lookup is false, a command in `check` prints an extra line, or a stand-in has an extra effect",
-    example: "The check prints an order without lines.",
-    advice: "Compare the check's output with that of a control",
+      "The `expect` of a lookup is false, a command in `check` prints an extra line, a stand-in has an extra effect, or the name of a deleted object cannot be used again. A difference that fits no row also gets this code",
+    example: "Two likes at once count as one.",
+    advice:
+      "For a race, read and write in one statement, or lock the row first. For a fault, look for an ignored error",
     applies: (one, { trial }) =>
       one.source === "expect" ||
+      one.source === "name" ||
       (trial.reads[one.read]?.isStrict && damageOf(one) === "extra-effect"),
-  },
-  "mixed-rows": {
-    outcome: "undecided",
-    meaning:
-      "The items of a list have no unique values, and their fields have the usual values, but in the wrong items",
-    example: "The wrong line of a cart has the new quantity.",
-    advice: "If a field only orders the items, add it to `explore.ignore`",
-    applies: ({ source }) => source === "rows",
-  },
-  "shifted-time": {
-    outcome: "undecided",
-    meaning:
-      "A [time](explore-reference.md#times) differs from the controls by more than ten minutes, but is equal when rounded to days",
-    example: "A meeting was moved by an hour, but still has its old end time.",
-    advice: "If the time only says when to try again, add it to `explore.ignore`",
-    applies: ({ source }) => source === "time",
-  },
-  "vanished-data": {
-    outcome: "undecided",
-    meaning:
-      "The operation moves data, and after a fault the data is in neither the old nor the new place",
-    example: "A concert has left the drafts, and the public list lacks it.",
-    advice: "If the new place is no mere log, make its read `required`",
-    applies: ({ source }) => source === "move",
-  },
-  "noisy-number": {
-    outcome: "undecided",
-    meaning:
-      "A number differs, and [its name](#names-that-turn-a-finding-into-an-undecided-result) suggests that it measures a duration or counts retries",
-    example: "`attempts` is 2 instead of 1.",
-    advice: "A correct application may record that a call waited or was retried",
-    applies: (one, scene) =>
-      isNoisy(one, scene) && !(scene.signs[0] && one.label === "not applied"),
-  },
-  "later-state": {
-    outcome: "undecided",
-    meaning:
-      "After a race, the only difference is that a list lacks the intermediate state between the two requests",
-    example:
-      "After two quick edits, a background job records the second title twice, and never the first.",
-    advice: "A background job may have seen only the later call",
-    applies: ({ source }, scene) =>
-      !scene.hasFault &&
-      !source &&
-      showsLaterState(
-        scene.differences.filter((one) => !isNoisy(one, scene) && !isMixedRead(one, scene)),
-        scene,
-      ),
   },
   "lost-data": {
     outcome: "finding",
@@ -261,20 +144,6 @@ export const table: Readonly<Record<Code, Rule>> = {
     example: "A rename saves the whole row, and so undoes an edit.",
     advice: "Look for a write, a cache or a job that relies on data from before the other call",
     applies: ({ label }) => label === "lost",
-  },
-  "repeated-entry": {
-    outcome: "undecided",
-    meaning:
-      "After a fault, a list has a duplicate item, and [the list's name](#names-that-turn-a-finding-into-an-undecided-result) suggests that it is a log",
-    example: "`history` has two entries for one payment.",
-    advice:
-      "That list may have an entry for each attempt. If it must not, make its read `required`",
-    applies: (one, { hasFault, trial }) =>
-      hasFault &&
-      one.label === "repeated" &&
-      isItem(one) &&
-      !trial.reads[one.read]?.isRequired &&
-      suggests(listNameOf(one), "log"),
   },
   "repeated-data": {
     outcome: "finding",
@@ -309,32 +178,11 @@ export const table: Readonly<Record<Code, Rule>> = {
     advice: "Use one transaction. The line below accepts every partial write of this operation",
     applies: (_, { partial }) => partial,
   },
-  "illegal-state": {
-    outcome: "finding",
-    meaning: "Any other difference",
-    example: "Two likes at once count as one.",
-    advice:
-      "For a race, read and write in one statement, or lock the row first. For a fault, look for an ignored error",
-    applies: () => true,
-  },
 };
 
 export function codeOf(difference: Labelled, scene: Scene): Code {
   const codes = Object.keys(table) as Code[];
-  return codes.find((code) => table[code].applies(difference, scene)) as Code;
-}
-
-function isNoisy(difference: Difference, { pair }: Scene): boolean {
-  const name = nameOf(difference);
-  const mayGrow = suggests(name, "measure") || (pair.kind !== "race" && suggests(name, "version"));
-  return mayGrow && !isItem(difference) && stateDamageOf(difference) === "wrong-number";
-}
-
-/** Whether Whitewater's retry was just a second request: the operation is not idempotent, and no earlier step made the object. */
-function isOwnRetry({ path }: Labelled, { trial, pair }: Scene): boolean {
-  const owners = path.at(-1)?.match(/(?<=‹|^\[id )[^.#›\]]+/g) ?? [];
-  const own = [pair.operations[0], "key", "user"];
-  return !trial.followUp?.isIdempotent && owners.every((one) => own.includes(one));
+  return codes.find((code) => table[code].applies(difference, scene)) ?? "illegal-state";
 }
 
 /** Undone work explains none of these. */

@@ -1,5 +1,5 @@
 // All that Whitewater guesses from a name. Ids and times help to normalize a response. A guess from the words of a name can
-// otherwise only turn a finding into an undecided result. Only `isColumnOf` can turn one into a warning, namely `started-work`.
+// otherwise only turn a finding into an undecided result.
 import type { Value } from "./values.ts";
 
 type Guess = {
@@ -77,24 +77,16 @@ export function writtenWordsOf({ text }: { readonly text: string }): string[] {
   return words;
 }
 
-/** Whether a word of a statement may be the column of a field, as `job_started_at` is for `startedAt`. */
-export function isColumnOf(word: string, field: string): boolean {
-  const parts = word.split(/[_-]|(?<=[a-z\d])(?=[A-Z])|(?=[A-Z](?!s$)[a-z])/).filter(Boolean);
-  const wanted = plain(field.replace(/[^\p{L}\p{N}]/gu, ""));
-  return parts.some((_, at) => plain(parts.slice(at).join("")) === wanted);
-}
-
 /** The same for `startedAt` and `started_at`. */
 export function plain(name: string): string {
   return name.toLowerCase().replaceAll("_", "");
 }
 
-/** What Whitewater guesses about a field that has this value. The trial has masked a secret before it was recorded. */
-export function guessesAbout(name: string, { type, text }: Value): string[] {
+/** What Whitewater guesses about a field that has this value. */
+export function guessesAbout(name: string, { type }: Value): string[] {
   return Object.values(guesses)
     .filter(({ words, types }) => types.includes(type) && words.test(wordsOf(name)))
-    .map(({ meaning }) => meaning)
-    .concat(text === '"***"' ? "may be a secret" : []);
+    .map(({ meaning }) => meaning);
 }
 
 /** `lastHTTPError2` and `last_http_error` have the same words. */

@@ -110,10 +110,10 @@ function timeText(time: string, field: string, atMs: number | undefined): string
     : `${anyTime} ${plural(Math.abs(days), "day")} ${days > 0 ? "ahead" : "ago"})`;
 }
 
-/** To the minute. A time without a zone counts as UTC. */
+/** To the second. A time without a zone counts as UTC. */
 function msOf(time: string): number {
   if (/^[\d.]+$/.test(time)) return Number(time.slice(0, 10)) * 1000;
-  const iso = time.match(/^\d{4}-..-..(.\d\d:\d\d)?/)?.[0].replace(/.(\d\d:\d\d)/, "T$1Z");
+  const iso = time.match(/^\d{4}-..-..(.\d\d:\d\d(:\d\d)?)?/)?.[0].replace(/.(\d\d:.*)/, "T$1Z");
   const [, sign = "+", hours = 0, minutes = 0] = /:.*([+-])(\d\d):?(\d\d)?$/.exec(time) ?? [];
   const zoneMs = Number(`${sign}1`) * (60 * Number(hours) + Number(minutes)) * 60_000;
   return Date.parse(iso ?? `${time} GMT`) - zoneMs;

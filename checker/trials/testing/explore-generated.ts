@@ -73,7 +73,7 @@ function linesOfTwo(
   actors: Actors,
   plan: object,
 ): Lines {
-  const { readers = 0, isIdempotent } = actors;
+  const { readers = 0, isIdempotent, isBetweenCommits, isRepeat, committed } = actors;
   const roles = [0, 1].map((slot) => (slot + readers > 1 ? "read" : "write"));
   const operations = roles.map((role) => (role === "read" ? "main" : "act"));
   const pair = { name: operations.join("+"), kind: "race", operations, roles };
@@ -106,8 +106,8 @@ function linesOfTwo(
       const name = `${responsePrefix}${readers === 2 && slot === 1 ? "#2" : ""} to main`;
       reads[name] = { body: seen["main"]?.["body"], responseTo: "main" };
     }
-    const words = { committed: actors.committed?.(application.names), requested: actors.requested };
-    lines.push(["trial", { id, pair: pair.name, isControl, setup: [], calls, ids: {}, ...words }]);
+    const trial = { id, pair: pair.name, isControl, setup: [], calls, ids: {} };
+    lines.push(["trial", { ...trial, isBetweenCommits, isRepeat, committed }]);
     lines.push(["snapshot", { trial: id, isSettled: true, reads }]);
   }
   return lines;

@@ -137,10 +137,12 @@ export type Actors = {
   /** What the reader in a slot gets. `order` is that of a control. */
   readonly response?: (application: Application, slot: number, order?: string) => World;
   readonly isIdempotent?: true;
-  /** The words of the statements that a held worker had committed. */
-  readonly committed?: (names: Application["names"]) => string[];
-  /** The words of the request's writes in that race. */
-  readonly requested?: string[];
+  /** In the race, the second runs between two commits of the first. */
+  readonly isBetweenCommits?: true;
+  /** Both send the same request. */
+  readonly isRepeat?: true;
+  /** What an older history has instead of `isBetweenCommits`. */
+  readonly committed?: string[];
   /** What a control leaves if the second actor goes first, where that differs from the other order. */
   readonly reversed?: Partial<World>;
   /** Further fields for the effects at the stand-in. */
@@ -154,7 +156,7 @@ export const done =
   ({ after, before }: Application): World => ({ ...after, ...change(after, before) });
 export const twice = <Item>(items: Item[]): Item[] => [...items, ...items];
 const orNoisy = (code: Code) => (names: Application["names"]) =>
-  measures.includes(names.count) ? "noisy-number" : code;
+  measures.includes(names.count) ? "unclear-state" : code;
 const chargedTwice = (value: string) => ({ effects: { charges: { body: twice([value]) } } });
 
 export const behaviours: Readonly<Record<string, Behaviour>> = {
@@ -162,7 +164,7 @@ export const behaviours: Readonly<Record<string, Behaviour>> = {
   "rolls back": { isCorrect: true, due: () => undefined, call: failed, world: old },
   "skips a secondary list": {
     isCorrect: true,
-    due: () => "best-effort",
+    due: () => "missing-entry",
     world: done(() => ({ entries: [] })),
   },
   "charges, and then fails": {
@@ -173,21 +175,21 @@ export const behaviours: Readonly<Record<string, Behaviour>> = {
   },
   "sends its own mail again on a retry": {
     isCorrect: true,
-    due: () => "retried-effect",
+    due: () => "possible-repeat",
     call: failed,
     world: old,
     followUp: chargedTwice("‹act.text›"),
   },
   "keeps a lock for a while": {
     isCorrect: true,
-    due: () => "blocked-retry",
+    due: () => "unclear-state",
     call: failed,
     world: old,
     followUp: { problem: "status 423" },
   },
   "responds alike to a failure": {
     isCorrect: true,
-    due: () => "unclear-response",
+    due: () => "unclear-state",
     call: { isAmbiguous: true },
     world: old,
   },
@@ -203,14 +205,14 @@ export const behaviours: Readonly<Record<string, Behaviour>> = {
   },
   "reports a failed job": {
     isCorrect: true,
-    due: () => "new-error",
+    due: () => "unclear-state",
     world: done(() => ({})),
     main: { isError: true },
   },
   "logs only the later state": {
     isCorrect: true,
     isRace: true,
-    due: () => "later-state",
+    due: () => "unclear-state",
     usual: { entries: [{ of: "‹act.draft›" }, { of: "‹make.title›" }] },
     world: done(() => ({ entries: twice([{ of: "‹make.title›" }]) })),
   },
@@ -220,12 +222,12 @@ export const behaviours: Readonly<Record<string, Behaviour>> = {
     main: { status: 500 },
   },
   "breaks its promise": {
-    due: () => "failed-check",
+    due: () => "illegal-state",
     world: done(() => ({})),
     main: { checks: { act: false } },
   },
   "keeps the freed name": {
-    due: () => "blocked-name",
+    due: () => "illegal-state",
     world: done(() => ({})),
     followUp: { problem: "status 409" },
   },
@@ -245,16 +247,16 @@ export const behaviours: Readonly<Record<string, Behaviour>> = {
     world: old,
     followUp: { ...chargedTwice("‹act.text›"), isIdempotent: true },
   },
-  "swaps two rows": { due: () => "mixed-rows", world: done(() => ({ seats: [2, 1] })) },
-  "moves a time by hours": { due: () => "shifted-time", world: done(() => ({ hour: 14 })) },
+  "swaps two rows": { due: () => "unclear-state", world: done(() => ({ seats: [2, 1] })) },
+  "moves a time by hours": { due: () => "unclear-state", world: done(() => ({ hour: 14 })) },
   "miscounts next to an id": {
     isRace: true,
     due: () => "illegal-state",
     world: done(() => ({ likes: 1 })),
   },
-  "drops what it moves": { due: () => "vanished-data", world: done(() => ({ to: [] })) },
+  "drops what it moves": { due: () => "unclear-state", world: done(() => ({ to: [] })) },
   "drops what it moves, and fails": {
-    due: () => "vanished-data",
+    due: () => "unclear-state",
     call: failed,
     world: done(() => ({ to: [] })),
   },
@@ -269,7 +271,7 @@ export const behaviours: Readonly<Record<string, Behaviour>> = {
     world: done(() => ({ parts: [] })),
   },
   "repeats an insert": {
-    due: (names) => (logs.includes(names.entries) ? "repeated-entry" : "repeated-data"),
+    due: (names) => (logs.includes(names.entries) ? "possible-repeat" : "repeated-data"),
     world: done(({ entries }) => ({ entries: twice(entries) })),
   },
   "repeats an insert in a race": {

@@ -54,7 +54,7 @@ const viewing = (inRace: readonly number[], atEnd = 3): Partial<Behaviour> => ({
   },
 });
 
-const claimed: Actors = { committed: ({ state, count }) => ["UPDATE", "SET", state, count] };
+const claimed: Actors = { isBetweenCommits: true };
 
 /** A worker has committed a field. Both orders leave the same value in it, and the race leaves another. */
 const claiming = (
@@ -65,21 +65,25 @@ const claiming = (
 ): Partial<Behaviour> => ({
   usual: { more: { [field]: usual } },
   world: done(() => ({ more: { [field]: inRace } })),
-  actors: { committed: () => [field], ...actors },
+  actors: { ...claimed, ...actors },
 });
 
 /** The request writes that field too. With two usual values, each order leaves one. */
 const sharing = (field: string, [usual, reversed = usual]: unknown[], inRace: unknown) =>
-  claiming(field, usual, inRace, { requested: [field], reversed: { more: { [field]: reversed } } });
+  claiming(field, usual, inRace, { reversed: { more: { [field]: reversed } } });
 
 export const races: Readonly<Record<string, Behaviour>> = {
   "serves both calls": correct(undefined, {}),
 
-  "accepts both calls, where it refuses a second": wrong("double-success", {
+  "accepts both calls, where it refuses a second": wrong("wrong-response", {
     usual: second(refused(409)),
   }),
-  "accepts both calls, where a second crashes": wrong("double-success", {
+  "accepts both calls, where a second crashes": wrong("wrong-response", {
     usual: second(failed(500)),
+  }),
+  "accepts the same request twice, where it refuses a second": correct("possible-repeat", {
+    usual: second(refused(409)),
+    isRepeat: true,
   }),
   "refuses the loser as usual": correct(undefined, {
     usual: second(refused(422)),
@@ -93,7 +97,7 @@ export const races: Readonly<Record<string, Behaviour>> = {
   "refunds both deletions": wrong("repeated-effect", deletion, chargesTwice),
   "charges both idempotent calls": wrong("repeated-effect", idempotent, chargesTwice),
 
-  "gives out one number twice": wrong("equal-results", {
+  "gives out one number twice": wrong("wrong-response", {
     usual: results("7", "8"),
     calls: results("7", "7"),
   }),
@@ -113,12 +117,12 @@ export const races: Readonly<Record<string, Behaviour>> = {
     usual: second(failed(500)),
     calls: second(failed(500)),
   }),
-  "is unavailable to the loser": correct("new-rejection", { calls: second(failed(503)) }),
-  "is unavailable after the work": correct("new-rejection", unavailable),
-  "is unavailable before the work": correct("new-rejection", unavailable, ({ before }) => before),
-  "reports an error with status 200": correct("new-rejection", { calls: second(failed(200)) }),
+  "is unavailable to the loser": correct("odd-response", { calls: second(failed(503)) }),
+  "is unavailable after the work": correct("odd-response", unavailable),
+  "is unavailable before the work": correct("odd-response", unavailable, ({ before }) => before),
+  "reports an error with status 200": correct("odd-response", { calls: second(failed(200)) }),
 
-  "does not find the object in a race": correct("new-rejection", { calls: second(refused(404)) }),
+  "does not find the object in a race": correct("odd-response", { calls: second(refused(404)) }),
   "reports a conflict": correct(undefined, { calls: second(refused(409)) }),
   "reports a stale version": correct(undefined, { calls: second(refused(412)) }),
   "limits the rate": correct(undefined, { calls: second(refused(429)) }),
@@ -139,7 +143,7 @@ export const races: Readonly<Record<string, Behaviour>> = {
     readingAWrite((before) => before),
   ),
   "reads half of a write": correct(
-    "mixed-read",
+    "odd-response",
     readingAWrite((before, { parts }) => ({ ...before, parts })),
   ),
   "reads half of a write, and loses its value": wrong(
@@ -152,23 +156,32 @@ export const races: Readonly<Record<string, Behaviour>> = {
     response: ({ after }, slot, order) =>
       order === undefined && slot === 0 ? { ...after, title: "‹make#2.title›" } : after,
   }),
-  "shows both readers the first view": { ...correct("mixed-read", {}), ...viewing([1, 1]) },
-  "shows both readers the second view": { ...correct("mixed-read", {}), ...viewing([2, 2]) },
+  "shows both readers the first view": { ...correct("odd-response", {}), ...viewing([1, 1]) },
+  "shows both readers the second view": { ...correct("odd-response", {}), ...viewing([2, 2]) },
   "shows a reader views that nobody made": { ...wrong("wrong-response", {}), ...viewing([1, 9]) },
   "loses a view": { ...wrong("illegal-state", {}), ...viewing([1, 1], 2) },
 
-  "keeps a number that a worker had committed": correct(
-    "started-work",
-    claimed,
-    done((_, { count }) => ({ count })),
-  ),
-  "keeps the slot of a claim": { ...correct("started-work", {}), ...claiming("active", 0, 1) },
+  "keeps a flag that a worker had committed": {
+    ...correct("overlapped-work", {}),
+    ...claiming("started", false, true),
+  },
+  "keeps a column of a claim, in an older history": {
+    ...correct("overlapped-work", {}),
+    ...claiming("isStarted", false, true),
+    actors: { committed: ["job_is_started"] },
+  },
+  "keeps another column, in an older history": {
+    ...wrong("illegal-state", {}),
+    ...claiming("isStarted", false, true),
+    actors: { committed: ["jobs"] },
+  },
+  "keeps the slot of a claim": { ...correct("overlapped-work", {}), ...claiming("active", 0, 1) },
   "keeps the note of a claim": {
-    ...correct("started-work", {}),
+    ...correct("overlapped-work", {}),
     ...claiming("notes", ["cancelled"], ["claimed", "cancelled"]),
   },
   "keeps the row of a claim": {
-    ...correct("started-work", {}),
+    ...correct("overlapped-work", {}),
     ...claiming("notes", [{ event: "cancelled" }], [{ event: "claimed" }, { event: "cancelled" }]),
   },
   "replaces a note with those of two claims": {
@@ -180,14 +193,14 @@ export const races: Readonly<Record<string, Behaviour>> = {
     ...claiming("notes", ["charged"], ["charged", "charged"]),
   },
   "saves a claim's progress": {
-    ...correct("shared-field", {}),
+    ...correct("overlapped-work", {}),
     ...sharing("progress", [0, 100], 50),
   },
-  "saves a claim's lock": { ...correct("shared-field", {}), ...sharing("pid", [0], 7) },
-  "saves a claim's flag": { ...correct("shared-field", {}), ...sharing("idle", [true], false) },
-  "saves a repeated claim": { ...correct("shared-field", {}), ...sharing("version", [3], 4) },
+  "saves a claim's lock": { ...correct("overlapped-work", {}), ...sharing("pid", [0], 7) },
+  "saves a claim's flag": { ...correct("overlapped-work", {}), ...sharing("idle", [true], false) },
+  "saves a repeated claim": { ...correct("overlapped-work", {}), ...sharing("version", [3], 4) },
   "doubles a number without its claim": {
-    ...wrong("shared-field", {}),
+    ...wrong("overlapped-work", {}),
     ...sharing("price", [7, 8], 6),
   },
   "loses the decrement of a claim": { ...wrong("illegal-state", {}), ...sharing("stock", [8], 9) },
@@ -198,9 +211,14 @@ export const races: Readonly<Record<string, Behaviour>> = {
   ),
 
   "sends a mail twice": wrong("repeated-effect", counted, chargesTwice),
-  "sends no mail": correct(undefined, counted, chargesNothing),
+  "sends a request twice to a route without a value": wrong(
+    "possible-repeat",
+    { charges: { isCounted: true, isUnnamed: true } },
+    chargesTwice,
+  ),
+  "sends no mail": correct("missing-entry", counted, chargesNothing),
   "sends another mail": correct(
-    undefined,
+    "stray-effect",
     counted,
     done(() => ({ charges: ["‹act.text›"] })),
   ),

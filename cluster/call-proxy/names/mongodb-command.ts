@@ -24,7 +24,6 @@ export function nameMongoCommand(command: Document): NamedCall & { readonly labe
   const label = clip(`${verb} ${collection}`.trim(), 70);
   const statements = [command["updates"] ?? command["deletes"] ?? command["ops"] ?? command].flat();
   const shapes = [...new Set(statements.map(describe))].sort().join("; ");
-  // The other collections come first, because the planner reads them from a text that may be cut off.
   const text = [label, others.length > 0 ? `(with ${others.join(", ")})` : "", shapes]
     .filter(Boolean)
     .join(" ");
@@ -32,6 +31,7 @@ export function nameMongoCommand(command: Document): NamedCall & { readonly labe
     label,
     name: `${label} ${shortHash(text)}`,
     text: clip(text),
+    sources: others,
     kind: reads.test(operation) && output.length === 0 ? "read" : "write",
   };
 }

@@ -34,12 +34,14 @@ export function nameCommand(words: readonly string[]): NamedCall {
 
 /** Names MULTI … EXEC after the set of its commands. */
 export function nameTransaction(commands: readonly NamedCall[]): NamedCall {
-  const names = [...new Set(commands.map(({ name }) => name))].sort().join(", ");
+  const parts = [...new Set(commands.map(({ name }) => name))].sort();
+  const names = parts.join(", ");
   const writes = commands.some(({ kind }) => kind === "write");
   return {
     name: `EXEC ${shortHash(names)}`,
     text: clip(`EXEC (${names})`),
     kind: writes ? "write" : "read",
+    parts,
   };
 }
 

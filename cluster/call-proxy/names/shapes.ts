@@ -55,6 +55,12 @@ function isRandom(piece: string): boolean {
 /** `writes` are labels such as `UPDATE user`. Reads are left out, because caches make them come and go. */
 export function nameCommit(writes: ReadonlySet<string>): NamedCall {
   if (writes.size === 0) return { name: "COMMIT", text: "COMMIT", kind: "boundary" };
-  const listed = [...writes].sort().join(", ");
-  return { name: `COMMIT ${shortHash(listed)}`, text: clip(`COMMIT (${listed})`), kind: "write" };
+  const parts = [...writes].sort();
+  const listed = parts.join(", ");
+  return {
+    name: `COMMIT ${shortHash(listed)}`,
+    text: clip(`COMMIT (${listed})`),
+    kind: "write",
+    parts,
+  };
 }

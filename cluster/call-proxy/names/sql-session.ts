@@ -67,9 +67,13 @@ export class SqlSession {
             name: `${first.name.replace(/ [\da-f]{4}$/, "")} ${shortHash([...distinct.keys()].join())}`,
             text: clip([...distinct.values()].map(({ text }) => text).join("; ")),
             kind: first.kind,
+            parts: [...distinct.values()].flatMap(({ name, parts }) => parts ?? name),
+            sources: statements.flatMap(({ sources = [] }) => sources),
           };
     return {
-      named: conflict ? { ...named, error: "conflict" } : named,
+      named: conflict
+        ? { ...named, error: "conflict", isDeadlock: conflict.cause === "deadlock" }
+        : named,
       location: statements[parts.indexOf(first)]?.location,
       marks,
       transaction,
@@ -91,7 +95,7 @@ export class SqlSession {
     return this.#transaction;
   }
 
-  #apply({ name, text, label, role, locks, readsTable, isPure }: Statement): NamedCall {
+  #apply({ name, text, sources, label, role, locks, readsTable, isPure }: Statement): NamedCall {
     if (role === "commit" || role === "rollback") return this.#end(name, text, role === "commit");
     if (role === "begin" || role === "upkeep" || role === "savepoint") {
       if (role === "begin") this.#begin();
@@ -105,9 +109,9 @@ export class SqlSession {
     const open = this.#transaction;
     if (open !== undefined && locks && open.locks.length < writesMax) open.locks.push(label);
     if (open !== undefined && (readsTable || locks === "existing")) open.hasRead = true;
-    if (role === "read") return { name, text, kind: "read" };
+    if (role === "read") return { name, text, sources, kind: "read" };
     if (open !== undefined && open.writes.size < writesMax) open.writes.add(label);
-    return { name, text, kind: isPure ? "read" : open === undefined ? "write" : "step" };
+    return { name, text, sources, kind: isPure ? "read" : open === undefined ? "write" : "step" };
   }
 
   #end(name: string, text: string, isCommit: boolean): NamedCall {

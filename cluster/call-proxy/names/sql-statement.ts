@@ -19,6 +19,7 @@ export type Statement = {
   readonly label: string;
   readonly name: string;
   readonly text: string;
+  readonly sources?: readonly string[];
   readonly role: Role;
   /** Which rows it locks until the end of its transaction. */
   readonly locks?: "new" | "existing" | undefined;
@@ -91,6 +92,7 @@ function describe(template: string): Statement {
     name: isBoundary ? role.toUpperCase() : `${label} ${shortHash(template)}`,
     // The columns that an ORM lists would hide the table and the conditions.
     text: clip(template.replace(/^(select) ((?! from )[^(]){60,}(?= from )/i, "$1 …")),
+    sources: [...new Set(/\b(from|join|using)\b.*/is.exec(template)?.[0].match(/[^\s"`(),.]+/g))],
     role,
     ...access,
     neverWaits: /\b(skip locked|nowait)\b/i.test(template),

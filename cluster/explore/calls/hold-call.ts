@@ -11,7 +11,8 @@ import type { Sent } from "../trials/trial-calls.ts";
 import { markedIn } from "./call-watch.ts";
 import { indexOfHold, type NumberedCall, numbered, type OwnCalls } from "./own-calls.ts";
 import { type RaceCall, raceTrace } from "./race-trace.ts";
-import { type Meeting, wordsOfMeeting } from "./started-work.ts";
+
+const takesEntry = /^(B?[LRSZ]M?POP|B?LMOVE|XREADGROUP|DELETE )/;
 
 export type Order = {
   readonly pair: PlannedPair;
@@ -107,9 +108,9 @@ class ForcedOrder {
     const lateCall = this.#lateCall();
     const hold = { ...this.#order.hold, blocked };
     const meetsRequest = held.isWorker && !other.isWorker;
-    const words = meetsRequest && wordsOfMeeting(this.#meeting());
+    const meeting = meetsRequest && { isBetweenCommits: this.#isBetweenCommits() };
     const trace = raceTrace(this.#trace, this.#order.pair);
-    return { sent, trace, hold, ...(lateCall && { lateCall }), ...words };
+    return { sent, trace, hold, ...(lateCall && { lateCall }), ...meeting };
   }
 
   *#overtake(sending: Routine): Routine {
@@ -262,18 +263,19 @@ class ForcedOrder {
       open.call = { ...open.call, failure };
   }
 
-  #meeting(): Meeting {
-    const [{ calls, slot }] = this.#actors;
-    const [hit, usual = []] = [calls.indexOf(this.#hit as SeenCall), this.#order.calls[slot]];
-    // The poll of a worker may be its claim too.
-    const before = [this.#own.watch.released ?? [], calls.slice(0, hit)].flat();
-    const request = this.#trace.filter((one) => one.slot !== slot);
-    return {
-      worker: { before, rest: calls.slice(hit) },
-      usualRest: usual.slice(indexOfHold(usual, this.#order.hold)),
-      request: request.map(({ call }) => call),
-      blockedAt: request.findIndex(({ isBlocked }) => isBlocked),
-    };
+  /** A request that waits for the worker's lock arrives after the commit that releases it. After its last one, a worker has finished. */
+  #isBetweenCommits(): boolean {
+    const [{ calls, slot }, { blockedAt }] = this.#actors;
+    const commits = ({ kind }: SeenCall) => kind === "write";
+    // The poll of a worker may be its claim too. If it only takes an entry from a queue, it leaves nothing behind.
+    const { released } = this.#own.watch;
+    const claim = released && !takesEntry.test(released.name) ? [released] : [];
+    const before = [...claim, ...calls.slice(0, calls.indexOf(this.#hit as SeenCall))];
+    if (typeof blockedAt !== "object") return before.some(commits);
+    const usual = this.#order.calls[slot] ?? [];
+    const rest = usual.slice(indexOfHold(usual, this.#order.hold));
+    const release = rest.findIndex((call) => commits(call) && call.callee === blockedAt.callee);
+    return rest.findLastIndex(isWrite) > release;
   }
 
   /** The call that was blocked last, or else the first write after the hold. */

@@ -1,6 +1,7 @@
 import t from "tap";
+import { statementsOf } from "../../call-proxy/names/sql-statement.ts";
 import type { SeenCall } from "../../interfaces/named-calls.ts";
-import { firstWriteFrom, startOfTransaction } from "./conflicts.ts";
+import { firstWriteFrom, inConflict, startOfTransaction } from "./conflicts.ts";
 
 function callsOf(...calls: [text: string, kind: SeenCall["kind"]][]): SeenCall[] {
   return calls.map(([text, kind]) => ({ name: text, text, kind, connection: 1 }) as SeenCall);
@@ -19,6 +20,14 @@ t.test("a transaction starts after its BEGIN, and includes its savepoints", asyn
 
   t.equal(startOfTransaction(calls, 6), 3);
   t.equal(firstWriteFrom(calls, 6, []), calls[3]);
+});
+
+t.test("a table counts although the text of its call is cut off", async (t) => {
+  const sql = `SELECT 1 FROM a WHERE ${"b IS NULL OR ".repeat(20)}EXISTS (SELECT 1 FROM jobs)`;
+  const [read] = statementsOf(sql, { isMysql: false, hasEscapes: false });
+
+  t.notMatch(read?.text, "jobs");
+  t.ok(inConflict([read as unknown as SeenCall], callsOf(["UPDATE jobs", "write"])));
 });
 
 t.test("without BEGIN, a transaction starts after the previous one", async (t) => {

@@ -1,4 +1,4 @@
-// Which tables, keys and paths two calls share. That is read from their names and texts, so it only sets priorities and names.
+// Which tables, keys and paths two calls share. That decides which pairs are related, and sets priorities and names.
 import { type SeenCall, savepointStatement } from "../../interfaces/named-calls.ts";
 
 export function isWrite({ kind }: SeenCall): boolean {
@@ -16,15 +16,14 @@ export function labelOf({ name }: Pick<SeenCall, "name">): string {
 
 /** A commit, or the `EXEC` of Redis, lists the writes of its transaction. */
 export function targetsOf(call: SeenCall): string[] {
-  const [, listed] = /^(?:COMMIT|EXEC) \((.*)/.exec(call.text) ?? [];
-  const labels = listed?.replace(/\)$/, "").split(", ") ?? [labelOf(call)];
+  const labels = (call.parts ?? [call.name]).map((name) => labelOf({ name }));
   // The paths under `/charges` name the same objects.
   return labels.map((label) => label.replace(/.* /, "").replace(/^(\/[^/]*).*/, "$1"));
 }
 
 /** Whether the call uses a table, a key or a path that one of the others writes. */
 export function usesWritesOf(call: SeenCall, others: readonly SeenCall[]): boolean {
-  const used = [...targetsOf(call), ...call.text.split(/[\s"`(),.]+/)];
+  const used = [...targetsOf(call), ...(call.sources ?? [])];
   return others.some(
     (one) =>
       isWrite(one) &&

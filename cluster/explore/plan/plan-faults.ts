@@ -53,6 +53,7 @@ export function planFaults(
           text,
           how,
           ...(call.isEmpty && how.endsWith("after") && { evenIfEmpty: true as const }),
+          ...(call.isDeadlock && how === "conflict" && { mayBeImpossible: true as const }),
         };
         return { planned, call, how, rank: rankOf(planned, usualRank(how, call, calls), spec) };
       });

@@ -43,7 +43,7 @@ export function verdictOf(only: string, result: RunResult): TestVerdict {
   const exceptions = Object.entries({ accepted: "accepted result", warning: "warning" }).flatMap(
     ([wanted, noun]) => {
       const { length } = others.filter(
-        ({ outcome, code }) => outcome === wanted && code !== "changed-order",
+        ({ outcome, code }) => outcome === wanted && code !== "outdated-setting",
       );
       return length > 0 ? plural(length, noun) : [];
     },

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { randomInt } from "node:crypto";
 import type { Observation } from "porcupine-ts";
-import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
+import { type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { CommandRecord } from "../../../workloads/clients/run-lines.ts";
 import { backlogLimits, drainDefaultMs } from "../../interfaces/timeouts.ts";
 import { Deadline } from "../../interfaces/utilities/deadline.ts";
@@ -12,6 +12,7 @@ import type { ClassifiedExit } from "../../run/verdict/exits/classify-exit.ts";
 import { rowsIn } from "../../system-files/application/find.ts";
 import { Explorer } from "../explorer.ts";
 import type { ExplorerOptions } from "../explorer-options.ts";
+import { Effects } from "../trials/effects.ts";
 import type { Snapshot } from "../trials/responses.ts";
 import { type Distinction, TrialValues } from "../trials/trial-values.ts";
 import { callAccess } from "./call-access.ts";
@@ -43,20 +44,19 @@ export function* explore(options: ExploreOptions): Routine {
   let restartCount = 0;
   const { baseline = [] } = workload.trials ?? {};
   const prefix = `${subject.name}, `;
-  /** By stand-in: its first request that fits no route. A new boot starts an empty ledger. */
-  const misfits = new Map<string, string>();
+  const effects = new Effects(explorable.effectRoutes, options.readLedger);
 
   function* readShared(): Routine<Snapshot> {
     checked = yield* runAll(options, invariants);
     const outputs = [...(yield* runAll(options, commands)), ...checked].map((one, at) => [
-      `the output of "${one.name}" in ${one.node}`,
+      outputName(one),
       {
         ...observationOf(one),
         ...(checked.includes(one) && { isStrict: true }),
-        ...(commands[at]?.isRequired && { isRequired: true }),
+        isRequired: commands[at]?.isRequired,
       },
     ]);
-    return { ...Object.fromEntries(outputs), ...(yield* readEffects(options, misfits)) };
+    return { ...Object.fromEntries(outputs), ...(yield* effects.read()) };
   }
 
   yield* new Explorer({
@@ -85,12 +85,15 @@ export function* explore(options: ExploreOptions): Routine {
           lines: (one.output ?? "").split("\n"),
         })),
     crash: () => crashSince(options, exitCount),
-    readEffects: () => readEffects(options, misfits),
-    doubtsAboutEffects: () =>
-      [...misfits].map(
-        ([standIn, problem]) =>
-          `the stand-in ${standIn} may have missed effects, because ${problem}. Add or correct a route in \`standIns.${standIn}.routes\``,
-      ),
+    readEffects: () => effects.read(),
+    doubtsAboutEffects: () => effects.doubts(),
+    *readCounters() {
+      const outputs = (yield* runAll(options, commands)).map((one) => [
+        outputName(one),
+        observationOf(one),
+      ]);
+      return { ...Object.fromEntries(outputs), ...(yield* effects.countUnassigned()) };
+    },
     findStatement({ node, text }) {
       const folder = sourceFolderOf(subject.deployment, node);
       return folder && findStatement(folder, text);
@@ -161,37 +164,10 @@ function* drain(
   }
 }
 
-function observationOf({ output, error }: CommandRecord): Observation {
-  return output === undefined ? { problem: `the command ${error}` } : { body: rowsIn(output) };
+function outputName({ name, node }: CommandRecord): string {
+  return `the output of "${name}" in ${node}`;
 }
 
-/** Lists each effect once for each time that it happened, unless its route allows repeats. */
-function* readEffects(
-  { subject, readLedger }: ExploreOptions,
-  misfits: Map<string, string>,
-): Routine<Snapshot> {
-  const snapshot: Snapshot = {};
-  if (readLedger === undefined) return snapshot;
-  const routes = (subject.explorable?.effectRoutes ?? []).filter(
-    ({ mayRepeat, declaredBy }) => !mayRepeat || declaredBy.size > 0,
-  );
-  for (const { name, standIn, isAtMostOnce, mayRepeat, declaredBy } of routes)
-    snapshot[`the ${name} effects at ${standIn}`] = yield* resultOf<Observation>((done) =>
-      readLedger(standIn, (error, ledger) => {
-        const body = (ledger?.effects[name] ?? []).flatMap(([value, count]) =>
-          Array(mayRepeat ? 1 : count).fill(value),
-        );
-        const counted = !isAtMostOnce && !mayRepeat && { isCounted: true as const };
-        // A request that did not fit had no effect. If only repeats count, it must not hide those of all other trials.
-        const isUsable = !mayRepeat && declaredBy.size === 0 && body.length > 0;
-        const problem = error?.message ?? (isUsable ? undefined : ledger?.problem);
-        if (ledger?.problem && !misfits.has(standIn)) misfits.set(standIn, ledger.problem);
-        done(
-          problem === undefined
-            ? { body, isStrict: true, promisedBy: [...declaredBy.keys()], ...counted }
-            : { problem },
-        );
-      }),
-    );
-  return snapshot;
+function observationOf({ output, error }: CommandRecord): Observation {
+  return output === undefined ? { problem: `the command ${error}` } : { body: rowsIn(output) };
 }

@@ -106,7 +106,12 @@ export class Connection {
       yield* this.#call({ name: "BEGIN", text: "BEGIN", kind: "boundary" }, () => atOnce({}));
       const result = yield* body();
       const text = `COMMIT (${steps.join(", ")})`;
-      const call = { name: nameOf("COMMIT", text), text, isEmpty: this.#draft.size === 0 };
+      const call = {
+        name: nameOf("COMMIT", text),
+        text,
+        parts: steps,
+        isEmpty: this.#draft.size === 0,
+      };
       yield* this.#call({ ...call, kind: steps[0] ? "write" : "boundary" }, () => {
         this.#end(true);
         return atOnce({});

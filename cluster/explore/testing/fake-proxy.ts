@@ -19,6 +19,8 @@ type Hit = CallFault | "paused";
 export class FakeProxy implements CallProxy {
   /** By service. */
   readonly kills: Record<string, number> = {};
+  /** Whether its conflicts are deadlocks. */
+  mayDeadlock = false;
   readonly #clock: Clock;
   #log: SeenCall[] = [];
   readonly #failedLater: SeenCall[] = [];
@@ -80,7 +82,7 @@ export class FakeProxy implements CallProxy {
     const call: SeenCall = {
       ...{ callee: "db", node: caller, connection: 1, atMs: this.#clock.wallMs(), text: name },
       ...{ marks: [], responseMarks: [], isEmpty: false },
-      ...(kind === "step" && { error: "conflict" as const }),
+      ...(kind === "step" && { error: "conflict" as const, isDeadlock: this.mayDeadlock }),
       ...given,
     };
     const before = yield* this.#hit(call, false);

@@ -156,6 +156,7 @@ const commit = {
   caller: "api",
   name: "COMMIT c0c0",
   text: "COMMIT (UPDATE posts)",
+  parts: ["UPDATE posts"],
   kind: "write",
 } as const;
 

@@ -31,6 +31,7 @@ export type WalletShape = {
   readonly [Name in keyof typeof walletChoices]: (typeof walletChoices)[Name][number];
 } & {
   readonly hasRestartPolicy?: boolean;
+  readonly mayDeadlock?: boolean;
   /** Before its transaction, `buy` charges a card at a stand-in under this value. */
   readonly charges?: "name" | "item";
   /** Some request has not fit this kind of route at the stand-in. */
@@ -74,6 +75,7 @@ export class Wallets {
     this.#shape = shape;
     this.#clock = clock;
     this.proxy = new FakeProxy(clock);
+    this.proxy.mayDeadlock = shape.mayDeadlock === true;
     new Interpreter(clock).spawn(this.#work());
   }
 

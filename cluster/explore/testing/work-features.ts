@@ -78,7 +78,7 @@ export function polledTotals(how: "read and write" | "increment"): Feature {
 /** A worker claims a job, and finishes it in a second commit. Its owner may cancel it in between. */
 export function longJobs(
   how: "finish anyway" | "finish if running" | "count anyway" | "claim in a transaction",
-  cancelHow?: "logs first" | "saves the row",
+  cancelHow?: "saves the row",
 ): Feature {
   function* poll(sql: Connection): Routine {
     for (const { id } of yield* sql.select("things", { state: "queued" })) {
@@ -103,7 +103,6 @@ export function longJobs(
     }
   }
   function* cancel({ sql, id }: Request): Routine<Reply> {
-    if (cancelHow === "logs first") yield* sql.insert("parts", { parent: id });
     return yield* sql.transaction(function* (): Routine<Reply> {
       const [row] = yield* sql.lock("things", { id });
       if (row?.state === "done" || row?.state === "cancelled") return 409;

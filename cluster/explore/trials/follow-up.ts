@@ -5,7 +5,6 @@ import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { Deadline } from "../../interfaces/utilities/deadline.ts";
-import { withoutRepeats } from "./responses.ts";
 import type { SentTrial } from "./send-trials.ts";
 import type { OwnCall } from "./trial-objects.ts";
 import type { TrialRunner } from "./trial-runner.ts";
@@ -20,9 +19,11 @@ export function* followUp(settled: readonly SentTrial[], runner: TrialRunner): R
     if (pair.kind !== "sweep") continue;
     const comparison = seen.compare(pair);
     const own = settled.filter(({ objects }) => objects.pair === pair);
+    const { passed, deviations } = comparison;
+    const whole = [...passed, ...deviations.map(({ trial, order }) => ({ id: trial.id, order }))];
     for (const order of followedOrders(comparison, seen)) {
       const tests = own.filter(({ line }) =>
-        comparison.passed.some((one) => one.id === line.id && one.order === order),
+        whole.some((one) => one.id === line.id && one.order === order),
       );
       const controls = own.filter(({ action }) => action.isControl && action.order === order);
       for (const trial of tests[0] ? [...controls.slice(0, 2), ...tests] : []) {
@@ -70,18 +71,24 @@ function* readEffectsAgain(retried: readonly SentTrial[], runner: TrialRunner): 
     const { followUp, reads = {} } = trialOf(one) ?? {};
     return followUp && Object.values(reads).some(({ promisedBy }) => promisedBy);
   });
+  const differs = ({ objects, line }: SentTrial) =>
+    runner.seen.compare(objects.pair).deviations.some(({ trial }) => trial.id === line.id);
   if (own.length === 0 || runner.mustStop()) return;
   onProgress("waiting for the outside effects of the retries");
   const wait = new Deadline(clock, drain ? 0 : drainMs);
   while (!wait.isDue() && !runner.mustStop()) yield* sleep(Math.min(retryMs, wait.leftMs()));
   yield* runner.drain();
-  const all = withoutRepeats(yield* readEffects());
+  const all = yield* readEffects();
   for (const trial of own) {
     const effects = mapValues(all, (one) => ({
       ...one,
       body: values.reduce(one.body ?? null, trial.line.id),
     }));
-    record(trial, { ...(trialOf(trial)?.followUp as FollowUp), effects }, runner);
+    const done = trialOf(trial)?.followUp as FollowUp;
+    // The retry may have finished the operation that a stray effect belongs to.
+    const mayHeal = done.isIdempotent && differs(trial);
+    const reads = mayHeal && { reads: yield* runner.snapshotOf(trial) };
+    record(trial, { ...done, effects, ...reads }, runner);
   }
 }
 

@@ -27,13 +27,3 @@ export function observationOf({ values, isError, errorHeaders }: LookupResponse)
   // One varying token must not hide the rest of a page.
   return { ...seen, body: typeof body === "string" ? body.split(/\n|(?=<\w)/) : body };
 }
-
-/** After a fault, a repeated effect does no harm unless its route says so. Then only the declared effects of that route count. */
-export function withoutRepeats(snapshot: Snapshot): Snapshot {
-  const entries = Object.entries(snapshot).flatMap(([read, { isCounted, ...seen }]) => {
-    if (!isCounted) return [[read, seen]];
-    const body = Array.isArray(seen.body) ? [...new Set(seen.body)] : seen.body;
-    return seen.promisedBy?.[0] ? [[read, { ...seen, body }]] : [];
-  });
-  return Object.fromEntries(entries);
-}

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { PlannedPair, TrialCall, TrialLine } from "porcupine-ts";
 import {
   type Actor,
@@ -26,7 +27,7 @@ export type Conduct = (
 /** `hold` is that of the schedule, with the calls that were blocked. */
 export type Conducted = Pick<
   TrialLine,
-  "trace" | "miss" | "lateCall" | "failure" | "committed" | "requested"
+  "trace" | "miss" | "lateCall" | "failure" | "isBetweenCommits"
 > &
   Pick<Schedule, "hold"> & { readonly sent: readonly Sent[] };
 
@@ -218,8 +219,12 @@ export class TrialSender {
         ? call
         : { ...call, results: objects.partsOf(result, !action.isOnOneReplica) };
     });
+    const [one, other] = players.map(({ own }) => own);
+    const isSame = isMirrored && one && one.party === other?.party && pair.scenario !== "last";
+    const isRepeat = isSame && isDeepStrictEqual(one.invocation.value, other.invocation.value);
     const line = {
       ...{ id, pair: pair.name, isControl, scenario, setup, calls, ids: objects.ids() },
+      ...(isRepeat && { isRepeat }),
       schedule: { ...schedule, ...(hold && { hold }) },
       ...(schedule.fault !== undefined && { fault: schedule.fault }),
       ...seen,

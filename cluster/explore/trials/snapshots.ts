@@ -7,7 +7,7 @@ import type { LookupResponse } from "../../interfaces/custom-operations.ts";
 import type { Client, Completion, Invocation } from "../../interfaces/subject.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { Deadline } from "../../interfaces/utilities/deadline.ts";
-import { observationOf, responseOf, type Snapshot, withoutRepeats } from "./responses.ts";
+import { observationOf, responseOf, type Snapshot } from "./responses.ts";
 import { type SentTrial, usesOneReplica } from "./send-trials.ts";
 import { type SenderOptions, timeoutMinMs } from "./trial-calls.ts";
 import type { OwnCall, TrialObjects } from "./trial-objects.ts";
@@ -81,7 +81,7 @@ export class Snapshots {
           const got = common[place] ?? (yield* read(name, one, sent, [replica, thread]));
           seen[name] = {
             ...got,
-            ...(one.isRequired && { isRequired: true }),
+            ...(one.isRequired !== undefined && { isRequired: one.isRequired }),
             ...(one.isOwn && { isOwn: true }),
           };
           if (one.isCommon && !hasFailed(got)) common[place] = got;
@@ -91,7 +91,7 @@ export class Snapshots {
     const last = trial.pair.kind === "sweep" ? trial.calls.at(-1) : undefined;
     if (last?.outcome === "ok" && this.#options.explorable.withResult.has(last.invocation.f))
       seen[resultRead] = { body: last.result };
-    const all = { ...seen, ...sent.responses, ...(last ? withoutRepeats(shared) : shared) };
+    const all = { ...seen, ...sent.responses, ...shared };
     return mapValues(all, (one) => {
       const reduced = (part: unknown) => this.#options.values.reduce(part ?? null, trial.id);
       const body = reduced(one.body);
@@ -101,6 +101,12 @@ export class Snapshots {
         ? { problem }
         : { ...one, ...headers, body };
     });
+  }
+
+  *firstPage(name: string, read: TrialRead, objects: TrialObjects): Routine<Snapshot> {
+    const page = read.isPaged && { page: { page: 1, offset: 0, cursor: null } };
+    const first = { ...read, invocation: { ...read.invocation, ...page }, isPaged: false };
+    return { [name]: yield* this.#read(first, objects, [0, 0]) };
   }
 
   /** A shared read that has worked, and now gets a server error for all controls. The read of a deleted object may always get one. */

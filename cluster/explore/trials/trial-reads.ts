@@ -14,7 +14,7 @@ export type TrialRead = {
   readonly name: string;
   readonly invocation: Invocation;
   readonly isPaged: boolean;
-  isRequired: boolean;
+  isRequired: boolean | undefined;
   isOwn: boolean;
   /** All trials send the same request, as the same user. */
   readonly isCommon: boolean;
@@ -38,7 +38,7 @@ export function readsOf(trial: TrialObjects, application: Application): Map<stri
       const found = readOf(read, { trial, party, sources }, application);
       if (found === undefined) continue;
       const entry = reads.get(found.name) ?? found;
-      entry.isRequired ||= found.isRequired;
+      entry.isRequired ||= found.isRequired ?? entry.isRequired;
       entry.isOwn = found.isOwn;
       entry.lookupOf.push(...found.lookupOf.filter((one) => !entry.lookupOf.includes(one)));
       reads.set(found.name, entry);
@@ -76,7 +76,7 @@ export function readOf(
     name: number === 0 ? name : `${name} for ${labelOf("user", number)}`,
     invocation: request === "call" ? call : { f, lookup, observes: request },
     isPaged,
-    isRequired: read.isRequired ?? request === "lookup",
+    isRequired: request === "lookup" || read.isRequired,
     isOwn: needs.length > 0 || ownName.test(read.source),
     isCommon: f === "" && needs.length === 0 && !explorable.hasFreshUsers,
     lookupOf: own ? [own] : [],

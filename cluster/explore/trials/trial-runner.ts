@@ -22,6 +22,7 @@ import {
   TrialSender,
   type Workers,
 } from "./send-trials.ts";
+import { SharedNumbers } from "./shared-numbers.ts";
 import { Snapshots } from "./snapshots.ts";
 
 /** The trials of one pair. */
@@ -64,6 +65,7 @@ export class TrialRunner {
   isDamaged = false;
   readonly #progress: Progress;
   readonly #snapshots: Snapshots;
+  readonly #numbers: SharedNumbers;
   readonly #groups = new Set<Group>();
   readonly #start: Deadline;
   readonly #endNs: number;
@@ -77,6 +79,7 @@ export class TrialRunner {
     this.options = { ...options, onProgress: (line) => this.#progress.print(line) };
     this.sender = new TrialSender(options, this.#progress);
     this.#snapshots = new Snapshots(options);
+    this.#numbers = new SharedNumbers(options, this.#snapshots);
     this.#start = new Deadline(options.clock, options.recoveryMs);
     this.#endNs = options.clock.now() + options.budgetMs * 1e6;
   }
@@ -209,7 +212,8 @@ export class TrialRunner {
 
   *#sendOnce({ pair }: Group, scenario: Scenario, action: Action, conduct: Conduct | undefined) {
     const staging = this.workers?.stagingOf(pair, scenario);
-    const sent = yield* this.sender.send(pair, scenario, action, conduct, staging);
+    const sending = this.sender.send(pair, scenario, action, conduct, staging);
+    const sent = yield* this.#numbers.around(pair, sending);
     const isRefused = this.sender.calls.wasRefused;
     const isLate = isRefused && action.isControl && typeof sent !== "string" && sent.first?.problem;
     const isOvertaken = isLate && this.workers && (yield* this.workers.noteRefusal(pair, scenario));
@@ -270,9 +274,15 @@ export class TrialRunner {
     return yield* this.isAlive();
   }
 
+  /** A snapshot that does not replace the trial's last one. */
+  *snapshotOf(sent: SentTrial): Routine<Snapshot> {
+    const shared = yield* this.options.readShared();
+    return (yield* this.#snapshots.takeAll([sent], 0, shared, () => false, false)).get(sent) ?? {};
+  }
+
   record(line: JournalLine): void {
     this.options.recorder.record(line);
-    this.seen.push(line);
+    this.seen.push({ ...line, time: this.options.clock.now() });
   }
 
   close(): void {

@@ -54,7 +54,7 @@ export function convertExplorable(
     reads.push({ f, needs: ofLookup, request: "lookup", ...sentBy(viewerName(config), parts) });
   }
   const commands = writtenReads(written).flatMap(
-    ({ in: service, run, required: isRequired = false, ...request }, at) => {
+    ({ in: service, run, required: isRequired, ...request }, at) => {
       const path = ["explore", "reads", at];
       if (service !== undefined && run !== undefined && request.http === undefined)
         return {

@@ -20,7 +20,9 @@ export function isOfTrials({ checker }: { readonly checker: string }): boolean {
 }
 
 /** The figures that both checks of an exploration have. */
-type TrialStats = Partial<Pick<ExplorationStats, "doubt" | "isShortened" | "leftOut">> & {
+type TrialStats = Partial<
+  Pick<ExplorationStats, "doubt" | "hasOpenOutage" | "isShortened" | "leftOut">
+> & {
   readonly faults?: readonly Pick<Fault, "name" | "text" | "status" | "reason">[];
 };
 

@@ -37,11 +37,11 @@ export function exitsResult(
   return { checker: "exits", verdict: "invalid", summary, anomalies, ...stats, tookMs: 0 };
 }
 
-/** The services whose crashes a baseline accepts, if the exploration has left no outage unexplained. */
+/** The services whose crashes a baseline accepts or an impossible fault may have caused, if no outage is left unexplained. */
 export function acceptedCrashes(checks: readonly CheckerResult[]): string[] {
-  const { results = [], doubt } = explorationIn(checks) ?? {};
-  const crashes = results.filter(({ name }) => /^(crashed-service|unconfirmed-outage),/.test(name));
-  const isExplained = !doubt && crashes.every(({ outcome }) => outcome === "accepted");
+  const { results = [], hasOpenOutage } = explorationIn(checks) ?? {};
+  const crashes = results.filter(({ name }) => name.startsWith("crashed-service,"));
+  const isExplained = !hasOpenOutage && crashes.every(({ outcome }) => outcome !== "finding");
   return isExplained ? crashes.map(({ name }) => name.replace(/.*, /, "")) : [];
 }
 

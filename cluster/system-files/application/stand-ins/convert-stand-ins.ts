@@ -42,7 +42,9 @@ export function convertStandIns(written: SystemConfig, context: Context): Effect
     }
     const isAtMostOnce = route.atMostOnce ?? route.idempotencyHeader !== undefined;
     const mayRepeat = route.atMostOnce === false;
-    return value === undefined ? [] : { name, standIn, isAtMostOnce, mayRepeat, declaredBy };
+    const isUnnamed = value === undefined;
+    const onlyReads = isUnnamed && /^(GET|HEAD|OPTIONS) /.test(route.http);
+    return onlyReads ? [] : { name, standIn, isAtMostOnce, mayRepeat, isUnnamed, declaredBy };
   });
 }
 

@@ -1,5 +1,6 @@
 import { messageOf } from "porcupine-ts";
 import type { Failure, TrapState } from "../../../interfaces/calls.ts";
+import { markPattern } from "../../../interfaces/named-calls.ts";
 import {
   effectName,
   type Ledger,
@@ -114,8 +115,11 @@ export class Provider implements StandInControl {
     }
     const response = responseOf(status, filled.body, filled.headers);
     if (key !== "") responses.set(key, response);
+    // The rest of a request may be secret.
+    const effect =
+      value ?? [...new Set(`${url} ${request.text}`.match(markPattern))].sort().join(" ");
+    counts.set(effect, (counts.get(effect) ?? 0) + 1);
     if (value === null) return response;
-    counts.set(value, (counts.get(value) ?? 0) + 1);
     const withKey = idempotencyHeader && `, with ${idempotencyHeader}: ${key || "none"}`;
     this.#log(`${name} ${value}: effect number ${counts.get(value)}${withKey}`);
     return response;

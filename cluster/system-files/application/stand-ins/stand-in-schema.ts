@@ -20,7 +20,7 @@ const route = mapping(
     ),
     value: key(
       text,
-      "An expression that identifies what a request does, such as `${body.order}` for the order that it charges. Whitewater records this value as the request's effect. A route without `value` records no effect.",
+      "An expression that identifies what a request does, such as `${body.order}` for the order that it charges. Whitewater records this value as the request's effect. Without it, only `explore` counts the requests, unless the method is GET, HEAD or OPTIONS.",
     ),
     idempotencyHeader: key(
       text,
@@ -28,7 +28,7 @@ const route = mapping(
     ),
     atMostOnce: key(
       boolean,
-      "Whether it is a finding if the same `value` takes effect twice, as in a double charge. Default: whether the route has an `idempotencyHeader`.",
+      "Whether it is a finding if the same `value` takes effect twice, as in a double charge. Default: true if the route has an `idempotencyHeader`. Otherwise a repeat after a fault is undecided in `explore`.",
     ),
     status: key(integer(200, 599), "The status of the response.", 200),
     headers: key(texts, "The headers of the response."),
