@@ -31,6 +31,8 @@ export type InferredOperations = {
   readonly leftOut: string;
   readonly advice: readonly string[];
   readonly recordedHost?: string;
+  /** Whether the running application showed that the file does not work yet. */
+  readonly hasFailed?: boolean;
 };
 
 const readsAdvice = "# List the requests that show your data in `explore.reads`.";

@@ -22,6 +22,7 @@ import { systemSubject } from "../../system-files/system-subject.ts";
 import { driverOf, withTrial } from "../commands/try.ts";
 import { bootSystem } from "../commands/try-cluster.ts";
 import type { AccessFlags } from "../kubernetes-access.ts";
+import { exitCodes } from "../terminal/exit-code.ts";
 import { createOutput } from "../terminal/output.ts";
 
 export type LearnFlags = AccessFlags & {
@@ -63,7 +64,7 @@ export async function learnTemplate(
     return { ...template, fill };
   }
 
-  let learned: Template | undefined;
+  let learned: InferredOperations | undefined;
   process.exitCode = await withTrial(undefined, output, async (trial) => {
     function systemWith({ users, headers }: Login) {
       const file = join(trial.runDir, "draft.yaml");
@@ -79,6 +80,7 @@ export async function learnTemplate(
     }
     const system = systemWith({});
     const subject = systemSubject(system);
+    const { deployment } = system;
     const { cluster, env, close } = await bootSystem(
       system,
       await driverOf(system, flags, output),
@@ -97,19 +99,23 @@ export async function learnTemplate(
             paths,
             given,
             open,
+            hasKeptStore: deployment.kind === "local" && Object.keys(deployment.stores).length > 0,
             startMs: system.timeouts.startMs,
             onProgress: output.progress,
           };
-          learned = extended(await learn(options));
+          learned = await learn(options);
         },
         "the learning",
       );
+    } catch (error) {
+      await cluster.explainFailure?.(error);
+      throw error;
     } finally {
       subject.endClients?.(env);
       await close();
     }
     output.note(`the application's logs are in ${relative(".", trial.runDir)}`);
-    return 0;
+    return learned?.hasFailed ? exitCodes.unknown : exitCodes.valid;
   });
-  return learned;
+  return learned && extended(learned);
 }

@@ -299,3 +299,30 @@ t.test("a request waits for a restart, but not beyond the limit", async (t) => {
     t.has(await awaitingRestarts(client as never, withinMs).send(ping), { status });
   }
 });
+
+t.test("a store that Whitewater did not start gets no import unless it is named", async (t) => {
+  const posted = new Set<string>();
+  const port = await listen(t, ({ method, url = "" }, response) => {
+    if (method === "POST") posted.add(url);
+    response.writeHead(400).end("{}");
+  });
+  const end = new AbortController();
+  setMaxListeners(0, end.signal);
+  t.teardown(() => end.abort());
+  const addresses = { n1: { host: "127.0.0.1", port } };
+  const open: Open = (login) => openLiveClient(read(t, { ping }, login), { addresses }, end.signal);
+  const creation = { post: operation(object({ title: text })) };
+  const all = { ...resource("/notes/{id}"), "/notes/import": creation, "/user/notes": creation };
+  const learn = (...paths: string[]) =>
+    learnOperations(
+      { root: { paths: all }, notes: [] },
+      { paths, given: {}, hasKeptStore: true, startMs: 0, open, onProgress: () => undefined },
+    );
+
+  const { leftOut, hasFailed } = await learn();
+  t.same([...posted].sort(), ["/notes", "/user/notes"]);
+  t.match(leftOut, /could overwrite the data.*\n.*POST \/notes\/import/s);
+  t.ok(hasFailed, "no write succeeded");
+  await learn("/notes/import");
+  t.ok(posted.has("/notes/import"));
+});

@@ -19,13 +19,15 @@ import { learnLogin, type Open } from "./learn-login.ts";
 import { type Failure, reasons, WriteLearner } from "./learn-write.ts";
 import { isOwn, journeyOf, variableOf, type Write } from "./learned-write.ts";
 import { awaitingRestarts, type LiveClient } from "./live-client.ts";
-import { mayCreate, sparesAccounts } from "./may-send.ts";
+import { mayCreate, mayOverwrite, sparesAccounts } from "./may-send.ts";
 import { sharedJourneys } from "./shared-journeys.ts";
 
 export type LearnOptions = {
   readonly paths: readonly string[];
   /** The keys that the user wrote. */
   readonly given: Mapping;
+  /** Whether a store is a server that Whitewater did not start, and so may have the user's data. */
+  readonly hasKeptStore?: boolean;
   readonly startMs: number;
   readonly open: Open;
   readonly onProgress: (line: string) => void;
@@ -47,7 +49,12 @@ export async function learnOperations(
   const writes = selectWrites(endpoints, resources, paths);
   const guess = inferLogin(root, endpoints, new Set());
   const supplied = suppliedIn(given, endpoints);
-  const probes = chooseProbes({ endpoints, resources }, writes);
+  const isRisky = (one: Endpoint) =>
+    options.hasKeptStore === true &&
+    !paths.includes(one.path) &&
+    mayOverwrite({ endpoints, resources }, one);
+  const allowed = writes.filter((one) => !isRisky(one));
+  const probes = chooseProbes({ endpoints, resources }, allowed);
   const probesWith = (query: readonly string[]) =>
     probes.map((one) =>
       buildRequest(one, { ids: prefixesOf(one.shape).fill(unusedId), query, notes: new Set() }),
@@ -71,7 +78,7 @@ export async function learnOperations(
     /authorization|secret\.|\{token/i.test(carriers) && !/[cx]srf|nonce/i.test(carriers);
   const isSafe = (target: Target) =>
     !whyExcluded(target.endpoint, hasLogin) || (hasToken && sparesAccounts(application, target));
-  const usable = writes.filter((one) => !whyUnusable(one));
+  const usable = allowed.filter((one) => !whyUnusable(one));
   const outcomes = await learnWrites(application, usable, isSafe, onProgress);
   onProgress(`confirming ${learnedIn(outcomes).length} checks together`);
   await dropUnconfirmed(application.client, outcomes);
@@ -88,11 +95,12 @@ export async function learnOperations(
     writes,
     outcomes,
     shared.flatMap(({ all }) => all),
-    hasLogin,
+    (one) => whyExcluded(one, hasLogin) ?? reasons[isRisky(one) ? "bulk" : "orphan"],
   );
   return {
     login: comment("To do:", notes) + formatYaml({ users: login.users, headers: login.headers }),
     operations: journeys[0] && formatJourneys(journeys, reads),
+    hasFailed: journeys.length === 0,
     leftOut: comment("These writes of the description have no check.", groups.flat()),
     advice: [
       `${learned.length} of the ${writes.length} writes succeeded and are checked.${groups[0] ? " The end of the file lists the others." : ""}`,
@@ -106,7 +114,7 @@ function groupUnchecked(
   writes: readonly Endpoint[],
   outcomes: Outcomes,
   explored: readonly Write[],
-  hasLogin: boolean,
+  whyUnsent: (endpoint: Endpoint) => string,
 ): string[][] {
   const leftOut = new Map<string, string[]>();
   for (const endpoint of writes) {
@@ -114,7 +122,7 @@ function groupUnchecked(
     if (outcome && "lookup" in outcome) continue;
     const reason = outcome
       ? reasons[outcome.action && explored.includes(outcome.action) ? "explored" : outcome.reason]
-      : (whyExcluded(endpoint, hasLogin) ?? reasons.orphan);
+      : whyUnsent(endpoint);
     leftOut.set(reason, [
       ...(leftOut.get(reason) ?? []),
       `  ${labelOf(endpoint)}${outcome?.detail ? `: ${outcome.detail}` : ""}`,

@@ -27,6 +27,7 @@ export type Failure = {
 export const reasons = {
   orphan: "The object in the path was neither created nor found",
   shared: "Not sent, because it could change what all clients share",
+  bulk: "Not sent, because it could overwrite the data in your store. To send it, name it in --paths",
   rejected: "Rejected",
   explored: "Only in a journey for `explore`, because no read checks it",
   unchecked: "Succeeded, but no read checks it",

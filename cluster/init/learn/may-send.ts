@@ -31,6 +31,14 @@ export function mayCreate(described: Described, endpoint: Endpoint): boolean {
   return method === "PUT" && isCollection && flatten(body?.schema).type === "object";
 }
 
+/** Whether a write that names no object may do more than create one, as an import does. */
+export function mayOverwrite(described: Described, endpoint: Endpoint): boolean {
+  if (endpoint.shape.includes("{")) return false;
+  const noun = nounOf(endpoint);
+  const isItem = possiblePlaces(described, endpoint).some(([shape]) => nounOf({ shape }) === noun);
+  return endpoint.method !== "POST" || !isItem || /import|restore/i.test(noun);
+}
+
 export function sparesShared(application: Application, target: Target, attempt: Attempt): boolean {
   const { endpoint, ids, owner } = target;
   const { method, shape } = endpoint;

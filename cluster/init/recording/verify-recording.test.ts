@@ -37,11 +37,12 @@ async function verify(t: Test, entries: object[], handle: Handler) {
       { addresses },
       end.signal,
     );
-  const { login, operations } = await learn({
+  const { login, operations, hasFailed } = await learn({
     open,
     startMs: 600_000,
     onProgress: () => undefined,
   });
+  t.equal(hasFailed === true, login.includes("FAILED"));
   const file = parse(login + operations);
   return { ...file, steps: file.journeys?.recorded ?? Object.values(file.operations), text: login };
 }

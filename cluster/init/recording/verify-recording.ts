@@ -67,7 +67,8 @@ class Verifier {
         const got = response ? [`The response was ${response}`] : [];
         if (!repeat || "name" in repeat.request) {
           const failure = [`FAILED: ${line}`, ...got, "The later steps were not verified."];
-          return formatPlan(this.#plan(), recording, [...failure, ...this.#observed]);
+          const file = formatPlan(this.#plan(), recording, [...failure, ...this.#observed]);
+          return { ...file, hasFailed: true };
         }
         this.#observed.push(line, ...got);
         this.#skipped.add(repeat.exchange);
