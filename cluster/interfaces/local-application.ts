@@ -24,8 +24,8 @@ export type LocalApplication = {
   readonly entry: NodeName;
   /** The variables that the file adds to the environment of its processes and commands. */
   readonly env: (ports: LocalPorts) => LocalProgram["env"];
-  /** The names in `env`. */
-  readonly variables: readonly string[];
+  /** Describes each address that the application may take from the shell or from a `.env` file. */
+  readonly inheritedAddresses: () => readonly string[];
   /** Whether the application may reach servers outside the test. */
   readonly hasOpenNetwork: boolean;
   readonly folder: string;

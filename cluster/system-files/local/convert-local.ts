@@ -9,6 +9,7 @@ import { type Context, Converter } from "../converter.ts";
 import { problemAt } from "../kubernetes/kubernetes-keys.ts";
 import type { SystemConfig } from "../system-config.ts";
 import { secrets } from "../system-secrets.ts";
+import { inheritedAddresses } from "./inherited-addresses.ts";
 import { processesIn } from "./local-keys.ts";
 import type { Local } from "./read-local.ts";
 
@@ -69,7 +70,7 @@ export function convertLocal(
     processes,
     entry,
     env: (ports) => mapValues(variables, (fill) => forProxy(fill(ports))),
-    variables: Object.keys(env),
+    inheritedAddresses: () => inheritedAddresses(folderOf(["local"]), Object.keys(env)),
     hasOpenNetwork: network === "open",
     folder: folderOf(["local"]),
     callees: [...callees],

@@ -1,6 +1,3 @@
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { parseEnv } from "node:util";
 import type { BootOptions } from "../../../interfaces/control.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import type { LocalApplication } from "../../../interfaces/local-application.ts";
@@ -19,7 +16,7 @@ export async function chooseNetwork(
   if (application.hasOpenNetwork) return openNetwork;
   const network = await createNamespace(Object.values(application.stores), workspace, creation);
   if (typeof network !== "string") return network;
-  const found = inheritedAddresses(application);
+  const found = application.inheritedAddresses().map((line) => `  ${line}`);
   const lines = [
     `this machine cannot isolate the application (${network.replace(/\s+/g, " ").trim()}).`,
     "The application and its setup can reach every server that their settings name.",
@@ -31,27 +28,4 @@ export async function chooseNetwork(
   }
   const advice = `Nothing was started. If no setting names a server with real data, set ${permission}=1`;
   throw new ClusterError("E_UNSUPPORTED", [...lines, advice].join("\n  "));
-}
-
-/** Prints only hosts and ports, because the rest of a value may be a secret. */
-function inheritedAddresses({ folder, variables }: LocalApplication): string[] {
-  const files = readdirSync(folder, { withFileTypes: true })
-    .filter((entry) => /^\.env(\.|$)/.test(entry.name) && !entry.isDirectory())
-    .map(({ name }) => [name, parseEnv(readFileSync(join(folder, name), "utf8"))] as const);
-  return [["the environment", environment()] as const, ...files].flatMap(([source, values]) =>
-    Object.entries(values).flatMap(([name, value = ""]) => {
-      // The system file replaces the shell's value, but an application may prefer that of its own file.
-      if (source === "the environment" && variables.includes(name)) return [];
-      const address = addressIn(name, value);
-      return address ? [`  ${name} in ${source}: ${address}`] : [];
-    }),
-  );
-}
-
-function addressIn(name: string, value: string): string | undefined {
-  const [, scheme, server] = /(\w+:\/\/)(?:.*@)?([^/?\s]*)/.exec(value) ?? [];
-  if (scheme) return scheme + server;
-  const inText = /\b(?:host|server|data source)=([^;\s]+)|tcp\((.+?)\)|^([\w.-]+:\d{2,5})(?:,|$)/i;
-  const isHost = /(HOSTS?|_(ADDR|ADDRESS|SERVER|ENDPOINT|HOSTNAME))$/i.test(name);
-  return inText.exec(value)?.slice(1).find(Boolean) ?? (isHost ? value : undefined);
 }
