@@ -23,10 +23,12 @@ t.test("only a setting that may be a database's requires TLS", async (t) => {
       { MYSQL_ATTR_SSL_CA: "ca.pem" },
     ],
     ["smtp://m?tls=true", { name: "PGSSLMODE", value: "verify-full" }],
+    "postgres://db/a?sslmode=no-verify",
   ];
   const optional = [
     ...["SMTP_TLS=true", "sslmode=prefer", "DB_SSL=0", "DB_DISABLE_SSL=true", "--skip-tls-verify"],
     ...["smtp://m?tls=true", { DB_SSL_CA: "", HOST: "db" }, "SSL_CERT_FILE=/etc/ssl/a.pem"],
+    "mongodb+srv://docs/a?tls=true",
   ];
   for (const setting of [...required, ...optional]) {
     await add(setting);

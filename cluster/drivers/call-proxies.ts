@@ -34,13 +34,13 @@ type Running = Pick<Caller, "node" | "service" | "unlessGone"> & {
 
 /** Otherwise the proxy learns that TLS is required from a failed connection, which may end the program's start. */
 const requiredTls = [
-  /(ssl[ _-]?mode|channel[ _-]?binding|(\b|\buse|\brequire|(db|database|sql|pg|postgres|orm)\w{0,30})(ssl|tls)(_?enabled?|_?required?)?)\W+(value\W+)?(require|verify|(true|yes|on|1)\b)/i,
+  /(ssl[ _-]?mode|channel[ _-]?binding|(\b|\buse|\brequire|(db|database|sql|pg|postgres|orm)\w{0,30})(ssl|tls)(_?enabled?|_?required?)?)\W+(value\W+)?(require|((no|skip)-)?verify|(true|yes|on|1)\b)/i,
   // A file with the certificate of an authority, or of the client.
   /(\b|(db|database|sql|pg|postgres|orm)\w{0,30})ssl[_-]?(ca|cert|rootcert)\W+(value\W+)?[\w.]*[/.]\w/i,
 ];
 /** The URLs of other services, and the settings that turn TLS or its verification off. */
 const otherSettings =
-  /\b(smtp|imap|ldap|http|ws|redis|amqp|mongodb)s?:\/\/[^"\s]*|(disable|skip|(?<![a-z])no)[_-]?(ssl|tls)[\w-]*/gi;
+  /\b(smtp|imap|ldap|http|ws|redis|amqp|mongodb(\+srv)?)s?:\/\/[^"\s]*|(disable|skip|(?<![a-z])no)[_-]?(ssl|tls)[\w-]*/gi;
 
 /** `settings` are a program's command and environment, in any JSON form. */
 export function requiresTls(settings: unknown): boolean {

@@ -27,7 +27,12 @@ export function readPlaces(
     source.read("networks", network, "internal") === true;
   const places = services.flatMap((service) =>
     nodesOf(service.name).map((node, _, { length }) => {
-      const place = placeOf(service, links, length > 1 ? node : service.name);
+      const place = placeOf(
+        service,
+        links,
+        length > 1 ? node : service.name,
+        samePorts(source, service),
+      );
       return [node, { ...place, isInternal: networksOf(service).every(isInternal) }] as const;
     }),
   );
@@ -96,20 +101,39 @@ export function networksOf({ written: { networks } }: Pick<Service, "written">):
 }
 
 /** `links`: `service` or `service:alias`, as any service has them. */
-function placeOf({ name, written }: Service, links: readonly string[], host: string) {
+function placeOf(
+  { name, written }: Service,
+  links: readonly string[],
+  host: string,
+  published: readonly string[],
+) {
   const { hostname = host, container_name: containerName = name, networks } = written;
   const aliases = Object.values(mappingIn(networks)).flatMap((network) =>
     listIn(mappingIn(network)["aliases"]),
   );
+  // A MongoDB replica set is often initiated with the server's own published port, which leads back to this service.
+  const ownHost = [...JSON.stringify(written).matchAll(/(host\.docker\.internal):(\d+)/g)]
+    .filter(([, , port = ""]) => published.includes(port))
+    .map(([, name]) => name);
   const linked = links.map((link) => link.split(":")).filter(([service]) => service === name);
   return {
     hostname: String(hostname),
     aliases: [
-      ...new Set([name, containerName, hostname, ...aliases, ...linked.flat()].map(String)),
+      ...new Set(
+        [name, containerName, hostname, ...aliases, ...linked.flat(), ...ownHost].map(String),
+      ),
     ],
     searchDomains: [written["dns_search"] ?? []].flat().map(String),
     ip: addressesOf(written)[0]?.ip ?? null,
   };
+}
+
+/** The ports that a service publishes under their own number. */
+function samePorts(source: ComposeSource, { name }: Service): string[] {
+  return listIn(source.peek("services", name, "ports")).flatMap((entry) => {
+    const text = isMapping(entry) ? `${entry["published"]}:${entry["target"]}` : String(entry);
+    return /(?:^|:)(\d+):\1(?:\/tcp)?$/.exec(text)?.[1] ?? [];
+  });
 }
 
 function addressesOf({ networks }: Mapping): { readonly network: string; readonly ip: string }[] {

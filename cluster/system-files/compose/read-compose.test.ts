@@ -254,6 +254,17 @@ t.test("keys that only tune or confine a container are ignored, and reported onc
   ]);
 });
 
+t.test("a service that calls its own published port on the host reaches itself", async (t) => {
+  const healthcheck = { test: "mongosh --eval \"initiate('host.docker.internal:27017')\"" };
+  const services = {
+    db1: { image: "store", healthcheck, ports: ["27017:27017"] },
+    db2: { image: "store", healthcheck, ports: ["27018:27017"] },
+  };
+  const { places } = read(t, { "compose.yaml": JSON.stringify({ services }) }).topology;
+  t.same(places["n1"]?.aliases, ["db1", "host.docker.internal"]);
+  t.same(places["n2"]?.aliases, ["db2"]);
+});
+
 t.test("a socket is never mounted, because the Docker socket controls the host", async (t) => {
   // The path of a socket may have 107 characters.
   const folder = mkdtempSync(join(tmpdir(), "compose-"));

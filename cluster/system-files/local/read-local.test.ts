@@ -34,7 +34,9 @@ stores: { db: "[::1]:5432", my-docs: "localhost:27017" }
 env:
   DB_PORT: \${ports.db}
   DOCS: mongodb://\${addresses["my-docs"]}/shop?w=1
-  BARE: mongodb://\${addresses["my-docs"]}`,
+  BARE: mongodb://\${addresses["my-docs"]}
+  NAMED: mongodb://localhost:\${ports["my-docs"]}/shop
+  SEVERAL: mongodb://\${addresses.db},\${addresses["my-docs"]}/shop`,
   );
   const place = { port: 1000, ports: { db: 2000, "my-docs": 3000 } };
   t.equal(deployment.processes["api"]?.script(place), "serve --port 1000");
@@ -42,6 +44,8 @@ env:
     DB_PORT: "2000",
     DOCS: "mongodb://127.0.0.1:3000/shop?w=1&directConnection=true",
     BARE: "mongodb://127.0.0.1:3000/?directConnection=true",
+    NAMED: "mongodb://localhost:3000/shop?directConnection=true",
+    SEVERAL: "mongodb://127.0.0.1:2000,127.0.0.1:3000/shop",
   });
   t.match(deployment, { containers: null, stores: { db: { host: "::1", port: 5432 } } });
   t.match(topology(nodeNames), { entry: ["api"], application: { unkillable: ["db", "my-docs"] } });

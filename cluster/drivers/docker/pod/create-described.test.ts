@@ -1,5 +1,7 @@
+import { buffer } from "node:stream/consumers";
 import type Docker from "dockerode";
 import t from "tap";
+import { pack } from "tar-stream";
 import type { ContainerSettings } from "../../../interfaces/container.ts";
 import type { Engine } from "../engine/engine.ts";
 import { createDescribed } from "./create-described.ts";
@@ -9,6 +11,7 @@ import type { PodPlan } from "./pod.ts";
 function mockEngine({ apiVersion = "1.44", failure = "error setting rlimit type 8" } = {}) {
   const existing = new Set<Docker.ContainerCreateOptions>();
   const warnings: string[] = [];
+  const archives: Buffer[] = [];
   const engine = {
     version: async () => ({ ApiVersion: apiVersion }),
     createContainer: async (options: Docker.ContainerCreateOptions) => {
@@ -17,6 +20,14 @@ function mockEngine({ apiVersion = "1.44", failure = "error setting rlimit type 
       return {
         start: () => (isRefused ? Promise.reject(new Error(failure)) : Promise.resolve()),
         wait: async () => undefined,
+        inspect: async () => ({ Config: { User: "node" } }),
+        putArchive: async (archive: NodeJS.ReadableStream) => archives.push(await buffer(archive)),
+        getArchive: async () => {
+          const archive = pack();
+          archive.entry({ name: "passwd" }, "root:x:0:0::/:/bin/sh\nnode:x:1234:77::/:/bin/sh\n");
+          archive.finalize();
+          return archive;
+        },
         remove: async () => existing.delete(options),
       };
     },
@@ -34,7 +45,7 @@ function mockEngine({ apiVersion = "1.44", failure = "error setting rlimit type 
     await createDescribed(engine, plan, { name, image: "store", described, network: {} });
     return [...existing].find((options) => options.name?.endsWith(name));
   };
-  return { create, existing, warnings };
+  return { create, existing, warnings, archives };
 }
 
 const ulimits = [
@@ -66,4 +77,14 @@ t.test("start_interval takes effect on old and new engines", async (t) => {
   t.has(await checkOn("1.44", 60_000), { Interval: 300e9, StartInterval: 1e9, StartPeriod: 60e9 });
   t.has(await checkOn("1.41", 60_000), { Interval: 1e9, StartPeriod: 60e9 });
   t.has(await checkOn("1.44", 0), { Interval: 1e9 });
+});
+
+t.test("on a Mac, a copied folder belongs to the container's user", async (t) => {
+  const copies = [{ from: t.testdir({ "app.js": "" }), to: "/app", files: null }];
+  const { create, archives } = mockEngine();
+  t.intercept(process, "platform", { value: "darwin" });
+  await create("n1", { copies });
+  // A tar header has the owner and the group as octal numbers.
+  const idAt = (at: number) => Number.parseInt(String(archives[0]?.subarray(at, at + 7)), 8);
+  t.same([idAt(108), idAt(116)], [1234, 77]);
 });

@@ -9,6 +9,7 @@ import { createTurns } from "../../in-turn.ts";
 import type { Labels } from "../../run-labels.ts";
 import type { Engine } from "../engine/engine.ts";
 import { engineError } from "../engine/engine-error.ts";
+import { type Owner, userOf } from "./container-user.ts";
 import { findDataPath } from "./data-path.ts";
 import { grantUlimits } from "./grant-ulimits.ts";
 import { type PodPlan, volumeOf } from "./pod.ts";
@@ -76,8 +77,11 @@ export async function createDescribed(
     },
   });
   try {
-    for (const copy of described.copies ?? []) {
-      const write = (): Promise<void> => send(container, packCopy(copy));
+    const { copies = [] } = described;
+    // Docker Desktop shows a Mac's files as belonging to whichever user the container has.
+    const owner = process.platform === "darwin" && copies[0] ? await userOf(container) : {};
+    for (const copy of copies) {
+      const write = (): Promise<void> => send(container, packCopy(copy, owner));
       await (plan.topology.services ? inTurn(write) : write());
     }
     if (Object.keys(described.files).length > 0) await send(container, packContents(described));
@@ -188,14 +192,14 @@ function packContents({ files, fileAccess = {} }: NodeContainer): Pack {
   return archive;
 }
 
-/** Packs the files with the owners, modes and links that they have on this machine. */
-function packCopy({ from, to, files }: FileCopy): Pack {
+/** Packs the files with the modes and links that they have on this machine, and by default with their owners. */
+function packCopy({ from, to, files }: FileCopy, owner: Partial<Owner>): Pack {
   const stats = statSync(from);
   const target = to.replace(/^\/+|\/+$/g, "");
   const archive = pack();
   const options = { pack: archive, umask: 0 };
   if (!stats.isDirectory()) {
-    const map = (header: Headers): Headers => ({ ...header, name: target });
+    const map = (header: Headers): Headers => ({ ...header, ...owner, name: target });
     return packFiles(dirname(from), { ...options, entries: [basename(from)], map });
   }
   archive.entry({
@@ -204,7 +208,12 @@ function packCopy({ from, to, files }: FileCopy): Pack {
     mode: stats.mode & 0o7777,
     uid: stats.uid,
     gid: stats.gid,
+    ...owner,
   });
-  const map = (header: Headers): Headers => ({ ...header, name: `${target}/${header.name}` });
+  const map = (header: Headers): Headers => ({
+    ...header,
+    ...owner,
+    name: `${target}/${header.name}`,
+  });
   return packFiles(from, { ...options, map, ...(files === null ? {} : { entries: [...files] }) });
 }

@@ -53,3 +53,32 @@ t.test("a restart policy covers an exit right after a heal", async (t) => {
 
   t.match(exits, [{ isRestarted: true }]);
 });
+
+t.test("a node of a cluster gets the stop signal of its image", async (t) => {
+  const signals: unknown[] = [];
+  let exit = (_: object): void => {};
+  const container = {
+    start: async () => {},
+    kill: async (options?: { signal: string }) => {
+      signals.push(options?.signal);
+      exit({ StatusCode: 0 });
+    },
+    wait: () =>
+      new Promise((resolve) => {
+        exit = resolve;
+      }),
+    logs: async () => Buffer.alloc(0),
+    inspect: async () => ({ State: { Running: !signals[0] }, Config: { StopSignal: "SIGINT" } }),
+  };
+  const node = createNodeContainer({ node: "n1", container } as unknown as Pod, {
+    onExit: () => {},
+    isRestarted: false,
+    onStart: () => undefined,
+    watchOutput: null,
+  });
+
+  await node.start();
+  await node.terminate();
+
+  t.equal(signals[0], "SIGINT");
+});

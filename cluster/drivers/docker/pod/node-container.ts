@@ -173,8 +173,8 @@ export function exitDeadline(
 /** Sends the stop signal, and waits for `ended` during the grace period. A container's first process ignores a signal that it does not handle. */
 async function askToStop(pod: Pod, ended: Promise<void>): Promise<void> {
   const { container, service } = pod;
-  const config = service && ((await container.inspect()).Config as { StopSignal?: string });
-  const call = container.kill({ signal: config?.StopSignal || "SIGTERM" });
+  const config = (await container.inspect()).Config as { StopSignal?: string };
+  const call = container.kill({ signal: config.StopSignal || "SIGTERM" });
   await reach(pod, { aim: (state) => !state.Running, what: "terminated", call });
   const graceMs = service?.stopWithinMs ?? terminateWithinMs;
   await Promise.race([ended, sleep(graceMs, undefined, { ref: false })]);
