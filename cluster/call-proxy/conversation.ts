@@ -148,7 +148,7 @@ export class Conversation implements Wire {
 
   *complete(call: Call, outcome: Outcome): Reading<boolean> {
     const { transaction, named } = call;
-    if (outcome.failure) outcome.isEmpty = true;
+    if (outcome.failure) outcome.isEmpty = !outcome.isPartial;
     if (outcome.failure && this.#held.has(call))
       this.#context.log.failedLater.push({ name: named.name, failure: outcome.failure });
     if (transaction !== undefined) {

@@ -33,7 +33,13 @@ export type Call = {
   readonly transaction?: Transaction | undefined;
 };
 
-export type Outcome = { readonly marks: string[]; isEmpty: boolean; failure?: string | undefined };
+export type Outcome = {
+  readonly marks: string[];
+  isEmpty: boolean;
+  failure?: string | undefined;
+  /** Whether a failed batch has kept some of its writes. */
+  isPartial?: boolean;
+};
 
 /** A client's request for TLS, after the greeting of its server. */
 export type TlsRequest = {

@@ -75,6 +75,7 @@ t.test("a response shows whether the call was empty or has failed", async (t) =>
     [{ cursor: { nextBatch: [] } }, true],
     [{ cursor: { firstBatch: [{}] } }, false],
     [{ n: 0, writeErrors: [{ code: 11000 }] }, true, "unique violation (11000)"],
+    [{ n: 2, writeErrors: [{ code: 11000 }] }, false, "unique violation (11000)"],
     [{ nErrors: 1, cursor: { firstBatch: [{ ok: 0, code: 121 }] } }, true, "check violation (121)"],
     [{ ok: 0, code: 112 }, true, "write conflict (112)"],
   ] as const) {

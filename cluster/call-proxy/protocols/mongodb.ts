@@ -108,6 +108,7 @@ class MongoReader {
       call.transaction.writes.clear();
     yield* this.#wire.complete(call, {
       ...outcome,
+      isPartial: Boolean(body["ok"]) && !outcome.isEmpty && call.transaction === undefined,
       marks: call.named.kind === "upkeep" ? [] : marks,
     });
   }
@@ -168,7 +169,7 @@ class MongoReader {
 function outcomeOf(body: Document): Omit<Outcome, "marks"> {
   const { ok, code, writeErrors, nErrors, cursor, lastErrorObject, values, n } = body;
   if (!ok) return { isEmpty: true, failure: nameMongoFailure(code) };
-  if (writeErrors?.[0]) return { isEmpty: true, failure: nameMongoFailure(writeErrors[0].code) };
+  if (writeErrors?.[0]) return { isEmpty: !n, failure: nameMongoFailure(writeErrors[0].code) };
   if (nErrors === undefined) {
     const rows = cursor?.firstBatch ?? cursor?.nextBatch ?? values;
     return { isEmpty: (rows?.length ?? lastErrorObject?.n ?? n) === 0 };

@@ -2,8 +2,10 @@
 #   whitewater try system.yaml     starts it once and shows each request and response
 #   whitewater run system.yaml     runs load and faults that suit the model, and prints a verdict
 #
-# Expected verdict: `valid`. Releases before 3.4.34 and 3.5.16, such as Debian 12's, are `invalid`, because a watch skips a deletion:
+# Expected verdict: `valid`. Releases before 3.4.36 and 3.5.18 can be `invalid`, because a watch skips a deletion. Debian 12's
+# has both causes, and Debian 13's, which is the fallback below, has the second:
 # https://github.com/etcd-io/etcd/issues/18089
+# https://github.com/etcd-io/etcd/issues/19179
 system: etcd-watch
 summary: etcd with watches, deletions and compaction
 # Whitewater uses the first available image: the registry's, or one built from Debian's package.

@@ -44,7 +44,11 @@ def write(f, key, value=None, session=None):
 
 
 def single(call):
-    return {"changed": write(call["f"], call["key"], call.get("value"))}
+    # A deletion that finds nothing writes nothing, so a deposed primary may answer it. Only a linearizable read confirms it.
+    while not write(call["f"], call["key"], call.get("value")):
+        if get(call)["value"] is None:
+            return {"changed": False}
+    return {"changed": True}
 
 
 def txn(call):

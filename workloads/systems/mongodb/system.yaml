@@ -9,6 +9,8 @@ summary: a MongoDB replica set, with snapshot reads and majority writes
 image: [mongo:8.0.23, { conda: [mongodb=8.0.23] }]
 nodes: 3
 port: 27017
+# The official image sets this to 0, with which this release refuses to start on Linux 6.19 and later.
+env: { GLIBC_TUNABLES: glibc.pthread.rseq=1 }
 # A transaction that loses its connection blocks its documents until its lifetime ends, by default after 60 s.
 command: |
   mkdir -p /data/db
