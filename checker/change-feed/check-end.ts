@@ -136,7 +136,7 @@ export class CatchUp implements Rule {
   #staleKeys(watch: Watch, path: Path): Lack[] {
     return [...this.#feed.keys.values()].flatMap((key): Lack[] => {
       const read = key.lastRead;
-      if (read === undefined || read.call.index < key.lastWrite) return [];
+      if (read === undefined || read.call.index < key.lastWrite || !watch.covers(key)) return [];
       const last = path.lastByKey[key.id]?.change;
       if (read.value === null) {
         const isStale = last && last.value !== null && key.deletions.every(this.#isCertain);

@@ -76,6 +76,10 @@ export type Watch = {
   readonly call: Op;
   readonly end: Op;
   readonly after: string | number | undefined;
+  /** Whether it watches this key. */
+  readonly covers: (key: Key) => boolean;
+  /** Where the watches on the same keys can resume, and the entry that each position continues. */
+  readonly positions: Map<unknown, Entry>;
   readonly parent: Entry | undefined;
   /** Its path is owed the writes that began after this moment. */
   readonly since: number;
@@ -108,9 +112,9 @@ export function hasHappened({ outcome, first, value, write }: Change): boolean {
   return first !== undefined || (value !== null && write.settled < Infinity);
 }
 
-/** Whether a change is known to come after the start of a watch. */
-export function isOwed({ revision, write }: Change, { floor, since }: Watch): boolean {
-  return revision > floor || (write.call.index > since && !(revision <= floor));
+/** Whether a change is known to come after the start of a watch on its key. */
+export function isOwed({ key, revision, write }: Change, { covers, floor, since }: Watch): boolean {
+  return covers(key) && (revision > floor || (write.call.index > since && !(revision <= floor)));
 }
 
 /** One kind of evidence for the order of changes: A precedes B if `end(A) < start(B)`. */

@@ -27,14 +27,28 @@ export function readWatches(ops: readonly Op[], feed: Feed): Violation[] {
   return reader.found;
 }
 
+/** Any other field might move the start of the watch or narrow it, so it must not be ignored. */
+function requestOf(call: Op) {
+  const value = call.value ?? {};
+  const { after = null, key = null, prefix = null, ...others } = fieldsOf(value);
+  if (!isObject(value) || Object.keys(others).length > 0)
+    refuseLine(call, 'only the fields "after", "key" and "prefix"', value);
+  if (after !== null && typeof after !== "string" && typeof after !== "number")
+    refuseLine(call, 'a revision or a token as "after"', after);
+  const [name, start] = [key ?? call.key, prefix ?? ""];
+  if (typeof start !== "string" || (name !== undefined && (typeof name !== "string" || start)))
+    refuseLine(call, 'either a "key" or a "prefix", which is a string', value);
+  return { after: after ?? undefined, key: name, prefix: start };
+}
+
 class WatchReader {
   readonly found: Violation[] = [];
   readonly #feed: Feed;
   /** These two are by process. */
   readonly #calls = new Map<Op["process"], Op>();
   readonly #open = new Map<Op["process"], Watch>();
-  /** The entry that a watch from each position continues. */
-  readonly #positions = new Map<unknown, Entry>();
+  /** By the keys that are watched. */
+  readonly #positions = new Map<string, Watch["positions"]>();
   /** The deletions of a key by the revisions in their responses, before events fill in the others. */
   readonly #deletions = new Map<Key, Map<number, Change[]>>();
 
@@ -60,17 +74,23 @@ class WatchReader {
   }
 
   #addWatch(call: Op, end: Op): void {
-    const after = fieldsOf(call.value)["after"] ?? undefined;
-    if (after !== undefined && typeof after !== "string" && typeof after !== "number")
-      refuseLine(call, 'a revision or a token as "after"', after);
-    const parent = this.#positions.get(after);
+    const { after, key, prefix } = requestOf(call);
+    const scope = JSON.stringify([key, prefix]);
+    const positions = this.#positions.get(scope) ?? new Map<unknown, Entry>();
+    this.#positions.set(scope, positions);
+    const parent = positions.get(after);
+    // A position that a watch on other keys has received is in the past.
+    const isPast =
+      after === undefined || [...this.#positions.values()].some((all) => all.has(after));
     const floor = typeof after === "number" ? after : (parent?.watch.floor ?? NaN);
     const watch: Watch = {
       call,
       end,
       after,
+      covers: ({ name }) => name === (key ?? name) && name.startsWith(prefix),
+      positions,
       parent,
-      since: after === undefined ? end.index : (parent?.watch.since ?? Infinity),
+      since: parent?.watch.since ?? (isPast ? end.index : Infinity),
       floor,
       entries: [],
       children: [],
@@ -85,6 +105,8 @@ class WatchReader {
   #addPoll(watch: Watch | undefined, poll: Poll): void {
     const { call, end } = poll;
     if (watch === undefined) refuseLine(call, "a successful watch of this client first", undefined);
+    if (call.key !== undefined && call.key !== requestOf(watch.call).key)
+      refuseLine(call, "the key of this client's latest watch, which closed the others", call.key);
     if (!Array.isArray(end.value)) refuseLine(end, "a list of events", end.value);
     if (fieldsOf(call.value)["final"] === true)
       watch.final = { first: watch.final?.first ?? poll, last: poll };
@@ -110,7 +132,7 @@ class WatchReader {
     watch.entries.push(entry);
     if (change !== undefined) this.#receive(change, entry);
     // After an entry that goes back, the path holds more than its position says.
-    const known = change ? undefined : this.#positions.get(token);
+    const known = change ? undefined : watch.positions.get(token);
     const isOld = known && (known.change !== undefined || known.watch.since <= watch.since);
     const goesBack = token === null ? !(revision >= watch.highest) : isOld;
     if (!goesBack) this.#offer(token ?? revision, entry);
@@ -119,9 +141,9 @@ class WatchReader {
 
   /** The store does not know who resumes, so it owes what it owes to the oldest path with that position. */
   #offer(position: string | number, entry: Entry): void {
-    const known = this.#positions.get(position);
-    if (known === undefined || entry.watch.since <= known.watch.since)
-      this.#positions.set(position, entry);
+    const { positions, since } = entry.watch;
+    const known = positions.get(position);
+    if (known === undefined || since <= known.watch.since) positions.set(position, entry);
   }
 
   #changeOf(
@@ -132,14 +154,14 @@ class WatchReader {
     const { key, value, revision } = event;
     const change = value === null ? this.#deletionOf(key, revision, poll) : key.puts.get(value);
     const write = change?.write.call;
-    if (write !== undefined && write.index < poll.end.index && change?.outcome !== "none")
-      return change;
+    const isWritten = write && write.index < poll.end.index && change?.outcome !== "none";
+    if (isWritten && watch.covers(key)) return change;
     const what = changeText(event);
     const why =
       write === undefined
         ? "no write may have done that"
         : `op ${write.index} ${change?.outcome === "none" ? "failed" : "began only later"}`;
-    const reason = `${watcherOf(watch)} received ${what}, but ${why}`;
+    const reason = `${watcherOf(watch)} received ${what}, but ${isWritten ? "it does not watch that key" : why}`;
     const related = write ? [write] : [];
     this.found.push({ name: "phantom-event", key, reason, blamed: poll.call, related });
     return undefined;

@@ -26,6 +26,7 @@ export function readWrites(exchanges: readonly Exchange[], promises: Promises): 
     compactions: new Map(),
   };
   for (const { call, end } of exchanges) {
+    refuseOtherKeys(call);
     if (call.f === "put" || call.f === "delete" || call.f === transactionFunction)
       addWrite(feed, { call, end, settled: Infinity });
     else if (end?.type !== "ok") continue;
@@ -38,6 +39,16 @@ export function readWrites(exchanges: readonly Exchange[], promises: Promises): 
     if (put?.outcome === "unknown") settle(put.write, end);
   }
   return feed;
+}
+
+/** The checks would take a range for a single key, and mix the transactions of different groups. */
+function refuseOtherKeys(call: Op): void {
+  const { f, key, value } = call;
+  if (f === transactionFunction && key !== undefined)
+    refuseLine(call, 'no "key", because the steps name theirs', key);
+  if (f !== "get" && f !== "delete") return;
+  if (Object.entries(fieldsOf(value)).some(([name, one]) => one && /prefix|range/i.test(name)))
+    refuseLine(call, "a single key", value);
 }
 
 /** Notes a line that shows that the write has happened. */

@@ -1,6 +1,6 @@
 import type { Op } from "../history/history.ts";
+import type { FunctionMap } from "../history/mapped-sink.ts";
 import { toOp } from "../history/op-codec.ts";
-import { keylessLine } from "./log-lines.ts";
 import { nameOf, type OpFields, refuseMisplacedResult, valueOfLine } from "./op-fields.ts";
 import { OpKeys } from "./op-keys.ts";
 import { errorOfLine } from "./op-lines.ts";
@@ -21,6 +21,12 @@ export class ForeignOps {
   #index = 0;
   #time = 0;
   #untimedLine: number | undefined;
+  readonly #functions: FunctionMap;
+
+  /** The lines keep their names, but `functions` decides how their keys are read. */
+  constructor(functions: FunctionMap = new Map()) {
+    this.#functions = functions;
+  }
 
   /** See `ReadSummary`. */
   get untimedLine(): number | undefined {
@@ -46,8 +52,8 @@ export class ForeignOps {
   }
 
   #keyed(f: string, fields: OpFields, type: string, line: number): OpFields {
-    const { key, value } =
-      keylessLine(f, fields) ?? this.#keys.split(f, fields, type === "invoke", line);
+    const known = this.#functions.has(f) ? (this.#functions.get(f) ?? null) : f;
+    const { key, value } = this.#keys.split(known, fields, type === "invoke", line);
     return { value: valueOfLine(f, type, value), ...(key !== null && { key }) };
   }
 }

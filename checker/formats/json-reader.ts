@@ -2,12 +2,16 @@ import { messageOf, refuse } from "../base/errors.ts";
 import { textOfUtf8 } from "../base/utf8.ts";
 import { parseHeader } from "../history/op-codec.ts";
 import type { HistoryReader, OperationSink, ReadSummary } from "../history/operation-sink.ts";
-import { EdnForms } from "./edn/edn-forms.ts";
+import { EdnForms, type Words } from "./edn/edn-forms.ts";
 import { ObjectLines } from "./object-lines.ts";
 import type { OpFields } from "./op-fields.ts";
 import type { ObjectOptions } from "./records/records.ts";
 
-const words = { form: "object", list: "array", example: 'an object like {"type":"invoke",...}' };
+export const jsonWords: Words = {
+  form: "object",
+  list: "array",
+  example: 'an object like {"type":"invoke",...}',
+};
 
 /** Reads JSON objects with any layout, in one array or in sequence (see `ObjectLines`). */
 export class JsonReader implements HistoryReader {
@@ -25,7 +29,7 @@ export class JsonReader implements HistoryReader {
         this.model = parseHeader(text, line).model;
         this.#objects = new ObjectLines(sink, { ...options, nil: "absent" });
       } else this.#objects.add(fields, line, text);
-    }, words);
+    }, jsonWords);
   }
 
   get line(): number {

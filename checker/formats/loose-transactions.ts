@@ -26,8 +26,9 @@ export class LooseTransactions {
   readonly #open = new Map<string, number[]>();
 
   /** Returns the complete lines that this line stands for, or null if it is no transaction. */
-  complete(fields: OpFields, type: string, line: number): readonly OpFields[] | null {
-    const { f = null, process = null, value } = fields;
+  complete(written: OpFields, type: string, line: number): readonly OpFields[] | null {
+    const fields = withGroupAsKey(written);
+    const { f = null, process = null, key = null, value } = fields;
     const isImplied = f === null && (isTransaction(value) || this.#first !== null);
     if (!(isImplied || nameOf(f) === transactionFunction) || nameOf(process) === "nemesis") {
       return null;
@@ -40,7 +41,7 @@ export class LooseTransactions {
     const whole = { ...fields, f: transactionFunction, value: this.#padded(value, type) };
     if (!hasProcess) this.notes.add("no transaction has a process, so each is its own client");
     if (hasInvocations) {
-      return [hasProcess ? whole : { ...whole, process: this.#pair(whole.value, type, line) }];
+      return [hasProcess ? whole : { ...whole, process: this.#pair(key, whole.value, type, line) }];
     }
     if (type === "invoke") {
       const problem = "this is an invocation, but the first transaction completes without one";
@@ -58,9 +59,10 @@ export class LooseTransactions {
   }
 
   /** Written values are unique, so a completion's keys and writes identify its invocation unless it only reads. */
-  #pair(value: unknown, type: string, line: number): number {
+  #pair(group: unknown, value: unknown, type: string, line: number): number {
     const parts = isTransaction(value) ? value : [];
-    const shape = JSON.stringify(parts.map((step) => (nameOf(step[0]) === "r" ? step[1] : step)));
+    const known = parts.map((step) => (nameOf(step[0]) === "r" ? step[1] : step));
+    const shape = JSON.stringify([group, known]);
     const open = this.#open.get(shape) ?? [];
     if (type === "invoke") {
       this.#open.set(shape, [...open, this.#processes]);
@@ -72,6 +74,13 @@ export class LooseTransactions {
     if (open.length === 0) this.#open.delete(shape);
     return process ?? refuse(line, "no open invocation has these keys and writes. Add :process.");
   }
+}
+
+/** `jepsen.independent` writes the transaction of a group as `[group steps]`. */
+function withGroupAsKey(fields: OpFields): OpFields {
+  const { key = null, value } = fields;
+  if (key !== null || !Array.isArray(value) || value.length !== 2) return fields;
+  return isTransaction(value[1]) ? { ...fields, key: value[0], value: value[1] } : fields;
 }
 
 function isShortRead(step: unknown): step is readonly unknown[] {

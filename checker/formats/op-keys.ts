@@ -1,14 +1,17 @@
 import { refuse } from "../base/errors.ts";
 import { canonicalJson } from "../base/json.ts";
+import { keylessLine } from "./log-lines.ts";
 import { type OpFields, shown } from "./op-fields.ts";
 
 /** Where the keys are: in a separate field, in `[key value]` pairs, or nowhere. */
 export type KeyPlace = "field" | "pair" | "nowhere";
 
+const advice = "Name a key in every operation in the same way, or skip a function with --ignore";
+
 /**
  * Extracts independent keys from operations: either a `key` field, or `[key value]` as the value of every invocation (as
- * `jepsen.independent` writes it, tagged or not). The first operation decides which. A cas is `[from to]`, so with a key it is
- * `[key [from to]]`.
+ * `jepsen.independent` writes it, tagged or not). The first invocation decides which, and another form is refused, because
+ * ignoring it would merge objects. A cas is `[from to]`, so with a key it is `[key [from to]]`.
  */
 export class OpKeys {
   #place: KeyPlace | null;
@@ -21,24 +24,31 @@ export class OpKeys {
     this.#tuples = tuples;
   }
 
-  /** A completion may omit the key, and then has the key of its call. */
+  /** A completion may omit the key, and then has the key of its call. `f` is null for an ignored function. */
   split(
-    f: string,
+    f: string | null,
     fields: OpFields,
     isInvoke: boolean,
     line: number,
   ): { key: string | null; value: unknown } {
-    const value = fields["value"];
-    this.#place ??= this.#find(f, fields);
-    if (this.#place === "field") {
-      const key = fields["key"] ?? null;
-      if (isInvoke && key === null) refuse(line, "expected a :key, got none");
+    const { key = null, value } = fields;
+    if (f === null) return { key: null, value };
+    const keyless = keylessLine(f, fields);
+    if (keyless !== null) return keyless;
+    if (isInvoke) this.#place ??= this.#find(f, fields);
+    const isPair = Array.isArray(value) && value.length === 2;
+    if (this.#place === "field" || this.#place === null) {
+      if (isInvoke && key === null) refuse(line, `expected a :key, got none. ${advice}`);
       return { key: key === null ? null : this.#nameOf(key, line), value };
     }
-    const isPair = Array.isArray(value) && value.length === 2;
+    const repeatsPair = this.#place === "pair" && isPair && shown(key) === shown(value[0]);
+    if (key !== null && !repeatsPair) {
+      refuse(line, `expected no :key, like the first operation, got ${shown(key)}. ${advice}`);
+    }
     if (this.#place === "nowhere") {
-      if (isPair && this.#tuples.has(value)) {
-        refuse(line, "expected no key, like the first operation, got a [key value] tuple");
+      const asksForKey = isInvoke && f === "read" && isPair && value[1] === null;
+      if (asksForKey || (isPair && this.#tuples.has(value))) {
+        refuse(line, `expected no key, like the first operation, got ${shown(value)}. ${advice}`);
       }
       return { key: null, value };
     }
@@ -49,11 +59,12 @@ export class OpKeys {
   }
 
   #find(f: string, { key, value }: OpFields): KeyPlace {
-    if (key !== undefined) return "field";
+    if (key !== undefined && key !== null) return "field";
     if (!Array.isArray(value) || value.length !== 2) return "nowhere";
     if (this.#tuples.has(value)) return "pair";
     const [first, second] = value;
-    if (Array.isArray(first)) return "nowhere";
+    // A key can be a list, but so can the first of two steps.
+    if (Array.isArray(first) && Array.isArray(second)) return "nowhere";
     return f !== "cas" || (Array.isArray(second) && second.length === 2) ? "pair" : "nowhere";
   }
 

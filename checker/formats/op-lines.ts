@@ -4,7 +4,6 @@ import { int32Max, isCount } from "../base/numbers.ts";
 import type { OperationSink, ReadSummary } from "../history/operation-sink.ts";
 import { takeApart } from "../history/value-form.ts";
 import { Journal, lineTypes } from "./journal.ts";
-import { keylessLine } from "./log-lines.ts";
 import { LooseTransactions } from "./loose-transactions.ts";
 import { nameOf, type OpFields, refuseMisplacedResult, shown, valueOfLine } from "./op-fields.ts";
 import { type KeyPlace, OpKeys } from "./op-keys.ts";
@@ -113,8 +112,7 @@ export class OpLines {
       : this.#indexOf(fields["index"], this.#lastIndex, line);
     event.process = process;
     event.f = this.#sink.functions.intern(f);
-    const { key, value } =
-      keylessLine(known, fields) ?? this.#keys.split(f, fields, type === "invoke", line);
+    const { key, value } = this.#keys.split(known, fields, type === "invoke", line);
     event.key = key === null ? -1 : this.#sink.keys.intern(key);
     const node = nameOf(fields["node"]);
     event.node = node === "" ? -1 : this.#sink.nodes.intern(node);

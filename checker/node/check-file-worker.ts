@@ -249,11 +249,11 @@ async function loadJournal(checker: Checker): Promise<Loaded> {
     const check: Loaded["check"] = (options, budget) => checker.check(ops, options, budget);
     return { ...source, model: null, operationCount, operations: null, check };
   }
-  if (format !== "jsonl") {
-    throw new HistoryError(`checker ${checker.name} supports only the jsonl format, got ${format}`);
+  if (format !== "jsonl" && format !== "json") {
+    throw new HistoryError(`checker ${checker.name} supports only jsonl and json, got ${format}`);
   }
   readFormat = format;
-  const reader = new OpReader();
+  const reader = new OpReader({ ...input, format });
   const read: Op[] = [];
   for await (const some of reader.read(input.file)) for (const op of some) read.push(op);
   refuseMissingTime(checker, reader.untimedLine);
@@ -266,7 +266,7 @@ async function loadJournal(checker: Checker): Promise<Loaded> {
   const known = models[model ?? ""];
   if (known !== undefined) for (const operation of paired) refuseForeign(known, operation);
   return {
-    format: "jsonl",
+    format,
     model,
     lines,
     skipped,

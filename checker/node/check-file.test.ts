@@ -160,9 +160,9 @@ t.test("input that cannot be checked is rejected", async (t) => {
     [{ file: "log" }, /jepsen-log file does not name a model: choose one of: /],
     [
       { file: "log", checker: "answers", format: "edn" },
-      /answers supports only the jsonl format, got edn/,
+      /answers supports only jsonl and json, got edn/,
     ],
-    [{ file: "log", checker: "stats" }, /stats supports only the jsonl format, got jepsen-log/],
+    [{ file: "log", checker: "stats" }, /stats supports only jsonl and json, got jepsen-log/],
     [{ file: "." }, /expected a file, got a directory$/],
     [{ file: "pipe" }, /expected a file, got a pipe: save its output to a file first$/],
     [{ file: "gzip" }, /cannot decompress .*gzip: the gzip file is truncated/],

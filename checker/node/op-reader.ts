@@ -1,10 +1,14 @@
 import { HistoryError, refuse } from "../base/errors.ts";
 import { isWholeJson, textOfUtf8 } from "../base/utf8.ts";
+import { EdnForms } from "../formats/edn/edn-forms.ts";
 import { ForeignOps, isForeign } from "../formats/foreign-ops.ts";
+import { jsonWords } from "../formats/json-reader.ts";
 import { Lines } from "../formats/lines.ts";
 import type { ClientNames } from "../formats/processes.ts";
 import type { HistoryHeader, Op } from "../history/history.ts";
+import type { FunctionMap } from "../history/mapped-sink.ts";
 import { parseHeader, parseObject, parseOp } from "../history/op-codec.ts";
+import type { Reading } from "./read-operations.ts";
 import { uncompressed } from "./refuse-file.ts";
 
 /**
@@ -19,6 +23,17 @@ export class OpReader {
   #foreign: ForeignOps | null = null;
   #ops: Op[] = [];
   readonly #lines = new Lines((bytes, from, to) => this.#take(bytes, from, to));
+  /** Set if the objects have any layout, such as an array. */
+  readonly #forms: EdnForms | undefined;
+  readonly #functions: FunctionMap | undefined;
+
+  constructor({ format, functions }: Partial<Reading> = {}) {
+    this.#functions = functions;
+    if (format !== "json") return;
+    this.#forms = new EdnForms((bytes, from, to, line) => {
+      this.#takeText(textOfUtf8(bytes.subarray(from, to)), line);
+    }, jsonWords);
+  }
 
   get clientNames(): ClientNames {
     return this.#foreign?.processes.names ?? {};
@@ -30,16 +45,17 @@ export class OpReader {
 
   /** Lines so far, header and empty ones included. */
   get lines(): number {
-    return this.#lines.line;
+    return this.#forms?.lines ?? this.#lines.line;
   }
 
   /** Yields the ops in chunks. Throws `HistoryError` for a bad line or a compressed file, and file system errors. */
   async *read(file: string): AsyncGenerator<readonly Op[]> {
     for await (const chunk of uncompressed(file)) {
-      this.#lines.push(chunk);
+      (this.#forms ?? this.#lines).push(chunk);
       yield this.#ops;
       this.#ops = [];
     }
+    this.#forms?.end();
     this.#lines.end((bytes, from, to) => {
       if (!this.#hasBegun || isWholeJson(bytes.subarray(from, to))) this.#take(bytes, from, to);
       else this.truncatedAtLine = ++this.#lines.line;
@@ -55,11 +71,12 @@ export class OpReader {
   }
 
   #take(bytes: Uint8Array, from: number, to: number): void {
-    this.#lines.split(bytes, from, to, (line) => {
-      const text = textOfUtf8(line);
-      if (!this.#hasBegun) this.#begin(text, this.lines);
-      else if (text.trim() !== "") this.#add(text, this.lines);
-    });
+    this.#lines.split(bytes, from, to, (line) => this.#takeText(textOfUtf8(line), this.lines));
+  }
+
+  #takeText(text: string, line: number): void {
+    if (!this.#hasBegun) this.#begin(text, line);
+    else if (text.trim() !== "") this.#add(text, line);
   }
 
   #begin(text: string, line: number): void {
@@ -72,7 +89,7 @@ export class OpReader {
       );
     }
     if (isForeign(fields)) {
-      this.#foreign = new ForeignOps();
+      this.#foreign = new ForeignOps(this.#functions);
       this.#add(text, line);
     } else this.header = parseHeader(text, line);
   }

@@ -116,7 +116,7 @@ function evaluate(
 }
 
 function statsOf(
-  { count, keyCount, keyKind }: Transactions,
+  { count, keyCount, unusedKeys, keyKind }: Transactions,
   { consistency, assume }: TransactionOptions,
   { tally, proven }: LevelDecision,
 ): Readonly<Record<string, unknown>> {
@@ -126,7 +126,7 @@ function statsOf(
   };
   return {
     transactions: count,
-    keys: keyCount,
+    keys: keyCount - unusedKeys,
     kind: keyKind,
     consistency,
     assume,

@@ -36,6 +36,12 @@ function open(t: Test, text: string) {
   return { folder, system, load, generator };
 }
 
+t.test("a request that does not use the key gets none", async (t) => {
+  const text = "operations: { generate: { http: POST /next } }\ncheck: [{ checker: unique-ids }]";
+
+  t.equal(open(t, text).generator().next(caller).key, undefined);
+});
+
 t.test("arguments follow their declaration", async (t) => {
   const { next } = open(t, orders).generator();
   const mix = [{ f: "place", weight: 1 }];

@@ -56,7 +56,10 @@ export const customKeys: KeySchemas = {
     "For a custom operation: whether it leaves the data unchanged. Default: `false`, but `true` with `final` and for the names `get`, `read`, `read-tail`, `stat`, `sync-get`, `watch`, `move-session` and `drop-session`.",
   ),
   final: key(boolean, "For a custom operation: whether it is one of the final reads.", false),
-  key: key(boolean, "For a custom operation: whether it has a key.", true),
+  key: key(
+    boolean,
+    "For a custom operation: whether it has a key. Default: `true` if its expressions use `key`, or if a client program runs it.",
+  ),
   weight: key(
     integer(0, 1_000_000),
     "For a custom operation: its relative frequency in the default run. The operations of a built-in model have a total weight of about 100.",

@@ -1,6 +1,6 @@
 import { plural } from "../../base/plural.ts";
 import { accountFor, whyNoResult } from "../../contracts/accounting.ts";
-import type { Checker, CheckResult } from "../../contracts/checker.ts";
+import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { forms, type Operations, outcomes, passingValueAt } from "../../history/operations.ts";
 import { describeRow, Findings } from "../evidence/findings.ts";
@@ -10,36 +10,46 @@ import { timelines } from "../evidence/timelines.ts";
 /**
  * Checks that no two acknowledged `generate`s on one key returned the same id. An id is any JSON value but null.
  *
- * `invalid`: an id was returned twice, or a response has none. `vacuous`: no key has two ids to compare. `range` is
+ * `invalid`: an id was returned twice, or a response has none. `unknown`: two keys got the same id, although the keys do not
+ * count separately. `vacuous`: no key has two ids to compare. `range` is
  * the smallest and largest id, if all are numbers or all are strings. An id whose response was lost is unknown and cannot be
  * compared.
  */
 export const checker: Checker = columnChecker({
   name: "unique-ids",
   summary: "no id is generated twice",
-  options: {},
+  options: {
+    acrossKeys: {
+      type: "boolean",
+      description:
+        "Whether IDs must also differ between keys. Default: an ID on two keys gives `unknown`, unless the keys repeat most of each other's IDs, as separate sequences do.",
+    },
+  },
   required: [],
   functions: ["generate"],
   checkOperations,
 });
 
-function checkOperations(operations: Operations): CheckResult {
+function checkOperations(operations: Operations, { acrossKeys }: CheckOptions): CheckResult {
   const { count: attempts, key, outcome, output, values } = operations;
   const findings = new Findings();
   const issued: unknown[] = [];
   let duplicates = 0;
-  let hasCompared = false;
+  /** The most ids of one key, and the rows whose id another key has too. */
+  let longest = 0;
+  const shared: number[] = [];
   /** By value: the first row that returned it, on the last key that has it. */
   const firstRows = new Int32Array(values.count + attempts).fill(-1);
   // A pair or a versioned value has no single number in `values`.
   const compounds = new ElementTable(values);
-  for (const { returns } of timelines(operations)) {
+  const compared = acrossKeys ? { ...operations, key: key.map(() => -1) } : operations;
+  for (const { returns } of timelines(compared)) {
     const before = issued.length;
     for (const row of returns) {
       if (outcome[row] !== outcomes.ok) continue;
       const value = passingValueAt(values, output, row) ?? null;
       issued.push(value);
-      hasCompared ||= issued.length > before + 1;
+      longest = Math.max(longest, issued.length - before);
       const id =
         output.form[row] === forms.plain
           ? (output.a[row] as number)
@@ -50,8 +60,10 @@ function checkOperations(operations: Operations): CheckResult {
           related: [],
           expected: "an id",
         }));
-      } else if (first < 0 || key[first] !== key[row]) firstRows[id] = row;
-      else {
+      } else if (first < 0 || compared.key[first] !== compared.key[row]) {
+        if (first >= 0) shared.push(row);
+        firstRows[id] = row;
+      } else {
         duplicates++;
         findings.addAt(operations, row, "duplicate", () => ({
           related: [first],
@@ -75,7 +87,17 @@ function checkOperations(operations: Operations): CheckResult {
     const summary = `${counted} among ${ids}; op ${first.operation}: ${first.observed}`;
     return { verdict: "invalid", summary, ...common };
   }
-  if (hasCompared) return { verdict: "valid", summary: `${ids}, all unique`, ...common };
+  // With a sequence for each key, nearly all ids outside the longest one are repeats.
+  if (
+    acrossKeys === undefined &&
+    shared.length > 0 &&
+    shared.length < (issued.length - longest) / 2
+  ) {
+    const id = JSON.stringify(passingValueAt(values, output, shared[0] as number));
+    const summary = `the id ${id} was issued on two keys, although the keys seem to share one generator. Set acrossKeys to say whether that is wrong`;
+    return { verdict: "unknown", summary, ...common };
+  }
+  if (longest > 1) return { verdict: "valid", summary: `${ids}, all unique`, ...common };
   return { verdict: "vacuous", summary: "fewer than two ids were acknowledged", ...common };
 }
 

@@ -27,7 +27,7 @@ const isPlain = Uint8Array.from({ length: 256 }, (_, byte) => {
 });
 
 /** What errors call the parts of a file. */
-type Words = { readonly form: string; readonly list: string; readonly example: string };
+export type Words = { readonly form: string; readonly list: string; readonly example: string };
 const ednWords: Words = {
   form: "map",
   list: "vector",

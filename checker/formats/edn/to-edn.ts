@@ -20,8 +20,9 @@ export const absentMark = "; whitewater: a read of nil found nothing (check --ni
 export class EdnOps {
   readonly #calls = new Calls();
 
-  format({ key, ...op }: Op): string {
-    const call = this.#calls.of(op);
+  format(line: Op): string {
+    const call = this.#calls.of(line);
+    const { key = call?.key, ...op } = line;
     const given = op.value ?? call?.value;
     const plain = op.f === transactionFunction ? withKeywords(given) : given;
     const value = key === undefined ? plain : [key, plain];
@@ -34,13 +35,14 @@ export class EdnOps {
  * list-append takes: `[[:append key element]]`, `[[:r key list]]`.
  */
 export class ElleTransactions {
+  readonly #transactions = new EdnOps();
   readonly #calls = new Calls();
 
-  format({ key = "", f, value, ...op }: Op): string {
+  format(line: Op): string {
+    if (line.f === transactionFunction) return this.#transactions.format(line);
+    const call = this.#calls.of(line);
+    const { key = call?.key ?? "", f, value, ...op } = line;
     if (op.process === "nemesis") return formatFields({ ...op, f, value });
-    const call = this.#calls.of({ ...op, f, value });
-    if (f === transactionFunction)
-      return formatFields({ ...op, f, value: withKeywords(value ?? call?.value) });
     // Elle expects the element again in an append's completion, and a list only in a read's `ok` completion.
     const isRead = f === "read";
     const seen = op.type === "ok" ? (value ?? []) : null;

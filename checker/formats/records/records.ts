@@ -145,11 +145,13 @@ export class Records {
     // A read whose result only says ok has its value in the other column.
     const isAck = isRead && columns.value !== undefined && isOkWord(output);
     const key = cell("key") ?? null;
-    const keyText = typeof key === "string" || key === null ? key : canonicalJson(key);
+    const written = cellOf(fields, columns.key);
+    // As numbers, the cells `1.1` and `1.10` would be one key.
+    const name = typeof key === "number" && typeof written === "string" ? written.trim() : key;
     return {
       client: clientOf(cell("process") ?? null),
       f,
-      key: isSteps ? null : keyText,
+      key: typeof name === "string" || name === null ? name : canonicalJson(name),
       input: isRead ? undefined : input,
       type,
       output: type === "ok" ? ((isAck && !isData(output) ? null : output) ?? result) : undefined,

@@ -38,6 +38,8 @@ export class MicroOperations implements ValueInterner {
   record: Int32Array = new Int32Array(1024);
   readonly versions: PairTable = new PairTable();
   readonly trunks: Trunk[] = [];
+  /** The keys that `moveTo` has replaced. */
+  readonly replaced: Set<number> = new Set();
   /** The last malformed value, as it was received. */
   refused: string = "";
   readonly #keys = new TextTable();
@@ -65,6 +67,24 @@ export class MicroOperations implements ValueInterner {
 
   clear(): void {
     this.#end = 0;
+  }
+
+  /** Renames each key of a record to `[group, key]`. The trunk of the old key is empty, so its lists are complete. */
+  moveTo(group: string, start: number): void {
+    const { record, versions } = this;
+    for (let left = record[start] as number, at = start + 1; left > 0; left--) {
+      const [word, old = 0, length = 0] = record.subarray(at, at + 3);
+      const name = this.#encoder.encode(`[${JSON.stringify(group)},${this.keyText(old)}]`);
+      const key = this.#keyOf(name, 0, name.length);
+      record[at + 1] = key;
+      this.replaced.add(old);
+      const isList = word === words.readList;
+      const end = at + (isList ? 4 + length : 3);
+      if (word !== words.readNothing)
+        for (let one = at + (isList ? 4 : 2); one < end; one++)
+          record[one] = versions.intern(key, versions.second[record[one] as number] as number);
+      at = end;
+    }
   }
 
   intern(value: unknown): number {
@@ -137,12 +157,17 @@ export class MicroOperations implements ValueInterner {
       if (known !== -1) return known;
     }
     if (integer < 0) this.#at = this.#valueEnd(from, to);
-    const key = this.#keys.internBytes(this.#bytes, from, this.#at);
-    if (key === this.trunks.length) this.trunks.push(new Trunk());
+    const key = this.#keyOf(this.#bytes, from, this.#at);
     if (integer >= 0 && integer < integerKeysMax) {
       this.#integerKeys = grown(this.#integerKeys, integer + 1, -1);
       this.#integerKeys[integer] = key;
     }
+    return key;
+  }
+
+  #keyOf(bytes: Uint8Array, from: number, to: number): number {
+    const key = this.#keys.internBytes(bytes, from, to);
+    if (key === this.trunks.length) this.trunks.push(new Trunk());
     return key;
   }
 

@@ -30,6 +30,8 @@ export class TransactionsBuilder extends SinkNames implements OperationSink {
   #return = new Int32Array(64);
   #from = new Int32Array(64);
   #to = new Int32Array(64);
+  /** By transaction, if they have keys: the key, which names a group of objects that no other group uses. */
+  readonly #groups: string[] = [];
 
   /** Accesses so far. */
   #accesses = 0;
@@ -52,6 +54,13 @@ export class TransactionsBuilder extends SinkNames implements OperationSink {
       refuseFunction("checker transactions", [transactionFunction], { index, f });
     }
     const row = this.#addRow();
+    if (event.key !== -1) this.#groups.push(this.keys.list[event.key] as string);
+    if (this.#groups.length > 0 && this.#groups.length <= row) {
+      const { index } = event;
+      throw new HistoryError(`op ${index}: expected a key in all transactions or in none`, {
+        index,
+      });
+    }
     this.#index[row] = event.index;
     this.#process[row] = event.process;
     this.#ending[row] = endings.unknown;
@@ -114,6 +123,7 @@ export class TransactionsBuilder extends SinkNames implements OperationSink {
       key: this.#key,
       value: this.#value,
       keyCount: values.keyCount,
+      unusedKeys: values.replaced.size,
       keyText: (key) => values.keyText(key),
       versions: values.versions,
       valueText: (version) => values.valueText(version),
@@ -162,6 +172,8 @@ export class TransactionsBuilder extends SinkNames implements OperationSink {
     const { record, refused } = this.values;
     const count = record[start] as number;
     if (count === malformed) this.#refuseValue(refused, event);
+    const group = this.#groups[row];
+    if (group !== undefined) this.values.moveTo(group, start);
     let at = start + 1;
     for (let left = count; left > 0; left--) {
       const word = record[at] as number;

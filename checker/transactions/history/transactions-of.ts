@@ -23,7 +23,11 @@ export function transactionsOf(ops: readonly Op[]): Transactions {
   return builder.finish();
 }
 
-function eventOf(op: Op, process: number, { functions, values }: TransactionsBuilder): SinkEvent {
+function eventOf(
+  op: Op,
+  process: number,
+  { functions, keys, values }: TransactionsBuilder,
+): SinkEvent {
   const { index, time, f, value } = op;
   const outcome = op.type === "invoke" ? null : outcomeOf(op);
   const event: SinkEvent = {
@@ -32,7 +36,7 @@ function eventOf(op: Op, process: number, { functions, values }: TransactionsBui
     time,
     process,
     f: functions.intern(f),
-    key: -1,
+    key: op.key === undefined ? -1 : keys.intern(op.key),
     form: 0,
     a: 0,
     b: 0,

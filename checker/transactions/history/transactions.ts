@@ -44,6 +44,8 @@ export type Transactions = {
   readonly value: Int32Array;
 
   readonly keyCount: number;
+  /** How many of them no access has, because a group renamed them. */
+  readonly unusedKeys: number;
   /** JSON of a key. */
   readonly keyText: (key: number) => string;
   /** Key and value of each version. */

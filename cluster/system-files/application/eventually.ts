@@ -126,14 +126,12 @@ function neededResults(
     .filter((path) => [...ids, ...writes].includes(String(path)));
 }
 
-/** An unused key would only confuse an application's report. But an expression may read it, and `from` passes it on. */
+/** Checks would take an unused key for a separate object. But an expression may read it, and `from` passes it on. */
 function mayNeedKey(f: string, written: SystemConfig): boolean {
   const users = writtenOperations(written).filter(
     ([name, { args = {} }]) => name === f || Object.values(args).some(isMapping),
   );
-  return (
-    !written.application || uses(["key"], users) || users.some(([, { key }]) => key !== undefined)
-  );
+  return uses(["key"], users) || users.some(([, { key }]) => key === true);
 }
 
 /** See `LookupRule.createdBy`. Earlier steps do not count, because the next pass may rightly get the cart that a fault left open. */
