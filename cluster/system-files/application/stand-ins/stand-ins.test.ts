@@ -309,10 +309,11 @@ for (const [working, delayMs, verdict] of [
     t.match(shop.check(), [{ verdict }, { verdict }]);
   });
 
-t.test("only explore gets the routes that have a value but no rule", async (t) => {
+t.test("only explore gets the routes that have no rule or no value", async (t) => {
   const more = {
     log: { http: "POST /log", value: "${body.ref}", atMostOnce: false },
     ping: { http: "GET /ping" },
+    text: { http: "POST /texts", idempotencyHeader: "Key" },
   };
   const { effectRoutes, explorable } = read(t, {}, { pay: { routes: { ...routes, ...more } } });
   const { provider, send } = openProvider();
@@ -324,7 +325,7 @@ t.test("only explore gets the routes that have a value but no rule", async (t) =
   );
   t.same(
     explorable?.effectRoutes.map(({ name, mayRepeat }) => `${name} ${mayRepeat}`),
-    ["charge false", "mail false", "log true"],
+    ["charge false", "mail false", "log true", "text false"],
   );
   t.same(provider.ledger().effects["mail"], [["ann", 2]]);
 });
