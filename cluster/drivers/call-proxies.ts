@@ -10,7 +10,7 @@ import type {
   TlsChoice,
 } from "../interfaces/named-calls.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
-import { hideSecrets } from "../interfaces/secrets/secrets.ts";
+import { maskText } from "../interfaces/secrets/mask-data.ts";
 import type { AskAgent } from "./agent/agent-protocol.ts";
 import { type Bundle, bundleModule } from "./bundle-program.ts";
 import { deliver, finish } from "./real-control.ts";
@@ -52,10 +52,10 @@ export function requiresTls(settings: unknown): boolean {
 const unmasked = new Map<string, string>();
 
 function masked(call: SeenCall): SeenCall {
-  const name = hideSecrets(call.name);
+  const name = maskText(call.name);
   if (name !== call.name) unmasked.set(name, call.name);
-  const location = call.location && { location: hideSecrets(call.location) };
-  return { ...call, name, text: hideSecrets(call.text), ...location };
+  const location = call.location && { location: maskText(call.location) };
+  return { ...call, name, text: maskText(call.text), ...location };
 }
 
 /** The proxies of all pods of a boot. */
@@ -141,7 +141,7 @@ export class CallProxies {
       pending: logs.flatMap(({ pending = [] }) => pending.map(masked)),
       failedLater: logs
         .flatMap(({ failedLater = [] }) => failedLater)
-        .map((one) => ({ ...one, name: hideSecrets(one.name) })),
+        .map((one) => ({ ...one, name: maskText(one.name) })),
       dropped: logs.reduce((sum, { dropped }) => sum + dropped, 0),
       opaque: [...this.#opaque.values()],
     };

@@ -121,15 +121,20 @@ export function isDistinct(secret: string): boolean {
   );
 }
 
-/**
- * From now on, masks the secrets of this value wherever they occur, also without their names. Returns whether it has any. Each
- * known secret slows all masking down, so a caller with many values sets `formsMax`.
- */
-export function learnGuesses(value: unknown, formsMax: number = Number.POSITIVE_INFINITY): boolean {
+/** Each known secret slows all masking down, and a system may return a new token in each response. */
+const formsMax = 2000;
+const surplus = new Set<string>();
+/** The guesses beyond `formsMax`. They are recognized only by their names, or as whole values. */
+export const surplusGuesses: ReadonlySet<string> = surplus;
+
+/** From now on, masks the secrets of this value wherever they occur, also without their names. Returns whether it has any. */
+export function learnGuesses(value: unknown): boolean {
   let hasSecret = false;
   redactValue(value, (secret) => {
-    hasSecret ||= isDistinct(secret);
-    if (isDistinct(secret) && secretForms.size < formsMax) learnSecret(secret);
+    if (!isDistinct(secret)) return secret;
+    hasSecret = true;
+    if (secretForms.size < formsMax) learnSecret(secret);
+    else surplus.add(secret);
     return stars();
   });
   return hasSecret;

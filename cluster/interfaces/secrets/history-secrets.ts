@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { learnGuesses, sign } from "./guess-secrets.ts";
-import { dataOf } from "./mask-data.ts";
+import { dataOf, hasPositions } from "./mask-data.ts";
 import { hideSecretBytes, knowsSecrets, secretForms } from "./secrets.ts";
 
 // A history keeps what the store returned, so that checking it again gives the same verdict. The run therefore notes where its
@@ -10,8 +10,6 @@ import { hideSecretBytes, knowsSecrets, secretForms } from "./secrets.ts";
 const placesFile = "secret-places.json";
 /** A history can be larger than a string. */
 const pieceBytes = 2 ** 24;
-/** A system may return a new token in each response. Beyond this many forms, such a token is masked only next to its name. */
-const formsMax = 2000;
 
 /** Byte ranges in a history of this size. */
 type Places = { readonly bytes: number; readonly ranges: readonly (readonly number[])[] };
@@ -58,7 +56,8 @@ function learnFromLines(history: Buffer): boolean {
     at = end + 1, end = history.indexOf(10, at)
   ) {
     const line = history.toString("utf8", at, end);
-    if (sign.test(line) && learnGuesses(dataOf(JSON.parse(line)), formsMax)) hasGuess = true;
+    const op = sign.test(line) && JSON.parse(line);
+    if (op && !hasPositions(op) && learnGuesses(dataOf(op))) hasGuess = true;
   }
   return hasGuess;
 }

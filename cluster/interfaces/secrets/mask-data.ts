@@ -1,5 +1,5 @@
 import type { Op } from "porcupine-ts";
-import { isDistinct, redactValue } from "./guess-secrets.ts";
+import { isDistinct, redactValue, surplusGuesses } from "./guess-secrets.ts";
 import { isSecretName } from "./secret-names.ts";
 import {
   addSecret,
@@ -48,8 +48,13 @@ export function maskOp(op: Op): Op {
     return typeof leaf === "string" || isPin ? maskText(String(leaf), field, hashed) : leaf;
   };
   const known = mapLeaves(dataOf(op), "", inLeaf, (name) => maskName(name, hashed));
-  const masked = redactValue(known, (secret) => (isDistinct(secret) ? hashed(secret) : secret));
-  return { ...op, ...(masked as Partial<Op>) };
+  const inGuess: Mask = (secret) => (isDistinct(secret) ? hashed(secret) : secret);
+  return { ...op, ...((hasPositions(op) ? known : redactValue(known, inGuess)) as Partial<Op>) };
+}
+
+/** In a change feed, a `token` is a position, which a report must show. */
+export function hasPositions({ f, custom }: Op): boolean {
+  return f === "poll" && custom === undefined;
 }
 
 /** A response may be a map by token. A word is the name of a field, which checks may look for. */
@@ -120,6 +125,7 @@ function mapLeaves(
 
 /** Messages shorten long values, so a text may hold only the start or the end of a secret. */
 export function maskText(text: string, field = "", mask: Mask = stars): string {
+  if (surplusGuesses.has(text)) return mask(text);
   let rest = hideInField(field, text, mask);
   for (const form of formsNear(rest)) {
     const ends = [form.slice(0, abridgedLengthMin), form.slice(-partLengthMin)];

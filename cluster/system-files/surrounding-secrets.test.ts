@@ -1,0 +1,77 @@
+// Runs in its own process, because it adds secrets to those that the process knows.
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { models, type Op } from "porcupine-ts";
+import t from "tap";
+import { TrialValues } from "../explore/trials/trial-values.ts";
+import { noteSecrets } from "../interfaces/secrets/history-secrets.ts";
+import { maskOp, maskText } from "../interfaces/secrets/mask-data.ts";
+import { keepSystem } from "./archive/archived-system.ts";
+import { boundedLog } from "./clients/bounded-log.ts";
+import { readSystem } from "./read-system.ts";
+
+const secret = (number: number) => `LEAK${number}aaaaBBBBcccc01`;
+
+t.test("no secret of the shell or of the project's files reaches a run's folder", async (t) => {
+  Object.assign(process.env, {
+    REPORTS_URL: `postgres://app:${secret(1)}@db/reports`,
+    STRIPE_SECRET_KEY: secret(2),
+    LICENSE: secret(3),
+  });
+  const folder = t.testdir({
+    ".git": {},
+    ".env": `MAIL_PASSWORD=${secret(4)}`,
+    run: {},
+    app: {
+      api: { ".env.local": `export SENTRY=${secret(5)}\nREGION=eu-west-1` },
+      "db.env": `DATABASE_URL=postgres://app:${secret(6)}@db/shop`,
+      "app.ini": `password = ${secret(7)}\n`,
+      "compose.yaml": `services:
+  api:
+    image: api
+    env_file: db.env
+    environment: { L: "\${LICENSE}" }
+    volumes: ["./app.ini:/app.ini:ro"]`,
+      "system.yaml": `system: shop\ncompose: compose.yaml\nentry: api:80\noperations: { buy: { http: POST /, args: { ref: unique } } }`,
+    },
+  });
+  const run = join(folder, "run");
+  await keepSystem(
+    readSystem(join(folder, "app/system.yaml"), new Map(Object.entries(models))),
+    run,
+  );
+  const printed = [1, 2, 3, 4, 5, 6, 7].map(secret).join(" ");
+  boundedLog(join(run, "suite.log"))(`${printed} eu-west-1 {"token":"${secret(8)}"}`);
+
+  const files = readdirSync(run, { recursive: true }).map((name) => join(run, String(name)));
+  for (const file of files.filter((one) => statSync(one).isFile()))
+    t.notMatch(readFileSync(file, "utf8"), "LEAK", file);
+  t.match(readFileSync(join(run, "suite.log"), "utf8"), "eu-west-1");
+  t.equal(maskText(`GET /${secret(2).slice(0, 6)}…`), "GET /***");
+});
+
+t.test("masked fields of a trial differ exactly if their values do", async (t) => {
+  const values = new TrialValues();
+  const [first, same, other] = ["a", "a", "b"].map((end) =>
+    JSON.stringify(values.reduce({ shareToken: `LEAK-${end}` }, 1)),
+  );
+
+  t.notMatch(first, "LEAK");
+  t.equal(first, same);
+  t.not(first, other);
+});
+
+t.test("a masked history keeps equal values equal, however many tokens it has", async (t) => {
+  const tokens = Array.from({ length: 1500 }, (_, at) => secret(100 + at));
+  const logins = tokens.map((token) => ({ f: "login", custom: "write", value: { token } }));
+  const poll = { f: "poll", value: [{ progress: true, token: "8265f1a09c3b" }] };
+  const lines = [{}, poll, ...logins].map((line) => `${JSON.stringify(line)}\n`);
+  t.ok(noteSecrets(t.testdir({ "history.jsonl": lines.join("") })));
+
+  for (const token of [tokens[0], tokens.at(-1)]) {
+    const masked = maskOp({ f: "use", value: token } as Op).value;
+    t.notMatch(masked, "LEAK");
+    t.same(maskOp({ f: "login", value: { token } } as Op).value, { token: masked });
+  }
+  t.same(maskOp(poll as unknown as Op).value, poll.value);
+});
