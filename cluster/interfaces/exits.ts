@@ -17,6 +17,8 @@ export type Exit = Partial<Ending> & {
   readonly isPanic?: boolean;
   /** The kernel killed the process because it ran out of memory. */
   readonly isOutOfMemory?: boolean;
+  /** The file system that has the output of the process was full. */
+  readonly isDiskFull?: boolean;
   /** A `restart` policy in the system's files covers this exit. */
   readonly isRestarted?: boolean | undefined;
   /** What the driver can no longer control: this node, or the runtime that hosts all nodes. */

@@ -1,9 +1,10 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
-import { readFile } from "node:fs/promises";
+import { readFile, statfs } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { execa } from "execa";
 import type { LocalProgram } from "../../interfaces/container.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
-import { processExit } from "../../interfaces/exits.ts";
+import { type ProcessExit, processExit } from "../../interfaces/exits.ts";
 import { type NodeCommand, type NodeLaunch, nodeFiles } from "../../interfaces/node-launch.ts";
 import { signalGroup } from "../../interfaces/utilities/signal-group.ts";
 import type { OutputSink } from "../node-output.ts";
@@ -65,7 +66,8 @@ export function createNodeProcess({
       if (incarnation.isKilled) return;
       const atNs = Number(process.hrtime.bigint()) - originNs;
       const log = String(await readTail(files.log, 10_000).catch(String));
-      onExit(processExit({ node, atNs, ending: { code, signal }, log }));
+      const exit = processExit({ node, atNs, ending: { code, signal }, log });
+      onExit(await withDisk(exit, launch.folder));
     });
     // Writing to a node that has exited fails. Its exit is reported instead.
     child.stdin.on("error", () => undefined);
@@ -127,6 +129,14 @@ export function createNodeProcess({
     },
     read: (file, bytesMax) => readTail(files[file], bytesMax),
   };
+}
+
+/** A process that cannot write its output also cannot say so. */
+async function withDisk(exit: ProcessExit, folder: string): Promise<ProcessExit> {
+  const space = await statfs(folder).catch(() => null);
+  if (!space?.blocks || space.bavail * space.bsize >= 2 ** 20) return exit;
+  const reason = `${exit.reason}, while the disk of ${tmpdir()} was full. Free some space, or set TMPDIR`;
+  return { ...exit, reason, isDiskFull: true };
 }
 
 async function stateOf(current: Incarnation | null): Promise<"running" | "paused" | "gone"> {

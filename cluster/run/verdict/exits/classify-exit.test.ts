@@ -142,3 +142,9 @@ for (const [cause, examples] of Object.entries(cases)) {
     }
   });
 }
+
+t.test("an exit while the disk of its output is full is the host's", async (t) => {
+  const exit = { node, reason: "exited with code 1", atNs: 1, isFatal: true, isDiskFull: true };
+  const run = { topology, recoveryMs: 0, records: [] };
+  t.has(classifyExit(exit, run), { cause: "host-disk", blame: "host" });
+});

@@ -59,7 +59,8 @@ const exitRules: readonly Rule[] = [
     cause: "host-disk",
     blame: "host",
     applies: (exit, run) =>
-      /\b(?:ENOSPC|EDQUOT|EROFS|EIO)\b/.test(exit.message ?? "") && !followsPowerLoss(exit, run),
+      exit.isDiskFull ||
+      (/\b(?:ENOSPC|EDQUOT|EROFS|EIO)\b/.test(exit.message ?? "") && !followsPowerLoss(exit, run)),
   },
   { cause: "restart-policy", blame: "nobody", applies: ({ isRestarted }) => isRestarted },
   {
