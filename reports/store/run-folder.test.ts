@@ -2,11 +2,15 @@ import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { formatHeader, formatOp } from "porcupine-ts";
 import t from "tap";
+import { parse } from "yaml";
 import type { CheckerResult } from "../result.ts";
+import { exploredRun } from "../testing/explored-run.ts";
 import { failoverLines, kubernetesRun } from "../testing/kubernetes-run.ts";
 import { rowsOf } from "../testing/rows-of.ts";
 import { type SyntheticRun, syntheticRun } from "../testing/synthetic-run.ts";
+import { viewModel } from "../view-model.ts";
 import { createRunDir, readRun, writeReport, writeResult, writtenPage } from "./run-folder.ts";
+import { writeRunExports } from "./write-exports.ts";
 
 async function writeRun(folder: string, files: SyntheticRun): Promise<void> {
   const { run, seed, subject } = files.result;
@@ -25,6 +29,19 @@ async function writeRun(folder: string, files: SyntheticRun): Promise<void> {
     }
   }
 }
+
+t.test("an exploration lists its undecided results for a baseline, but no finding", async (t) => {
+  const files = exploredRun([
+    { operations: ["edit", "move"], fate: "loses" },
+    { operations: ["rename", "tag"], fate: "once" },
+  ]);
+  const folder = t.testdir();
+  await writeRunExports(folder, files.result, viewModel(files));
+  const names = Object.keys(parse(await readFile(join(folder, "undecided.yaml"), "utf8")));
+
+  t.equal(names.length, 1);
+  t.match(names[0], ", unconfirmed, race, body.rename_tag");
+});
 
 t.test("a run reads back as it was written, and its page is made from that", async (t) => {
   const files = syntheticRun({ verdict: "invalid", operations: 1000 });

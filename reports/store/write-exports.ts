@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type { CampaignResult } from "../campaign/campaign.ts";
 import type { CampaignSummary } from "../campaign/campaign-summary.ts";
+import { undecidedFile, undecidedLines } from "../explanation/by-checker/trial-view.ts";
 import { formatCampaignMarkdown } from "../exports/campaign-markdown.ts";
 import { formatCtrf } from "../exports/ctrf.ts";
 import { formatFindings } from "../exports/findings-yaml.ts";
@@ -11,7 +12,7 @@ import type { RunResult } from "../result.ts";
 import type { ViewModel } from "../view-model.ts";
 import { writeWhole } from "../write-whole.ts";
 
-/** Writes `report.md`, `junit.xml` and `ctrf.json` next to a run's page. */
+/** Writes `report.md`, `junit.xml`, `ctrf.json` and any `undecided.yaml` next to a run's page. */
 export async function writeRunExports(
   folder: string,
   result: RunResult,
@@ -19,6 +20,9 @@ export async function writeRunExports(
 ): Promise<void> {
   await writeWhole(join(folder, "report.md"), formatRunMarkdown(result, view));
   await writeSuite(folder, suiteOfRun(result, view.focuses[0]?.class));
+  const lines = undecidedLines(result);
+  // Users append this file to a baseline, whose last line may lack its end.
+  if (lines[0]) await writeWhole(join(folder, undecidedFile), `\n${lines.join("\n")}\n`);
 }
 
 /** Writes `report.md`, `findings.yaml`, `junit.xml` and `ctrf.json` next to a campaign's index. */

@@ -9,6 +9,8 @@ import {
   isOfTrials,
   testedShare,
   trialFindings,
+  undecidedFile,
+  undecidedLines,
   untestedTrials,
 } from "../../../reports/explanation/by-checker/trial-view.ts";
 import { describeCounts } from "../../../reports/explanation/class-counts.ts";
@@ -35,10 +37,12 @@ import {
 import { describeBottleneck, describeOverload } from "../../../reports/wording/exercised.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
 import { overloadFirst } from "../../../reports/wording/overload.ts";
+import { shellWord } from "../../../reports/wording/pasteable.ts";
 import type { SuspectView } from "../../../reports/wording/suspect.ts";
 import { uncheckedAside, uncheckedReason } from "../../../reports/wording/unchecked.ts";
 import { withVariantName } from "../../../reports/wording/variant.ts";
 import { findSavedLogs } from "../../run/lifecycle/saved/saved-logs.ts";
+import { notesFile } from "../read-notes.ts";
 import { type Row, verbatimRow } from "./layout.ts";
 import { printNextSteps } from "./next-steps.ts";
 import { type Output, visiblePath } from "./output.ts";
@@ -72,7 +76,7 @@ export async function announceRun(
   if (focus !== undefined) printAnomaly(output, focus, checks);
   else if (result.verdict === "invalid") output.paragraph(`\n${result.sentence}`, "  ");
   for (const text of focus ? describeEmptied(result) : []) output.paragraph(`\n${text}`, "  ");
-  printTrials(output, result);
+  printTrials(output, runDir, result);
   for (const { node, lines } of lastWords(checks).slice(0, 1)) {
     output.say([`\n  Last log lines of ${node}`, ...lines].join("\n    "));
   }
@@ -184,8 +188,12 @@ function printCalls(output: Output, { calls, pattern, schedule }: TrialDiff): vo
 }
 
 /** The lines above have the details of an exploration's worst finding. */
-function printTrials(output: Output, result: RunResult): void {
+function printTrials(output: Output, runDir: string, result: RunResult): void {
   printTrialResults(output, result);
+  const { length } = undecidedLines(result);
+  const file = shellWord(visiblePath(join(runDir, undecidedFile)));
+  if (length > 1)
+    output.say(`  To accept all ${length} undecided results: cat ${file} >> ${notesFile}`);
   const [worst] = trialFindings(result.checks);
   // Without a finding, the claims say what was not tested.
   const untested = worst ? untestedTrials(result.checks) : [];

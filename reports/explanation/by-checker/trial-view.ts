@@ -90,6 +90,15 @@ export function trialResults(result: Explored): [title: string, results: ResultV
   });
 }
 
+export const undecidedFile = "undecided.yaml";
+
+/** The lines with which a baseline accepts all undecided results. */
+export function undecidedLines({ checks, subject }: Explored): string[] {
+  const { results = [] } = explorationIn(checks) ?? {};
+  const undecided = results.filter(({ outcome }) => outcome === "undecided");
+  return undecided.flatMap((one) => viewOf(one, subject).line ?? []);
+}
+
 /** The checker lists results and anomalies in the same order. Interrupted starts have no results, and neither have older runs. */
 function numbered(views: readonly ResultView[], { checks, seed }: Explored): ResultView[] {
   // The seed chooses the arguments, which a finding may need.
