@@ -149,6 +149,9 @@ export type AgentCommand = { readonly kind: AgentKind; readonly args: unknown };
  * beacons. Over TCP it sends the boot's name on each connection.
  */
 export const agentPort = 61_702;
+
+/** Where the engine sends an isolated pod's lookups of outside names. */
+export const outsideResolver = "127.0.0.153";
 /** Opens on loopback once the call proxy redirects the calls of its pod. */
 export const proxyReadyPort = 61_710;
 

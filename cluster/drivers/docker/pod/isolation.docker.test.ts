@@ -145,7 +145,8 @@ t.test("a service has no way out by default", await requireDocker(), async (t) =
   t.equal(await get(direct("api")), "ENETUNREACH");
   const jobLog = await readContainerLog(named("-beside-migrate"));
   t.match(String(jobLog), /^(.*ENETUNREACH\n){2}$/, "each attempt of a job is isolated");
-  t.same(HostConfig.Dns, ["127.0.0.1"], "Docker forwards lookups only within the pod");
+  t.same(HostConfig.Dns, ["127.0.0.153"], "Docker forwards lookups only within the pod");
+  t.equal(await get(`${published}/db.invalid`), "ENOTFOUND", "such a lookup gets a response");
   const rules = await rulesOf(api);
   t.match(rules, "-A OUTPUT ! -o lo -j INTERNAL");
   t.match(rules, "-A OUTPUT ! -o lo -j DROP", "IPv6 is closed");

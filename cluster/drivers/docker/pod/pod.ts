@@ -16,6 +16,7 @@ import {
   type AgentCalls,
   agentPort,
   clockCapabilities,
+  outsideResolver,
   ownProcessesVariable,
 } from "../../agent/agent-protocol.ts";
 import type { Creation } from "../../real-cluster.ts";
@@ -282,7 +283,7 @@ async function createHolder(engine: Engine, plan: PodPlan, node: string) {
       ...(plan.sharesProcesses && { Init: true }),
       LogConfig: { Type: "none", Config: {} },
       NetworkMode: plan.network,
-      ...(hasNoResolver && { Dns: ["127.0.0.1"] }),
+      ...(hasNoResolver && { Dns: [outsideResolver] }),
       ...(plan.isFront && { Sysctls: { "net.ipv4.ip_forward": "1" } }),
       ExtraHosts: [...(plan.extraHosts ?? [])],
       DnsSearch: [...(place?.searchDomains ?? [])],
