@@ -12,6 +12,14 @@ export type LocalPorts = {
   readonly ports: Readonly<Record<string, number>>;
 };
 
+/** An address that an application may take from the shell or from a `.env` file. */
+export type InheritedAddress = {
+  /** Has the variable and its source, and no secret. */
+  readonly text: string;
+  /** Its server, if it names a database that the system file does not. */
+  readonly otherDatabase: Address | null;
+};
+
 /** A stand-in that Whitewater's own process serves. */
 type LocalStandIn = { readonly serve: RequestListener; ledger(): Ledger };
 
@@ -24,8 +32,7 @@ export type LocalApplication = {
   readonly entry: NodeName;
   /** The variables that the file adds to the environment of its processes and commands. */
   readonly env: (ports: LocalPorts) => LocalProgram["env"];
-  /** Describes each address that the application may take from the shell or from a `.env` file. */
-  readonly inheritedAddresses: () => readonly string[];
+  readonly inheritedAddresses: () => readonly InheritedAddress[];
   /** Whether the application may reach servers outside the test. */
   readonly hasOpenNetwork: boolean;
   readonly folder: string;

@@ -30,7 +30,7 @@ export function localDriver(docker: () => Promise<Driver>): Driver {
       assert(application.kind === "local", "planning accepts only a local application");
       let containers: Cluster | undefined;
       const create = async (creation: Creation): Promise<RealCluster> => {
-        await checkExisting(application.stores);
+        await checkExisting(application);
         const own = await chooseAddresses(application);
         await removeDeadWorkspaces();
         const workspace = await createWorkspace(boot.run);

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { BootOptions, Cluster, Driver } from "../../interfaces/control.ts";
-import { ClusterError } from "../../interfaces/errors.ts";
-import type { ExistingStore, LocalApplication } from "../../interfaces/local-application.ts";
+import { ClusterError, InputError } from "../../interfaces/errors.ts";
+import type { LocalApplication } from "../../interfaces/local-application.ts";
 import { defaultStartMs, durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { requireAllowedHost } from "../allowed-hosts.ts";
 import type { Creation } from "../real-cluster.ts";
@@ -13,12 +13,22 @@ function isLoopback(host: string): boolean {
   return /^(localhost|::1|127(\.\d{1,3}){3})$/i.test(host);
 }
 
-export async function checkExisting(
-  stores: Readonly<Record<string, ExistingStore>>,
-): Promise<void> {
-  for (const [name, { host, place }] of Object.entries(stores)) {
+export async function checkExisting({
+  stores,
+  inheritedAddresses,
+}: LocalApplication): Promise<void> {
+  for (const [name, { host, port, place }] of Object.entries(stores)) {
     const risk = `${host} is not on this machine, and Whitewater would write test data to it`;
     if (!isLoopback(host)) requireAllowedHost(host, `${place}: stores.${name}: ${risk}`);
+    // The isolation cannot tell the databases of one server apart.
+    const other = inheritedAddresses().find(
+      ({ otherDatabase: at }) =>
+        at?.port === port && (at.host === host || (isLoopback(at.host) && isLoopback(host))),
+    );
+    if (other)
+      throw new InputError(
+        `${place}: stores.${name}: ${other.text} names another database on this server, which the test could change. Set that variable in \`env\``,
+      );
   }
   for (const [name, store] of Object.entries(stores)) {
     const problem = await whyClosed(store);

@@ -70,7 +70,7 @@ export function convertLocal(
     processes,
     entry,
     env: (ports) => mapValues(variables, (fill) => forProxy(fill(ports))),
-    inheritedAddresses: () => inheritedAddresses(folderOf(["local"]), Object.keys(env)),
+    inheritedAddresses: () => inheritedAddresses(folderOf(["local"]), env),
     hasOpenNetwork: network === "open",
     folder: folderOf(["local"]),
     callees: [...callees],

@@ -1,23 +1,34 @@
 import { relative } from "node:path";
+import type { InheritedAddress } from "../../interfaces/local-application.ts";
 import { environment } from "../../interfaces/utilities/environment.ts";
 import { envFilesNear, variablesInEnvFile } from "../surrounding-secrets.ts";
 
-/**
- * Lists the servers that the shell and the `.env` files name to an application in `folder`. The system file replaces the
- * shell's values of `overridden`, but an application may prefer those of its own file.
- */
-export function inheritedAddresses(folder: string, overridden: readonly string[]): string[] {
-  const shell = Object.entries(environment()).filter(([name]) => !overridden.includes(name));
+const databaseUrl =
+  /\b(postgres|mysql|mariadb|redis|mongodb)[\w+]*:\/\/(?:.*@)?\[?([^/?]+?)\]?(?::(\d+))?(\/[\w-]+)/;
+const usualPorts = { postgres: 5432, mysql: 3306, mariadb: 3306, redis: 6379, mongodb: 27017 };
+
+/** The servers that the shell and the `.env` files name to an application in `folder`, unless the system file's `env` replaces them. */
+export function inheritedAddresses(
+  folder: string,
+  env: Readonly<Record<string, unknown>>,
+): InheritedAddress[] {
   const files = envFilesNear(folder).map(
     (file) => [relative(folder, file), variablesInEnvFile(file)] as const,
   );
-  const lines = [["the environment", shell] as const, ...files].flatMap(([source, variables]) =>
+  const sources = [["the environment", Object.entries(environment())] as const, ...files];
+  const own = Object.values(env).map((value) => /[^/](\/[\w-]+)/.exec(String(value))?.[1]);
+  return sources.flatMap(([source, variables]) =>
     variables.flatMap(([name, value = ""]) => {
       const address = addressIn(name, value);
-      return address ? [`${name} in ${source}: ${address}`] : [];
+      if (!address || name in env) return [];
+      const [, kind, host, port, path] = databaseUrl.exec(value) ?? [];
+      const otherDatabase =
+        host && !own.includes(path)
+          ? { host, port: Number(port ?? usualPorts[kind as keyof typeof usualPorts]) }
+          : null;
+      return { text: `${name} in ${source}: ${address}`, otherDatabase };
     }),
   );
-  return [...new Set(lines)];
 }
 
 /** Only the host and the port, because the rest of a value may be a secret. */

@@ -16,7 +16,7 @@ export async function chooseNetwork(
   if (application.hasOpenNetwork) return openNetwork;
   const network = await createNamespace(Object.values(application.stores), workspace, creation);
   if (typeof network !== "string") return network;
-  const found = application.inheritedAddresses().map((line) => `  ${line}`);
+  const found = [...new Set(application.inheritedAddresses().map(({ text }) => `  ${text}`))];
   const lines = [
     `this machine cannot isolate the application (${network.replace(/\s+/g, " ").trim()}).`,
     "The application and its setup can reach every server that their settings name.",

@@ -102,6 +102,16 @@ t.test("a start that the isolation stops names the address and the key", { skip 
   t.match(all, new RegExp(`outside the test.*127.0.0.1:${outside}\n.*network: open`));
 });
 
+t.test("another database on the server of a store is refused", async (t) => {
+  const text = system.replace(/env: \{/, `env: { URL: "postgres://a@\${addresses.db}/shop_test",`);
+  const urlOf = (name: string) => `postgres://a@127.0.0.1:${store}/${name}`;
+  const dotEnv = `URL=${urlOf("shop")}\nSAME_URL=${urlOf("shop_test")}\nDIRECT_URL=${urlOf("shop")}`;
+  const { exitCode, all, reached } = await tryIn("other-database", { text, dotEnv });
+  t.equal(exitCode, 64);
+  t.match(all, /stores.db: DIRECT_URL in .env: .* names another database/);
+  t.throws(() => reached("setup"), { code: "ENOENT" });
+});
+
 t.test("a machine that cannot isolate starts nothing without permission", async (t) => {
   const refusal = "#!/bin/sh\necho 'unshare failed: Operation not permitted' >&2; exit 1";
   writeFileSync(join(root, "unshare"), refusal, { mode: 0o755 });
