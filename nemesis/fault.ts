@@ -200,7 +200,11 @@ export type FaultTraits = {
   restarted?(targets: readonly string[], looks: Partial<Observations>): string[];
   /** Why an injected instance had no effect and what to change. Null if more attempts may help. */
   adviceIfIneffective?(
-    record: Instance & { readonly effective: boolean | null; readonly evidence: string },
+    record: Instance & {
+      readonly effective: boolean | null;
+      readonly evidence: string;
+      readonly looks?: Partial<Observations>;
+    },
   ): string | null;
   display?(detail: Observation): FaultDisplay;
 };

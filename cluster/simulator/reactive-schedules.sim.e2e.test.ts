@@ -202,6 +202,12 @@ t.test("a trigger that never fires makes the run vacuous despite other kills", a
   }
 });
 
+t.test("a fault that the load leaves out is not made up for by another of its type", async (t) => {
+  const nemesis =
+    "script: [{ fault: pause }, { after: 300ms, heal: pause }, { after: 1h, fault: pause, id: b }]";
+  t.match(simulated(lasting("2s", nemesis)).judged.vacuous, [/the load ended first/]);
+});
+
 t.test("a script that waits in vain is vacuous, unless its step is optional", async (t) => {
   const cut = "fault: partition, shape: isolate, nodes: follower";
   for (const [duration, nemesis] of [

@@ -118,6 +118,11 @@ const eventually = mapping(
       "For an application: whether this `eventually` is only a guess. Whitewater checks a guess only if it was true in the warm-up before the faults. Otherwise the summary lists it as dropped.",
       false,
     ),
+    mayBeUnchecked: key(
+      boolean,
+      "Whether a run may pass although it can check none of the calls with an unknown outcome, such as timed-out creations without `find`.",
+      false,
+    ),
     ignoredAfter: key(
       { title: "a list of operations", type: "array", items: text },
       "The operations, such as a deletion, after which the system may acknowledge this call and ignore it.",

@@ -50,6 +50,7 @@ export type EventuallyConfig = RequestConfig & {
   readonly absent?: string;
   readonly part?: string;
   readonly inferred?: boolean;
+  readonly mayBeUnchecked?: boolean;
   readonly ignoredAfter?: readonly string[];
   readonly scope?: Scope;
   readonly find?: FindConfig;

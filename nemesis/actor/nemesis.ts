@@ -218,8 +218,11 @@ export class Nemesis {
     }
   }
 
-  /** A fault of one phase does not stand in for the same type of fault in another. */
+  /** A fault does not stand in for one of the same type in another entry, step or phase. */
   #checkPhases(): void {
+    const whole = this.#whole.scope;
+    for (const fault of whole.cutShort)
+      if (!whole.missingKinds().includes(fault)) whole.unmet(fault, "time", "the load ended first");
     for (const { name, schedule } of this.#options.spec.phases ?? []) {
       const scope = this.#phases.get(name)?.scope;
       const missing = scope?.missingKinds() ?? faultKinds(schedule);

@@ -3,7 +3,12 @@ import { byName } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault, Observation } from "../fault.ts";
 
 /** Verifies faults that cut links, by testing whether a probe message arrives over each link. */
-export const provenByProbes: Pick<Fault, "probe" | "judge"> = {
+export const provenByProbes: Pick<Fault, "probe" | "judge" | "adviceIfIneffective"> = {
+  adviceIfIneffective: ({ effective, looks }) =>
+    effective === null && count(looks?.during ?? {}).unknown > 0
+      ? "no cut link could be verified. If the nodes talk only through a supporting service, which a partition leaves reachable, make that service a node with its own role"
+      : null,
+
   probe({ control }, { effect }, done) {
     const links = effect.cut ?? [];
     if (links.length === 0) {

@@ -64,8 +64,8 @@ export type FaultRecord = {
   readonly stuck?: string;
 };
 
-/** A trigger never fired, `each` missed some nodes, a phase ended without one of its faults, or a subset never matched. */
-export type Unmet = "trigger" | "turns" | "phase" | "target";
+/** A trigger never fired, `each` missed some nodes, a phase or the load ended without one of its faults, or a subset never matched. */
+export type Unmet = "trigger" | "turns" | "phase" | "time" | "target";
 
 /** The event that an injection reacted to. */
 export type Triggered = {

@@ -106,6 +106,8 @@ type Evidence = {
 
 const notLookedUp = "not-looked-up";
 const withoutResult = "without-a-result";
+/** The system file promises nothing about the state of a session, or about a guess that was dropped. */
+const unpromised = ["in-a-lost-session", "inferred-and-unproven"];
 
 function readEvidence(
   history: readonly Op[],
@@ -245,7 +247,7 @@ function judge(evidence: Evidence, line: LineOf<CheckedValues, "drain">): CheckR
     );
   const unseen = accounting.skipped[notLookedUp];
   if (unseen) return result("unknown", `the lookups missed ${plural(unseen, "call")}`);
-  const gap = whyVacuous(skips);
+  const gap = whyVacuous(evidence);
   // The skipped calls may be why nothing was examined.
   if (gap !== null) return result("vacuous", [gap, unchecked.reason].filter(Boolean).join("; "));
   return result("valid", `the objects of ${plural(accounting.examined, "call")} ended as expected`);
@@ -260,17 +262,30 @@ function examplesOf(all: readonly Anomaly[]): Anomaly[] {
   return findings.anomalies;
 }
 
-function whyVacuous(skips: Evidence["skips"]): string | null {
+function whyVacuous({ skips, rules }: Evidence): string | null {
   const functionsWith = (code?: string): string[] =>
     [...skips].flatMap(([call, skip]) =>
       skip?.code === code && isAcknowledged(call) ? call.invocation.f : [],
     );
   const examined = new Set(functionsWith());
-  const blind = functionsWith("true-without-the-call").find((f) => !examined.has(f));
+  const blind =
+    functionsWith("true-without-the-call").find((f) => !examined.has(f)) ??
+    [...examined].find((f) => rules[f]?.isAlwaysTrue);
   if (blind) return `\`eventually.expect\` of ${blind} is also true for a call that was never made`;
   if (examined.size === 0) return "no acknowledged call was examined";
   const skipped = functionsWith(withoutResult).find((f) => !examined.has(f));
-  return skipped ? `no acknowledged ${skipped} was examined` : null;
+  if (skipped) return `no acknowledged ${skipped} was examined`;
+  // The calls that a fault interrupted are the likeliest to be half done.
+  const hit = [...skips].filter(([{ completion }]) => (completion?.type ?? "info") === "info");
+  const tested = new Set(hit.flatMap(([{ invocation }, skip]) => (skip ? [] : invocation.f)));
+  const untested = hit
+    .flatMap(([{ invocation }, skip]) =>
+      skip?.advice && !unpromised.includes(skip.code) ? invocation.f : [],
+    )
+    .find((f) => !tested.has(f) && !rules[f]?.mayBeUnchecked);
+  return untested
+    ? `no ${untested} with an unknown outcome was examined, and its \`eventually\` lacks \`mayBeUnchecked: true\``
+    : null;
 }
 
 function account(skips: Evidence["skips"]): Accounting {

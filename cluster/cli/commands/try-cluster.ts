@@ -39,7 +39,7 @@ export async function bootSystem(system: System, driver: Driver, trial: Trial): 
     ...(output.detail !== undefined && { onDetail: output.detail }),
     subject: system.name,
     nodes: nodeNames(system.nodesDefault, system),
-    needs: new Set(system.effectRoutes?.length ? ["calls"] : []),
+    needs: new Set(system.explorable?.effectRoutes.length ? ["calls"] : []),
     seed: 0,
     onProgress: output.progress,
     onRestart: output.note,

@@ -70,7 +70,7 @@ const calls: AgentCalls = {
   delay: ({ sources, ms }) => inTurn(() => setLatency(sources, ms)),
   count: async ({ source }) => countsOf(source),
   reset: ({ sources }) => inTurn(() => resetConnections(sources)),
-  watch: ({ peers }) => watchCalls(peers),
+  watch: watchCalls,
   calls: countCalls,
   trap: ({ sources, trap, isSet }) =>
     inTurn(() =>

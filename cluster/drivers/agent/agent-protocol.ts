@@ -87,8 +87,8 @@ export type AgentCalls = ProxyCalls &
     /** Counts what `shape` did to packets from this address. */
     count(args: { readonly source: string }): Promise<Counters>;
     reset(args: { readonly sources: readonly string[] }): Promise<void>;
-    /** Starts counting the messages on the connections that this pod opens to these addresses. */
-    watch(args: { readonly peers: readonly string[] }): Promise<void>;
+    /** Starts counting the messages on the connections that this pod opens to these addresses, or with `countsAll`, every packet from them except beacons. */
+    watch(args: { readonly peers: readonly string[]; readonly countsAll?: boolean }): Promise<void>;
     /** Those counts, by address. */
     calls(args: Readonly<Record<string, never>>): Promise<Record<string, number>>;
     trap(args: TrapArgs & { readonly isSet: boolean }): Promise<void>;

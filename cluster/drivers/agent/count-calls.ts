@@ -1,3 +1,4 @@
+import { type AgentCalls, agentPort } from "./agent-protocol.ts";
 import { matchesOf } from "./call-direction.ts";
 import { iptables } from "./drop-packets.ts";
 
@@ -11,18 +12,22 @@ const ways = [
 const watched = new Set<string>();
 let created: Promise<void> | undefined;
 
-/** Counts the messages on the TCP connections that this pod opens to these addresses, in addition to earlier ones. */
-export async function watchCalls(peers: readonly string[]): Promise<void> {
+/** Counts the traffic of these addresses, in addition to earlier ones. */
+export const watchCalls: AgentCalls["watch"] = async ({ peers, countsAll }) => {
   const added = peers.filter((peer) => !watched.has(peer));
   for (const peer of added) watched.add(peer);
-  created ??= createChain();
+  created ??= createChain(countsAll);
   await created;
   if (added.length === 0) return;
   for (const [, , end] of ways) await iptables(["-A", chain, end, added.join(",")]);
-}
+};
 
-async function createChain(): Promise<void> {
+async function createChain(countsAll = false): Promise<void> {
   await iptables(["-N", chain]);
+  if (countsAll) {
+    await iptables(["-A", chain, "-p", "udp", "--dport", String(agentPort), "-j", "RETURN"]);
+    return void (await iptables(["-I", "INPUT", "!", "-p", "icmp", "-j", chain]));
+  }
   const messages = ["-p", "tcp", "--tcp-flags", "PSH", "PSH"];
   for (const [hook, direction] of ways)
     for (const match of matchesOf(direction))

@@ -37,6 +37,13 @@ async function check(t: Test, write: (writers: Writers) => unknown, untilNs = In
   return assertionsResult(await readAssertions(runDir), { nodes: ["n1"], untilNs });
 }
 
+t.test("a silent node leaves the run vacuous, unless its whole role has no SDK", async (t) => {
+  const records = [{ ...parseSdkLine(line("m", {}), false), source: "n1", mono: 0 }];
+  const run = { nodes: ["n1", "n2"], untilNs: Infinity };
+  t.match(assertionsResult(records, run), { verdict: "vacuous", summary: /^n2 wrote nothing/ });
+  t.equal(assertionsResult(records, { ...run, roles: { a: ["n1"], b: ["n2"] } }).verdict, "valid");
+});
+
 t.test("only a false always and a reached unreachable are failures", async (t) => {
   const cases = [
     [{}, "always", "true"],

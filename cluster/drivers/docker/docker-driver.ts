@@ -47,7 +47,7 @@ import {
   startSideHolder,
 } from "./pod/pod.ts";
 import { createPodCalls, watchCalls } from "./pod/pod-calls.ts";
-import { createPodLinks, delayZones } from "./pod/pod-links.ts";
+import { createPodLinks, delayZones, mayBypassCuts } from "./pod/pod-links.ts";
 import { type PodProxies, startProxies } from "./pod/pod-proxies.ts";
 import { shellOf } from "./pod/pod-shell.ts";
 import type { PodSoftware } from "./pod/pod-software.ts";
@@ -218,7 +218,7 @@ async function createContainers(
     nodes: containers,
     sidecars: others,
     clockErrorNs: clock.errorNs,
-    links: linksOf(podOf, boot, proxies),
+    links: linksOf(podOf, plan, boot, proxies),
     runCheck: (node, run, done) => runCheck(shellOf(memberOf(podOf, node)), run, signal).then(done),
     runOrder: (node, order) => software.runOrder(memberOf(podOf, node), order),
     clients: clients.addresses,
@@ -257,11 +257,15 @@ async function createContainers(
 
 function linksOf(
   pods: ReadonlyMap<string, Pod>,
-  { needs }: BootOptions,
+  plan: Parameters<typeof mayBypassCuts>[0],
+  boot: BootOptions,
   proxies?: PodProxies,
 ): RealCluster["links"] {
   const calls = { ...createPodCalls(pods), ...(proxies && { proxy: proxies.control }) };
-  return { ...createPodLinks(pods), ...(needs.has("calls") && { calls }) };
+  return {
+    ...createPodLinks(pods, mayBypassCuts(plan, boot)),
+    ...(boot.needs.has("calls") && { calls }),
+  };
 }
 
 function trackLeftOut(onProgress: BootOptions["onProgress"]) {
@@ -305,7 +309,7 @@ async function startPods(
 ) {
   await delayZones(pods, boot);
   await introducePeers(pods);
-  await watchCalls(pods, boot);
+  await watchCalls(pods, boot, mayBypassCuts(plan, boot));
   let { beforeStart, claimsExit } = boot;
   // The removal of a failed boot would look like a kill by the host.
   creation.cleanUps.push(() => (claimsExit = undefined));

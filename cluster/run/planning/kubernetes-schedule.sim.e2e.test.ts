@@ -321,7 +321,7 @@ t.test("the kubelet's back-off counts toward no limit", async (t) => {
   t.equal(verdictOf(100_000, 79_000), "vacuous", "the other nodes still owe service");
 });
 
-t.test("no failover is missing if a liveness probe ended the pause", async (t) => {
+t.test("a failover is missing even if a liveness probe ended the pause", async (t) => {
   const pause = { fault: "pause", nodes: "leader", until: "failover", for: "30s" };
   const { evidence, verdict } = run({ failoverMs: Infinity }, {}, only(pause));
   const exit = { node: "n1", atNs: 10e9, reason: "killed", blame: "nobody" } as ClassifiedExit;
@@ -329,6 +329,6 @@ t.test("no failover is missing if a liveness probe ended the pause", async (t) =
   t.equal(verdict, "vacuous");
   t.equal(
     evaluateRunNow({ ...evidence, load: { ...evidence.load, exits: [exit] } }).verdict,
-    "valid",
+    "vacuous",
   );
 });

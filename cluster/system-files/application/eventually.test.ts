@@ -87,7 +87,7 @@ const cases: [string, calls: string, state: State, RegExp, operations?: object][
   ["an unknown cancel", "book a ok, cancel a info, book b ok, cancel b info", { a: 2 }, /^valid/],
   ["a failed cancel", "book a ok, cancel a fail", {}, /^lost-call/],
   ["absent after an acknowledgement", "book a ok, book a info", {}, /^lost-call/],
-  ["never absent", "book a ok, book b info", { a: 2, "*": 0 }, /^valid.*skipped 1 call.*absent/],
+  ["never absent", "book a ok, book b info", { a: 2, "*": 0 }, /^vacuous.*skipped 1 call.*absent/],
   [
     "a custom absent",
     "book b info",
@@ -99,7 +99,7 @@ const cases: [string, calls: string, state: State, RegExp, operations?: object][
     "created by the source",
     "book a ok, book b ok, cancel a info",
     { a: 2, b: 2, "s-a": 2, "s-b": 2 },
-    /^valid.*skipped 1/,
+    /^vacuous.*skipped 1/,
     { book, cancel: elsewhere },
   ],
   [
@@ -136,8 +136,22 @@ const cases: [string, calls: string, state: State, RegExp, operations?: object][
     "ids from the server",
     "book a ok, book b info",
     { a: 2, b: 0 },
-    /^valid.*skipped 1 call.*result/,
+    /^vacuous.*mayBeUnchecked.*skipped 1 call.*result/,
     bookWith({ http: "GET /${result.ref}" }),
+  ],
+  [
+    "unchecked on purpose",
+    "book a ok, book b info",
+    { a: 2, b: 0 },
+    /^valid.*skipped 1 call/,
+    bookWith({ http: "GET /${result.ref}", mayBeUnchecked: true }),
+  ],
+  [
+    "an update that expects nothing",
+    "book a ok, edit a ok",
+    { a: 2 },
+    /^vacuous.*expect. of edit is also true/,
+    { book, edit: { ...bare, eventually: { ...lookup, expect: "${status < 500}" } } },
   ],
   [
     "a reused id",
@@ -157,7 +171,7 @@ const cases: [string, calls: string, state: State, RegExp, operations?: object][
     "a result in expect",
     "book a ok, book b ok, book b info 3",
     { a: 2, b: 3 },
-    /^valid.*skipped 2/,
+    /^vacuous.*skipped 2/,
     bookWith({ expect: "${body.tickets === result.seats}" }),
   ],
   [

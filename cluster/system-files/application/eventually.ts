@@ -165,7 +165,16 @@ type Owner = {
 };
 
 function convertEventually(
-  { expect, absent, part, ignoredAfter, inferred, find, ...asked }: EventuallyConfig,
+  {
+    expect,
+    absent,
+    part,
+    ignoredAfter,
+    inferred,
+    mayBeUnchecked,
+    find,
+    ...asked
+  }: EventuallyConfig,
   { f, steps, results, createdBy, scope, viewer, hide }: Owner,
   written: SystemConfig,
   context: Context,
@@ -205,6 +214,7 @@ function convertEventually(
     lacks: ({ result }) => firstMissing(needed, { result, [f]: result }),
     falseParts: (call, response) => explain(valuesOf(call, response)),
     ...(inferred && { isInferred: true }),
+    ...(mayBeUnchecked && { mayBeUnchecked }),
     ...(absent && { declaresAbsent: true }),
     ...(ignoredAfter && { ignoredAfter }),
     ...(readOf && { readOf }),

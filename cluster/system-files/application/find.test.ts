@@ -96,7 +96,7 @@ for (const [find, reason] of incomplete)
     const result = await checkOf(t, find, "v1 v2 v3");
 
     t.match(result.stats, { unchecked: { count: 2, reason } });
-    t.has(result, { verdict: "valid", witnesses: { "all-calls": 0 } });
+    t.has(result, { verdict: "vacuous" });
   });
 
 t.test("a duplicate that the system removes in time is no finding", async (t) => {
@@ -143,7 +143,7 @@ t.test("an object that only the list has stays unchecked", async (t) => {
 
 t.test("a second item for most calls needs `where`", async (t) => {
   t.match(await checkOf(t, complete.pages, "v1 v2 v3 v1? v2?"), {
-    verdict: "valid",
+    verdict: "vacuous",
     summary: /several items/,
   });
 });
@@ -199,7 +199,7 @@ t.test("the run does not wait for the result of a repeated call", async (t) => {
   }
 
   t.has(await run.poll(true), { unsettled: 0 });
-  t.equal(run.drain().verdict, "valid");
+  t.has(run.drain(), { verdict: "vacuous", anomalies: [] });
 });
 
 t.test("mistakes in find are refused", async (t) => {

@@ -3,7 +3,10 @@ import t from "tap";
 import { casesOf, seedsUpTo, survey } from "../testing/generated/survey.ts";
 
 /** The type makes a new field a compile error here, until the generator produces it. */
-const allFields: Record<Exclude<keyof Lookup | keyof LookupRule, "isOkAmbiguous">, true> = {
+const allFields: Record<
+  Exclude<keyof Lookup | keyof LookupRule, "isOkAmbiguous" | "isAlwaysTrue" | "mayBeUnchecked">,
+  true
+> = {
   expect: true,
   reads: true,
   search: true,

@@ -34,7 +34,7 @@ const cases: [string, string, string[] | number, string][] = [
   ["an unknown write does not excuse a stale value", puts, ["a", "1"], "invalid"],
   ["an unknown write does not excuse a lost object", puts, 404, "invalid"],
   ["an operation whose only object is skipped", puts, ["b", "4"], "vacuous"],
-  ["an unknown creation may get a deleted id", reuse, ["b"], "valid"],
+  ["an unknown creation may get a deleted id", reuse, ["b"], "vacuous"],
   ["an unknown creation does not excuse a lost deletion", reuse, ["a"], "invalid"],
   [
     "an unknown creation may not get an id in use",

@@ -73,8 +73,10 @@ export class Entry implements Task {
       const inVain = this.#hasFired ? ` when the fault was possible (${why})` : "";
       this.#scope.unmet(fault, "trigger", neverFired(when) + inVain);
       this.obstacle = null;
-    } else if (this.#turn === undefined && this.#count === 0 && this.#firstRun === null)
+    } else if (this.#turn === undefined && this.#count === 0 && this.#firstRun === null) {
       this.#skip(this.obstacle ?? tooLate);
+      this.#scope.cutShort.add(fault);
+    }
   }
 
   *#atTime(): Routine<boolean> {

@@ -87,7 +87,8 @@ export class Script implements Task {
     this.obstacle = until && `the script was waiting for \`${triggerText(until)}\``;
     const left = this.#steps.slice(this.#reached);
     const missed = injectsIn(left).map(({ fault }) => fault);
-    if (until === undefined) for (const fault of missed) scope.cutShort.add(fault);
+    const isOwed = !this.#steps.slice(0, this.#reached + 1).some(({ optional }) => optional);
+    if (until === undefined && isOwed) for (const fault of missed) scope.cutShort.add(fault);
     const waiting = left.find((step) => step.until !== undefined);
     // Where the load ended before a wait began, the faults after it have their own claims.
     if (!waiting?.until || waiting.optional || this.#count > 1 || (!until && missed[0])) return;

@@ -96,9 +96,10 @@ export function countMissing(records: readonly EffectsRecord[] = []): number {
 
 /** Undefined if no route has anything to check. */
 export function followEffects(
-  routes: readonly EffectRoute[] = [],
+  all: readonly EffectRoute[] = [],
   calls?: CallControl,
 ): Effects | undefined {
+  const routes = all.filter((one) => one.declaredBy.size > 0 || !(one.mayRepeat || one.isUnnamed));
   return routes.length > 0 && calls?.readLedger ? new Effects(routes, calls.readLedger) : undefined;
 }
 
@@ -121,7 +122,7 @@ function note(route: Followed, invocation: Op, { type, value: result }: Op): voi
 }
 
 function compare(route: Followed, ledger: Ledger, undecided?: ReadonlySet<number>): EffectsRecord {
-  const { name, standIn, isAtMostOnce, declared, problem = ledger.problem } = route;
+  const { name, standIn, isAtMostOnce, mayRepeat, declared, problem = ledger.problem } = route;
   const counts = new Map(ledger.effects[name]);
   const countOf = (value: string): number => counts.get(value) ?? 0;
   const owedOf = (value: string): number => declared.get(value)?.acknowledged.size ?? 0;
@@ -149,7 +150,7 @@ function compare(route: Followed, ledger: Ledger, undecided?: ReadonlySet<number
     values: counts.size,
     owed: owed.length,
     isDeclared: route.declaredBy.size > 0,
-    repeated: listed([...counts.keys()].filter((value) => isAtMostOnce && countOf(value) > 1)),
+    repeated: listed([...counts.keys()].filter((value) => !mayRepeat && countOf(value) > 1)),
     missing: listed(isUndecided ? missing : lost),
     ...(!isUndecided && undecidedCalls.length > 0 && { undecidedCalls }),
     ...(isUndecided && { acceptsLostSession: true }),

@@ -191,6 +191,14 @@ export function showsOwnValue({ eventually, decoy }: MadeCall, seen: LookupRespo
   return decoy !== undefined && evaluate(() => eventually.holds(decoy, seen)) !== true;
 }
 
+/** Whether `expect` holds for a missing object and for this one, without a look at its content, or at the call's unique value in it. */
+export function ignoresObject(call: MadeCall, seen: LookupResponse): boolean {
+  if (statusOf(seen) >= 300 || !isPresent(call, seen) || !holdsIn(seen, call)) return false;
+  if (!holdsIn({ ...seen, values: { ...seen.values, status: 404, body: {} } }, call)) return false;
+  const readsContent = call.eventually.reads?.some(([name]) => name !== "status");
+  return !readsContent || (quotedIn(seen)(call) && !showsOwnValue(call, seen));
+}
+
 /** Whether the lookup asks for one of the call's unique values. */
 function hasOwnRequest(call: MadeCall): boolean {
   return requestOf(call.eventually, call.decoy ?? call) !== requestOf(call.eventually, call);

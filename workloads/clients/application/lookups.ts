@@ -14,7 +14,6 @@ import {
 import type { RunCheck } from "../../../cluster/interfaces/command-checks.ts";
 import type {
   CustomOperations,
-  Eventually,
   LookupResponse,
 } from "../../../cluster/interfaces/custom-operations.ts";
 import type { Clock } from "../../../cluster/interfaces/node-env.ts";
@@ -31,8 +30,17 @@ import {
   nameOf,
 } from "./called-objects.ts";
 import { Controls } from "./controls.ts";
-import { appliedCalls, examine, holdsIn, indexOf, isAbsent, isPresent } from "./examine-object.ts";
+import {
+  appliedCalls,
+  examine,
+  holdsIn,
+  ignoresObject,
+  indexOf,
+  isAbsent,
+  isPresent,
+} from "./examine-object.ts";
 import { Inferences } from "./inferences.ts";
+import { ruleOf } from "./lookup-rule.ts";
 import {
   type Ask,
   dealt,
@@ -344,6 +352,8 @@ export class Lookups {
     );
     if (typeof seen === "string")
       return seen === sessionLost ? { ...blank, isSessionLost: true } : examined;
+    for (const one of calls)
+      if (ignoresObject(one, seen)) this.#learn(one.f, { isAlwaysTrue: true });
     const lookup = this.#withEvidence(object, examined, seen);
     const mayBeDuplicate = calls.some(({ found }) => found?.after[0]);
     if (standingOf(lookup, calls, rules) === "holds" && !mayBeDuplicate) return lookup;
@@ -370,28 +380,4 @@ export class Lookups {
       lookup = { ...lookup, ...findRecreation(object, this.#objects, seen, this.#rules) };
     return { ...lookup, ...this.#scopes.weigh(object, lookup, seen, this.#rules) };
   }
-}
-
-/** What the history keeps of an `eventually`. */
-function ruleOf(eventually: Eventually): LookupRule {
-  const {
-    expect,
-    reads = [],
-    needsResult,
-    ignoredAfter,
-    changesField,
-    createdBy,
-    mayBeResent,
-  } = eventually;
-  return {
-    expect,
-    reads,
-    ...(needsResult && { needsResult }),
-    ...(ignoredAfter && { ignoredAfter }),
-    ...(changesField && { changesField }),
-    ...(createdBy && { createdBy }),
-    ...(eventually.keepsObject && { keepsObject: true }),
-    ...(mayBeResent && { mayBeResent }),
-    ...(eventually.isInferred && { isInferred: true, unproven: "existence" }),
-  };
 }

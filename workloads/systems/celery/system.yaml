@@ -5,7 +5,7 @@ summary: immediate, delayed and chained tasks in Celery
 compose: ./compose.yaml
 entry: api:8080
 standIns:
-  ledger: { routes: { done: { http: POST /done, value: "${body.ref}" } } }
+  ledger: { routes: { done: { http: POST /done, value: "${body.ref}", atMostOnce: false } } }
 operations:
   now: { args: { ref: unique }, http: "POST /now/${value.ref}", effects: { done: "${value.ref}" } }
   later: { args: { ref: unique }, http: "POST /later/${value.ref}", effects: { done: "${value.ref}" } }

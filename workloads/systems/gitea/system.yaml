@@ -24,7 +24,7 @@ journeys:
       # The bug in known/empty-issue.md counts as an unknown outcome here, so that a search continues past it.
       ok: "${status === 201 && body.number > 0}"
       value: "${value.repo}/issues/${body.number}"
-      eventually: { http: "GET /api/v1/repos/${result}", expect: "${body.title === value.title}" }
+      eventually: { http: "GET /api/v1/repos/${result}", expect: "${body.title === value.title}", mayBeUnchecked: true }
     - name: comment
       args: { body: unique }
       http: POST /api/v1/repos/${newIssue}/comments
@@ -45,7 +45,7 @@ journeys:
       http: POST /api/v1/orgs/${newOrg.username}/teams
       body: { name: "${value.name}", units: [repo.code] }
       value: ${body.id}
-      eventually: { http: "GET /api/v1/teams/${result}", expect: "${body.name === value.name}" }
+      eventually: { http: "GET /api/v1/teams/${result}", expect: "${body.name === value.name}", mayBeUnchecked: true }
     - name: deleteTeam
       http: DELETE /api/v1/teams/${newTeam}
       eventually: { http: "GET /api/v1/teams/${newTeam}", expect: "${status === 404}" }

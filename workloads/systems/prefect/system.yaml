@@ -31,7 +31,7 @@ journeys:
       body: { name: "${value.name}", idempotency_key: "${value.name}", flow_id: "${newFlow}" }
       idempotent: true
       value: ${body.id}
-      eventually: { http: "GET /api/flow_runs/${result}", expect: "${body.name === value.name}" }
+      eventually: { http: "GET /api/flow_runs/${result}", expect: "${body.name === value.name}", mayBeUnchecked: true }
     - name: startRun
       http: POST /api/flow_runs/${newRun}/set_state
       body: { state: { type: RUNNING } }

@@ -37,7 +37,7 @@ export type Doubt = {
   isRefuted?(call: RecordedCall, object: LookedUp, run: RunFacts): boolean | undefined;
   /** The object under this assumption. A row without it questions a pass. */
   assume?(object: LookedUp, calls: Calls): LookedUp;
-  /** After a `skip`, the run can be valid, but it does not hold `all-calls`. */
+  /** After a `skip`, the run does not hold `all-calls`. See `whyVacuous`. */
   readonly consequence: "skip" | "unknown";
   /** Gets the first call that it applies to, and that call's operation. */
   advice?(about: LookedUp & RunFacts & { readonly call: RecordedCall; readonly f: string }): string;

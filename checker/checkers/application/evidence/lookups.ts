@@ -42,6 +42,10 @@ export type LookupRule = {
   /** A failed call may count as acknowledged. */
   readonly isOkAmbiguous?: true;
   readonly isInferred?: true;
+  /** The run may pass although it cannot check the calls with an unknown outcome. */
+  readonly mayBeUnchecked?: true;
+  /** Its `expect` is true without the object, and also with it, whatever the call has written there. */
+  readonly isAlwaysTrue?: true;
   /** It was inferred, and has not held without faults. With `content`, the lookups did find the objects of its calls. */
   readonly unproven?: "content" | "existence" | undefined;
   /** The lookup for a call that was never made. Absent if there is no such call, or if its lookup failed. */

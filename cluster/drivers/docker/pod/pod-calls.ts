@@ -11,11 +11,17 @@ import { deliver, finish, memberOf } from "../../real-control.ts";
 import type { Pod } from "./pod.ts";
 
 /** Must precede the start of the nodes, so that the kernel knows the caller of every pooled connection. */
-export async function watchCalls(pods: readonly Pod[], { needs }: BootOptions): Promise<void> {
-  if (!needs.has("calls")) return;
+export async function watchCalls(
+  pods: readonly Pod[],
+  { needs }: BootOptions,
+  countsAll: boolean,
+): Promise<void> {
+  if (!needs.has("calls") && !countsAll) return;
   const all = pods.map(({ addresses }) => addresses);
   await Promise.all(
-    pods.map(({ agent }, at) => agent.ask("watch", { peers: all.toSpliced(at, 1).flat() })),
+    pods.map(({ agent }, at) =>
+      agent.ask("watch", { peers: all.toSpliced(at, 1).flat(), countsAll }),
+    ),
   );
 }
 

@@ -1,4 +1,4 @@
-import type { BootOptions, Link } from "../../../interfaces/control.ts";
+import type { BootOptions, Link, LinkState } from "../../../interfaces/control.ts";
 import { type Counters, sumOfCounters } from "../../../interfaces/counters.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import { askEach, probeLinks, requireShapable } from "../../agent-links.ts";
@@ -18,8 +18,31 @@ export async function delayZones(pods: readonly Pod[], { zoning }: BootOptions):
   await Promise.all(asked);
 }
 
+/** A supporting service stays reachable during a partition, and may carry all messages between the nodes. */
+export function mayBypassCuts(
+  { topology }: { readonly topology: { readonly sidecars: readonly unknown[] } },
+  { needs }: BootOptions,
+): boolean {
+  return topology.sidecars.length > 0 && needs.has("cut") && !needs.has("calls");
+}
+
+/** Cutting a link proves nothing if no node has ever sent anything over it. */
+async function probeUsedLinks(
+  pods: ReadonlyMap<NodeName, Pod>,
+  links: readonly Link[],
+): Promise<LinkState[]> {
+  const states = await probeLinks(pods, links);
+  const heard = askEach(pods, links, "to", ({ agent }) => agent.ask("calls", {}).catch(() => null));
+  const used = links.map(async ({ from, to }) => {
+    const counts = await heard.get(to);
+    return memberOf(pods, from).addresses.some((address) => counts?.[address]);
+  });
+  const isAnyUsed = (await Promise.all(used)).includes(true);
+  return states.map((state) => (state === "cut" && !isAnyUsed ? "unknown" : state));
+}
+
 /** Cuts links in their receiving pods, and probes them from agent to agent. */
-export function createPodLinks(pods: ReadonlyMap<NodeName, Pod>): RealLinks {
+export function createPodLinks(pods: ReadonlyMap<NodeName, Pod>, needsTraffic: boolean): RealLinks {
   const change = (kind: "block" | "unblock" | "reset", links: readonly Link[]): Promise<unknown> =>
     Promise.all(
       askEach(pods, links, "to", ({ agent }, sources) => agent.ask(kind, { sources })).values(),
@@ -47,6 +70,6 @@ export function createPodLinks(pods: ReadonlyMap<NodeName, Pod>): RealLinks {
         return sumOfCounters(await Promise.all(counts));
       },
     },
-    probe: (links) => probeLinks(pods, links),
+    probe: (links) => (needsTraffic ? probeUsedLinks : probeLinks)(pods, links),
   };
 }

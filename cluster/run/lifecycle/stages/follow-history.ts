@@ -39,7 +39,7 @@ export function followHistory(
   const writesLast = workload.after.lastWrite && whyNoLastWrite({ ...terms, workload }) === null;
   const interrupted = writesLast ? followInterruptedWrites(generator) : undefined;
   const base = interrupted ? alsoTo(interrupted, journal) : journal;
-  const effects = followEffects(subject.effectRoutes, control.calls);
+  const effects = followEffects(subject.explorable?.effectRoutes, control.calls);
   const real = alsoTo(
     meter,
     alsoTo(outages, alsoTo(custom, effects ? alsoTo(effects, base) : base)),

@@ -7,6 +7,7 @@ import {
   type AssertionRecord,
   assertionVariable,
 } from "../../../interfaces/assertions.ts";
+import type { Topology } from "../../../interfaces/topology.ts";
 
 /** A record, with the node, supporting service or `clients` that wrote it. */
 export type SourcedRecord = AssertionRecord & { readonly source: string };
@@ -16,16 +17,19 @@ const statuses = ["failed", "untested", "passed"] as const;
 
 const parts = [part("all-output", "all assertions of every node")];
 
-const noOutput =
-  `no node or client program wrote to the file in ${assertionVariable}. Check that the build includes an Antithesis SDK ` +
-  "and does not disable it, and that no start script, sudo or su drops that variable";
+const checkBuild = `Check that the build includes an Antithesis SDK and does not disable it, and that no start script, sudo or su drops ${assertionVariable}`;
+const noOutput = `no node or client program wrote to the file in ${assertionVariable}. ${checkBuild}`;
 const notReached =
   "an Antithesis SDK is active, but the run reached none of the assertions. Choose operations and faults that reach them";
 
 /** The result of the assertions inside the system. Failures from `untilNs` on do not count, as for the history. */
 export function assertionsResult(
   records: readonly SourcedRecord[],
-  { nodes, untilNs }: { readonly nodes: readonly string[]; readonly untilNs: number },
+  {
+    nodes,
+    untilNs,
+    roles = { nodes },
+  }: Pick<Topology, "roles"> & { readonly nodes: readonly string[]; readonly untilNs: number },
 ): CheckerResult {
   const counted = records.filter(({ mono }) => mono < untilNs).sort((a, b) => a.mono - b.mono);
   const groups = new Map<string, [Event, ...Event[]]>();
@@ -60,6 +64,17 @@ export function assertionsResult(
   const isTested =
     counted.some((event) => "outcome" in event && event.outcome !== "declared") ||
     (assertions.length > 0 && assertions.every(({ status }) => status === "passed"));
+  // The nodes of a role run the same program, so all of them have the SDK if one has.
+  const hasWritten = (node: string) => records.some(({ source }) => source === node);
+  const silent = Object.values(roles).flatMap((all) =>
+    all.some(hasWritten) ? all.filter((node) => nodes.includes(node) && !hasWritten(node)) : [],
+  );
+  if (isTested && silent[0])
+    return {
+      ...result,
+      verdict: "vacuous",
+      summary: `${silent.join(", ")} wrote nothing, unlike other nodes. ${checkBuild}`,
+    };
   const shown = { "all-output": gaps || nodes.length };
   if (isTested)
     return { ...result, ...withParts({ verdict: "valid", summary, anomalies, shown }, parts) };

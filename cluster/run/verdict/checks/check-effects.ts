@@ -18,34 +18,39 @@ const ifIntended =
 export function checkEffects(ops: readonly Op[], stage: DrainLine["stage"]): CheckerResult[] {
   const line = runLines.named(ops, "drain").at(-1);
   if (line === undefined) return [];
-  return (line.value.effects ?? []).map((record) => {
-    const result = {
-      checker: `effects of ${record.name}`,
-      anomalies: [],
-      tookMs: 0,
-      stats: { stage },
-    };
-    if (line.value.stage !== stage)
-      return { ...result, verdict: "unknown", summary: "the run ended before this check" };
-    const found = anomaliesIn(record, line.value).filter(({ length }) => length > 0);
-    const summary = found.map(([first]) => first?.reason).join("; ");
-    if (found.length === 0) return { ...result, ...withoutAnomaly(record, line.value) };
-    if (stage === "warm-up" && runLines.named(ops, "suite").length > 0)
-      return { ...result, verdict: "unknown", summary: `${summary}${ifReused}` };
-    const failedCalls = found
-      .flat()
-      .flatMap(({ operation = [], related }) => [operation, related].flat());
-    const anomalies = found.flatMap((all) => all.slice(0, examplesMax));
-    const { undecidedCalls = [] } = record;
-    const stats = { stage, ...(failedCalls.length > 0 && { failedCalls, undecidedCalls }) };
-    return {
-      ...result,
-      verdict: "invalid",
-      summary,
-      anomalies: anomalies.map((one) => ({ ...one, time: line.time })),
-      stats,
-    };
-  });
+  // Nothing says that such a route must get a request.
+  const isIdle = (one: EffectsRecord) =>
+    !(one.isAtMostOnce || one.isDeclared || one.values || one.problem);
+  return (line.value.effects ?? [])
+    .filter((one) => !isIdle(one))
+    .map((record) => {
+      const result = {
+        checker: `effects of ${record.name}`,
+        anomalies: [],
+        tookMs: 0,
+        stats: { stage },
+      };
+      if (line.value.stage !== stage)
+        return { ...result, verdict: "unknown", summary: "the run ended before this check" };
+      const found = anomaliesIn(record, line.value).filter(({ length }) => length > 0);
+      const summary = found.map(([first]) => first?.reason).join("; ");
+      if (found.length === 0) return { ...result, ...withoutAnomaly(record, line.value) };
+      if (stage === "warm-up" && runLines.named(ops, "suite").length > 0)
+        return { ...result, verdict: "unknown", summary: `${summary}${ifReused}` };
+      const failedCalls = found
+        .flat()
+        .flatMap(({ operation = [], related }) => [operation, related].flat());
+      const anomalies = found.flatMap((all) => all.slice(0, examplesMax));
+      const { undecidedCalls = [] } = record;
+      const stats = { stage, ...(failedCalls.length > 0 && { failedCalls, undecidedCalls }) };
+      return {
+        ...result,
+        verdict: "invalid",
+        summary,
+        anomalies: anomalies.map((one) => ({ ...one, time: line.time })),
+        stats,
+      };
+    });
 }
 
 /** By class. A missing effect proves nothing while the system still works, or if the stand-in could not read a request. */
@@ -69,7 +74,9 @@ function anomaliesIn(record: EffectsRecord, { outcome, limitMs }: DrainLine): An
   const waited = `, although its call was acknowledged and \`timeouts.drain\` (${durationText(limitMs)}) has passed`;
   const isFinal = outcome !== "progressing" && problem === undefined && !record.acceptsLostSession;
   return [
-    list("repeated-effect", repeated, "at most once", shared === undefined ? "" : ifIntended),
+    record.isAtMostOnce
+      ? list("repeated-effect", repeated, "at most once", shared === undefined ? "" : ifIntended)
+      : [],
     isFinal ? list("missing-effect", missing, "at least once", waited) : [],
   ];
 }
@@ -82,6 +89,7 @@ function withoutAnomaly(
     isDeclared,
     values,
     owed,
+    repeated,
     missing,
     shared,
     problem,
@@ -103,6 +111,11 @@ function withoutAnomaly(
     return unknown(
       `several calls declare the value ${shared}, so the effect of one can hide the loss of another. Use a value that is unique to each call`,
     );
+  const [twice] = repeated.examples;
+  if (twice)
+    return unknown(
+      `${standIn} applied ${name} ${twice.count} times for ${twice.value}. Set \`atMostOnce\` on the route: true if that is a bug, or false if it is harmless`,
+    );
   if (values === 0)
     return {
       verdict: "vacuous",
@@ -114,7 +127,7 @@ function withoutAnomaly(
       summary: `no acknowledged call declared a value for ${name}. Check \`effects\``,
     };
   const held = [
-    isAtMostOnce ? "never twice" : "repeats are allowed",
+    isAtMostOnce ? "never twice" : "no forbidden repeat",
     owed > 0
       ? `the calls declared ${formatCount(owed)}, and none is missing`
       : "no call declares it, so losses are not checked",

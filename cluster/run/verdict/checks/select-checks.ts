@@ -70,8 +70,12 @@ const table: readonly Entry[] = [
   ),
   entry(["isWhole"], ({ workload, load }) => checkAvailability(workload, load)),
   entry(["ops"], ({ ops }) => checkPhases(ops)),
-  entry(["assertions"], ({ assertions, load: { nodes }, safeUntilNs: untilNs }) => [
-    assertionsResult(assertions, { nodes, untilNs }),
+  entry(["assertions"], ({ assertions, load: { nodes }, topology, safeUntilNs: untilNs }) => [
+    assertionsResult(assertions, {
+      ...topology,
+      nodes: nodes.filter((node) => !topology.spares?.includes(node)),
+      untilNs,
+    }),
   ]),
   entry(["ops"], ({ workload, timeline }) =>
     hasTokens(workload.operations) ? [checkIntegrity(timeline.exchanges)] : [],

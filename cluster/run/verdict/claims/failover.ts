@@ -1,5 +1,4 @@
 import { electorateName } from "porcupine-ts";
-import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { schedulesOf } from "../../../../nemesis/plan/fault-kinds.ts";
 import { failoverLimitMs } from "../../../../nemesis/plan/sequence.ts";
 import { isSubset } from "../../../../nemesis/targets/subsets.ts";
@@ -12,7 +11,6 @@ import { describeFailovers, tooShortNote } from "../../../../reports/wording/exe
 import type { Workload } from "../../../../workloads/workload.ts";
 import { formatDuration } from "../../../../workloads/yaml/units.ts";
 import type { Load } from "../../run-request.ts";
-import { kubeletRestarts } from "../checks/node-exits.ts";
 import { declareShards, entriesOnEachLeader, tooShortForFailover } from "../evidence/exercised.ts";
 import {
   type ClaimRun,
@@ -114,22 +112,11 @@ function ofSystem(run: ClaimRun): Evidence {
         ? idle
         : describeFailovers(exercised),
     gaps: text === null ? [] : [noFailover(text)],
-    excluded: run.hasPods ? whyNotDue(held, run) : undefined,
+    excluded:
+      run.hasPods && failoverLimitMs(workload.nemesis) === null
+        ? "no fault keeps the leader away until another node must take over"
+        : undefined,
   };
-}
-
-/** Kubernetes may bring a leader back before any other node has to take over. */
-function whyNotDue(held: readonly FaultRecord[], run: ClaimRun): string | undefined {
-  if (failoverLimitMs(run.workload.nemesis) === null)
-    return "no fault keeps the leader away until another node must take over";
-  const wasEnded = ({ fault, effect: { paused = [] }, injectedAt, healBeganAt }: FaultRecord) =>
-    traitsOf(fault).replacesPods ||
-    kubeletRestarts(run, injectedAt ?? 0, healBeganAt ?? 0).some(({ node }) =>
-      paused.includes(node),
-    );
-  return held.length > 0 && held.every(wasEnded)
-    ? "Kubernetes restarted the leader during each fault on it"
-    : undefined;
 }
 
 /** The faults decide which seats are due, because a shard can appear, disappear or fall idle. */

@@ -13,6 +13,7 @@ const remediesIfUnmet: Readonly<Record<Unmet, string>> = {
   trigger: "Check that the workload causes this event, or set a longer `duration`",
   turns: "The load or phase must last until every node has had its turn and recovered",
   target: "Correct the selector, or check what `leader` or `status` reports in the system file",
+  time: "Set a longer `duration`",
   phase: "Make that phase longer, unless the fault was skipped for another reason",
 };
 

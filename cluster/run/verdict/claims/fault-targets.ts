@@ -37,14 +37,51 @@ export const targetClaims: Family = {
       ...(topology.application ? [] : Object.entries(topology.roles ?? {}).map(roleEntry)),
     ];
   },
-  discover({ exercised: { application, fullRestarts }, workload, allowsRestartAll }) {
+  discover(run) {
+    const {
+      exercised: { application, fullRestarts },
+      workload,
+      allowsRestartAll,
+    } = run;
     if (application)
-      return placeClaims(application).map((claim) => ({ ...claim, settle: () => claim }));
+      return [
+        ...lateCallees(run),
+        ...placeClaims(application).map((claim) => ({ ...claim, settle: () => claim })),
+      ];
     const isOptedOut =
       workload.nemesis.sequential && allowsRestartAll === false && workload.nodes > 1;
     return isOptedOut && fullRestarts === 0 ? [noRestart] : [];
   },
 };
+
+/** A schedule that faults every edge has missed a whole dependency if its first call came after the warm-up. */
+function lateCallees({ exercised, load, workload, topology }: ClaimRun): Entry[] {
+  const edges = observedEdges(load);
+  const isKnown = (service: string) =>
+    Boolean(topology.entry?.some((node) => topology.roles?.[service]?.includes(node))) ||
+    edges.some((one) => [one.caller, one.callee].includes(service) && one.perSecond > 0);
+  if (!workload.nemesis.faults.some((entry) => isOnEveryEdge(entry, workload))) return [];
+  return (exercised.application?.notTested ?? []).flatMap(({ place, reason }) => {
+    if (reason !== "seen-late" || !("callee" in place) || isKnown(place.callee)) return [];
+    const name = edgeName(place);
+    const text = `the calls ${name} began after the warm-up, so they got no faults. Add an operation that causes them, or set \`faults: false\` for ${place.callee}`;
+    const claim = {
+      id: `fault/edge:${name}`,
+      text: `faults on ${name}`,
+      need: "required",
+    } as const;
+    return hitEntry(claim, () => false, { code: "seen-late", text });
+  });
+}
+
+function isOnEveryEdge(
+  { fault, parameters }: FaultSpec,
+  { nemesis }: ClaimPlan["workload"],
+): boolean {
+  const { onEdge, onNamedCall, onStandIn } = traitsOf(fault);
+  const isAimed = onNamedCall ?? onStandIn ?? parameters["caller"] ?? parameters["callee"];
+  return Boolean(nemesis.sequential && onEdge && !isAimed);
+}
 
 const noRestart: Entry = {
   id: "fault/all-nodes/restart",
@@ -118,10 +155,10 @@ function subsetEntries({ fault, unless, parameters }: FaultSpec, plan: ClaimPlan
 }
 
 /** In a sequential schedule, an entry without a caller and a callee names every edge that had traffic in the warm-up. */
-function edgeEntries({ fault, parameters }: FaultSpec, plan: ClaimPlan): Entry[] {
+function edgeEntries(entry: FaultSpec, plan: ClaimPlan): Entry[] {
+  const { fault, parameters } = entry;
   const { workload, topology, beforeFaults } = plan;
   if (!traitsOf(fault).onEdge || traitsOf(fault).onNamedCall || workload.nemesis.swarm) return [];
-  const { caller, callee } = parameters as Partial<Edge>;
   const entryOn = (edge: Partial<Edge>, kind: string | null): Entry => {
     const name = edgeName({
       caller: edge.caller ?? "any service",
@@ -144,10 +181,8 @@ function edgeEntries({ fault, parameters }: FaultSpec, plan: ClaimPlan): Entry[]
       { planned: fault },
     );
   };
-  const isOpen =
-    workload.nemesis.sequential && !traitsOf(fault).onStandIn && (caller ?? callee) === undefined;
   const excluded = topology.application?.excluded ?? [];
-  const busy = (isOpen ? observedEdges({ ops: beforeFaults }) : []).filter(
+  const busy = (isOnEveryEdge(entry, workload) ? observedEdges({ ops: beforeFaults }) : []).filter(
     (edge) =>
       edge.perSecond > 0 && !excluded.includes(edge.caller) && !excluded.includes(edge.callee),
   );

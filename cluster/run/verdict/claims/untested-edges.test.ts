@@ -50,7 +50,7 @@ t.test("an entry without a caller and a callee names every edge of the warm-up",
     [
       "fault/edge:api → db required held",
       "fault/edge:api → queue required untested",
-      "fault/edge:api → worker optional untested",
+      "fault/edge:api → worker required untested",
       "fault/edge:api → ui excluded untested",
     ],
   );

@@ -145,22 +145,29 @@ t.test("a fault fails one caller's requests, before or after their effect", asyn
   t.same(provider.ledger().effects["charge"], [["b", 1]]);
 });
 
-t.test("late effects, repeated mails and calls with unknown outcomes are correct", async (t) => {
-  const { buy, serve, check, clock } = openShop(t);
-  buy("v1");
-  buy("v2", "info");
-  buy("v3", "info");
-  clock.setTimer(50_000, () => ["v1", "v1", "v3"].map(serve));
+t.test(
+  "late effects and unknown outcomes are correct, and a repeat without a rule is undecided",
+  async (t) => {
+    const { buy, serve, check, clock } = openShop(t);
+    buy("v1");
+    buy("v2", "info");
+    buy("v3", "info");
+    clock.setTimer(50_000, () => ["v1", "v1", "v3"].map(serve));
 
-  t.match(check(), [
-    {
-      checker: "effects of charge",
-      verdict: "valid",
-      summary: /2 values: never twice; .* declared 1,/,
-    },
-    { checker: "effects of mail", verdict: "valid", summary: /repeats are allowed/ },
-  ]);
-});
+    t.match(check(), [
+      {
+        checker: "effects of charge",
+        verdict: "valid",
+        summary: /2 values: never twice; .* declared 1,/,
+      },
+      {
+        checker: "effects of mail",
+        verdict: "unknown",
+        summary: /2 times for v1. Set `atMostOnce`/,
+      },
+    ]);
+  },
+);
 
 t.test("a second charge and a lost mail are findings that name their call", async (t) => {
   const { buy, serve, charge, check } = openShop(t);

@@ -6,4 +6,4 @@ operations:
     http: POST /api/v1/repos/${value.repo}/issues
     body: { title: "${value.title}" }
     value: ${body.number}
-    eventually: { http: "GET /api/v1/repos/${value.repo}/issues/${result}", expect: "${body.title === value.title}" }
+    eventually: { http: "GET /api/v1/repos/${value.repo}/issues/${result}", expect: "${body.title === value.title}", mayBeUnchecked: true }

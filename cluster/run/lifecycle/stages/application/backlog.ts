@@ -1,4 +1,7 @@
+import type { CommandRecord } from "../../../../../workloads/clients/run-lines.ts";
+import type { CommandCheck } from "../../../../interfaces/command-checks.ts";
 import { backlogLimits } from "../../../../interfaces/timeouts.ts";
+import { holds } from "../../../verdict/checks/check-commands.ts";
 
 const recentFrom = 1 - backlogLimits.recentShare;
 /** An integer that is no part of a name, an id or a timestamp. */
@@ -18,9 +21,8 @@ export class Backlog {
 
   /** A command may list the remaining jobs, or count them. */
   addOutput(name: string, output: string, used: number): void {
-    const sum = (output.match(count) ?? []).map(Number).reduce((a, b) => a + b, 0);
     this.add(`${name} lines`, output.match(/.+/g)?.length ?? 0, used);
-    this.add(`${name} sum`, sum, used);
+    this.add(`${name} sum`, sumIn(output), used);
   }
 
   /**
@@ -33,4 +35,22 @@ export class Backlog {
       return (recent.at(-1) ?? lowest) < lowest || (neverRose && new Set(recent).size > 2);
     });
   }
+}
+
+function sumIn(output: string): number {
+  return (output.match(count) ?? []).map(Number).reduce((a, b) => a + b, 0);
+}
+
+/** A command that says only yes or no looks the same for a slow queue and for a stuck one. */
+export function whyUncounted(
+  commands: readonly CommandCheck[],
+  records: readonly CommandRecord[],
+): string | undefined {
+  const asksIfAny = (run: unknown) => /\bselect\s+(not\s+)?exists\b/i.test(String(run));
+  const isFlag = ({ name, expect, output = "" }: CommandRecord): boolean =>
+    (expect !== "" && sumIn(output) <= sumIn(expect)) ||
+    commands.some((one) => one.name === name && asksIfAny(one.run));
+  return records.some((one) => !one.error && !holds(one) && isFlag(one))
+    ? "`drained` prints no count, so the system may only be slow. Make it print the number of remaining jobs"
+    : undefined;
 }

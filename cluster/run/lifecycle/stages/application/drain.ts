@@ -17,12 +17,14 @@ import { plainText } from "../../../../interfaces/utilities/plain-text.ts";
 import { describeCommand, holds } from "../../../verdict/checks/check-commands.ts";
 import { isEntryGone } from "../../watch/gone-nodes.ts";
 import type { StagesOptions } from "../stages-options.ts";
-import { Backlog } from "./backlog.ts";
+import { Backlog, whyUncounted } from "./backlog.ts";
 
 export type DrainOptions = Pick<
   StagesOptions,
   "clock" | "isOver" | "onProgress" | "runCheck" | "isGone"
 > & {
+  /** Whether a warm-up also waits for late retries, because no other drain follows. */
+  readonly awaitsRepeats?: boolean;
   readonly terms?: StagesOptions["terms"];
   readonly subject: Pick<StagesOptions["subject"], "commandChecks" | "timeouts">;
   readonly actors: Pick<
@@ -75,7 +77,9 @@ export function* drainAndCheck(
     invariants: invariants.map(capped),
   };
   actors.recorder.record(nemesisLine("drain", line));
-  const hasWrongEffect = drain.effects?.some((one) => one.repeated.total > 0 || one.problem);
+  const hasWrongEffect = drain.effects?.some(
+    (one) => (one.isAtMostOnce && one.repeated.total > 0) || one.problem,
+  );
   return drain.outcome === "drained" && invariants.every(holds) && !hasWrongEffect;
 }
 
@@ -121,7 +125,8 @@ function* untilDrained(
   const limitMs = subject.timeouts?.drainMs ?? drainDefaultMs;
   const deadline = new Deadline(options.clock, limitMs);
   // Without `drained`, nothing shows a job that waits for its retry, and that job could still do damage.
-  const isBlind = stage === "end" && subject.commandChecks?.drained.length === 0;
+  const isBlind =
+    (stage === "end" || options.awaitsRepeats) && subject.commandChecks?.drained.length === 0;
   const backlog = new Backlog();
   let retries = new Deadline(options.clock, warmUpRetryMs);
   let [unsettled, failed, final] = [0, 0, 0];
@@ -170,7 +175,10 @@ function* untilDrained(
       return { ...line, outcome: "progressing", excuse: "a `drained` command failed" };
     // A stall is reported only after it has ended, so the deadline may have moved during this round.
     if (isLast && deadline.isDue()) {
-      const excuse = given ?? deadline.excuse(drained.length === 0 || !drained.every(holds));
+      const excuse =
+        given ??
+        deadline.excuse(drained.length === 0 || !drained.every(holds)) ??
+        whyUncounted(commands, drained);
       if (backlog.isShrinking) return { ...line, outcome: "progressing", isBehind: true };
       return { ...line, excuse, outcome: excuse ? "progressing" : "stuck" };
     }

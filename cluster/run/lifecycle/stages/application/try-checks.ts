@@ -1,14 +1,11 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { checkers, type Op } from "porcupine-ts";
-import { Interpreter, sleep as pause } from "../../../../../nemesis/actor/interpreter.ts";
+import { Interpreter } from "../../../../../nemesis/actor/interpreter.ts";
 import type { CheckerResult } from "../../../../../reports/result.ts";
 import { truncated } from "../../../../../reports/wording/describe.ts";
 import { requestOf } from "../../../../../workloads/clients/application/called-objects.ts";
-import {
-  type Effects,
-  followEffects,
-} from "../../../../../workloads/clients/application/effects.ts";
+import { followEffects } from "../../../../../workloads/clients/application/effects.ts";
 import { Lookups } from "../../../../../workloads/clients/application/lookups.ts";
 import { createRecorder, newLine } from "../../../../../workloads/clients/recorder.ts";
 import { runLines } from "../../../../../workloads/clients/run-lines.ts";
@@ -50,7 +47,6 @@ const pendingMs = 1000;
 /** A search index may show an object this much later than its lookup does. */
 const listLagMs = 3000;
 const listPollMs = 300;
-const firstEffectMs = 10_000;
 
 /** Applies `eventually`, `effects`, `drained` and the invariants to the requests of `try`, as a warm-up does. */
 export function createTrialChecks(trial: Trial): TrialChecks {
@@ -66,7 +62,7 @@ export function createTrialChecks(trial: Trial): TrialChecks {
   };
 
   const openClient = clientOpener(trial, (call, text) => responses.set(lookupOf(call), text));
-  const effects = followEffects(subject.effectRoutes, cluster.control.calls);
+  const effects = followEffects(subject.explorable?.effectRoutes, cluster.control.calls);
   const append = (op: Op): void => {
     ops.push(op);
     lookups.push(op);
@@ -86,6 +82,7 @@ export function createTrialChecks(trial: Trial): TrialChecks {
       ...env,
       ...cluster,
       onProgress: output.progress,
+      awaitsRepeats: followers.effects !== undefined,
       isOver: () => signal.aborted,
       actors: { ...followers, recorder, recoveryMs: 0 },
       subject: { ...subject, commandChecks: part.commandChecks },
@@ -126,7 +123,6 @@ export function createTrialChecks(trial: Trial): TrialChecks {
       // The checker reports a valid result only for the end of a run.
       const found =
         responses.size === 0 && isSettled ? undefined : checkers[checker]?.check(ops, {}, budget);
-      if (effects) await untilFirstEffects(effects, trial);
       await drain(subject, { effects });
       const failed = found?.stats === undefined ? [] : [{ ...found, checker, tookMs: 0 }];
       return maskResult([
@@ -137,22 +133,6 @@ export function createTrialChecks(trial: Trial): TrialChecks {
       ]);
     },
   };
-}
-
-/** Without `drained`, nothing else waits for the background job that causes an effect. */
-async function untilFirstEffects(effects: Effects, trial: Trial): Promise<void> {
-  const { subject, env, output, signal } = trial;
-  if (subject.commandChecks?.drained[0]) return;
-  const limitMs = Math.min(firstEffectMs, subject.timeouts?.drainMs ?? Infinity);
-  function* wait() {
-    for (let waitedMs = 0; waitedMs < limitMs && !signal.aborted; waitedMs += listPollMs) {
-      const idle = (yield* effects.read()).find(({ values, problem }) => !values && !problem);
-      if (idle === undefined) return;
-      if (waitedMs === 0) output.progress(`waiting for the first ${idle.name} at ${idle.standIn}`);
-      yield* pause(listPollMs);
-    }
-  }
-  await new Promise((resolve) => new Interpreter(env.clock).spawn(wait(), resolve));
 }
 
 /** `onLookup` gets the response to each lookup of one object. */
