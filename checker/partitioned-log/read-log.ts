@@ -67,7 +67,7 @@ function readSends(log: Log, call: Call, rowsByKey: Int32Array): void {
   }
   log.calls.keep(call);
   if (f !== transactionFunction && json?.[0] !== openList) return;
-  const group = table.keys[table.key[row] ?? -1];
+  const group = f === transactionFunction ? table.keys[table.key[row] ?? -1] : undefined;
   if (group !== undefined) refuseShape(call, "no key, because the steps name theirs", group);
   const steps = stepsOf(call, passingValueAt(table.values, table.input, row));
   call.sent = steps.flatMap((step) =>

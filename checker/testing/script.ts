@@ -13,7 +13,14 @@ type Line = readonly [process: number, type: OpType, f: string, rest?: unknown];
 /** A history on one key, its lines 10 ms apart. */
 export function script(...lines: readonly Line[]): Op[] {
   return lines.map(([process, type, f, rest], index) => {
-    const op = { index, time: index * 10_000_000, process, type, f, key: "k1" };
+    const op = {
+      index,
+      time: index * 10_000_000,
+      process,
+      type,
+      f,
+      ...(f !== "txn" && { key: "k1" }),
+    };
     if (rest === undefined) return op;
     const isError = type === "fail" || type === "info";
     return isError ? { ...op, error: String(rest) } : { ...op, value: rest };

@@ -120,7 +120,7 @@ t.test("a lost checkout is found after a new login, and shows its whole journey"
   );
   t.match(
     anomalies[0]?.reason,
-    /journey buy was: cart k\d returned 1, add k\d {"item":"v\d+"} was acknowledged, checkout.*receipt/,
+    /journey buy was: cart returned 1, add {"item":"v\d+"} was acknowledged, checkout.*receipt/,
   );
 });
 
