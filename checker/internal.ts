@@ -21,5 +21,5 @@ export {
   type Schedule,
   writesOf,
 } from "./trials/lines.ts";
-export { suggests, writtenWordsOf } from "./trials/normalize/names.ts";
+export { suggests } from "./trials/normalize/names.ts";
 export { hasTime } from "./trials/normalize/states.ts";
