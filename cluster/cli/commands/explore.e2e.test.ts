@@ -67,7 +67,7 @@ t.test("the stored run is checked and reported offline, and has no secret", asyn
   await command(0, "report", run);
   t.match(read(run, "report.md"), /\| body\.likes +\| 2 +\| 1 +\|/);
   t.match(read(run, "junit.xml"), /<failure.*retitle and tag ran at once/);
-  t.ok(read(run, "history.jsonl").includes('"session":"***","mailer":"***"'));
+  t.match(read(run, "history.jsonl"), /"session":"\*{3}#\w{16}","mailer":"\*{3}#\w{16}"/);
   t.notOk(read(run, "history.jsonl").includes(secret));
 });
 
@@ -133,7 +133,7 @@ t.test("an interrupted exploration is no pass", async (t) => {
   await cli.until(/ [1-9]\d* trials done/);
   cli.child.kill("SIGINT");
   t.equal((await cli.ended).code, 130);
-  t.match(JSON.parse(read("out/stopped/result.json")), { verdict: "vacuous", interrupted: true });
+  t.match(JSON.parse(read("out/stopped/result.json")), { verdict: "unknown", interrupted: true });
 });
 
 t.test("a file with nothing to observe is refused before the boot", async (t) => {
