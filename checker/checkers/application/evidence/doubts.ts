@@ -1,7 +1,7 @@
 // The assumptions under which a decision about an object would be wrong. `weigh.ts` applies the rows in their order.
 import { describe, describeAmbiguity, outcomeOf, quote } from "./call-text.ts";
 import { canBeLast, failedCalls, isExplained } from "./decide.ts";
-import { lastActionOf } from "./expired-objects.ts";
+import { isSharedList, lastActionOf } from "./expired-objects.ts";
 import {
   exists,
   indexOf,
@@ -299,6 +299,16 @@ export const doubts: readonly Doubt[] = [
     consequence: "unknown",
     advice: ({ lookup, f }) =>
       `${quote(lookup)}, but the system seems to drop old objects or states without a fault. If it expires, caps or advances those of ${f}, remove that operation. Otherwise remove \`inferred\``,
+  },
+  {
+    code: "possibly-on-another-page",
+    concerns: (object) =>
+      isSharedList(object) &&
+      missingCalls(object).filter((call) => ruleOf(call, object)?.isInferred),
+    assume: unrelated,
+    consequence: "unknown",
+    advice: ({ lookup, f }) =>
+      `${quote(lookup)}, but many clients write there, so that may be one page of a list. If it must show each ${f}, remove \`inferred\``,
   },
   {
     code: "ambiguously-acknowledged",

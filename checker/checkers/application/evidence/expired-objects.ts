@@ -7,6 +7,7 @@ import {
   isIn,
   type LookedUp,
   type Lookup,
+  partOf,
   type RecordedCall,
   ruleOf,
 } from "./lookups.ts";
@@ -115,6 +116,14 @@ function lastRestartsIn(ops: readonly Op[]): { readonly from: number; readonly t
     return nodes.map((node) => [`${node} ${fault} ${detail?.signal}`, { from, to }] as const);
   });
   return [...new Map(all).values()];
+}
+
+/** Whether many journeys have written a part of one object, as they do to a list. A few may only have got the same id. */
+export function isSharedList(object: LookedUp): boolean {
+  const writers = object.calls
+    .filter((call) => partOf(call, object) !== undefined)
+    .map((call) => call.invocation.journey?.id ?? `call ${indexOf(call)}`);
+  return new Set(writers).size >= objectsMin;
 }
 
 /** The last of several calls to an object that still exists, if that call has no arguments. */
