@@ -50,7 +50,7 @@ t.test("lost writes lead every output, and the finding keeps its name", async (t
   const markdown = formatRunMarkdown(result, viewModel(files));
   t.match(markdown, /## Lost write on `gone`.*## Diverged replica n3/s);
   t.match(formatJUnit(suiteOfRun(result)), /message="Lost write on gone[^>]*type="lost-write"/);
-  t.same(namesOf(result), ["s, diverged replica"]);
+  t.same(namesOf(result), ["s, diverged replica", "s, lost write"]);
 });
 
 t.test("wrong orders lead before a call with an unknown outcome", async (t) => {

@@ -106,8 +106,6 @@ type Evidence = {
 
 const notLookedUp = "not-looked-up";
 const withoutResult = "without-a-result";
-/** The system file promises nothing about the state of a session, or about a guess that was dropped. */
-const unpromised = ["in-a-lost-session", "inferred-and-unproven"];
 
 function readEvidence(
   history: readonly Op[],
@@ -275,14 +273,14 @@ function whyVacuous({ skips, rules }: Evidence): string | null {
   if (examined.size === 0) return "no acknowledged call was examined";
   const skipped = functionsWith(withoutResult).find((f) => !examined.has(f));
   if (skipped) return `no acknowledged ${skipped} was examined`;
-  // The calls that a fault interrupted are the likeliest to be half done.
+  // The calls that a fault interrupted are the likeliest to be half done. A guess, or the state of a session, promises nothing.
   const hit = [...skips].filter(([{ completion }]) => (completion?.type ?? "info") === "info");
   const tested = new Set(hit.flatMap(([{ invocation }, skip]) => (skip ? [] : invocation.f)));
   const untested = hit
     .flatMap(([{ invocation }, skip]) =>
-      skip?.advice && !unpromised.includes(skip.code) ? invocation.f : [],
+      skip?.advice && skip.code !== "in-a-lost-session" ? invocation.f : [],
     )
-    .find((f) => !tested.has(f) && !rules[f]?.mayBeUnchecked);
+    .find((f) => !tested.has(f) && !(rules[f]?.mayBeUnchecked ?? rules[f]?.isInferred));
   return untested
     ? `no ${untested} with an unknown outcome was examined, and its \`eventually\` lacks \`mayBeUnchecked: true\``
     : null;
