@@ -207,13 +207,13 @@ function howToRun({ name, view: { result }, shared, images }: BugFacts): Block[]
   ]);
   const timing = ` The failure may depend on timing. \`${repro}\` repeats the test and counts the failures.`;
   const intro = `The attached \`${name}.tar.gz\` holds the test, the full logs, and every request and response. Open \`run/report.html\` in it for an interactive timeline. To run the test, you need:`;
-  const exit = `The command exits with code 1 if it finds an anomaly.${isDeterministic ? "" : timing}`;
+  const exit = `\`--trust\` lets Whitewater execute the code in \`run\`, so read that first. The command exits with code 1 if it finds an anomaly.${isDeterministic ? "" : timing}`;
   const changed = `These files changed after the run, so the command may now pass: ${quoted(shared.changed.map((path) => `run/${path}`))}. The archive has their new contents. Ask the reporter for the versions that failed.`;
   const script = [
     `tar -xzf ${name}.tar.gz`,
     `cd ${name}`,
     ...shared.installs.map(installCommand),
-    result.repeat,
+    `${result.repeat} --trust`,
   ];
   return [
     paragraph(...prose(intro)),

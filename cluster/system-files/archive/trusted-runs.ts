@@ -28,7 +28,7 @@ export async function trustRun(runDir: string): Promise<void> {
     await pruned;
     await writeFile(file, text);
   } catch {
-    // The only consequence is a question when the folder is run again.
+    // The only consequence is a question, or the need for `--trust`, when the folder is run again.
   }
 }
 
