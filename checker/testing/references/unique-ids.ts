@@ -41,4 +41,10 @@ export const reference: Reference = {
         issued.every((b) => a === b || a.key !== b.key || !isDeepStrictEqual(a.output, b.output)),
     );
   },
+  isUndecided({ ops }) {
+    const issued = callsOf(ops).filter(({ type }) => type === "ok");
+    return issued.some((a) =>
+      issued.some((b) => a.key !== b.key && isDeepStrictEqual(a.output, b.output)),
+    );
+  },
 };

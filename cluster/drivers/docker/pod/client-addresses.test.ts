@@ -86,6 +86,7 @@ t.test("a pod waits for published ports that the engine reports late", async (t)
     portsOf,
     publishOn: "127.0.0.1",
     topology: { places: {} },
+    hasOpenNetwork: true,
     agentCode: new Uint8Array(),
     nodeCode: null,
   } as PodPlan;
