@@ -9,7 +9,7 @@ import {
   type ReadyProbes,
 } from "../interfaces/ready.ts";
 import { durationText } from "../interfaces/timeouts.ts";
-import { plainText } from "../interfaces/utilities/plain-text.ts";
+import { quotable } from "../interfaces/utilities/plain-text.ts";
 import { type CommandEnd, describeFailure } from "./command-end.ts";
 import type { NodeOutput } from "./node-output.ts";
 import type { RealNode } from "./real-node.ts";
@@ -45,7 +45,7 @@ export function createReadyCheck(
     );
     const result = found.isReady
       ? found
-      : notReady(plainText(found.reason).replace(/\s+/g, " ").slice(0, reasonCharsMax));
+      : notReady(quotable(found.reason).replace(/\s+/g, " ").slice(0, reasonCharsMax));
     const line = result.isReady ? `${node} is ready` : `${node} is not ready: ${result.reason}`;
     if (reported.get(node) !== line && !means.signal.aborted) means.onDetail?.(line);
     reported.set(node, line);

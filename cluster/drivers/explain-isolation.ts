@@ -1,6 +1,5 @@
 import { ClusterError } from "../interfaces/errors.ts";
-import { hideSecrets } from "../interfaces/secrets/secrets.ts";
-import { plainText } from "../interfaces/utilities/plain-text.ts";
+import { quotable } from "../interfaces/utilities/plain-text.ts";
 import type { FileSource } from "./save-files.ts";
 
 /** What a driver has isolated, as far as the boot has come. */
@@ -23,7 +22,7 @@ export async function explainIsolation(
 ): Promise<void> {
   if (!isOn || !(error instanceof Error)) return;
   const logs = [...sources].map(({ read }) => read("log", logBytesMax).catch(() => ""));
-  const lines = plainText([...(await Promise.all(logs)), error.message].join("\n")).split("\n");
+  const lines = quotable([...(await Promise.all(logs)), error.message].join("\n")).split("\n");
   const isOutside = (line: string): boolean =>
     /[/\d]/.test(line) && !line.match(/\d+/g)?.some((port) => ownPorts?.has(Number(port)));
   const blocked = lines.find(
@@ -34,7 +33,7 @@ export async function explainIsolation(
     error instanceof ClusterError &&
     (error.code === "E_NODE_EXITED" || error.details.waitedMs !== undefined);
   if (blocked === undefined && !hasFailedToStart) return;
-  const quoted = hideSecrets(blocked?.trim() ?? "").slice(0, 300);
+  const quoted = blocked?.trim().slice(0, 300) ?? "";
   const advice = ownPorts ? "name it in `stores`, or " : "";
   error.message +=
     `\n  The system cannot reach servers outside the test${quoted && `, and it printed: ${quoted}`}` +

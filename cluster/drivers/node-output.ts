@@ -6,8 +6,8 @@ import type { BootOptions } from "../interfaces/control.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { probeOf } from "../interfaces/ready.ts";
 import type { NodeListener } from "../interfaces/run-events.ts";
-import { redactText } from "../interfaces/secrets/guess-secrets.ts";
 import { hideSecrets } from "../interfaces/secrets/secrets.ts";
+import { quotable } from "../interfaces/utilities/plain-text.ts";
 
 /** Receives what one process prints, from its start to its end. */
 export type OutputSink = {
@@ -63,7 +63,7 @@ export function createNodeOutput(
       state.isMatched ||= hasMatch(name, lines);
       for (const line of lines) {
         onLog?.(name, hideSecrets(line));
-        onDetail?.(`${name} | ${redactText(hideSecrets(line)).replaceAll("\t", "  ")}`);
+        onDetail?.(`${name} | ${quotable(line).replaceAll("\t", "  ")}`);
       }
     };
     return {

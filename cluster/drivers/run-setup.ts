@@ -6,6 +6,7 @@ import { ClusterError } from "../interfaces/errors.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
 import { durationText, raiseTimeout } from "../interfaces/timeouts.ts";
 import { outputSummary } from "../interfaces/utilities/output-summary.ts";
+import { quotable } from "../interfaces/utilities/plain-text.ts";
 import { scaled } from "../interfaces/utilities/timeout-scale.ts";
 import { noShell, type ScriptEnd, type Shell } from "./shell.ts";
 
@@ -68,7 +69,8 @@ async function repeat(
   for (let attempt = 1; ; attempt += 1) {
     const end = await run(script, { withinMs, signal });
     signal.throwIfAborted();
-    for (const line of end.said === "" ? [] : end.said.split("\n")) onDetail?.(`setup | ${line}`);
+    for (const line of end.said === "" ? [] : quotable(end.said).split("\n"))
+      onDetail?.(`setup | ${line}`);
     onDetail?.(`setup attempt ${attempt} ${outcomeOf(end)}`);
     if (end.code === 0) return end;
     if (hasNodeEnded()) return null;

@@ -99,3 +99,9 @@ t.test("an error keeps its message, however long its stack is", async (t) => {
   t.equal(exitAfter(1, `${"  at f\n".repeat(30)}served\n`).reason, "exit status 1");
   t.equal(exitAfter(30, "served\n").reason, "exit status 1", "an error that the node survived");
 });
+
+t.test("an exit does not quote a key that no file declares", async (t) => {
+  const exit = processExit({ ...byItself, log: 'Error: bad config {"apiKey":"ak93jdkeP02ls"}' });
+  t.same(exit.lastLines, ['Error: bad config {"apiKey":"***"}']);
+  t.notMatch(exit.reason, "ak93");
+});

@@ -1,6 +1,6 @@
 import { constants } from "node:os";
 import type { NodeName } from "./node-env.ts";
-import { plainText } from "./utilities/plain-text.ts";
+import { plainText, quotable } from "./utilities/plain-text.ts";
 
 /** An exit of a node's program that no fault caused. A driver reports the facts that it has, and `classifyExit` assigns the blame. */
 export type Exit = Partial<Ending> & {
@@ -102,7 +102,7 @@ function isPanic({ code, signal }: Ending, log: string): boolean {
 
 /** Returns the last lines of the log, or the first lines of a Go crash report, whose stacks can be long. */
 export function lastLinesOfLog(log: string, code: number | null = null): readonly string[] {
-  const lines = plainText(log)
+  const lines = quotable(log)
     .split("\n")
     .map((line) => line.trimEnd().replaceAll("\t", "  ").slice(0, lineCharsMax))
     .filter((line) => line !== "");

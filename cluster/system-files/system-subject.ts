@@ -4,7 +4,7 @@ import type { ClientEnv, NodeName } from "../interfaces/node-env.ts";
 import { adminCommandsAmong } from "../interfaces/running.ts";
 import { learnGuesses, redactText } from "../interfaces/secrets/guess-secrets.ts";
 import type { ClientContext, StatusProbe, Subject } from "../interfaces/subject.ts";
-import { plainText } from "../interfaces/utilities/plain-text.ts";
+import { plainText, quotable } from "../interfaces/utilities/plain-text.ts";
 import { openSuite } from "./application/suite/open-suite.ts";
 import { keepSystem } from "./archive/archived-system.ts";
 import { trustRun } from "./archive/trusted-runs.ts";
@@ -229,7 +229,7 @@ export async function checkSystem(options: {
       });
       client.invoke(invocation, ({ error, ...rest }) => {
         if (!kept.has(home)) client.close();
-        const shown = error !== undefined && { error: redactText(plainText(error)) };
+        const shown = error !== undefined && { error: quotable(error) };
         const completion = { ...rest, ...shown };
         const { problem } = clients;
         const isTimeout = error?.startsWith("timeout") === true;

@@ -6,6 +6,7 @@ import type { LocalApplication, LocalPorts } from "../../interfaces/local-applic
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { environment } from "../../interfaces/utilities/environment.ts";
+import { quotable } from "../../interfaces/utilities/plain-text.ts";
 import { commandWithinMs, describeFailure } from "../command-end.ts";
 import { runOnMachine, wordsOf } from "../machine-shell.ts";
 import { findFreePorts } from "../process/find-free-ports.ts";
@@ -70,7 +71,7 @@ export async function runSetup(
   for (const { place, script } of application.setup) {
     const end = await runCommand(application, ports, script(ports), { withinMs, signal });
     signal.throwIfAborted();
-    if (end.said) onDetail?.(`setup | ${end.said.replaceAll("\n", "\nsetup | ")}`);
+    if (end.said) onDetail?.(`setup | ${quotable(end.said).replaceAll("\n", "\nsetup | ")}`);
     if (end.code === 0) continue;
     const stopped = `did not finish within ${durationText(withinMs)} (${raiseTimeout("setup", withinMs)})`;
     const message = `${place}: setup ${describeFailure(end, stopped)}`;

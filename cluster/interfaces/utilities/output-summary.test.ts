@@ -43,3 +43,7 @@ t.test("binary data is not quoted, but text in any encoding is", async (t) => {
   for (const text of [Buffer.from("Größe übersteigt das zulässige Maximum", "latin1"), "a\tb\r\n"])
     t.equal(unlessBinary(`${text}`), `${text}`);
 });
+
+t.test("a password that no file declares is not quoted", async (t) => {
+  t.equal(outputSummary("no postgres://shop:Kx81mmQpz7@db"), "no postgres://shop:***@db");
+});

@@ -1,4 +1,4 @@
-import { plainText, unlessBinary } from "./plain-text.ts";
+import { quotable, unlessBinary } from "./plain-text.ts";
 
 const linesMax = 5;
 const lineCharsMax = 300;
@@ -16,7 +16,7 @@ const goroutines = /\ngoroutine \d+ \[[\s\S]*/;
 
 /** The end of a failed program's output, on one line. A stack trace is replaced by the message of its error. */
 export function outputSummary(output: string): string {
-  const lines = plainText(output).replace(goroutines, "").split("\n");
+  const lines = quotable(output).replace(goroutines, "").split("\n");
   const hasStack = lines.some((line) => frame.test(line));
   return (hasStack ? messagesIn(lines) : lines)
     .map((line) => unlessBinary(line.trim()))

@@ -1,12 +1,19 @@
 import { stripVTControlCharacters } from "node:util";
+import { redactText } from "../secrets/guess-secrets.ts";
 import { hideSecrets } from "../secrets/secrets.ts";
 
-/**
- * A program's output, prepared for quoting: without terminal escape codes and without secrets. The codes go first,
- * because one may be in the middle of a secret.
- */
+export function withoutEscapes(output: string): string {
+  return stripVTControlCharacters(output).replaceAll("\r\n", "\n");
+}
+
+/** A text without terminal escape codes and known secrets. The codes go first, because one may be in the middle of a secret. */
 export function plainText(output: string): string {
-  return hideSecrets(stripVTControlCharacters(output).replaceAll("\r\n", "\n"));
+  return hideSecrets(withoutEscapes(output));
+}
+
+/** A log or a response, prepared for quoting. It may have secrets from files that Whitewater never reads. */
+export function quotable(output: string): string {
+  return redactText(plainText(output));
 }
 
 /** Bytes that are not UTF-8 are decoded as U+FFFD. Text in another encoding has a few of them, and binary data has many. */

@@ -1,5 +1,5 @@
 import type { LaunchedProgram, LaunchProgram } from "../../interfaces/client-launcher.ts";
-import { plainText } from "../../interfaces/utilities/plain-text.ts";
+import { plainText, quotable } from "../../interfaces/utilities/plain-text.ts";
 import { answerBytesMax } from "./exchange-text.ts";
 import { parseBody } from "./http-messages.ts";
 import { launchLocally } from "./launch-locally.ts";
@@ -200,7 +200,7 @@ export class ProgramProcess {
       if (this.#strayLines > strayLinesMax)
         this.end(`wrote ${strayLinesMax} lines without a response`);
       if (this.#stray !== null) return;
-      const plain = plainText(line);
+      const plain = quotable(line);
       const shown = JSON.stringify(
         plain.length > shownMax ? `${plain.slice(0, shownMax)}...` : plain,
       );
@@ -236,7 +236,7 @@ export class ProgramProcess {
       if (remedy !== null) this.#missing = `${plainText(line.trim()).slice(0, 200)}; ${remedy}`;
     }
     const last = text.trimEnd().split("\n").at(-1)?.trim() ?? "";
-    if (last !== "") this.#lastError = plainText(last).slice(0, 200);
+    if (last !== "") this.#lastError = quotable(last).slice(0, 200);
   }
 }
 

@@ -37,5 +37,7 @@ function addressIn(name: string, value: string): string | undefined {
   if (scheme) return scheme + server;
   const inText = /\b(?:host|server|data source)=([^;\s]+)|tcp\((.+?)\)|^([\w.-]+:\d{2,5})(?:,|$)/i;
   const isHost = /(HOSTS?|_(ADDR|ADDRESS|SERVER|ENDPOINT|HOSTNAME))$/i.test(name);
-  return inText.exec(value)?.slice(1).find(Boolean) ?? (isHost ? value : undefined);
+  return (
+    inText.exec(value)?.slice(1).find(Boolean) ?? (isHost ? value.replace(/.*@/, "") : undefined)
+  );
 }

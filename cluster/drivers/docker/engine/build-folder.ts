@@ -3,7 +3,7 @@ import { pack } from "tar-fs";
 import { pack as packEntries } from "tar-stream";
 import type { ImageBuild } from "../../../interfaces/image-build.ts";
 import { buildContextEntries } from "../../../interfaces/utilities/build-context.ts";
-import { plainText } from "../../../interfaces/utilities/plain-text.ts";
+import { quotable } from "../../../interfaces/utilities/plain-text.ts";
 import { findLogins } from "../settings/find-login.ts";
 import { findProxies } from "../settings/find-proxies.ts";
 import { type Engine, isPodman } from "./engine.ts";
@@ -132,7 +132,7 @@ function optionsOf(source: ImageBuild, address: string) {
 
 /** The failed step, its last output, and the error. Without a failed step, the last lines. */
 function causeIn(stderr: string): string {
-  const lines = stderr.split("\n").map((line) => plainText(line).trim());
+  const lines = stderr.split("\n").map((line) => quotable(line).trim());
   const step = lines.flatMap((line) => /^(#\d+ )ERROR/.exec(line)?.[1] ?? []).at(0);
   const relevant =
     step === undefined

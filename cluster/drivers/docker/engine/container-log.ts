@@ -1,6 +1,6 @@
 import { hideSecretBytes } from "../../../interfaces/secrets/secrets.ts";
 import { outputSummary } from "../../../interfaces/utilities/output-summary.ts";
-import { plainText } from "../../../interfaces/utilities/plain-text.ts";
+import { quotable } from "../../../interfaces/utilities/plain-text.ts";
 import type { Engine } from "./engine.ts";
 
 type LogOptions = {
@@ -25,7 +25,7 @@ export async function readLastLines(
   container: ReturnType<Engine["getContainer"]>,
   tail: number,
 ): Promise<string> {
-  return plainText((await readContainerLog(container, { tail })).toString()).trim();
+  return quotable((await readContainerLog(container, { tail })).toString()).trim();
 }
 
 /** The end of a failed container's output, on one line. It reads enough lines to find the message above a long stack trace. */

@@ -1,7 +1,6 @@
 import { createInterface } from "node:readline";
-import { hideSecrets } from "../../../interfaces/secrets/secrets.ts";
 import { clipNotice, logBytesMax } from "../../../interfaces/utilities/clip-log.ts";
-import { plainText } from "../../../interfaces/utilities/plain-text.ts";
+import { quotable } from "../../../interfaces/utilities/plain-text.ts";
 import type { Creation } from "../../real-cluster.ts";
 import type { ContainerStatus, Pod } from "../api/objects.ts";
 import { containerOf, statusesOf } from "../api/pod-status.ts";
@@ -44,7 +43,7 @@ export class PodLogs {
 
   lastLines(name: string, count: number): string {
     const lines = this.#logs.get(name)?.lines.slice(-count) ?? [];
-    return hideSecrets(plainText(lines.join(""))).trim();
+    return quotable(lines.join("")).trim();
   }
 
   #open(name: string): Log {

@@ -3,8 +3,7 @@ import { shownAnomalies } from "../../../../reports/explanation/ranking.ts";
 import type { CheckerResult, KeptResponse } from "../../../../reports/result.ts";
 import { truncated } from "../../../../reports/wording/describe.ts";
 import type { RawResponse } from "../../../interfaces/node-env.ts";
-import { redactText } from "../../../interfaces/secrets/guess-secrets.ts";
-import { plainText, unlessBinary } from "../../../interfaces/utilities/plain-text.ts";
+import { quotable, unlessBinary } from "../../../interfaces/utilities/plain-text.ts";
 import { redactFile } from "../../../system-files/archive/redact.ts";
 
 const shownCharsMax = 4000;
@@ -74,6 +73,6 @@ export function withResponses(
 
 /** A response may have a token that no file declares. */
 function masked({ status, text }: RawResponse): string {
-  const body = redactFile("", redactText(unlessBinary(plainText(text))));
+  const body = redactFile("", unlessBinary(quotable(text)));
   return truncated(`${status ?? ""} ${body}`.trim(), shownCharsMax);
 }
