@@ -3,11 +3,10 @@ import { once } from "node:events";
 import { mkdtemp, open, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { plainText } from "../interfaces/utilities/plain-text.ts";
 import { signalGroup } from "../interfaces/utilities/signal-group.ts";
 import { commandWithinMs } from "./command-end.ts";
 import { readTail } from "./read-tail.ts";
-import type { ScriptEnd, ScriptLimits } from "./shell.ts";
+import { type ScriptEnd, type ScriptLimits, saidIn } from "./shell.ts";
 
 const outputBytesMax = 16 * 2 ** 20;
 
@@ -36,12 +35,11 @@ export async function runOnMachine(
   };
   const timer = setTimeout(stop, signal?.aborted ? 0 : withinMs);
   signal?.addEventListener("abort", stop);
-  const read = async (file: string) =>
-    plainText(String(await readTail(file, outputBytesMax)).trim());
+  const read = async (file: string) => String(await readTail(file, outputBytesMax));
   try {
     const [code] = await once(child, "exit");
-    const separate = separatesErrors && { errors: await read(errorFile) };
-    return { code, isStopped, said: await read(saidFile), ...separate };
+    const separate = separatesErrors && { errors: saidIn(await read(errorFile)) };
+    return { code, isStopped, said: saidIn(await read(saidFile), separatesErrors), ...separate };
   } finally {
     clearTimeout(timer);
     signal?.removeEventListener("abort", stop);

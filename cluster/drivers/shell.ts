@@ -1,4 +1,5 @@
 import type { NodeName } from "../interfaces/node-env.ts";
+import { plainText, withoutEscapes } from "../interfaces/utilities/plain-text.ts";
 
 /** How a command in a container ended, and what it wrote to standard output and error. */
 export type ScriptEnd = {
@@ -14,8 +15,13 @@ export type ScriptEnd = {
 export type ScriptLimits = {
   readonly withinMs?: number;
   readonly signal?: AbortSignal;
+  /** Standard output is then data. It keeps its secrets, because a mask would change its meaning. */
   readonly separatesErrors?: boolean;
 };
+
+export function saidIn(output: string, separatesErrors = false): string {
+  return (separatesErrors ? withoutEscapes : plainText)(output).trim();
+}
 
 /** Runs commands in the container of a node, on any driver that has containers. */
 export type Shell = {

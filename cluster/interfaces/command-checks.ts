@@ -12,7 +12,7 @@ export type CommandCheck = {
 /** The `drained` commands of a system file, and its `check` entries with `run`. */
 export type CommandChecks = Readonly<Record<"drained" | "invariants", readonly CommandCheck[]>>;
 
-/** The trimmed standard output without secrets, or why the command failed. `hasExited` is false if it hung or never started. */
+/** The trimmed standard output, which may have secrets, or why the command failed. `hasExited` is false if it hung or never started. */
 export type CommandOutcome =
   | { readonly output: string; readonly error?: undefined }
   | { readonly output?: undefined; readonly error: string; readonly hasExited: boolean };

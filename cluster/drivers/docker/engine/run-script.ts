@@ -1,7 +1,6 @@
 import { PassThrough } from "node:stream";
-import { plainText } from "../../../interfaces/utilities/plain-text.ts";
 import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
-import { plainWords, type ScriptEnd, type ScriptLimits } from "../../shell.ts";
+import { plainWords, type ScriptEnd, type ScriptLimits, saidIn } from "../../shell.ts";
 import type { Engine } from "./engine.ts";
 import { statusOf } from "./engine-error.ts";
 import { inTurn } from "./exec-turns.ts";
@@ -74,13 +73,13 @@ async function runCommand(
   signal?.removeEventListener("abort", stop);
   clearTimeout(timer);
   const text = output.join("");
-  const said = plainText((printsPid ? text.replace(/^\d+\n/, "") : text).trim());
+  const said = saidIn(printsPid ? text.replace(/^\d+\n/, "") : text, separatesErrors);
   const { ExitCode: code } = await exec.inspect();
   return {
     code,
     said,
     isStopped,
-    ...(errors && { errors: plainText(errors.output.join("").trim()) }),
+    ...(errors && { errors: saidIn(errors.output.join("")) }),
   };
 }
 

@@ -1,8 +1,13 @@
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import { hideSecrets } from "../../../interfaces/secrets/secrets.ts";
-import { plainText } from "../../../interfaces/utilities/plain-text.ts";
 import { commandWithinMs } from "../../command-end.ts";
-import { noShell, plainWords, type ScriptEnd, type ScriptLimits, type Shell } from "../../shell.ts";
+import {
+  noShell,
+  plainWords,
+  type ScriptEnd,
+  type ScriptLimits,
+  type Shell,
+  saidIn,
+} from "../../shell.ts";
 import { kubernetesError } from "../api/kubectl.ts";
 import type { Run } from "../run.ts";
 import type { PodLogs } from "./pod-logs.ts";
@@ -31,8 +36,8 @@ export function shellOf({ kubectl, pods }: Run, logs: PodLogs, node: NodeName): 
     const { code, isStopped, stdout, stderr } = await kubectl.attempt(args, { withinMs, signal });
     const end = { code: code === 0 || exitLine.test(stderr) ? code : null, isStopped };
     const errors = stderr.replace(exitLine, "").replace(ownLogLine, "");
-    if (separatesErrors) return { ...end, said: clean(stdout), errors: clean(errors) };
-    return { ...end, said: clean(`${stdout}\n${errors}`) };
+    if (separatesErrors) return { ...end, said: saidIn(stdout, true), errors: saidIn(errors) };
+    return { ...end, said: saidIn(`${stdout}\n${errors}`) };
   }
 
   return {
@@ -46,8 +51,4 @@ export function shellOf({ kubectl, pods }: Run, logs: PodLogs, node: NodeName): 
     lastLines: async (count) => logs.lastLines(node, count),
     errorOf: (what, cause) => kubernetesError(`${what}: ${cause}`),
   };
-}
-
-function clean(text: string): string {
-  return hideSecrets(plainText(text)).trim();
 }

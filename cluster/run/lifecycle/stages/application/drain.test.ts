@@ -6,6 +6,7 @@ import { createFakeCluster } from "../../../../../nemesis/testing/fake-cluster.t
 import type { Lookups } from "../../../../../workloads/clients/application/lookups.ts";
 import { createRecorder } from "../../../../../workloads/clients/recorder.ts";
 import type { DrainLine } from "../../../../../workloads/clients/run-lines.ts";
+import { addSecret } from "../../../../interfaces/secrets/secrets.ts";
 import { checkCommands, commandErrors } from "../../../verdict/checks/check-commands.ts";
 import { type DrainOptions, drainAndCheck } from "./drain.ts";
 
@@ -25,6 +26,7 @@ type Scenario = {
   readonly failed?: number;
   readonly isBlind?: boolean;
   readonly stopAt?: number;
+  readonly expect?: string;
   readonly stage?: DrainLine["stage"];
 };
 
@@ -52,7 +54,7 @@ function drain({ stage = "end", stopAt = Infinity, ...given }: Scenario) {
       }),
     );
   const named = (name: string) => [
-    { name, run: name, place: "s.yaml:3:1", nodes: ["a", "b"], expect: "0" },
+    { name, run: name, place: "s.yaml:3:1", nodes: ["a", "b"], expect: given.expect ?? "0" },
   ];
   const options: DrainOptions = {
     clock,
@@ -207,4 +209,15 @@ t.test("the warm-up does not wait for a result that an acknowledgement lacked", 
     verdicts: "stuck valid valid",
   });
   t.ok(drain({ stage: "warm-up", unsettled: () => 2, final: 1 }).seconds >= 60);
+});
+
+t.test("a check tells two secrets apart, and records neither", async (t) => {
+  const [right, wrong] = ["tenant-key-4f81c2", "tenant-key-9d07e5"];
+  [right, wrong].forEach(addSecret);
+  const printing = (key: string) =>
+    drain({ expect: right, drained: () => right, invariant: () => key });
+
+  t.equal(printing(right).verdicts, fine);
+  t.equal(printing(wrong).verdicts, "drained valid invalid");
+  t.notMatch(JSON.stringify(printing(wrong).ops), "tenant-key");
 });

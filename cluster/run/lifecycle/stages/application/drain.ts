@@ -6,6 +6,7 @@ import type { Round } from "../../../../../workloads/clients/application/lookups
 import { nemesisLine } from "../../../../../workloads/clients/recorder.ts";
 import type { CommandRecord, DrainLine } from "../../../../../workloads/clients/run-lines.ts";
 import type { CommandCheck, CommandOutcome } from "../../../../interfaces/command-checks.ts";
+import { hashed, hideInField } from "../../../../interfaces/secrets/secrets.ts";
 import {
   backlogLimits,
   behindExcuse,
@@ -13,7 +14,7 @@ import {
   durationText,
 } from "../../../../interfaces/timeouts.ts";
 import { Deadline } from "../../../../interfaces/utilities/deadline.ts";
-import { plainText } from "../../../../interfaces/utilities/plain-text.ts";
+import { withoutEscapes } from "../../../../interfaces/utilities/plain-text.ts";
 import { describeCommand, holds } from "../../../verdict/checks/check-commands.ts";
 import { isEntryGone } from "../../watch/gone-nodes.ts";
 import type { StagesOptions } from "../stages-options.ts";
@@ -217,11 +218,16 @@ export function* runAll(
       if (isOver()) return [];
       assert(runCheck !== undefined, "an application runs in containers");
       const outcome = yield* resultOf<CommandOutcome>((done) => runCheck(node, run, done));
-      // The output has its secrets masked, so the expected output needs the same.
-      records.push({ ...check, node, expect: plainText(expect), ...outcome });
+      const end = outcome.error === undefined ? { output: comparable(outcome.output) } : outcome;
+      records.push({ ...check, node, expect: comparable(expect), ...end });
     }
   }
   return records;
+}
+
+/** With `***` for each secret, a wrong one would equal the expected one. */
+function comparable(output: string): string {
+  return hideInField("", withoutEscapes(output), hashed);
 }
 
 function capped(record: CommandRecord): CommandRecord {
