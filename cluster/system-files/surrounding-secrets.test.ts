@@ -75,3 +75,29 @@ t.test("a masked history keeps equal values equal, however many tokens it has", 
   }
   t.same(maskOp(poll as unknown as Op).value, poll.value);
 });
+
+t.test("ordinary values and the syntax of files stay as they are", async (t) => {
+  Object.assign(process.env, { TOKEN_TTL: "3600", PASSWORD: "postgres", CSRF: "Disabled" });
+  const query = "mutation($password: String!, $token: ID!) { logIn }";
+  const required = "${SHOP_PASSWORD:?set it first}";
+  const folder = t.testdir({
+    run: {},
+    ".env": "DB_NAME=shop2024testdb\nAPP_ENV=production2024\nSHOP_PASSWORD=abc",
+    "compose.yaml": `services: { api: { image: api, environment: { L: "${required}" } } }`,
+    "system.yaml": `system: shop
+compose: compose.yaml
+entry: api:80
+operations:
+  buy:
+    http: POST /
+    args: { reset_token: unique }
+    body: { query: "${query}" }
+    value: "\${[{ token: body.session }]}"`,
+  });
+  const [run, file] = [join(folder, "run"), join(folder, "system.yaml")];
+  await keepSystem(readSystem(file, new Map(Object.entries(models))), run);
+
+  for (const text of ["3600 postgres Disabled", "shop2024testdb production2024", query, required])
+    t.equal(maskText(text), text);
+  t.equal(readFileSync(join(run, "system/system.yaml"), "utf8"), readFileSync(file, "utf8"));
+});

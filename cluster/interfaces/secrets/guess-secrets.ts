@@ -8,8 +8,9 @@ const start = String.raw`[^\s"'\`\\$%{}()[\]<|>+,;:.=*-]`;
 const value = String.raw`(${start}[^\s"'\`\\]*)`;
 /** It is escaped in JSON that a log line quotes. */
 const quote = String.raw`\\?["']`;
-/** The lookbehind skips a mount such as `/etc/passwd:/etc/passwd`, an image and a host. */
-const assignment = String.raw`(${fieldNames}[ \t]*[:=](?<!/[\w.-]{1,40}:)[ \t]*${scheme})(?!Basic |Bearer |Token )`;
+/** Not that of a mount such as `/etc/passwd:/etc/passwd`, an image, a host, `$password: String!` or `${PASSWORD:?}`. */
+const operator = String.raw`(?:=|:(?<![/$][\w.-]{1,40}:)(?!\?))`;
+const assignment = String.raw`(${fieldNames}[ \t]*${operator}[ \t]*${scheme})(?!Basic |Bearer |Token )`;
 
 /** In each pattern, the first group stays and the second is the secret. */
 export const inUrl: RegExp = /(:\/\/[^\s:/@"']*:)([^\s/@${%"'][^\s/@"]*)(?=@)/g;
@@ -63,9 +64,9 @@ const group = new RegExp(
 );
 const partOfGroup = /((?:([\w-]+)\\?"\s*:|[[,])\s*\\?")([^\s"\\]+)(?=\\?"(?!\s*:))/g;
 
-/** A version range in a manifest, as in `"jsonwebtoken": "^9.0.2"`, a type in a schema, and the start of a call. */
+/** A version range in a manifest, as in `"jsonwebtoken": "^9.0.2"`, a type in a schema, the start of a call, and an expression of a system file. */
 export const isCode: RegExp =
-  /^(npm:)?([~^>=]+[\d.x]+|\d+(\.[\dx]+){2})([-+ ,(].*)?$|^(\*|latest|[Ss]tring|required|undefined)$|^[\w.]+\((.*\)[;,]?)?$/;
+  /^(npm:)?([~^>=]+[\d.x]+|\d+(\.[\dx]+){2})([-+ ,(].*)?$|^(\*|latest|[Ss]tring|required|undefined)$|^[\w.]+\((.*\)[;,]?)?$|^(body|value|result|headers|cookies)\??\.|^user\.password\b/;
 /** A fencing token, a message of short words, as in `"password": "too short"`, or a mask. */
 const isPlain = /^(\d+[,.;)]?)?$|^(\S{1,19} )+\S{1,19}$|^\*\*\*|^<token /;
 

@@ -33,7 +33,8 @@ export const mayBeSecretName: Test = endsIn(fieldNames, endings.setting, endings
 /** A hidden field of a form, which protects it from forgery. */
 export const isFormSecret: Test = endsIn("(?:[cx]srf|token|nonce).*");
 
-/** The random words in these variables are hashes and ids. */
+/** The random words in these variables are hashes, ids and names. */
 export function isPublicName(name: string): boolean {
-  return /(^|_)(TAG|IMAGE|VERSION|COMMIT|SHA|ID)(_|$)/i.test(name) && !mayBeSecretName(name);
+  const isPublic = /(^|_)((TAG|IMAGE|VERSION|COMMIT|SHA|ID)(_|$)|(NAME|ENV|REGION|BUCKET)$)/i;
+  return isPublic.test(name) && !mayBeSecretName(name);
 }

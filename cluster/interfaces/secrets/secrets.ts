@@ -23,8 +23,8 @@ const names = new Set(["postgresql", "password", "development", "production"]);
 
 /** Shorter secrets would match unrelated text. */
 export const secretLengthMin = 8;
-/** Values that are not secrets, as in `ALLOW_EMPTY_PASSWORD: yes`. */
-export const isSwitch: RegExp = /^(|null|yes|no|true|false|enabled|disabled|[01])$/i;
+/** Values that are not secrets, as in `ALLOW_EMPTY_PASSWORD: yes` and `args: { idempotency_key: unique }`. */
+export const isSwitch: RegExp = /^(|null|yes|no|true|false|enabled|disabled|unique|[01])$/i;
 const quote = String.raw`\\?["'\`]`;
 /** What precedes a password: a name and an operator, the name in a call, or a flag. */
 const beforePassword = new RegExp(
@@ -81,7 +81,7 @@ const urlPassword =
 
 /** Masks `secret` everywhere from now on, unless it is a word such as `postgres`, which files also use for other things. */
 export function learnSecret(secret: string): void {
-  if (/^[a-z]{1,10}$/.test(secret)) addWeakSecret(secret);
+  if (/^[a-z]{1,10}$/.test(secret) || isSwitch.test(secret)) addWeakSecret(secret);
   else addSecret(secret);
 }
 
