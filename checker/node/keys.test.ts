@@ -136,6 +136,7 @@ t.test("an id on two keys passes only if each key has its own sequence", async (
 
   t.equal(await verdictOf("unique-ids", separate), "valid");
   t.equal(await verdictOf("unique-ids", shared), "unknown");
+  t.equal(await verdictOf("unique-ids", issued(1, 2, 2)), "unknown");
   t.equal(await verdictOf("unique-ids", shared, { acrossKeys: true }), "invalid");
   t.equal(await verdictOf("unique-ids", shared, { acrossKeys: false }), "valid");
 });

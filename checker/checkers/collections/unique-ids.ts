@@ -35,9 +35,9 @@ function checkOperations(operations: Operations, { acrossKeys }: CheckOptions): 
   const findings = new Findings();
   const issued: unknown[] = [];
   let duplicates = 0;
-  /** The most ids of one key, and the rows whose id another key has too. */
+  /** The most ids of one key, and the ids that another key has too. */
   let longest = 0;
-  const shared: number[] = [];
+  const shared: unknown[] = [];
   /** By value: the first row that returned it, on the last key that has it. */
   const firstRows = new Int32Array(values.count + attempts).fill(-1);
   // A pair or a versioned value has no single number in `values`.
@@ -61,7 +61,7 @@ function checkOperations(operations: Operations, { acrossKeys }: CheckOptions): 
           expected: "an id",
         }));
       } else if (first < 0 || compared.key[first] !== compared.key[row]) {
-        if (first >= 0) shared.push(row);
+        if (first >= 0) shared.push(value);
         firstRows[id] = row;
       } else {
         duplicates++;
@@ -87,13 +87,11 @@ function checkOperations(operations: Operations, { acrossKeys }: CheckOptions): 
     const summary = `${counted} among ${ids}; op ${first.operation}: ${first.observed}`;
     return { verdict: "invalid", summary, ...common };
   }
-  // With a sequence for each key, nearly all ids outside the longest one are repeats.
-  if (
-    acrossKeys === undefined &&
-    shared.length > 0 &&
-    shared.length < (issued.length - longest) / 2
-  ) {
-    const id = JSON.stringify(passingValueAt(values, output, shared[0] as number));
+  // With a sequence for each key, the smallest id and nearly all ids outside the longest sequence are repeats.
+  const areSequences =
+    shared.includes(common.stats.range?.[0]) && shared.length >= (issued.length - longest) / 2;
+  if (acrossKeys === undefined && shared.length > 0 && !areSequences) {
+    const id = JSON.stringify(shared[0]);
     const summary = `the id ${id} was issued on two keys, although the keys seem to share one generator. Set acrossKeys to say whether that is wrong`;
     return { verdict: "unknown", summary, ...common };
   }
