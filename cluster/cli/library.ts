@@ -1,8 +1,7 @@
 import { isMapping } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
 import type { RunOutcome, TestsOutcome } from "../interfaces/run-outcome.ts";
-import { isSecretName } from "../interfaces/secrets/secret-names.ts";
-import { learnSecret } from "../interfaces/secrets/secrets.ts";
+import { learnVariable } from "../interfaces/secrets/secret-variables.ts";
 import { withEnvironment } from "../interfaces/utilities/environment.ts";
 import { readTrials } from "./read-notes.ts";
 import { reviewRun } from "./review-run.ts";
@@ -97,7 +96,7 @@ function withVariables<Result>(env: RunOptions["env"], work: () => Result): Resu
     if (typeof value !== "string")
       throw new InputError(`env.${name}: expected a string, got ${typeof value}`);
     // `bundle` cannot find these values in its own environment later.
-    if (isSecretName(name)) learnSecret(value);
+    learnVariable(name, value);
   }
   return withEnvironment(env, work);
 }

@@ -30,3 +30,7 @@ export async function whyClosed({ host, port }: Address): Promise<string | null>
     )
     .finally(() => socket.destroy());
 }
+
+export function isLoopback(host: string): boolean {
+  return /^(localhost|::1|127(\.\d{1,3}){3})$/i.test(host);
+}

@@ -5,13 +5,9 @@ import type { LocalApplication } from "../../interfaces/local-application.ts";
 import { defaultStartMs, durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { requireAllowedHost } from "../allowed-hosts.ts";
 import type { Creation } from "../real-cluster.ts";
-import { whyClosed } from "./forwarder.ts";
+import { isLoopback, whyClosed } from "./forwarder.ts";
 
 const pollMs = 100;
-
-function isLoopback(host: string): boolean {
-  return /^(localhost|::1|127(\.\d{1,3}){3})$/i.test(host);
-}
 
 export async function checkExisting({
   stores,

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { environment } from "../utilities/environment.ts";
 import { learnGuesses, randomWord } from "./guess-secrets.ts";
 import { isPublicName, isSecretField, isSecretName, mayBeSecretName } from "./secret-names.ts";
-import { addWeakSecret, learnSecret, learnUrlPasswords } from "./secrets.ts";
+import { addWeakSecret, learnSecret, urlPasswords } from "./secrets.ts";
 
 /** Such as the value of `SORT_KEY`. */
 const isIdentifier = /^[a-z]+([_.:-][a-z]*|[A-Z][a-z]+)*$/;
@@ -14,7 +14,7 @@ const isPhrase = /^(?=.*\d)(?=.*[a-z]{3})[^/]{8,}$/i;
  * many such words that are harmless, such as the name of the host.
  */
 export function learnVariable(name: string, value: string, isOfProject = false): void {
-  learnUrlPasswords(value);
+  urlPasswords(value).forEach(learnSecret);
   learnGuesses(value);
   if (isPath(value)) return;
   if (isSecretName(name)) {

@@ -93,10 +93,6 @@ export function urlPasswords(value: string): string[] {
   ]);
 }
 
-export function learnUrlPasswords(value: string): void {
-  urlPasswords(value).forEach(learnSecret);
-}
-
 export function knowsSecrets(): boolean {
   return hidden.size + weak.size > 0;
 }

@@ -6,9 +6,8 @@ import { findDeepText, findDeepValue } from "../../../workloads/yaml/nesting.ts"
 import { mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { KubernetesObject, Manifest } from "../../interfaces/kubernetes.ts";
-import { isSecretName } from "../../interfaces/secrets/secret-names.ts";
 import { learnSecretObject } from "../../interfaces/secrets/secret-objects.ts";
-import { learnSecret, learnUrlPasswords } from "../../interfaces/secrets/secrets.ts";
+import { learnVariable } from "../../interfaces/secrets/secret-variables.ts";
 import { readText } from "../read-text.ts";
 import type { SystemPart } from "../system.ts";
 import { learnNames } from "../system-secrets.ts";
@@ -101,8 +100,7 @@ export function learnManifestSecrets(text: string): void {
 function learnVariables(part: unknown): void {
   if (typeof part !== "object" || part === null) return;
   const { name, value } = mappingIn(part);
-  if (typeof value === "string" && !value.includes("$("))
-    (isSecretName(String(name)) && !value.startsWith("/") ? learnSecret : learnUrlPasswords)(value);
+  if (typeof value === "string" && !value.includes("$(")) learnVariable(String(name), value);
   Object.values(part).forEach(learnVariables);
 }
 

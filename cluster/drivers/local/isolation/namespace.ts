@@ -9,7 +9,7 @@ import type { Address } from "../../../interfaces/node-env.ts";
 import { environment } from "../../../interfaces/utilities/environment.ts";
 import { bundleModule } from "../../bundle-program.ts";
 import type { Creation } from "../../real-cluster.ts";
-import { forwarder, whyClosed } from "../forwarder.ts";
+import { forwarder, isLoopback, whyClosed } from "../forwarder.ts";
 import { openChannel } from "./channel.ts";
 
 /** Where the processes and commands of a local application run. */
@@ -47,7 +47,7 @@ export async function createNamespace(
   const fstab = await writeMounts(workspace, routes, sockets);
   const { pid, asUser, ask, listen } = await startHolder(cleanUps);
   try {
-    const addresses = [secondLoopback, ...routes.map(({ ip }) => ip).filter(isRemote)];
+    const addresses = [secondLoopback, ...routes.flatMap(({ ip }) => (isLoopback(ip) ? [] : ip))];
     const errors = await ask({ kind: "prepare", addresses, fstab });
     const left = await socketsAmong(sockets.map((path) => `/proc/${pid}/root${path}`));
     if (left.length > 0) return `cannot hide the sockets of other servers: ${errors}`;
@@ -107,10 +107,6 @@ async function routesTo({ host, port }: Address): Promise<Route[]> {
   return (await lookup(host, { all: true })).map(({ address }) => ({ host, port, ip: address }));
 }
 
-function isRemote(ip: string): boolean {
-  return !/^(127\.|::1$)/.test(ip);
-}
-
 /** A socket in the file system ignores network namespaces, and is how `psql`, `mysql` and `docker` connect by default. */
 async function findSockets(stores: readonly Address[]): Promise<string[]> {
   const table = await readFile("/proc/net/unix", "utf8");
@@ -118,7 +114,7 @@ async function findSockets(stores: readonly Address[]): Promise<string[]> {
     ([, path = ""]) => path,
   );
   // PostgreSQL names its socket after its port.
-  const own = stores.filter(({ host }) => host === "localhost" || !isRemote(host));
+  const own = stores.filter(({ host }) => isLoopback(host));
   const isStore = (path: string) => own.some(({ port }) => path.endsWith(`.${port}`));
   const others = listening.filter((path) => !nameServices.test(path) && !isStore(path));
   return Promise.all((await socketsAmong(others)).map((path) => realpath(path).catch(() => path)));
