@@ -10,7 +10,7 @@ export type Isolation = {
 };
 
 const unreachable =
-  /ENETUNREACH|network (is )?unreachable|EAI_AGAIN|ENOTFOUND|name resolution|(not|n't) (resolve|translate) host|unknown ?host|lookup \S+ on \S+:53|bad address/i;
+  /ENETUNREACH|network (is )?unreachable|EAI_AGAIN|\bENOTFOUND|name resolution|(not|n't) (resolve|translate) host|unknown ?host|lookup \S+ on \S+:53|bad address/i;
 const refused = /ECONNREFUSED|connection refused|(not|n't) connect to/i;
 const logBytesMax = 2 ** 16;
 

@@ -4,7 +4,7 @@ import type { Address, NodeName } from "./node-env.ts";
 import type { Ledger } from "./stand-ins.ts";
 
 /** A store that runs before and after the run. `place` is its location in the system file. */
-export type ExistingStore = Address & { readonly place: string };
+type ExistingStore = Address & { readonly place: string };
 
 /** Where one process listens, and where it reaches each service. All addresses are on 127.0.0.1. */
 export type LocalPorts = {

@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
 import { rm } from "node:fs/promises";
 import { sumOfTraps } from "../../interfaces/calls.ts";
+import type { CommandOutcome } from "../../interfaces/command-checks.ts";
 import type { BootOptions, CallControl, Cluster, Driver } from "../../interfaces/control.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import type { NodeStart } from "../../interfaces/node-start.ts";
 import { probeOf } from "../../interfaces/ready.ts";
 import { CallProxies, requiresTls } from "../call-proxies.ts";
+import { explainIsolation } from "../explain-isolation.ts";
 import { processDriver } from "../process/process-driver.ts";
 import { createWorkspace, removeDeadWorkspaces } from "../process/workspace.ts";
 import { bootCluster, type Creation, type RealCluster } from "../real-cluster.ts";
@@ -124,11 +126,21 @@ async function createProcesses(boot: Boot, creation: Creation): Promise<RealClus
     runCheck: (node, script, done) =>
       containers?.control.nodes.includes(node)
         ? containers.runCheck?.(node, script, done)
-        : runCheck({ run }, script, signal).then(done),
+        : runCheck({ run }, script, signal)
+            .then((end) => withAdvice(end, creation))
+            .then(done),
     ...(containers && { save: containers.collect }),
     provenance: { ...containers?.provenance, ...factsOf(application) },
     keep: refuse,
   };
+}
+
+/** A check may name a server that is no store, or use the socket of Docker. */
+async function withAdvice(end: CommandOutcome, { isolation }: Creation): Promise<CommandOutcome> {
+  if (end.error === undefined) return end;
+  const error = new Error(end.error);
+  await explainIsolation(error, isolation, []);
+  return { ...end, error: error.message };
 }
 
 function factsOf({ processes, stores, network }: Placed): Record<string, string> {

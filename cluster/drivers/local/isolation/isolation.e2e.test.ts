@@ -102,6 +102,18 @@ t.test("a start that the isolation stops names the address and the key", { skip 
   t.match(all, new RegExp(`outside the test.*127.0.0.1:${outside}\n.*network: open`));
 });
 
+t.test("so does a check", { skip }, async (t) => {
+  const text = system.replace("app.cjs check", `-e 'net.connect(${outside})'`);
+  t.match((await tryIn("blocked-check", { text })).all, /network: open/);
+});
+
+t.test("a missing module is not blamed on the isolation", async (t) => {
+  const text = system.replace("node app.cjs setup", "echo ModuleNotFoundError; exit 1");
+  const { all } = await tryIn("missing-module", { text });
+  t.match(all, "ModuleNotFoundError");
+  t.notMatch(all, "network: open");
+});
+
 t.test("another database on the server of a store is refused", async (t) => {
   const text = system.replace(/env: \{/, `env: { URL: "postgres://a@\${addresses.db}/shop_test",`);
   const urlOf = (name: string) => `postgres://a@127.0.0.1:${store}/${name}`;
