@@ -4,7 +4,7 @@ import type { PlannedPair } from "porcupine-ts";
 import type { Scenario } from "porcupine-ts/internal";
 import { type Routine, sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { SeenCall } from "../../interfaces/named-calls.ts";
-import { isWrite, usesWritesOf } from "../plan/conflicts.ts";
+import { isWrite, mayUseWritesOf } from "../plan/conflicts.ts";
 import type { Conduct, Staging, Workers } from "../trials/send-trials.ts";
 import { alone, type Setups } from "../trials/setups.ts";
 import type { TrialRunner } from "../trials/trial-runner.ts";
@@ -191,14 +191,10 @@ export class Background implements Workers {
     };
   }
 
-  /** The calls of the background that may use what these calls write. The name of a script says nothing about its keys. */
+  /** The calls of the background that may use what these calls write. */
   #leadsOf(own: readonly SeenCall[]): SeenCall[] {
     return [...this.#own.watch.background.values()].filter(
-      (call) =>
-        call.kind !== "boundary" &&
-        (usesWritesOf(call, own) ||
-          (/^(EVAL|FCALL)/.test(call.name) &&
-            own.some((one) => isWrite(one) && one.callee === call.callee))),
+      (call) => call.kind !== "boundary" && mayUseWritesOf(call, own),
     );
   }
 }

@@ -30,6 +30,14 @@ t.test("a table counts although the text of its call is cut off", async (t) => {
   t.ok(inConflict([read as unknown as SeenCall], callsOf(["UPDATE jobs", "write"])));
 });
 
+t.test("a routine may conflict with any call to its store", async (t) => {
+  const read = callsOf(["SELECT accounts", "read"]);
+
+  for (const routine of ["CALL transfer", "SELECT transfer", "EVAL 1f2e lock"])
+    t.ok(inConflict(callsOf([routine, "write"]), read), routine);
+  t.notOk(inConflict(callsOf(["UPDATE transfer", "write"], ["SELECT jobs", "read"]), read));
+});
+
 t.test("without BEGIN, a transaction starts after the previous one", async (t) => {
   const calls = callsOf(
     ["SELECT jobs", "read"],

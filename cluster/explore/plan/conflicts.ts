@@ -32,9 +32,21 @@ export function usesWritesOf(call: SeenCall, others: readonly SeenCall[]): boole
   );
 }
 
+/** A script, a procedure or a function may use any table or key of its store, whatever its name. */
+function isRoutine(call: SeenCall): boolean {
+  const names = call.parts ?? [call.name];
+  return isWrite(call) && names.some((name) => /^(EVAL|FCALL|CALL|DO|SELECT) /.test(name));
+}
+
+export function mayUseWritesOf(call: SeenCall, others: readonly SeenCall[]): boolean {
+  const writes = others.filter((one) => isWrite(one) && one.callee === call.callee);
+  return usesWritesOf(call, writes) || writes.some((one) => isRoutine(one) || isRoutine(call));
+}
+
 export function inConflict(one: readonly SeenCall[], other: readonly SeenCall[]): boolean {
   return (
-    one.some((call) => usesWritesOf(call, other)) || other.some((call) => usesWritesOf(call, one))
+    one.some((call) => mayUseWritesOf(call, other)) ||
+    other.some((call) => mayUseWritesOf(call, one))
   );
 }
 
