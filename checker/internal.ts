@@ -22,4 +22,5 @@ export {
   writesOf,
 } from "./trials/lines.ts";
 export { suggests } from "./trials/normalize/names.ts";
+export { changeOf } from "./trials/normalize/places.ts";
 export { hasTime } from "./trials/normalize/states.ts";

@@ -21,7 +21,7 @@ import {
   type SweepLine,
   type Trial,
 } from "./lines.ts";
-import { fieldOf, type Place, type State } from "./normalize/places.ts";
+import { changeOf, fieldOf, type Place, type State } from "./normalize/places.ts";
 import { stateOf } from "./normalize/states.ts";
 import { typed } from "./normalize/values.ts";
 import { Outages } from "./outages.ts";
@@ -46,6 +46,8 @@ export class Exploration {
   readonly #highest = new Map<string, number>();
   /** The fields that all controls of some order have. */
   readonly #fields = new Set<string>();
+  /** The counts of the effects that ids already assign to their trials. */
+  readonly #needless = new Set<string>();
   /** By pair: the reads that some snapshot of a control had. */
   readonly #worked = new Map<string, Set<string>>();
   /** The time of the latest snapshot. A trial is recorded late, but always before the next snapshot. */
@@ -159,6 +161,7 @@ export class Exploration {
     const [own, all] = [varyingIn(pair), witnesses.map(varyingIn)];
     return (difference) => {
       const { read, path } = difference;
+      if (this.#needless.has(read)) return true;
       const field = fieldOf(difference);
       // A list of other objects can have one of the trial's ids by chance.
       if (path.at(-1)?.startsWith("[id ") && !this.#fields.has(field)) return true;
@@ -206,8 +209,12 @@ export class Exploration {
   #learn(pair: PlannedPair): Learned {
     const learned = learn(this.#observed(pair, true));
     this.#varying.set(pair.name, learned.varying);
-    for (const field of learned.fields.keys())
-      if (!learned.varying.get(field)?.has(shape)) this.#fields.add(field);
+    for (const [field, { read, path }] of learned.fields) {
+      if (learned.varying.get(field)?.has(shape)) continue;
+      this.#fields.add(field);
+      const isEffect = learned.controls.some(({ reads }) => reads[read]?.promisedBy);
+      if (isEffect && path.at(-1)?.startsWith("[id ")) this.#needless.add(changeOf(read));
+    }
     return learned;
   }
 

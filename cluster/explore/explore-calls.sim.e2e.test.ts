@@ -167,6 +167,14 @@ t.test("a retry that charges an older object again is a finding", async (t) => {
   });
 });
 
+t.test("an effect counts although its value shows no trial", async (t) => {
+  t.equal(run("buy+buy", { charges: "reference" }).verdict, "valid");
+  t.match(run("buy@api:db:COMMIT:1:reset-before", { charges: "reference" }), {
+    verdict: "unknown",
+    summary: "the change of the charge effects at bank",
+  });
+});
+
 t.test("a request that fits no route of a stand-in prevents a pass", async (t) => {
   const summary = "the stand-in bank may have missed effects, because it does not fit";
   t.equal(run("buy+buy", { charges: "item" }).verdict, "valid");

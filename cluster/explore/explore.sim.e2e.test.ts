@@ -325,3 +325,32 @@ t.test("a step called `page` hides the number of the page", async (t) => {
     { needs: ["page"], isPaged: false },
   ]);
 });
+
+t.test("an effect that an id assigns to its trial has only one result", async (t) => {
+  const route = { name: "charge", standIn: "bank", isAtMostOnce: true, declaredBy: new Map() };
+  const explored = (baseline: string[]) => {
+    const [counts, paid] = [new Map<string, number>(), new Set<string>()];
+    return exploreGenerated(subject, 1, plain, ({ openClient, subject: given, workload }) => ({
+      subject: { ...given, explorable: { ...Object(given.explorable), effectRoutes: [route] } },
+      workload: { ...workload, trials: { only: ["pay+pay"], baseline } },
+      readLedger: (_standIn, done) => done(null, { effects: { charge: [...counts] } }),
+      openClient(...replica) {
+        const client = openClient(...replica);
+        const invoke: typeof client.invoke = (invocation, done) => {
+          if (invocation.f !== "pay" || invocation.lookup) return client.invoke(invocation, done);
+          const id = String(invocation.journey?.results["create"]);
+          if (!paid.has(id)) counts.set(id, (counts.get(id) ?? 0) + 1);
+          client.invoke(invocation, (end) => paid.add(id) && done(end));
+        };
+        return { ...client, invoke };
+      },
+    })).result;
+  };
+  // Each document and its comment get the same number.
+  const baseline = ["create", "comment"].map(
+    (f) => `${subject.name}, extra-effect, race, body[id ${f}] in the charge effects at bank`,
+  );
+
+  t.equal(explored([]).verdict, "invalid");
+  t.equal(explored(baseline).verdict, "valid");
+});

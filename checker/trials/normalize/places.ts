@@ -16,6 +16,11 @@ export type State = ReadonlyMap<string, Place>;
 export type Location = { readonly read: string; readonly path: readonly string[] };
 export type Located = Location & Place;
 
+/** The read that says by how much a trial has changed the shared numbers of another read. */
+export function changeOf(read: string): string {
+  return `the change of ${read}`;
+}
+
 export function placeAt(state: State, { read, path }: Location): Place | undefined {
   return path.reduce((place, key) => place?.parts.get(key), state.get(read));
 }

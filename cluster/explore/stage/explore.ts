@@ -92,7 +92,7 @@ export function* explore(options: ExploreOptions): Routine {
         outputName(one),
         observationOf(one),
       ]);
-      return { ...Object.fromEntries(outputs), ...(yield* effects.countUnassigned()) };
+      return { ...Object.fromEntries(outputs), ...(yield* effects.countUnassigned(values)) };
     },
     findStatement({ node, text }) {
       const folder = sourceFolderOf(subject.deployment, node);

@@ -32,8 +32,9 @@ export type WalletShape = {
 } & {
   readonly hasRestartPolicy?: boolean;
   readonly mayDeadlock?: boolean;
-  /** Before its transaction, `buy` charges a card at a stand-in under this value. */
-  readonly charges?: "name" | "item";
+  readonly isSoldOut?: boolean;
+  /** Before its transaction, `buy` charges a card at a stand-in under this value. No response shows a `reference`. */
+  readonly charges?: "name" | "item" | "reference";
   /** Some request has not fit this kind of route at the stand-in. */
   readonly misfit?: "counted route" | "strict route";
 };
@@ -133,9 +134,11 @@ export class Wallets {
   }
 
   *#buy(wallet: Wallet, item: string): Routine<Response> {
-    const { bug, onError } = this.#shape;
+    const { bug, onError, isSoldOut } = this.#shape;
+    if (isSoldOut) return { status: 409 };
     const isStored = () => wallet.orders.some((one) => one.item === item);
-    if (this.#shape.charges) this.charges.push({ ...wallet, item }[this.#shape.charges]);
+    const reference = `ref-${this.charges.length}`;
+    if (this.#shape.charges) this.charges.push({ ...wallet, item, reference }[this.#shape.charges]);
     let end = yield* this.#pay(wallet, item);
     if (end === "close-after" && bug === "repeats after a close")
       end = yield* this.#pay(wallet, item);

@@ -3,6 +3,7 @@ import type { Observation } from "porcupine-ts";
 import { type Routine, resultOf } from "../../../nemesis/actor/interpreter.ts";
 import type { EffectRoute, Ledger } from "../../interfaces/stand-ins.ts";
 import type { Snapshot } from "./responses.ts";
+import type { TrialValues } from "./trial-values.ts";
 
 type ReadLedger = (standIn: string, done: (error: Error | null, ledger: Ledger) => void) => void;
 
@@ -21,7 +22,7 @@ export class Effects {
   *read(): Routine<Snapshot> {
     const snapshot: Snapshot = {};
     for (const route of this.#readLedger ? this.#routes : []) {
-      const { name, standIn, isAtMostOnce, mayRepeat, isUnnamed, declaredBy } = route;
+      const { isAtMostOnce, mayRepeat, isUnnamed, declaredBy } = route;
       const { counts, error, problem } = yield* this.#ledgerOf(route);
       const body = counts.flatMap(([value, count]) =>
         isUnnamed && value === "" ? [] : Array(mayRepeat ? 1 : count).fill(value),
@@ -34,18 +35,20 @@ export class Effects {
         ...(!isAtMostOnce && !mayRepeat && { isCounted: true }),
         ...(isUnnamed && { isUnnamed }),
       };
-      snapshot[`the ${name} effects at ${standIn}`] = why === undefined ? seen : { problem: why };
+      snapshot[readOf(route)] = why === undefined ? seen : { problem: why };
     }
     return snapshot;
   }
 
-  /** Only its time shows which trial has caused a request that has no unique value. */
-  *countUnassigned(): Routine<Snapshot> {
+  /** Only its time shows which trial has caused an effect that has no unique value. */
+  *countUnassigned(values: TrialValues): Routine<Snapshot> {
     const snapshot: Snapshot = {};
-    for (const route of this.#routes.filter(({ isUnnamed }) => isUnnamed && this.#readLedger)) {
+    for (const route of this.#routes.filter(({ mayRepeat }) => !mayRepeat && this.#readLedger)) {
       const { counts, error } = yield* this.#ledgerOf(route);
-      const body = { requests: new Map(counts).get("") ?? 0 };
-      if (!error) snapshot[`the ${route.name} requests at ${route.standIn}`] = { body };
+      const unmarked = counts.filter(([value]) => values.trialsIn(value).length === 0);
+      const requests = unmarked.reduce((sum, [, count]) => sum + count, 0);
+      if (!error && (route.isUnnamed || unmarked.length === counts.length))
+        snapshot[readOf(route)] = { body: { requests } };
     }
     return snapshot;
   }
@@ -66,4 +69,8 @@ export class Effects {
     if (problem && !this.#misfits.has(standIn)) this.#misfits.set(standIn, problem);
     return { counts: effects[name] ?? [], error: error?.message, problem };
   }
+}
+
+function readOf({ name, standIn }: EffectRoute): string {
+  return `the ${name} effects at ${standIn}`;
 }

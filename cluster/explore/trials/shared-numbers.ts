@@ -1,7 +1,7 @@
 // A number that all trials share, such as a global total, is the same in all final snapshots. Only its change during a trial says
 // what that trial did.
 import { hasFailed, type PlannedPair } from "porcupine-ts";
-import { hasTime } from "porcupine-ts/internal";
+import { changeOf, hasTime } from "porcupine-ts/internal";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import type { ExplorerOptions } from "../explorer-options.ts";
 import type { Snapshot } from "./responses.ts";
@@ -44,7 +44,7 @@ export class SharedNumbers {
         return path.includes("[") && !(old.has(path) && change) ? [] : [[path, change]];
       });
       const body = Object.fromEntries(changes);
-      sent.responses[`the change of ${read}`] = { body, isChange: true };
+      sent.responses[changeOf(read)] = { body, isChange: true };
     }
     return sent;
   }
