@@ -10,7 +10,7 @@ import { locateCalls } from "./calls/locate-calls.ts";
 import { OwnCalls } from "./calls/own-calls.ts";
 import { Sweep } from "./calls/sweep.ts";
 import type { ExplorerOptions } from "./explorer-options.ts";
-import { BudgetRunner, Forecast, type Lane, lacksFirstTier, laneOf } from "./first-tier.ts";
+import { BudgetRunner, Forecast, type Lane, laneOf } from "./first-tier.ts";
 import { isOrderName, plannedPairs, serialOrders } from "./plan/pairs.ts";
 import { ranks } from "./plan/plan-faults.ts";
 import { tiers } from "./plan/plan-orders.ts";
@@ -149,7 +149,7 @@ export class Explorer {
 
   #lacking(): Tester[] {
     return this.#testers.filter(
-      (one) => lacksFirstTier(one) && !(one.group.pair.name in this.#runner.skipped),
+      (one) => one.lacksFirstTier() && !(one.group.pair.name in this.#runner.skipped),
     );
   }
 
@@ -169,7 +169,7 @@ export class Explorer {
     const lane = laneOf(tester);
     const share = lane === "sweep" || tester.rank() < tiers.shared ? shares[lane] : laterShare;
     const startNs = options.clock.now();
-    const isFirstTier = lacksFirstTier(tester);
+    const isFirstTier = tester.lacksFirstTier();
     yield* this.#runner.step(tester);
     yield* this.#pursueOutages();
     for (const one of this.#testers) one.plan();

@@ -1,3 +1,4 @@
+import type { ExplorationStats } from "porcupine-ts";
 import t from "tap";
 import { Interpreter } from "../../nemesis/actor/interpreter.ts";
 import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
@@ -72,20 +73,51 @@ t.test("a write that never works is no pass, whatever the other pairs show", asy
     },
   }));
 
-  t.match(result, { verdict: "vacuous", summary: /no pair with star was tested/ });
+  t.match(result, { verdict: "vacuous", summary: /no pair or fault of star was tested/ });
+});
+
+const wallets = {
+  bug: "",
+  onError: "gives up",
+  feed: "none",
+  hasDrained: true,
+  cacheMs: 0,
+} as const;
+
+t.test("the first tier fails each call from the first write on, and each operation", async (t) => {
+  const only = ["buy@calls", "close@kills"];
+  const budget = { durationMs: 1, endsWithSchedule: true } as const;
+  const { verdict, stats } = exploreWallets(walletStore(t), wallets, { only }, {}, budget);
+  const { faults = [] } = stats as ExplorationStats;
+  const untried = faults.flatMap(({ name, hasFired }) => (hasFired ? [] : name));
+
+  t.equal(verdict, "valid");
+  t.ok(untried.includes("buy@api:db:SELECT orders:1:reset-before"));
+  t.notOk(untried.includes("buy@api:db:SELECT orders:1:reset-after"));
+  t.match(
+    faults.filter(({ operation }) => operation === "close"),
+    [{ status: "held" }],
+  );
+});
+
+t.test("the faults of a write that never works are no pass either", async (t) => {
+  const only = ["open@calls", "buy@calls"];
+
+  t.match(exploreWallets(walletStore(t), { ...wallets, isSoldOut: true }, { only }), {
+    verdict: "vacuous",
+    summary: /no pair or fault of buy was tested/,
+  });
 });
 
 const local = (store: string) =>
   ({ kind: "local", callees: [store, "api"], processes: { api: {} }, standIns: {} }) as never;
 
 t.test("an application that calls none of its stores is vacuous", async (t) => {
-  const shape = { bug: "", onError: "gives up", feed: "envelope", hasDrained: true } as const;
   const resultWith = (store: string) =>
-    exploreWallets(
-      { ...walletStore(t), deployment: local(store) },
-      { ...shape, cacheMs: 0 },
-      { only: ["open@calls"], sample: true },
-    );
+    exploreWallets({ ...walletStore(t), deployment: local(store) }, wallets, {
+      only: ["open@calls"],
+      sample: true,
+    });
 
   t.match(resultWith("db"), { verdict: "valid" });
   t.match(resultWith("other"), { verdict: "vacuous", summary: /no store \(other\) got a call/ });

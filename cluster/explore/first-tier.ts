@@ -2,7 +2,6 @@
 import type { Routine } from "../../nemesis/actor/interpreter.ts";
 import { formatDuration } from "../../reports/wording/campaign-format.ts";
 import { plural } from "../../reports/wording/describe.ts";
-import { ranks } from "./plan/plan-faults.ts";
 import { Race } from "./race.ts";
 import type { Tester } from "./tester.ts";
 import { TrialRunner } from "./trials/trial-runner.ts";
@@ -15,11 +14,6 @@ export function laneOf({ group: { pair } }: Tester): Lane {
   return pair.kind === "sweep" ? "sweep" : pair.scenario ? "scenario" : "plain";
 }
 
-/** The first tier of a sweep is the faults at its writes. */
-export function lacksFirstTier(tester: Tester): boolean {
-  return tester instanceof Race ? tester.lacksFirstTier() : tester.rank() < ranks.firstFault;
-}
-
 /** Applies the budget to the single trials of a batch. */
 export class BudgetRunner extends TrialRunner {
   #isOvertime = false;
@@ -28,7 +22,7 @@ export class BudgetRunner extends TrialRunner {
 
   /** Runs the next batch of a pair. */
   *step(tester: Tester): Routine {
-    this.#isOvertime = this.options.mayOverrun && lacksFirstTier(tester);
+    this.#isOvertime = this.options.mayOverrun && tester.lacksFirstTier();
     this.#mayGiveUp = tester instanceof Race;
     // Settling may have found an outage, which changes the plan.
     if (tester.rank() < Infinity) yield* tester.step();
@@ -55,7 +49,7 @@ export class Forecast {
 
   /** Call after each batch of the first tier. */
   add(tester: Tester, tookNs: number): void {
-    this.#steps.push({ lane: laneOf(tester), tookNs, isLast: !lacksFirstTier(tester) });
+    this.#steps.push({ lane: laneOf(tester), tookNs, isLast: !tester.lacksFirstTier() });
   }
 
   /** Undefined if it is too soon for another line. */

@@ -6,6 +6,8 @@ export type Tester = {
   readonly group: Group;
   /** The lowest goes next. Infinity if nothing is left. */
   rank(): number;
+  /** Whether it still owes trials without which only a sample can pass. */
+  lacksFirstTier(): boolean;
   trialsLeft(): number;
   /** Uses what any batch has learned about the calls of its operations. */
   plan(): void;

@@ -75,11 +75,13 @@ export function whyIncomplete(run: Run): string | undefined {
   const planned = run.comparisons.flatMap(({ pair }) => (pair.scenario ? [] : pair));
   const tried = planned.filter(({ name }) => !(name in skipped)).flatMap(writesOf);
   // Two writes may exclude each other, but each must work in some pair.
-  const isLost = (f: string) => !tried.includes(f) && `${f}+${f}` in skipped;
-  const lost = planned.flatMap(writesOf).find(isLost);
+  const lost = planned.find((pair) => {
+    const [f, other = f] = pair.operations;
+    return f === other && writesOf(pair).includes(f) && !tried.includes(f);
+  });
   return (
     lost &&
-    `no pair with ${lost} was tested, because ${skipped[`${lost}+${lost}`]}. Correct or remove that write`
+    `no pair or fault of ${lost.operations[0]} was tested, because ${skipped[lost.name]}. Correct or remove that write`
   );
 }
 

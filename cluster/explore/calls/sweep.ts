@@ -77,6 +77,14 @@ export class Sweep implements Tester {
     return this.#runner.options.spec.known?.length ? ranks.newCall + 0.4 : ranks.write + 0.5;
   }
 
+  /** From the first write on, each call needs a fault. An operation without such a call needs one of its other faults. */
+  lacksFirstTier(): boolean {
+    const prefix = `${this.group.pair.operations[0]}@`;
+    const trials = [...this.#runner.seen.trials.values()];
+    const isTried = trials.some(({ fault }) => fault?.startsWith(prefix));
+    return this.rank() < (isTried ? ranks.kill : Infinity);
+  }
+
   trialsLeft(): number {
     return this.#queue.length;
   }

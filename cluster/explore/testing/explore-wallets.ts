@@ -35,6 +35,7 @@ export function exploreWallets(
   shape: WalletShape,
   trials: ExploreSpec,
   spared: object = {},
+  budget: Partial<ExploreOptions["workload"]> = {},
 ): CheckResult & { readonly ops: readonly Op[] } {
   const clock = createVirtualClock();
   const wallets = new Wallets(shape, clock);
@@ -68,7 +69,7 @@ export function exploreWallets(
         ]);
         done(null, { effects: { charge: counts }, problem: shape.misfit && "it does not fit" });
       },
-      workload: { trials, durationMs: 3_600_000 },
+      workload: { trials, durationMs: 3_600_000, ...budget },
       terms: { topology: { application: spared } } as ExploreOptions["terms"],
       control: () => control as unknown as Control,
       bootAgain: () => resultOf((done) => done(void wallets.boot())),
