@@ -1,10 +1,10 @@
 import { isObject } from "../base/json.ts";
 import type { LookupsLine } from "../checkers/application/evidence/lookups.ts";
 import type { StartLine, StartWritesLine } from "../checkers/application/evidence/start-lines.ts";
+import type { ExploredLine } from "../trials/explored-line.ts";
 import type {
   CallSiteLine,
   ExplorationLine,
-  ExploredLine,
   OutageLine,
   RestartLine,
   SnapshotLine,

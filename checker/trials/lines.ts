@@ -292,24 +292,6 @@ export type SnapshotLine = {
   readonly followUp?: FollowUp;
 };
 
-/** The line `explored`, which comes last. */
-export type ExploredLine = {
-  /** By pair: why it could not be tried. */
-  readonly skipped: Readonly<Record<string, string>>;
-  /** The planned pairs whose scenario does not apply, or whose actors turned out to share no object, table or key. */
-  readonly unrelated?: readonly string[];
-  /** The operations that write after their response, where no forced order reaches. */
-  readonly lateWriters?: readonly string[];
-  /** The pairs that still had trials planned. */
-  readonly unfinished?: readonly string[];
-  /** Signs of damage that no trial accounts for, each as a clause. */
-  readonly doubts: readonly string[];
-  /** Whether the first doubt ended the exploration. */
-  readonly isCutShort?: boolean;
-  /** The edges that got no faults, each as a clause. */
-  readonly leftOut?: readonly string[];
-};
-
 /** A trial with its latest snapshot. It began after `sentAtMs`. `seenAtMs` says for each read when its response last changed. */
 export type Trial = TrialLine &
   Omit<SnapshotLine, "trial"> & {

@@ -5,7 +5,6 @@ import { comparedFields, type Observed, usualControls } from "../compare/control
 import type { Difference } from "../compare/differences.ts";
 import type { Comparison } from "../decide/compare-trials.ts";
 import {
-  type ExploredLine,
   type Observation,
   orderName,
   type PlannedFault,
@@ -53,22 +52,9 @@ export type Coverage = {
   readonly isSample?: boolean;
 };
 
-/** The fields of the line `explored` that say whether the run has tested enough. Earlier releases lack them. */
-type Effort = {
-  readonly isSample?: boolean;
-  /** The pairs whose first tier is incomplete. */
-  readonly lacking?: readonly string[];
-  /** The stores that the file names, if none of them got a call. */
-  readonly unusedStores?: readonly string[];
-};
-
-function effortOf({ end }: Run): Partial<ExploredLine> & Effort {
-  return end ?? {};
-}
-
 /** Why a run without damage has not tested enough to pass, with what to change. */
 export function whyIncomplete(run: Run): string | undefined {
-  const { isSample, lacking, skipped = {} } = effortOf(run);
+  const { isSample, lacking, skipped = {} } = run.end ?? {};
   if (isSample || lacking === undefined) return undefined;
   if (lacking[0])
     return `the budget ended before the first tier of ${plural(lacking.length, "pair")}, such as ${lacking[0]}. Leave out \`--budget\` to test them all, or pass \`--sample\` if a sample is enough`;
@@ -112,7 +98,7 @@ export function coverageOf(run: Run, results: readonly TrialResult[]): Coverage 
     trials: trials.length - controls,
     controls,
     isShortened: faults.some(({ name }) => !armed.has(name)) || comparisons.some(isUntried),
-    ...(effortOf(run).isSample && { isSample: true }),
+    ...(end?.isSample && { isSample: true }),
     operations: Object.fromEntries(
       comparisons
         .flatMap(({ pair }) => writesOf(pair))
@@ -164,12 +150,12 @@ function whyUntried({ name }: PlannedPair, { end }: Run): string {
 }
 
 function whyCut(pair: PlannedPair, run: Run): string | undefined {
-  const { isSample, lacking } = effortOf(run);
+  const { isSample, lacking } = run.end ?? {};
   return !isSample && lacking?.includes(pair.name) ? whyUntried(pair, run) : undefined;
 }
 
 function whyBypassed(run: Run): string | undefined {
-  const { unusedStores = [] } = effortOf(run);
+  const { unusedStores = [] } = run.end ?? {};
   return (
     unusedStores[0] &&
     `no store (${unusedStores.join(", ")}) got a call during the trials, so the application keeps its data elsewhere. Make it use the addresses in \`env\``

@@ -8,14 +8,8 @@ import { isOpen, type Ruling } from "../decide/judge.ts";
 import { isInBaseline, placeName, readName, whoIn } from "../decide/result-names.ts";
 import { type Code, type Row, table } from "../decide/table.ts";
 import type { Exploration } from "../exploration.ts";
-import {
-  causeOf,
-  type ExploredLine,
-  exactName,
-  orderName,
-  replaysOf,
-  type Trial,
-} from "../lines.ts";
+import type { ExploredLine } from "../explored-line.ts";
+import { causeOf, exactName, orderName, replaysOf, type Trial } from "../lines.ts";
 import {
   isItem,
   type Located,

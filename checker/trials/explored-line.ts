@@ -1,0 +1,23 @@
+/** The line `explored`, which comes last. */
+export type ExploredLine = {
+  /** By pair: why it could not be tried. */
+  readonly skipped: Readonly<Record<string, string>>;
+  /** The planned pairs whose scenario does not apply, or whose actors turned out to share no object, table or key. */
+  readonly unrelated?: readonly string[];
+  /** The operations that write after their response, where no forced order reaches. */
+  readonly lateWriters?: readonly string[];
+  /** The pairs that still had trials planned. */
+  readonly unfinished?: readonly string[];
+  /** Signs of damage that no trial accounts for, each as a clause. */
+  readonly doubts: readonly string[];
+  /** Whether the first doubt ended the exploration. */
+  readonly isCutShort?: boolean;
+  /** The edges that got no faults, each as a clause. */
+  readonly leftOut?: readonly string[];
+  /** Whether the user has asked for only what fits the budget. */
+  readonly isSample?: boolean;
+  /** The pairs whose first tier is incomplete. Earlier releases did not require it. */
+  readonly lacking?: readonly string[];
+  /** The stores that the file names, if none of them got a call. */
+  readonly unusedStores?: readonly string[];
+};
