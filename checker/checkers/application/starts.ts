@@ -50,7 +50,13 @@ function check(ops: readonly Op[]): ShownResult {
     ? `a boot without a kill failed: ${control.problem}`
     : undecided && `${undecided.name}: ${undecided.reason}`;
   const isShortened = writes.some(({ name }) => !boots.some(({ write }) => write === name));
-  const result = { anomalies, stats: { faults, leftOut, isShortened, ...(doubt && { doubt }) } };
+  const stats = {
+    faults,
+    leftOut,
+    isShortened,
+    ...(isShortened && !needsAll && { isSample: true }),
+  };
+  const result = { anomalies, stats: { ...stats, ...(doubt && { doubt }) } };
   const shareOf = (status: string, total = writes.length) =>
     `${having(status).length} of ${plural(total, "interrupted start")}`;
   if (anomalies[0])

@@ -1,5 +1,6 @@
 import { checkers, type Op, type StartLine } from "porcupine-ts";
 import t from "tap";
+import { testedShare } from "../../../reports/explanation/by-checker/trial-view.ts";
 import { selectChecks } from "../../run/verdict/checks/select-checks.ts";
 import { explorationChecks } from "../plan/plan-starts.ts";
 import { interruptStarts, type StartOptions } from "./interrupt-starts.ts";
@@ -75,7 +76,13 @@ t.test("a short budget goes to the write that has waited longest", async (t) => 
 });
 
 t.test("only a sample passes with starts that the budget did not reach", async (t) => {
+  const { stats } = await explored("", { hasTime: () => false, sample: true });
+
   t.match(await explored("", { hasTime: () => false }), { verdict: "vacuous" });
+  t.equal(
+    testedShare([{ checker: "starts", stats } as never]),
+    "only a sample, with 1 of 2 interrupted starts tested",
+  );
 });
 
 t.test("a write that fails or no longer exists is no pass", async (t) => {

@@ -21,7 +21,7 @@ export function isOfTrials({ checker }: { readonly checker: string }): boolean {
 
 /** The figures that both checks of an exploration have. */
 type TrialStats = Partial<
-  Pick<ExplorationStats, "doubt" | "hasOpenOutage" | "isShortened" | "leftOut">
+  Pick<ExplorationStats, "doubt" | "hasOpenOutage" | "isSample" | "isShortened" | "leftOut">
 > & {
   readonly faults?: readonly Pick<Fault, "name" | "text" | "status" | "reason">[];
 };
@@ -138,8 +138,14 @@ function viewOf(
 
 /** Such as "28 of 105 pairs and 3 of 40 faults tested". Undefined unless the run is an exploration. */
 export function testedShare(checks: readonly CheckerResult[]): string | undefined {
-  const { pairs = [], faults = [], isSample } = explorationIn(checks) ?? {};
-  const shares = Object.entries({ pair: pairs, fault: faults }).flatMap(([noun, all]) => {
+  const { pairs = [], faults = [] } = explorationIn(checks) ?? {};
+  const groups = {
+    pair: pairs,
+    fault: faults,
+    "interrupted start": startsIn(checks)?.faults ?? [],
+  };
+  const isSample = trialStats(checks).some((one) => one.isSample);
+  const shares = Object.entries(groups).flatMap(([noun, all]) => {
     const count = all.filter(({ status }) => status !== "untested").length;
     return all.length > 0 ? `${count} of ${plural(all.length, noun)}` : [];
   });
