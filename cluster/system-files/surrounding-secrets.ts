@@ -1,8 +1,9 @@
 // A user's program inherits the shell's variables and reads `.env` files by itself, so it can print secrets that no system file names.
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { learnEnvironment, learnVariable } from "../interfaces/secrets/secret-variables.ts";
 import { environment } from "../interfaces/utilities/environment.ts";
+import { parentsInRepository } from "../interfaces/utilities/repository.ts";
 import { dependencyFolder } from "./archive/file-kinds.ts";
 import { learnConfiguration } from "./archive/redact.ts";
 import { readEnvFile } from "./compose/read-env-file.ts";
@@ -63,16 +64,6 @@ function envFilesIn(folder: string, depth: number): string[] {
     }
     return envFile.test(name) && !sample.test(name) ? [join(folder, name)] : [];
   });
-}
-
-/** The folders above this one, up to the top of its Git repository. None outside a repository. */
-export function parentsInRepository(folder: string): string[] {
-  const parents: string[] = [];
-  for (let at = folder; !existsSync(join(at, ".git")); at = dirname(at)) {
-    if (at === dirname(at)) return [];
-    parents.push(dirname(at));
-  }
-  return parents;
 }
 
 /** A file that cannot be read is not this module's to report. */

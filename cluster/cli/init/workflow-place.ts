@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { posix, relative, sep } from "node:path";
 import { InputError } from "../../interfaces/errors.ts";
-import { parentsInRepository } from "../../system-files/surrounding-secrets.ts";
+import { parentsInRepository } from "../../interfaces/utilities/repository.ts";
 
 function parents(): string[] {
   return parentsInRepository(process.cwd()).map((folder) => relative(".", folder));
