@@ -52,6 +52,12 @@ async function follow(
   return commands;
 }
 
+/** On a terminal, the user would confirm a downloaded folder instead. */
+function trusting(limits: Expectation["limits"] = {}): NonNullable<Expectation["limits"]> {
+  const flags = ["run", "repro", "shrink"].map((name) => [name, `${limits[name] ?? ""} --trust`]);
+  return { ...limits, ...Object.fromEntries(flags) };
+}
+
 async function inBrowser(t: Test): Promise<Pick<Expectation, "readPage">> {
   const browser = await launchBrowser();
   t.teardown(browser.close);
@@ -149,7 +155,8 @@ t.test("a downloaded run of local processes, and its repeats", { timeout }, asyn
   // The first command of the original run, and that in a shrunk file, need the user's files.
   const only = /^(?!.* --seed )/;
   const kinds = [/ run \S+-repro$/m, / run artifact\/shrunk$/m, / bundle artifact$/m];
-  await follow(t, desk, "whitewater report artifact", { ...expected, only }, ...kinds);
+  const limits = trusting(real.limits);
+  await follow(t, desk, "whitewater report artifact", { ...expected, only, limits }, ...kinds);
   const { command } = JSON.parse(readFileSync(join(desk.folder, "artifact/shrink.json"), "utf8"));
   t.match(command, / run artifact\/shrunk$/);
 });
@@ -174,7 +181,8 @@ t.test(
       `mv ci downloads; rm -r "it's mine"; whitewater report downloads/*`,
     );
     const only = /downloads/;
-    t.match(await followCommands(t, desk, moved.printed, { ...expected, only }), [only]);
+    const trusted = { ...expected, only, limits: { ...limits, run: "--trust" } };
+    t.match(await followCommands(t, desk, moved.printed, trusted), [only]);
   },
 );
 

@@ -31,11 +31,12 @@ export async function explainIsolation(
   // A program may give up without saying why.
   const hasFailedToStart =
     error instanceof ClusterError &&
+    !lines.some((line) => /module.?not.?found/i.test(line)) &&
     (error.code === "E_NODE_EXITED" || error.details.waitedMs !== undefined);
   if (blocked === undefined && !hasFailedToStart) return;
   const quoted = blocked?.trim().slice(0, 300) ?? "";
   const advice = ownPorts ? "name it in `stores`, or " : "";
   error.message +=
     `\n  The system cannot reach servers outside the test${quoted && `, and it printed: ${quoted}`}` +
-    `\n  If it needs one that holds no real data, ${advice}write \`network: open\` in the system file.`;
+    `\n  If it needs one that holds no real data, ${advice}write \`network: open\` in the system file`;
 }

@@ -33,6 +33,8 @@ export type LocalApplication = {
   /** The variables that the file adds to the environment of its processes and commands. */
   readonly env: (ports: LocalPorts) => LocalProgram["env"];
   readonly inheritedAddresses: () => readonly InheritedAddress[];
+  /** By path: the text that an isolated application sees in place of a file. */
+  readonly editedFiles: () => Readonly<Record<string, string>>;
   /** Whether the application may reach servers outside the test. */
   readonly hasOpenNetwork: boolean;
   readonly folder: string;

@@ -9,7 +9,7 @@ import { type Context, Converter } from "../converter.ts";
 import { problemAt } from "../kubernetes/kubernetes-keys.ts";
 import type { SystemConfig } from "../system-config.ts";
 import { secrets } from "../system-secrets.ts";
-import { inheritedAddresses } from "./inherited-addresses.ts";
+import { editedEnvFiles, inheritedAddresses } from "./inherited-addresses.ts";
 import { processesIn } from "./local-keys.ts";
 import type { Local } from "./read-local.ts";
 
@@ -71,6 +71,7 @@ export function convertLocal(
     entry,
     env: (ports) => mapValues(variables, (fill) => forProxy(fill(ports))),
     inheritedAddresses: () => inheritedAddresses(folderOf(["local"]), env),
+    editedFiles: () => editedEnvFiles(folderOf(["local"]), env),
     hasOpenNetwork: network === "open",
     folder: folderOf(["local"]),
     callees: [...callees],

@@ -14,7 +14,7 @@ export async function chooseNetwork(
   creation: Creation,
 ): Promise<Network> {
   if (application.hasOpenNetwork) return openNetwork;
-  const network = await createNamespace(Object.values(application.stores), workspace, creation);
+  const network = await createNamespace(application, workspace, creation);
   if (typeof network !== "string") return network;
   const found = [...new Set(application.inheritedAddresses().map(({ text }) => `  ${text}`))];
   const lines = [

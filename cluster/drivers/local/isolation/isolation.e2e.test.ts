@@ -124,6 +124,21 @@ t.test("another database on the server of a store is refused", async (t) => {
   t.throws(() => reached("setup"), { code: "ENOENT" });
 });
 
+t.test("so is one that separate variables name", async (t) => {
+  const dotEnv = `REPORT_HOST=localhost\nREPORT_PORT=${store}\nREPORT_NAME=shop`;
+  const { exitCode, all } = await tryIn("other-parts", { dotEnv });
+  t.equal(exitCode, 64);
+  t.match(all, /REPORT_NAME in .env: shop names another database/);
+});
+
+t.test("the application's .env lacks the variables that env replaces", { skip }, async (t) => {
+  const text = system.replace("node app.cjs setup", "cat .env > seen");
+  const dotEnv = `export DB=postgres://127.0.0.1:${store}/shop\nMODE=fast\n`;
+  const { reached } = await tryIn("replaced", { text, dotEnv, before: asUser });
+  t.equal(reached("seen"), "MODE=fast\n");
+  t.equal(reached(".env"), dotEnv);
+});
+
 t.test("a machine that cannot isolate starts nothing without permission", async (t) => {
   const refusal = "#!/bin/sh\necho 'unshare failed: Operation not permitted' >&2; exit 1";
   writeFileSync(join(root, "unshare"), refusal, { mode: 0o755 });

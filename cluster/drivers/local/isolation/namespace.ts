@@ -5,6 +5,7 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import type { Listen } from "../../../call-proxy/listener.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
+import type { LocalApplication } from "../../../interfaces/local-application.ts";
 import type { Address } from "../../../interfaces/node-env.ts";
 import { environment } from "../../../interfaces/utilities/environment.ts";
 import { bundleModule } from "../../bundle-program.ts";
@@ -37,14 +38,18 @@ const nameServices = /^(\/var)?\/(run|lib)\/(nscd|sss|systemd)\//;
 
 /** Creates a network that has only a loopback interface, and a route to each store. Returns the reason if this machine cannot. */
 export async function createNamespace(
-  stores: readonly Address[],
+  application: Pick<LocalApplication, "stores" | "editedFiles">,
   workspace: string,
   { cleanUps }: Pick<Creation, "cleanUps">,
 ): Promise<Network | string> {
   if (process.platform !== "linux") return "only Linux has network namespaces";
+  const stores = Object.values(application.stores);
   const routes = (await Promise.all(stores.map(routesTo))).flat();
   const sockets = await findSockets(stores);
-  const fstab = await writeMounts(workspace, routes, sockets);
+  const fstab = await writeMounts(workspace, sockets, {
+    ...application.editedFiles(),
+    "/etc/hosts": await hostsWith(routes),
+  });
   const { pid, asUser, ask, listen } = await startHolder(cleanUps);
   try {
     const addresses = [secondLoopback, ...routes.flatMap(({ ip }) => (isLoopback(ip) ? [] : ip))];
@@ -125,15 +130,28 @@ async function socketsAmong(paths: readonly string[]): Promise<string[]> {
   return paths.filter((_, at) => stats[at]?.isSocket());
 }
 
-/** Returns the path of an fstab that covers each socket, and adds the stores to /etc/hosts, because no DNS server is in reach. */
-async function writeMounts(workspace: string, routes: Route[], sockets: string[]): Promise<string> {
-  const [hosts, fstab] = [join(workspace, ".hosts"), join(workspace, ".fstab")];
+/** No DNS server is in reach, so /etc/hosts must have the stores. */
+async function hostsWith(routes: readonly Route[]): Promise<string> {
   const names = [...routes, { ip: secondLoopback, host: hostname() }];
   const known = await readFile("/etc/hosts", "utf8").catch(() => "");
-  await writeFile(hosts, [known, ...names.map(({ ip, host }) => `${ip} ${host}\n`)].join("\n"));
+  return [known, ...names.map(({ ip, host }) => `${ip} ${host}\n`)].join("\n");
+}
+
+/** Returns the path of an fstab that covers each socket, and replaces the text of each file. */
+async function writeMounts(
+  workspace: string,
+  sockets: readonly string[],
+  files: Readonly<Record<string, string>>,
+): Promise<string> {
+  const mounts = sockets.map((path) => ["/dev/null", path]);
+  for (const [path, text] of Object.entries(files)) {
+    const copy = join(workspace, `.file-${mounts.length}`);
+    await writeFile(copy, text);
+    mounts.push([copy, path]);
+  }
   const field = (path: string) =>
     path.replace(/[ \t\n\\]/g, (char) => `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`);
-  const mounts = [[hosts, "/etc/hosts"], ...sockets.map((path) => ["/dev/null", path])];
+  const fstab = join(workspace, ".fstab");
   await writeFile(fstab, mounts.map((pair) => `${pair.map(field).join(" ")} none bind\n`).join(""));
   return fstab;
 }
