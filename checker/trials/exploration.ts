@@ -20,6 +20,7 @@ import {
   type SnapshotLine,
   type SweepLine,
   type Trial,
+  type TrialLine,
 } from "./lines.ts";
 import { changeOf, fieldOf, type Place, type State } from "./normalize/places.ts";
 import { stateOf } from "./normalize/states.ts";
@@ -52,6 +53,8 @@ export class Exploration {
   readonly #worked = new Map<string, Set<string>>();
   /** The time of the latest snapshot. A trial is recorded late, but always before the next snapshot. */
   #observedAtMs = 0;
+  /** The latest trial that has killed a service. */
+  #lastKill = -1;
 
   constructor(snapshots: "settled" | "all") {
     this.#needsSettled = snapshots === "settled";
@@ -82,6 +85,8 @@ export class Exploration {
           ...line.value,
           ...{ reads: {}, isSettled: false, sentAtMs: this.#observedAtMs, seenAtMs: {} },
         });
+        if (line.value.trace && this.faultOf(line.value)?.how === "kill-after")
+          this.#lastKill = line.value.id;
         for (const [name, id] of Object.entries(line.value.ids))
           this.#highest.set(
             kindOf(name),
@@ -100,13 +105,14 @@ export class Exploration {
     const usable = trial.isControl ? this.#withoutErrors(trial.pair, reads) : reads;
     const seenAtMs = { ...trial.seenAtMs };
     for (const read of Object.keys(reads)) seenAtMs[read] = nowMs;
-    this.trials.set(id, { ...trial, ...rest, reads: { ...trial.reads, ...usable }, seenAtMs });
+    const seen = { ...rest, seenAtMs, ...(this.#lastKill > id && { laterKill: this.#lastKill }) };
+    this.trials.set(id, { ...trial, ...seen, reads: { ...trial.reads, ...usable } });
     this.#provisional.add(id);
     this.outages.noteWorking(id);
     this.#varying.delete(trial.pair);
   }
 
-  faultOf({ pair, fault }: Trial): PlannedFault | undefined {
+  faultOf({ pair, fault }: TrialLine): PlannedFault | undefined {
     return this.sweeps.get(pair)?.faults.find(({ name }) => name === fault);
   }
 

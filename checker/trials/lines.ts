@@ -297,6 +297,8 @@ export type Trial = TrialLine &
   Omit<SnapshotLine, "trial"> & {
     readonly sentAtMs: number;
     readonly seenAtMs: Readonly<Record<string, number>>;
+    /** The last trial that killed a service between this one and its snapshot. */
+    readonly laterKill?: number;
   };
 
 /** The read that stands for what the acknowledged call of a sweep returned. */

@@ -116,15 +116,23 @@ function damageTo(equals: Equals): string[] {
     const seen = equals.filter(({ state }) => state.has(read));
     if (new Set(seen.map(({ reads }) => !reads[read]?.isError)).size > 1)
       return `\`errorIf\` matches ${read} in only some of the controls, so that read cannot be compared`;
-    // A list of all objects may have only the latest ones.
-    const marks = (equals[0].reads[read]?.isOwn ? seen : []).map(({ state }) =>
-      marksOf(placesWithin(state, { read, path: [] }).flatMap(({ values }) => values)),
-    );
+    const marks = (isComplete(equals[0], read) ? seen : []).map((one) => marksIn(one, read));
     const lost = marks.flat().find((mark) => marks.some((own) => !own.includes(mark)));
     return lost
       ? `${read} has ${lost} in only some of the controls, so a race or a fault may have damaged other objects than its own`
       : [];
   });
+}
+
+/** Any other list of all objects may have only the latest ones. */
+export function isComplete({ reads }: Trial, read: string): boolean {
+  const { isOwn, isRequired = /\{(page|offset)\}/.test(read) } = reads[read] ?? {};
+  return isOwn ?? isRequired;
+}
+
+/** The unique values of a trial that a read shows. */
+export function marksIn({ state }: Observed, read: string): string[] {
+  return marksOf(placesWithin(state, { read, path: [] }).flatMap(({ values }) => values));
 }
 
 /** The orders that send every acknowledged call of a trial, and no rejected one. */

@@ -19,6 +19,7 @@ import {
   placesIn,
 } from "../normalize/places.ts";
 import { describeSuspicion } from "../outages.ts";
+import { erasuresIn } from "./erased-data.ts";
 import { type OtherCode, otherRows } from "./other-rows.ts";
 import { describeDifference, shortRead } from "./words.ts";
 
@@ -69,6 +70,7 @@ export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
     isAccepted || isInBaseline(name, exploration.plan) ? "accepted" : rows[code].outcome;
   const broken = findings.filter((one) => outcomeOf(one) === "finding").map(({ cause }) => cause);
   const others = [
+    ...erasedData(run),
     ...comparisons.flatMap((one) => [
       ...ruledIn(one, run),
       ...openIn(one, run),
@@ -181,6 +183,17 @@ function openIn(comparison: Comparison, { exploration, end }: Run): Seen[] {
       ? counted(lost, tests, "Check that read after a single request")
       : counted(lack, open)),
   ];
+}
+
+function erasedData({ exploration, comparisons }: Run): Seen[] {
+  return erasuresIn(comparisons).map(({ kill, text }) => ({
+    code: "not-compared",
+    name: "not-compared, erased data",
+    text,
+    advice:
+      "The restart probably erased the data of other trials. Check whether the service drops its tables when it starts, or keeps data only in memory",
+    cause: exploration.trials.get(kill)?.fault,
+  }));
 }
 
 function unstableIn({ pair, learned }: Comparison, { exploration: { plan } }: Run): Seen[] {
