@@ -59,7 +59,8 @@ export async function readTrials({
 
 async function read(name: string): Promise<Notes> {
   const { file, text } = await readNamed(name, "workloads/campaigns");
-  const source = parseYamlSource(file, text);
+  // Users append the results of several runs to this file.
+  const source = parseYamlSource(file, text, { mayRepeat: true });
   throwIfAny(source.problems);
   throwIfAny(findSchemaProblems(source.value, schema).map(source.locate));
   const notes = Object.entries((source.value ?? {}) as Record<string, string | null>);

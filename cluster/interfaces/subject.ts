@@ -51,6 +51,8 @@ export type Completion = CustomFields & {
   readonly error?: string;
   readonly malformed?: true;
   readonly command?: true;
+  /** For `onlyLogsIn`: those named values of the login that are ids. */
+  readonly ids?: Readonly<Record<string, string>> | undefined;
   /** The node that responded, or the last node that was tried. */
   readonly node?: NodeName;
   readonly shard?: string;

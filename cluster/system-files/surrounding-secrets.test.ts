@@ -5,7 +5,9 @@ import { models, type Op } from "porcupine-ts";
 import t from "tap";
 import { TrialValues } from "../explore/trials/trial-values.ts";
 import { noteSecrets } from "../interfaces/secrets/history-secrets.ts";
-import { maskOp, maskText } from "../interfaces/secrets/mask-data.ts";
+import { maskOp, maskResult, maskText } from "../interfaces/secrets/mask-data.ts";
+import { learnVariable } from "../interfaces/secrets/secret-variables.ts";
+import { addSecret, hashed } from "../interfaces/secrets/secrets.ts";
 import { keepSystem } from "./archive/archived-system.ts";
 import { boundedLog } from "./clients/bounded-log.ts";
 import { readSystem } from "./read-system.ts";
@@ -48,6 +50,38 @@ t.test("no secret of the shell or of the project's files reaches a run's folder"
     t.notMatch(readFileSync(file, "utf8"), "LEAK", file);
   t.match(readFileSync(join(run, "suite.log"), "utf8"), "eu-west-1");
   t.equal(maskText(`GET /${secret(2).slice(0, 6)}…`), "GET /***");
+});
+
+t.test("a short form in a variable's name counts only as a whole word", async (t) => {
+  const names = ["GH_PAT", "PAT", "PAT_GITHUB", "VPN_PSK", "DB_CREDS", "API_TOK"];
+  for (const [at, name] of [...names, "MY_PATH", "KEY_PATTERN", "COMPAT"].entries()) {
+    const value = `Shell${at}w4Er6tYx`;
+    learnVariable(name, value);
+    t.equal(maskText(value), names.includes(name) ? "***" : value, name);
+  }
+});
+
+t.test("a secret never names a field of a trial, and a user's id is the user's", async (t) => {
+  const values = new TrialValues();
+  const ids = ["bdpBaBlWgx", "Zc7WfnLJVZ", "2mqH5w8H2o"];
+  ids.forEach(addSecret);
+  const bodyOf = (id: string) => ({ id, ACL: { [id]: true } });
+  const listed = (key: string) => ({ id: key, ACL: { "*": [{ key, value: true }] } });
+
+  for (const [trial, uid] of ids.entries()) {
+    values.addUser(`user${trial}xabcdef`, { trial, name: "user" }, { uid });
+    t.same(values.reduce(bodyOf(uid), trial), listed("(the uid of user)"));
+    t.same(values.reduce(bodyOf(uid), 9), listed(hashed(uid)));
+  }
+});
+
+t.test("masking leaves a mask as it is", async (t) => {
+  const op = { f: "read", value: { token: secret(20), url: `db://me:${secret(21)}@db` } };
+  const once = maskOp(op as unknown as Op);
+
+  t.notMatch(JSON.stringify(once), "LEAK");
+  t.same(maskOp(once), once);
+  t.same(maskResult(once.value), once.value);
 });
 
 t.test("masked fields of a trial differ exactly if their values do", async (t) => {

@@ -29,6 +29,8 @@ export function formatFindings(
     ([name]) => !listed.has(findingId(name)),
   );
   const lines: Notes = Object.fromEntries([...others, ...entries]);
+  // No line can be appended to `{}`.
+  if (Object.keys(lines).length === 0) return head;
   return `${head}${stringify(lines, { lineWidth: 0, sortMapEntries: true })}`;
 }
 

@@ -37,11 +37,17 @@ function parseText(text: string, merge: boolean) {
   return { text, merge, document, lines, odd };
 }
 
-/** `merge` enables the `<<` key, which merges one mapping into another as defaults. */
+type Dialect = {
+  /** Enables the `<<` key, which merges one mapping into another as defaults. */
+  readonly merge?: boolean;
+  /** Lets a mapping have a key twice. The last value counts. */
+  readonly mayRepeat?: boolean;
+};
+
 export function parseYamlSource(
   file: string,
   written: string,
-  { merge = false }: { readonly merge?: boolean } = {},
+  { merge = false, mayRepeat = false }: Dialect = {},
 ): YamlSource {
   // In YAML, a lone carriage return ends a line, but the parser does not implement that.
   const text = written.replace(/\r(?!\n)/g, "\n");
@@ -75,9 +81,10 @@ export function parseYamlSource(
     return offset;
   }
 
+  const errors = document.errors.filter(({ code }) => !(mayRepeat && code === "DUPLICATE_KEY"));
   const problems =
     odd === null
-      ? document.errors.map(({ code, pos, message }) =>
+      ? errors.map(({ code, pos, message }) =>
           problem(pos[0], parserMessage(code, text, pos[0]) ?? message),
         )
       : [problem(odd.offset, odd.message)];

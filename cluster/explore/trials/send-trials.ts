@@ -246,10 +246,10 @@ export class TrialSender {
     for (const [name, user] of Object.entries(users)) {
       if (!explorable.hasFreshUsers && user >= explorable.accountCount)
         return "the file has too few accounts";
-      const { type, value, error } = yield* this.calls.logIn(objects.pair.operations[0], user);
+      const { type, value, error, ids } = yield* this.calls.logIn(objects.pair.operations[0], user);
       if (type !== "ok") return `the login failed: ${error}`;
       const owner = { trial: objects.id, name: labelOf(name, party.number) };
-      if (explorable.hasFreshUsers) values.addUser(String(value), owner);
+      if (explorable.hasFreshUsers) values.addUser(String(value), owner, ids);
     }
     return undefined;
   }

@@ -1,7 +1,7 @@
 import { placeholder } from "porcupine-ts";
 import { redactValue } from "../../interfaces/secrets/guess-secrets.ts";
 import { maskName } from "../../interfaces/secrets/mask-data.ts";
-import { hashed, hideInField } from "../../interfaces/secrets/secrets.ts";
+import { hashed, hideInField, secretLengthMin } from "../../interfaces/secrets/secrets.ts";
 
 /** All values have seven digits, so that sizes do not vary. An expression may also use the number alone, or pad it with zeros. */
 const firstNumber = 7_310_001;
@@ -26,6 +26,8 @@ export class TrialValues {
   readonly #owners = new Map<string, Owner>();
   /** By trial and name: the keys of `#owners`. */
   readonly #owned = new Map<number, Record<string, string>>();
+  /** By trial: the ids of its users, each with the words that replace it. */
+  readonly #userIds = new Map<number, [id: string, words: string][]>();
   readonly #tag: string;
   readonly #pattern: RegExp;
   #next: number;
@@ -42,8 +44,13 @@ export class TrialValues {
     return `${prefix}${this.#tag}${this.#next++}`;
   }
 
-  addUser(name: string, owner: Owner): void {
+  /** `ids` are named values of the user's login. A short id could be any other value. */
+  addUser(name: string, owner: Owner, ids: Readonly<Record<string, string>> = {}): void {
     this.#add(name, owner);
+    const all = this.#userIds.get(owner.trial) ?? [];
+    for (const [field, id] of Object.entries(ids))
+      if (id.length >= secretLengthMin) all.push([id, `(the ${field} of ${owner.name})`]);
+    this.#userIds.set(owner.trial, all);
   }
 
   marksOf(trial: number): string[] {
@@ -93,10 +100,7 @@ export class TrialValues {
       });
     if (typeof value === "object" && value !== null)
       return Object.fromEntries(
-        fieldsOf(value).map(([name, field]) => [
-          maskName(name, hashed),
-          this.#reduce(field, trial, seen),
-        ]),
+        fieldsOf(value).map(([name, field]) => [name, this.#reduce(field, trial, seen)]),
       );
     if (typeof value !== "string" && !this.#ownerOf(String(value))) return value;
     const text = String(value).replace(this.#pattern, (whole, number?: string) => {
@@ -106,17 +110,22 @@ export class TrialValues {
       seen[owner?.trial === trial ? "own" : "foreign"] += 1;
       return owner?.trial === trial ? placeholder(owner.name) : "(of another trial)";
     });
-    return hideInField("", text, hashed);
+    const ids = this.#userIds.get(trial) ?? [];
+    const named = ids.reduce((rest, [id, words]) => rest.replaceAll(id, words), text);
+    return hideInField("", named, hashed);
   }
+}
+
+/** A secret must not stay the name of a field: results are named after fields, and its hash holds for only one run. */
+function isEntry(key: string): boolean {
+  return entryPattern.test(key) || maskName(key) !== key;
 }
 
 /** The entries of a map become a list in the field `*`, so that they are reduced like items. */
 function fieldsOf(object: object): [string, unknown][] {
   const all = Object.entries(object);
-  const entries = all.flatMap(([key, value]) => (entryPattern.test(key) ? { key, value } : []));
-  return entries.length === 0
-    ? all
-    : [...all.filter(([key]) => !entryPattern.test(key)), ["*", entries]];
+  const entries = all.flatMap(([key, value]) => (isEntry(key) ? { key, value } : []));
+  return entries.length === 0 ? all : [...all.filter(([key]) => !isEntry(key)), ["*", entries]];
 }
 
 /** The comparison gives these parts of a text a meaning, so a hash must not cover them. */

@@ -59,7 +59,8 @@ export function hasPositions({ f, custom }: Op): boolean {
 
 /** A response may be a map by token. A word is the name of a field, which checks may look for. */
 export function maskName(name: string, mask: Mask = stars): string {
-  return /^[a-z][A-Za-z_]{0,15}$/.test(name) ? name : hideInField("", name, mask);
+  const isToken = secretForms.has(name) && /[A-Z]/.test(name);
+  return /^[a-z][A-Za-z_]{0,15}$/.test(name) && !isToken ? name : hideInField("", name, mask);
 }
 
 /** The fields that may quote a request or a response. */

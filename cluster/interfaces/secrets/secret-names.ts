@@ -8,9 +8,9 @@ const endings = {
   field:
     "(?<!cluster[_-])token|jwt|[cx]srf|(?:api|access|private|secret)[_-]?key|authorization|cookie",
   /** Variables, headers and the keys of a configuration. */
-  setting: "token|[_-]key",
+  setting: "token|[_-](?:key|pat|psk)",
   /** Variables whose values are withheld, although many of them are harmless. */
-  doubtful: String.raw`(?:passw|secret|token|credential|licen[sc]e|webhook|(?:^|_)(?:pass|pwd?)_|(?:api|access|private)_?key).*|(?:pass|pwd?|pin|keys?|auth|salt|sig|signature|cookie)\d*`,
+  doubtful: String.raw`(?:passw|secret|token|credential|licen[sc]e|webhook|(?:^|_)(?:pass|pwd?)_|(?:^|_)(?:pat|psk|tok|creds?)(?![a-z])|(?:api|access|private)_?key).*|(?:pass|pwd?|pin|keys?|auth|salt|sig|signature|cookie)\d*`,
 };
 
 /** For patterns that find a name inside a text. */

@@ -179,7 +179,8 @@ function sendAside(
 async function logIn(sender: Sender): Promise<Completion> {
   try {
     const session = await sender.sessions?.of(sender.user, sender);
-    return { type: "ok", value: Object(session?.values["user"]).name };
+    const ids = session && sender.sessions?.idsOf(session);
+    return { type: "ok", value: Object(session?.values["user"]).name, ids };
   } catch (error) {
     return { type: "fail", error: hideSecrets((error as Error).message) };
   }

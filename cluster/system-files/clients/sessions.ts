@@ -113,6 +113,14 @@ export class Sessions {
     return numbersOf(call, this.#login.names ?? [], this.#login.accounts.length);
   }
 
+  /** Unlike a token, an id is the same in the user's next session. */
+  idsOf({ values }: Session): Record<string, string> {
+    const ids = Object.entries(values).flatMap(([name, value]) =>
+      typeof value === "string" && this.#login.ids?.includes(name) ? [[name, value]] : [],
+    );
+    return Object.fromEntries(ids);
+  }
+
   /** Undefined until the user has logged in. */
   valuesOf(user: number): Values | undefined {
     return this.#latest.get(user);

@@ -96,7 +96,7 @@ export const undecidedFile = "undecided.yaml";
 export function undecidedLines({ checks, subject }: Explored): string[] {
   const { results = [] } = explorationIn(checks) ?? {};
   const undecided = results.filter(({ outcome }) => outcome === "undecided");
-  return undecided.flatMap((one) => viewOf(one, subject).line ?? []);
+  return [...new Set(undecided.flatMap((one) => viewOf(one, subject).line ?? []))];
 }
 
 /** The checker lists results and anomalies in the same order. Interrupted starts have no results, and neither have older runs. */
