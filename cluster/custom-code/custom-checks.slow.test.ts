@@ -133,9 +133,10 @@ t.test("a stored run repeats from its copies, but only if it is trusted", async 
     t.match(stderr, /noise/);
   }
   t.match(await cli("run foreign"), {
-    code: 1,
+    code: 64,
     stderr: /these custom checks and faults:\n.*marks.mjs/,
   });
+  t.match(await cli("run foreign --trust"), { code: 1 });
 });
 
 t.test("a broken checker is unknown, and a broken model stops the run early", async (t) => {
