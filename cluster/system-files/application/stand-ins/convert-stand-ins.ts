@@ -41,7 +41,7 @@ export function convertStandIns(written: SystemConfig, context: Context): Effect
       declaredBy.set(f, (call) => template(callValues(call)));
     }
     const isUnnamed = value === undefined;
-    const isAtMostOnce = !isUnnamed && (route.atMostOnce ?? route.idempotencyHeader !== undefined);
+    const isAtMostOnce = route.atMostOnce ?? route.idempotencyHeader !== undefined;
     const mayRepeat = route.atMostOnce === false;
     const onlyReads = isUnnamed && /^(GET|HEAD|OPTIONS) /.test(route.http);
     return onlyReads ? [] : { name, standIn, isAtMostOnce, mayRepeat, isUnnamed, declaredBy };

@@ -316,11 +316,11 @@ for (const [working, delayMs, verdict] of [
     t.match(shop.check(), [{ verdict }, { verdict }]);
   });
 
-t.test("only explore gets the routes that have no rule or no value", async (t) => {
+t.test("a route without a rule or a value is counted, but is no invariant", async (t) => {
   const more = {
     log: { http: "POST /log", value: "${body.ref}", atMostOnce: false },
     ping: { http: "GET /ping" },
-    text: { http: "POST /texts", idempotencyHeader: "Key" },
+    text: { http: "POST /texts" },
   };
   const { effectRoutes, explorable } = read(t, {}, { pay: { routes: { ...routes, ...more } } });
   const { provider, send } = openProvider();
