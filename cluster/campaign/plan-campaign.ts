@@ -6,9 +6,8 @@ import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.t
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
 import type { Canary } from "../../workloads/reader/take-canaries.ts";
 import { bootLoadMsMin } from "../../workloads/search/episodes/draw-boot.ts";
-import { containersOf, hostedOf } from "../interfaces/deployment.ts";
+import { hostedOf } from "../interfaces/deployment.ts";
 import { InputError } from "../interfaces/errors.ts";
-import { findByName } from "../run/planning/find-by-name.ts";
 import { planRun, type Registries, type RunPlan } from "../run/planning/plan-run.ts";
 import type { PlanFlags } from "../run/planning/repeat-command.ts";
 import type { AnyDriver } from "../run/run-request.ts";
@@ -163,13 +162,6 @@ export function planCell(
   const { workload, source, overrides, bug, image, seed } = cell;
   const registries = registriesOf(cell, means.registries);
   const driver = driverOf(cell, means);
-  const subject = findByName("subject", workload.subject, registries.subjects);
-  const hasOwnImage = containersOf(subject) || subject.deployment.kind === "kubernetes";
-  if (hasOwnImage && means.flags.image !== undefined) {
-    throw new InputError(
-      `--image does not apply to ${subject.name}, whose system file sets its image. To test other images, list them under \`images\` in the campaign file`,
-    );
-  }
   const flags = {
     ...means.flags,
     ...overrides,

@@ -4,6 +4,7 @@ import { type CampaignRunOptions, driverOf } from "../campaign/plan-campaign.ts"
 import type { BootOptions, Driver } from "../interfaces/control.ts";
 import { hostedOf } from "../interfaces/deployment.ts";
 import { InputError } from "../interfaces/errors.ts";
+import type { Registries } from "../run/planning/plan-run.ts";
 import {
   chooseDriver,
   type DriverFlags,
@@ -89,6 +90,14 @@ export async function campaignDrivers(
 
 function cellsOf({ runs, canaries }: Campaign): Campaign["runs"] {
   return [...runs, ...canaries.flatMap((canary) => canary.runs)];
+}
+
+/** Whether the campaign tests a system whose file names its image. */
+export function hasOwnImages(campaign: Campaign, subjects: Registries["subjects"]): boolean {
+  const kinds = cellsOf(campaign).map(
+    (cell) => subjects.get(cell.workload.subject)?.deployment.kind,
+  );
+  return kinds.includes("containers") || kinds.includes("kubernetes");
 }
 
 export function systemsOnKubernetes(

@@ -19,10 +19,10 @@ model: kv
 operations: { get: { http: GET / }, put: { http: PUT / } }
 `;
 
-function read(t: Test, text: string) {
+function read(t: Test, text: string, asked: Parameters<typeof readCampaign>[2] = {}) {
   const folder = t.testdir({ "store.yaml": system });
   const named = { file: join(folder, "night.yaml"), text: `name: night\nseeds: 1..2\n${text}` };
-  return readCampaign(named, registries, {});
+  return readCampaign(named, registries, asked);
 }
 
 t.test("each system runs in each image, with the images paired for each seed", async (t) => {
@@ -53,6 +53,17 @@ images: [store:2.3, { packages: [store=2.4] }, { build: ./next }]
   t.match(second, { subject: { deployment: { images: [{ packages: ["store=2.4"] }] } } });
   t.match(second?.repeat, ` --image '{"packages":["store=2.4"]}' `);
   t.match(third, { subject: { deployment: { images: [{ build: join(t.testdirName, "next") }] } } });
+});
+
+t.test("--image replaces the images of the system file and of the campaign", async (t) => {
+  const text = "workloads: [search]\nsystems: [store.yaml]\nimages: [a, b]";
+  const { campaign, registries } = await read(t, text, { image: { build: "next" } });
+  const means = { driver: dockerDriver(), flags: {}, registries };
+  t.match(
+    campaign.runs.map((run) => planCell(run, means).subject.deployment),
+    [1, 2].map(() => ({ images: [{ build: join(process.cwd(), "next") }] })),
+  );
+  t.equal(campaign.runs.length, 2);
 });
 
 t.test(

@@ -30,7 +30,7 @@ export type ReadCampaign = {
 export async function readCampaign(
   given: NamedFile,
   builtIn: FullRegistries,
-  asked: Pick<Parameters<typeof loadCampaign>[0], "onWarning" | "overrides"> & {
+  asked: Pick<Parameters<typeof loadCampaign>[0], "onWarning" | "overrides" | "image"> & {
     shardCount?: number;
   },
 ): Promise<ReadCampaign> {

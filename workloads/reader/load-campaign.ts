@@ -17,7 +17,7 @@ import {
   setupsOf,
 } from "./expand-matrix.ts";
 import { findOtherKind } from "./file-kind.ts";
-import { imageName } from "./image.ts";
+import { type ImageConfig, imageName } from "./image.ts";
 import { convertKeep, type Keep } from "./keep.ts";
 import { loadWorkload, withOverrides } from "./load-workload.ts";
 import { unknownSystem } from "./named-system.ts";
@@ -38,6 +38,8 @@ export type CampaignContext = {
   readonly systems?: ReadonlyMap<string, { readonly file: string; readonly text: string }>;
   /** Every variant of the systems that have `variants`. The other fields describe the default variants. */
   readonly variants?: readonly SystemVariant[];
+  /** The value of `--image`, which replaces the file's `images`. */
+  readonly image?: ImageConfig | undefined;
   /** Called once for each workload setting that is valid but probably unintended. */
   readonly onWarning?: OnWarning;
 };
@@ -227,14 +229,15 @@ function* resolveSetups(entry: string, raw: RawCampaign, context: CampaignContex
 
 /** Paths in a campaign are relative to its folder, but paths in a command are relative to the working directory. */
 function imagesOf(
-  { images }: RawCampaign,
-  { file }: { readonly file: string },
+  raw: RawCampaign,
+  { file, image: given }: CampaignContext & { readonly file: string },
 ): Pick<CampaignRun, "image">[] {
+  const images = given === undefined ? raw.images : [given];
   if (images === undefined) return [{}];
   return images.map((image) => {
     const name = imageName(image);
     if (typeof image === "string") return { image: { name, source: image } };
-    const isRelative = "build" in image && !isAbsolute(image.build);
+    const isRelative = given === undefined && "build" in image && !isAbsolute(image.build);
     const source = isRelative ? { build: join(dirname(file), image.build) } : image;
     return { image: { name, source: JSON.stringify(source) } };
   });

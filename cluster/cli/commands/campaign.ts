@@ -30,11 +30,13 @@ import { machineCapacity } from "../../drivers/machine-capacity.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { loadRegistries } from "../../registry/registry.ts";
+import { readImage } from "../../run/planning/with-image.ts";
 import { readNamed } from "../../run/prepare/named-file.ts";
 import type { WithSystems } from "../../run/prepare/with-system.ts";
 import {
   campaignDrivers,
   checkDrivers,
+  hasOwnImages,
   parseJobs,
   systemsOnKubernetes,
 } from "../campaign-drivers.ts";
@@ -111,7 +113,10 @@ export function declareCampaign(command: Command): void {
       "resume the campaign in --out, skipping finished runs; without --out, resume the latest campaign with this name or start a new one",
     )
     .option("--baseline <file>", "fail only for findings that are not in this baseline file")
-    .option("--image <name>", "run the nodes in this Docker image, unmodified")
+    .option(
+      "--image <name>",
+      "run the nodes in this Docker image, unmodified; overrides the image of a system file",
+    )
     .option("--base <name>", "the Docker base image on which the nodes' image is built")
     .option("--keep-going", "never stop a default run early, not even for a new finding")
     .option(
@@ -146,16 +151,20 @@ Example:
 async function campaignCommand(
   output: Output,
   name: string,
-  flags: CampaignFlags,
+  given: CampaignFlags,
 ): Promise<number> {
   const named = await readNamed(name, "workloads/campaigns");
-  const overrides = flags.seeds === undefined ? {} : { seeds: seedsOf(flags.seeds) };
+  const overrides = given.seeds === undefined ? {} : { seeds: seedsOf(given.seeds) };
   const builtIn = await loadRegistries();
   const { campaign: whole, registries } = await readCampaign(named, builtIn, {
     onWarning: output.note,
     overrides,
-    shardCount: Number(flags.shard?.split("/")[1]) || 1,
+    image: given.image === undefined ? undefined : readImage(given.image),
+    shardCount: Number(given.shard?.split("/")[1]) || 1,
   });
+  // The runs of a system carry its image, in which built-in nodes could not run.
+  const { image: _, ...others } = given;
+  const flags: CampaignFlags = hasOwnImages(whole, registries.subjects) ? others : given;
   const campaign = shardOf(whole, flags.shard);
   const budgetMs = budgetOf(flags.budget) ?? campaign.budgetMs ?? Number.POSITIVE_INFINITY;
   const addresses = fillAddresses(campaign.addresses, process.env, output.warn);

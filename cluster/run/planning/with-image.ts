@@ -48,7 +48,7 @@ function imagesOfRoles({ ofRole, ownImages = {}, topology: compose }: ContainerP
   );
 }
 
-function readImage(text: string): ImageConfig {
+export function readImage(text: string): ImageConfig {
   if (!text.startsWith("{")) return text;
   let image: unknown;
   try {
