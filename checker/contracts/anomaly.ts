@@ -217,6 +217,10 @@ export type AnomalyDetail =
   | {
       readonly kind: "exit";
       readonly reason: string;
+      /** Names the crash independently of its run. */
+      readonly signature?: string;
+      /** The lines of the node's log that show the crash. */
+      readonly lines?: readonly string[];
       /** The node could not read its own files. */
       readonly isCorrupt: boolean;
       readonly gap?: { readonly from: number; readonly to: number };

@@ -7,6 +7,7 @@ import { countRuns } from "../../reports/campaign/count-runs.ts";
 import { campaignFindings } from "../../reports/campaign/findings/campaign-findings.ts";
 import { findingSteps } from "../../reports/campaign/findings/finding-steps.ts";
 import { syntheticCampaign } from "../../reports/testing/synthetic-campaign.ts";
+import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
 import { loadCampaign } from "../../workloads/reader/load-campaign.ts";
 import { loadRegistries } from "../registry/registry.ts";
 import type { Simulator } from "../run/run-request.ts";
@@ -35,7 +36,10 @@ const driver = {
   simulate: () => Promise.reject(new Error("a fake run cannot be replayed")),
 };
 
-type Options = Partial<CampaignRequest> & { readonly shard?: string };
+type Options = Partial<CampaignRequest> & {
+  readonly shard?: string;
+  readonly change?: (cell: Cell) => Cell;
+};
 
 /** Campaigns on a virtual clock. A run takes ten minutes, and shrinking one. Seeds 1 and 2 have different findings. */
 function campaigns(t: Test) {
@@ -64,10 +68,11 @@ function campaigns(t: Test) {
     mkdirSync(join(runDir, "shrunk"));
     return shrunk;
   };
-  const start = async (name: string, keys: string, { shard, ...options }: Options = {}) => {
+  const start = async (name: string, keys: string, { shard, change, ...options }: Options = {}) => {
     const text = `{ name: night, workloads: [tiny], ${keys} }`;
     const workloads = new Map([["tiny", tiny]]);
-    const campaign = shardOf(loadCampaign({ file: "c.yaml", text, registries, workloads }), shard);
+    const loaded = shardOf(loadCampaign({ file: "c.yaml", text, registries, workloads }), shard);
+    const campaign = change ? { ...loaded, runs: loaded.runs.map(change) } : loaded;
     const { signal } = new AbortController();
     const means = {
       ...{ driver: driver as unknown as Simulator, registries, flags: {}, jobs: 1, notes: {} },
@@ -116,6 +121,25 @@ t.test("on a real cluster, a new finding goes before further seeds by default", 
   }
   const parallel = await start("jobs/a", "seeds: 1..6, budget: 2h", { ...real, jobs: 2 });
   t.same([parallel.result.shrinks?.length, parallel.events.at(-1)?.slice(0, 3)], [2, "run"]);
+});
+
+t.test("a search, or a variant without a run, goes before shrinking", async (t) => {
+  const { start } = campaigns(t);
+  const eventsWith = async (name: string, change: (cell: Cell) => Cell) =>
+    (await start(name, "seeds: 1..3, budget: 5h", { ...real, change })).events.map((one) =>
+      one.slice(0, 8),
+    );
+  const varied = await eventsWith("varied/a", (cell) => ({
+    ...cell,
+    variant: { log: `${cell.seed % 2}` },
+  }));
+  t.same(varied, ["run 1", "run 2", "shrink 1", "shrink 2", "run 3"]);
+  const search = {} as NonNullable<Cell["workload"]["search"]>;
+  const searched = await eventsWith("search/a", (cell) => ({
+    ...cell,
+    workload: { ...cell.workload, search },
+  }));
+  t.same(searched, ["run 1", "run 2", "run 3", "shrink 1", "shrink 2"]);
 });
 
 t.test("a finding keeps its priority on resume, and loses it after an attempt", async (t) => {

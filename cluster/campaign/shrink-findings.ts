@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { groupBy, messageOf } from "porcupine-ts";
 import type { Notes, ShrunkTest } from "../../reports/campaign/campaign.ts";
 import { summaryOf } from "../../reports/campaign/campaign-summary.ts";
 import { cellKey, cellName } from "../../reports/campaign/cells.ts";
@@ -12,8 +12,10 @@ import { formatDuration } from "../../reports/wording/campaign-format.ts";
 import { plural } from "../../reports/wording/describe.ts";
 import { budgetsMs } from "../diagnose/shrink/policy.ts";
 import { hideSecrets } from "../interfaces/secrets/secrets.ts";
+import { cellNameOf } from "./campaign-records.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 import type { CampaignRecord } from "./open-record.ts";
+import { runKey } from "./resume-state.ts";
 import type { JobRequest } from "./run-job.ts";
 
 type Control = Pick<
@@ -65,7 +67,8 @@ export function shrinkPauses(request: Request, record: CampaignRecord): ShrinkPa
   let needsRest: boolean | undefined;
   const isRestDue = (): boolean => {
     const shareMs = shareLeftMs(request, record);
-    if (shareMs >= leastMs(request) && record.spentMs() >= request.budgetMs - shareMs) {
+    const isLate = shareMs >= leastMs(request) && record.spentMs() >= request.budgetMs - shareMs;
+    if (isLate && areVariantsTried(request, record)) {
       needsRest ??= pendingFindings(request, record).length > 0;
     }
     return needsRest === true;
@@ -81,10 +84,23 @@ export function shrinkPauses(request: Request, record: CampaignRecord): ShrinkPa
   };
 }
 
-/** Whether new findings may exceed the default share, which is enough in the simulator but allows few real runs. */
+/** A variant that has had no run is more likely to show a new bug than a shrunk test is to be needed. */
+function areVariantsTried({ campaign }: Request, record: CampaignRecord): boolean {
+  const varied = campaign.runs.filter(({ variant }) => variant !== undefined);
+  const done = new Set(varied.length > 0 ? record.result().runs.map(runKey) : []);
+  const alike = groupBy(varied, (cell) => JSON.stringify([cellNameOf(cell), cell.variant]));
+  return [...alike.values()].every((cells) => cells.some((cell) => done.has(runKey(cell))));
+}
+
+/**
+ * Whether new findings may exceed the default share, which is enough in the simulator but allows few real runs. A search needs its
+ * time for the bugs behind the first one.
+ */
 function hasPriority({ campaign, driver, budgetMs }: Request, record: CampaignRecord): boolean {
   const isShort = !Number.isFinite(budgetMs) && record.spentMs() < shortCampaignMs;
-  return campaign.shrink === undefined && !driver.isSimulated && !isShort;
+  const isSearch =
+    Number.isFinite(budgetMs) && campaign.runs.some(({ workload }) => workload.search);
+  return campaign.shrink === undefined && !driver.isSimulated && !isShort && !isSearch;
 }
 
 /** The findings that go before further seeds, once every cell has had a run. Without a budget, waiting costs them nothing. */
@@ -96,6 +112,7 @@ function urgentFindings(request: Request, record: CampaignRecord): Pending[] {
   if (!hasPriority(request, record) || !hasTime || isStopping) return [];
   const tried = new Set(runs.map((run) => cellKey(cellName(run))));
   if (!planned.every((cell) => tried.has(cellKey(cell)))) return [];
+  if (!areVariantsTried(request, record)) return [];
   return pendingFindings(request, record).filter(({ isNew }) => isNew);
 }
 
@@ -179,7 +196,7 @@ function pendingFindings(request: Request, record: CampaignRecord): Pending[] {
       const isDone = state !== "back" && attempts.some(({ shrunk }) => shrunk?.isMinimal);
       const isNoted = isKnown(name, notes) || isKnown(name, baseline);
       if (runs === 0 || state === "gone" || isNoted || isTried || isDone) return [];
-      if (last.run.symptoms.some(isOfTrials)) return [];
+      if (last.run.symptoms.some((one) => isOfTrials(one) || one.further)) return [];
       const isEarlier = last.base !== "";
       // A path outside runs/ comes from a damaged file. Shards would all write into the same earlier run.
       if (last.base === null || !/^runs\/\w[\w.-]*$/.test(last.run.runDir ?? "")) return [];

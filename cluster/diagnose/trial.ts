@@ -1,5 +1,5 @@
 import { symptomsOf } from "../../reports/campaign/files/digest.ts";
-import { mayBe, nameFinding } from "../../reports/campaign/findings/name-finding.ts";
+import { isAnyCrash, mayBe, nameFinding } from "../../reports/campaign/findings/name-finding.ts";
 import { lostWritesClause } from "../../reports/explanation/totals.ts";
 import type { RunResult } from "../../reports/result.ts";
 import type { Mapping } from "../../workloads/yaml/yaml-source.ts";
@@ -62,7 +62,9 @@ export function classifyTrial(
       );
     const names = namesOf(result.checks);
     const isLoss = lossesOf(original?.checks).includes(kind) && lossesOf(result.checks).length > 0;
-    const same = names.find((name) => mayBe(name, kind) || mayBe(kind, name));
+    const same = names.find(
+      (name) => mayBe(name, kind) || mayBe(kind, name) || isAnyCrash(kind, name),
+    );
     const reason = same ?? names[0] ?? result.sentence;
     return { outcome: same !== undefined || isLoss ? "same" : "other", reason, result };
   }

@@ -1,4 +1,5 @@
 import { constants } from "node:os";
+import { type CrashKind, findReport, framesIn, nameReport } from "./crash-report.ts";
 import type { NodeName } from "./node-env.ts";
 import { plainText, quotable } from "./utilities/plain-text.ts";
 
@@ -13,6 +14,8 @@ export type Exit = Partial<Ending> & {
   readonly isFatal: boolean;
   /** The last error in the program's log. */
   readonly message?: string | undefined;
+  /** The report that the program printed, or else the signal that ended it. The same crash always has the same signature. */
+  readonly crash?: { readonly kind: CrashKind; readonly signature: string } | undefined;
   /** The program panicked or aborted. */
   readonly isPanic?: boolean;
   /** The kernel killed the process because it ran out of memory. */
@@ -29,7 +32,7 @@ export type Exit = Partial<Ending> & {
 
 /** An exit of a node's process or container. */
 export type ProcessExit = Exit & {
-  /** The last 20 log lines, oldest first, and the start of an error that fills them. For a Go crash or data race, the first 40 lines of its report. */
+  /** The last 20 log lines, oldest first, and the start of an error that fills them. For a long crash report, its first 40 lines. */
   readonly lastLines: readonly string[];
 };
 
@@ -47,6 +50,7 @@ const linesMax = 20;
 const crashLinesMax = 40;
 const lineCharsMax = 500;
 
+const crashSignal = /SIG(?:SEGV|ABRT|BUS|ILL|FPE|TRAP)$/;
 const fatalLine = /(?:^|\s)fatal: (?<message>.*)$/;
 const errorLine =
   /^(?:[A-Za-z]*(?:Error|Exception)\b|panic: |fatal error: |FATAL ERROR: |WARNING: DATA RACE).*/;
@@ -72,40 +76,65 @@ export function processExit({
   readonly log: string;
 }): ProcessExit {
   const { code, signal } = ending;
-  const lastLines = lastLinesOfLog(log, code);
-  const last = lastLines.at(-1) ?? "";
+  const lines = linesOf(log);
+  const tail = tailOf(lines, code);
+  const last = tail.at(-1) ?? "";
   const fatal = fatalLine.exec(last)?.groups?.["message"];
   const logged = code === goFatal.code ? goFatal.line.exec(last)?.groups?.["message"] : undefined;
-  const message = fatal ?? logged ?? lastLines.findLast((line) => errorLine.test(line));
+  const message = fatal ?? logged ?? tail.findLast((line) => errorLine.test(line));
+  const report = code === 0 || (fatal ?? logged) ? undefined : findReport(lines);
+  const crash = report
+    ? { kind: report.kind, signature: nameReport(lines, report.kind, report.at) }
+    : undefined;
+  const isAbove = report !== undefined && !tail.includes(lines[report.at] ?? "");
+  const cause = message ?? crash?.signature;
   const status = signal === null ? `exit status ${code}` : `killed by ${signal}`;
   const how = isOutOfMemory ? "killed by the kernel, out of memory" : status;
   return {
     node,
-    reason: message === undefined || isOutOfMemory ? how : `${message} (${how})`,
+    reason: cause === undefined || isOutOfMemory ? how : `${cause} (${how})`,
     atNs,
     isFatal: fatal !== undefined,
     ...ending,
     message,
     isPanic: isPanic(ending, log),
+    crash: crash ?? (crashSignal.test(status) ? { kind: "signal", signature: status } : undefined),
     isOutOfMemory,
-    lastLines,
+    lastLines: isAbove ? lines.slice(report.at, report.at + crashLinesMax) : tail,
   };
 }
 
+/** Whether the program hit a bug. With any other exit, it may have refused to run. */
+export function hitBug({ crash, signal }: Exit): boolean {
+  return /panic|assertion|signal/.test(crash?.kind ?? "") || crashSignal.test(signal ?? "");
+}
+
+/** Whether a process that was killed had begun to crash. Without a stack trace, it may have survived what it logged. */
+export function wasCrashing(exit: ProcessExit): boolean {
+  return hitBug(exit) && framesIn(exit.lastLines).length > 0 && !rustPanic.line.test(exit.reason);
+}
+
 function isPanic({ code, signal }: Ending, log: string): boolean {
-  if (signal !== null) return /^SIG(?:SEGV|ABRT|BUS|ILL|FPE|TRAP)$/.test(signal);
+  if (signal !== null) return crashSignal.test(signal);
   const report = code === rustPanic.code ? rustPanic.line : goCrashLines.get(code);
   return plainText(log)
     .split("\n")
     .some((line) => report?.test(line));
 }
 
-/** Returns the last lines of the log, or the first lines of a Go crash report, whose stacks can be long. */
-export function lastLinesOfLog(log: string, code: number | null = null): readonly string[] {
-  const lines = quotable(log)
+export function lastLinesOfLog(log: string): readonly string[] {
+  return tailOf(linesOf(log), null);
+}
+
+function linesOf(log: string): string[] {
+  return quotable(log)
     .split("\n")
     .map((line) => line.trimEnd().replaceAll("\t", "  ").slice(0, lineCharsMax))
     .filter((line) => line !== "");
+}
+
+/** Returns the last lines of the log, or the first lines of a Go crash report, whose stacks can be long. */
+function tailOf(lines: readonly string[], code: number | null): readonly string[] {
   const crash = lines.findLastIndex((line) => goCrashLines.get(code)?.test(line));
   if (crash >= 0) return lines.slice(crash, crash + crashLinesMax);
   const tail = lines.slice(-linesMax);

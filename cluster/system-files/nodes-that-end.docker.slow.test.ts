@@ -14,7 +14,13 @@ const endsAfter = Number(process.env.ENDS_AFTER);
 const file = "/keys.json";
 let keys = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
 let requests = 0;
-const end = () => { console.log("out of ideas, " + process.env.STORE_TOKEN); process.exit(3); };
+const end = () => {
+  const { ASSERTS, STORE_TOKEN } = process.env;
+  const what = existsSync("/crashed") ? "isRepaired" : "hasIdeas";
+  writeFileSync("/crashed", "");
+  console.log((ASSERTS === "yes" ? "Assertion failed: " + what : "out of ideas") + ", " + STORE_TOKEN);
+  process.exit(3);
+};
 if (endsAfter === 0) end();
 createServer(async (request, response) => {
   let body = "";
@@ -51,14 +57,14 @@ const token = "brazen-otter-4711";
 async function run(
   t: Test,
   endsAfter: number,
-  more = "",
+  { more = "", asserts = "no" } = {},
 ): Promise<CliEnd & { readonly result: () => string }> {
   const system = `system: tiny
 image: { packages: [etcd-server] }
 nodes: 1
 port: 8080
 command: node /store.cjs
-env: { ENDS_AFTER: ${endsAfter}, STORE_TOKEN: ${token} }
+env: { ENDS_AFTER: ${endsAfter}, STORE_TOKEN: ${token}, ASSERTS: "${asserts}" }
 files: { /store.cjs: ./store.cjs }
 model: versioned-kv
 ${more}${etagOperations}`;
@@ -93,8 +99,24 @@ t.test("nodes of a system that crash", await requireDocker(), async (t) => {
     t.match(stdout, /n1 crashed: exit status 3/);
   });
 
+  await t.test("a crashed node is restarted, until it has crashed three times", async (t) => {
+    const { code, stdout, stderr } = await run(t, 25, { asserts: "yes" });
+    t.equal(code, 1, stderr);
+    t.match(
+      stdout,
+      /Distinct crashes\s+Assertion failed: hasIdeas.*\s+Assertion failed: isRepaired/,
+    );
+    t.match(stderr, "the cluster is lost, because n1 kept crashing");
+  });
+
+  await t.test("a failed assertion at the first start is a finding", async (t) => {
+    const { code, stdout, stderr } = await run(t, 0, { asserts: "yes" });
+    t.equal(code, 1, stderr);
+    t.match(stdout, "n1 crashed during startup: Assertion failed: hasIdeas");
+  });
+
   await t.test("with `restart: always`, a crashed node is restarted and counted", async (t) => {
-    const { code, stderr, result } = await run(t, 150, "restart: always\n");
+    const { code, stderr, result } = await run(t, 150, { more: "restart: always\n" });
     t.equal(code, 0, stderr);
     t.match(JSON.parse(result()).provenance, {
       "ended by themselves, started again": /^n1 \d+ times$/,

@@ -80,6 +80,8 @@ export class Injector {
   readonly startedNs: number;
   healedNs = 0;
   isGivenUp = false;
+  /** See `Nemesis.giveUpOn`. */
+  lost: readonly string[] = [];
   readonly #options: NemesisOptions;
   readonly #sharedControl: SharedControl;
   /** The instances under which no service is owed, whatever the quorums. */
@@ -134,6 +136,7 @@ export class Injector {
 
   /** A start that fails shows in the checks of the node's service. */
   startAgain(node: string): void {
+    if (this.#options.roster?.outside.has(node)) return;
     this.#sharedControl.forInstance("exits").start(node, () => undefined);
   }
 
@@ -294,7 +297,8 @@ export class Injector {
       // Further damage gives a node another chance to start, and the evidence should show whether it did.
       gone: () => {
         const gone = instance.effect.damaged ? new Set<string>() : this.active.goneBut(id);
-        return roster ? new Set([...gone, ...roster.outsideOf(instance)]) : gone;
+        const others = [...this.lost, ...(roster?.outsideOf(instance) ?? [])];
+        return others.length > 0 ? new Set([...gone, ...others]) : gone;
       },
     };
   }

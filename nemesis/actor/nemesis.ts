@@ -145,9 +145,14 @@ export class Nemesis {
     this.#stopAll([this.#whole], () => confirm(begin));
   }
 
-  /** Starts a node that has exited, unless a fault keeps it down. */
+  /** Starts a node that has exited, unless a fault keeps it down or it is outside the cluster. */
   startAgain(node: string): void {
     this.#injector.startAgain(node);
+  }
+
+  /** No heal waits for these nodes any more, because crashes keep them from becoming ready. */
+  giveUpOn(nodes: readonly string[]): void {
+    this.#injector.lost = nodes;
   }
 
   /** Stops retrying failed heals. Call it when the nodes have become unreachable. */

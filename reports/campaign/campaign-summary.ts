@@ -99,7 +99,7 @@ export function cleanRuns({ counts, shortened = 0 }: CampaignSummary["cells"][nu
 
 function occurrencesOf(runs: readonly CampaignRun[]): Occurrence[] {
   const alike = new Map<string, Occurrence>();
-  // Each cause that an exploration found counts as if a run of its own had found it.
+  // Each further cause that a run found counts as if a run of its own had found it.
   const causes = runs
     .filter((run) => outcomeOf(run) === "invalid")
     .flatMap((run) =>

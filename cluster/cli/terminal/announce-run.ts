@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { symptomsOf } from "../../../reports/campaign/files/digest.ts";
 import { claimsOf } from "../../../reports/claims/claims-of.ts";
 import { type ClaimLine, wordClaims } from "../../../reports/claims/word-claims.ts";
 import { endOf, fromNode } from "../../../reports/explanation/anomaly-analysis.ts";
@@ -20,6 +21,7 @@ import {
   aboutLoggedError,
   type LoggedError,
 } from "../../../reports/explanation/nodes/logged-error.ts";
+import { isOfExits } from "../../../reports/explanation/nodes/node-checks.ts";
 import { worstCheck } from "../../../reports/explanation/ranking.ts";
 import { describeEmptied } from "../../../reports/explanation/run-sentence.ts";
 import { keysClause, totalsAside } from "../../../reports/explanation/totals.ts";
@@ -80,6 +82,9 @@ export async function announceRun(
   for (const { node, lines } of lastWords(checks).slice(0, 1)) {
     output.say([`\n  Last log lines of ${node}`, ...lines].join("\n    "));
   }
+  const crashes = symptomsOf(result).flatMap((one) => (isOfExits(one) && one.rule) || []);
+  if (crashes.length > 1)
+    output.say(["\n  Distinct crashes", ...crashes.map(printable)].join("\n    "));
   const settings = visiblePath(join(runDir, "workload.yaml"));
   const held = result.verdict === "invalid" ? "" : `: ${tally}`;
   const share = testedShare(checks);

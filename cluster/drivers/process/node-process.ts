@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { closeSync, fstatSync, openSync, readSync, statSync } from "node:fs";
 import { readFile, statfs } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { execa } from "execa";
@@ -48,6 +48,7 @@ export function createNodeProcess({
   async function start(): Promise<void> {
     if (current !== null) return;
     const unfollow = watchOutput && followFile(files.log, watchOutput(node));
+    const readLog = readerFromNow(files.log);
     const child = spawnNode(program, files.log);
     const { pid } = child;
     if (pid === undefined) {
@@ -65,8 +66,7 @@ export function createNodeProcess({
       onChange();
       if (incarnation.isKilled) return;
       const atNs = Number(process.hrtime.bigint()) - originNs;
-      const log = String(await readTail(files.log, 10_000).catch(String));
-      const exit = processExit({ node, atNs, ending: { code, signal }, log });
+      const exit = processExit({ node, atNs, ending: { code, signal }, log: await readLog() });
       onExit(await withDisk(exit, launch.folder));
     });
     // Writing to a node that has exited fails. Its exit is reported instead.
@@ -129,6 +129,14 @@ export function createNodeProcess({
     },
     read: (file, bytesMax) => readTail(files[file], bytesMax),
   };
+}
+
+/** Returns a function that reads what the log has gained, so that no crash gets the name of an earlier one. */
+function readerFromNow(log: string): () => Promise<string> {
+  const size = (): number => statSync(log, { throwIfNoEntry: false })?.size ?? 0;
+  // `readTail` skips the first line, so start at the newline before.
+  const from = size() - 1;
+  return () => readTail(log, Math.min(size() - from, 2 ** 20)).then(String, String);
 }
 
 /** A process that cannot write its output also cannot say so. */

@@ -15,7 +15,7 @@ import { openJournalFile } from "./saved/journal-file.ts";
 import { finishMasking, requireMasking } from "./saved/masked-history.ts";
 import { type ClientsAndNemesis, createClientsAndNemesis } from "./stages/clients-and-nemesis.ts";
 import type { Extension } from "./stages/extend-load.ts";
-import { readLoad, runUntilEnd, type Session } from "./stages/run-until-end.ts";
+import { prefixCheck, readLoad, runUntilEnd, type Session } from "./stages/run-until-end.ts";
 import { stopOnAnomaly, watchJournal } from "./watch/live-check.ts";
 import { takeExits } from "./watch/watch-exits.ts";
 import { watchHost } from "./watch/watch-host.ts";
@@ -35,7 +35,7 @@ export async function recordRealLoad(options: LoadOptions, boots: Boots): Promis
   if (request.subject.source !== null || knowsSecrets()) requireMasking(request.runDir);
   const journal = openJournalFile(join(request.runDir, "history.jsonl"), header);
   const stopper = stopOnAnomaly(request, options.env.clock, () => actors.nemesis);
-  const live = watchJournal({ workload: request.workload, journal, onAnomaly: stopper.onAnomaly });
+  const live = watchJournal({ ...request, ...stopper, journal, checkPrefix: prefixCheck(options) });
   const responses = new RecentResponses();
   const actors: ClientsAndNemesis = createClientsAndNemesis({
     context: request,

@@ -4,10 +4,11 @@ import { ClusterError } from "../../interfaces/errors.ts";
 import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
 import { type DriverResult, headerOf, type RunRequest } from "../run-request.ts";
 import { startsAgain } from "../verdict/checks/node-exits.ts";
-import type { ClassifiedExit } from "../verdict/exits/classify-exit.ts";
+import { type ClassifiedExit, classifyExit } from "../verdict/exits/classify-exit.ts";
 import { type Boot, Boots } from "./boots.ts";
 import { emptyLoad, recordRealLoad } from "./record-real-load.ts";
 import { countFromLoad } from "./saved/count-from-load.ts";
+import { crashBehind } from "./stages/ended-early.ts";
 
 /** Boots the cluster, runs the load and collects the logs. After an error, it also ends the cluster. Otherwise `release` does. */
 export async function withCluster(request: RunRequest, driver: Driver): Promise<DriverResult> {
@@ -58,6 +59,8 @@ async function start(
     boot = await boots.boot();
     return { ...boot, exits: await boots.prepare(boot) };
   } catch (error) {
+    const crash = request.terms.topology.application ? undefined : crashBehind(error);
+    if (boot && crash) return { ...boot, exits: [classifyExit(crash)] };
     // The boot of a local application ends before its first call.
     const hasCalled = boot !== undefined || request.subject.deployment.kind !== "local";
     const isSuspect = hasCalled && request.needs.has("named-calls");

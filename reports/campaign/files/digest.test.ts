@@ -1,9 +1,11 @@
+import type { Anomaly } from "porcupine-ts";
 import t from "tap";
 import type { CheckerResult } from "../../result.ts";
 import { syntheticCampaign } from "../../testing/synthetic-campaign.ts";
 import { syntheticRun } from "../../testing/synthetic-run.ts";
 import type { CampaignRun } from "../campaign.ts";
 import { findingsIn } from "../cells.ts";
+import { listFindings } from "../findings/list-findings.ts";
 import { mayBe } from "../findings/name-finding.ts";
 import { isKnownRun } from "../findings/notes.ts";
 import { createFigureReader } from "../history-figures.ts";
@@ -49,4 +51,45 @@ t.test("a known anomaly does not hide another kind in the same check", async (t)
   const baseline = { [findingsIn(failing("lost-call"))[0] ?? ""]: "ticket 1" };
   t.equal(isKnownRun(failing("lost-call", "lost-call"), baseline), true);
   t.equal(isKnownRun(failing("lost-call", "duplicate"), baseline), false);
+});
+
+t.test("a campaign lists each crash and each plain anomaly of one run", async (t) => {
+  const usual = { verdict: "invalid", summary: "", tookMs: 0 } as const;
+  const crash = (node: string, signature: string): Anomaly => ({
+    kind: "gave-up",
+    related: [],
+    observed: `${node} crashed`,
+    detail: { kind: "exit", reason: "", isCorrupt: false, signature },
+  });
+  const classes = ["lost-write", "write-skew", "incompatible-order", "dirty-read"] as const;
+  const checks: CheckerResult[] = [
+    {
+      ...usual,
+      checker: "transactions",
+      class: "lost-write",
+      anomalies: classes.map((own) => ({ kind: "custom", class: own, related: [], operation: 1 })),
+    },
+    {
+      ...usual,
+      checker: "exits",
+      anomalies: [crash("n1", "a"), crash("n2", "a"), crash("n2", "b")],
+    },
+  ];
+  const listed = (bug: string | null): string[] => {
+    const figures = createFigureReader().figures();
+    const digest = digestOf({ result: { ...result, bug, checks }, figures, turns: {} });
+    const run = { ...campaign.runs[0], subject: "kv", bug: null, verdict: "invalid", digest };
+    return listFindings({ ...campaign, runs: [run as CampaignRun] }, []).new.map(
+      ({ name }) => name,
+    );
+  };
+
+  t.same(listed(null), [
+    "kv, lost write",
+    "kv, incompatible orders",
+    "kv, dirty read",
+    "kv, node crash (exits), a",
+    "kv, node crash (exits), b",
+  ]);
+  t.same(listed("M1"), ["kv, lost write"], "a planted bug is one finding");
 });

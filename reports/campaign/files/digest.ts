@@ -1,10 +1,9 @@
 import { createHash } from "node:crypto";
-import type { Verdict } from "porcupine-ts";
-import type { AnomalyClass } from "../../explanation/anomaly-classes.ts";
+import type { Anomaly, Verdict } from "porcupine-ts";
+import { type AnomalyClass, classNamed } from "../../explanation/anomaly-classes.ts";
 import { classByChecker } from "../../explanation/by-checker/explain-by-checker.ts";
 import { trialStats } from "../../explanation/by-checker/trial-view.ts";
 import { classOf, leadingAnomaly, worstClass } from "../../explanation/classify.ts";
-import { loggedErrorOf } from "../../explanation/nodes/logged-error.ts";
 import { invariantOf } from "../../explanation/raft/broken-invariant.ts";
 import { namingCheck, worstAnomaly, worstCheck } from "../../explanation/ranking.ts";
 import { groupBy } from "../../group-by.ts";
@@ -13,7 +12,7 @@ import { checkName, phaseOf } from "../../wording/check-name.ts";
 import { printable } from "../../wording/describe.ts";
 import { type CoverageCount, coverageOf, type RoleTurns } from "../coverage.ts";
 import type { EventCoverage } from "../event-coverage.ts";
-import { type Symptom, withoutAnomaly } from "../findings/name-finding.ts";
+import { hasOwnCause, type Symptom, withoutAnomaly } from "../findings/name-finding.ts";
 import type { HistoryFigures } from "../history-figures.ts";
 
 /** The summary of a run that multi-run pages use without reading its folder. */
@@ -71,7 +70,7 @@ export function digestOf(of: {
   const { result, figures, turns } = of;
   const [leading, worst] = [worstCheck(result.checks), worstClass(result.checks)];
   const key = leading && worstAnomaly(leading)?.key;
-  const symptoms = symptomsOf(result);
+  const symptoms = withFurtherCauses(result, symptomsOf(result));
   const assertions = result.checks.flatMap((check) => check.assertions ?? []);
   const { stoppedEarly } = result.exercised ?? {};
   return {
@@ -120,10 +119,8 @@ export function symptomsOf({ checks }: Pick<RunResult, "checks">): Symptom[] {
         : [],
     );
     if (ofPairs.length > 0) return ofPairs;
-    // Each logged error and each assertion is a finding of its own.
-    const rules = check.anomalies.flatMap((one) =>
-      one.detail?.kind === "assertion" ? one.detail.message : (loggedErrorOf(one)?.signature ?? []),
-    );
+    // Each logged error, assertion and crash is a finding of its own.
+    const rules = [...new Set(check.anomalies.flatMap((one) => ruleOf(one) ?? []))];
     if (rules.length > 0) return rules.map((rule) => ({ checker, class: found, rule }));
     // A baseline that lists the first anomaly must not hide another kind. `found` is only the more exact class of the first.
     const all = check.anomalies.map((one): Symptom => {
@@ -136,6 +133,27 @@ export function symptomsOf({ checks }: Pick<RunResult, "checks">): Symptom[] {
       };
     });
     return groupBy(all, (one) => `${one.class} ${one.rule}`).map(([first]) => first);
+  });
+}
+
+function ruleOf({ detail }: Anomaly): string | undefined {
+  if (detail?.kind === "assertion") return detail.message;
+  return detail?.kind === "log" || detail?.kind === "exit" ? detail.signature : undefined;
+}
+
+/** One bug must hide no other, so a symptom that may have a cause of its own counts as if another run had found it. */
+function withFurtherCauses({ checks, bug }: RunResult, symptoms: readonly Symptom[]): Symptom[] {
+  return symptoms.map((one) => {
+    // A planted bug is one cause.
+    if (bug !== null || !hasOwnCause(one, symptoms)) return one;
+    const check = checks.find(
+      ({ checker, verdict }) => checker === one.checker && verdict === "invalid",
+    );
+    const isIt = (anomaly: Anomaly): boolean =>
+      one.rule === null ? classByChecker(anomaly) === one.class : ruleOf(anomaly) === one.rule;
+    const { reason, observed = reason ?? check?.summary } = check?.anomalies.find(isIt) ?? {};
+    const text = `${classNamed(one.class).title}: ${observed}`;
+    return { ...one, further: printable(text).slice(0, summaryCharactersMax) };
   });
 }
 

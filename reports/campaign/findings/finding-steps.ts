@@ -18,7 +18,7 @@ export function findingSteps(
   { launcher, folder }: CampaignPlace,
 ): NextStep[] {
   const { base, run } = finding.last;
-  // These commands would diagnose the worst finding of the exploration instead.
+  // These commands would diagnose the leading finding of the run instead.
   if (run.symptoms[0]?.further) return [];
   const shrunk = shrunkPath(finding, folder);
   const runDir = shrunk ?? pathOf(folder, base, run.runDir);

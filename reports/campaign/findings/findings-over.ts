@@ -252,7 +252,9 @@ function withAppearances(
     cells[key] = { seen, without: without + since + (valid.get(key) ?? 0), since: 0 };
   }
   const [first] = appearances;
-  const telling = appearances.find(({ others }) => others !== null) ?? first;
+  const own = appearances.filter(({ others }) => others !== null);
+  // `repro` and `shrink` work on the leading finding of a run.
+  const telling = own.find(({ sighting }) => !sighting.symptoms[0]?.further) ?? own[0] ?? first;
   const last = seenAt(night, telling.sighting);
   const counts = { nights: before.nights + 1, runs: before.runs + ownRuns, runsNow: ownRuns };
   return { ...before, ...counts, last, classes, beside, cells, goneSince: null };

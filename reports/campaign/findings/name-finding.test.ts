@@ -139,3 +139,18 @@ t.test("a finding keeps its name and its note when its symptom varies", async (t
     t.same(parse(formatFindings(result, earlier)), { [name]: note, "kv, exits": "elsewhere" });
   }
 });
+
+t.test("each crash needs its own entry, unless the entry has no signature", async (t) => {
+  const [first, second] = ["kv, node crash (exits), panic: a", "kv, node crash (exits), panic: b"];
+  const [atRestart] = nameFinding("kv", [symptom("restarts", "failed-restart", "panic: a")]);
+
+  t.equal(atRestart, "kv, failed restart, panic: a");
+  t.same(
+    [first, atRestart, second].map((name) => isKnown(name, { [first]: "" })),
+    [true, true, false],
+  );
+  t.ok(isKnown(second, { "kv, node crash (exits)": "" }));
+  t.ok(isKnown(second, { "kv, exits": "" }));
+  t.ok(isKnown(atRestart, { "kv, failed restart": "" }));
+  t.notOk(isKnown(first, { "kv, failed restart": "" }));
+});

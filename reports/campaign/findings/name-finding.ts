@@ -8,9 +8,9 @@ export type Symptom = {
   readonly checker: string;
   /** The class of that anomaly on the run's page. */
   readonly class: AnomalyClass;
-  /** The violated invariant, the message of an assertion, the signature of a logged error, a pair of writes, the phase of the check, or null. */
+  /** The violated invariant, the message of an assertion, the signature of a logged error or a crash, a pair of writes, the phase of the check, or null. */
   readonly rule: string | null;
-  /** Describes a further cause that an exploration found. The summary of the run has only the worst. */
+  /** Describes a further cause that the run found. The summary of the run has only the worst. */
   readonly further?: string;
 };
 
@@ -83,6 +83,17 @@ const mixedUpWrites: readonly AnomalyClass[] = [
   "gave-up",
 ];
 
+/** A campaign lists these apart, although a baseline entry for any of `mixedUpWrites` covers them. */
+const listedApart: readonly AnomalyClass[] = ["dirty-read", "incompatible-order"];
+/** A bug in the data breaks many orders of transactions in passing. Only these anomalies say what happened to the data. */
+const plainAnomalies: readonly AnomalyClass[] = [
+  ...listedApart,
+  "stale-read",
+  "lost-write",
+  "duplicate",
+  "phantom",
+];
+
 /** A class that neither table lists is a finding of its own, so a new class needs no entry here. */
 function shapeOf(found: AnomalyClass): string {
   return shapes[found] ?? (mixedUpWrites.includes(found) ? "lost or mixed-up writes" : found);
@@ -113,7 +124,35 @@ export function nameFinding(tested: string, symptoms: readonly Symptom[]): strin
 export function findingId(name: string): string {
   const [tested, anomaly = "", ...details] = name.split(", ");
   const checker = kinds.find((kind) => anomaly.endsWith(` (${kind})`));
-  return [tested, checker ?? idsByTitle.get(anomaly) ?? anomaly, ...details].join(", ");
+  // A crash is the same finding at a restart as at any other time.
+  const isCrash = anomaly === titleOf("failed-restart") && details.length > 0;
+  const isApart = listedApart.some((found) => titleOf(found) === anomaly);
+  const id = isCrash ? "exits" : (checker ?? idsByTitle.get(anomaly) ?? anomaly);
+  return [tested, isApart ? `${id} (${anomaly})` : id, ...details].join(", ");
+}
+
+/** Whether a baseline's entry accepts a finding. */
+export function covers(entry: string, name: string): boolean {
+  const groupOf = (one: string): string =>
+    findingId(one).replace(/(?<=mixed-up writes) \(.*?\)/, "");
+  return mayBe(groupOf(name), groupOf(entry)) || isAnyCrash(entry, name);
+}
+
+/** Whether `name` is a crash, and `general` is the name that it has without its signature. */
+export function isAnyCrash(general: string, name: string): boolean {
+  const [tested, anomaly] = name.split(", ");
+  const isCrash = findingId(name).startsWith(`${tested}, exits, `);
+  return isCrash && findingId(general) === findingId(`${tested}, ${anomaly}`);
+}
+
+/** Whether a symptom may have another cause than the leading one of its run. */
+export function hasOwnCause(one: Symptom, all: readonly Symptom[]): boolean {
+  const leading = leadingSymptom(all) ?? one;
+  if (one === leading || isOfTrials(leading)) return false;
+  if (findingId(`, ${describe(one)}`) === findingId(`, ${describe(leading)}`)) return false;
+  if (!isOfExits(one)) return plainAnomalies.includes(one.class);
+  // A logged error is usually the report of the first crash.
+  return one.rule !== null && !(isOfOutput(leading) && one === all.find(isOfExits));
 }
 
 /** The first name of each finding. */
@@ -151,8 +190,9 @@ function rankOf(symptom: Symptom): number {
   return kinds.indexOf(kindOf(symptom));
 }
 
-function kindOf({ checker, class: found }: Symptom): Kind {
+function kindOf({ checker, class: found, rule }: Symptom): Kind {
   if (found === "broken-invariant") return "broken invariant";
+  if (rule !== null && isOfExits({ checker })) return "exits";
   return kinds.find((kind) => kind === checker) ?? "contradiction between clients";
 }
 
@@ -165,6 +205,7 @@ function describe(symptom: Symptom): string {
   // Without the quotes, "a" would be a less specific form of "a, b".
   if (kind === "assertions") return withDetail(title, `"${printable(symptom.rule ?? "")}"`);
   if (kind === "contradiction between clients") return title;
+  if (symptom.class === "failed-restart") return withDetail(title, symptom.rule ?? "");
   // Several checkers report liveness failures, and each is a separate finding.
   return withDetail(kind === "broken invariant" ? title : `${title} (${kind})`, symptom.rule ?? "");
 }

@@ -13,8 +13,9 @@ export function lastWords(checks: readonly CheckerResult[]): LastWords[] {
     .map(([node, lines]) => ({ node, lines: Array.isArray(lines) ? lines.map(String) : [] }));
 }
 
-/** The lines that belong to an anomaly. Only the lines of each node's first exit are kept. */
+/** The lines that belong to an anomaly. Older results have only the lines of each node's first exit. */
 export function lastWordsOf(check: CheckerResult, anomaly: Anomaly): readonly string[] {
+  if (anomaly.detail?.kind === "exit" && anomaly.detail.lines) return anomaly.detail.lines;
   const node = anomaly.nodes?.[0];
   if (check.anomalies.find(({ nodes }) => nodes?.[0] === node) !== anomaly) return [];
   return lastWords([check]).find((words) => words.node === node)?.lines ?? [];

@@ -6,6 +6,8 @@ import type { Engine } from "./engine.ts";
 type LogOptions = {
   /** How many of the last lines to read. Default: all. */
   readonly tail?: number;
+  /** Leaves out the lines before this wall-clock time, in seconds. */
+  readonly since?: number;
   /** If present, each line starts with the seconds from this wall-clock time until the engine received the line. */
   readonly originMs?: number | undefined;
 };

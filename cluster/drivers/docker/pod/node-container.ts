@@ -4,7 +4,13 @@ import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
 import type { ClockSetting } from "../../../interfaces/control.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
-import { endingOf, type ProcessExit, processExit } from "../../../interfaces/exits.ts";
+import {
+  endingOf,
+  hitBug,
+  type ProcessExit,
+  processExit,
+  wasCrashing,
+} from "../../../interfaces/exits.ts";
 import { type NodeFile, nodeFiles } from "../../../interfaces/node-launch.ts";
 import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { podFiles } from "../../agent/agent-protocol.ts";
@@ -28,11 +34,16 @@ const readWithinMs = scaled(120_000);
 const restartPauseMs = 500;
 /** A process may notice a fault only after its heal. A later exit is a finding again. */
 const exitGraceMs = 10_000;
+/** A node outside its cluster may exit, but a crash is still a bug. */
+const outside = "outside";
 
 /** One execution of a node's process, from start to exit. */
 type Life = {
   readonly startedMs: number;
-  isEndExpected: boolean;
+  /** The wall-clock time before which the container's log is that of earlier processes. */
+  sinceMs: number;
+  /** How Whitewater is ending the process. */
+  end?: "kill" | "stop";
   /** Until then, a fault gives the process a reason to exit. */
   mayExitUntilMs: number;
   hasCrashed?: boolean;
@@ -41,7 +52,7 @@ type Life = {
 
 export type NodeContainer = RealNode & {
   /**
-   * While a cause such as `full disk` is allowed, an exit is not reported. That also holds for 10 s afterwards, unless the node
+   * While a cause such as `full disk` is allowed, an exit is not reported, except a crash of a node that is `outside`. That also holds for 10 s afterwards, unless the node
    * restarts or `hasGrace` is false. That is the default under a restart policy, because nothing else would restart the service.
    */
   allowExit(cause: string, isAllowed: boolean, hasGrace?: boolean): void;
@@ -71,7 +82,7 @@ export function createNodeContainer(
 
   async function watch(watched: Life, restarts: Restarts): Promise<void> {
     const ended = await untilExit(pod, watched, left.signal);
-    if (ended === null) return;
+    if (ended === null || (exitCauses.has(outside) && !ended.lost && !hitBug(ended))) return;
     const { status, ...exit } = ended;
     const ranMs = performance.now() - watched.startedMs;
     const next =
@@ -94,7 +105,7 @@ export function createNodeContainer(
 
   async function stop({ isGraceful }: { readonly isGraceful: boolean }): Promise<void> {
     if (life === null) return;
-    life.isEndExpected = true;
+    life.end = isGraceful ? "stop" : "kill";
     if (isGraceful) await askToStop(pod, life.ended);
     pid = null;
     const call = pod.container.kill({ signal: "SIGKILL" });
@@ -112,15 +123,15 @@ export function createNodeContainer(
       unfollow?.();
       unfollow = await followContainer(container, watchOutput(pod.node));
     }
-    const call = container.start();
+    const [calledMs, call] = [Date.now(), container.start()];
     const isNew = await reach(pod, { aim: (state) => state.Running, what: "started", call });
     if (isNew) {
-      life = newLife(exitCauses);
+      life = newLife(exitCauses, calledMs);
       life.ended = watch(life, restarts);
       onStart(pod.node);
     }
     await clock.afterStart();
-    pid = await findPid(pod);
+    pid = await findPid(pod, life);
   }
 
   return {
@@ -153,10 +164,10 @@ function notRestarted(exit: ProcessExit, { message }: Error): ProcessExit {
   return { ...exit, lost: "node", reason: `${exit.reason}. It could not be restarted: ${message}` };
 }
 
-function newLife(exitCauses: ReadonlySet<string>): Life {
+function newLife(exitCauses: ReadonlySet<string>, sinceMs: number): Life {
   return {
     startedMs: performance.now(),
-    isEndExpected: false,
+    sinceMs,
     mayExitUntilMs: exitDeadline(exitCauses, 0),
     ended: Promise.resolve(),
   };
@@ -167,7 +178,8 @@ export function exitDeadline(
   untilMs: number,
   nowMs: number = performance.now(),
 ): number {
-  return causes.size > 0 ? Number.POSITIVE_INFINITY : Math.min(untilMs, nowMs + exitGraceMs);
+  const hasCause = [...causes].some((cause) => cause !== outside);
+  return hasCause ? Number.POSITIVE_INFINITY : Math.min(untilMs, nowMs + exitGraceMs);
 }
 
 /** Sends the stop signal, and waits for `ended` during the grace period. A container's first process ignores a signal that it does not handle. */
@@ -209,9 +221,11 @@ async function readNodeFile(pod: Pod, file: NodeFile, bytesMax: number): Promise
 }
 
 /** The pid that the engine reports, if that process exists on this machine and belongs to the container. */
-async function findPid({ container }: Pod): Promise<number | null> {
+async function findPid({ container }: Pod, life: Life | null): Promise<number | null> {
   try {
-    const { Pid } = (await container.inspect()).State;
+    const { Pid, StartedAt } = (await container.inspect()).State;
+    // The clock of an engine in a virtual machine may be behind.
+    if (life) life.sinceMs = Math.min(life.sinceMs, Date.parse(StartedAt));
     const cgroup = await readFile(`/proc/${Pid}/cgroup`, "utf8");
     return cgroup.includes(container.id) ? Pid : null;
   } catch {
@@ -251,7 +265,9 @@ async function reach(
 }
 
 /** A crash prints its cause before the stack traces of all threads. */
-const linesRead = 2000;
+const linesRead = 10_000;
+/** How long a process may need to print its crash report. */
+const reportMs = 3000;
 
 /** Waits until a node's process exits, and returns how. Null if the exit was expected by then, or `signal` is aborted. */
 async function untilExit(
@@ -265,11 +281,16 @@ async function untilExit(
       readonly StatusCode: number;
     };
     const atNs = now();
-    if (life.isEndExpected || performance.now() < life.mayExitUntilMs) return null;
-    const { State } = await container.inspect();
-    const log = (await readContainerLog(container, { tail: linesRead })).toString("utf8");
-    const isOutOfMemory = State.OOMKilled;
-    const exit = processExit({ node, atNs, ending: endingOf(StatusCode), isOutOfMemory, log });
+    if (performance.now() < life.mayExitUntilMs) return null;
+    const [{ end, sinceMs }, ending] = [life, endingOf(StatusCode)];
+    const isKilled = end !== undefined && ending.signal === "SIGKILL";
+    const since = Math.max(sinceMs, isKilled ? Date.now() - reportMs : 0) / 1000;
+    const log = String(await readContainerLog(container, { tail: linesRead, since }));
+    const isOutOfMemory = end === undefined && (await container.inspect()).State.OOMKilled;
+    const exit = processExit({ node, atNs, ending, isOutOfMemory, log });
+    if (isKilled) return wasCrashing(exit) ? { ...exit, signal: null } : null;
+    // Many programs take a request to stop for an error, and some panic at any error.
+    if (end && (!hitBug(exit) || (end === "stop" && exit.crash?.kind === "panic"))) return null;
     if (version === undefined) return { ...exit, status: StatusCode };
     return { ...exit, reason: `${exit.reason}, after its restart into the version ${version}` };
   } catch (error) {

@@ -7,16 +7,24 @@ import { classifyExit } from "../../verdict/exits/classify-exit.ts";
 const pollMs = 100;
 
 /**
- * The error for a third-party node that exited before any operation worked. Usually the system file is wrong, so this is never
- * a finding.
+ * The error for a third-party node that exited before any operation worked. Usually the system file is wrong.
  */
-export function endedEarly(
-  { node, reason, lastLines }: ProcessExit,
-  stage = "the preflight check",
-): ClusterError {
+export function endedEarly(exit: ProcessExit, stage = "the preflight check"): ClusterError {
+  const { node, reason, lastLines } = exit;
   const log = lastLines.length === 0 ? "It logged nothing." : "Its last log lines:";
   const message = `${node} exited before ${stage} finished (${reason}). ${log}`;
-  return new ClusterError("E_NODE_EXITED", [message, ...lastLines].join("\n  "), { node });
+  return new ClusterError(
+    "E_NODE_EXITED",
+    [message, ...lastLines].join("\n  "),
+    { node },
+    { cause: { exit } },
+  );
+}
+
+/** The exit behind an error of `endedEarly`, if it is a failed assertion or a segmentation fault. No system file explains those. */
+export function crashBehind(error: unknown): ProcessExit | undefined {
+  const { exit } = ((error as Error).cause ?? {}) as { readonly exit?: ProcessExit };
+  return exit?.crash?.kind === "assertion" || exit?.signal === "SIGSEGV" ? exit : undefined;
 }
 
 /**

@@ -3,7 +3,6 @@ import { checkers } from "porcupine-ts";
 import { readHistory } from "porcupine-ts/node";
 import { withShards } from "../../../../nemesis/verdict/quorums.ts";
 import { formatCount } from "../../../../reports/wording/describe.ts";
-import type { Cluster } from "../../../interfaces/control.ts";
 import type { ClientEnv, NodeName } from "../../../interfaces/node-env.ts";
 import { membersOf, tolerates } from "../../../interfaces/topology.ts";
 import { type Load, type LoadOptions, loadOf, type RunRequest } from "../../run-request.ts";
@@ -13,7 +12,8 @@ import type { ClassifiedExit } from "../../verdict/exits/classify-exit.ts";
 import { isStarved } from "../../verdict/explain/overload.ts";
 import { checkHistory } from "../saved/saved-evidence.ts";
 import { findExited } from "../watch/gone-nodes.ts";
-import { exitLine, takeExits } from "../watch/watch-exits.ts";
+import type { LiveCheckOptions } from "../watch/live-check.ts";
+import { crashLoops, exitLine, takeExits } from "../watch/watch-exits.ts";
 import type { HostWatch } from "../watch/watch-host.ts";
 import { type ClientsAndNemesis, withTimestamps } from "./clients-and-nemesis.ts";
 import { demandLiveness, livenessTerms } from "./demand-liveness.ts";
@@ -22,8 +22,8 @@ import { runStages } from "./run-stages.ts";
 import type { StagesOptions } from "./stages-options.ts";
 
 /**
- * Runs the stages in real time, and adds node exits to `exits`. Stops the load if the host kills a node or all nodes are gone, because the rest would prove
- * nothing.
+ * Runs the stages in real time, and adds node exits to `exits`. Stops the load if the host kills a node or the cluster is lost, because the rest
+ * would prove nothing.
  */
 export async function runUntilEnd(
   options: LoadOptions,
@@ -35,11 +35,14 @@ export async function runUntilEnd(
   const { workload, drainSignal } = request;
   const onProgress = withTimestamps(env.clock, request.onProgress);
   let isDeserted = false;
+  let looping: readonly NodeName[] = [];
   const isOver = (): boolean =>
     drainSignal.aborted || isDeserted || exits.some(({ blame }) => blame === "host");
   // After a failed restart, each further fault would only wait for the node to time out. The final reads still run.
   const mustEnd = (): boolean =>
-    isOver() || failedRestarts({ records: actors.nemesis.records(), exits }).length > 0;
+    isOver() ||
+    looping.length > 0 ||
+    failedRestarts({ records: actors.nemesis.records(), exits }).length > 0;
   const tickMs = process.stderr.isTTY === true ? 500 : 10_000;
   const ticker = setInterval(() => printOutcomes(options, actors), tickMs);
   let end = (): void => undefined;
@@ -48,17 +51,11 @@ export async function runUntilEnd(
   const watcher = setInterval(async () => {
     actors.interpreter.backOff(mustBackOff(request, observed.shortage()));
     actors.nemesis.notePods();
-    for (const exit of takeExits(options, actors.nemesis)) {
-      const line = exitLine(exit, exits);
-      exits.push(exit);
-      if (line !== null) onProgress(line);
-      if (exit.restartBecause) actors.nemesis.startAgain(exit.node);
-      if (exit.cause === "lost-runtime") actors.nemesis.giveUpHealing();
-    }
-    if (!isOver() && areAllGone(cluster, exits)) {
-      isDeserted = true;
-      onProgress("all nodes have exited; stopping the load");
-    }
+    looping = handleExits(options, actors, exits);
+    const loss = isOver() ? null : whyLost(options, actors, exits, looping);
+    if (loss !== null) onProgress(`${loss}; stopping the load`);
+    isDeserted ||= loss !== null;
+    actors.nemesis.giveUpOn(isDeserted && looping.length > 0 ? cluster.control.nodes : looping);
     if (isOver()) end();
     else if (mustEnd()) endLoad();
     const damaged = actors.nemesis.records().flatMap(({ effect }) => effect.damaged ?? []);
@@ -79,7 +76,7 @@ export async function runUntilEnd(
     isOver,
     onProgress: request.onProgress,
     runCheck: cluster.runCheck,
-    isGone: (node) => exited.includes(node),
+    isGone: (node) => exited.includes(node) || looping.includes(node),
     checkWarmUp: (done) => passesSoFar(options, exits).then(done),
     demandLiveness: (done) => demandOfIntactNodes({ request, env }, actors, isOver, done),
   };
@@ -97,16 +94,61 @@ export async function runUntilEnd(
   }
 }
 
-/** Whether every node has crashed, and no fault has restarted one. */
-function areAllGone(cluster: Cluster, exits: readonly ClassifiedExit[]): boolean {
+/** An operator would restart a store's node, and the next bug often shows only then. Other systems declare their own restarts. */
+function restartsCrashes({ request: { subject, terms } }: LoadOptions): boolean {
+  return subject.source !== null && !terms.topology.application && !terms.hasPods;
+}
+
+/** Adds the new exits to `exits`, and restarts their nodes. Returns the nodes that it has given up, because they always crash again. */
+function handleExits(
+  options: LoadOptions,
+  { nemesis }: ClientsAndNemesis,
+  exits: ClassifiedExit[],
+): NodeName[] {
+  const restarts = restartsCrashes(options);
+  for (const exit of takeExits(options, nemesis)) {
+    const line = exitLine(exit, exits);
+    exits.push(exit);
+    if (line !== null) withTimestamps(options.env.clock, options.request.onProgress)(line);
+    const mayRecover =
+      restarts && exit.blame === "system" && !crashLoops(exits).includes(exit.node);
+    if (exit.restartBecause || mayRecover) nemesis.startAgain(exit.node);
+    if (exit.cause === "lost-runtime") nemesis.giveUpHealing();
+  }
+  return restarts ? crashLoops(exits) : [];
+}
+
+/** Null while the nodes that are left can serve requests. */
+function whyLost(
+  options: LoadOptions,
+  { nemesis }: ClientsAndNemesis,
+  exits: readonly ClassifiedExit[],
+  looping: readonly NodeName[],
+): string | null {
+  const { cluster, request } = options;
+  if (restartsCrashes(options)) {
+    const topology = nemesis.roster?.topology() ?? request.terms.topology;
+    const isLost = looping.length > 0 && !tolerates(topology, looping);
+    return isLost ? `the cluster is lost, because ${looping.join(", ")} kept crashing` : null;
+  }
   const hasEnded = (node: string) =>
     exits.some((exit) => exit.node === node && exit.blame !== "nobody");
-  return cluster.control.nodes.every(hasEnded) && cluster.pids().size === 0;
+  const areAllGone = cluster.control.nodes.every(hasEnded) && cluster.pids().size === 0;
+  return areAllGone ? "all nodes have exited" : null;
 }
 
 export async function readLoad({ request, cluster }: LoadOptions): Promise<Load> {
   const { ops } = await readHistory(join(request.runDir, "history.jsonl"));
   return loadOf(ops, cluster.control.nodes);
+}
+
+/** Undefined if an anomaly would not stop the run, so that the check would only cost time. */
+export function prefixCheck(options: LoadOptions): LiveCheckOptions["checkPrefix"] {
+  const { request } = options;
+  return (
+    request.shouldStop &&
+    (async (asked) => checkHistory(request, asked, (await readLoad(options)).ops))
+  );
 }
 
 /** Runs the checks whose findings no later operation can undo. */

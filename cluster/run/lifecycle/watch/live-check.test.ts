@@ -1,3 +1,5 @@
+import { mock } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import type { Anomaly, Op } from "porcupine-ts";
 import t from "tap";
 import type { Workload } from "../../../../workloads/workload.ts";
@@ -64,4 +66,23 @@ t.test("a workload that does not ask for linearizability is not watched", async 
   const { written, found } = play(workloadWith([{ checker: "stats", options: {} }]), phantom);
   t.equal(written.length, 3);
   t.same(found, []);
+});
+
+t.test("transactions are checked now and then, until the first anomaly", async (t) => {
+  mock.timers.enable({ apis: ["setTimeout"] });
+  t.teardown(() => mock.timers.reset());
+  const anomaly: Anomaly = { kind: "stale-read", related: [] };
+  const result = { checker: "transactions", summary: "", tookMs: 0, anomalies: [anomaly] };
+  const found: Anomaly[] = [];
+  watchJournal({
+    workload: workloadWith([{ checker: "transactions", options: {} }]),
+    journal: { append: () => undefined },
+    onAnomaly: (one) => found.push(one),
+    checkPrefix: async () => [{ ...result, verdict: "invalid" }],
+  });
+  for (let count = 0; count < 3; count++) {
+    mock.timers.tick(40_000);
+    await setImmediate();
+  }
+  t.same(found, [anomaly]);
 });

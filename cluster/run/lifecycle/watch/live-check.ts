@@ -5,10 +5,11 @@ import {
   classOfKind,
   headlineOf,
 } from "../../../../reports/explanation/anomaly-classes.ts";
+import type { CheckerResult } from "../../../../reports/result.ts";
 import { withClients } from "../../../../reports/wording/describe.ts";
 import type { Journal } from "../../../../workloads/clients/recorder.ts";
 import { isCustomCheck } from "../../../../workloads/custom-check.ts";
-import type { Workload } from "../../../../workloads/workload.ts";
+import type { CheckSpec, Workload } from "../../../../workloads/workload.ts";
 import type { Clock } from "../../../interfaces/node-env.ts";
 import { maskResult } from "../../../interfaces/secrets/mask-data.ts";
 import type { Load, RunRequest } from "../../run-request.ts";
@@ -19,6 +20,10 @@ export type LiveCheckOptions = {
   readonly journal: Journal;
   /** Called immediately for each key whose operations are no longer linearizable. */
   readonly onAnomaly: (anomaly: Anomaly) => void;
+  /** Checks the history so far in another thread. Transactions are checked only if it is present. */
+  readonly checkPrefix?:
+    | ((checks: readonly CheckSpec[]) => Promise<readonly CheckerResult[]>)
+    | undefined;
 };
 
 export type LiveCheck = {
@@ -30,16 +35,19 @@ export type LiveCheck = {
 /** Low enough that the search does not delay any client's response. */
 const configurationsMax = 1_000;
 const probeEveryMs = 2_000;
+/** Each check starts from the beginning. So there are few, and none in a short run, which gains little by stopping. */
+const prefixesAtMs = [40_000, 80_000];
 
 /**
- * Checks the history while it is recorded, if the workload asks for linearizability.
+ * Checks the history while it is recorded, if the workload asks for linearizability or has transactions.
  *
  * It warns, and may stop the load. The final check decides the verdict, so any error here silently stops the live check. It
  * searches further every two seconds of real time if its thread is idle, which is not the case in a simulation.
  */
-export function watchJournal({ workload, journal, onAnomaly }: LiveCheckOptions): LiveCheck {
+export function watchJournal(options: LiveCheckOptions): LiveCheck {
+  const { workload, journal, onAnomaly } = options;
   const model = modelOf(workload);
-  if (model === undefined) return { journal, stop: () => undefined };
+  if (model === undefined) return { journal, stop: watchPrefixes(options) };
   const stream = new HistoryStream(model, { onAnomaly, configurationsMax });
   let feed: OpFeed | null = new OpFeed(stream);
   const attempt = (step: (feed: OpFeed) => void): void => {
@@ -63,6 +71,23 @@ export function watchJournal({ workload, journal, onAnomaly }: LiveCheckOptions)
     },
     stop: () => clearInterval(timer),
   };
+}
+
+/** Returns the function that stops it. */
+function watchPrefixes({ workload, checkPrefix, onAnomaly }: LiveCheckOptions): () => void {
+  const asked = workload.check.filter(
+    ({ checker }) =>
+      checkers[checker]?.functions?.includes("txn") && checkers[checker].soundOnPrefix,
+  );
+  const check = async (): Promise<void> => {
+    const results = asked.length > 0 ? await checkPrefix?.(asked).catch(() => []) : [];
+    const [anomaly] = results?.find(({ verdict }) => verdict === "invalid")?.anomalies ?? [];
+    if (anomaly === undefined) return;
+    timers.forEach(clearTimeout);
+    onAnomaly(anomaly);
+  };
+  const timers = prefixesAtMs.map((ms) => setTimeout(check, ms).unref());
+  return () => timers.forEach(clearTimeout);
 }
 
 /** Reports every anomaly, and lets the request decide whether the first one stops the load. */

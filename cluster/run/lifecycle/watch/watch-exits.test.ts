@@ -1,6 +1,7 @@
 import t from "tap";
 import { failedRestarts } from "../../verdict/checks/failed-restarts.ts";
-import { exitLine, takeExits } from "./watch-exits.ts";
+import { classifyExit } from "../../verdict/exits/classify-exit.ts";
+import { crashLoops, exitLine, takeExits } from "./watch-exits.ts";
 
 const linesOf = (...exits: object[]) =>
   exits.flatMap((exit, at) => exitLine(exit as never, exits.slice(0, at) as never) ?? []);
@@ -51,4 +52,17 @@ t.test("an earlier crash explains a failed restart, however long the boot took",
   const records = [{ ...kill, healed: false, notReady: ["db"] }] as never;
   t.equal(failedRestarts({ records, exits: exitsAt(5, records) }).length, 0);
   t.equal(failedRestarts({ records, exits: exitsAt(25, records) }).length, 1);
+});
+
+t.test("a node is in a crash loop after three crashes in a short time", async (t) => {
+  const crashes = (node: string, ...seconds: number[]) =>
+    seconds.map((at) =>
+      classifyExit({ node, atNs: at * 1e9, reason: "", isFatal: false, lastLines: [] }),
+    );
+  const exits = [
+    ...crashes("n1", 1, 2),
+    ...crashes("n2", 1, 15, 30),
+    ...crashes("n3", 1, 40, 41, 45),
+  ];
+  t.same(crashLoops(exits), ["n3"]);
 });

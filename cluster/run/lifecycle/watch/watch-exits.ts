@@ -1,8 +1,21 @@
+import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { LoadOptions } from "../../run-request.ts";
 import { type ClassifiedExit, classifyExit } from "../../verdict/exits/classify-exit.ts";
 import type { RunSoFar } from "../../verdict/exits/lacked-dependency.ts";
 
 const repeatsShown = 3;
+/** A node is in a crash loop after this many crashes within this time. */
+const loop = { crashes: 3, withinNs: 20e9 };
+
+/** The nodes that crash again whenever they start. */
+export function crashLoops(exits: readonly ClassifiedExit[]): NodeName[] {
+  const crashes = exits.filter(({ blame }) => blame === "system");
+  const isLoop = ({ node, atNs }: ClassifiedExit): boolean =>
+    crashes.filter(
+      (one) => one.node === node && one.atNs <= atNs && atNs - one.atNs < loop.withinNs,
+    ).length >= loop.crashes;
+  return [...new Set(crashes.filter(isLoop).map(({ node }) => node))];
+}
 
 /** The exits since the last call, classified. Drivers count from the boot, so this moves each exit to the clock of the history. */
 export function takeExits(

@@ -10,6 +10,7 @@ import { lastLinesOfLog } from "../../../interfaces/exits.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { Load } from "../../run-request.ts";
 import type { ClassifiedExit } from "../exits/classify-exit.ts";
+import { crashDetail } from "./node-exits.ts";
 
 /** A node with intact files that Whitewater started or resumed, and that never became ready. */
 export type FailedRestart = { readonly node: NodeName; readonly record: FaultRecord };
@@ -109,13 +110,14 @@ export function checkRestarts(load: Load, logs: Readonly<Record<string, string>>
     return [{ ...result, verdict: "unknown", summary: `${first.observed}, but ${first.excuse}` }];
   }
   const anomalies = proven.map(
-    ({ node, expected, observed, time }): Anomaly => ({
+    ({ node, expected, observed, time, exit }): Anomaly => ({
       kind: "gave-up",
       related: [],
       nodes: [node],
       time,
       expected,
       observed,
+      ...(exit && { detail: crashDetail(exit) }),
     }),
   );
   const lastLines = Object.fromEntries(proven.map(({ node, lines }) => [node, lines]));
@@ -135,7 +137,7 @@ function explain(restart: FailedRestart, load: Load, logs: Readonly<Record<strin
   const exit = cutsPower && load.exits.find((one) => isPartOf(restart, one));
   if (exit) {
     const observed = `${what}: it exited during startup with ${exit.reason.split("\n", 1)[0]}`;
-    return { node, expected, observed, time: exit.atNs, lines: exit.lastLines, excuse: null };
+    return { node, expected, observed, time: exit.atNs, lines: exit.lastLines, excuse: null, exit };
   }
   const judged = runLines.named(load.ops, "judge").find(({ value }) => value.id === record.id);
   const toNs = judged?.time ?? fromNs;

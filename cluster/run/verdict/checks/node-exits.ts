@@ -1,6 +1,7 @@
-import type { Anomaly } from "porcupine-ts";
+import { type Anomaly, type AnomalyDetail, signatureOf } from "porcupine-ts";
 import { exitDetail } from "../../../../reports/explanation/anomaly-detail.ts";
 import { explorationIn } from "../../../../reports/explanation/by-checker/trial-view.ts";
+import { groupBy } from "../../../../reports/group-by.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import type { Exit } from "../../../interfaces/exits.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
@@ -14,24 +15,36 @@ const goesOn = "a node recovers from its state on disk";
 /** During startup there is not even a fault to recover from. */
 const comesUp = "a node starts successfully";
 
+type Crash = Exit & Partial<Pick<ClassifiedExit, "lastLines">>;
+
+/** A program without a crash report is known only by its last error, or else by how it ended. */
+export function signatureOfExit({ crash, message, reason, code }: Exit): string {
+  const status = message === undefined && typeof code === "number" && `exit status ${code}`;
+  return crash?.signature ?? (status || signatureOf(firstLine(message ?? reason), /^/));
+}
+
+export function crashDetail(exit: Crash): AnomalyDetail {
+  const lines = exit.lastLines && { lines: exit.lastLines };
+  return { ...exitDetail(firstLine(exit.reason)), signature: signatureOfExit(exit), ...lines };
+}
+
 /** Reports node crashes. A node that fails the same way on every start is reported once, at the first. */
 export function exitsResult(
-  exits: readonly (Exit & Partial<Pick<ClassifiedExit, "lastLines">>)[],
+  exits: readonly Crash[],
   { isUp }: { readonly isUp: boolean } = { isUp: true },
 ): CheckerResult {
-  const first = new Map<string, Anomaly>();
+  const anomalies: Anomaly[] = [];
   const lastLines: Record<NodeName, readonly string[]> = {};
-  for (const { node, reason, atNs, isFatal, lastLines: lines } of exits) {
+  for (const [exit] of groupBy(exits, (one) => `${one.node} ${signatureOfExit(one)}`)) {
+    const { node, reason, atNs, isFatal, lastLines: lines } = exit;
     const when = isUp ? "" : " during startup";
     const observed = `${node} crashed${when}: ${firstLine(reason)}`;
-    if (first.has(observed)) continue;
     const expected = isFatal ? (isUp ? goesOn : comesUp) : "a node does not crash";
     const where = { time: atNs, nodes: [node] };
-    const detail = exitDetail(firstLine(reason));
-    first.set(observed, { kind: "gave-up", related: [], ...where, expected, observed, detail });
+    const detail = crashDetail(exit);
+    anomalies.push({ kind: "gave-up", related: [], ...where, expected, observed, detail });
     if (lines !== undefined) lastLines[node] ??= lines;
   }
-  const anomalies = [...first.values()];
   const summary = anomalies.map(({ observed }) => observed).join("; ");
   const stats = Object.keys(lastLines).length === 0 ? {} : { stats: { lastLines } };
   return { checker: "exits", verdict: "invalid", summary, anomalies, ...stats, tookMs: 0 };

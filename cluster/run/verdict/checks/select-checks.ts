@@ -11,7 +11,7 @@ import { checkPhases, endedInWarmUp } from "./check-phases.ts";
 import { checkRestarts, failedRestarts, isPartOf } from "./failed-restarts.ts";
 import { checkIntegrity, hasTokens } from "./integrity.ts";
 import { namedMoments } from "./named-moments.ts";
-import { acceptedCrashes, exitsResult } from "./node-exits.ts";
+import { acceptedCrashes, exitsResult, signatureOfExit } from "./node-exits.ts";
 
 type Run = RunEvidence & CheckedRange;
 type Earlier = readonly CheckerResult[];
@@ -53,7 +53,13 @@ const table: readonly Entry[] = [
   ),
   entry(["crashes", "isWhole"], ({ load, crashes, topology }, earlier) => {
     const failed = failedRestarts(load);
-    const own = load.exits.filter((exit) => !failed.some((restart) => isPartOf(restart, exit)));
+    // The `restarts` check reports the first exit of a failed restart. A different crash is a finding of its own.
+    const reported = failed.flatMap((one) => load.exits.find((exit) => isPartOf(one, exit)) ?? []);
+    const signatures = reported.map(signatureOfExit);
+    const own = load.exits.filter(
+      (exit) =>
+        !failed.some((one) => isPartOf(one, exit)) || !signatures.includes(signatureOfExit(exit)),
+    );
     // A fault that could not be healed may have stopped the node itself. A membership change is no such excuse.
     const unhealed = load.records.find((one) => staysImpaired(one) && !one.effect.joined);
     const untilNs = unhealed?.injectedAt ?? Number.POSITIVE_INFINITY;

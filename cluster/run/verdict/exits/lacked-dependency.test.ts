@@ -1,6 +1,6 @@
 import t from "tap";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
-import type { ProcessExit } from "../../../interfaces/exits.ts";
+import { endingOf, type ProcessExit, processExit } from "../../../interfaces/exits.ts";
 import { lackedDependency } from "./lacked-dependency.ts";
 
 const topology = { groups: [], roles: { api: ["api"], db: ["db-1", "db-2"] } };
@@ -146,4 +146,21 @@ t.test("a start belongs to the situation of its own fault", async (t) => {
   const starts = [{ node: "db-1", atNs: 12e9, by: "own" }];
   const exit = { node: "db-1", atNs: 13e9 } as ProcessExit;
   t.ok(lackedDependency(exit, { records, starts, topology, recoveryMs: 5000 }));
+});
+
+t.test("a store's node may refuse to start without its peers, but must not crash", async (t) => {
+  const down = (node: string) => ({ ...stop, effect: { down: [node], excused: [node] } });
+  const run = {
+    records: [down("db-1")] as Partial<FaultRecord>[] as FaultRecord[],
+    starts: [{ node: "db-2", atNs: 11e9 }],
+    topology,
+    recoveryMs: 5000,
+  };
+  const excuses = (status: number, log: string): boolean =>
+    lackedDependency(processExit({ node: "db-2", atNs: 12e9, ending: endingOf(status), log }), run);
+
+  t.ok(excuses(1, "FATAL no quorum"));
+  t.ok(excuses(2, "panic: cannot connect to db-1"));
+  t.notOk(excuses(2, "panic: the log has a hole"));
+  t.notOk(excuses(134, "kv: a.c:1: send: Assertion `isConnected' failed."));
 });

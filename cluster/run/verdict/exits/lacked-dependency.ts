@@ -1,7 +1,7 @@
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { Edge } from "../../../interfaces/calls.ts";
-import type { Exit, NodeStart, ProcessExit } from "../../../interfaces/exits.ts";
+import { type Exit, hitBug, type NodeStart, type ProcessExit } from "../../../interfaces/exits.ts";
 import { labelOf } from "../../../interfaces/topology.ts";
 import type { PlanTerms } from "../run-terms.ts";
 
@@ -38,6 +38,11 @@ export function lackedDependency(
   const { roles = {}, application } = topology;
   // A service without a health check counts as ready while it still starts.
   const afterHealNs = Math.max(graceNs, application ? recoveryMs * 1e6 : 0);
+  // A store is built to start without its peers, so only a panic about the network can be on purpose.
+  const isBug =
+    !application &&
+    hitBug(exit) &&
+    !(exit.crash?.kind === "panic" && networkError.test(exit.reason));
   const own = labelOf(roles, node) ?? "";
   const mayNeed = (role: string, seen: readonly string[] = [own]): boolean => {
     if (application === undefined) return true;
@@ -64,6 +69,7 @@ export function lackedDependency(
       return mayLackLookups(exit);
     // Its own kill does not count, nor do the faults that are healed together with it.
     const isStarting =
+      !isBug &&
       !effect.down?.includes(node) &&
       situation === atStart?.situation &&
       Number(injectedAt) < startedNs + graceNs &&
