@@ -11,8 +11,12 @@ export type MemberControl = {
   /** Undefined if the node's role has no `join` and `leave`. */
   planOf(node: NodeName): MemberPlan | undefined;
   run(command: "join" | "leave", move: Move, on: NodeName, done: Done): void;
-  /** Whether the output of `members` names the node. */
-  isListed(move: Move, on: NodeName, done: (error: Error | null, isListed: boolean) => void): void;
+  /** The nodes that the output of `members` names. */
+  list(
+    move: Move,
+    on: NodeName,
+    done: (error: Error | null, nodes: readonly NodeName[]) => void,
+  ): void;
   /** While this is allowed, the node's exits are not reported. */
   allowExit(node: NodeName, isAllowed: boolean): void;
   /** Erases the data of a stopped node, which starts with its `joinCommand` from now on. */

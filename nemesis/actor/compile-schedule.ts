@@ -3,6 +3,7 @@ import { injectsIn } from "../plan/fault-kinds.ts";
 import type { FaultCall, FaultSpec, NemesisSpec } from "../plan/nemesis-spec.ts";
 import { isPlanned, planFaults } from "../plan/plan-faults.ts";
 import { namesRole, subsetsIn } from "../targets/roles.ts";
+import { Dense } from "./leaves/dense.ts";
 import { Entry } from "./leaves/entry.ts";
 import { Pacer } from "./leaves/pacer.ts";
 import { planned } from "./leaves/planned.ts";
@@ -39,7 +40,9 @@ export function compileSchedule(scope: Scope, endLoad: () => void): Task {
   }
   if (spec.sequential === true) {
     assert(pacing !== undefined, "a sequential schedule can observe the load");
-    const pacer = new Pacer(scope, faults, { ...pacing, onEnd: endLoad }, rng.fork("sequence"));
+    const load = { ...pacing, onEnd: endLoad };
+    if (spec.overlap) return sequence(quiet, new Dense(scope, load, rng.fork("sequence")));
+    const pacer = new Pacer(scope, faults, load, rng.fork("sequence"));
     const pass = faults.map((entry): [FaultSpec, Task] => {
       const task = inTurn([entry], pacer.inject(entry));
       return [entry, entry.unless === "covered" ? unlessCovered(scope, entry, task) : task];

@@ -1,4 +1,5 @@
 import type { NodeStart } from "../../cluster/interfaces/exits.ts";
+import { recoveryDefaultMs } from "../../cluster/interfaces/timeouts.ts";
 import {
   faultableNodes,
   isPlainMajority,
@@ -7,6 +8,7 @@ import {
 } from "../../cluster/interfaces/topology.ts";
 import { createAdmin } from "../admin/admin.ts";
 import { membershipByCommands } from "../admin/member-commands.ts";
+import { Operator } from "../admin/operator.ts";
 import { type Effect, marked } from "../effect.ts";
 import type { Observation } from "../fault.ts";
 import { FaultIds } from "../plan/fault-ids.ts";
@@ -71,6 +73,7 @@ export class Injector {
   readonly known: Known;
   readonly calls: CallGraph | undefined;
   readonly faults: NemesisOptions["faults"];
+  readonly operator: Operator | undefined;
   /** With times in nanoseconds since `startedNs`. */
   readonly lines: (NemesisLine & { readonly time: number })[] = [];
   readonly started: Map<string, Started> = new Map();
@@ -115,14 +118,21 @@ export class Injector {
     });
     this.faults = options.faults;
     if (roster === undefined || control.members === undefined) return;
-    const fault = membershipByCommands({
+    const { sequence, spec } = options;
+    const means = {
       ...options,
       roster,
       members: control.members,
       effects: this.begun,
       // One holder for all changes, because a spare stays stopped between them.
       control: this.#sharedControl.forInstance("members"),
-    });
+      hasWrittenSince: (sinceNs: number) => sequence?.leadership.hasWrittenSince(sinceNs) ?? true,
+      isGivenUp: () => this.isGivenUp,
+      recoveryMs: sequence?.recoveryMs ?? recoveryDefaultMs,
+      acceptsRefusals: spec.episodes !== undefined,
+    };
+    this.operator = new Operator(means);
+    const fault = membershipByCommands(means, this.operator);
     this.faults = new Map(options.faults).set(fault.name, fault);
     roster.onChange(() => this.#noteQuorum());
   }

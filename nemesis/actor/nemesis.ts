@@ -11,6 +11,7 @@ import { type FaultRecord, faultRecords } from "../verdict/fault-records.ts";
 import { compileSchedule, hasQuietEnd } from "./compile-schedule.ts";
 import { recordedScript } from "./exact-replay.ts";
 import { Injector, type Shortened } from "./injector.ts";
+import { Interpreter } from "./interpreter.ts";
 import type { NemesisOptions } from "./nemesis-options.ts";
 import { Scope } from "./scope.ts";
 import type { Task } from "./tasks.ts";
@@ -74,11 +75,15 @@ export class Nemesis {
 
   /**
    * Starts no more faults and heals the active ones. Calls `done` when every effect is confirmed gone or has outlived its heal
-   * (`healed: false` in its record). Idempotent: every caller is called back.
+   * (`healed: false` in its record), and the members are known again. Idempotent: every caller is called back.
    */
   stop(done: () => void): void {
     const schedules = [this.#whole, ...this.#phases.values()];
-    if (!this.#isStopping) this.#waiting.add({ schedules, done: () => this.#checkPhases() });
+    if (!this.#isStopping) {
+      this.#waiting.add({ schedules, done: () => this.#checkPhases() });
+      const settling = this.#injector.operator?.settle();
+      if (settling) new Interpreter(this.#options.clock).spawn(settling, () => this.#notify());
+    }
     this.#isStopping = true;
     this.#unwatch?.();
     this.#quietTimer?.cancel();
@@ -216,6 +221,7 @@ export class Nemesis {
   }
 
   #notify(): void {
+    if (this.#isStopping && this.#injector.operator?.hasSettled === false) return;
     for (const waiting of this.#waiting) {
       if (!waiting.schedules.every(({ scope }) => scope.isFinished)) continue;
       this.#waiting.delete(waiting);

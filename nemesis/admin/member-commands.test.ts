@@ -46,9 +46,9 @@ function run(spec: Partial<NemesisSpec>, { lacks = [], idle, seed }: Store = {},
       if (command !== idle && outcome !== "lost") clock.setTimer(outcome === "ok" ? 1 : 200, apply);
       clock.setTimer(50, () => done(outcome === "ok" ? null : new Error("timeout")));
     },
-    isListed({ node }, on, done) {
+    list(_move, on, done) {
       const list = seed !== undefined && on === "n1" ? new Set(original) : listed;
-      clock.setTimer(10, () => done(null, idle !== "members" && list.has(node)));
+      clock.setTimer(10, () => done(null, idle === "members" ? [] : [...list]));
     },
     allowExit: (node, isAllowed) => mayExit[isAllowed ? "add" : "delete"](node),
     renew({ node }, done) {

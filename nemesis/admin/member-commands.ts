@@ -1,13 +1,14 @@
 import { messageOf } from "porcupine-ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import { spareCount } from "../../cluster/interfaces/topology.ts";
 import { Interpreter, type Routine, sleep } from "../actor/interpreter.ts";
 import type { Effect } from "../effect.ts";
-import type { Fault, Instance } from "../fault.ts";
+import type { Fault, Instance, Observation } from "../fault.ts";
 import { fault as membership } from "../faults/membership.ts";
 import { drawEntry } from "../targets/draw-words.ts";
 import { drawNodes, whyAsleep } from "../targets/select-nodes.ts";
+import { hurriedChanges } from "./hurried-changes.ts";
 import { type Means, MemberMove } from "./member-move.ts";
+import type { Operator } from "./operator.ts";
 
 /** After this long, the heal completes the change. A script may have to heal another fault first. */
 const patienceMs = 20_000;
@@ -17,8 +18,21 @@ const inProgress = "another membership change was in progress";
 /** The first half of the moves makes the change, and the second half restores the original members. */
 type Change = { readonly moves: readonly MemberMove[]; doneCount: number; problem: string };
 
-/** The `membership` fault of one run of a system file with `join` and `leave`. It makes one change at a time. */
-export function membershipByCommands(means: Means): Fault {
+/** The `membership` fault of one run of a system file with `join` and `leave`. */
+export function membershipByCommands(means: Means, operator: Operator): Fault {
+  const [undone, hurried] = [undoneChanges(means, operator), hurriedChanges(means, operator)];
+  const methodsOf = ({ via }: Observation) => (via === undefined ? undone : hurried);
+  return {
+    ...undone,
+    resolve: (view, parameters, rng) => methodsOf(parameters).resolve(view, parameters, rng),
+    inject: (context, one, done) => methodsOf(one.detail).inject(context, one, done),
+    heal: (context, one, done) => methodsOf(one.detail).heal(context, one, done),
+    judge: (one, looks) => methodsOf(one.detail).judge(one, looks),
+  };
+}
+
+/** Makes one change at a time, and restores the original members at its heal. */
+function undoneChanges(means: Means, operator: Operator): Fault {
   const { clock, control, members, roster } = means;
   const interpreter = new Interpreter(clock);
   /** By the instance's detail, which a probe gets unchanged. */
@@ -40,6 +54,7 @@ export function membershipByCommands(means: Means): Fault {
         change.problem = `${move}: ${messageOf(error)}`;
         return false;
       }
+      if (move.isRefused) operator.doubted.add(move.node);
       change.doneCount += 1;
     }
     return true;
@@ -71,7 +86,9 @@ export function membershipByCommands(means: Means): Fault {
     judge({ targets, detail }) {
       const change = changes.get(detail) ?? { moves: [], doneCount: 0, problem: "" };
       const isVerified = targets.every((node) => members.planOf(node)?.members);
-      const isChanged = hasBegun(change) && change.doneCount >= change.moves.length / 2;
+      const forth = change.moves.slice(0, change.moves.length / 2);
+      const isChanged =
+        hasBegun(change) && change.doneCount >= forth.length && !forth.some((one) => one.isRefused);
       return {
         effective: (isChanged && isVerified) || null,
         leavesTrace: true,
@@ -83,7 +100,7 @@ export function membershipByCommands(means: Means): Fault {
 }
 
 function hasBegun({ moves }: Change): boolean {
-  return moves[0]?.hasBegun === true;
+  return moves.some((move) => move.hasBegun);
 }
 
 function isRestored({ moves, doneCount }: Change): boolean {
@@ -98,6 +115,7 @@ function movesOf(means: Means, { away = [], joined = [] }: Effect): MemberMove[]
 }
 
 function effectOf({ targets, detail }: Omit<Instance, "effect">): Effect {
+  if (detail["via"] !== undefined) return { joined: detail["as"] === "added" ? targets : [] };
   if (detail["as"] === "added") return { away: [], joined: targets };
   return { away: targets, joined: (detail["spares"] ?? []) as NodeName[] };
 }
@@ -107,7 +125,7 @@ function drawChange(
   ...[view, parameters, rng]: Parameters<Fault["resolve"]>
 ): Instance | string {
   if (view.effects.some(({ joined }) => joined !== undefined)) return inProgress;
-  const { spares: all = [], groups } = view.topology;
+  const { spares: all = [] } = view.topology;
   const needsSpare = parameters["as"] === "added" || parameters["as"] === "replaced";
   const whyNot = (node: NodeName) => {
     if (!members.planOf(node)) return "has no `join` and `leave`";
@@ -120,9 +138,7 @@ function drawChange(
   const peers = roster.peersOf(rng.pick(drawn));
   const chosen = rng.shuffle(drawn.filter((node) => peers.includes(node)));
   const spares = [...new Set([...chosen, ...peers])].filter((node) => all.includes(node));
-  const group = groups.find(({ nodes }) => nodes.some((node) => peers.includes(node)));
-  // Even with `needs: 0`, one member must remain to run the commands.
-  const removed = group ? Math.min(spareCount(group), group.nodes.length - 1) : 0;
+  const removed = roster.membersLike(peers).length - roster.leastLike(peers[0] ?? "");
   const added = spares.length;
   const limits: Record<string, number> = { removed, added, replaced: Math.min(removed, added) };
   const possible = Object.keys(limits).filter((word) => Number(limits[word]) > 0);
@@ -141,15 +157,18 @@ function drawChange(
 function whyImpossible({ members, roster }: Means, { detail, effect }: Instance): string | null {
   const [{ away = [], joined = [] }, { spares = [] }] = [effect, roster.topology()];
   if (detail["as"] === "learner") return "only the built-in Raft has learners";
+  if (detail["via"] !== undefined) return null;
   if (!joined.every((node) => spares.includes(node))) return "only a spare can be added";
   const fixed = away.find((node) => spares.includes(node) || !members.planOf(node));
   return fixed === undefined ? null : `${fixed} is a spare, or has no \`join\` and \`leave\``;
 }
 
 function describe(change: Change, isVerified: boolean): string {
-  const done = change.moves.slice(0, change.doneCount).join(", ");
+  const ended = change.moves.slice(0, change.doneCount);
+  const done = ended.filter((move) => !move.isRefused).join(", ");
   const proof = isVerified
     ? `\`members\` confirmed ${done}`
     : `${done} exited with code 0, which proves no change. Add \`members\` to the system file`;
-  return [done && proof, !isRestored(change) && change.problem].filter(Boolean).join("; ");
+  const isIncomplete = !isRestored(change) || ended.some((move) => move.isRefused);
+  return [done && proof, isIncomplete && change.problem].filter(Boolean).join("; ");
 }

@@ -3,7 +3,7 @@ import type { MemberControl, Move } from "../../cluster/interfaces/members.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { StatusProbe } from "../../cluster/interfaces/subject.ts";
 import { majoritySize } from "../../cluster/interfaces/topology.ts";
-import { collect } from "../../cluster/interfaces/utilities/callbacks.ts";
+import { forEach } from "../../cluster/interfaces/utilities/callbacks.ts";
 import { type Routine, resultOf } from "../actor/interpreter.ts";
 import type { Effect } from "../effect.ts";
 import type { FaultContext } from "../fault.ts";
@@ -13,37 +13,74 @@ export type Means = Omit<FaultContext, "admin"> & {
   readonly members: MemberControl;
   readonly roster: Roster;
   readonly effects: () => readonly Effect[];
+  readonly hasWrittenSince: (sinceNs: number) => boolean;
+  readonly isGivenUp: () => boolean;
+  readonly recoveryMs: number;
+  /** Whether a member that the system will not remove simply stays. */
+  readonly acceptsRefusals: boolean;
 };
+
+/** A healthy system that has refused a `leave` for this long means it. */
+const refusalNs = 8e9;
+
+/** Runs `members` on these nodes. Returns the lists of this node's role, and one of the errors. */
+export function* listsOf(
+  { members, roster }: Means,
+  node: NodeName,
+  asked: readonly NodeName[],
+): Routine<[Error | null, Map<NodeName, readonly NodeName[]>]> {
+  const lists = new Map<NodeName, readonly NodeName[]>();
+  const peers = roster.peersOf(node);
+  const list = (on: NodeName, next: Done): void =>
+    members.list(moveOf(roster, node), on, (error, listed) => {
+      const own = peers.filter((one) => listed.includes(one));
+      if (error === null) lists.set(on, own);
+      next(error);
+    });
+  const error = yield* resultOf<Error | null>((done) => forEach(asked, list, done));
+  return [error, lists];
+}
+
+function moveOf({ outside }: Roster, node: NodeName): Move {
+  return { node, outside: [...outside].filter((one) => one !== node) };
+}
 
 /**
  * One `join` or `leave` of one node. A command that failed or timed out may still take effect, so a move is never abandoned or
- * undone halfway. It is attempted until it is complete.
+ * undone halfway. It is attempted until it is complete, or until a search accepts the refusal of a `leave`.
  */
 export class MemberMove {
   readonly #means: Means;
   readonly #command: "join" | "leave";
-  readonly #node: NodeName;
+  readonly node: NodeName;
+  readonly #via: NodeName | undefined;
   hasBegun = false;
+  /** Whether the node stayed inside, because a `leave` was refused. */
+  isRefused = false;
+  #refusedSinceNs = Infinity;
   #runCount = 0;
   #hasSucceeded = false;
   #isRenewed = false;
 
-  constructor(means: Means, command: "join" | "leave", node: NodeName) {
+  constructor(means: Means, command: "join" | "leave", node: NodeName, via?: NodeName) {
+    this.#via = via;
     this.#means = means;
     this.#command = command;
-    this.#node = node;
+    this.node = node;
   }
 
   toString(): string {
-    return `${this.#command} ${this.#node}`;
+    return `${this.#command} ${this.node}`;
   }
 
   /** Throws the reason why the move is not complete yet. */
   *attempt(): Routine {
-    const [{ members, roster, control }, node] = [this.#means, this.#node];
+    const [{ members, roster, control }, node] = [this.#means, this.node];
     const isJoin = this.#command === "join";
     const stopsOutside = members.planOf(node)?.joinCommand !== undefined;
+    if (isJoin && !this.hasBegun && !roster.outside.has(node)) return this.#stay();
     const wasDone = yield* this.#isConfirmed();
+    if (!wasDone && this.#means.clock.now() - this.#refusedSinceNs > refusalNs) return this.#stay();
     if (!this.hasBegun) {
       // A list that never names the node would confirm any `leave`, and a member would lose its data.
       if (wasDone) throw new Error(`${this.#listing(isJoin)} even before the command`);
@@ -65,39 +102,47 @@ export class MemberMove {
     roster.set(node, isJoin ? "inside" : "outside");
   }
 
+  #stay(): void {
+    this.isRefused = true;
+    this.#means.roster.set(this.node, "inside");
+  }
+
   get #move(): Move {
-    const outside = [...this.#means.roster.outside].filter((node) => node !== this.#node);
-    return { node: this.#node, outside };
+    return moveOf(this.#means.roster, this.node);
   }
 
   get #others(): NodeName[] {
-    return this.#means.roster.membersLike([this.#node]).filter((node) => node !== this.#node);
+    return this.#means.roster.membersLike([this.node]).filter((node) => node !== this.node);
   }
 
   #listing(isListed: boolean): string {
-    return `\`members\` ${isListed ? "lists" : "does not list"} ${this.#node}`;
+    return `\`members\` ${isListed ? "lists" : "does not list"} ${this.node}`;
   }
 
   /** The members take turns, because one may be down or cut off, or only the leader may accept the command. */
   *#runCommand(): Routine {
-    const on = this.#others[this.#runCount++ % this.#others.length] ?? this.#node;
-    yield* call((done) => this.#means.members.run(this.#command, this.#move, on, done));
+    const { members, clock, effects, acceptsRefusals } = this.#means;
+    const turns = [...(this.#via ? [this.#via] : []), ...this.#others];
+    const on = turns[this.#runCount++ % turns.length] ?? this.node;
+    const error = yield* resultOf<Error | null>((done) =>
+      members.run(this.#command, this.#move, on, done),
+    );
+    const isHealthy = effects().every(({ joined }) => joined);
+    const isRefusal = error && isHealthy && acceptsRefusals && this.#command === "leave";
+    this.#refusedSinceNs = isRefusal ? Math.min(this.#refusedSinceNs, clock.now()) : Infinity;
+    if (error !== null) throw error;
     this.#hasSucceeded = true;
   }
 
   /** An isolated member has an outdated list, so a majority of the other members must agree. */
   *#isConfirmed(): Routine<boolean> {
     const { members } = this.#means;
-    if (members.planOf(this.#node)?.members === undefined) return this.#hasSucceeded;
-    const [error, lists] = yield* resultOf<[Error | null, readonly (boolean | null)[]]>((done) =>
-      collect<NodeName, boolean>(
-        this.#others,
-        (on, next) => members.isListed(this.#move, on, next),
-        (...result) => done(result),
-      ),
-    );
+    if (members.planOf(this.node)?.members === undefined) return this.#hasSucceeded;
+    const others = this.#others;
+    const [error, lists] = yield* listsOf(this.#means, this.node, others);
+    const votes = [...lists.values()].map((list) => list.includes(this.node));
     const isListed = [true, false].find(
-      (value) => lists.filter((one) => one === value).length >= majoritySize(lists.length),
+      (value) => votes.filter((one) => one === value).length >= majoritySize(others.length),
     );
     if (isListed === undefined) throw error ?? new Error("the members' lists disagree");
     return isListed === (this.#command === "join");
@@ -108,11 +153,11 @@ export class MemberMove {
     const { members, control } = this.#means;
     if (!this.#isRenewed) yield* call((done) => members.renew(this.#move, done));
     this.#isRenewed = true;
-    yield* call((done) => control.start(this.#node, done));
+    yield* call((done) => control.start(this.node, done));
   }
 
   *#checkReady(): Routine {
-    const [{ status, control }, node] = [this.#means, this.#node];
+    const [{ status, control }, node] = [this.#means, this.node];
     const { isReady = (_node, done) => done(true) } = control;
     const { kind } = yield* resultOf<StatusProbe>((done) => status(node, done));
     if (kind !== "answers" || !(yield* resultOf<boolean>((done) => isReady(node, done))))

@@ -1,5 +1,5 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { Topology } from "../../cluster/interfaces/topology.ts";
+import { quorumSize, type Topology } from "../../cluster/interfaces/topology.ts";
 import { linksIn } from "../effect.ts";
 import type { ElectorateView, FaultContext, Instance } from "../fault.ts";
 
@@ -9,8 +9,10 @@ export class Roster {
   readonly nodes: readonly NodeName[];
   /** A node is outside from just before its `leave` until it has joined and is ready. */
   readonly outside: Set<NodeName>;
-  /** Whether a node is joining or leaving. The quorum is then unknown. */
-  isChanging = false;
+  /** Whether a node is joining or leaving. */
+  isMoving = false;
+  /** Whether the outcome of a removal is unknown. Its node stays inside meanwhile. */
+  isInDoubt = false;
   readonly #declared: Topology;
   readonly #listeners: (() => void)[] = [];
 
@@ -18,6 +20,21 @@ export class Roster {
     this.outside = new Set(declared.spares);
     this.nodes = [...new Set([...members, ...this.outside])];
     this.#declared = declared;
+  }
+
+  /** Whether the members, and so the quorum, are unknown. */
+  get isChanging(): boolean {
+    return this.isMoving || this.isInDoubt;
+  }
+
+  /** How many members this node's role must keep. */
+  leastLike(node: NodeName): number {
+    const peers = this.peersOf(node);
+    const group = this.#declared.groups.find(({ nodes }) =>
+      nodes.some((one) => peers.includes(one)),
+    );
+    // Even with `needs: 0`, one member must remain to run the commands.
+    return group ? Math.max(1, quorumSize(group)) : peers.length;
   }
 
   /** The nodes of this node's role, including the spares. */
@@ -72,7 +89,12 @@ export class Roster {
 
   set(node: NodeName, state: "inside" | "outside" | "changing"): void {
     this.outside[state === "inside" ? "delete" : "add"](node);
-    this.isChanging = state === "changing";
+    this.isMoving = state === "changing";
+    for (const listener of this.#listeners) listener();
+  }
+
+  doubt(isInDoubt: boolean): void {
+    this.isInDoubt = isInDoubt;
     for (const listener of this.#listeners) listener();
   }
 

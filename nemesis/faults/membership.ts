@@ -42,6 +42,11 @@ export const fault: Fault = {
       description:
         "The change. `removed`: the nodes leave the cluster until the fault ends. `learner` (built-in Raft only): each node rejoins at once without a vote. If the system file has `spares`, `replaced` swaps the nodes for spares, and `added` adds spares to the nodes' role. Default: chosen at random.",
     },
+    via: {
+      ...nodesSchema,
+      description:
+        "For a system file: the member that runs the commands, even if it is cut off. The change is then not undone, and the system may refuse it. `as` must be `removed` or `added`, and `nodes` defaults to the other members.",
+    },
     handover: {
       type: "boolean",
       description:
@@ -54,6 +59,7 @@ export const fault: Fault = {
   resolve(view, parameters, rng) {
     if (withSpares.some((word) => [parameters["as"]].flat().includes(word)))
       return "only a system file can have `spares`";
+    if (parameters["via"] !== undefined) return "only a system file can have `via`";
     const chosen = drawNodes(parameters["nodes"], view, rng, whyNoVoter(view));
     if (typeof chosen === "string") return chosen;
     const standing = drawWord(parameters["as"], standings, rng);
@@ -67,6 +73,7 @@ export const fault: Fault = {
   detail: (nodes) => ({
     as: { enum: changes },
     handover: { type: "boolean" },
+    via: { enum: nodes },
     spares: { type: "array", items: { enum: nodes } },
   }),
 

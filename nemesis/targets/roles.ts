@@ -17,7 +17,7 @@ type Role = (typeof roles)[number] | "event-node" | "each";
 /** The node in each role. In a small cluster, some roles stay empty. */
 export type Cast = Readonly<Partial<Record<Role, NodeName | null | undefined>>>;
 
-const nodeParameters = ["nodes", "from", "to", "groups"];
+const nodeParameters = ["nodes", "from", "to", "groups", "via"];
 
 /** The parameters of this fault that can name nodes. */
 export function nodeKeysOf(fault: unknown): readonly string[] {

@@ -41,7 +41,8 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
     const { at: time, script: own } = mappingIn(fault);
     if (Number(durationIn(time)) >= Number(context.durationMs))
       yield unexpected(["faults", at, "at"], "a time before the end of the load", time);
-    const others = own !== undefined ? rolesAtStart : time === undefined ? [] : ["old-leader"];
+    const followsOthers = time !== undefined || (written["sequential"] && written["overlap"]);
+    const others = own !== undefined ? rolesAtStart : followsOthers ? ["old-leader"] : [];
     for (const one of checkEntryScript(mappingIn(fault), context))
       yield { ...one, path: ["faults", at, ...one.path] };
     yield* checkFault(mappingIn(fault), ["faults", at], context, others);

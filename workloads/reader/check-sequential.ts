@@ -16,7 +16,10 @@ function* refuseInScript(owner: Mapping, path: Path, key: string, why: string) {
 /** Checks the keys that need a sequential schedule, and those that exclude one. Takes the unvalidated schedule. */
 export function* checkSequential(written: Mapping): Generator<Diagnostic> {
   const isSequential = written["sequential"] === true;
-  for (const key of isSequential ? ["overlap", "swarm", "script"] : []) {
+  const isDense = isSequential && written["overlap"] === true;
+  if (isDense && !written["episodes"])
+    yield { path: ["overlap"], message: "overlap: with sequential, needs episodes", at: "key" };
+  for (const key of isSequential ? ["swarm", "script"] : []) {
     if ((written[key] ?? false) === false) continue;
     yield { path: [key], message: `${key}: cannot be combined with sequential`, at: "key" };
   }
@@ -43,6 +46,9 @@ export function* checkSequential(written: Mapping): Generator<Diagnostic> {
       if (fault[key] !== undefined) yield wrong(key, "needs sequential: true");
     if (!isSequential) continue;
     const isEpisode = Boolean(written["episodes"]) && fault["optional"] === true;
+    for (const key of isDense ? ["script", "until", "load", "shuffle", "background"] : [])
+      if (key in fault) yield wrong(key, "cannot be combined with overlap");
+    if (isDense && !isEpisode) yield wrong("fault", "with overlap, needs optional: true");
     if ("load" in fault && !isEpisode) yield wrong("load", needsEpisode);
     if (!isEpisode) yield* refuseInScript(fault, ["faults", at], "load", needsEpisode);
     if (isEpisode && fault["situation"] === undefined)

@@ -98,11 +98,11 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
     ),
     overlap: key(
       boolean,
-      "Whether faults from different entries may be active at the same time. Default: `false`.",
+      "Whether faults from different entries may be active at the same time. With `sequential` and `episodes`, each entry starts one `gap` after the previous one, without waiting for its heal. Default: `false`.",
     ),
     sequential: key(
       boolean,
-      "Whether the faults run in order, each after the system has recovered from the previous fault. Without a `duration`, the load ends after the last fault. Cannot be combined with `overlap`, `swarm` or `script`. Default: `false`.",
+      "Whether the faults run in order, each after the system has recovered from the previous fault. Without a `duration`, the load ends after the last fault. Cannot be combined with `swarm` or `script`. Default: `false`.",
     ),
     gap: key(
       durationRange,

@@ -14,7 +14,7 @@ type Keys<Key extends string, Value> = { readonly [Own in Key]?: Value };
 
 /** An entry of a schedule or a step of its script, as it is written in YAML. `nemesis/docs/schedules.md` explains the keys. */
 export type Step = Keys<NodeKey | DiskKey | LinkKey | MessageKey, string | readonly string[]> &
-  Keys<"nodes" | "from" | "to", Nodes> &
+  Keys<"nodes" | "from" | "to" | "via", Nodes> &
   Keys<"fault" | "heal" | "id" | "situation" | "shuffle" | "as", string> &
   Keys<"at" | "after" | "every" | "for", string> &
   Keys<"optional" | "handover" | "rollback" | "mayFail", boolean> & {

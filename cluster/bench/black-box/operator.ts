@@ -36,11 +36,11 @@ export function withOperator(
       // An earlier attempt may have added the learner already.
       else toLeader({ order: "add", node }, () => toLeader({ order: "promote", node }, done));
     },
-    isListed: ({ node }, _on, done) =>
+    list: (_move, _on, done) =>
       findLead((lead) => {
         const listed = lead?.members;
-        if (listed?.isSettled) done(null, listed.voters.includes(node));
-        else done(new Error("no leader reports committed members"), false);
+        if (listed?.isSettled) done(null, listed.voters);
+        else done(new Error("no leader reports committed members"), []);
       }),
     allowExit: () => undefined,
     renew: (_move, done) => done(null),

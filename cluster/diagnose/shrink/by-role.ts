@@ -81,6 +81,10 @@ function entryFor(run: FailingRun, injection: Injection, naming: Naming): Mappin
       ...(timeoutMs !== undefined && { timeout: `${timeoutMs}ms` }),
     };
   }
+  if (detail["via"] !== undefined) {
+    const via = roleOf(run, { ...injection, targets: [String(detail["via"])] }, naming, {});
+    return { ...entry, via };
+  }
   if (fault === "transfer") return { ...entry, to: role };
   if (fault === "partition") {
     const { shape } = entry;

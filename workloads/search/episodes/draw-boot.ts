@@ -6,6 +6,7 @@ import { durationIn, formatDuration } from "../../yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../yaml/yaml-source.ts";
 import { crashWithLaggingNode } from "./attacks.ts";
 import { aroundDamage, damagedValueBytes, damagePlot, whyNoDamage, writtenOnce } from "./damage.ts";
+import { denseLoadMs, drawDense, mayBeDense } from "./draw-dense.ts";
 import { drawEpisodes, drawWithoutRestarts } from "./draw-episodes.ts";
 import { movesOf } from "./moves.ts";
 import { entryOf } from "./plot.ts";
@@ -38,6 +39,15 @@ export function drawBoot(
   const load = damages
     ? loadForDamage(shape, base, given)
     : { ...base, ...(isLarge && withLargeValues(shape, base, largeValueBytes)) };
+  // Episodes take three times as long, so they still get a third of the time.
+  const isDense = !damages && mayBeDense(shape) && rng.fork("density").chance(6, 7);
+  const denseMs = duration === undefined ? Math.min(loadMs, denseLoadMs) : loadMs;
+  const dense = isDense ? drawDense(shape, denseMs, rng.fork("dense")) : undefined;
+  if (dense !== undefined)
+    return {
+      value: { ...load, nemesis: dense, ...keys },
+      episodeCount: listIn(dense["faults"]).length,
+    };
   const plots = [
     ...(damages ? [damagePlot(shape, { ...load, ...keys })] : []),
     ...draw(shape, loadMs, rng.fork("episodes")),

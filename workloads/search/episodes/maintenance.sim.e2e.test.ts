@@ -3,6 +3,8 @@ import type { ContainerPlan, MemberPlan } from "../../../cluster/interfaces/cont
 import type { VersionState } from "../../../cluster/interfaces/versions.ts";
 import { type Behavior, runVirtualSystem } from "../../../cluster/run/testing/virtual-system.ts";
 
+import { fiveNodes } from "../../../nemesis/testing/fake-cluster.ts";
+
 const deployment = {
   kind: "containers",
   versions: { next: {} },
@@ -22,7 +24,8 @@ function operator(refusesChanges: boolean, listsNodes = true): NonNullable<Behav
           if (!refusesChanges) removed[command === "leave" ? "add" : "delete"](node);
           done(refusesChanges ? new Error("refused") : null);
         }),
-      isListed: ({ node }, _on, done) => done(null, listsNodes && !removed.has(node)),
+      list: (_move, _on, done) =>
+        done(null, listsNodes ? fiveNodes.filter((node) => !removed.has(node)) : []),
       allowExit: () => undefined,
       renew: (_move, done) => done(null),
     },

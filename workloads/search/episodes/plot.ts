@@ -68,7 +68,7 @@ function nameOf({ steps, situation }: Plot): string {
 }
 
 function wordsOf(step: Step): string {
-  const { fault, shape, kind, nodes, from, signal, order, as } = step;
+  const { fault, shape, kind, nodes, from, signal, order, as, via } = step;
   const target = (selector: unknown): string[] => {
     if (Array.isArray(selector)) return selector.flatMap(target);
     if (!isMapping(selector)) return typeof selector === "string" ? [selector] : [];
@@ -80,5 +80,8 @@ function wordsOf(step: Step): string {
     ...target(kind ?? as),
     ...target(nodes),
   ];
-  return [...words, ...(from ? ["from", ...target(from)] : [])].join(" ");
+  const others = Object.entries({ from, via }).flatMap(([word, one]) =>
+    one ? [word, ...target(one)] : [],
+  );
+  return [...words, ...others].join(" ");
 }

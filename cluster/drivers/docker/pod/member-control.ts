@@ -60,14 +60,17 @@ function memberControl(
     return end.said;
   }
 
-  async function isListed(move: Move, on: NodeName): Promise<boolean> {
-    return listsNode(await run("members", move, on), placeOf(move), plan.topology?.places);
+  async function list(move: Move, on: NodeName): Promise<NodeName[]> {
+    const output = await run("members", move, on);
+    return nodes.filter((node) =>
+      listsNode(output, placeOf({ ...move, node }), plan.topology?.places),
+    );
   }
 
   return {
     planOf: (node) => planOf(plan, node).membership,
     run: (command, move, on, done) => finish(run(command, move, on), done),
-    isListed: (move, on, done) => deliver(isListed(move, on), false, done),
+    list: (move, on, done) => deliver(list(move, on), [], done),
     allowExit(node, isAllowed) {
       memberOf(containers, node).allowExit("outside", isAllowed, false);
     },

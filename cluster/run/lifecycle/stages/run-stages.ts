@@ -88,7 +88,8 @@ function runFromLoad(
     const records = nemesis.records();
     const healedAt = Math.round(clock.now());
     const recovery = new Deadline(options.clock, recoveryMs);
-    const isOwed = owesService({ ...options.terms, workload }, records);
+    const isOwed =
+      !nemesis.roster?.isChanging && owesService({ ...options.terms, workload }, records);
     const excuse = isOwed ? (whatIsUnhealed(records) ?? undefined) : beyondPromise;
     const held = isOwed && mayDiverge ? yield* holdWrites(options) : undefined;
     let service = held ?? { isServing: null };

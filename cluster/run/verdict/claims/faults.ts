@@ -145,9 +145,11 @@ function evidenceOf(kind: string, run: ClaimRun): Evidence {
   // An episode with a fault that had no effect does not count, and the other episodes make up for it.
   const isOwn = (record: FaultRecord): boolean =>
     record.fault === kind && (!isOfEpisode(record, run) || isFailedUpgrade(record));
-  // Whitewater repeats a membership change after the faults, so they do not explain why none worked.
+  // Without `via`, a membership change is repeated after the faults, so they do not explain why none worked.
   if (own.length > 0 && !own.some(isOwn))
-    return own.some(({ effect }) => effect.joined) ? { ...evidence, gaps: absence } : evidence;
+    return own.some(({ effect, detail }) => effect.joined && !detail["via"])
+      ? { ...evidence, gaps: absence }
+      : evidence;
   const windows = run.timeline.windows.filter(({ record }) => isOwn(record));
   const isEachPromised = promisesEachFault(run);
   const unmet = neverHappened(own.filter(({ unmet }) => isEachPromised || unmet !== "trigger"));

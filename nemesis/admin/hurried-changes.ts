@@ -1,0 +1,127 @@
+import { messageOf } from "porcupine-ts";
+import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import { majoritySize } from "../../cluster/interfaces/topology.ts";
+import { Interpreter, type Routine } from "../actor/interpreter.ts";
+import { marked } from "../effect.ts";
+import type { ClusterView, Fault, Instance } from "../fault.ts";
+import { drawEntry } from "../targets/draw-words.ts";
+import { drawNodes } from "../targets/select-nodes.ts";
+import { type Means, MemberMove } from "./member-move.ts";
+import type { Operator } from "./operator.ts";
+
+type Methods = Pick<Fault, "resolve" | "inject" | "heal" | "judge">;
+type Change = {
+  readonly outcomes: string[];
+  join?: MemberMove | undefined;
+  problem: string | null;
+};
+
+/** The `membership` fault with `via`. Its heal restores nothing: it completes a join, or learns which removals took effect. */
+export function hurriedChanges(means: Means, operator: Operator): Methods {
+  const { clock, roster } = means;
+  const interpreter = new Interpreter(clock);
+  /** By the instance's detail, which a probe gets unchanged. */
+  const changes = new WeakMap<object, Change>();
+
+  function* inject({ targets, detail }: Instance): Routine {
+    const change: Change = { outcomes: [], problem: null };
+    changes.set(detail, change);
+    const [via, [node = ""]] = [String(detail["via"]), targets];
+    const inside = targets.filter((one) => !roster.outside.has(one));
+    if (roster.isMoving) change.outcomes.push("another node was joining");
+    else if (detail["as"] === "removed")
+      yield* operator.remove(inside, via, (words) => change.outcomes.push(words));
+    else {
+      // The join erases the node's data.
+      const problem = yield* operator.learn(node);
+      if (problem === null && !roster.isChanging && roster.outside.has(node))
+        change.join = new MemberMove(means, "join", node, via);
+      else change.outcomes.push(problem ?? `${node} could not join now`);
+      if (change.join) yield* complete(change, node);
+    }
+  }
+
+  /** Sets `problem` unless the change is complete. */
+  function* complete(change: Change, node: NodeName): Routine {
+    change.problem = null;
+    try {
+      if (change.join !== undefined && roster.outside.has(node)) yield* change.join.attempt();
+      else if (roster.isInDoubt && !operator.hasSettled)
+        change.problem = yield* operator.learn(node);
+    } catch (error) {
+      if (change.join?.hasBegun) change.problem = `${change.join}: ${messageOf(error)}`;
+      else change.join = undefined;
+    }
+  }
+
+  return {
+    resolve: (...draw) => drawChange(means, operator, ...draw),
+    inject: (_context, instance, done) => interpreter.spawn(inject(instance), done),
+    heal(_context, { targets: [node = ""], detail }, done) {
+      const change = changes.get(detail) ?? { outcomes: [], problem: null };
+      interpreter.spawn(complete(change, node), () =>
+        done(change.problem === null ? null : new Error(change.problem)),
+      );
+    },
+    judge({ targets, detail }) {
+      const change = changes.get(detail) ?? { outcomes: [], problem: null };
+      const isAdded = detail["as"] === "added";
+      const moved = targets.filter((node) => roster.outside.has(node) !== isAdded);
+      const proof = moved.map(
+        (node) => `\`members\` confirmed ${isAdded ? "join" : "leave"} ${node}`,
+      );
+      return {
+        effective: moved.length > 0 || null,
+        leavesTrace: true,
+        healed: change.problem === null,
+        evidence: () => [...change.outcomes, ...proof, change.problem ?? []].flat().join("; "),
+      };
+    },
+  };
+}
+
+function drawChange(
+  { members, roster }: Means,
+  { doubted }: Operator,
+  ...[view, parameters, rng]: Parameters<Fault["resolve"]>
+): Instance | string {
+  if (view.effects.some(({ away, joined = [] }) => away ?? joined.length > 0))
+    return "another membership change was in progress";
+  const able = (node: NodeName) => (members.planOf(node)?.members ? null : "has no `members`");
+  const senders = drawNodes(parameters["via"], view, rng, able);
+  if (typeof senders === "string") return senders;
+  const via = rng.pick(senders);
+  const peers = roster.membersLike([via]);
+  const outside = roster.peersOf(via).filter((node) => !peers.includes(node));
+  const staying = peers.filter((node) => !(roster.isInDoubt && doubted.has(node)));
+  const least = roster.leastLike(via);
+  // Such a node can commit nothing, so a correct system keeps its members however many commands that node gets.
+  const room = isCutOff(via, peers, view) ? peers.length : staying.length - least;
+  const isGrowing = room <= 0 || (room < peers.length && outside.length > 0 && rng.chance(1, 2));
+  const as = String(drawEntry(parameters["as"] ?? (isGrowing ? "added" : "removed"), rng));
+  if (as === "added") {
+    if (outside.length === 0 || roster.isChanging)
+      return "no node is known to be outside the cluster";
+    const targets = [rng.pick(outside)];
+    return { targets, detail: { as, via }, effect: { joined: targets } };
+  }
+  if (as !== "removed") return `\`via\` cannot be combined with \`as: ${as}\``;
+  if (room <= 0) return "fewer members would remain than the system `needs`";
+  const whyNot = (node: NodeName) =>
+    node !== via && peers.includes(node) ? null : `is no peer of ${via}`;
+  const drawn = drawNodes(parameters["nodes"], view, rng, whyNot, "all");
+  if (typeof drawn === "string") return drawn;
+  return {
+    targets: rng.shuffle(drawn).slice(0, room),
+    detail: { as, via },
+    effect: { joined: [] },
+  };
+}
+
+/** Whether the node has lost the majority that its group needs. */
+function isCutOff(node: NodeName, peers: readonly NodeName[], view: ClusterView): boolean {
+  const lost = marked(view.effects, "cut").flatMap(({ from, to }) => (to === node ? from : []));
+  const group = view.topology.groups.find(({ nodes }) => nodes.includes(node));
+  const heard = peers.filter((peer) => !lost.includes(peer));
+  return group?.quorum === "majority" && heard.length < majoritySize(peers.length);
+}
