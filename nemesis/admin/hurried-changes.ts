@@ -12,6 +12,9 @@ import type { Operator } from "./operator.ts";
 type Methods = Pick<Fault, "resolve" | "inject" | "heal" | "judge">;
 type Change = {
   readonly outcomes: string[];
+  /** The nodes whose `leave` exited with code 0. */
+  readonly accepted: NodeName[];
+
   join?: MemberMove | undefined;
   problem: string | null;
 };
@@ -23,14 +26,22 @@ export function hurriedChanges(means: Means, operator: Operator): Methods {
   /** By the instance's detail, which a probe gets unchanged. */
   const changes = new WeakMap<object, Change>();
 
-  function* inject({ targets, detail }: Instance): Routine {
-    const change: Change = { outcomes: [], problem: null };
+  function changeOf(detail: object): Change {
+    const change = changes.get(detail) ?? { outcomes: [], accepted: [], problem: null };
     changes.set(detail, change);
+    return change;
+  }
+
+  function* inject({ targets, detail }: Instance): Routine {
+    const change = changeOf(detail);
     const [via, [node = ""]] = [String(detail["via"]), targets];
     const inside = targets.filter((one) => !roster.outside.has(one));
     if (roster.isMoving) change.outcomes.push("another node was joining");
     else if (detail["as"] === "removed")
-      yield* operator.remove(inside, via, (words) => change.outcomes.push(words));
+      yield* operator.remove(inside, via, (one, error) => {
+        if (error === null) change.accepted.push(one);
+        change.outcomes.push(error ?? `${via} accepted leave ${one}`);
+      });
     else {
       // The join erases the node's data.
       const problem = yield* operator.learn(node);
@@ -58,15 +69,17 @@ export function hurriedChanges(means: Means, operator: Operator): Methods {
     resolve: (...draw) => drawChange(means, operator, ...draw),
     inject: (_context, instance, done) => interpreter.spawn(inject(instance), done),
     heal(_context, { targets: [node = ""], detail }, done) {
-      const change = changes.get(detail) ?? { outcomes: [], problem: null };
+      const change = changeOf(detail);
       interpreter.spawn(complete(change, node), () =>
         done(change.problem === null ? null : new Error(change.problem)),
       );
     },
     judge({ targets, detail }) {
-      const change = changes.get(detail) ?? { outcomes: [], problem: null };
+      const change = changeOf(detail);
       const isAdded = detail["as"] === "added";
-      const moved = targets.filter((node) => roster.outside.has(node) !== isAdded);
+      // Another change may have moved the same node.
+      const own = change.join === undefined ? change.accepted : targets;
+      const moved = own.filter((node) => roster.outside.has(node) !== isAdded);
       const proof = moved.map(
         (node) => `\`members\` confirmed ${isAdded ? "join" : "leave"} ${node}`,
       );
@@ -118,10 +131,10 @@ function drawChange(
   };
 }
 
-/** Whether the node has lost the majority that its group needs. */
+/** Whether the node lacks the majority that its group needs, even after the removal of one member. */
 function isCutOff(node: NodeName, peers: readonly NodeName[], view: ClusterView): boolean {
   const lost = marked(view.effects, "cut").flatMap(({ from, to }) => (to === node ? from : []));
   const group = view.topology.groups.find(({ nodes }) => nodes.includes(node));
   const heard = peers.filter((peer) => !lost.includes(peer));
-  return group?.quorum === "majority" && heard.length < majoritySize(peers.length);
+  return group?.quorum === "majority" && heard.length < majoritySize(peers.length - 1);
 }

@@ -21,6 +21,7 @@ export class Operator {
   readonly doubted: Set<NodeName> = new Set();
   readonly #time = { nowMs: () => this.#means.clock.now() / 1e6 };
   #hasListed = false;
+  #isAsking = false;
   #runningCount = 0;
   /** When the latest command ended. */
   #endedNs = 0;
@@ -34,12 +35,16 @@ export class Operator {
   }
 
   /** Runs `leave` on `via` for each node in turn. `onEnd` gets each command's outcome. */
-  *remove(nodes: readonly NodeName[], via: NodeName, onEnd: (words: string) => void): Routine {
+  *remove(
+    nodes: readonly NodeName[],
+    via: NodeName,
+    onEnd: (node: NodeName, error: string | null) => void,
+  ): Routine {
     const { members, roster, clock } = this.#means;
     for (const node of nodes) {
       // A list that never names a node would confirm its removal, and a member would lose its data.
       const problem = this.#hasListed ? null : yield* this.learn(node);
-      if (problem !== null) return onEnd(problem);
+      if (problem !== null) return onEnd(node, problem);
       this.doubted.add(node);
       this.#runningCount += 1;
       members.allowExit(node, true);
@@ -47,7 +52,7 @@ export class Operator {
       members.run("leave", { node, outside: [...roster.outside] }, via, (error) => {
         this.#runningCount -= 1;
         this.#endedNs = clock.now();
-        onEnd(error?.message ?? `${via} accepted leave ${node}`);
+        onEnd(node, error?.message ?? null);
       });
       yield* poll(
         this.#time,
@@ -68,13 +73,15 @@ export class Operator {
       endedNs !== this.#endedNs ||
       !(this.#isEnding || hasWrittenSince(endedNs));
     if (isOpen()) return "no write has succeeded since the latest change";
+    if (this.#isAsking) return "the members' lists did not agree yet";
+    this.#isAsking = true;
     const before = roster.membersLike([node]);
     const [error, lists] = yield* listsOf(this.#means, node, before);
     const agreed = agreedList(before, lists, this.doubted);
-    if (agreed === undefined || isOpen()) {
-      yield* sleep(askAgainMs);
+    if (agreed === undefined) yield* sleep(askAgainMs);
+    this.#isAsking = false;
+    if (agreed === undefined || isOpen())
       return error?.message ?? "the members' lists disagree, or lack a member";
-    }
     this.#hasListed = true;
     roster.doubt(false);
     for (const gone of before.filter((one) => !agreed.includes(one))) {

@@ -11,7 +11,7 @@ import { drawMs } from "../../plan/plan-faults.ts";
 import { quietOf, withoutLeader } from "../../plan/sequence.ts";
 import { withCast } from "../../targets/roles.ts";
 import { lostBy } from "../admission.ts";
-import type { FaultRun } from "../fault-run.ts";
+import { againMs, type FaultRun } from "../fault-run.ts";
 import { poll, type Routine, sleep } from "../interpreter.ts";
 import type { NemesisOptions } from "../nemesis-options.ts";
 import type { Scope } from "../scope.ts";
@@ -78,7 +78,11 @@ export class Dense implements Task {
     const guessed = leader ?? rng.pick(view.nodes);
     const draw = { ...withCast(entry, { "old-leader": this.#oldLeader ?? guessed }), rng };
     const target = admission.resolve(draw, { ...view, leader: guessed });
-    if (typeof target === "string" || admission.whyNeeded(entry, lostBy(target))) return true;
+    if (typeof target === "string" || admission.whyNeeded(entry, lostBy(target))) {
+      // The next entries would probably find none either, and the list would soon be used up.
+      yield* sleep(againMs);
+      return true;
+    }
     if (admission.whyNeeded(entry, [...this.#lost, ...lostBy(target)]))
       return (yield* this.#recover(entry)) && (yield* this.#attempt(entry));
     this.#lost.push(...lostBy(target));
