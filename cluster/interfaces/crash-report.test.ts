@@ -93,12 +93,13 @@ t.test("the quoted lines start at a cause that is far above the end", async (t) 
 
 t.test("a signature has no secret", async (t) => {
   const exit = exitOf(2, 'panic: bad config {"apiKey":"akjdkePlsQwerty"}');
-  t.equal(exit.crash?.signature, 'panic: bad config {"apiKey":"***"}');
+  t.equal(exit.report?.signature, 'panic: bad config {"apiKey":"***"}');
 });
 
 t.test("a program that refuses to run has hit no bug", async (t) => {
   t.notOk(hitBug(exitOf(1, '{"level":"fatal","msg":"this member was removed"}')));
   t.notOk(hitBug(exitOf(1, "ConnectionError: no peers")));
+  t.notOk(hitBug(exitOf(1, "health check failed: no leader")));
   t.notOk(hitBug(exitOf(0, "PANIC is handled")));
   t.ok(hitBug(exitOf(134, "")));
   t.ok(hitBug(exitOf(1, "STORE PANIC\nno log")));
@@ -108,5 +109,6 @@ t.test("a kill hides no crash whose report has begun", async (t) => {
   t.ok(wasCrashing(exitOf(137, segfault(1))));
   t.notOk(wasCrashing(exitOf(137, "installed a handler for SIGSEGV")));
   t.notOk(wasCrashing(exitOf(137, "java.io.EOFException\n\tat kv.Peer.read(Peer.java:7)")));
+  t.notOk(wasCrashing(exitOf(137, "SAML assertion check failed\n\tat kv.Login.run(Login.java:7)")));
   t.notOk(wasCrashing(exitOf(137, "http: panic serving 1.2.3.4\nkv.handle(0x1)")));
 });

@@ -2,21 +2,27 @@
 
 import { signatureOf } from "porcupine-ts";
 
-export type CrashKind = "panic" | "assertion" | "signal" | "fatal" | "exception";
+type CrashKind = "panic" | "assertion" | "signal" | "fatal" | "exception";
+/** `at` is the index of its first line. The same crash always has the same signature. */
+export type CrashReport = {
+  readonly kind: CrashKind;
+  readonly at: number;
+  readonly signature: string;
+};
 
 /**
  * The line that starts each kind of report. The kind that is closest to the cause comes first: a failed assertion, for example,
  * ends in a signal. A program may print the last two kinds on purpose, when it refuses to run.
  */
 const headlines: Readonly<Record<CrashKind, RegExp>> = {
-  panic: /^(?:panic|fatal error): |\bpanicked at |\bPANIC\b/,
+  panic: /^(?:panic|fatal error): |\bpanicked at |\bPANIC\b|^WARNING: DATA RACE/,
   assertion:
-    /(?:\b\w+(?:\([^()]*\)[\w ]*)?: )?\bassertion .{1,300} failed|(?<!no )\bassert(?:ion)? fail(?:ed|ure)|\b(?:failed assert(?:ion)?|check failed)[:(](?! <no )/i,
+    /(?:\b\w+(?:\([^()]*\)[\w ]*)?: )?\bassertion .{1,300} failed|(?<!no )\bassert(?:ion)? fail(?:ed|ure)|\bfailed assert(?:ion)?[:(](?! <no )|(?<=\d\] )check failed: /i,
   signal:
     /\b\w+Sanitizer: [\w-]+|\bSIG(?:SEGV|ABRT|BUS|ILL|FPE)\b|Segmentation fault|\bsignal:? (?:[4678]|11)\b/,
   fatal: /\bFATAL\b|\b[Ff]atal(?: error)?: |\blevel"?[:=] ?"?fatal\b|\bwhat\(\): /,
   exception:
-    /(?<=^|^Caused by: |^Exception in thread ".*" )[\w.$]*(?:Error|Exception)\b(?! in thread)|^WARNING: DATA RACE/,
+    /(?<=^|^Caused by: |^Exception in thread ".*" )[\w.$]*(?:Error|Exception)\b(?! in thread)/,
 };
 
 /** How stack traces name a function. */
@@ -37,10 +43,8 @@ const reporting =
 const nearLines = 20;
 const traceLines = 60;
 
-/** The kind of the report that ends the output of one process, and the index of its first line. */
-export function findReport(
-  lines: readonly string[],
-): { readonly kind: CrashKind; readonly at: number } | undefined {
+/** `lines` is the output of one process. */
+export function findReport(lines: readonly string[]): CrashReport | undefined {
   for (const kind of Object.keys(headlines) as CrashKind[]) {
     const at = lines.findLastIndex((line) => headlines[kind].test(line));
     if (at < 0) continue;
@@ -48,13 +52,13 @@ export function findReport(
     // Programs log many exceptions with their traces, and go on.
     const endsInTrace = lines.slice(at + 1, -nearLines).every((line) => /^\s/.test(line));
     if (at >= lines.length - nearLines || (hasTrace && (kind !== "exception" || endsInTrace)))
-      return { kind, at };
+      return { kind, at, signature: nameReport(lines, kind, at) };
   }
   return undefined;
 }
 
 /** `panic: index out of range [N] in raft.(*log).term`. It has no commas, which separate the parts of a finding's name. */
-export function nameReport(lines: readonly string[], kind: CrashKind, at: number): string {
+function nameReport(lines: readonly string[], kind: CrashKind, at: number): string {
   const [line = "", ...rest] = lines.slice(at, at + traceLines);
   const above = kind === "exception" ? lines.slice(Math.max(0, at - 4), at).reverse() : [];
   const inPython = above.flatMap((one) => pythonFrame.exec(one)?.[1] ?? []);
@@ -75,6 +79,6 @@ function messageOf(line: string, rest: readonly string[], headline: RegExp): str
   return `${own.replace(/\W*$/, "")}: ${message}`;
 }
 
-export function framesIn(lines: readonly string[]): string[] {
+function framesIn(lines: readonly string[]): string[] {
   return lines.flatMap((line) => frameFormats.flatMap((format) => format.exec(line)?.[1] ?? []));
 }

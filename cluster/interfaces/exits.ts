@@ -1,7 +1,7 @@
 import { constants } from "node:os";
-import { type CrashKind, findReport, framesIn, nameReport } from "./crash-report.ts";
+import { type CrashReport, findReport } from "./crash-report.ts";
 import type { NodeName } from "./node-env.ts";
-import { plainText, quotable } from "./utilities/plain-text.ts";
+import { quotable } from "./utilities/plain-text.ts";
 
 /** An exit of a node's program that no fault caused. A driver reports the facts that it has, and `classifyExit` assigns the blame. */
 export type Exit = Partial<Ending> & {
@@ -14,8 +14,7 @@ export type Exit = Partial<Ending> & {
   readonly isFatal: boolean;
   /** The last error in the program's log. */
   readonly message?: string | undefined;
-  /** The report that the program printed, or else the signal that ended it. The same crash always has the same signature. */
-  readonly crash?: { readonly kind: CrashKind; readonly signature: string } | undefined;
+  readonly report?: CrashReport | undefined;
   /** The program panicked or aborted. */
   readonly isPanic?: boolean;
   /** The kernel killed the process because it ran out of memory. */
@@ -55,12 +54,8 @@ const fatalLine = /(?:^|\s)fatal: (?<message>.*)$/;
 const errorLine =
   /^(?:[A-Za-z]*(?:Error|Exception)\b|panic: |fatal error: |FATAL ERROR: |WARNING: DATA RACE).*/;
 
-/** The first line of a Go crash report, by exit code. The stack of each goroutine follows that line. */
-const goCrashLines: ReadonlyMap<number | null, RegExp> = new Map([
-  [2, /^(?:panic|fatal error): /],
-  [66, /^WARNING: DATA RACE$/],
-]);
-const rustPanic = { line: /\bpanicked at /, code: 101 } as const;
+/** The exit codes of a Go panic, a Go data race and a Rust panic. */
+const panicCodes = [2, 66, 101];
 /** The log line and exit code of Go's `log.Fatal`. */
 const goFatal = { line: /^\d{4}(?:\/\d\d){2} [\d:.]+ (?<message>.+)$/, code: 1 } as const;
 
@@ -77,17 +72,15 @@ export function processExit({
 }): ProcessExit {
   const { code, signal } = ending;
   const lines = linesOf(log);
-  const tail = tailOf(lines, code);
-  const last = tail.at(-1) ?? "";
+  const last = lines.at(-1) ?? "";
   const fatal = fatalLine.exec(last)?.groups?.["message"];
   const logged = code === goFatal.code ? goFatal.line.exec(last)?.groups?.["message"] : undefined;
-  const message = fatal ?? logged ?? tail.findLast((line) => errorLine.test(line));
   const report = code === 0 || (fatal ?? logged) ? undefined : findReport(lines);
-  const crash = report
-    ? { kind: report.kind, signature: nameReport(lines, report.kind, report.at) }
-    : undefined;
-  const isAbove = report !== undefined && !tail.includes(lines[report.at] ?? "");
-  const cause = message ?? crash?.signature;
+  const tail = tailOf(lines);
+  const isQuoted = report && (report.kind === "panic" || !tail.includes(lines[report.at] ?? ""));
+  const lastLines = isQuoted ? lines.slice(report.at, report.at + crashLinesMax) : tail;
+  const message = fatal ?? logged ?? lastLines.findLast((line) => errorLine.test(line));
+  const cause = message ?? report?.signature;
   const status = signal === null ? `exit status ${code}` : `killed by ${signal}`;
   const how = isOutOfMemory ? "killed by the kernel, out of memory" : status;
   return {
@@ -97,33 +90,26 @@ export function processExit({
     isFatal: fatal !== undefined,
     ...ending,
     message,
-    isPanic: isPanic(ending, log),
-    crash: crash ?? (crashSignal.test(status) ? { kind: "signal", signature: status } : undefined),
+    isPanic:
+      crashSignal.test(status) || (report?.kind === "panic" && panicCodes.includes(code ?? 0)),
+    report,
     isOutOfMemory,
-    lastLines: isAbove ? lines.slice(report.at, report.at + crashLinesMax) : tail,
+    lastLines,
   };
 }
 
 /** Whether the program hit a bug. With any other exit, it may have refused to run. */
-export function hitBug({ crash, signal }: Exit): boolean {
-  return /panic|assertion|signal/.test(crash?.kind ?? "") || crashSignal.test(signal ?? "");
+export function hitBug({ report, isPanic }: Exit): boolean {
+  return isPanic === true || /panic|assertion|signal/.test(report?.kind ?? "");
 }
 
-/** Whether a process that was killed had begun to crash. Without a stack trace, it may have survived what it logged. */
+/** Whether a killed process had begun to crash. Other runtimes also print the traces of errors that they survive. */
 export function wasCrashing(exit: ProcessExit): boolean {
-  return hitBug(exit) && framesIn(exit.lastLines).length > 0 && !rustPanic.line.test(exit.reason);
-}
-
-function isPanic({ code, signal }: Ending, log: string): boolean {
-  if (signal !== null) return crashSignal.test(signal);
-  const report = code === rustPanic.code ? rustPanic.line : goCrashLines.get(code);
-  return plainText(log)
-    .split("\n")
-    .some((line) => report?.test(line));
+  return hitBug(exit) && exit.lastLines.some((line) => /\[0x\w+\]$|^\s*(#\d+|@) +0x/.test(line));
 }
 
 export function lastLinesOfLog(log: string): readonly string[] {
-  return tailOf(linesOf(log), null);
+  return tailOf(linesOf(log));
 }
 
 function linesOf(log: string): string[] {
@@ -133,10 +119,7 @@ function linesOf(log: string): string[] {
     .filter((line) => line !== "");
 }
 
-/** Returns the last lines of the log, or the first lines of a Go crash report, whose stacks can be long. */
-function tailOf(lines: readonly string[], code: number | null): readonly string[] {
-  const crash = lines.findLastIndex((line) => goCrashLines.get(code)?.test(line));
-  if (crash >= 0) return lines.slice(crash, crash + crashLinesMax);
+function tailOf(lines: readonly string[]): readonly string[] {
   const tail = lines.slice(-linesMax);
   // An indented line continues an error, whose message would be cut off.
   const head = lines.slice(0, 1 - linesMax).findLastIndex((line) => /^\S/.test(line));

@@ -290,7 +290,7 @@ async function untilExit(
     const exit = processExit({ node, atNs, ending, isOutOfMemory, log });
     if (isKilled) return wasCrashing(exit) ? { ...exit, signal: null } : null;
     // Many programs take a request to stop for an error, and some panic at any error.
-    if (end && (!hitBug(exit) || (end === "stop" && exit.crash?.kind === "panic"))) return null;
+    if (end && (!hitBug(exit) || (end === "stop" && exit.report?.kind === "panic"))) return null;
     if (version === undefined) return { ...exit, status: StatusCode };
     return { ...exit, reason: `${exit.reason}, after its restart into the version ${version}` };
   } catch (error) {

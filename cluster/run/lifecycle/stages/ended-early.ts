@@ -24,7 +24,7 @@ export function endedEarly(exit: ProcessExit, stage = "the preflight check"): Cl
 /** The exit behind an error of `endedEarly`, if it is a failed assertion or a segmentation fault. No system file explains those. */
 export function crashBehind(error: unknown): ProcessExit | undefined {
   const { exit } = ((error as Error).cause ?? {}) as { readonly exit?: ProcessExit };
-  return exit?.crash?.kind === "assertion" || exit?.signal === "SIGSEGV" ? exit : undefined;
+  return exit?.report?.kind === "assertion" || exit?.signal === "SIGSEGV" ? exit : undefined;
 }
 
 /**

@@ -18,9 +18,10 @@ const comesUp = "a node starts successfully";
 type Crash = Exit & Partial<Pick<ClassifiedExit, "lastLines">>;
 
 /** A program without a crash report is known only by its last error, or else by how it ended. */
-export function signatureOfExit({ crash, message, reason, code }: Exit): string {
-  const status = message === undefined && typeof code === "number" && `exit status ${code}`;
-  return crash?.signature ?? (status || signatureOf(firstLine(message ?? reason), /^/));
+export function signatureOfExit({ report, message, reason, code, signal }: Exit): string {
+  const ending = signal ? `killed by ${signal}` : typeof code === "number" && `exit status ${code}`;
+  const status = message === undefined && ending;
+  return report?.signature ?? (status || signatureOf(firstLine(message ?? reason), /^/));
 }
 
 export function crashDetail(exit: Crash): AnomalyDetail {

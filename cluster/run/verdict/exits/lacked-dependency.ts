@@ -42,7 +42,7 @@ export function lackedDependency(
   const isBug =
     !application &&
     hitBug(exit) &&
-    !(exit.crash?.kind === "panic" && networkError.test(exit.reason));
+    !(exit.report?.kind === "panic" && networkError.test(exit.reason));
   const own = labelOf(roles, node) ?? "";
   const mayNeed = (role: string, seen: readonly string[] = [own]): boolean => {
     if (application === undefined) return true;
