@@ -9,11 +9,11 @@ export async function bundleCommand(dist, checkerDist) {
   const options = bundleOptions(dist, join(dist, "command"));
   // The checker looks for the modules of its threads in its own folder.
   const threads = ["worker.js", "check-file-worker.js"];
-  const main = join(dist, "cluster/cli/main.js");
+  const entryPoints = ["main.js", "job-thread.js"].map((name) => join(dist, "cluster/cli", name));
   const parser = "cluster/system-files/html-parser.cjs";
   const results = await Promise.all([
     // With splitting, a command loads only the code that it uses.
-    build({ ...options, entryPoints: [main], splitting: true, metafile: true }),
+    build({ ...options, entryPoints, splitting: true, metafile: true }),
     build({ ...options, entryPoints: threads.map((name) => join(checkerDist, "node", name)) }),
     build({
       entryPoints: [join(import.meta.dirname, "../..", parser)],

@@ -18,6 +18,7 @@ import { earlyStops } from "./early-stops.ts";
 import { withBaseline, withTimeShare } from "./explorations.ts";
 import { continuing } from "./explored-calls.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
+import type { JobPacer, Pacing } from "./job-pacer.ts";
 import { type CampaignRecord, openRecord } from "./open-record.ts";
 import { type CampaignRunOptions, driverOf, isOpenEnded } from "./plan-campaign.ts";
 import { prioritizeRuns } from "./prioritize-runs.ts";
@@ -27,7 +28,7 @@ import { removeOldRuns } from "./remove-old-runs.ts";
 import { type ResumeState, runKey } from "./resume-state.ts";
 import { areTried, runCanaries } from "./run-canaries.ts";
 import { type JobRequest, type JobResult, rerunJob, runJob } from "./run-job.ts";
-import { type Tracked, trackSearches } from "./search/track-search.ts";
+import { lastLoadMs, type Tracked, trackSearches } from "./search/track-search.ts";
 import { noTimeInWords, type ShrinkRun, shrinkFindings, shrinkPauses } from "./shrink-findings.ts";
 
 export type CampaignRequest = {
@@ -42,6 +43,10 @@ export type CampaignRequest = {
   readonly baseline?: Notes;
   /** Remote workers that execute the runs instead of this machine. */
   readonly elsewhere?: RemoteExecutor;
+  /** Replaces `jobs` by what the machine has room for. */
+  readonly pacer?: JobPacer | undefined;
+  /** Executes a run apart from the others. */
+  readonly runApart?: typeof runJob | undefined;
   /** Without it, no finding is shrunk. */
   readonly shrinkRun?: ShrinkRun;
   /** Called with the final record of each run, including skipped runs and excluding canaries. */
@@ -81,7 +86,8 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignEnd
   const runner = jobRunner(request, record, await trackSearches(request, record));
   const ranNow: CampaignRun[] = [];
   const execute: RunJob = async (cell, isSample) => {
-    const executed = await runner(cell, isSample);
+    const run = (pacing?: Pacing) => runner(cell, isSample, pacing);
+    const executed = await (request.pacer?.run(run) ?? run());
     if (executed.run.skipped === undefined) ranNow.push(executed.run);
     return executed;
   };
@@ -146,28 +152,32 @@ async function runJobs(
   execute: RunJob,
   runErrors: unknown[],
 ): Promise<void> {
-  const { jobs, elsewhere } = request;
+  const { pacer, elsewhere } = request;
+  const room = { jobs: pacer?.jobs ?? request.jobs, hasRoom: pacer?.hasRoom };
   const cells = cellsLeft(request, record.earlierCampaigns);
   const left = cells.values();
   let keptCount = 0;
   const compact = withoutRepeatedWords();
   const isEndless = isOpenEnded(request.campaign, request);
-  const isSpare = (run: CampaignRun): boolean =>
-    isEndless &&
-    Object.values<unknown>(skipReasons).includes(run.skipped) &&
-    record.result().runs.some((other) => cellKey(cellName(other)) === cellKey(cellName(run)));
-  const keep = async ({ run, error }: JobResult): Promise<void> => {
+  const tried = new Set(record.result().runs.map((run) => cellKey(cellName(run))));
+  const keep = async ({ run, error }: JobResult, isSpare: boolean): Promise<void> => {
     if (error !== undefined) runErrors.push(error);
     keptCount++;
-    if (isSpare(run)) return;
+    if (isSpare && Object.values<unknown>(skipReasons).includes(run.skipped)) return;
     await record.add(compact(run));
     request.onRun?.(run);
   };
   const reruns: (() => Promise<void>)[] = [];
   const runCell = async ({ cell, isSample }: CellLeft): Promise<void> => {
-    const first = await execute(cell, isSample);
-    const rerun = () => rerunJob(request.folder, first, () => execute(cell, isSample)).then(keep);
-    if (!isDisturbed(first.run)) await keep(first);
+    // The cell's first run may still be in progress.
+    const isSpare = isEndless && tried.has(cellKey(cellNameOf(cell)));
+    tried.add(cellKey(cellNameOf(cell)));
+    let last = await execute(cell, isSample);
+    const again = () => rerunJob(request.folder, last, () => execute(cell, isSample));
+    // The pacer has backed off, so this usually saves draining the machine.
+    if (pacer !== undefined && isDisturbed(last.run)) last = await again();
+    const rerun = () => again().then((result) => keep(result, isSpare));
+    if (!isDisturbed(last.run)) await keep(last, isSpare);
     // One busy worker is no reason to pause the others.
     else if (elsewhere !== undefined) await rerun();
     else reruns.push(rerun);
@@ -175,26 +185,29 @@ async function runJobs(
   const pauses = shrinkPauses(request, record);
   // Every cell needs a record, so `execute` applies the budget and the signal by skipping it.
   while (keptCount < cells.length) {
-    await runMany(left, { jobs, until: () => reruns.length > 0 || pauses.isDue() }, runCell);
+    await runMany(left, { ...room, until: () => reruns.length > 0 || pauses.isDue() }, runCell);
     for (const rerun of reruns.splice(0)) await rerun();
     await pauses.shrink();
   }
 }
 
-type RunJob = (cell: Cell, isSample: boolean) => Promise<JobResult>;
+type RunJob = (cell: Cell, isSample: boolean, pacing?: Pacing) => Promise<JobResult>;
 
 /** Returns a function that runs a cell, or skips it if the campaign is stopping. */
 function jobRunner(request: CampaignRequest, record: CampaignRecord, track: Tracked): RunJob {
-  const { folder, budgetMs, drainSignal, elsewhere } = request;
+  const { folder, budgetMs, drainSignal, elsewhere, runApart = runJob } = request;
   const folders = foldersOf(request);
   const stopFor = earlyStops(request.campaign, record);
   let broken: string | null = null;
-  const budget = { limitMs: budgetMs, spentMs: record.spentMs };
+  // The last boots end with the budget. A boot that started during their checks would only exceed it.
+  const isPaced = request.pacer !== undefined && isOpenEnded(request.campaign, request);
+  const marginMs = isPaced ? Math.min(lastLoadMs, budgetMs / 10) : 0;
+  const budget = { limitMs: budgetMs - marginMs, spentMs: record.spentMs };
   const whyNot = (): string | null => {
     const reason = stopReason({ signal: drainSignal, budget });
     return reason === null ? broken : skipReasons[reason];
   };
-  return async (cell, isSample) => {
+  return async (cell, isSample, pacing) => {
     const reason = whyNot();
     const listeners = labelled(cell, request);
     const runDir = folders.get(cell) ?? folder;
@@ -204,6 +217,7 @@ function jobRunner(request: CampaignRequest, record: CampaignRecord, track: Trac
       ...request,
       ...listeners,
       ...how,
+      ...pacing,
       shouldStop: "boot" in driver && reason === null ? stopFor(cell) : undefined,
     };
     const timed = withTimeShare(cell, request.campaign.runs, request, record.spentMs());
@@ -215,7 +229,7 @@ function jobRunner(request: CampaignRequest, record: CampaignRecord, track: Trac
               folder,
               record.earlierCampaigns,
             ),
-            (own) => elsewhere?.execute(cellRequest, own) ?? runJob(cellRequest, own),
+            (own) => elsewhere?.execute(cellRequest, own) ?? runApart(cellRequest, own),
           )
         : { run: skippedRun(cell, driver.name, reason) };
     const { skipped, environment } = executed.run;

@@ -23,13 +23,15 @@ import type { RunPlan } from "../run/planning/plan-run.ts";
 import { folderCommand } from "../run/planning/repeat-command.ts";
 import type { RunRequest } from "../run/run-request.ts";
 import { cellNameOf, failedRun, finishedRun, skippedRun } from "./campaign-records.ts";
+import type { Pacing } from "./job-pacer.ts";
 import { type CampaignRunOptions, planCell } from "./plan-campaign.ts";
 
-export type JobRequest = CampaignRunOptions &
+export type JobRequest = Omit<CampaignRunOptions, "jobs" | "budgetMs"> &
+  Pacing &
   Pick<RunRequest, "runDir" | "drainSignal" | "abortSignal" | "onProgress" | "shouldStop"> & {
     /** The campaign's folder. */
     readonly folder: string;
-    readonly now: StatusFileWriter;
+    readonly now: Pick<StatusFileWriter, "begin">;
     /** Whether the run gets a folder and a report even if it finds nothing. */
     readonly isSample: boolean;
     readonly onNote: (line: string) => void;
@@ -73,7 +75,9 @@ export async function rerunJob(
   await putBack?.(run.skipped === undefined ? firstAttemptFolder : ".");
   // A resumed campaign repeats an interrupted run.
   if (run.skipped !== undefined) return run.skipped === skipReasons.interrupted ? { run } : first;
-  const missed = verdict === "unknown" && { missedLimitBefore: true as const };
+  const missed = (verdict === "unknown" || first.run.missedLimitBefore) && {
+    missedLimitBefore: true as const,
+  };
   return { run: { ...run, disturbedBefore: sentence, ...missed }, error };
 }
 
@@ -104,7 +108,7 @@ async function untilAvailable({ driver, drainSignal }: JobRequest): Promise<void
 }
 
 async function attempt(request: JobRequest, cell: Cell): Promise<JobResult> {
-  const { driver, onError, shouldStop } = request;
+  const { driver, onError, shouldStop, onStall, onCheck } = request;
   const startMs = performance.now();
   try {
     const flags = { ...request.flags, ...(shouldStop === undefined && { keepGoing: true }) };
@@ -117,6 +121,8 @@ async function attempt(request: JobRequest, cell: Cell): Promise<JobResult> {
       ...planned,
       repeat,
       repeatsAllFindings: true,
+      onStall,
+      onCheck,
       ...(planned.shouldStop && { shouldStop }),
     };
     return { run: await ("simulate" in driver ? runSimulated : runWithFiles)(request, cell, plan) };

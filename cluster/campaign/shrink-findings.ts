@@ -18,10 +18,9 @@ import type { CampaignRecord } from "./open-record.ts";
 import { runKey } from "./resume-state.ts";
 import type { JobRequest } from "./run-job.ts";
 
-type Control = Pick<
-  JobRequest,
-  "budgetMs" | "driver" | "drainSignal" | "abortSignal" | "onProgress"
->;
+type Control = Pick<JobRequest, "driver" | "drainSignal" | "abortSignal" | "onProgress"> & {
+  readonly budgetMs: number;
+};
 
 /** Shrinks a stored run into its subfolder `shrunk`, on one cluster at a time. Rejects if it has no result. */
 export type ShrinkRun = (

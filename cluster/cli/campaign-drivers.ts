@@ -1,8 +1,11 @@
 import { driverTraits } from "../../reports/drivers.ts";
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
-import { type CampaignRunOptions, driverOf } from "../campaign/plan-campaign.ts";
+import { type JobPacer, jobPacer } from "../campaign/job-pacer.ts";
+import { type CampaignRunOptions, driverOf, isBoot } from "../campaign/plan-campaign.ts";
+import { machineCapacity } from "../drivers/machine-capacity.ts";
+import { measureUsage } from "../drivers/machine-usage.ts";
 import type { BootOptions, Driver } from "../interfaces/control.ts";
-import { hostedOf } from "../interfaces/deployment.ts";
+import { containersOf, hostedOf } from "../interfaces/deployment.ts";
 import { InputError } from "../interfaces/errors.ts";
 import type { Registries } from "../run/planning/plan-run.ts";
 import {
@@ -29,6 +32,32 @@ export function parseJobs(text: string | undefined, driver: string): number | un
   throw new InputError(
     `--jobs must be 1 with the process driver, got ${text}: a run could take the port of another run's stopped node`,
   );
+}
+
+/** A pacer starts with one job, and adds more while the machine has room. */
+export async function chooseJobs(
+  flag: string | undefined,
+  { runs }: Campaign,
+  means: Pick<CampaignRunOptions, "driver" | "existing" | "registries">,
+): Promise<{ readonly jobs: number; readonly pacer?: JobPacer }> {
+  const { driver, existing, registries } = means;
+  const given = parseJobs(flag, driver.name);
+  if (given !== undefined || existing?.size) return { jobs: given ?? 1 };
+  const machine = await machineCapacity(driverTraits(driver.name));
+  const { cores, source } = machine;
+  if (driver.isSimulated) return { jobs: cores };
+  // Two networks cannot have the same subnet.
+  const hasSubnet = [...registries.subjects.values()].some(
+    (one) => containersOf(one)?.topology?.subnet,
+  );
+  // The use of another machine cannot be measured from here, so each run gets several of its cores.
+  const jobs = Math.floor(
+    source === "engine" ? Math.min(cores / 4, machine.freeBytes / 2 ** 32) : 4 * cores,
+  );
+  if (!driver.hasContainers || hasSubnet || jobs < 2) return { jobs: 1 };
+  // Other runs may measure the system's speed, and have no limit on their rate.
+  const cpuShare = runs.every((cell) => isBoot(cell, means)) ? 0.8 : 0.5;
+  return { jobs: 1, pacer: jobPacer({ jobs, cores, cpuShare }, measureUsage(cores)) };
 }
 
 /**

@@ -1,4 +1,5 @@
 import { availableParallelism, freemem, release, totalmem } from "node:os";
+import { cpuQuota } from "./machine-usage.ts";
 
 /** The cores and memory that the nodes of a run can use. */
 export type Capacity = {
@@ -30,7 +31,7 @@ export async function machineCapacity(driver: {
   const host = {
     platform: process.platform,
     kernel: release(),
-    cores: availableParallelism(),
+    cores: Math.min(availableParallelism(), Math.ceil(cpuQuota())),
     freeBytes: freemem(),
     totalBytes: totalmem(),
   };

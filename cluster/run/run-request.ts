@@ -56,6 +56,10 @@ export type RunRequest = {
   readonly onViolation: (line: string) => void;
   /** Asked once, when the live check proves an anomaly during the load. Absent: the run continues. */
   readonly shouldStop?: (() => boolean) | undefined;
+  /** Called when the machine has stalled a node or the clients. */
+  readonly onStall?: (() => void) | undefined;
+  /** Called when the cluster's work is done, and the check begins. */
+  readonly onCheck?: (() => void) | undefined;
   /** Called with the nodes' addresses if the cluster is left running. */
   readonly onKept?: (nodes: readonly KeptNode[]) => void;
   /** Finds crashes of the subject's processes other than its nodes. Called when logs are collected. */

@@ -18,7 +18,7 @@ import { readSearches, type StoredSearch, writeSearches } from "./stored-search.
 const loadPerOverhead = 8;
 const loadMsMax = 600_000;
 /** The boot at the end of the budget gets at least this long. */
-const lastLoadMs = 20_000;
+export const lastLoadMs = 20_000;
 const [pointsMax, newTemplatesMax, situationsMax] = [200, 50, 20_000];
 
 type Means = CampaignRunOptions & {

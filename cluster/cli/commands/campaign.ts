@@ -2,16 +2,13 @@ import type { Command } from "commander";
 import { messageOf } from "porcupine-ts";
 import { subjectName } from "../../../reports/campaign/cells.ts";
 import { readEarlierCampaigns } from "../../../reports/campaign/files/read-campaign.ts";
-import { driverTraits } from "../../../reports/drivers.ts";
 import { hasCampaignReports } from "../../../reports/store/campaign-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
-import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import { triesMax } from "../../../workloads/reader/take-canaries.ts";
 import type { FolderCampaign } from "../../campaign/fresh-seeds.ts";
 import { getImages } from "../../campaign/get-images.ts";
-import { jobsByMachine } from "../../campaign/jobs-by-machine.ts";
 import { fillAddresses } from "../../campaign/notify/fill-addresses.ts";
 import { sendNotifications } from "../../campaign/notify/send-notifications.ts";
 import { openFolder } from "../../campaign/open-folder.ts";
@@ -22,11 +19,14 @@ import {
   planCampaign,
 } from "../../campaign/plan-campaign.ts";
 import { lacksReports } from "../../campaign/rebuild-reports.ts";
-import { type CampaignEnd, runCampaign } from "../../campaign/run-campaign.ts";
+import {
+  type CampaignEnd,
+  type CampaignRequest,
+  runCampaign,
+} from "../../campaign/run-campaign.ts";
 import { shardOf } from "../../campaign/shards.ts";
 import type { ShrinkRun } from "../../campaign/shrink-findings.ts";
 import { loadCustomCode } from "../../custom-code/run-custom-checks.ts";
-import { machineCapacity } from "../../drivers/machine-capacity.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { loadRegistries } from "../../registry/registry.ts";
@@ -36,11 +36,12 @@ import type { WithSystems } from "../../run/prepare/with-system.ts";
 import {
   campaignDrivers,
   checkDrivers,
+  chooseJobs,
   hasOwnImages,
-  parseJobs,
   systemsOnKubernetes,
 } from "../campaign-drivers.ts";
 import { driverFlag } from "../choose-driver.ts";
+import { jobThreads } from "../job-threads.ts";
 import type { CampaignQueue } from "../join-queue.ts";
 import { type AccessFlags, addAccessFlags, refuseAccess } from "../kubernetes-access.ts";
 import { readCampaign } from "../read-campaign.ts";
@@ -72,7 +73,10 @@ type CampaignFlags = OutputFlags &
     readonly keepGoing?: boolean;
   };
 
-type CampaignSetup = Pick<CampaignRunOptions, "budgetMs" | "driver" | "existing" | "jobs"> & {
+type CampaignSetup = Pick<
+  CampaignRequest,
+  "budgetMs" | "driver" | "existing" | "jobs" | "pacer" | "runApart"
+> & {
   readonly campaign: FolderCampaign;
   readonly registries: WithSystems;
   readonly addresses: ReturnType<typeof fillAddresses>;
@@ -97,7 +101,7 @@ export function declareCampaign(command: Command): void {
     )
     .option(
       "--jobs <count>",
-      "the number of parallel runs (default: based on cores and memory; 1 for local processes, Kubernetes or an existing cluster; 200 with a queue)",
+      "the number of parallel runs (default: as many as the measured CPU and memory use allows; 1 for local processes, Kubernetes or an existing cluster; 200 with a queue)",
     )
     .option(
       "--queue <url>",
@@ -172,9 +176,10 @@ async function campaignCommand(
   // A dry run is always planned for this machine.
   if (flags.queue === undefined || flags.dryRun === true) {
     const drivers = await campaignDrivers(campaign, registries, flags, output.note);
-    const jobs =
-      parseJobs(flags.jobs, drivers.driver.name) ?? (await defaultJobs(drivers, campaign));
-    return executeCampaign(output, flags, { ...setup, ...drivers, jobs, queue: null });
+    const means = { ...setup, ...drivers, queue: null };
+    const { jobs, pacer } = await chooseJobs(flags.jobs, campaign, means);
+    const runApart = jobs > 1 || pacer ? jobThreads(named) : undefined;
+    return executeCampaign(output, flags, { ...means, jobs, pacer, runApart });
   }
   const [deployed] = systemsOnKubernetes(campaign, registries.subjects);
   if (deployed !== undefined) {
@@ -276,10 +281,14 @@ function shrinker(flags: AccessFlags): ShrinkRun {
 }
 
 /** `nightly · 60 runs · sim driver · 2 jobs · seeds 4..23`. */
-function heading(campaign: FolderCampaign, means: CampaignRunOptions): string {
-  const [{ name, runs, seeds }, { driver, jobs, budgetMs }] = [campaign, means];
+function heading(
+  campaign: FolderCampaign,
+  means: CampaignRunOptions & Pick<CampaignSetup, "pacer">,
+): string {
+  const [{ name, runs, seeds }, { driver, jobs, pacer, budgetMs }] = [campaign, means];
   const size = isOpenEnded(campaign, means) ? formatDuration(budgetMs) : plural(runs.length, "run");
-  const parts = [name, size, `${driver.name} driver`, plural(jobs, "job")];
+  const parallel = pacer ? `up to ${pacer.jobs} jobs` : plural(jobs, "job");
+  const parts = [name, size, `${driver.name} driver`, parallel];
   return [...parts, ...(seeds === undefined ? [] : [`seeds ${seeds}`])].join(" · ");
 }
 
@@ -301,17 +310,6 @@ function budgetOf(text: string | undefined): number | undefined {
   const budgetMs = parseTime("--budget", text, "8h");
   if (budgetMs > 0) return budgetMs;
   throw new InputError(`--budget must be greater than zero, such as 8h, got ${text}`);
-}
-
-async function defaultJobs(
-  { driver, existing }: Pick<CampaignRunOptions, "driver" | "existing">,
-  { runs }: Campaign,
-): Promise<number> {
-  if (existing?.size) return 1;
-  const machine = await machineCapacity(driverTraits(driver.name));
-  if (driver.isSimulated) return machine.cores;
-  const nodes = Math.max(...new Set(runs.map(({ workload }) => workload.nodes)));
-  return driver.hasContainers ? jobsByMachine(nodes, machine) : 1;
 }
 
 /** An open-ended search plans only the runs that fit, and its last boot takes the rest of the budget. */

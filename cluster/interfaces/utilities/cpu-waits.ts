@@ -43,8 +43,8 @@ function longestWait(pid: number, threads: readonly Thread[]): number {
 
 /** The threads of a process and its descendants. A node's first process is often only an init or a shell. */
 function readThreads(root: number): Thread[] {
-  // This process runs the clients on its main thread, and its children are nodes.
-  if (root === process.pid) return unlessGone(() => readThread(root, root));
+  // This process runs the clients on this thread, and its children are nodes.
+  if (root === process.pid) return unlessGone(() => readThread(root, root, "/proc/thread-self"));
   const threads: Thread[] = [];
   const pids = [root];
   for (const pid of pids) {
@@ -60,10 +60,10 @@ function readThreads(root: number): Thread[] {
   return threads;
 }
 
-function readThread(pid: number, id: number): Thread[] {
+function readThread(pid: number, id: number, path = `/proc/${pid}/task/${id}`): Thread[] {
   // A thread with a lowered priority, such as a compaction, is meant to wait.
   if (getPriority(id) > getPriority(pid)) return [];
-  const [ranNs = 0, waitedNs = 0] = readNumbers(`/proc/${pid}/task/${id}/schedstat`);
+  const [ranNs = 0, waitedNs = 0] = readNumbers(`${path}/schedstat`);
   return [{ id, ranMs: ranNs / 1e6, waitedMs: waitedNs / 1e6 }];
 }
 

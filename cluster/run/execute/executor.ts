@@ -33,7 +33,7 @@ export async function withFolder(
 
 type ExecuteOptions = {
   /** Where the progress is published for `whitewater serve`, and under which name. */
-  readonly status?: { readonly file: StatusFileWriter; readonly name: CellName };
+  readonly status?: { readonly file: Pick<StatusFileWriter, "begin">; readonly name: CellName };
   /** Receives the error if the disk filled up after an anomaly was recorded. The run then still has a result. */
   readonly onSalvaged?: (error: Error) => void;
 };

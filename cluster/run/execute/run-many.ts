@@ -1,7 +1,11 @@
+import { setTimeout as sleep } from "node:timers/promises";
+
 /** When no further run may start. A run that has started is always awaited. */
 type Limits = {
   /** The caller's policy: whether the runs so far are enough. */
   readonly until?: () => boolean;
+  /** Delays the next run while it returns false. */
+  readonly hasRoom?: (() => boolean) | undefined;
   readonly signal?: AbortSignal | undefined;
   /** The caller counts the time, because a resumed campaign has already spent some. */
   readonly budget?: { readonly limitMs: number; readonly spentMs: () => number };
@@ -25,7 +29,9 @@ export async function runMany<Item>(
   const queue = items[Symbol.iterator]();
   const errors: unknown[] = [];
   const work = async (): Promise<void> => {
-    while (errors.length === 0 && stopReason(limits) === null && !limits.until?.()) {
+    for (;;) {
+      while (limits.hasRoom?.() === false) await sleep(250);
+      if (errors.length > 0 || stopReason(limits) !== null || limits.until?.()) return;
       const next = queue.next();
       if (next.done) return;
       await run(next.value);

@@ -48,7 +48,10 @@ export async function recordRealLoad(options: LoadOptions, boots: Boots): Promis
   const { unseenStalls: reason, emptied = [] } = cluster.control.pods ?? {};
   if (reason) actors.recorder.record(nemesisLine("unseen-stalls", { reason }));
   const booted = () => boots.current?.cluster;
-  const watch = watchHost(booted, (stall) => actors.recorder.record(nemesisLine("stall", stall)));
+  const watch = watchHost(booted, (stall) => {
+    actors.recorder.record(nemesisLine("stall", stall));
+    request.onStall?.();
+  });
   const { trials } = request.workload;
   const roles = trials ? undefined : recordRoles(options, actors, cluster.control.nodes);
   let extension: Extension = {};

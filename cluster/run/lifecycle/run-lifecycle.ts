@@ -48,6 +48,7 @@ export async function runLifecycle(planned: RunRequest): Promise<RunResult> {
       : await driver.drive(request);
   const { load } = driverResult;
 
+  request.onCheck?.();
   onProgress(`checking ${plural(load.ops.length, "history line")}`);
   const durationMs = driverResult.durationMs ?? Math.round(performance.now() - startedMs);
   const { evaluation, environment } = await evaluateAndRelease(request, driverResult);

@@ -1,0 +1,88 @@
+// A thread that executes one run of a campaign at a time. Systems hold functions, so it reads the campaign's files itself.
+import { parentPort, workerData } from "node:worker_threads";
+import type { CampaignRun } from "../../reports/campaign/campaign.ts";
+import type { RunWatch, StatusFileWriter } from "../../reports/campaign/files/status-file.ts";
+import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
+import { registriesOf } from "../campaign/plan-campaign.ts";
+import { type JobRequest, runJob } from "../campaign/run-job.ts";
+import { loadCustomCode } from "../custom-code/run-custom-checks.ts";
+import { dockerDriver } from "../drivers/docker/docker-driver.ts";
+import type { Driver } from "../interfaces/control.ts";
+import { maskResult } from "../interfaces/secrets/mask-data.ts";
+import { loadRegistries } from "../registry/registry.ts";
+import { readCampaign } from "./read-campaign.ts";
+
+export type ThreadJob = Pick<JobRequest, "folder" | "runDir" | "flags"> & {
+  readonly cell: Cell;
+  readonly mayStop: boolean;
+  readonly missing: Driver["missing"];
+  /** The system file, as the campaign read it. */
+  readonly text: string | undefined;
+};
+
+/** A message would drop an error's name, its code and its parts. */
+export type SentError = Omit<Error, "cause"> & { cause: SentError | null; errors?: SentError[] };
+
+/** What the thread calls on the campaign's thread. */
+export type Calls = RunWatch &
+  Pick<JobRequest, "onProgress" | "onNote" | "onStall" | "onCheck" | "shouldStop"> & {
+    begin(...args: Parameters<StatusFileWriter["begin"]>): void;
+    onError(error: SentError): void;
+    /** `run` is null if the files have changed. */
+    done(run: CampaignRun | null, error?: SentError): void;
+  };
+
+/** Only this thread knows the secrets that its run has learned. */
+function caller<Name extends keyof Calls>(name: Name, answer?: Int32Array) {
+  return (...args: Parameters<NonNullable<Calls[Name]>>): void =>
+    parentPort?.postMessage({ name, args: maskResult(args), answer });
+}
+
+const shouldStop: JobRequest["shouldStop"] = (...args) => {
+  const answer = new Int32Array(new SharedArrayBuffer(4));
+  caller("shouldStop", answer)(...args);
+  Atomics.wait(answer, 0, 0);
+  return answer[0] === 1;
+};
+
+function sent(thrown: unknown): SentError {
+  const error = thrown instanceof Error ? thrown : new Error(String(thrown));
+  const { name, message, stack = "", cause } = error;
+  const parts = error instanceof AggregateError && { errors: error.errors.map(sent) };
+  return { ...error, name, message, stack, ...parts, cause: cause ? sent(cause) : null };
+}
+
+const builtIn = await loadRegistries();
+const read = await readCampaign(workerData, builtIn, { overrides: { seeds: [1] } }).catch(
+  () => null,
+);
+const [drain, abort] = [new AbortController(), new AbortController()];
+const watch = { progress: caller("progress"), violation: caller("violation"), end: caller("end") };
+
+async function execute({ cell, mayStop, missing, text, ...job }: ThreadJob): Promise<void> {
+  const subject = read && registriesOf(cell, read.registries).subjects.get(cell.workload.subject);
+  if (!subject || subject.source?.text !== text) return caller("done")(null);
+  await loadCustomCode([cell.workload]);
+  const request: JobRequest = {
+    ...job,
+    ...{ registries: read.registries, driver: dockerDriver(job.flags, missing) },
+    ...{ isSample: true, drainSignal: drain.signal, abortSignal: abort.signal },
+    ...{ onProgress: caller("onProgress"), onNote: caller("onNote") },
+    ...{ onStall: caller("onStall"), onCheck: caller("onCheck"), ...(mayStop && { shouldStop }) },
+    onError: (error) => caller("onError")(sent(error)),
+    now: {
+      begin(run) {
+        caller("begin")(run);
+        return watch;
+      },
+    },
+  };
+  const { run, error } = await runJob(request, cell);
+  caller("done")(run, error === undefined ? undefined : sent(error));
+}
+
+parentPort?.on("message", (message: ThreadJob | { drain: boolean; abort: boolean }) => {
+  if ("cell" in message) return void execute(message);
+  if (message.drain) drain.abort();
+  if (message.abort) abort.abort();
+});
