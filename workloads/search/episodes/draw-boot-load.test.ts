@@ -27,6 +27,13 @@ t.test("boots differ in their clients, their share of reads and their transactio
   t.ok(valuesOf("operations", {}).has(JSON.stringify([long, { ...long, shape: "read" }])));
 });
 
+t.test("each boot has a light or a heavy rate, and no more clients for it", async (t) => {
+  t.same(valuesOf("rate", {}), new Set(['"100/s"', '"500/s"']));
+  t.same(valuesOf("clientsMax", {}, { clients: 4 }), new Set(["4"]));
+  t.same(valuesOf("rate", { rate: "300/s" }), new Set(['"300/s"']));
+  t.same(valuesOf("clientsMax", {}, { rate: "2000/s" }), new Set([undefined]));
+});
+
 t.test("a fixed rate or a limit of clients is respected", async (t) => {
   t.equal(valuesOf("operations", { fitRate: undefined }).size, 1);
   t.same(valuesOf("clients", {}, { clientsMax: 10 }), new Set([undefined]));

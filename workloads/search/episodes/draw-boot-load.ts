@@ -9,6 +9,8 @@ const usualClients = 10;
 const extraClientsMin = 3;
 /** The weight of the favoured operations, in multiples of their usual weight. */
 const favour = 3;
+/** Operations per second. A light load leaves the machine room for more clusters, and a heavy one fills logs and batches. */
+const rates = [100, 100, 100, 500];
 
 /**
  * The default workload of a store, with the clients and operations of one boot. Few clients leave a bad state alone, and many fill
@@ -34,7 +36,11 @@ export function drawBootLoad(workload: Mapping, shape: Shape, given: Mapping, rn
   const operations = (listIn(workload["operations"]) as readonly OperationSpec[])
     .map((one) => (one.f === "txn" && length !== "usual" ? { ...one, length } : one))
     .flatMap((one) => (shares === "usual" ? one : favouring(shares, one)));
-  return { ...workload, ...(!("clientsMax" in given) && { clients }), operations };
+  const own = "clientsMax" in given ? {} : { clients };
+  if ("rate" in workload || "rate" in given) return { ...workload, ...own, operations };
+  // As without a rate, a slow system gets no more clients.
+  const clientsMax = given["clients"] ?? clients;
+  return { ...workload, ...own, clientsMax, rate: `${rng.pick(rates)}/s`, operations };
 }
 
 function favouring(shape: "read" | "write", operation: OperationSpec): OperationSpec[] {
