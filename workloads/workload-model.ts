@@ -46,3 +46,9 @@ export function hasLookups(
 }
 
 const entries: Readonly<Record<string, ModelEntry>> = models;
+
+/** The operation with which any client can read one key at any time, if the model has one. */
+export function plainReadOf(model: string): string | undefined {
+  const { read, hasConsumers, hasHolders } = entries[model] ?? {};
+  return hasConsumers || hasHolders ? undefined : read;
+}

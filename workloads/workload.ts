@@ -48,6 +48,10 @@ export type Workload = Contention & {
   readonly patientClients?: number;
   /** The number of locks that extra clients keep across faults. */
   readonly heldLocks?: number;
+  /** Whether each node has an extra client that only reads. */
+  readonly readers?: boolean;
+  /** The percentage of the time in which transactions pause between their steps. */
+  readonly pauses?: string;
   readonly keys: KeysSpec;
   /** With `groups` or `phases`, all of their operations. */
   readonly operations: readonly OperationSpec[];

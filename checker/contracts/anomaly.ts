@@ -211,6 +211,8 @@ export type AnomalyDetail =
       }[];
       readonly more: number;
     }
+  /** For a response that a client marked as impossible. `signature` is the client's text without its numbers. */
+  | { readonly kind: "impossible"; readonly signature: string }
   /** For `failed-assertion`. `details` is the JSON that the assertion reported. */
   | { readonly kind: "assertion"; readonly message: string; readonly details?: string }
   /** For `gave-up`. `gap` is the first and last index of the entries that are missing from the node's disk. */

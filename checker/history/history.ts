@@ -37,7 +37,7 @@ export type Op = {
   readonly rejected?: true;
   /** For a completion: it was a command in a container, so it does not show whether the system serves requests. */
   readonly command?: true;
-  /** For a completion: a program responded with a message that Maelstrom's protocol does not allow. */
+  /** For a completion: the system's protocol does not allow the response, so the outcome is unknown. */
   readonly malformed?: true;
   /** For an invocation of an idempotent operation: a number that all copies of the call share. */
   readonly callId?: number;

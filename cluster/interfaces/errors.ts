@@ -56,6 +56,12 @@ export class InputError extends Error {
   readonly code = "E_INPUT";
 }
 
+/** The preflight check got a wrong response, which a mistake in the system file can explain as well as a bug of the store. */
+export class WrongResponseError extends InputError {
+  /** Set if the requests are known to work elsewhere. A run then reports this as a finding. */
+  finding?: { readonly problem: string; readonly requests: readonly string[] };
+}
+
 /**
  * Reports a failure after Ctrl-C as the interruption that caused it. `during` completes "interrupted ...". Without
  * this, an aborted signal's own error would look like an internal error.

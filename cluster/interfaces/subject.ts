@@ -18,6 +18,10 @@ import type { CheckTraces } from "./trace-check.ts";
 export type Invocation = Omit<CustomFields, "rejected"> & {
   /** Replaces the client's timeout. Built-in clients ignore it. */
   readonly patientMs?: number;
+  /** Asks a client program to wait this long after each step of a transaction. */
+  readonly pauseMs?: number;
+  /** Keeps an HTTP client from trying the next node. */
+  readonly isDirect?: boolean;
   readonly f: string;
   readonly key?: string;
   readonly value?: unknown;

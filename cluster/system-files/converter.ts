@@ -328,8 +328,8 @@ export class Converter {
       const program: ProgramConfig = isShort ? { command: client } : client;
       const { command, shared: isShared = false, outstanding = 1 } = program;
       const folder = this.#context.folderOf(isShort ? ["client"] : ["client", "command"]);
-      const timeout = program.sendTimeout && { getsTimeout: true };
-      return { kind: "program", command, folder, operations, isShared, outstanding, ...timeout };
+      const fields = { getsTimeout: program.sendTimeout, getsPause: program.sendPause };
+      return { kind: "program", command, folder, operations, isShared, outstanding, ...fields };
     }
     return {
       kind: "http",

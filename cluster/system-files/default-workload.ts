@@ -9,7 +9,7 @@ import { applicationLoad, ofApplications } from "../../workloads/situations/of-a
 import { ofClusters, ofOneNode } from "../../workloads/situations/of-clusters.ts";
 import { entriesFor } from "../../workloads/situations/situation.ts";
 import { variedLoad } from "../../workloads/varied-load.ts";
-import { customModel } from "../../workloads/workload-model.ts";
+import { customModel, plainReadOf } from "../../workloads/workload-model.ts";
 import { formatDuration, parseRate } from "../../workloads/yaml/units.ts";
 import { nameFaults } from "../interfaces/names.ts";
 import type { Shape } from "../interfaces/shape.ts";
@@ -177,7 +177,8 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
     ...(system.rate && parseRate(system.rate) < poissonRateMin && { arrivals: "even" }),
     ...(system.rate === undefined && !measuresLoad(system) && { fitRate: true }),
     keys: hasShards ? { ...keys, count: Math.max(keys.count, keysPerNode * nodes.length) } : keys,
-    ...(model !== null && acrossFaults(system, topology.entry ?? nodes)),
+    ...(model !== null &&
+      acrossFaults(system, topology.entry ?? nodes, Boolean(topology.application))),
   };
   return {
     name: workloadNameOf(name),
@@ -196,11 +197,17 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
 }
 
 /** The clients whose operations outlast a fault. Their waits would count against a check of performance. */
-function acrossFaults(system: System, entry: readonly string[]): object {
+function acrossFaults(system: System, entry: readonly string[], isApplication: boolean): object {
   if (measuresLoad(system)) return {};
-  return hasHolders(system)
-    ? { heldLocks: Math.max(heldLocks.min, Math.min(entry.length, heldLocks.max)) }
-    : { patientClients };
+  if (hasHolders(system))
+    return { heldLocks: Math.max(heldLocks.min, Math.min(entry.length, heldLocks.max)) };
+  const { model, client } = system;
+  return {
+    patientClients,
+    ...(!isApplication &&
+      operationsOf(system).includes(plainReadOf(model) ?? "") && { readers: true }),
+    ...(client.kind === "program" && client.getsPause && { pauses: "30%" }),
+  };
 }
 
 function hasHolders({ model }: System): boolean {

@@ -83,6 +83,7 @@ export type ProgramConfig = {
   readonly shared?: boolean;
   readonly outstanding?: number;
   readonly sendTimeout?: boolean;
+  readonly sendPause?: boolean;
 };
 
 /** Has exactly one of `command`, `http` and `log`. */

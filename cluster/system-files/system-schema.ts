@@ -96,6 +96,7 @@ const program = mapping(
       "The image in which the program runs. Default: the program runs on this machine.",
     ),
     outstanding: key(integer(1, 1000), "The number of clients per process.", 1),
+    sendPause: key(boolean, "Whether some transactions have the field `pauseMs`.", false),
     sendTimeout: key(boolean, "Whether each operation has the field `timeoutMs`.", false),
     shared: key(boolean, "Whether one process serves all clients.", false),
   },

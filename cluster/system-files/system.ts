@@ -88,7 +88,9 @@ export type SystemClient =
       /** If not shared: how many clients use one process, each with up to one request in flight. Default: 1. */
       readonly outstanding?: number;
       /** Whether operations have the field `timeoutMs`. A program that does not expect the field may crash on it. */
-      readonly getsTimeout?: boolean;
+      readonly getsTimeout?: boolean | undefined;
+      /** The same for `pauseMs` in the default workload. */
+      readonly getsPause?: boolean | undefined;
     };
 
 /** The request that shows whether a node is the leader. */

@@ -139,6 +139,14 @@ export const classes: Readonly<Record<AnomalyClass, AnomalyClassText>> = {
     title: "Corrupt data",
     meaning: "A read returned bytes that no client had written at that position.",
   },
+  "impossible-response": {
+    title: "Impossible response",
+    meaning: "A client received a response that the system's protocol does not allow.",
+  },
+  preflight: {
+    title: "Wrong data without faults",
+    meaning: "The preflight check read wrong data, with one request at a time and no fault.",
+  },
   stuck: {
     title: "Liveness failure",
     meaning:

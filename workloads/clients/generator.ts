@@ -6,7 +6,7 @@ import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import { type ModelName, models } from "../models.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import type { Workload } from "../workload.ts";
-import { customModel, finalFunctionOf } from "../workload-model.ts";
+import { customModel, finalFunctionOf, plainReadOf } from "../workload-model.ts";
 import { isLaterStep } from "./application/journeys.ts";
 import { objectsOf } from "./application/objects.ts";
 import { withCustomOperations } from "./generators/custom.ts";
@@ -18,7 +18,7 @@ import type {
   Target,
 } from "./generators/model-generator.ts";
 import { createWeightedChooser } from "./key-chooser.ts";
-import { KeySlots, type KeySlotsOptions } from "./key-slots.ts";
+import { KeySlots, type KeySlotsOptions, parseKey } from "./key-slots.ts";
 import { createValues } from "./unique-values.ts";
 
 /**
@@ -35,6 +35,8 @@ export type Generator = {
   writeTo(target: Target, caller: Caller, mix: readonly OperationSpec[]): Invocation | undefined;
   /** The objects that an operation writes to, if other clients may use them. */
   objectsOf(invocation: Invocation): string[];
+  /** A read of one key, which is usually one of the last acknowledged write. Undefined if the load has no such read. */
+  readLatest?(): Invocation | undefined;
   /** A new key that only `writeTo` uses. */
   reserveKey?(): string;
   /** Replaces the keys that this write may keep locked, so that later operations do not wait for it. */
@@ -83,6 +85,7 @@ export function createGenerator(
   const modelGenerator = withSizes(withCustom);
   const chooseOperation = createOperationChooser(rng.fork("operations"), custom);
   let revisits = load.keys.shortLived === undefined ? undefined : rng.fork("revisits");
+  const latest = followWrites(model, functions, slots, modelGenerator, rng.fork("readers"));
 
   /** A replica's wrong state shows only while that replica serves the key, which may be long after the key's last write. */
   function revisitedKey(operation: OperationSpec): string | undefined {
@@ -118,11 +121,13 @@ export function createGenerator(
     },
     writeTo: (target, caller, mix) => modelGenerator.owed?.(caller) ?? writeTo(target, caller, mix),
     nextStep,
+    readLatest: latest.read,
     ...(models[model as ModelName]?.hasWatchers && { feed: { ...own, guarantees } }),
     objectsOf: (call) => (slots.isReserved(call.key) ? [] : objectsOf(call, custom)),
     ...keyControls(slots, model, custom),
     observe: (caller, invocation, completion) => {
       slots.observe(invocation.key, completion);
+      latest.observe(invocation, completion);
       modelGenerator.observe?.(caller, invocation, completion);
     },
     renewKeys: () => {
@@ -138,6 +143,28 @@ export function createGenerator(
       ...finalReadsOf(model, modelGenerator, which === "main" ? slots.mainKeys() : touched),
       ...withCustom.customFinalReads(touched),
     ],
+  };
+}
+
+/** A new leader or a restarted node is most likely to lack the write that was acknowledged last. */
+function followWrites(
+  model: string,
+  functions: readonly string[],
+  slots: KeySlots,
+  generator: ModelGenerator,
+  rng: Rng,
+) {
+  const hasRead = functions.includes(plainReadOf(model) ?? "");
+  let last: Invocation | undefined;
+  return {
+    observe(call: Invocation, { type }: Completion): void {
+      if (hasRead && type === "ok" && !call.custom && !isReadOnly(call)) last = call;
+    },
+    read(): Invocation | undefined {
+      const written = last && rng.chance(3, 4) ? parseKey(rng.pick(objectsOf(last))) : undefined;
+      const key = written?.key ?? slots.drawRecent(rng) ?? "k0";
+      return hasRead ? rng.pick(finalReadsOf(model, generator, [key])) : undefined;
+    },
   };
 }
 

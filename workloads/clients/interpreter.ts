@@ -12,8 +12,9 @@ import { finalTurns } from "./final-turns.ts";
 import { type LastWritesPlan, runLastWrites } from "./last-writes.ts";
 import { Load, type LoadOptions } from "./load.ts";
 import { createReadBack, type ReadBackContext } from "./read-back.ts";
+import type { MembersPlan, ReadersOptions } from "./readers.ts";
 import { withTwins } from "./repeated-calls.ts";
-import type { FinalReadsOutcome, LastWrites } from "./run-lines.ts";
+import type { Demand, FinalReadsOutcome, LastWrites } from "./run-lines.ts";
 import { type ServeEachPlan, serveEach } from "./serve-each.ts";
 import { Watchers } from "./watchers.ts";
 import { createWorkers, type Worker, type Workers, type WorkersOptions } from "./workers.ts";
@@ -77,6 +78,8 @@ export type Interpreter = {
     onEnd: (outcome: FinalReadsOutcome) => void,
     context?: ReadBackContext,
   ): void;
+  /** See `Readers.untilAsBefore`. */
+  awaitMembers(plan: MembersPlan): Routine<Demand[] | null>;
   /** After everything that is checked. These writes are neither journaled nor counted, so that no check sees them. */
   runLastWrites(plan: LastWritesPlan): Routine<LastWrites>;
   /** When the system last served a write, or a read if the workload has no writes. */
@@ -86,11 +89,12 @@ export type Interpreter = {
   close(): void;
 };
 
-export type InterpreterOptions = Omit<WorkersOptions, "timeoutMs"> & {
-  readonly workload: LoadOptions["workload"] & Partial<Pick<Workload, "check">>;
-  readonly nodes?: readonly NodeName[];
-  readonly rng: Rng;
-};
+export type InterpreterOptions = Omit<WorkersOptions, "timeoutMs"> &
+  Pick<ReadersOptions, "members" | "roleOf"> & {
+    readonly workload: LoadOptions["workload"] & Partial<Pick<Workload, "check">>;
+    readonly nodes?: readonly NodeName[];
+    readonly rng: Rng;
+  };
 
 /** A response this recent shows that the system still serves requests. */
 const recentNs = 1e9;
@@ -111,7 +115,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
   };
   const single = createWorkers({ ...options, generator: observed, timeoutMs, record: journal });
   const workers = withTwins(single, rng.fork("twins"));
-  const load = new Load({ workload, nodes, workers, generator, clock, rng });
+  const load = new Load({ ...options, nodes, workers });
   const { feed } = generator;
   const watchers = feed && new Watchers({ workers, feed, clock, nodes, rng: rng.fork("watchers") });
   const [{ threads }, pinned] = [load, new Map<NodeName, Worker>()];
@@ -150,7 +154,10 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
       running = load;
       load.extend(beside(watchers, onEnd));
     },
-    reopenClients: workers.reopen,
+    reopenClients: () => {
+      workers.reopen();
+      load.readers.followMembers();
+    },
     stop: () => running.stop(),
     runUntilWritten: (onWritten, onEnd) =>
       resume((invocation, { type }) => {
@@ -206,6 +213,7 @@ function controlsOf(load: Load, watchers: Watchers | undefined) {
     enterEpisode: (name, leader) => load.enterEpisode(name, leader),
     leaveEpisode: () => load.leaveEpisode(),
     setLeader: (leader) => load.setLeader(leader),
+    awaitMembers: (plan) => load.readers.untilAsBefore(plan),
   } satisfies Partial<Interpreter>;
 }
 

@@ -25,7 +25,7 @@ function keyName(index: number, generation: number): string {
 }
 
 /** The `keyName` with which a name starts, and its slot. Some models add a suffix to the key that they were given. */
-function parseKey(name = ""): { readonly key: string | undefined; readonly index: number } {
+export function parseKey(name = ""): { readonly key: string | undefined; readonly index: number } {
   const [key, index] = /^k(\d+)(-\d+)?/.exec(name) ?? [];
   return { key, index: Number(index) };
 }

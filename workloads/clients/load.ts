@@ -17,16 +17,18 @@ import {
 import type { OperationSpec } from "../operation-spec.ts";
 import { loadLimitMs, type Workload } from "../workload.ts";
 import { type Episode, inEpisode } from "./episode-load.ts";
-import { GroupRunner, type GroupRunnerOptions } from "./group-runner.ts";
+import { GroupRunner } from "./group-runner.ts";
 import { HeldLocks } from "./held-locks.ts";
 import { PatientClients } from "./patient-clients.ts";
+import { withPauses } from "./pauses.ts";
+import { Readers, type ReadersOptions } from "./readers.ts";
 import type { Team, Worker } from "./workers.ts";
 
-export type LoadOptions = Pick<GroupRunnerOptions, "workers" | "generator" | "clock" | "rng"> & {
+export type LoadOptions = ReadersOptions & {
+  readonly rng: Rng;
   readonly workload: Parameters<typeof groupsOf>[0] &
     Pick<Workload, "durationMs" | "endsWithSchedule" | "phases" | "arrivals" | "collisions"> &
-    Pick<Workload, "timeoutMs" | "patientClients" | "heldLocks">;
-  readonly nodes: readonly NodeName[];
+    Pick<Workload, "timeoutMs" | "patientClients" | "heldLocks" | "readers" | "pauses">;
 };
 
 /** Runs all groups of clients until the load ends. */
@@ -41,6 +43,7 @@ export class Load {
   readonly #activeFaults = new Set<string>();
   /** The regular threads of all groups. */
   readonly threads: readonly Worker[];
+  readonly readers: Readers;
   droppedArrivals = 0;
   hasBackedOff = false;
   #backsOff = false;
@@ -60,7 +63,9 @@ export class Load {
     this.#followerRng = rng.fork("followers");
     this.#patients = new PatientClients(options);
     this.#locks = new HeldLocks(options);
-    const workers = { ...options.workers, perform: this.#patients.perform };
+    this.readers = new Readers(options);
+    const perform = withPauses(this.#patients.perform, options, () => this.#isWarmingUp);
+    const workers = { ...options.workers, perform };
     const onDropped = (): void => {
       this.droppedArrivals += 1;
     };
@@ -87,6 +92,7 @@ export class Load {
     if (workload.phases !== undefined) return;
     this.#patients.count = workload.patientClients ?? 0;
     this.#locks.start();
+    if (workload.readers) this.readers.start(this.#ratePerSecond ?? workload.ratePerSecond);
     this.enter(undefined);
     // A group that is still waiting for its node cannot end the load, and nor can a patient client.
     const isWaiting = [...this.#runners.keys()].some(isHomeless);
@@ -129,6 +135,7 @@ export class Load {
 
   /** A fault counts as active until its heal is verified, so that a restart is part of it. */
   followFault({ f, value }: FaultLine): void {
+    this.readers.hasSeenFault ||= f === "inject";
     if (f === "inject") this.#activeFaults.add(value.id);
     else if (f !== "judge" || !this.#activeFaults.delete(value.id)) return;
     for (const clients of [this.#patients, this.#locks])
@@ -175,6 +182,7 @@ export class Load {
     this.#deadline?.cancel();
     for (const runner of this.#runners.values()) runner.run(null);
     this.#patients.stop();
+    this.readers.stop();
     this.#endIfIdle();
   }
 
@@ -224,7 +232,7 @@ export class Load {
     if (!this.#isWarmingUp) this.#locks.stop();
     const onEnd = this.#onEnd;
     this.#onEnd = null;
-    onEnd?.();
+    this.readers.stop(onEnd ?? undefined);
   };
 }
 

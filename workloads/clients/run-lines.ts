@@ -7,6 +7,7 @@ import type { FaultValues } from "../../nemesis/verdict/fault-records.ts";
 /** The value of every line of a run's history that does not come from a client, by its `f`. `nemesisLine` writes them. */
 export type RunValues = FaultValues &
   Omit<CheckedValues, "drain"> & {
+    readonly preflight: WrongData;
     readonly "warm-up": ServedLine;
     readonly rate: RateLine;
     readonly recovered: ServedLine;
@@ -19,6 +20,9 @@ export type RunValues = FaultValues &
   };
 
 export const runLines: LineReader<RunValues> = lineReader();
+
+/** What the preflight check found, and each request with its response up to then. */
+export type WrongData = { readonly problem: string; readonly requests: readonly string[] };
 
 /** The end of the measurement of `fitRate`. Without `perSecond`, the load stays as it is. */
 export type RateLine = {

@@ -13,6 +13,8 @@ export type Team = {
   readonly keepsClients?: true;
   /** Whether its clients outlast a change of the timeout, because a new watch would hide one that hangs. */
   readonly keepsTimeout?: true;
+  /** Whether the generator ignores its outcomes, which would change how the keys of the load rotate. */
+  readonly isAside?: true;
 };
 
 /** A thread and its current process. After an `info`, the thread continues as a new process. */
@@ -127,7 +129,7 @@ export function createWorkers(options: WorkersOptions): Workers {
         else if (completion.type === "fail") counts.fail += 1;
         else counts.info += 1;
         record(newLine(process, completion.type, f, key, completion));
-        generator.observe(worker, invocation, completion);
+        if (!worker.team.isAside) generator.observe(worker, invocation, completion);
         if (completion.type === "info") retire(worker);
         else if (worker.home !== worker.team.home || worker.isOutdated) move(worker);
         onDone(worker, invocation, completion);

@@ -24,7 +24,7 @@ import { afterKeys } from "./workload-schema.ts";
 /** A workload file's value after the schema accepted it. */
 export type WorkloadConfig = Pick<Workload, "name"> &
   Partial<Pick<Workload, "summary" | "nodes" | "options" | "model" | "randomStreams" | "trials">> &
-  Pick<Workload, "patientClients" | "heldLocks"> &
+  Pick<Workload, "patientClients" | "heldLocks" | "readers" | "pauses"> &
   Partial<WrittenLoad> &
   WrittenGroupsAndPhases & {
     readonly system: string;
@@ -112,6 +112,8 @@ export function parseWorkload(
     ...(written.trials && { trials: written.trials }),
     timeoutMs: (written.timeout === undefined && operationMs) || parseDurationMs(timeout),
     ...(written.patientClients && { patientClients: written.patientClients }),
+    ...(written.readers && { readers: true }),
+    ...(written.pauses && { pauses: written.pauses }),
     ...(written.heldLocks && { heldLocks: written.heldLocks }),
     ...own,
     keys: withDefaults<Workload["keys"]>(written.keys, storeKeys),

@@ -112,7 +112,7 @@ function plainer({ workload }: FailingRun): Variation[] {
   return [
     ...inside("nemesis", "swarm"),
     ...["options", "clientsMax", "route", "arrivals", "collisions", "timeout", "randomStreams"]
-      .concat("patientClients", "heldLocks")
+      .concat("patientClients", "heldLocks", "readers", "pauses")
       .filter((key) => key in workload)
       .filter((key) => key !== "clientsMax" || !(key in withoutLooseLimit(workload)))
       .map((key) => ({ workload: without(workload, key), change: `without ${key}` })),

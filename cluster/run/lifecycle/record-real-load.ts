@@ -1,8 +1,10 @@
 import { join } from "node:path";
+import type { Op } from "porcupine-ts";
 import type { FaultContext } from "../../../nemesis/fault.ts";
 import { formatSchedule } from "../../../nemesis/plan/format-schedule.ts";
 import { unmaskedAdvice } from "../../../reports/store/shown-history.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
+import type { WrongData } from "../../../workloads/clients/run-lines.ts";
 import { runTrials } from "../../explore/stage/run-trials.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { knowsSecrets } from "../../interfaces/secrets/secrets.ts";
@@ -114,17 +116,23 @@ export function recordRoles(
   });
 }
 
-/** The load of a run whose nodes crashed before any client could send a request. */
+/** The load of a run that ended before its clients started, because nodes crashed or the preflight check read wrong data. */
 export function emptyLoad(
   { request, cluster, header }: LoadOptions,
   exits: readonly ClassifiedExit[],
+  wrongData?: WrongData,
 ): Load {
-  openJournalFile(join(request.runDir, "history.jsonl"), header).close();
+  const journal = openJournalFile(join(request.runDir, "history.jsonl"), header);
+  const ops = wrongData
+    ? [{ ...nemesisLine("preflight", wrongData), index: 0, time: 0 } as Op]
+    : [];
+  for (const op of ops) journal.append(op);
+  journal.close();
   for (const { node, reason } of exits) {
     request.onProgress(`${node} crashed during startup: ${reason}`);
   }
   return {
-    ...loadOf([], cluster.control.nodes),
+    ...loadOf(ops, cluster.control.nodes),
     schedule: formatSchedule([], request.workload.nemesis),
     exits: [...exits, ...cluster.unexpectedExits().map((exit) => classifyExit(exit))],
   };

@@ -1,6 +1,7 @@
 import { Stalls } from "porcupine-ts";
+import type { WrongData } from "../../../workloads/clients/run-lines.ts";
 import type { Driver } from "../../interfaces/control.ts";
-import { ClusterError } from "../../interfaces/errors.ts";
+import { ClusterError, WrongResponseError } from "../../interfaces/errors.ts";
 import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
 import { type DriverResult, headerOf, type RunRequest } from "../run-request.ts";
 import { startsAgain } from "../verdict/checks/node-exits.ts";
@@ -15,14 +16,14 @@ export async function withCluster(request: RunRequest, driver: Driver): Promise<
   const boots = new Boots(request, driver);
   const failingSidecars = async () => (await boots.current?.cluster.failingSidecars?.()) ?? [];
   try {
-    const { cluster, env, exits } = await start(request, boots);
+    const { cluster, env, exits, wrongData } = await start(request, boots);
     // The load is time 0 in all output and charts, because building an image may have taken minutes before it.
-    const isUp = exits.length === 0;
+    const isUp = exits.length === 0 && wrongData === undefined;
     const loadNs = isUp ? env.clock.now() : 0;
     const began = isUp ? { loadAtMs: Date.now() } : {};
     const clock = { ...createHostClock(boots.originNs + loadNs), stalls: new Stalls() };
     const options = { request, cluster, env: { ...env, clock }, header: headerOf(request), loadNs };
-    const load = isUp ? await recordRealLoad(options, boots) : emptyLoad(options, exits);
+    const load = isUp ? await recordRealLoad(options, boots) : emptyLoad(options, exits, wrongData);
     const collectedNs = clock.now();
     await boots.collect();
     await countFromLoad(request.runDir, loadNs, "trace", "logs", "assertions", "kubernetes.jsonl");
@@ -53,7 +54,7 @@ export async function withCluster(request: RunRequest, driver: Driver): Promise<
 async function start(
   request: RunRequest,
   boots: Boots,
-): Promise<Boot & { exits: readonly ClassifiedExit[] }> {
+): Promise<Boot & { exits: readonly ClassifiedExit[]; wrongData?: WrongData }> {
   let boot: Boot | undefined;
   try {
     boot = await boots.boot();
@@ -61,6 +62,8 @@ async function start(
   } catch (error) {
     const crash = request.terms.topology.application ? undefined : crashBehind(error);
     if (boot && crash) return { ...boot, exits: [classifyExit(crash)] };
+    if (boot && error instanceof WrongResponseError && error.finding)
+      return { ...boot, exits: [], wrongData: error.finding };
     // The boot of a local application ends before its first call.
     const hasCalled = boot !== undefined || request.subject.deployment.kind !== "local";
     const isSuspect = hasCalled && request.needs.has("named-calls");

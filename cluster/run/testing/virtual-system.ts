@@ -114,7 +114,10 @@ export function runVirtualSystem(
   const control = { ...usual, ...operator, ...behavior.driver?.(usual, clock) };
   const ownLoad = {
     ...(["rate", "groups", "phases"].some((key) => key in keys) && { fitRate: undefined }),
-    ...(["groups", "phases"].some((key) => key in keys) && { patientClients: undefined }),
+    ...(["groups", "phases"].some((key) => key in keys) && {
+      patientClients: undefined,
+      readers: undefined,
+    }),
   };
   const loaded = loadWorkload({
     file: "own.yaml",

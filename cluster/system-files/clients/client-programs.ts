@@ -321,6 +321,9 @@ export class ClientPrograms {
         ...programEnv?.(),
         ...own,
         ADDRESSES: listed.map((node) => this.#addressOf(node)).join(","),
+        NODE_ADDRESSES: Object.keys(this.#place.addresses)
+          .map((node) => `${node}=${this.#addressOf(node)}`)
+          .join(","),
       },
       log,
       onProblem: (sentence) => {

@@ -131,7 +131,7 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
       if (reading.session === "lost" || reading.session === "refused") return last;
       const mayGoOn =
         reading.type === "tryNextNode" || (outcome.kind === "not-sent" && route !== "pinned");
-      if (!mayGoOn || isClosed || performance.now() >= untilMs) return last;
+      if (!mayGoOn || call.isDirect || isClosed || performance.now() >= untilMs) return last;
     }
     return last;
   }

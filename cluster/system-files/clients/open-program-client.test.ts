@@ -373,3 +373,12 @@ t.test("only a program that asks for it gets the timeout of each call", async (t
     t.equal(end.value, sendTimeout ? 9 : null);
   }
 });
+
+t.test(
+  "an impossible response has an unknown outcome, and a program knows all nodes",
+  async (t) => {
+    const code = answering(say('type: "ok", impossible: true, error: process.env.NODE_ADDRESSES'));
+    const error = "n1=127.0.0.1:1,n2=127.0.0.1:2";
+    t.match(await open(t, { code }).ask("read"), { type: "info", malformed: true, error });
+  },
+);

@@ -12,6 +12,8 @@ export type ProgramAnswer = {
   readonly value?: unknown;
   readonly error?: string;
   readonly rejected?: true;
+  /** The program marked the system's response as impossible. */
+  readonly malformed?: true;
   readonly exitCode?: number;
   /** The node that executed it, if the program reports that. */
   readonly node?: string;
@@ -243,7 +245,7 @@ export class ProgramProcess {
 type Fields = Readonly<Record<string, unknown>>;
 
 function answerIn(fields: Fields): (ProgramAnswer & { readonly id: number }) | null {
-  const { id, type, value, error, rejected, node, shard } = fields;
+  const { id, type, value, error, rejected, impossible, node, shard } = fields;
   if (typeof id !== "number" || (type !== "ok" && type !== "fail" && type !== "info")) return null;
   return {
     id,
@@ -251,6 +253,7 @@ function answerIn(fields: Fields): (ProgramAnswer & { readonly id: number }) | n
     ...(value === undefined ? {} : { value }),
     ...(error != null && { error: plainText(String(error)).slice(0, 500) }),
     ...(rejected === true && { rejected }),
+    ...(impossible === true && { type: "info", malformed: true }),
     ...(typeof node === "string" ? { node } : {}),
     ...readShard(shard),
   };

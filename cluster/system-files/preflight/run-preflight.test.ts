@@ -81,12 +81,12 @@ t.test("a wrong mapping is reported with its location and the actual response", 
     [
       "404 ? null : body",
       "404 ? null : 'x' + body",
-      /system\.yaml:6:3: get: after `put .*"a1-1".*`, it returned .*"xa1-1".*, expected .*"a1-1".* The response was 200 a1-1$/,
+      /system\.yaml:6:3: get: after `put .*"a1-1".*`, it returned .*"xa1-1".*, expected .*"a1-1".* The response was 200 a1-1\n {2}If the system file and the client are right, this is a bug of the store. The requests were:\n {4}n1: get first-a1 -> ok/,
     ],
     [
       / {4}rejected: .*\n/,
       "",
-      /:10:3: put: after .*must be rejected \(model versioned-kv\)\. The response was 412$/,
+      /:10:3: put: after .*must be rejected \(model versioned-kv\)\. The response was 412$/m,
     ],
     [
       / {4}headers: .*\n/,
@@ -239,3 +239,39 @@ require("node:readline").createInterface({ input: process.stdin }).on("line", (l
     });
   }
 }
+
+t.test("wrong data is a finding only if the requests are known to work elsewhere", async (t) => {
+  const text = `system: s\nimage: s\nport: 1\nmodel: append-list\nclient: sh\noperations: [append, read]\n`;
+  const known = new Map(Object.entries(models));
+  const plain = readSystem(join(t.testdir({ "system.yaml": text }), "system.yaml"), known);
+  let nowMs = 0;
+  t.capture(performance, "now", () => nowMs);
+  /** The `wrong` nodes apply each write twice. */
+  async function findingOf(
+    wrong: readonly string[],
+    chosen = "off",
+    outcome: "ok" | "info" = "ok",
+  ) {
+    const lists = new Map<unknown, unknown[]>();
+    const ask = async (node: string, { f, key, value }: Invocation) => {
+      nowMs += 6000;
+      const copies = f === "read" ? [] : wrong.includes(node) ? [value, value] : [value];
+      lists.set(key, [...(lists.get(key) ?? []), ...copies]);
+      const type = copies.length > 1 ? outcome : "ok";
+      return { said: "", completion: { type, value: lists.get(key) } };
+    };
+    const variants = { dimensions: { proxy: ["off", "on"] }, chosen: { proxy: chosen } };
+    const { signal } = new AbortController();
+    const system = { ...plain, variants };
+    const error = await runPreflight({ system, nodes: ["n1", "n2"], ask, signal }).catch((e) => e);
+    t.equal(error.name, "InputError");
+    return error.finding;
+  }
+
+  const finding = await findingOf(["n1"]);
+  t.match(finding.problem, /possible bug of the store, because .* through n2 alone/);
+  t.match(finding.requests.join(), /n1: append first-.1 ".1-1" -> ok/);
+  t.equal(await findingOf(["n1", "n2"]), undefined, "the client may be wrong");
+  t.match((await findingOf(["n1", "n2"], "on")).problem, /because this variant/);
+  t.equal(await findingOf(["n1"], "on", "info"), undefined, "the check itself resent the write");
+});

@@ -1,12 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { isReadOnly, isServed } from "porcupine-ts";
+import { truncated } from "../../../reports/wording/describe.ts";
 import { withCustomOperations } from "../../../workloads/clients/generators/custom.ts";
 import type { PreflightStep } from "../../../workloads/model-entry.ts";
 import { type ModelEntry, type ModelName, models } from "../../../workloads/models.ts";
 import { customModel } from "../../../workloads/workload-model.ts";
-import { ClusterError, InputError } from "../../interfaces/errors.ts";
+import { ClusterError, InputError, WrongResponseError } from "../../interfaces/errors.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
+import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
+import type { Invocation } from "../../interfaces/subject.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
 import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
@@ -18,6 +21,7 @@ import { tryConsumers } from "./try-consumers.ts";
 /** How long a store may take to show a write on every node, unless `timeouts.operation` is longer. */
 const showsWithinMs = scaled(5_000);
 const pauseMs = 200;
+const requestCharsMax = 300;
 /** Some followers answer every write with an unknown outcome, so a mismatch that keeps recurring is real. */
 const excusesMax = 2;
 const excused = "a write had an unknown outcome";
@@ -56,11 +60,20 @@ export async function runPreflight(options: FirstCheck): Promise<void> {
     numbering.rounds += 1;
     signal.throwIfAborted();
     isInDoubt = false;
-    const reason = await runScript({ ...options, ask }, numbering).catch((error: unknown) => {
-      // A write with an unknown outcome goes to the next node too, so it may have run twice. The next round has new keys.
-      if (error instanceof InputError && isInDoubt && ++excuses <= excusesMax) return excused;
-      throw error;
-    });
+    const requests = new Map<string, string>();
+    const onStep: FirstCheck["onStep"] = (question, node, call, answered) => {
+      requests.set(`${question} ${node}`, describeRequest(node, call, answered));
+      return options.onStep?.(question, node, call, answered);
+    };
+    const reason = await runScript({ ...options, ask, onStep }, numbering).catch(
+      async (error: unknown) => {
+        // A write with an unknown outcome goes to the next node too, so it may have run twice. The next round has new keys.
+        if (error instanceof InputError && isInDoubt && ++excuses <= excusesMax) return excused;
+        if (error instanceof WrongResponseError && !isInDoubt)
+          await weigh(error, [...requests.values()], { ...options, numbering });
+        throw error;
+      },
+    );
     if (reason === null) return;
     if (reason === excused) continue;
     rejections?.endRound(reason);
@@ -68,6 +81,49 @@ export async function runPreflight(options: FirstCheck): Promise<void> {
     if (performance.now() > untilMs) throw notServed(system, unserved, seen);
     await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
   }
+}
+
+function describeRequest(node: NodeName, call: Invocation, { completion }: Answered): string {
+  const { type, error, value } = completion;
+  const words = [
+    call.f,
+    call.key,
+    JSON.stringify(call.value),
+    "->",
+    type,
+    error ?? JSON.stringify(value),
+  ];
+  return truncated(hideSecrets(`${node}: ${words.filter(Boolean).join(" ")}`), requestCharsMax);
+}
+
+/** A wrong client is wrong everywhere. The store is the suspect only if the same script passes on one node, or in another variant. */
+async function weigh(
+  error: WrongResponseError,
+  requests: readonly string[],
+  { system, nodes, ask, signal, numbering }: FirstCheck & { readonly numbering: Numbering },
+): Promise<void> {
+  const { dimensions = {}, chosen = {} } = system.variants ?? {};
+  const isDefault = Object.entries(chosen).every(([name, one]) => dimensions[name]?.[0] === one);
+  let proof = isDefault
+    ? undefined
+    : "this variant changes the store's settings, and not the requests";
+  for (const node of nodes) {
+    numbering.rounds += 1;
+    const alone = { system, nodes: [node], ask, signal, isImpatient: true };
+    if ((await runScript(alone, numbering).catch(() => "wrong")) !== null) continue;
+    proof = `the same requests got the right responses through ${node} alone`;
+    break;
+  }
+  signal.throwIfAborted();
+  const verdict = proof
+    ? `This is a possible bug of the store, because ${proof}. If the requests or the setup of the cluster are wrong instead, correct the system file`
+    : "If the system file and the client are right, this is a bug of the store";
+  if (proof)
+    error.finding = {
+      problem: hideSecrets(`${error.message}. ${verdict}. The report lists the requests`),
+      requests,
+    };
+  error.message += [`\n  ${verdict}. The requests were:`, ...requests].join("\n    ");
 }
 
 /** A step of a script, with the write that precedes it on its key, and the nodes to try in order. */
@@ -201,7 +257,7 @@ async function doStep(
   const isWeak = system.promise !== "linearizable";
   const { operationMs, recoveryMs } = system.timeouts;
   const lagMs = Math.max(showsWithinMs, operationMs ?? 0, isWeak ? (recoveryMs ?? 0) : 0);
-  const untilMs = performance.now() + lagMs;
+  const untilMs = options.isImpatient ? 0 : performance.now() + lagMs;
   // A replica may lag, so reads are retried. A write must not run twice.
   const mayRetry = (): boolean =>
     performance.now() <= untilMs && (value === undefined || isReadOnly(step));
@@ -216,6 +272,8 @@ async function doStep(
       const { type, value: got, error = "" } = answered.completion;
       reason = `${type === "info" ? "unknown" : type} "${error}" from ${node}`;
       if (answered.isTimeout === true) break;
+      if (answered.completion.malformed)
+        throw mismatch(system, f, `${call} got an impossible response`, answered);
       if (type === "ok") served.set(key, { node, result: got });
       if (ends === "fail") {
         // ErrMaybe: the client resent the request, and that copy was rejected.
@@ -233,7 +291,7 @@ async function doStep(
         throw mismatch(system, f, `${call} was rejected with ${error}`, answered);
       }
       if (!isRefused && !mayRetry()) {
-        const expected = `after \`${before}\`, it returned ${JSON.stringify(got)}, expected ${JSON.stringify(step.gives)}`;
+        const expected = `after \`${before}\`, it returned ${truncated(String(JSON.stringify(got)), requestCharsMax)}, expected ${JSON.stringify(step.gives)}`;
         throw mismatch(system, f, expected, answered);
       }
       await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
@@ -247,11 +305,13 @@ function mismatch(
   f: string,
   what: string,
   { completion, said }: Answered,
-): InputError {
+): WrongResponseError {
   const { type, error } = completion;
   const answer = said === "" ? `${type} ${error ?? ""}`.trim() : said.slice(0, 500);
   const place = placeOf(["operations", f]);
-  return new InputError(`${place}: ${f}: ${what} (model ${model}). The response was ${answer}`);
+  return new WrongResponseError(
+    `${place}: ${f}: ${what} (model ${model}). The response was ${answer}`,
+  );
 }
 
 function notServed(

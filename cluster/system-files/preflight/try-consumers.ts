@@ -4,7 +4,7 @@ import { isGone } from "../../../workloads/clients/generators/feed-events.ts";
 import { LogConsumers } from "../../../workloads/clients/generators/log-consumers.ts";
 import { finalLogReads } from "../../../workloads/clients/generators/log-reads.ts";
 import { checksFor, type ModelName, models } from "../../../workloads/models.ts";
-import { InputError } from "../../interfaces/errors.ts";
+import { InputError, WrongResponseError } from "../../interfaces/errors.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
 import { operationsOf, type System } from "../system.ts";
 import { feedScript } from "./feed-script.ts";
@@ -93,7 +93,7 @@ function check(system: System, ops: readonly Op[], f?: string): void {
     problem = messageOf(error);
   }
   const last = `The last response, to ${ops.at(-1)?.f}, was ${JSON.stringify(ops.at(-1)?.value)?.slice(0, 500)}`;
-  throw new InputError(
+  throw new WrongResponseError(
     `${placeOf(["operations"])}: with one client and no faults: ${problem} (model ${model}). ${last}`,
   );
 }

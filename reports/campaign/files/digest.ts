@@ -119,7 +119,7 @@ export function symptomsOf({ checks }: Pick<RunResult, "checks">): Symptom[] {
         : [],
     );
     if (ofPairs.length > 0) return ofPairs;
-    // Each logged error, assertion and crash is a finding of its own.
+    // Each logged error, assertion, crash and impossible response is a finding of its own.
     const rules = [...new Set(check.anomalies.flatMap((one) => ruleOf(one) ?? []))];
     if (rules.length > 0) return rules.map((rule) => ({ checker, class: found, rule }));
     // A baseline that lists the first anomaly must not hide another kind. `found` is only the more exact class of the first.
@@ -138,7 +138,7 @@ export function symptomsOf({ checks }: Pick<RunResult, "checks">): Symptom[] {
 
 function ruleOf({ detail }: Anomaly): string | undefined {
   if (detail?.kind === "assertion") return detail.message;
-  return detail?.kind === "log" || detail?.kind === "exit" ? detail.signature : undefined;
+  return detail && "signature" in detail ? detail.signature : undefined;
 }
 
 /** One bug must hide no other, so a symptom that may have a cause of its own counts as if another run had found it. */

@@ -201,7 +201,8 @@ function describe(symptom: Symptom): string {
   const title = titleOf(symptom.class);
   if (["custom", "failed-invariant", "repeated-effect", "missing-effect"].includes(symptom.class))
     return withDetail(title, symptom.checker);
-  if (isOfTrials(symptom)) return withDetail(title, symptom.rule ?? "");
+  if (isOfTrials(symptom) || symptom.class === "impossible-response")
+    return withDetail(title, symptom.rule ?? "");
   // Without the quotes, "a" would be a less specific form of "a, b".
   if (kind === "assertions") return withDetail(title, `"${printable(symptom.rule ?? "")}"`);
   if (kind === "contradiction between clients") return title;

@@ -22,7 +22,7 @@ export function* checkGroupsAndPhases(
   if (groups.length + phases.length > 0) {
     const advice = "remove it, because groups and phases set their own";
     yield* replacedBy(workload, ["fitRate"], `${advice} rates`);
-    yield* replacedBy(workload, ["patientClients", "heldLocks"], `${advice} clients`);
+    yield* replacedBy(workload, ["patientClients", "heldLocks", "readers"], `${advice} clients`);
   }
   if (Number(phasesDurationMs(workload)) > 24 * 3_600_000) {
     yield { path: ["phases"], message: "phases: expected at most 24h in total", at: "key" };

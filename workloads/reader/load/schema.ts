@@ -13,6 +13,12 @@ import {
 import { positiveRate } from "../../yaml/units.ts";
 import { triggerSchema } from "../trigger.ts";
 
+const percentage: Schema = {
+  title: "a whole percentage from 0% to 100%",
+  type: "string",
+  pattern: "^(100|[1-9]?[0-9])%$",
+};
+
 const phaseRate = `(0/s|${positiveRate})`;
 export const phaseRatePattern: string = `^${phaseRate}(\\.\\.${phaseRate})?$`;
 /** The time limit of a phase that has only `until`. */
@@ -49,11 +55,7 @@ export const loadKeys: KeySchemas = {
     "With `rate`: how operations are spread over time. At `10/s`, `even` starts one operation at a random time in every 100 ms. `poisson` starts them independently, so they come in bursts. `staggered` waits between 0 and 200 ms after each start, and then until a client is free. Default: `even`.",
   ),
   collisions: key(
-    {
-      title: "a whole percentage from 0% to 100%",
-      type: "string",
-      pattern: "^(100|[1-9]?[0-9])%$",
-    },
+    percentage,
     "The share of writes that start a collision: one to three other clients write to the same object at the same instant, through other nodes. Default: `0%`.",
   ),
   fitRate: key(
@@ -68,6 +70,14 @@ export const loadKeys: KeySchemas = {
   patientClients: key(
     integer(0, countsMax.clients),
     "How many of the clients ignore `timeout` for the writes that they start during a fault. They wait until 3 s after the fault has ended. Each node keeps one ordinary client. Not available with `groups` or `phases`, and without effect on a built-in system. Default: `0`.",
+  ),
+  readers: key(
+    boolean,
+    "Whether each node has an extra client that only reads recently written keys, one at a time. After the last heal, each member must then respond as nodes of its role did before the faults. Not available with `groups` or `phases`. Default: `false`.",
+  ),
+  pauses: key(
+    percentage,
+    "The share of the time in which half of the transactions ask a client program to pause after each step, for up to 200 ms in total. Default: `0%`.",
   ),
   heldLocks: key(
     integer(0, 50),

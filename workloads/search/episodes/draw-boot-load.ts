@@ -22,7 +22,13 @@ export function drawBootLoad(workload: Mapping, shape: Shape, given: Mapping, rn
   );
   // The default clients suit only the system's own model and checks.
   if (measuresLoad || "model" in given) {
-    const { patientClients: _, heldLocks: _locks, ...plain } = workload;
+    const {
+      patientClients: _,
+      heldLocks: _locks,
+      readers: _readers,
+      pauses: _pauses,
+      ...plain
+    } = workload;
     return plain;
   }
   // Without a warm-up, nothing would notice that the system cannot sustain a heavier load.

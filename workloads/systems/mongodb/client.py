@@ -13,6 +13,7 @@ import json
 import os
 import socket
 import sys
+import time
 from threading import Lock, Thread
 
 from pymongo import MongoClient, WriteConcern
@@ -55,6 +56,7 @@ def txn(call):
             if awaited.get(call["client"]) != call["id"]:
                 raise PyMongoError("Whitewater no longer waits for this transaction")
             results.append(step(session, *one))
+            time.sleep(call.get("pauseMs", 0) / 1000)
         has_tried_commit = True
         return results
 

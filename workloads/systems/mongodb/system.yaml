@@ -30,4 +30,5 @@ client:
   command: python3 client.py snapshot majority
   # As in an application, many threads use one instance of the driver.
   shared: true
+  sendPause: true
   image: { packages: [python3, python3-pymongo, python3-pymongo-ext, python3-bson-ext], suite: trixie }

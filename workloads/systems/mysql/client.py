@@ -12,6 +12,7 @@ Transactions have no timeout of their own, because Whitewater decides how long e
 import json
 import os
 import sys
+import time
 
 import pymysql
 from pymysql.constants.ER import LOCK_DEADLOCK
@@ -26,6 +27,7 @@ def step(f, key, value):
             cursor.execute(APPEND, (key, json.dumps([value])))
         elif cursor.execute("SELECT items FROM lists WHERE name = %s", (key,)):
             value = json.loads(cursor.fetchone()[0])
+    time.sleep(call.get("pauseMs", 0) / 1000)
     return [f, key, value]
 
 

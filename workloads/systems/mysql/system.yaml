@@ -34,4 +34,5 @@ operations: [txn]
 consistency: serializable
 client:
   command: python3 client.py
+  sendPause: true
   image: { packages: [python3, python3-pymysql] }

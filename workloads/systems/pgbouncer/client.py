@@ -3,6 +3,7 @@
 import json
 import os
 import sys
+import time
 from contextlib import nullcontext
 
 import psycopg
@@ -15,9 +16,12 @@ SQL = {
 HOST, PORT = os.environ["ADDRESS"].rsplit(":", 1)
 
 
-def run(link, steps, is_pipelined):
+def run(link, steps, is_pipelined, pause_ms):
     with link.pipeline() if is_pipelined else nullcontext():
-        cursors = [link.execute(SQL[f], {"key": key, "value": value}) for f, key, value in steps]
+        cursors = []
+        for f, key, value in steps:
+            cursors.append(link.execute(SQL[f], {"key": key, "value": value}))
+            time.sleep(pause_ms / 1000)
         # Like a write, a read then waits for the synchronous standby, so a failover cannot undo what it saw.
         link.execute("SELECT pg_logical_emit_message(true, 'read', '')")
     return [[f, key, cursor.fetchone()[0]] for (f, key, _), cursor in zip(steps, cursors)]
@@ -32,7 +36,7 @@ for count, line in enumerate(sys.stdin):
             link = psycopg.connect(host=HOST, port=PORT, user="postgres", connect_timeout=2, prepare_threshold=0)
             link.isolation_level = psycopg.IsolationLevel.SERIALIZABLE
         with link.transaction():
-            answer = {"type": "ok", "value": run(link, call["value"], count % 2) if call["f"] == "txn" else {}}
+            answer = {"type": "ok", "value": run(link, call["value"], count % 2, call.get("pauseMs", 0)) if call["f"] == "txn" else {}}
             is_committing = True
     except psycopg.Error as error:
         # 40001 is a serialization failure, after which the transaction is rolled back.

@@ -39,4 +39,4 @@ rate: 20/s
 model: list-append
 consistency: serializable
 operations: [txn]
-client: { command: python3 client.py, image: *image }
+client: { command: python3 client.py, sendPause: true, image: *image }

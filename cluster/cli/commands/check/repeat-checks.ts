@@ -40,7 +40,7 @@ export async function repeatChecks(
   const maelstrom = await checkMaelstrom(run, request, output);
   const all = maelstrom ?? [];
   for (const name of names.filter(checksData)) all.push(await builtIn(name));
-  if (ran.includes("operations") || ran.includes("warm-up"))
+  if (["operations", "warm-up", "preflight", "responses"].some((name) => ran.includes(name)))
     all.push(...(await checkApplication(file)));
   all.push(...own);
   if (all.length === 0 && maelstrom === null)

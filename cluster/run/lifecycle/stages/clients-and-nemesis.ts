@@ -22,6 +22,7 @@ import type { RunCheck } from "../../../interfaces/command-checks.ts";
 import type { Control, RunScript } from "../../../interfaces/control.ts";
 import type { ClientEnv } from "../../../interfaces/node-env.ts";
 import type { Suite } from "../../../interfaces/suite.ts";
+import { labelOf } from "../../../interfaces/topology.ts";
 import { createRng } from "../../../interfaces/utilities/rng.ts";
 import { triggersOf } from "../../planning/triggers.ts";
 import type { RunContext } from "../../run-request.ts";
@@ -117,7 +118,7 @@ export function createClientsAndNemesis(options: Options): ClientsAndNemesis {
   });
   const { interpreter, suite } = createLoad(subject.openSuite?.(env), {
     workload,
-    nodes: entry,
+    ...placesOf(entry, roster, leadership, options),
     generator,
     clock: env.clock,
     originNs: 0,
@@ -156,6 +157,18 @@ export function createClientsAndNemesis(options: Options): ClientsAndNemesis {
   });
   const observers = { events, leadership, ...followers, replicas, lookups: custom.lookups };
   return { interpreter, suite, nemesis, recorder, ...observers, recoveryMs, failure };
+}
+
+/** The nodes that clients use, and their present roles. */
+function placesOf(
+  nodes: Control["nodes"],
+  roster: Roster | undefined,
+  leadership: Leadership,
+  { context, env }: Options,
+): Pick<InterpreterOptions, "nodes" | "members" | "roleOf"> {
+  const leads = (node: string): boolean => leadership.leadersAt(env.clock.now()).includes(node);
+  const roleOf = (node: string) => `${labelOf(context.terms.topology.roles, node)} ${leads(node)}`;
+  return { nodes, members: () => roster?.serving(nodes) ?? nodes, roleOf };
 }
 
 function createLoad(command: Suite | undefined, options: InterpreterOptions) {

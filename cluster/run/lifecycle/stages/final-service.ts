@@ -1,7 +1,10 @@
-import { isServed } from "porcupine-ts";
+import { clientNotReady, isServed } from "porcupine-ts";
 import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
+import { nemesisLine } from "../../../../workloads/clients/recorder.ts";
 import type { EndOfRun } from "../../../../workloads/clients/run-lines.ts";
+import type { NodeName } from "../../../interfaces/node-env.ts";
 import { Deadline } from "../../../interfaces/utilities/deadline.ts";
+import { failedRestarts } from "../../verdict/checks/failed-restarts.ts";
 import { pollMs, watchCatchUp } from "./pending-work.ts";
 import type { StagesOptions } from "./stages-options.ts";
 
@@ -48,6 +51,30 @@ export function untilServed(
     if (isServing && !isLate) awaitShards();
     else done({ isServing, ...(isServing && { heldWrites: true }) });
   });
+}
+
+/** The system can serve requests although one of its members never does again. */
+export function* awaitMembers(options: StagesOptions): Routine {
+  const { actors, clock, terms, isOver } = options;
+  const { interpreter, nemesis, recorder, recoveryMs: withinMs } = actors;
+  const records = nemesis.records();
+  const lost = [
+    ...records.flatMap(({ effect: { retired = [], damaged = [] } }) => [...retired, ...damaged]),
+    ...failedRestarts({ records, exits: [] }).map(({ node }) => node),
+  ];
+  // An entry node may depend on a lost node of another role.
+  const lacksBackend = lost.some(
+    (node) => terms.topology.roles && !terms.topology.entry?.includes(node),
+  );
+  if (nemesis.roster?.isChanging || lacksBackend) return;
+  const deadline = new Deadline(clock, withinMs);
+  const isExempt = (node: NodeName) => lost.includes(node) || options.isGone?.(node) === true;
+  const left = yield* interpreter.awaitMembers({ isExempt, deadline, isOver });
+  if (left === null || isOver()) return;
+  const unserved = left.filter(({ node }) => !isExempt(node));
+  const isUnsent = unserved.some(({ error }) => error === clientNotReady);
+  const excuse = isUnsent ? "the client program did not start in time" : deadline.excuse();
+  recorder.record(nemesisLine("recovered", { withinMs, unserved, excuse }));
 }
 
 /** The part of the recovery limit that the clients need, after their writes were held back. */

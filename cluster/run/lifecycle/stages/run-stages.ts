@@ -16,7 +16,7 @@ import { provokeExpiry } from "./application/prove-inferences.ts";
 import { resumesWork } from "./application/resumed-work.ts";
 import { warmUp } from "./application/warm-up.ts";
 import { withTimestamps } from "./clients-and-nemesis.ts";
-import { holdWrites, type Service, untilServed } from "./final-service.ts";
+import { awaitMembers, holdWrites, type Service, untilServed } from "./final-service.ts";
 import { fitRate } from "./fit-rate.ts";
 import type { ServiceProbe, StagesOptions } from "./stages-options.ts";
 import { runWorkloadPhases } from "./workload-phases.ts";
@@ -103,6 +103,7 @@ function runFromLoad(
     }
     const isDown = service.isServing === false;
     const missed = isDown && clock.stalls && { wait: { fromNs: healedAt, toNs: clock.now() } };
+    if (service.isServing && excuse === undefined) yield* awaitMembers(options);
     // This comes after the wait for service, because checks of eventual consistency need a pause after the last write.
     if (!isOver()) yield* resultOf((next) => settle(isDown ? 0 : workload.after.settleMs, next));
     if (!isOver() && checksLiveness) {

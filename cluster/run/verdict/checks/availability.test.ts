@@ -10,7 +10,7 @@ function run(behavior: Behavior, keys: object = {}, file: Partial<System> = {}) 
   const check = [{ checker: "stats" }];
   const base = { duration: "20s", keys: { count: 4 }, nemesis: { faults: [] }, check, after: {} };
   const result = runVirtualSystem(behavior, file, { ...base, ...keys });
-  return { ...result, check: result.checks.at(-1) };
+  return { ...result, check: result.checks.find(({ checker }) => checker === "availability") };
 }
 
 t.test("a system that stops responding is unavailable, also without faults", async (t) => {
@@ -138,7 +138,8 @@ t.test("keys that cannot be read are named, or the summary says that nobody chec
   const nemesis = { faults: [{ fault: "pause", nodes: "n5", for: "1s" }] };
   const keys = { duration: "10s", keys: { count: 3 }, nemesis };
   t.match(
-    runVirtualSystem({ hangs }, {}, keys).checks.at(-1)?.summary,
+    runVirtualSystem({ hangs }, {}, keys).checks.find(({ checker }) => checker === "availability")
+      ?.summary,
     /unreadable: k1 \(timeout\)/,
   );
   const beyond = runVirtualSystem(
@@ -189,4 +190,13 @@ t.test("a restart gets as much more time as a stall excuses", async (t) => {
   t.equal(verdictOf(62_000, [30_000]), undefined);
   t.equal(verdictOf(65_000, [30_000]), "invalid");
   t.equal(verdictOf(500_000, always), "unknown");
+});
+
+t.test("a member that no longer serves reads is a finding, although the others do", async (t) => {
+  const hangs: Behavior["hangs"] = (_, nowMs, _kills, home) => home === "n3" && nowMs > 10_000;
+  const stalls = Array.from({ length: 14 }, (_, at) => 22_000 + 2000 * at);
+
+  t.match(run({ hangs }), { verdict: "invalid", sentence: /did not serve read at n3 within/ });
+  t.equal(run({ hangs, isGone: (node) => node === "n3" }).verdict, "valid", "it has crashed");
+  t.equal(run({ hangs, stallAtMs: stalls }).verdict, "unknown", "the machine stalled");
 });

@@ -29,10 +29,10 @@ export function isOfWarmUp({ verdict, stats }: CheckerResult): boolean {
   return verdict === "invalid" || stats?.["stage"] === "warm-up";
 }
 
-/** The results of an application's warm-up, recovery and commands. They need only the history. */
+/** The results of the recovery of each entry node, and of an application's warm-up and commands. They need only the history. */
 export function checkPhases(ops: readonly Op[]): CheckerResult[] {
   const warmUp = warmUpIn(ops);
-  if (warmUp === undefined) return [];
+  if (warmUp === undefined) return checkRecovered(ops);
   if (warmUp.hasPassed)
     return [
       ...checkRecovered(ops),

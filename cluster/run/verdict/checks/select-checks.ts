@@ -12,6 +12,7 @@ import { checkRestarts, failedRestarts, isPartOf } from "./failed-restarts.ts";
 import { checkIntegrity, hasTokens } from "./integrity.ts";
 import { namedMoments } from "./named-moments.ts";
 import { acceptedCrashes, exitsResult, signatureOfExit } from "./node-exits.ts";
+import { checkPreflight, checkResponses } from "./wrong-responses.ts";
 
 type Run = RunEvidence & CheckedRange;
 type Earlier = readonly CheckerResult[];
@@ -36,6 +37,7 @@ const table: readonly Entry[] = [
   entry(["bootFailure"], ({ bootFailure: summary }) => [
     { checker: "liveness", verdict: "invalid", summary, anomalies: [], tookMs: 0 },
   ]),
+  entry(["ops"], ({ ops }) => checkPreflight(ops)),
   entry(["checkHistory"], (run) => run.checkHistory(workloadChecks(run), run.ops)),
   // A finding that a baseline accepts must not hide what else an exploration left open.
   entry(["ops"], (_, earlier) => {
@@ -76,6 +78,7 @@ const table: readonly Entry[] = [
   ),
   entry(["isWhole"], ({ workload, load }) => checkAvailability(workload, load)),
   entry(["ops"], ({ ops }) => checkPhases(ops)),
+  entry(["isRealCluster"], ({ timeline }) => checkResponses(timeline.exchanges)),
   entry(["assertions"], ({ assertions, load: { nodes }, topology, safeUntilNs: untilNs }) => [
     assertionsResult(assertions, {
       ...topology,

@@ -1,0 +1,52 @@
+import { type Anomaly, type Exchange, type Op, signatureOf, storyOf } from "porcupine-ts";
+import { groupBy } from "../../../../reports/group-by.ts";
+import type { CheckerResult } from "../../../../reports/result.ts";
+import { plural, printable } from "../../../../reports/wording/describe.ts";
+import { runLines } from "../../../../workloads/clients/run-lines.ts";
+
+const anomaliesMax = 20;
+
+/** Reports the first response of each kind that a client marked as impossible. */
+export function checkResponses(exchanges: readonly Exchange[]): CheckerResult[] {
+  const marked = exchanges.flatMap(({ call, end }) => {
+    if (!end?.malformed) return [];
+    const text = printable(end.error ?? "no reason given");
+    return { call, end, text, signature: signatureOf(text, /^/) };
+  });
+  const kinds = groupBy(marked, ({ signature }) => signature).slice(0, anomaliesMax);
+  const anomalies = kinds.map(
+    ([{ call, end, text, signature }]): Anomaly => ({
+      kind: "custom",
+      class: "impossible-response",
+      operation: call.index,
+      related: [],
+      observed: text,
+      reason: `client ${call.process} marked the response to its ${call.f}${end.node ? ` from ${end.node}` : ""} as impossible: ${text}`,
+      detail: { kind: "impossible", signature },
+    }),
+  );
+  const summary = `clients marked ${plural(marked.length, "response")} as impossible, such as: ${marked[0]?.text}`;
+  return marked.length === 0 ? [] : [invalid("responses", summary, anomalies)];
+}
+
+/** Reports the wrong data that ended a run in its preflight check. */
+export function checkPreflight(ops: readonly Op[]): CheckerResult[] {
+  return runLines.named(ops, "preflight").map(({ time, value: { problem, requests } }) => {
+    const story = storyOf(
+      "The requests",
+      requests.map((text) => ({ who: "preflight", time, text })),
+    );
+    const anomaly = {
+      kind: "custom",
+      class: "preflight",
+      related: [],
+      reason: problem,
+      story,
+    } as const;
+    return invalid("preflight", problem, [anomaly]);
+  });
+}
+
+function invalid(checker: string, summary: string, anomalies: Anomaly[]): CheckerResult {
+  return { checker, verdict: "invalid", summary, anomalies, tookMs: 0 };
+}
