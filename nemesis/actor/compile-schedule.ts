@@ -41,7 +41,8 @@ export function compileSchedule(scope: Scope, endLoad: () => void): Task {
   if (spec.sequential === true) {
     assert(pacing !== undefined, "a sequential schedule can observe the load");
     const load = { ...pacing, onEnd: endLoad };
-    if (spec.overlap) return sequence(quiet, new Dense(scope, load, rng.fork("sequence")));
+    if (spec.overlap && spec.episodes)
+      return sequence(quiet, new Dense(scope, load, rng.fork("sequence")));
     const pacer = new Pacer(scope, faults, load, rng.fork("sequence"));
     const pass = faults.map((entry): [FaultSpec, Task] => {
       const task = inTurn([entry], pacer.inject(entry));

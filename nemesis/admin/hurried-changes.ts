@@ -9,6 +9,9 @@ import { drawNodes } from "../targets/select-nodes.ts";
 import { type Means, MemberMove } from "./member-move.ts";
 import type { Operator } from "./operator.ts";
 
+/** More removals of unknown outcome would only repeat the same commands. */
+const openMax = 3;
+
 type Methods = Pick<Fault, "resolve" | "inject" | "heal" | "judge">;
 type Change = {
   readonly outcomes: string[];
@@ -79,15 +82,18 @@ export function hurriedChanges(means: Means, operator: Operator): Methods {
       const isAdded = detail["as"] === "added";
       // Another change may have moved the same node.
       const own = change.join === undefined ? change.accepted : targets;
-      const moved = own.filter((node) => roster.outside.has(node) !== isAdded);
+      const moved = own.filter((node) =>
+        isAdded ? !roster.outside.has(node) : operator.hasLeft(node),
+      );
       const proof = moved.map(
         (node) => `\`members\` confirmed ${isAdded ? "join" : "leave"} ${node}`,
       );
+      const unknown = operator.hasSettled && roster.isInDoubt ? "the members stayed unknown" : [];
       return {
         effective: moved.length > 0 || null,
         leavesTrace: true,
         healed: change.problem === null,
-        evidence: () => [...change.outcomes, ...proof, change.problem ?? []].flat().join("; "),
+        evidence: () => [...change.outcomes, ...proof, change.problem ?? unknown].flat().join("; "),
       };
     },
   };
@@ -98,7 +104,8 @@ function drawChange(
   { doubted }: Operator,
   ...[view, parameters, rng]: Parameters<Fault["resolve"]>
 ): Instance | string {
-  if (view.effects.some(({ away, joined = [] }) => away ?? joined.length > 0))
+  const open = view.effects.filter(({ joined }) => joined);
+  if (open.length >= openMax || open.some(({ away, joined = [] }) => away ?? joined.length > 0))
     return "another membership change was in progress";
   const able = (node: NodeName) => (members.planOf(node)?.members ? null : "has no `members`");
   const senders = drawNodes(parameters["via"], view, rng, able);

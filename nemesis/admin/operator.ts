@@ -63,6 +63,11 @@ export class Operator {
     }
   }
 
+  /** Whether the lists have confirmed that the node is outside. */
+  hasLeft(node: NodeName): boolean {
+    return this.#means.roster.outside.has(node) && !this.doubted.has(node);
+  }
+
   /** Updates the roster for this node's role. Returns why the members are unknown, or null. */
   *learn(node: NodeName): Routine<string | null> {
     const { roster, control, members, hasWrittenSince } = this.#means;

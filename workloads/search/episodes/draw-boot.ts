@@ -33,8 +33,7 @@ export function drawBoot(
   const hasCalls = shape.application && !shape.kubernetes && attacks.length > 0;
   const draw = hasCalls && rng.fork("restarts").chance(1, 3) ? drawWithoutRestarts : drawEpisodes;
   const mayDamage = shape.isPromised("corruption") && whyNoDamage(shape) === null;
-  // These boots are short, so they get about half of the time.
-  const damages = mayDamage && rng.fork("damage").chance(2, 3);
+  const damages = mayDamage && rng.fork("damage").chance(1, 2);
   const isLarge = isUsual(given) && rng.fork("sizes").chance(1, 3);
   const load = damages
     ? loadForDamage(shape, base, given)

@@ -56,12 +56,15 @@ t.test("every boot is a valid workload", async (t) => {
       topology: () => shape,
       defaults: () => ({ shape, workload }),
     } as unknown as RegisteredSubject;
-    const { nemesis } = loadWorkload({
-      ...{ file: "own.yaml", text: "{ name: own, system: own, search: true }" },
-      registries: { ...registries, subjects: new Map([["own", subject]]) },
-      bootLoadMs: 450_000,
-    });
+    const boot = (seed: number) =>
+      loadWorkload({
+        ...{ file: "own.yaml", text: "{ name: own, system: own, search: true }", seed },
+        registries: { ...registries, subjects: new Map([["own", subject]]) },
+        bootLoadMs: 450_000,
+      }).nemesis;
+    const nemesis = boot(1);
 
+    for (const seed of [2, 4, 5]) t.equal(boot(seed).overlap, !shape.application, name);
     t.same(nemesis.episodes, { limitMs: 450_000 }, name);
     t.ok(nemesis.faults.filter(({ steps = [] }) => steps.length > 1).length > 100, name);
   }
@@ -74,13 +77,13 @@ t.test("some boots have large values or end with a crash, if the file allows it"
     check: [{ checker: "convergence" }],
   };
   const count = (shape: Shape, text: string) =>
-    Array.from({ length: 12 }, (_, seed) => drawBoot({ shape, workload }, {}, seed, 3000)).filter(
+    Array.from({ length: 40 }, (_, seed) => drawBoot({ shape, workload }, {}, seed, 3000)).filter(
       (boot) => JSON.stringify(boot).includes(text),
     ).length;
   const large = count({ ...cluster, valueBytesMax: 4096 }, '{"f":"add","size":1024},{"f":"read"}');
   const crashes = count(cluster, '"id":"peers"');
 
-  t.ok([large, crashes].every((one) => one > 0 && one < 12));
+  t.ok([large, crashes].every((one) => one > 0 && one < 40));
   t.equal(count(cluster, "size") + count({ ...cluster, valueBytesMax: 100 }, "size"), 0);
   t.equal(count({ ...cluster, allowsRestartAll: false }, '"id":"peers"'), 0);
 });

@@ -80,7 +80,8 @@ t.test("a change that the system keeps refusing is no finding, and no pass", asy
 
   t.equal(verdict, "vacuous");
   t.same(environment, []);
-  t.equal(records.filter(({ injectedAt }) => injectedAt !== null).length, 1, "the load ends");
+  t.match(records[0], { effective: null, healed: true, evidence: /refused/ });
+  t.match(records.at(-1), { fault: "kill", effective: true }, "the search continues");
 });
 
 t.test("a boot does not pass if none of its changes worked", async (t) => {
