@@ -18,12 +18,13 @@ export function withOperator(
   const { membership, spares = [] } = containersOf(subject) ?? {};
   if (membership === undefined) return { control };
   const { status, order } = requestsOf(builtIn, env);
-  const findLead = (done: (lead: Lead | null) => void): void =>
+  const findLead = (on: string, done: (lead: Lead | null) => void): void =>
     queryAll(control.nodes, new Set(), { status, clock: env.clock }, (all) =>
-      done(leaderAmong(all)),
+      // A node that believes that it leads serves a command itself. Any other forwards it.
+      done(leaderAmong({ [on]: all[on] ?? { kind: "silent" } }) ?? leaderAmong(all)),
     );
-  const toLeader = (command: AdminCommand, done: Done): void =>
-    findLead((lead) => {
+  const toLeader = (on: string, command: AdminCommand, done: Done): void =>
+    findLead(on, (lead) => {
       if (lead === null) return done(new Error("no leader"));
       order(lead.leader, command, (end) =>
         done(end.kind === "done" ? null : new Error(end.reason)),
@@ -31,13 +32,14 @@ export function withOperator(
     });
   const members: MemberControl = {
     planOf: () => membership,
-    run(command, { node }, _on, done) {
-      if (command === "leave") toLeader({ order: "remove", node }, done);
+    run(command, { node }, on, done) {
+      if (command === "leave") toLeader(on, { order: "remove", node }, done);
       // An earlier attempt may have added the learner already.
-      else toLeader({ order: "add", node }, () => toLeader({ order: "promote", node }, done));
+      else
+        toLeader(on, { order: "add", node }, () => toLeader(on, { order: "promote", node }, done));
     },
-    list: (_move, _on, done) =>
-      findLead((lead) => {
+    list: (_move, on, done) =>
+      findLead(on, (lead) => {
         const listed = lead?.members;
         if (listed?.isSettled) done(null, listed.voters);
         else done(new Error("no leader reports committed members"), []);
@@ -48,6 +50,6 @@ export function withOperator(
   const nodes = control.nodes.filter((node) => !spares.includes(node));
   return {
     control: { ...control, nodes, members },
-    runOrder: (node, _name, done) => toLeader({ order: "transfer", node }, done),
+    runOrder: (node, _name, done) => toLeader(node, { order: "transfer", node }, done),
   };
 }

@@ -34,6 +34,11 @@ t.test("each boot has a light or a heavy rate, and no more clients for it", asyn
   t.same(valuesOf("clientsMax", {}, { rate: "2000/s" }), new Set([undefined]));
 });
 
+t.test("some boots pause all the time, if the clients can pause", async (t) => {
+  t.same(valuesOf("pauses", { pauses: "30%" }), new Set(['"30%"', '"100%"']));
+  t.same(valuesOf("pauses", {}), new Set([undefined]));
+});
+
 t.test("a fixed rate or a limit of clients is respected", async (t) => {
   t.equal(valuesOf("operations", { fitRate: undefined }).size, 1);
   t.same(valuesOf("clients", {}, { clientsMax: 10 }), new Set([undefined]));

@@ -42,7 +42,10 @@ export function drawBootLoad(workload: Mapping, shape: Shape, given: Mapping, rn
   const operations = (listIn(workload["operations"]) as readonly OperationSpec[])
     .map((one) => (one.f === "txn" && length !== "usual" ? { ...one, length } : one))
     .flatMap((one) => (shares === "usual" ? one : favouring(shares, one)));
-  const own = "clientsMax" in given ? {} : { clients };
+  const own = {
+    ...(!("clientsMax" in given) && { clients }),
+    ...("pauses" in workload && rng.fork("pauses").chance(1, 3) && { pauses: "100%" }),
+  };
   if ("rate" in workload || "rate" in given) return { ...workload, ...own, operations };
   // As without a rate, a slow system gets no more clients.
   const clientsMax = given["clients"] ?? clients;

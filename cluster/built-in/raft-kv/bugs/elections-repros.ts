@@ -135,3 +135,18 @@ export const S4: BugRepro = {
     stage.run(200);
   },
 };
+
+/** n2 redirects to n1, and n1 to its successor n2, although n3 leads by now. */
+export const M53: BugRepro = ledByN1({ shows: "liveness" }, (stage) => {
+  const handOver = (from: string, to: string): void => {
+    stage.ok(stage.append(from));
+    stage.settle(...stage.others(from).map((node) => stage.read(node)));
+    stage.order(from, "/transfer", { to });
+    stage.leads(to);
+  };
+  handOver("n1", "n2");
+  handOver("n2", "n3");
+  const read = stage.client(stage.nodes).begin("read");
+  stage.settle(read);
+  stage.demand(read.completion?.type === "ok", "a client of n1 never reached the leader");
+});

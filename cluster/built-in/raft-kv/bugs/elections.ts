@@ -1,7 +1,16 @@
-import type { Json, Network, NodeEnv, NodeName, Timer } from "../../../interfaces/node-env.ts";
+import type {
+  Json,
+  Network,
+  NodeEnv,
+  NodeName,
+  Server,
+  Timer,
+} from "../../../interfaces/node-env.ts";
 import type { Bug } from "../../../interfaces/program.ts";
+import { fieldsOf } from "../../body-fields.ts";
 import { plantRule } from "../../plant-rule.ts";
 import type { Message } from "../../raft/core/messages.ts";
+import { notLeader } from "../../responses.ts";
 import type { Rules } from "../program.ts";
 
 /** The node persists its term but not its vote (fig. 2, persistent state). */
@@ -109,6 +118,26 @@ export const M51: Bug<Rules> = {
   guided:
     "TimeoutNow must be delayed beyond the end of its transfer, and the lease holder must not learn that it was deposed",
   plant: plantRule("raft", "isHandingOver", () => true),
+};
+
+function withFirstLeader(server: Server): Server["serve"] {
+  let first: NodeName | null = null;
+  return (handler) =>
+    server.serve((request, respond) =>
+      handler(request, (response) => {
+        if (response.status !== notLeader().status) return respond(response);
+        first ??= fieldsOf(response.body)["leader"] as NodeName | null;
+        respond(notLeader(first));
+      }),
+    );
+}
+
+/** Two nodes can end up redirecting their clients to each other, while the other nodes serve theirs. */
+export const M53: Bug<Rules> = {
+  breaks: "a follower redirects clients to the first leader that it knew, until it restarts",
+  clientMaySee: "nodes that never serve a request again",
+  shownBy: "change the leader twice without a restart",
+  wrap: (env) => ({ ...env, server: { serve: withFirstLeader(env.server) } }),
 };
 
 /** A candidate that receives a message from the leader of its term changes its vote to that leader. */

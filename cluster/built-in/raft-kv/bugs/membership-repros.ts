@@ -78,3 +78,13 @@ export const M47: BugRepro = ledByN1(
     stage.settle(stage.append("n2"), stage.append("n3"));
   },
 );
+
+/** n1 is cut off and removes both other nodes, which elect a leader of their own. */
+export const M52: BugRepro = ledByN1({ shows: "invariant" }, (stage) => {
+  stage.ok(stage.append("n1"));
+  stage.favour("n2");
+  stage.split(["n2", "n3"]);
+  for (const node of ["n2", "n3"]) stage.order("n1", "/members", { remove: node });
+  stage.leads("n2");
+  stage.settle(stage.append("n2"), stage.append("n1"));
+});

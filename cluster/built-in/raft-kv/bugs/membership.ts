@@ -65,3 +65,16 @@ export const M47: Bug<Rules> = {
     ({ voters, learners }, node) => voters.includes(node) || learners.includes(node),
   ),
 };
+
+/** A leader that is cut off can remove the other voters one by one, until it is a majority by itself (thesis §4.1). */
+export const M52: Bug<Rules> = {
+  breaks:
+    "a leader without a quorum stays in office, and starts one membership change after another",
+  clientMaySee: "split brain with stale reads and lost writes",
+  shownBy: "isolate the leader, and tell it to remove all other nodes",
+  guided: "several removals in a row must go to an isolated leader",
+  plant: (rules) => ({
+    ...rules,
+    raft: { ...rules.raft, mayChangeMembers: () => true, hearsQuorum: () => true },
+  }),
+};
