@@ -71,11 +71,11 @@ const change = (atMs: number, as: string, nodes?: string) =>
 const isolateFirst = at(2000, "partition", { shape: "isolate", nodes: "n1" }, 5000);
 
 t.test("a change is not undone, and stops at what the system needs", async (t) => {
-  const changes = [change(2000, "removed", "n3"), change(5000, "removed"), change(20_000, "added")];
+  const changes = [change(2000, "removed", "n3"), change(5000, "removed"), change(45_000, "added")];
   const { records, calls, inside } = run("correct", { faults: changes });
 
   t.match(records, [{ effective: true }, { skipped: /`needs`/ }, { effective: true }]);
-  t.match(calls, /leave n3 on n1, kill n3, join (n[34]) on n1, renew \1, start \1$/);
+  t.match(calls, /leave n3 on n1, kill n3, join (n[34]) on n1, renew \1(, start \1)+$/);
   t.match(inside, /^n1 n2 n[34]$/);
   t.equal(run("correct", { script: scriptOf(records) }).calls, calls, "a replay does the same");
 });

@@ -37,7 +37,9 @@ t.test("only a fault on the leader in a sequential schedule waits for a failover
   t.same(messages({}, { nodes: "leader", until: "failover" }), ["until: needs sequential: true"]);
   t.match(messages({ sequential }, { until: "failover" }), [/^until: only a fault on the leader/]);
   t.match(messages({ sequential }, { every: "5s" }), [/^every: a sequential schedule/]);
-  t.match(messages({ sequential, overlap: true }, {}), [/^overlap: cannot be combined/]);
+  t.match(messages({ sequential, overlap: true }, {}), [
+    /^overlap: with sequential, needs episodes/,
+  ]);
 });
 
 t.test("an upgrade must name a version of the system file", async (t) => {

@@ -48,7 +48,8 @@ export function* checkSequential(written: Mapping): Generator<Diagnostic> {
     const isEpisode = Boolean(written["episodes"]) && fault["optional"] === true;
     for (const key of isDense ? ["script", "until", "load", "shuffle", "background"] : [])
       if (key in fault) yield wrong(key, "cannot be combined with overlap");
-    if (isDense && !isEpisode) yield wrong("fault", "with overlap, needs optional: true");
+    if (isDense && written["episodes"] && !isEpisode)
+      yield wrong("fault", "with overlap, needs optional: true");
     if ("load" in fault && !isEpisode) yield wrong("load", needsEpisode);
     if (!isEpisode) yield* refuseInScript(fault, ["faults", at], "load", needsEpisode);
     if (isEpisode && fault["situation"] === undefined)

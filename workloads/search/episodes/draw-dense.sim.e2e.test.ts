@@ -53,7 +53,7 @@ t.test("without `restartAll`, the faults together leave what `needs` says", asyn
   t.equal(run.verdict, "valid", run.sentence);
   t.ok(injectedIn(run).length >= 12);
   for (const { id, injectedAt } of injectedIn(run)) {
-    const effects = activeAt(run, injectedAt, 1.5e9).map(({ effect }) => effect);
+    const effects = activeAt(run, injectedAt, 1e9).map(({ effect }) => effect);
     const stops = effects.map(({ excused: _, lossy: _lossy, ...effect }) => effect);
     t.ok(hasQuorums({ groups }, stops), id);
   }

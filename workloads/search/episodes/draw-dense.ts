@@ -30,8 +30,10 @@ export function drawDense(shape: Shape, loadMs: number, rng: Rng): Mapping | und
     .map((step) => (step.nodes === "new-leader" ? { ...step, nodes: "leader" } : step));
   if (all.length === 0) return undefined;
   // Swarm testing: without one kind of fault, the others may do damage that it would have repaired.
-  const omitted = rng.chance(1, 2) ? rng.pick(all).fault : undefined;
-  const kept = all.filter(({ fault }) => fault !== omitted);
+  const omitted = rng.chance(1, 2) ? [rng.pick(all).fault] : [];
+  // These give each node a file system of its own, which costs more CPU time than all other faults.
+  if (rng.chance(3, 4)) omitted.push("power-loss", "disk");
+  const kept = all.filter(({ fault }) => !omitted.includes(fault));
   const actions = actionsOf(shape);
   const percent = actions.length === 0 ? 0 : rng.pick([0, 20, 40]);
   const gap = rng.pick(gaps);

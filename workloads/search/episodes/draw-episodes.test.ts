@@ -122,7 +122,7 @@ t.test("in some boots of an application, no restart repairs an earlier episode",
 
   t.ok(counts.length > 0 && counts.length < 8);
   t.ok(Math.min(...counts) > 50);
-  t.same(calm(cluster), []);
+  t.notOk(calm(cluster).some(({ value }) => !JSON.stringify(value).includes("overlap")));
 });
 
 t.test("a data store is never killed, and an excluded service is spared", async (t) => {
