@@ -12,9 +12,9 @@ import { finalTurns } from "./final-turns.ts";
 import { type LastWritesPlan, runLastWrites } from "./last-writes.ts";
 import { Load, type LoadOptions } from "./load.ts";
 import { createReadBack, type ReadBackContext } from "./read-back.ts";
-import type { MembersPlan, ReadersOptions } from "./readers.ts";
+import type { Members, Readers } from "./readers.ts";
 import { withTwins } from "./repeated-calls.ts";
-import type { Demand, FinalReadsOutcome, LastWrites } from "./run-lines.ts";
+import type { FinalReadsOutcome, LastWrites } from "./run-lines.ts";
 import { type ServeEachPlan, serveEach } from "./serve-each.ts";
 import { Watchers } from "./watchers.ts";
 import { createWorkers, type Worker, type Workers, type WorkersOptions } from "./workers.ts";
@@ -78,8 +78,7 @@ export type Interpreter = {
     onEnd: (outcome: FinalReadsOutcome) => void,
     context?: ReadBackContext,
   ): void;
-  /** See `Readers.untilAsBefore`. */
-  awaitMembers(plan: MembersPlan): Routine<Demand[] | null>;
+  readonly awaitMembers: Readers["untilAsBefore"];
   /** After everything that is checked. These writes are neither journaled nor counted, so that no check sees them. */
   runLastWrites(plan: LastWritesPlan): Routine<LastWrites>;
   /** When the system last served a write, or a read if the workload has no writes. */
@@ -89,12 +88,12 @@ export type Interpreter = {
   close(): void;
 };
 
-export type InterpreterOptions = Omit<WorkersOptions, "timeoutMs"> &
-  Pick<ReadersOptions, "members" | "roleOf"> & {
-    readonly workload: LoadOptions["workload"] & Partial<Pick<Workload, "check">>;
-    readonly nodes?: readonly NodeName[];
-    readonly rng: Rng;
-  };
+export type InterpreterOptions = Omit<WorkersOptions, "timeoutMs"> & {
+  readonly workload: LoadOptions["workload"] & Partial<Pick<Workload, "check">>;
+  readonly nodes?: readonly NodeName[];
+  readonly members?: Members;
+  readonly rng: Rng;
+};
 
 /** A response this recent shows that the system still serves requests. */
 const recentNs = 1e9;
@@ -213,7 +212,7 @@ function controlsOf(load: Load, watchers: Watchers | undefined) {
     enterEpisode: (name, leader) => load.enterEpisode(name, leader),
     leaveEpisode: () => load.leaveEpisode(),
     setLeader: (leader) => load.setLeader(leader),
-    awaitMembers: (plan) => load.readers.untilAsBefore(plan),
+    awaitMembers: (...plan) => load.readers.untilAsBefore(...plan),
   } satisfies Partial<Interpreter>;
 }
 

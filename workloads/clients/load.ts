@@ -17,15 +17,18 @@ import {
 import type { OperationSpec } from "../operation-spec.ts";
 import { loadLimitMs, type Workload } from "../workload.ts";
 import { type Episode, inEpisode } from "./episode-load.ts";
-import { GroupRunner } from "./group-runner.ts";
+import { GroupRunner, type GroupRunnerOptions } from "./group-runner.ts";
 import { HeldLocks } from "./held-locks.ts";
 import { PatientClients } from "./patient-clients.ts";
 import { withPauses } from "./pauses.ts";
-import { Readers, type ReadersOptions } from "./readers.ts";
+import { type Members, Readers } from "./readers.ts";
 import type { Team, Worker } from "./workers.ts";
 
-export type LoadOptions = ReadersOptions & {
-  readonly rng: Rng;
+export type LoadOptions = Pick<
+  GroupRunnerOptions,
+  "workers" | "generator" | "clock" | "rng" | "nodes"
+> & {
+  readonly members?: Members;
   readonly workload: Parameters<typeof groupsOf>[0] &
     Pick<Workload, "durationMs" | "endsWithSchedule" | "phases" | "arrivals" | "collisions"> &
     Pick<Workload, "timeoutMs" | "patientClients" | "heldLocks" | "readers" | "pauses">;

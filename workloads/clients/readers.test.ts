@@ -7,7 +7,6 @@ import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
 import { type ModelName, models } from "../models.ts";
 import { createGenerator } from "./generator.ts";
 import { createInterpreter } from "./interpreter.ts";
-import type { Demand } from "./run-lines.ts";
 
 type Call = Invocation & { readonly home: string | undefined; atMs: number; thread: number };
 type Store = (call: Call) => Completion;
@@ -27,8 +26,7 @@ function start(store: Store, own: object = {}, model: ModelName = "register") {
   const interpreter = createInterpreter({
     ...{ workload, nodes, clock, originNs: 0, rng: createRng(2), record: () => undefined },
     generator: createGenerator(workload, model, createRng(1)),
-    members: () => cluster.members,
-    roleOf: (node) => String(node === cluster.leader),
+    members: () => new Map(cluster.members.map((node) => [node, String(node === cluster.leader)])),
     openClient: (_process, thread, _timeoutMs, { home }) => ({
       close: () => undefined,
       invoke: (invocation, done) => {
@@ -67,10 +65,10 @@ t.test("each node's reader reads the last write, and hurries while it is refused
   t.ok(cluster.hasEnded);
 });
 
-t.test("the readers add at most half of a fixed rate", async (t) => {
+t.test("the readers add at most a quarter of a fixed rate", async (t) => {
   const { clock, calls } = start(serves, { ratePerSecond: 10 });
   clock.run(11_000);
-  t.equal(calls.filter(({ home }) => home).length, 3 * 17);
+  t.equal(calls.filter(({ home }) => home).length, 25);
 });
 
 t.test("the readers follow the members", async (t) => {
@@ -79,7 +77,7 @@ t.test("the readers follow the members", async (t) => {
   cluster.members = ["n1", "n2", "n4"];
   interpreter.reopenClients();
   clock.run(1000);
-  t.same([readsOf("n3", 3001).length, readsOf("n4").length], [0, 19]);
+  t.same([readsOf("n3", 3001).length, readsOf("n4").length], [0, 18]);
 });
 
 t.test("a model without a plain read has no readers", async (t) => {
@@ -91,21 +89,22 @@ t.test("a model without a plain read has no readers", async (t) => {
 });
 
 /** The members that are blamed, if `n2` leads after the fault. */
-function blamed(before: Store, after: Store): string[] | undefined {
+function blamed(before: Store, after: Store): string[] {
   const { clock, cluster, interpreter } = start((call) =>
     (call.atMs < 2000 ? before : after)(call),
   );
   clock.run(2100);
   cluster.leader = "n2";
   clock.run(8000);
-  let left: Demand[] | null = null;
-  const plan = { deadline: new Deadline(clock, 4000), isExempt: () => false, isOver: () => false };
+  const left: string[] = [];
   function* routine() {
-    left = yield* interpreter.awaitMembers(plan);
+    const all = yield* interpreter.awaitMembers(new Deadline(clock, 4000), () => true);
+    t.equal(all.length, 3);
+    left.push(...all.flatMap(({ node, isServed }) => (isServed ? [] : node)));
   }
   new Routines(clock).spawn(routine());
   clock.run(5000);
-  return (left as Demand[] | null)?.map(({ node }) => node);
+  return left;
 }
 
 t.test("a member must respond as the nodes of its present role did", async (t) => {
@@ -135,7 +134,6 @@ t.test("a member must respond as the nodes of its present role did", async (t) =
   t.same(blamed(only("n1"), only("n1")), ["n2"]);
   t.same(blamed(passesOn("n1"), passesOn("n2")), [], "followers always pass reads on");
   t.same(blamed(serves, passesOn("n2")), ["n1", "n3"]);
-  t.equal(blamed(serves, only()), undefined, "no single member is to blame");
 });
 
 t.test("transactions pause in their share of the time, well within the timeout", async (t) => {

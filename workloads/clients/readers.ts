@@ -7,28 +7,13 @@ import type { Generator } from "./generator.ts";
 import type { Demand } from "./run-lines.ts";
 import { pinnedGroup, type Worker, type Workers } from "./workers.ts";
 
-export type ReadersOptions = {
-  readonly workers: Workers;
-  readonly generator: Generator;
-  readonly clock: Clock;
-  readonly nodes: readonly NodeName[];
-  /** The nodes that clients may use at present. Default: `nodes`. */
-  readonly members?: () => readonly NodeName[];
-  /** A node's present role. Nodes with the same role should respond alike. */
-  readonly roleOf?: (node: NodeName) => string;
-};
-
-export type MembersPlan = {
-  readonly isExempt: (node: NodeName) => boolean;
-  readonly deadline: Deadline;
-  readonly isOver: () => boolean;
-};
+/** The nodes that clients may use at present, each with its role. Nodes with the same role should respond alike. */
+export type Members = () => ReadonlyMap<NodeName, string>;
+type Options = { workers: Workers; generator: Generator; clock: Clock; members?: Members };
 
 /** What a node did with a read, from worst to best. */
 const [unserved, passedOn, served] = [0, 1, 2];
-const pauseMsMin = 50;
-/** A node that refuses reads may be about to finish a restart or an election, so its reader asks this much more often. */
-const haste = 5;
+const pauseMsMin = { served: 50, refused: 10 };
 const retryMs = 100;
 
 /**
@@ -36,92 +21,91 @@ const retryMs = 100;
  * first write after a restart or an election repairs the state that a read would have exposed.
  */
 export class Readers {
-  readonly #options: ReadersOptions;
-  readonly #members: () => readonly NodeName[];
-  readonly #roleOf: (node: NodeName) => string;
+  readonly #options: Options;
   readonly #workers = new Map<NodeName, Worker>();
   /** The nodes whose reader is waiting for a response or for its next turn. */
   readonly #active = new Set<NodeName>();
   /** By role and node: what it did with reads before the first fault. */
   readonly #usual = new Map<string, Map<NodeName, number>>();
-  /** Null while the readers are stopped. */
-  #pauseMs: number | null = null;
-  #inFlight = 0;
-  readonly #onIdle: (() => void)[] = [];
+  /** Zero while the readers are stopped. */
+  #pauseMs = 0;
+  #onIdle: (() => void) | undefined;
   hasSeenFault = false;
 
-  constructor(options: ReadersOptions) {
+  constructor(options: Options) {
     this.#options = options;
-    this.#members = options.members ?? (() => options.nodes);
-    this.#roleOf = options.roleOf ?? (() => "");
   }
 
-  /** While reads are served, the readers together add at most half of the load's rate. */
+  /** While reads are served, the readers together add at most a quarter of the load's rate. */
   start(ratePerSecond: number = Infinity): void {
-    this.#pauseMs = Math.max(pauseMsMin, (2000 * this.#members().length) / ratePerSecond);
+    const count = this.#options.members?.().size ?? 0;
+    this.#pauseMs = Math.max(pauseMsMin.served, (4000 * count) / ratePerSecond);
     this.followMembers();
   }
 
   followMembers(): void {
-    for (const node of this.#members()) if (!this.#active.has(node)) this.#poll(node);
+    const nodes = this.#pauseMs > 0 ? [...(this.#options.members?.().keys() ?? [])] : [];
+    for (const [at, node] of nodes.entries())
+      if (!this.#active.has(node)) this.#pollAfter((this.#pauseMs * at) / nodes.length, node);
   }
 
-  stop(onIdle?: () => void): void {
-    this.#pauseMs = null;
-    if (this.#inFlight === 0) onIdle?.();
-    else if (onIdle) this.#onIdle.push(onIdle);
+  stop(onIdle: (() => void) | undefined = this.#onIdle): void {
+    const isBusy = [...this.#workers.values()].some(({ finish }) => finish !== null);
+    [this.#pauseMs, this.#onIdle] = [0, isBusy ? onIdle : undefined];
+    if (!isBusy) onIdle?.();
   }
 
-  /**
-   * After the last heal: reads until each member has responded as well as the nodes of its role did before the faults, and
-   * returns the others. Null if there is nothing to compare, or if no node serves reads, which the final reads then show.
-   */
-  *untilAsBefore({ isExempt, deadline, isOver }: MembersPlan): Routine<Demand[] | null> {
-    const nodes = this.#members().filter((node) => !isExempt(node));
-    const demands: Demand[] = nodes.map((node) => ({ f: "", node, isServed: false }));
-    for (let isRenewed = false; nodes.length > 1 && !isOver(); yield* sleep(retryMs)) {
-      const [read, isLast] = [this.#options.generator.readLatest?.(), deadline.isDue()];
-      if (read === undefined || this.#usual.size === 0) break;
+  /** After the last heal: reads until each member has responded as well as the nodes of its role did before the faults. */
+  *untilAsBefore(deadline: Deadline, isAwaited: (node: NodeName) => boolean): Routine<Demand[]> {
+    const { generator, members } = this.#options;
+    const demands = new Map<NodeName, Demand>();
+    for (let isRenewed = false; this.#usual.size > 0; yield* sleep(retryMs)) {
+      const isLast = deadline.isDue();
       // It may be the client that is stuck, so new clients get the second half of the time.
       if (!isRenewed && deadline.used() > 0.5) {
         this.#workers.clear();
         isRenewed = true;
       }
-      let isAnyServed = false;
-      for (const demand of demands) {
-        const usual = this.#usual.get(this.#roleOf(demand.node));
-        const expected = usual ? Math.min(...usual.values()) : unserved;
-        this.#send(demand.node, { ...read, isDirect: expected === served }, (end) => {
-          isAnyServed ||= isServed(end);
-          demand.isServed ||= isServed(end) || expected === unserved;
-          Object.assign(demand, { f: read.f, error: end.error });
-        });
+      for (const [node, role] of members?.() ?? []) {
+        const read = generator.readLatest?.();
+        if (read === undefined || demands.get(node)?.isServed || !isAwaited(node)) continue;
+        const expected = Math.min(...(this.#usual.get(role)?.values() ?? [unserved]));
+        const call = { ...read, isDirect: expected === served };
+        const end = yield* resultOf<Completion>((next) => this.#send(node, call, next));
+        const isAsBefore = isServed(end) || expected === unserved;
+        demands.set(node, { f: read.f, node, isServed: isAsBefore, error: end.error });
       }
-      yield* resultOf<void>((next) => this.stop(next));
-      const left = demands.filter((one) => !one.isServed);
-      if (left.length === 0 || isLast) return left.length === 0 || isAnyServed ? left : null;
+      if (isLast || [...demands.values()].every((one) => one.isServed || !isAwaited(one.node)))
+        break;
     }
-    return null;
+    return [...demands.values()].filter(({ node }) => isAwaited(node));
   }
 
-  #poll(node: NodeName): void {
-    const { generator, clock } = this.#options;
-    const [pauseMs, read] = [this.#pauseMs, generator.readLatest?.()];
-    this.#active.delete(node);
-    if (pauseMs === null || read === undefined || !this.#members().includes(node)) return;
+  #pollAfter(ms: number, node: NodeName): void {
+    const { generator, clock, members } = this.#options;
     this.#active.add(node);
-    this.#send(node, read, (end) => {
-      if (!this.hasSeenFault) this.#learn(node, end);
-      clock.setTimer(Math.ceil(isServed(end) ? pauseMs : pauseMs / haste), () => this.#poll(node));
+    clock.setTimer(Math.ceil(ms), () => {
+      const [read, role] = [generator.readLatest?.(), members?.().get(node)];
+      if (this.#pauseMs === 0 || !read || role === undefined) return void this.#active.delete(node);
+      this.#send(node, read, (end) => {
+        if (!this.hasSeenFault) this.#learn(node, role, end);
+        if (this.#pauseMs === 0) this.stop();
+        // A node that refuses reads may be about to finish a restart or an election.
+        const isRefused = end.type === "fail" && !isServed(end);
+        this.#pollAfter(
+          isRefused ? Math.max(pauseMsMin.refused, this.#pauseMs / 10) : this.#pauseMs,
+          node,
+        );
+      });
     });
   }
 
-  #learn(node: NodeName, end: Completion): void {
-    const usual = this.#usual.get(this.#roleOf(node)) ?? new Map<NodeName, number>();
+  #learn(node: NodeName, role: string, end: Completion): void {
+    const usual = this.#usual.get(role) ?? new Map<NodeName, number>();
     const known = usual.get(node) ?? unserved;
     // A node that has passed on one read may serve only some keys itself.
     const success = end.node === node && known !== passedOn ? served : passedOn;
-    this.#usual.set(this.#roleOf(node), usual.set(node, isServed(end) ? success : known));
+    this.#usual.set(role, usual.set(node, isServed(end) ? success : known));
   }
 
   #send(home: NodeName, read: Invocation, done: (end: Completion) => void): void {
@@ -129,10 +113,6 @@ export class Readers {
     const worker =
       this.#workers.get(home) ?? workers.add({ group: pinnedGroup(), home, isAside: true });
     this.#workers.set(home, worker);
-    this.#inFlight += 1;
-    workers.perform(worker, read, (_worker, _read, end) => {
-      done(end);
-      if (--this.#inFlight === 0) this.#onIdle.shift()?.();
-    });
+    workers.perform(worker, read, (_worker, _read, end) => done(end));
   }
 }

@@ -109,7 +109,7 @@ function pauseUnder(load: string) {
     { fault: "pause", nodes: "follower", for: "20s" },
   ];
   const nemesis = { sequential: true, episodes: true, faults };
-  const run = runVirtualSystem({}, {}, { nemesis, patientClients: 0 });
+  const run = runVirtualSystem({}, {}, { nemesis, patientClients: 0, readers: false });
   const { ops } = run.evidence.load;
   const calls = ops.flatMap((op, at) => {
     if (op.type !== "invoke") return [];

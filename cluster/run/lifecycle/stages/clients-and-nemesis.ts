@@ -165,10 +165,11 @@ function placesOf(
   roster: Roster | undefined,
   leadership: Leadership,
   { context, env }: Options,
-): Pick<InterpreterOptions, "nodes" | "members" | "roleOf"> {
-  const leads = (node: string): boolean => leadership.leadersAt(env.clock.now()).includes(node);
-  const roleOf = (node: string) => `${labelOf(context.terms.topology.roles, node)} ${leads(node)}`;
-  return { nodes, members: () => roster?.serving(nodes) ?? nodes, roleOf };
+): Pick<InterpreterOptions, "nodes" | "members"> {
+  const roleOf = (node: string): string =>
+    `${labelOf(context.terms.topology.roles, node)} ${leadership.leadersAt(env.clock.now()).includes(node)}`;
+  const members = () => new Map((roster?.serving(nodes) ?? nodes).map((one) => [one, roleOf(one)]));
+  return { nodes, members };
 }
 
 function createLoad(command: Suite | undefined, options: InterpreterOptions) {

@@ -68,10 +68,12 @@ export function* awaitMembers(options: StagesOptions): Routine {
   );
   if (nemesis.roster?.isChanging || lacksBackend) return;
   const deadline = new Deadline(clock, withinMs);
-  const isExempt = (node: NodeName) => lost.includes(node) || options.isGone?.(node) === true;
-  const left = yield* interpreter.awaitMembers({ isExempt, deadline, isOver });
-  if (left === null || isOver()) return;
-  const unserved = left.filter(({ node }) => !isExempt(node));
+  const isAwaited = (node: NodeName) =>
+    !isOver() && !lost.includes(node) && !options.isGone?.(node);
+  const all = yield* interpreter.awaitMembers(deadline, isAwaited);
+  const unserved = all.filter((one) => !one.isServed);
+  // If no node serves reads, the final reads show that.
+  if (unserved.length === all.length) return;
   const isUnsent = unserved.some(({ error }) => error === clientNotReady);
   const excuse = isUnsent ? "the client program did not start in time" : deadline.excuse();
   recorder.record(nemesisLine("recovered", { withinMs, unserved, excuse }));

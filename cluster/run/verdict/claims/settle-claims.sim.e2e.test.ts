@@ -78,14 +78,17 @@ const removals: Removal[] = [
 ];
 
 t.test("without its evidence, a claim becomes untested and never disappears", async (t) => {
+  const ofEnd = ["availability", "operations"];
   const check = (chosen: Removal[]) => {
     const left = ops.filter((op, at) => !chosen.some(({ drops }) => drops(op, at)));
     const load = loadOf(left, sharded.evidence.load.nodes);
     const hasEnd = left.some(({ f }) => f === "availability");
-    const checks = sharded.checks.filter(({ checker }) => hasEnd || checker !== "availability");
+    const checks = sharded.checks.filter(({ checker }) => hasEnd || !ofEnd.includes(checker));
     const { claims, verdict } = evaluateRunNow({ ...sharded.evidence, load, checks });
     const statusOf = (id: string) => claims.find((claim) => claim.id === id)?.status;
-    const listed = (sharded.claims ?? []).filter(({ id }) => hasEnd || id !== "check/availability");
+    const listed = (sharded.claims ?? []).filter(
+      ({ id }) => hasEnd || !ofEnd.includes(id.replace("check/", "")),
+    );
     const wrong = [
       ...listed.filter(({ id }) => statusOf(id) === undefined).map(({ id }) => `${id} is gone`),
       ...chosen.flatMap(({ ids }) => ids).filter((id) => statusOf(id) !== "untested"),
@@ -291,7 +294,13 @@ t.test(
         hangs: ({ f, key }, ms) => f === "write" && isOfB(key) && ms > 2000 && ms < 15_000,
       },
       { topology },
-      { ...calm, keys, after: { readEveryKey: false }, check: [{ checker: "recovery" }] },
+      {
+        ...calm,
+        keys,
+        readers: false,
+        after: { readEveryKey: false },
+        check: [{ checker: "recovery" }],
+      },
     );
     t.same(run.vacuousCodes, ["dead-keys"]);
   },
