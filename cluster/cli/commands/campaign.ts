@@ -212,7 +212,7 @@ async function executeCampaign(
     return exitCodes.valid;
   }
   rejectUnsupported(planCampaign(campaign, means));
-  await loadCustomCode(campaign.runs.map(({ workload }) => workload));
+  await loadCustomCode([...new Set(campaign.runs.map(({ workload }) => workload))]);
   const known = await readNotes(flags);
   // Nothing exists yet that an interruption would leave behind.
   const { signal } = new AbortController();
