@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { injectsIn } from "../plan/fault-kinds.ts";
 import type { FaultCall, FaultSpec, NemesisSpec } from "../plan/nemesis-spec.ts";
 import { isPlanned, planFaults } from "../plan/plan-faults.ts";
+import { isDense } from "../plan/sequence.ts";
 import { namesRole, subsetsIn } from "../targets/roles.ts";
 import { Dense } from "./leaves/dense.ts";
 import { Entry } from "./leaves/entry.ts";
@@ -41,8 +42,7 @@ export function compileSchedule(scope: Scope, endLoad: () => void): Task {
   if (spec.sequential === true) {
     assert(pacing !== undefined, "a sequential schedule can observe the load");
     const load = { ...pacing, onEnd: endLoad };
-    if (spec.overlap && spec.episodes)
-      return sequence(quiet, new Dense(scope, load, rng.fork("sequence")));
+    if (isDense(spec)) return sequence(quiet, new Dense(scope, load, rng.fork("sequence")));
     const pacer = new Pacer(scope, faults, load, rng.fork("sequence"));
     const pass = faults.map((entry): [FaultSpec, Task] => {
       const task = inTurn([entry], pacer.inject(entry));

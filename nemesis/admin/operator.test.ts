@@ -6,7 +6,7 @@ import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import { Nemesis } from "../actor/nemesis.ts";
 import { scriptOf } from "../plan/format-schedule.ts";
 import type { NemesisSpec } from "../plan/nemesis-spec.ts";
-import { entry, faults } from "../testing/begin-run.ts";
+import { faults } from "../testing/begin-run.ts";
 import { createFakeCluster } from "../testing/fake-cluster.ts";
 import { Roster } from "./roster.ts";
 
@@ -63,7 +63,9 @@ function run(store: Store, spec: Partial<NemesisSpec>) {
 }
 
 const at = (atMs: number, fault: string, parameters: Record<string, string>, forMs = 1) => ({
-  ...entry(fault, parameters, [1e6, forMs]),
+  fault,
+  parameters,
+  forMs: { from: forMs, to: forMs },
   atMs,
 });
 const change = (atMs: number, as: string, nodes?: string) =>

@@ -25,6 +25,11 @@ export function isEpisode({ episodes }: NemesisSpec, { optional }: FaultSpec): b
   return episodes !== undefined && optional === true;
 }
 
+/** Whether each episode starts without waiting for the previous one. */
+export function isDense({ episodes, overlap }: NemesisSpec): boolean {
+  return episodes !== undefined && overlap;
+}
+
 /** Whether the schedule, or that of a phase, is sequential. */
 export function hasSequence(spec: NemesisSpec): boolean {
   return schedulesOf(spec).some(({ sequential }) => sequential === true);

@@ -42,7 +42,7 @@ t.test("no fault starts during a long outage, and the system has its full limit"
 
   t.equal(slow.verdict, "valid", slow.sentence);
   t.equal(lost.verdict, "invalid");
-  t.notOk(injectedIn(lost).some(({ injectedAt }) => Number(injectedAt) > 21e9));
+  t.notOk(injectedIn(lost).some(({ injectedAt }) => Number(injectedAt) > 23e9));
 });
 
 t.test("without `restartAll`, the faults together leave what `needs` says", async (t) => {

@@ -3,6 +3,7 @@ import type { Observation } from "../../../../nemesis/fault.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { entriesOf } from "../../../../nemesis/plan/fault-kinds.ts";
 import type { FaultSpec } from "../../../../nemesis/plan/nemesis-spec.ts";
+import { isDense } from "../../../../nemesis/plan/sequence.ts";
 import { isRelative, isSubset, subsetName } from "../../../../nemesis/targets/subsets.ts";
 import { type FaultRecord, whyExcluded } from "../../../../nemesis/verdict/fault-records.ts";
 import { placeClaims } from "../../../../reports/claims/application-claims.ts";
@@ -249,7 +250,10 @@ function cutShort({ workload, topology, records: planned, isWhole: isChecked }: 
   const usual = workload.endsWithSchedule
     ? "The system did not recover from the previous fault within `timeouts.recovery`"
     : "Set a longer `duration`, or none";
-  const lateCount = records.filter(({ skipCode }) => skipCode === "too-late").length;
+  // Overlapping faults continue until the last moment, which may cancel one.
+  const lateCount = records.filter(
+    ({ skipCode, stuck }) => skipCode === "too-late" && (stuck || !isDense(workload.nemesis)),
+  ).length;
   const stuck = records.find((one) => one.stuck)?.stuck;
   const failure = records.some(({ injectedAt }) => injectedAt !== null)
     ? "recover from the previous fault"
