@@ -118,3 +118,16 @@ t.test("tells the same failure from another, and a pass from no evidence", async
   );
   t.equal(outcomeOf(stale, runOf("valid", undefined, 0, { interrupted: true })), "undecided");
 });
+
+t.test("a different crash is a different failure", async (t) => {
+  const crashed = (signature?: string) => {
+    const anomalies = [{ kind: "gave-up", related: [], detail: { kind: "exit", signature } }];
+    const checks = [{ checker: "exits", verdict: "invalid", anomalies }];
+    return { subject: "kv", bug: null, verdict: "invalid", checks } as unknown as RunResult;
+  };
+  const outcomeOf = (first: RunResult, again: RunResult) =>
+    classifyTrial({ kind: kindsOf(first)[0] ?? "" }, again).outcome;
+  t.equal(outcomeOf(crashed("a"), crashed("a")), "same");
+  t.equal(outcomeOf(crashed("a"), crashed("b")), "other");
+  t.equal(outcomeOf(crashed(), crashed("b")), "same", "a stored run without a signature");
+});

@@ -1,5 +1,5 @@
 import { symptomsOf } from "../../reports/campaign/files/digest.ts";
-import { isAnyCrash, mayBe, nameFinding } from "../../reports/campaign/findings/name-finding.ts";
+import { covers, mayBe, nameFinding } from "../../reports/campaign/findings/name-finding.ts";
 import { lostWritesClause } from "../../reports/explanation/totals.ts";
 import type { RunResult } from "../../reports/result.ts";
 import type { Mapping } from "../../workloads/yaml/yaml-source.ts";
@@ -46,7 +46,7 @@ export function onlyCompleteRuns(trial: Trial): Trial {
 }
 
 /**
- * Two failures are of the same kind if a campaign would list both runs under one finding. So are a stale read and a lost write
+ * Two failures are of the same kind if one entry of a baseline covers both. So are a stale read and a lost write
  * if both checks proved that acknowledged writes were lost, because chance decides which of the two shows first.
  */
 export function classifyTrial(
@@ -62,9 +62,7 @@ export function classifyTrial(
       );
     const names = namesOf(result.checks);
     const isLoss = lossesOf(original?.checks).includes(kind) && lossesOf(result.checks).length > 0;
-    const same = names.find(
-      (name) => mayBe(name, kind) || mayBe(kind, name) || isAnyCrash(kind, name),
-    );
+    const same = names.find((name) => covers(kind, name) || mayBe(kind, name));
     const reason = same ?? names[0] ?? result.sentence;
     return { outcome: same !== undefined || isLoss ? "same" : "other", reason, result };
   }

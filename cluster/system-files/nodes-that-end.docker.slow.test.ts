@@ -22,6 +22,7 @@ const end = () => {
   process.exit(3);
 };
 if (endsAfter === 0) end();
+if (process.env.ASSERTS === "slowly") setInterval(() => console.log("SIGSEGV\\n/kv(drop+0x1) [0x2]"), 200);
 createServer(async (request, response) => {
   let body = "";
   for await (const chunk of request) body += chunk;
@@ -57,7 +58,7 @@ const token = "brazen-otter-4711";
 async function run(
   t: Test,
   endsAfter: number,
-  { more = "", asserts = "no" } = {},
+  { more = "", asserts = "no", nemesis = "none" } = {},
 ): Promise<CliEnd & { readonly result: () => string }> {
   const system = `system: tiny
 image: { packages: [etcd-server] }
@@ -68,7 +69,11 @@ env: { ENDS_AFTER: ${endsAfter}, STORE_TOKEN: ${token}, ASSERTS: "${asserts}" }
 files: { /store.cjs: ./store.cjs }
 model: versioned-kv
 ${more}${etagOperations}`;
-  const folder = t.testdir({ "store.cjs": store, "system.yaml": system, "ends.yaml": workload });
+  const folder = t.testdir({
+    "store.cjs": store,
+    "system.yaml": system,
+    "ends.yaml": workload.replace("none", nemesis),
+  });
   const args = ["run", "ends.yaml", "--driver", "docker", "--seed", "1", "--out", "out"];
   const ended = await startCli(args, folder).ended;
   const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter(
@@ -113,6 +118,14 @@ t.test("nodes of a system that crash", await requireDocker(), async (t) => {
     const { code, stdout, stderr } = await run(t, 0, { asserts: "yes" });
     t.equal(code, 1, stderr);
     t.match(stdout, "n1 crashed during startup: Assertion failed: hasIdeas");
+  });
+
+  await t.test("a kill does not hide a crash whose report has begun", async (t) => {
+    const nemesis =
+      "{ quiet: { first: 500ms, last: 1s }, faults: [{ fault: kill, nodes: all, every: 1s, for: 200ms }] }";
+    const { code, stdout, stderr } = await run(t, 1e9, { asserts: "slowly", nemesis });
+    t.equal(code, 1, stderr);
+    t.match(stdout, "n1 crashed: SIGSEGV in drop");
   });
 
   await t.test("with `restart: always`, a crashed node is restarted and counted", async (t) => {

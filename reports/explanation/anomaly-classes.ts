@@ -12,6 +12,10 @@ export const classes: Readonly<Record<AnomalyClass, AnomalyClassText>> = {
     title: "Stale read",
     meaning: "The read returned a value that had been overwritten before the read started.",
   },
+  "empty-read": {
+    title: "Empty read",
+    meaning: "The read found nothing in a key, although a write to it had been acknowledged.",
+  },
   "non-monotonic-read": {
     title: "Non-monotonic read",
     meaning: "A client read an older value after it had read a newer value.",

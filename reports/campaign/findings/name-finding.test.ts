@@ -48,6 +48,7 @@ const released: Record<
 > = {
   "stale-read": ["stale read", contradiction("old answers")],
   "non-monotonic-read": ["non-monotonic read", contradiction("old answers")],
+  "empty-read": ["empty read", contradiction("old answers")],
   rollback: ["rollback", contradiction("old answers")],
   "lost-write": ["lost write", mixedUp],
   "stale-write": ["stale write", mixedUp],

@@ -45,6 +45,7 @@ const shapes: { readonly [name in AnomalyClass]?: string } = {
   // No order exists and the cause is unknown, so there is no shape.
   unordered: "",
   "stale-read": "old answers",
+  "empty-read": "old answers",
   "non-monotonic-read": "old answers",
   rollback: "old answers",
   duplicate: "done twice",
@@ -83,8 +84,8 @@ const mixedUpWrites: readonly AnomalyClass[] = [
   "gave-up",
 ];
 
-/** A campaign lists these apart, although a baseline entry for any of `mixedUpWrites` covers them. */
-const listedApart: readonly AnomalyClass[] = ["dirty-read", "incompatible-order"];
+/** A campaign lists these apart, although a baseline entry for another anomaly of their shape covers them. */
+const listedApart: readonly AnomalyClass[] = ["empty-read", "dirty-read", "incompatible-order"];
 /** A bug in the data breaks many orders of transactions in passing. Only these anomalies say what happened to the data. */
 const plainAnomalies: readonly AnomalyClass[] = [
   ...listedApart,
@@ -122,27 +123,25 @@ export function nameFinding(tested: string, symptoms: readonly Symptom[]): strin
 
 /** Equal for all names of one finding, from this release or an earlier one. */
 export function findingId(name: string): string {
+  const apart = listedApart.find((found) => titleOf(found) === name.split(", ")[1]);
+  return apart === undefined ? shapeId(name) : `${shapeId(name)} (${apart})`;
+}
+
+function shapeId(name: string): string {
   const [tested, anomaly = "", ...details] = name.split(", ");
   const checker = kinds.find((kind) => anomaly.endsWith(` (${kind})`));
   // A crash is the same finding at a restart as at any other time.
   const isCrash = anomaly === titleOf("failed-restart") && details.length > 0;
-  const isApart = listedApart.some((found) => titleOf(found) === anomaly);
   const id = isCrash ? "exits" : (checker ?? idsByTitle.get(anomaly) ?? anomaly);
-  return [tested, isApart ? `${id} (${anomaly})` : id, ...details].join(", ");
+  return [tested, id, ...details].join(", ");
 }
 
-/** Whether a baseline's entry accepts a finding. */
+/** Whether a baseline's entry accepts a finding. An entry without a signature accepts every crash. */
 export function covers(entry: string, name: string): boolean {
-  const groupOf = (one: string): string =>
-    findingId(one).replace(/(?<=mixed-up writes) \(.*?\)/, "");
-  return mayBe(groupOf(name), groupOf(entry)) || isAnyCrash(entry, name);
-}
-
-/** Whether `name` is a crash, and `general` is the name that it has without its signature. */
-export function isAnyCrash(general: string, name: string): boolean {
   const [tested, anomaly] = name.split(", ");
-  const isCrash = findingId(name).startsWith(`${tested}, exits, `);
-  return isCrash && findingId(general) === findingId(`${tested}, ${anomaly}`);
+  const isCrash = shapeId(name).startsWith(`${tested}, exits, `);
+  if (isCrash && shapeId(entry) === shapeId(`${tested}, ${anomaly}`)) return true;
+  return mayBe(shapeId(name), shapeId(entry));
 }
 
 /** Whether a symptom may have another cause than the leading one of its run. */

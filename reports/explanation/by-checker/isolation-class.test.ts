@@ -22,3 +22,12 @@ t.test("an anomaly of a weak level has a class, and keeps its own title", async 
     ["read-skew", "Read skew (G-single)"],
   ]);
 });
+
+t.test("a stale read that found nothing is an empty read", async (t) => {
+  const classAfter = (before: unknown) => {
+    const cycle = [{ kind: "realtime" }, { kind: "rw", before }];
+    return classOfIsolation({ name: "G-single-realtime", cycle } as never);
+  };
+  t.same([[], null].map(classAfter), ["empty-read", "empty-read"]);
+  t.same([["v1"], 0].map(classAfter), ["stale-read", "stale-read"]);
+});
