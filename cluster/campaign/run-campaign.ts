@@ -144,7 +144,7 @@ async function rebuildRuns(
 
 /**
  * Executes the remaining runs, `jobs` at a time, and pauses them for shrinking. A run that had no verdict because of CPU starvation
- * is rerun alone, before another run starts. It is not recorded until then, so a killed campaign repeats it on resume.
+ * is rerun, at last alone and before another run starts. It is not recorded until then, so a killed campaign repeats it on resume.
  */
 async function runJobs(
   request: CampaignRequest,

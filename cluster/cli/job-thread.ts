@@ -5,7 +5,6 @@ import type { RunWatch, StatusFileWriter } from "../../reports/campaign/files/st
 import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
 import { registriesOf } from "../campaign/plan-campaign.ts";
 import { type JobRequest, runJob } from "../campaign/run-job.ts";
-import { loadCustomCode } from "../custom-code/run-custom-checks.ts";
 import { dockerDriver } from "../drivers/docker/docker-driver.ts";
 import type { Driver } from "../interfaces/control.ts";
 import { maskResult } from "../interfaces/secrets/mask-data.ts";
@@ -62,7 +61,6 @@ const watch = { progress: caller("progress"), violation: caller("violation"), en
 async function execute({ cell, mayStop, missing, text, ...job }: ThreadJob): Promise<void> {
   const subject = read && registriesOf(cell, read.registries).subjects.get(cell.workload.subject);
   if (!subject || subject.source?.text !== text) return caller("done")(null);
-  await loadCustomCode([cell.workload]);
   const request: JobRequest = {
     ...job,
     ...{ registries: read.registries, driver: dockerDriver(job.flags, missing) },

@@ -66,6 +66,7 @@ function serve(thread: Worker, job: ThreadJob, request: JobRequest): Promise<Job
       Atomics.store(answer, 0, result === true ? 1 : -1);
       Atomics.notify(answer, 0);
     });
+    thread.ref();
     thread.postMessage(job);
   });
 }
