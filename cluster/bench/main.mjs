@@ -3,15 +3,14 @@ import { spawnSync } from "node:child_process";
 
 const source = ["--import=tsx", "--conditions=porcupine-source"];
 const heap = ["--max-semi-space-size=64", "--min-semi-space-size=64"];
-const real = "boot nodes throughput disk faults redis-cluster application suite kubernetes".split(
-  " ",
-);
+const real = "boot nodes throughput disk redis-cluster application suite kubernetes".split(" ");
 
 /** The arguments of Node.js for each benchmark. */
 const benchmarks = new Map([
   ...[
     ...real,
     "start",
+    "faults",
     "openapi",
     "learn",
     "recording",

@@ -32,17 +32,16 @@ export type Calls = RunWatch &
   };
 
 /** Only this thread knows the secrets that its run has learned. */
-function caller<Name extends keyof Calls>(name: Name, answer?: Int32Array) {
+function caller<Name extends keyof Calls>(name: Name) {
   return (...args: Parameters<NonNullable<Calls[Name]>>): void =>
-    parentPort?.postMessage({ name, args: maskResult(args), answer });
+    parentPort?.postMessage({ name, args: maskResult(args) });
 }
 
-const shouldStop: JobRequest["shouldStop"] = (...args) => {
-  const answer = new Int32Array(new SharedArrayBuffer(4));
-  caller("shouldStop", answer)(...args);
-  Atomics.wait(answer, 0, 0);
-  return answer[0] === 1;
-};
+/** Waiting for the answer would block the clients. At worst, two parallel runs stop for the same new finding. */
+function shouldStop(): boolean {
+  caller("shouldStop")();
+  return true;
+}
 
 function sent(thrown: unknown): SentError {
   const error = thrown instanceof Error ? thrown : new Error(String(thrown));

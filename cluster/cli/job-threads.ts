@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Worker } from "node:worker_threads";
@@ -21,20 +22,12 @@ export function jobThreads(campaign: NamedFile): typeof runJob {
     const { driver, folder, runDir, flags, drainSignal, abortSignal } = request;
     if (!("boot" in driver) || !driverTraits(driver.name).usesDocker) return runJob(request, cell);
     const thread = idle.pop() ?? startWorker("job-thread", bundle, { workerData: campaign });
-    const { source } =
-      registriesOf(cell, request.registries).subjects.get(cell.workload.subject) ?? {};
-    const mayStop = request.shouldStop !== undefined;
-    const job: ThreadJob = {
-      cell,
-      folder,
-      runDir,
-      flags,
-      mayStop,
-      missing: driver.missing,
-      text: source?.text,
-    };
+    const subject = registriesOf(cell, request.registries).subjects.get(cell.workload.subject);
+    const [text, mayStop] = [subject?.source?.text, request.shouldStop !== undefined];
+    const job: ThreadJob = { cell, folder, runDir, flags, text, mayStop, missing: driver.missing };
     const signal = (): void =>
       thread.postMessage({ drain: drainSignal.aborted, abort: abortSignal.aborted });
+    setMaxListeners(0, drainSignal, abortSignal);
     for (const one of [drainSignal, abortSignal]) one.addEventListener("abort", signal);
     signal();
     const executed = await serve(thread, job, request).finally(() => {
@@ -60,12 +53,8 @@ function serve(thread: Worker, job: ThreadJob, request: JobRequest): Promise<Job
       onError: (error) => request.onError(received(error)),
       done: (run, error) => resolve(run && { run, ...(error && { error: received(error) }) }),
     };
-    thread.on("error", reject).on("message", ({ name, args, answer }) => {
-      const result = Reflect.apply(calls[name as keyof Calls] ?? (() => undefined), null, args);
-      if (answer === undefined) return;
-      Atomics.store(answer, 0, result === true ? 1 : -1);
-      Atomics.notify(answer, 0);
-    });
+    thread.on("message", ({ name, args }) => Reflect.get(calls, name)?.(...args));
+    thread.on("error", reject);
     thread.ref();
     thread.postMessage(job);
   });

@@ -65,6 +65,14 @@ t.test("the search finds bugs that need another variant or a script", async (t) 
   }
 });
 
+t.test("the search finds a follower that never serves again", async (t) => {
+  const builtIn = builtInSystems.find(({ name }) => name === "raft-kv") as ProgramSubject;
+  const planted = { builtIn, bug: builtIn.bugs.find(({ id }) => id === "M53") ?? null };
+  const settings = { budgetMs: 1_800_000, firstSeed: 1 };
+
+  t.ok(await searchVirtually(await planSearch(builtIn), planted, settings));
+});
+
 t.test("with `maintenance`, the search finds bugs of membership and of transfers", async (t) => {
   const builtIn = builtInSystems.find(({ name }) => name === "raft-kv") as ProgramSubject;
   const planBoot = await planSearch(builtIn, "raft-kv-maintenance");

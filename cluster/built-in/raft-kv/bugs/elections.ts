@@ -137,6 +137,7 @@ export const M53: Bug<Rules> = {
   breaks: "a follower redirects clients to the first leader that it knew, until it restarts",
   clientMaySee: "nodes that never serve a request again",
   shownBy: "change the leader twice without a restart",
+  guided: "two nodes must name each other, and a client must start at one of them",
   wrap: (env) => ({ ...env, server: { serve: withFirstLeader(env.server) } }),
 };
 
