@@ -91,6 +91,11 @@ t.test("the quoted lines start at a cause that is far above the end", async (t) 
   t.match(lastLines[0], "crashed by signal");
 });
 
+t.test("an error that follows a panic is not the reason", async (t) => {
+  const { reason } = exitOf(1, "PANIC: no log\nError: the server closed the connection");
+  t.equal(reason, "PANIC: no log (exit status 1)");
+});
+
 t.test("a signature has no secret", async (t) => {
   const exit = exitOf(2, 'panic: bad config {"apiKey":"akjdkePlsQwerty"}');
   t.equal(exit.report?.signature, 'panic: bad config {"apiKey":"***"}');

@@ -80,7 +80,7 @@ export function processExit({
   const isQuoted = report && (report.kind === "panic" || !tail.includes(lines[report.at] ?? ""));
   const lastLines = isQuoted ? lines.slice(report.at, report.at + crashLinesMax) : tail;
   const message = fatal ?? logged ?? lastLines.findLast((line) => errorLine.test(line));
-  const cause = message ?? report?.signature;
+  const cause = report && lines[report.at] !== message ? report.signature : message;
   const status = signal === null ? `exit status ${code}` : `killed by ${signal}`;
   const how = isOutOfMemory ? "killed by the kernel, out of memory" : status;
   return {

@@ -204,7 +204,9 @@ export class Injector {
       restarting: () => this.active.restarting().map(({ instance }) => instance),
       failing: () => this.active.failing(),
       whyOutside: () => this.known.roster?.whyOutside(given.instance),
-      isGivenUp: () => this.isGivenUp,
+      // A node that crashes at every start never joins.
+      isGivenUp: () =>
+        this.isGivenUp || this.lost.some((node) => given.instance.effect.joined?.includes(node)),
       limitNowNs: () => clock.now() - (delays?.waitedNs ?? 0),
       emit: (line) => {
         if (line.f === "judge" && line.value.excluded) this.active.dropLasting(run);

@@ -54,6 +54,7 @@ export async function runUntilEnd(
     looping = handleExits(options, actors, exits);
     const loss = isOver() ? null : whyLost(options, actors, exits, looping);
     if (loss !== null) onProgress(`${loss}; stopping the load`);
+    if (loss !== null && looping.length > 0) actors.nemesis.giveUpHealing();
     isDeserted ||= loss !== null;
     actors.nemesis.giveUpOn(isDeserted && looping.length > 0 ? cluster.control.nodes : looping);
     if (isOver()) end();
