@@ -64,7 +64,8 @@ export function runVirtually(
 
   const open = bug?.openClient ?? builtIn.openClient;
   // With the world's own `env`, the history does not see the requests of a client, as with a client program.
-  const openClient: typeof open = (model, context) => open(model, { ...context, env });
+  // It also knows the spares, because one of them may become the leader.
+  const openClient: typeof open = (model, context) => open(model, { ...context, env, nodes });
   const load = recordLoad(
     { ...plan, onProgress, subject: { ...subject, openClient } },
     builtIn,
