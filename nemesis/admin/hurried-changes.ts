@@ -1,9 +1,7 @@
 import { messageOf } from "porcupine-ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import { majoritySize } from "../../cluster/interfaces/topology.ts";
 import { Interpreter, type Routine } from "../actor/interpreter.ts";
-import { marked } from "../effect.ts";
-import type { ClusterView, Fault, Instance } from "../fault.ts";
+import type { Fault, Instance } from "../fault.ts";
 import { drawEntry } from "../targets/draw-words.ts";
 import { drawNodes } from "../targets/select-nodes.ts";
 import { type Means, MemberMove } from "./member-move.ts";
@@ -101,7 +99,7 @@ export function hurriedChanges(means: Means, operator: Operator): Methods {
 
 function drawChange(
   { members, roster }: Means,
-  { doubted }: Operator,
+  operator: Operator,
   ...[view, parameters, rng]: Parameters<Fault["resolve"]>
 ): Instance | string {
   const open = view.effects.filter(({ joined }) => joined);
@@ -113,10 +111,7 @@ function drawChange(
   const via = rng.pick(senders);
   const peers = roster.membersLike([via]);
   const outside = roster.peersOf(via).filter((node) => !peers.includes(node));
-  const staying = peers.filter((node) => !(roster.isInDoubt && doubted.has(node)));
-  const least = roster.leastLike(via);
-  // Such a node can commit nothing, so a correct system keeps its members however many commands that node gets.
-  const room = isCutOff(via, peers, view) ? peers.length : staying.length - least;
+  const room = operator.isCutOff(via, view.effects) ? peers.length : operator.spareCount(via);
   const isGrowing = room <= 0 || (room < peers.length && outside.length > 0 && rng.chance(1, 2));
   const as = String(drawEntry(parameters["as"] ?? (isGrowing ? "added" : "removed"), rng));
   if (as === "added") {
@@ -136,12 +131,4 @@ function drawChange(
     detail: { as, via },
     effect: { joined: [] },
   };
-}
-
-/** Whether the node lacks the majority that its group needs, even after the removal of one member. */
-function isCutOff(node: NodeName, peers: readonly NodeName[], view: ClusterView): boolean {
-  const lost = marked(view.effects, "cut").flatMap(({ from, to }) => (to === node ? from : []));
-  const group = view.topology.groups.find(({ nodes }) => nodes.includes(node));
-  const heard = peers.filter((peer) => !lost.includes(peer));
-  return group?.quorum === "majority" && heard.length < majoritySize(peers.length - 1);
 }

@@ -14,7 +14,8 @@ const original = ["n1", "n2", "n3"];
 const topology = { ...oneGroup(original), spares: ["n4"] };
 
 /** `split`: only the node that gets a `leave` applies it. `late`: a `leave` times out, and applies 20 s later. */
-type Store = "correct" | "refusing" | "split" | "late" | "blind";
+/** `hanging`: a `leave` takes 6 s. */
+type Store = "hanging" | "correct" | "refusing" | "split" | "late" | "blind";
 
 function run(store: Store, spec: Partial<NemesisSpec>) {
   const cluster = createFakeCluster();
@@ -31,7 +32,9 @@ function run(store: Store, spec: Partial<NemesisSpec>) {
       };
       if (store !== "refusing") clock.setTimer(store === "late" ? 20_000 : 1, apply);
       const fails = store === "refusing" || store === "late";
-      clock.setTimer(50, () => done(fails ? new Error("not now") : null));
+      clock.setTimer(store === "hanging" ? 6000 : 50, () =>
+        done(fails ? new Error("not now") : null),
+      );
     },
     list(_move, on, done) {
       const listed = [...(lists.get(on) ?? [])].filter((one) => store !== "blind" || one !== "n3");
@@ -104,6 +107,12 @@ t.test("a node that is cut off gets several removals, and is not believed", asyn
   t.match(calls, /leave n[23] on n1, leave n[23] on n1/);
   t.notMatch(calls, /renew|kill n[23]/);
   t.equal(inside, "unknown");
+});
+
+t.test("a second removal waits while the first could still succeed", async (t) => {
+  const { inside } = run("hanging", { faults: [isolateFirst, change(3000, "removed")] });
+
+  t.match(inside, /^n1 n[23]$/);
 });
 
 t.test("a list that never names a member confirms no removal", async (t) => {

@@ -2,6 +2,7 @@ import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { majoritySize } from "../../cluster/interfaces/topology.ts";
 import { Deadline } from "../../cluster/interfaces/utilities/deadline.ts";
 import { poll, type Routine, resultOf, sleep } from "../actor/interpreter.ts";
+import { type Effect, marked } from "../effect.ts";
 import { listsOf, type Means } from "./member-move.ts";
 
 /** The next removal follows after this long, even if the previous command still hangs. */
@@ -40,11 +41,14 @@ export class Operator {
     via: NodeName,
     onEnd: (node: NodeName, error: string | null) => void,
   ): Routine {
-    const { members, roster, clock } = this.#means;
+    const { members, roster, clock, effects } = this.#means;
     for (const node of nodes) {
       // A list that never names a node would confirm its removal, and a member would lose its data.
       const problem = this.#hasListed ? null : yield* this.learn(node);
       if (problem !== null) return onEnd(node, problem);
+      // A command that hangs may succeed after the heal, and so might the next one.
+      const isHarmless = this.#runningCount === 0 && this.isCutOff(via, effects());
+      if (this.spareCount(via) <= 0 && !isHarmless) return;
       this.doubted.add(node);
       this.#runningCount += 1;
       members.allowExit(node, true);
@@ -61,6 +65,24 @@ export class Operator {
         20,
       );
     }
+  }
+
+  /** How many more members this node's role can spare, if every open removal succeeds. */
+  spareCount(node: NodeName): number {
+    const { roster } = this.#means;
+    const isLeaving = (one: NodeName): boolean => roster.isInDoubt && this.doubted.has(one);
+    const staying = roster.membersLike([node]).filter((one) => !isLeaving(one));
+    return staying.length - roster.leastLike(node);
+  }
+
+  /** Whether the node lacks a majority even after one removal. A correct system then keeps its members, whatever that node is told. */
+  isCutOff(node: NodeName, effects: readonly Effect[]): boolean {
+    const { roster } = this.#means;
+    const peers = roster.membersLike([node]);
+    const lost = marked(effects, "cut").flatMap(({ from, to }) => (to === node ? from : []));
+    const group = roster.topology().groups.find(({ nodes }) => nodes.includes(node));
+    const heard = peers.filter((peer) => !lost.includes(peer));
+    return group?.quorum === "majority" && heard.length < majoritySize(peers.length - 1);
   }
 
   /** Whether the lists have confirmed that the node is outside. */

@@ -13,6 +13,7 @@ import { withAssertions } from "./assertion-volume.ts";
 import { createDescribed } from "./create-described.ts";
 import { chooseDataPath, readVolumes } from "./data-path.ts";
 import {
+  createIfMissing,
   isEmptyDirectory,
   makeWritable,
   withKeptData,
@@ -74,8 +75,9 @@ export function describedNodes(
     const { versions, dataVolume } = lineage;
     const container = await create(lineage, version);
     const { dataPath, disks = {} } = memberOf(versions, version);
-    if (versions.size > 1 && dataVolume === null && dataPath !== undefined && dataPath in disks)
-      await makeWritable(container, dataPath);
+    if (dataVolume !== null || dataPath === undefined) return container;
+    if (!(dataPath in disks)) await createIfMissing(container, dataPath);
+    else if (versions.size > 1) await makeWritable(container, dataPath);
     return container;
   }
 

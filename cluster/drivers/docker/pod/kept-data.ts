@@ -3,6 +3,7 @@ import type { Readable } from "node:stream";
 import { extract, type Headers, pack } from "tar-stream";
 import type { NodeContainer } from "../../../interfaces/container.ts";
 import { mapValues } from "../../../interfaces/utilities/callbacks.ts";
+import { statusOf } from "../engine/engine-error.ts";
 import { chooseDataPath } from "./data-path.ts";
 import type { Container } from "./pod-software.ts";
 
@@ -56,7 +57,17 @@ export async function makeWritable(container: Container, path: string): Promise<
   if (/^(root|0|)(:|$)/.test(user)) return;
   const [directory, ...others] = await readFirstEntries(container, path);
   if (others.length > 0 || directory?.uid !== 0 || directory.mode === undefined) return;
-  if ((directory.mode & 0o777) !== 0o755) return;
+  if ((directory.mode & 0o777) === 0o755) await putOpenDirectory(container, path);
+}
+
+/** A run with disk faults mounts a file system here, so a system may rely on the directory. */
+export async function createIfMissing(container: Container, path: string): Promise<void> {
+  await readFirstEntries(container, path).catch((error: unknown) =>
+    statusOf(error) === 404 ? putOpenDirectory(container, path) : Promise.reject(error),
+  );
+}
+
+async function putOpenDirectory(container: Container, path: string): Promise<void> {
   const archive = pack();
   archive.entry({ name: path.replace(/^\/+/, ""), type: "directory", mode: 0o777 });
   archive.finalize();
