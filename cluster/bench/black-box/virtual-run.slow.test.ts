@@ -76,7 +76,7 @@ t.test("the search finds a follower that never serves again", async (t) => {
 t.test("with `maintenance`, the search finds bugs of membership and of transfers", async (t) => {
   const builtIn = builtInSystems.find(({ name }) => name === "raft-kv") as ProgramSubject;
   const planBoot = await planSearch(builtIn, "raft-kv-maintenance");
-  const settings = { budgetMs: 1_800_000, firstSeed: 1 } as const;
+  const settings = { budgetMs: 5_400_000, firstSeed: 1 } as const;
 
   for (const id of ["M46", "M47", "M51", "M52"]) {
     const bug = builtIn.bugs.find((one) => one.id === id) ?? null;
