@@ -45,7 +45,7 @@ export class Dense implements Task {
   *run(): Routine<boolean> {
     const scope = this.#scope;
     const { spec, durationMs } = scope.options;
-    const { recoveryMs, onEnd } = this.#load;
+    const { recoveryMs, leadership, writesMin, onEnd } = this.#load;
     yield* sleep(quietOf(spec).firstMs - spec.quiet.firstMs);
     this.#recovery.noteWriters(scope.startedNs);
     const endMs = Math.min(scope.nowMs() + (spec.episodes?.limitMs ?? Infinity), scope.endNs / 1e6);
@@ -59,6 +59,11 @@ export class Dense implements Task {
     yield* poll(scope, () => scope.injector.begun().every(({ joined }) => joined));
     // The checks after the load give the system its full limit.
     yield* this.#untilWritten(scope.nowNs(), scope.nowMs() + recoveryMs / 3);
+    // A slow system may have served too little under the faults for a verdict.
+    const hasEnough = (): boolean =>
+      leadership.writeCount >= writesMin ||
+      !leadership.hasWrittenSince(scope.nowNs() - unwrittenMs * 1e6);
+    yield* poll(scope, hasEnough, scope.nowMs() + recoveryMs);
     if (!Number.isFinite(durationMs)) onEnd();
     return false;
   }

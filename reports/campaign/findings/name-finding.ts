@@ -149,6 +149,10 @@ export function hasOwnCause(one: Symptom, all: readonly Symptom[]): boolean {
   const leading = leadingSymptom(all) ?? one;
   if (one === leading || isOfTrials(leading)) return false;
   if (findingId(`, ${describe(one)}`) === findingId(`, ${describe(leading)}`)) return false;
+  if (one.class === "impossible-response") return true;
+  // One node that stays out of service is explained by a crash or by a lost cluster, but not by wrong data.
+  if (one.class === "no-recovery")
+    return !all.some((other) => isOfExits(other) || other.class === "stuck");
   if (!isOfExits(one)) return plainAnomalies.includes(one.class);
   // A logged error is usually the report of the first crash.
   return one.rule !== null && !(isOfOutput(leading) && one === all.find(isOfExits));

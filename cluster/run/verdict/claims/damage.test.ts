@@ -23,7 +23,7 @@ function boot(seed: number, disks: FakeDiskOptions = {}, more = {}, keys = {}): 
 }
 
 t.test("a boot damages one node, and says whether that node led", async (t) => {
-  const runs = [0, 1, 3, 4, 5].map((seed) => boot(seed));
+  const runs = [0, 1, 3, 5, 6].map((seed) => boot(seed));
   const outcomes = new Set<boolean>();
   for (const run of runs) {
     const [node, ...others] = damageIn(run).flatMap(({ targets }) => targets);
