@@ -20,7 +20,9 @@ import { Recovery } from "./recovery.ts";
 
 const gapMs: Range = { from: 300, to: 1500 };
 /** After this long without an acknowledged write, the next fault waits for one. */
-const unwrittenMs = 4000;
+const unwrittenMs = 3000;
+/** The system then serves for this long, so that the next faults meet new data. */
+const restMs: Range = { from: 300, to: 2000 };
 
 type Load = NonNullable<NemesisOptions["sequence"]>;
 
@@ -51,7 +53,10 @@ export class Dense implements Task {
     const endMs = Math.min(scope.nowMs() + (spec.episodes?.limitMs ?? Infinity), scope.endNs / 1e6);
     for (const entry of spec.faults) {
       const limitMs = Math.min(endMs, scope.nowMs() + recoveryMs);
-      yield* this.#untilWritten(scope.nowNs() - unwrittenMs * 1e6, limitMs);
+      if (!this.#isServing()) {
+        yield* this.#untilWritten(scope.nowNs(), limitMs);
+        yield* sleep(drawMs(restMs, this.#rng));
+      }
       if (scope.nowMs() >= limitMs || !(yield* this.#attempt(entry))) break;
     }
     scope.active.endAll();
@@ -60,12 +65,14 @@ export class Dense implements Task {
     // The checks after the load give the system its full limit.
     yield* this.#untilWritten(scope.nowNs(), scope.nowMs() + recoveryMs / 3);
     // A slow system may have served too little under the faults for a verdict.
-    const hasEnough = (): boolean =>
-      leadership.writeCount >= writesMin ||
-      !leadership.hasWrittenSince(scope.nowNs() - unwrittenMs * 1e6);
+    const hasEnough = (): boolean => leadership.writeCount >= writesMin || !this.#isServing();
     yield* poll(scope, hasEnough, scope.nowMs() + recoveryMs);
     if (!Number.isFinite(durationMs)) onEnd();
     return false;
+  }
+
+  #isServing(): boolean {
+    return this.#load.leadership.hasWrittenSince(this.#scope.nowNs() - unwrittenMs * 1e6);
   }
 
   #untilWritten(sinceNs: number, limitMs: number): Routine {

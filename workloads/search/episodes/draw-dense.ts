@@ -10,7 +10,7 @@ import { entryOf } from "./plot.ts";
 export const denseLoadMs = 30_000;
 /** Some entries find no target, and take no time. */
 const entryMsMin = 300;
-const gaps = ["200ms..900ms", "300ms..1500ms", "400ms..2s"];
+const gaps = ["200ms..1s", "300ms..1500ms", "500ms..2500ms"];
 /** The first hits the moments around a fault, and the last outlasts an election. */
 const lengths = ["1ms..300ms", "300ms..1500ms", "300ms..1500ms", "1500ms..3s"];
 const isolateLeader: Step = { fault: "partition", shape: "isolate-leader", for: "2s..4s" };
