@@ -56,7 +56,7 @@ export async function chooseJobs(
   );
   if (!driver.hasContainers || hasSubnet || jobs < 2) return { jobs: 1 };
   // Other runs may measure the system's speed, and have no limit on their rate.
-  const cpuShare = runs.every((cell) => isBoot(cell, means)) ? 0.9 : 0.5;
+  const cpuShare = runs.every((cell) => isBoot(cell, means)) ? 1 : 0.5;
   return { jobs: 1, pacer: jobPacer({ jobs, cores, cpuShare }, measureUsage(cores)) };
 }
 

@@ -309,7 +309,9 @@ export class Injector {
       // Further damage gives a node another chance to start, and the evidence should show whether it did.
       gone: () => {
         const gone = instance.effect.damaged ? new Set<string>() : this.active.goneBut(id);
-        const others = [...this.lost, ...(roster?.outsideOf(instance) ?? [])];
+        // A node that may have been removed need not come back.
+        const doubted = (roster?.isInDoubt && instance.effect.down && this.operator?.doubted) || [];
+        const others = [...this.lost, ...(roster?.outsideOf(instance) ?? []), ...doubted];
         return others.length > 0 ? new Set([...gone, ...others]) : gone;
       },
     };

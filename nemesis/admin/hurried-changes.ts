@@ -111,7 +111,8 @@ function drawChange(
   const via = rng.pick(senders);
   const peers = roster.membersLike([via]);
   const outside = roster.peersOf(via).filter((node) => !peers.includes(node));
-  const room = operator.isCutOff(via, view.effects) ? peers.length : operator.spareCount(via);
+  const isCutOff = !roster.isInDoubt && operator.isCutOff(via, view.effects);
+  const room = isCutOff ? peers.length : operator.spareCount(via);
   const isGrowing = room <= 0 || (room < peers.length && outside.length > 0 && rng.chance(1, 2));
   const as = String(drawEntry(parameters["as"] ?? (isGrowing ? "added" : "removed"), rng));
   if (as === "added") {

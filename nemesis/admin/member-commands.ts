@@ -88,7 +88,7 @@ function undoneChanges(means: Means, operator: Operator): Fault {
       const isVerified = targets.every((node) => members.planOf(node)?.members);
       const forth = change.moves.slice(0, change.moves.length / 2);
       const isChanged =
-        hasBegun(change) && change.doneCount >= forth.length && !forth.some((one) => one.isRefused);
+        hasBegun(change) && change.doneCount >= forth.length && forth.some((one) => !one.isRefused);
       return {
         effective: (isChanged && isVerified) || null,
         leavesTrace: true,

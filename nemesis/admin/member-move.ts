@@ -7,6 +7,7 @@ import { forEach } from "../../cluster/interfaces/utilities/callbacks.ts";
 import { type Routine, resultOf } from "../actor/interpreter.ts";
 import type { Effect } from "../effect.ts";
 import type { FaultContext } from "../fault.ts";
+import { areHealed } from "../verdict/survivable.ts";
 import type { Roster } from "./roster.ts";
 
 export type Means = Omit<FaultContext, "admin"> & {
@@ -127,8 +128,7 @@ export class MemberMove {
     const error = yield* resultOf<Error | null>((done) =>
       members.run(this.#command, this.#move, on, done),
     );
-    const isHealthy = effects().every(({ joined }) => joined);
-    const isRefusal = error && isHealthy && acceptsRefusals && this.#command === "leave";
+    const isRefusal = error && areHealed(effects()) && acceptsRefusals && this.#command === "leave";
     this.#refusedSinceNs = isRefusal ? Math.min(this.#refusedSinceNs, clock.now()) : Infinity;
     if (error !== null) throw error;
     this.#hasSucceeded = true;

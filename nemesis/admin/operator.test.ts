@@ -73,7 +73,7 @@ const at = (atMs: number, fault: string, parameters: Record<string, string>, for
 });
 const change = (atMs: number, as: string, nodes?: string) =>
   at(atMs, "membership", { via: "n1", as, ...(nodes && { nodes }) });
-const isolateFirst = at(2000, "partition", { shape: "isolate", nodes: "n1" }, 8000);
+const isolateFirst = at(2000, "partition", { shape: "isolate", nodes: "n1" }, 20_000);
 
 t.test("a change is not undone, and stops at what the system needs", async (t) => {
   const changes = [change(2000, "removed", "n3"), change(5000, "removed"), change(45_000, "added")];
@@ -101,7 +101,7 @@ t.test("a removal that timed out may apply after its heal", async (t) => {
 });
 
 t.test("a node that is cut off gets several removals, and is not believed", async (t) => {
-  const changes = [isolateFirst, change(5000, "removed"), change(20_000, "added")];
+  const changes = [isolateFirst, change(15_000, "removed"), change(30_000, "added")];
   const { calls, inside } = run("split", { faults: changes });
 
   t.match(calls, /leave n[23] on n1, leave n[23] on n1/);
@@ -110,9 +110,18 @@ t.test("a node that is cut off gets several removals, and is not believed", asyn
 });
 
 t.test("a second removal waits while the first could still succeed", async (t) => {
-  const { inside } = run("hanging", { faults: [isolateFirst, change(5000, "removed")] });
+  const { inside } = run("hanging", { faults: [isolateFirst, change(15_000, "removed")] });
 
   t.match(inside, /^n1 n[23]$/);
+});
+
+t.test("the load ends although a node has lost its data for good", async (t) => {
+  const faults = [change(2000, "removed", "n2"), at(9000, "wipe", { nodes: "n3" })];
+
+  t.match(run("refusing", { faults, atlas: "beyond" }).records, [
+    { healed: true },
+    { fault: "wipe", skipped: null },
+  ]);
 });
 
 t.test("a list that never names a member confirms no removal", async (t) => {

@@ -3,6 +3,7 @@ import { majoritySize } from "../../cluster/interfaces/topology.ts";
 import { Deadline } from "../../cluster/interfaces/utilities/deadline.ts";
 import { poll, type Routine, resultOf, sleep } from "../actor/interpreter.ts";
 import { type Effect, marked } from "../effect.ts";
+import { areHealed } from "../verdict/survivable.ts";
 import { listsOf, type Means } from "./member-move.ts";
 
 /** The next removal follows after this long, even if the previous command still hangs. */
@@ -42,12 +43,14 @@ export class Operator {
     onEnd: (node: NodeName, error: string | null) => void,
   ): Routine {
     const { members, roster, clock, effects } = this.#means;
+    // After an earlier removal, the node may already have a majority.
+    const wasKnown = !roster.isInDoubt;
     for (const node of nodes) {
       // A list that never names a node would confirm its removal, and a member would lose its data.
       const problem = this.#hasListed ? null : yield* this.learn(node);
       if (problem !== null) return onEnd(node, problem);
       // A command that hangs may succeed after the heal, and so might the next one.
-      const isHarmless = this.#runningCount === 0 && this.isCutOff(via, effects());
+      const isHarmless = wasKnown && this.#runningCount === 0 && this.isCutOff(via, effects());
       if (this.spareCount(via) <= 0 && !isHarmless) return;
       this.doubted.add(node);
       this.#runningCount += 1;
@@ -75,14 +78,14 @@ export class Operator {
     return staying.length - roster.leastLike(node);
   }
 
-  /** Whether the node lacks a majority even after one removal. A correct system then keeps its members, whatever that node is told. */
+  /** Whether the node reaches no majority even after one removal. A correct system then keeps its members, whatever that node is told. */
   isCutOff(node: NodeName, effects: readonly Effect[]): boolean {
     const { roster } = this.#means;
     const peers = roster.membersLike([node]);
-    const lost = marked(effects, "cut").flatMap(({ from, to }) => (to === node ? from : []));
+    const lost = marked(effects, "cut").flatMap(({ from, to }) => (from === node ? to : []));
     const group = roster.topology().groups.find(({ nodes }) => nodes.includes(node));
-    const heard = peers.filter((peer) => !lost.includes(peer));
-    return group?.quorum === "majority" && heard.length < majoritySize(peers.length - 1);
+    const reached = peers.filter((peer) => !lost.includes(peer));
+    return group?.quorum === "majority" && reached.length < majoritySize(peers.length - 1);
   }
 
   /** Whether the lists have confirmed that the node is outside. */
@@ -124,7 +127,7 @@ export class Operator {
   *settle(): Routine {
     const { roster, clock, effects, recoveryMs, hasWrittenSince, isGivenUp } = this.#means;
     this.#isEnding = true;
-    const isHealed = (): boolean => isGivenUp() || effects().every(({ joined }) => joined);
+    const isHealed = (): boolean => isGivenUp() || areHealed(effects());
     const isFinal = isHealed() && hasWrittenSince(Math.max(this.#endedNs, clock.now() - recentNs));
     const open = [...new Map([...this.doubted].map((one) => [roster.peersOf(one), one])).values()];
     if (open.length > 0) yield* poll(this.#time, isHealed);

@@ -24,6 +24,11 @@ export function lastingOf({ retired = [], forgets = [], damaged }: Effect): Effe
   return { retired, forgets, ...(damaged && { damaged }) };
 }
 
+/** Whether nothing is left of these faults but lost data and membership changes. */
+export function areHealed(effects: readonly Effect[]): boolean {
+  return effects.every((effect) => effect.joined ?? lastingOf(effect));
+}
+
 /** The nodes whose data cannot be relied on any more. */
 function lostIn(effects: readonly Effect[]): NodeName[] {
   return (["retired", "forgets", "damaged"] as const).flatMap((mark) => marked(effects, mark));

@@ -10,6 +10,7 @@ import type { FaultSpec, Range } from "../../plan/nemesis-spec.ts";
 import { drawMs } from "../../plan/plan-faults.ts";
 import { quietOf, withoutLeader } from "../../plan/sequence.ts";
 import { withCast } from "../../targets/roles.ts";
+import { areHealed } from "../../verdict/survivable.ts";
 import { lostBy } from "../admission.ts";
 import { againMs, type FaultRun } from "../fault-run.ts";
 import { poll, type Routine, sleep } from "../interpreter.ts";
@@ -61,7 +62,7 @@ export class Dense implements Task {
     }
     scope.active.endAll();
     // The heal of a membership change waits for that write.
-    yield* poll(scope, () => scope.injector.begun().every(({ joined }) => joined));
+    yield* poll(scope, () => areHealed(scope.injector.begun()));
     // The checks after the load give the system its full limit.
     yield* this.#untilWritten(scope.nowNs(), scope.nowMs() + recoveryMs / 3);
     // A slow system may have served too little under the faults for a verdict.

@@ -7,7 +7,7 @@ import { movesOf } from "./moves.ts";
 import { entryOf } from "./plot.ts";
 
 /** Many short boots find more than a few long ones, because the first damage often ends a boot. */
-export const denseLoadMs = 30_000;
+export const denseLoadMs = 45_000;
 /** Some entries find no target, and take no time. */
 const entryMsMin = 300;
 const gaps = ["200ms..1s", "300ms..1500ms", "500ms..2500ms"];
