@@ -90,7 +90,7 @@ t.test("a write that fails or no longer exists is no pass", async (t) => {
 });
 
 t.test("a finding, which a baseline may accept, hides no undecided trial", async (t) => {
-  const [others] = selectChecks({ ops: [] } as never);
+  const [, others] = selectChecks({ ops: [] } as never);
   const found = await explored(".x.xx");
   for (const checker of ["starts", "trials"])
     t.match(others?.([{ ...found, checker }] as never), [

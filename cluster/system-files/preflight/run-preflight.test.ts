@@ -251,11 +251,13 @@ t.test("wrong data is a finding only if the requests are known to work elsewhere
     wrong: readonly string[],
     chosen = "off",
     outcome: "ok" | "info" = "ok",
+    wrongKeys = /./,
   ) {
     const lists = new Map<unknown, unknown[]>();
     const ask = async (node: string, { f, key, value }: Invocation) => {
       nowMs += 6000;
-      const copies = f === "read" ? [] : wrong.includes(node) ? [value, value] : [value];
+      const isWrong = wrong.includes(node) && wrongKeys.test(String(key));
+      const copies = f === "read" ? [] : isWrong ? [value, value] : [value];
       lists.set(key, [...(lists.get(key) ?? []), ...copies]);
       const type = copies.length > 1 ? outcome : "ok";
       return { said: "", completion: { type, value: lists.get(key) } };
@@ -272,6 +274,7 @@ t.test("wrong data is a finding only if the requests are known to work elsewhere
   t.match(finding.problem, /possible bug of the store, because .* through n2 alone/);
   t.match(finding.requests.join(), /n1: append first-.1 ".1-1" -> ok/);
   t.equal(await findingOf(["n1", "n2"]), undefined, "the client may be wrong");
-  t.match((await findingOf(["n1", "n2"], "on")).problem, /because this variant/);
+  t.equal(await findingOf(["n1", "n2"], "on"), undefined, "also in another variant");
+  t.equal(await findingOf(["n1"], "off", "ok", /1$/), undefined, "it did not happen again");
   t.equal(await findingOf(["n1"], "on", "info"), undefined, "the check itself resent the write");
 });

@@ -39,7 +39,7 @@ export function operationLimitMs({ client, timeouts }: System): number {
  * if no write is served in time.
  */
 export async function runPreflight(options: FirstCheck): Promise<void> {
-  const { system, signal, numbering = { rounds: 0, values: 0 } } = options;
+  const { system, nodes, signal, numbering = { rounds: 0, values: 0 } } = options;
   const untilMs = performance.now() + system.timeouts.startMs;
   const unserved = new Map<string, number>();
   const rejections = options.sendsCustomWrites ? new Rejections(options) : undefined;
@@ -56,6 +56,12 @@ export async function runPreflight(options: FirstCheck): Promise<void> {
     isInDoubt ||= completion.type === "info" && !isReadOnly(invocation);
     return answered;
   };
+  /** Whether the script gets a wrong response again, with new keys. */
+  const failsAgain = async (): Promise<boolean> => {
+    numbering.rounds += 1;
+    const error = await runScript({ system, nodes, ask, signal }, numbering).catch((one) => one);
+    return error instanceof WrongResponseError && !isInDoubt;
+  };
   for (;;) {
     numbering.rounds += 1;
     signal.throwIfAborted();
@@ -70,7 +76,7 @@ export async function runPreflight(options: FirstCheck): Promise<void> {
         // A write with an unknown outcome goes to the next node too, so it may have run twice. The next round has new keys.
         if (error instanceof InputError && isInDoubt && ++excuses <= excusesMax) return excused;
         if (error instanceof WrongResponseError && !isInDoubt)
-          await weigh(error, [...requests.values()], { ...options, numbering });
+          await weigh(error, [...requests.values()], { ...options, numbering }, failsAgain);
         throw error;
       },
     );
@@ -96,22 +102,20 @@ function describeRequest(node: NodeName, call: Invocation, { completion }: Answe
   return truncated(hideSecrets(`${node}: ${words.filter(Boolean).join(" ")}`), requestCharsMax);
 }
 
-/** A wrong client is wrong everywhere. The store is the suspect only if the same script passes on one node, or in another variant. */
+/** A wrong client is wrong everywhere. The store is the suspect only if the script passes on one node, and then fails again on all. */
 async function weigh(
   error: WrongResponseError,
   requests: readonly string[],
   { system, nodes, ask, signal, numbering }: FirstCheck & { readonly numbering: Numbering },
+  failsAgain: () => Promise<boolean>,
 ): Promise<void> {
-  const { dimensions = {}, chosen = {} } = system.variants ?? {};
-  const isDefault = Object.entries(chosen).every(([name, one]) => dimensions[name]?.[0] === one);
-  let proof = isDefault
-    ? undefined
-    : "this variant changes the store's settings, and not the requests";
+  let proof: string | undefined;
   for (const node of nodes) {
     numbering.rounds += 1;
     const alone = { system, nodes: [node], ask, signal, isImpatient: true };
     if ((await runScript(alone, numbering).catch(() => "wrong")) !== null) continue;
-    proof = `the same requests got the right responses through ${node} alone`;
+    if (await failsAgain())
+      proof = `the same requests failed twice, but got the right responses through ${node} alone`;
     break;
   }
   signal.throwIfAborted();

@@ -101,7 +101,9 @@ export function selectChecks(run: Run): ((earlier: Earlier) => Results)[] {
 }
 
 function workloadChecks(run: Run): CheckSpec[] {
-  const { workload, liveness, logs, safeUntilNs } = run;
+  const { workload, logs, safeUntilNs } = run;
+  // A run that ended before its first request shows nothing about service.
+  const liveness = run.liveness && run.load.ops.some(({ process }) => process !== "nemesis");
   const isPrefix = run.isPrefix || endedInWarmUp(run);
   return workload.check.flatMap((check) => {
     const { needsLiveness, needsLogs, soundOnPrefix } = checkers[check.checker] ?? {};

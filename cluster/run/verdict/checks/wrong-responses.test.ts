@@ -6,6 +6,7 @@ import type { CheckerResult } from "../../../../reports/result.ts";
 import { nemesisLine } from "../../../../workloads/clients/recorder.ts";
 import { oneGroup } from "../../../interfaces/topology.ts";
 import { Timeline } from "../evidence/timeline.ts";
+import { selectChecks } from "./select-checks.ts";
 import { checkPreflight, checkResponses } from "./wrong-responses.ts";
 
 function namesOf(results: readonly CheckerResult[]): string[] {
@@ -46,4 +47,15 @@ t.test("wrong data in the preflight check is a finding with its requests", async
 
   t.match(checks[0]?.anomalies[0]?.story?.rows, [{ cells: [{ text: "n1: read k -> ok 1" }] }]);
   t.same(namesOf(checks), ["s, wrong data without faults"]);
+});
+
+t.test("a run that ended before its first request claims no recovery", async (t) => {
+  async function isChecked(process: Op["process"]): Promise<boolean> {
+    const checkHistory = t.captureFn((_asked: unknown[]) => []);
+    const workload = { check: [{ checker: "recovery" }] };
+    const run = { workload, liveness: true, load: { ops: [{ process }] }, checkHistory };
+    for (const check of selectChecks(run as never)) await check([]);
+    return checkHistory.calls[0]?.args[0].length === 1;
+  }
+  t.same([await isChecked("nemesis"), await isChecked(0)], [false, true]);
 });
