@@ -1,6 +1,6 @@
 import t from "tap";
 import { signatureOfExit } from "../run/verdict/checks/node-exits.ts";
-import { endingOf, hitBug, processExit, wasCrashing } from "./exits.ts";
+import { crashDespite, endingOf, hitBug, processExit } from "./exits.ts";
 
 const exitOf = (status: number, log: string) =>
   processExit({ node: "n1", atNs: 0, ending: endingOf(status), log });
@@ -111,9 +111,31 @@ t.test("a program that refuses to run has hit no bug", async (t) => {
 });
 
 t.test("a kill hides no crash whose report has begun", async (t) => {
-  t.ok(wasCrashing(exitOf(137, segfault(1))));
-  t.notOk(wasCrashing(exitOf(137, "installed a handler for SIGSEGV")));
-  t.notOk(wasCrashing(exitOf(137, "java.io.EOFException\n\tat kv.Peer.read(Peer.java:7)")));
-  t.notOk(wasCrashing(exitOf(137, "SAML assertion check failed\n\tat kv.Login.run(Login.java:7)")));
-  t.notOk(wasCrashing(exitOf(137, "http: panic serving 1.2.3.4\nkv.handle(0x1)")));
+  t.ok(crashDespite("kill", exitOf(137, segfault(1))));
+  t.notOk(crashDespite("kill", exitOf(137, "installed a handler for SIGSEGV")));
+  t.notOk(
+    crashDespite("kill", exitOf(137, "java.io.EOFException\n\tat kv.Peer.read(Peer.java:7)")),
+  );
+  t.notOk(
+    crashDespite(
+      "kill",
+      exitOf(137, "SAML assertion check failed\n\tat kv.Login.run(Login.java:7)"),
+    ),
+  );
+  t.notOk(crashDespite("kill", exitOf(137, "http: panic serving 1.2.3.4\nkv.handle(0x1)")));
+});
+
+t.test("an error that the process survived is not its crash", async (t) => {
+  const assertion = "java.lang.AssertionError: assertion failed: x\n\tat kv.Log.add(Log.scala:1)\n";
+  const mention =
+    "dumps core on SIGSEGV\njava.net.ConnectException\n\tat kv.Peer.dial(Peer.java:1)\n";
+  const panic = "thread 'w' panicked at a.rs:1:2:\nclosed\n   0: kv::net::send\n";
+  for (const log of [assertion, mention, panic]) {
+    for (const status of [1, 143]) t.equal(exitOf(status, log + dump).report, undefined);
+    for (const status of [130, 137, 143]) t.equal(crashDespite("stop", exitOf(status, log)), null);
+  }
+  t.ok(hitBug(exitOf(101, panic + dump)));
+  t.ok(hitBug(exitOf(1, panic + "   1: kv::run\n".repeat(50))), "its trace ends the log");
+  t.match(crashDespite("stop", exitOf(139, segfault(1))), { signal: "SIGSEGV" });
+  t.equal(crashDespite("stop", exitOf(137, segfault(1)))?.signal, null);
 });

@@ -2,7 +2,7 @@
 
 import { signatureOf } from "porcupine-ts";
 
-type CrashKind = "panic" | "assertion" | "signal" | "fatal" | "exception";
+export type CrashKind = "panic" | "assertion" | "signal" | "fatal" | "exception";
 /** `at` is the index of its first line. The same crash always has the same signature. */
 export type CrashReport = {
   readonly kind: CrashKind;
@@ -43,15 +43,20 @@ const reporting =
 const nearLines = 20;
 const traceLines = 60;
 
-/** `lines` is the output of one process. */
-export function findReport(lines: readonly string[]): CrashReport | undefined {
+/** `lines` is the output of one process. `fitsStatus` says whether a kind of report explains its exit status. */
+export function findReport(
+  lines: readonly string[],
+  fitsStatus: (kind: CrashKind) => boolean,
+): CrashReport | undefined {
   for (const kind of Object.keys(headlines) as CrashKind[]) {
     const at = lines.findLastIndex((line) => headlines[kind].test(line));
     if (at < 0) continue;
     const hasTrace = framesIn(lines.slice(at, at + traceLines)).length > 0;
-    // Programs log many exceptions with their traces, and go on.
-    const endsInTrace = lines.slice(at + 1, -nearLines).every((line) => /^\s/.test(line));
-    if (at >= lines.length - nearLines || (hasTrace && (kind !== "exception" || endsInTrace)))
+    // Programs log many errors with their traces, and go on. A message may take three lines.
+    const endsInTrace = lines.slice(at + 3, -nearLines).every((line) => /^\s/.test(line));
+    // A sanitizer ends the process with a status of its own.
+    const isCause = endsInTrace || fitsStatus(kind) || /\wSanitizer: /.test(lines[at] ?? "");
+    if (at >= lines.length - nearLines || (hasTrace && isCause))
       return { kind, at, signature: nameReport(lines, kind, at) };
   }
   return undefined;

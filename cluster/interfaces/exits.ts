@@ -1,5 +1,5 @@
 import { constants } from "node:os";
-import { type CrashReport, findReport } from "./crash-report.ts";
+import { type CrashKind, type CrashReport, findReport } from "./crash-report.ts";
 import type { NodeName } from "./node-env.ts";
 import { quotable } from "./utilities/plain-text.ts";
 
@@ -36,10 +36,7 @@ export type ProcessExit = Exit & {
 };
 
 /** A fault asked the driver to start a node: after a kill, in an upgrade or its rollback, or for a join. */
-export type NodeStart = Pick<Exit, "node" | "atNs"> & {
-  /** The fault's id. */
-  readonly by?: string;
-};
+export type NodeStart = Pick<Exit, "node" | "atNs">;
 
 /** How a process exited according to the operating system: an exit code or a signal. */
 export type Ending = { readonly code: number | null; readonly signal: string | null };
@@ -75,7 +72,16 @@ export function processExit({
   const last = lines.at(-1) ?? "";
   const fatal = fatalLine.exec(last)?.groups?.["message"];
   const logged = code === goFatal.code ? goFatal.line.exec(last)?.groups?.["message"] : undefined;
-  const report = code === 0 || (fatal ?? logged) ? undefined : findReport(lines);
+  const [isAborted, hasPanicCode] = [
+    crashSignal.test(signal ?? ""),
+    panicCodes.includes(code ?? 0),
+  ];
+  // A kill may interrupt a report. Go exits with the code of a panic after a signal too.
+  const fitsStatus = (kind: CrashKind): boolean =>
+    kind === "fatal" ||
+    (kind !== "exception" &&
+      (isAborted || signal === "SIGKILL" || (hasPanicCode && kind !== "assertion")));
+  const report = code === 0 || (fatal ?? logged) ? undefined : findReport(lines, fitsStatus);
   const tail = tailOf(lines);
   const isQuoted = report && (report.kind === "panic" || !tail.includes(lines[report.at] ?? ""));
   const lastLines = isQuoted ? lines.slice(report.at, report.at + crashLinesMax) : tail;
@@ -90,8 +96,7 @@ export function processExit({
     isFatal: fatal !== undefined,
     ...ending,
     message,
-    isPanic:
-      crashSignal.test(status) || (report?.kind === "panic" && panicCodes.includes(code ?? 0)),
+    isPanic: isAborted || (report?.kind === "panic" && hasPanicCode),
     report,
     isOutOfMemory,
     lastLines,
@@ -103,9 +108,14 @@ export function hitBug({ report, isPanic }: Exit): boolean {
   return isPanic === true || /panic|assertion|signal/.test(report?.kind ?? "");
 }
 
-/** Whether a killed process had begun to crash. Other runtimes also print the traces of errors that they survive. */
-export function wasCrashing(exit: ProcessExit): boolean {
-  return hitBug(exit) && exit.lastLines.some((line) => /\[0x\w+\]$|^\s*(#\d+|@) +0x/.test(line));
+/** The crash of a process that Whitewater was stopping or killing, or null. It never has Whitewater's own signal. */
+export function crashDespite(end: "stop" | "kill", exit: ProcessExit): ProcessExit | null {
+  if (!hitBug(exit)) return null;
+  // Only a native trace shows that a crash had begun. Other runtimes also print the traces of errors that they survive.
+  const isNative = exit.lastLines.some((line) => /\[0x\w+\]$|^\s*(#\d+|@) +0x/.test(line));
+  if (exit.signal && !exit.isPanic) return isNative ? { ...exit, signal: null } : null;
+  // Many programs take a request to stop for an error, and some panic at any error.
+  return end === "stop" && exit.report?.kind === "panic" ? null : exit;
 }
 
 export function lastLinesOfLog(log: string): readonly string[] {

@@ -114,10 +114,10 @@ t.test("nodes of a system that crash", await requireDocker(), async (t) => {
     t.match(stderr, "the cluster is lost, because n1 kept crashing");
   });
 
-  await t.test("a failed assertion at the first start is a finding", async (t) => {
-    const { code, stdout, stderr } = await run(t, 0, { asserts: "yes" });
-    t.equal(code, 1, stderr);
-    t.match(stdout, "n1 crashed during startup: Assertion failed: hasIdeas");
+  await t.test("a failed assertion of a node that never came up gives no verdict", async (t) => {
+    const { code, stderr } = await run(t, 0, { asserts: "yes" });
+    t.equal(code, 69, stderr);
+    t.match(stderr, "Assertion failed: hasIdeas");
   });
 
   await t.test("a kill does not hide a crash whose report has begun", async (t) => {

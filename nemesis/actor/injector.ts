@@ -114,7 +114,7 @@ export class Injector {
     this.startedNs = options.clock.now();
     this.#sharedControl = createSharedControl(control, (node, id) => {
       // Another attempt after an exit belongs to the same start.
-      if (id !== "exits") this.starts.push({ node, atNs: clock.now(), by: id });
+      if (id !== "exits") this.starts.push({ node, atNs: clock.now() });
     });
     this.faults = options.faults;
     if (roster === undefined || control.members === undefined) return;

@@ -9,7 +9,7 @@ import { commandError, commandWithinMs } from "../../command-end.ts";
 import type { RealCluster } from "../../real-cluster.ts";
 import { deliver, finish, memberOf } from "../../real-control.ts";
 import { runScript } from "../engine/run-script.ts";
-import type { NodeContainer } from "./node-container.ts";
+import { type NodeContainer, outside } from "./node-container.ts";
 import type { Pod } from "./pod.ts";
 
 type Containers = ReadonlyMap<NodeName, NodeContainer>;
@@ -17,7 +17,7 @@ type Containers = ReadonlyMap<NodeName, NodeContainer>;
 /** The pods that start with the cluster. A spare among them may exit. */
 export function startingPods(boot: BootOptions, pods: readonly Pod[], nodes: Containers): Pod[] {
   const plan = containersOf(boot);
-  for (const spare of plan?.spares ?? []) memberOf(nodes, spare).allowExit("outside", true);
+  for (const spare of plan?.spares ?? []) memberOf(nodes, spare).allowExit(outside, true);
   return pods.filter(
     ({ node }) => !plan?.spares?.includes(node) || !planOf(plan, node).membership?.joinCommand,
   );
@@ -72,7 +72,7 @@ function memberControl(
     run: (command, move, on, done) => finish(run(command, move, on), done),
     list: (move, on, done) => deliver(list(move, on), [], done),
     allowExit(node, isAllowed) {
-      memberOf(containers, node).allowExit("outside", isAllowed, false);
+      memberOf(containers, node).allowExit(outside, isAllowed, false);
     },
     renew(move, done) {
       const { membership } = planOf(plan, move.node);

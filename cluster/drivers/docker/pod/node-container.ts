@@ -5,11 +5,11 @@ import { gunzip } from "node:zlib";
 import type { ClockSetting } from "../../../interfaces/control.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import {
+  crashDespite,
   endingOf,
   hitBug,
   type ProcessExit,
   processExit,
-  wasCrashing,
 } from "../../../interfaces/exits.ts";
 import { type NodeFile, nodeFiles } from "../../../interfaces/node-launch.ts";
 import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
@@ -35,7 +35,7 @@ const restartPauseMs = 500;
 /** A process may notice a fault only after its heal. A later exit is a finding again. */
 const exitGraceMs = 10_000;
 /** A node outside its cluster may exit, but a crash is still a bug. */
-const outside = "outside";
+export const outside = "outside";
 
 /** One execution of a node's process, from start to exit. */
 type Life = {
@@ -287,10 +287,10 @@ async function untilExit(
     const since = Math.max(sinceMs, isKilled ? Date.now() - reportMs : 0) / 1000;
     const log = String(await readContainerLog(container, { tail: linesRead, since }));
     const isOutOfMemory = end === undefined && (await container.inspect()).State.OOMKilled;
-    const exit = processExit({ node, atNs, ending, isOutOfMemory, log });
-    if (isKilled) return wasCrashing(exit) ? { ...exit, signal: null } : null;
-    // Many programs take a request to stop for an error, and some panic at any error.
-    if (end && (!hitBug(exit) || (end === "stop" && exit.report?.kind === "panic"))) return null;
+    const seen = processExit({ node, atNs, ending, isOutOfMemory, log });
+    const exit = end ? crashDespite(end, seen) : seen;
+    // No restart policy applies to a process that Whitewater has killed.
+    if (exit === null || exit.signal !== seen.signal) return exit;
     if (version === undefined) return { ...exit, status: StatusCode };
     return { ...exit, reason: `${exit.reason}, after its restart into the version ${version}` };
   } catch (error) {

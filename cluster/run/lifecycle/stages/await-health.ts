@@ -28,7 +28,7 @@ export type HealthOptions = {
   /** Whether the nodes run a built-in subject. Default: true. */
   readonly isOurs?: boolean;
   /** Called between probes. Returns an error if the wait should stop. */
-  readonly giveUp: () => ClusterError | null;
+  readonly giveUp: (probes?: readonly StatusProbe[]) => ClusterError | null;
 };
 
 /**
@@ -46,7 +46,7 @@ export function awaitHealth(
     probeAll(options, (probes) => {
       if (isHealthy(probes)) return done(null);
       const isLate = env.clock.now() > deadlineNs || probes.some(isFinal);
-      const reason = options.giveUp() ?? (isLate ? unhealthy(options, probes) : null);
+      const reason = options.giveUp(probes) ?? (isLate ? unhealthy(options, probes) : null);
       if (reason !== null) done(reason);
       else env.clock.setTimer(options.isOurs === false ? pollOthersMs : pollMs, poll);
     });
@@ -74,16 +74,25 @@ export async function untilHealthy(options: {
   const { withinMs = timeouts?.startMs ?? ownStartMs } = options;
   const probeMs = Math.max(scaled(probeTimeoutMs), timeouts?.operationMs ?? 0);
   const exits: ClassifiedExit[] = [];
-  const giveUp = (): ClusterError | null => {
+  const { nodes } = cluster.control;
+  const up = new Set<NodeName>();
+  const giveUp: HealthOptions["giveUp"] = (probes = []) => {
+    for (const [at, node] of nodes.entries()) if (probes[at]?.kind === "answers") up.add(node);
     exits.push(...cluster.unexpectedExits().map((exit) => classifyExit(exit)));
     const exit = exits.find(isOfMachine) ?? exits.find(({ blame }) => blame === "system");
     if (exit !== undefined) return exitedAtStart(exit);
     if (!signal.aborted) return null;
     return new ClusterError("E_INTERRUPTED", "interrupted while the nodes were starting");
   };
-  const { nodes } = cluster.control;
   const health = { nodes, subject, env, withinMs, probeMs, giveUp, isOurs: source === null };
-  const { checkReady: check } = cluster;
+  const { checkReady } = cluster;
+  const check =
+    checkReady &&
+    (async (node: NodeName) => {
+      const readiness = await checkReady(node);
+      if (readiness.isReady) up.add(node);
+      return readiness;
+    });
   const place = subject.ready?.place;
   const unready =
     check && place !== undefined ? await awaitReady({ ...health, check, place }) : null;
@@ -92,7 +101,8 @@ export async function untilHealthy(options: {
   // A mistake in the system file explains an early exit better than a bug in the system.
   if (source !== null) {
     const last = exits.at(-1);
-    if (error !== null && last !== undefined && !signal.aborted) throw endedEarly(last);
+    if (error !== null && last !== undefined && !signal.aborted)
+      throw endedEarly(last, up.has(last.node));
     if (error !== null) throw error;
     return [];
   }

@@ -1,6 +1,7 @@
 import t from "tap";
 import type { ProcessExit } from "../../../interfaces/exits.ts";
-import { whileAllLive } from "./ended-early.ts";
+import { untilHealthy } from "./await-health.ts";
+import { crashBehind, whileAllLive } from "./ended-early.ts";
 
 const exit: ProcessExit = {
   node: "n2",
@@ -38,4 +39,30 @@ t.test("a restart policy does not hide that the host killed a node", async (t) =
     whileAllLive(cluster, never, () => new Promise((resolve) => setImmediate(resolve))),
     { code: "E_NODE_EXITED" },
   );
+});
+
+t.test("a failed assertion at the first start is a finding only if the node was up", async (t) => {
+  const crash = { ...exit, report: { kind: "assertion", at: 0, signature: "argc == 4" } } as const;
+  async function crashWith(up: string, ready?: object) {
+    const cluster = {
+      control: { nodes: ["n1", "n2"] },
+      unexpectedExits: () => [crash],
+      checkReady: async (node: string) => ({ isReady: node === up }),
+    };
+    const status = (_env: unknown, node: string, _ms: number, done: (probe: object) => void) =>
+      done({ kind: node === up ? "answers" : "silent" });
+    const env = { clock: { now: () => 0 } };
+    const options = { cluster, subject: { source: {}, status, ready }, env, signal: never };
+    const error = await untilHealthy(options as never).catch((thrown) => thrown);
+    t.equal(error.code, "E_NODE_EXITED");
+    return crashBehind(error);
+  }
+
+  for (const ready of [undefined, { place: "system.yaml" }]) {
+    t.equal(await crashWith("n1", ready), undefined);
+    t.match(await crashWith("n2", ready), crash);
+  }
+  const cluster = { unexpectedExits: () => [crash] };
+  const work = () => new Promise<void>((resolve) => setImmediate(resolve));
+  t.equal(await whileAllLive(cluster, never, work).catch(crashBehind), crash);
 });

@@ -9,7 +9,11 @@ const pollMs = 100;
 /**
  * The error for a third-party node that exited before any operation worked. Usually the system file is wrong.
  */
-export function endedEarly(exit: ProcessExit, stage = "the preflight check"): ClusterError {
+export function endedEarly(
+  exit: ProcessExit,
+  wasUp: boolean,
+  stage = "the preflight check",
+): ClusterError {
   const { node, reason, lastLines } = exit;
   const log = lastLines.length === 0 ? "It logged nothing." : "Its last log lines:";
   const message = `${node} exited before ${stage} finished (${reason}). ${log}`;
@@ -17,11 +21,11 @@ export function endedEarly(exit: ProcessExit, stage = "the preflight check"): Cl
     "E_NODE_EXITED",
     [message, ...lastLines].join("\n  "),
     { node },
-    { cause: { exit } },
+    wasUp ? { cause: { exit } } : {},
   );
 }
 
-/** The exit behind an error of `endedEarly`, if it is a failed assertion or a segmentation fault. No system file explains those. */
+/** The exit behind an error of `endedEarly`, if it is a failed assertion or a segmentation fault of a node that was up. A wrong command line does not explain that. */
 export function crashBehind(error: unknown): ProcessExit | undefined {
   const { exit } = ((error as Error).cause ?? {}) as { readonly exit?: ProcessExit };
   return exit?.report?.kind === "assertion" || exit?.signal === "SIGSEGV" ? exit : undefined;
@@ -42,7 +46,7 @@ export async function whileAllLive(
   const watching = (async (): Promise<void> => {
     while (!over.signal.aborted) {
       const exit = cluster.unexpectedExits().find((one) => classifyExit(one).blame !== "nobody");
-      if (exit !== undefined) throw endedEarly(exit, stage);
+      if (exit !== undefined) throw endedEarly(exit, true, stage);
       await sleep(pollMs);
     }
   })();

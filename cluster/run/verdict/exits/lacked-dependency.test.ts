@@ -50,8 +50,17 @@ t.test("a peer that is down, or a fault that allows no outage, excuses nothing",
   t.notOk(isExcused("db-2", 11));
   t.notOk(isExcused("api", 11, { effect: { down: ["db-1", "db-2"] } }));
   t.notOk(isExcused("api", 11, { effect: { down: ["db-1"], excused: [] } }), "the role is up");
-  t.notOk(isExcused("api", 25, {}, [{ effect: {}, injectedAt: 24e9 }]), "the next fault began");
   t.notOk(isExcused("api", 21, { healed: false }), "it never came back");
+});
+
+t.test("the next fault ends the grace only for an exit that may be a bug", async (t) => {
+  const next = { effect: {}, injectedAt: 24e9 };
+  const application = { excluded: [], unkillable: [], dependsOn: { api: ["db"] } };
+  const run = { records: [stop, next] as never, topology, recoveryMs: 5000 };
+
+  t.ok(isExcused("api", 25, {}, [next]));
+  t.notOk(isExcused("api", 25, {}, [next], { application }));
+  t.notOk(lackedDependency({ node: "api", atNs: 25e9, isPanic: true } as ProcessExit, run));
 });
 
 t.test("an exit is excused while the node's own lookups fail", async (t) => {
@@ -114,12 +123,14 @@ t.test("each node of a rolling upgrade starts at its own time", async (t) => {
   t.notOk(isExcusedBy(11e9, 12, 21), "it was rolled back after the heal");
 });
 
-t.test("the fault that restarts a node, or a later situation, excuses no exit", async (t) => {
+t.test("any fault that overlaps a start excuses an exit, except the node's own kill", async (t) => {
   const restart = { effect: { down: ["db-1"] }, situation: "a", injectedAt: 7e9, healBeganAt: 8e9 };
   const effect = { cut: [{ from: "db-1", to: "db-2" }], excused: [] };
 
   t.ok(isExcused("db-1", 13, { effect, situation: "a" }, [restart]));
-  t.notOk(isExcused("db-1", 13, { effect, situation: "b" }, [restart]));
+  t.ok(isExcused("db-1", 13, { effect, situation: "b" }, [restart]));
+  const peer = { effect: { down: ["db-2"], excused: [] }, healBeganAt: 18e9 };
+  t.ok(isExcused("db-1", 21, peer, [{ ...restart, healBeganAt: 19e9 }]), "its peer was not ready");
   t.notOk(isExcused("db-1", 13, {}, [{ ...restart, healBeganAt: 12e9 }]));
 });
 
@@ -134,18 +145,6 @@ t.test("a DNS fault excuses no exit that names another error", async (t) => {
   t.ok(isExcusedWith("panic: dial tcp: lookup db: no such host"));
   t.ok(isExcusedWith("TypeError: fetch failed", "  [cause]: Error: getaddrinfo EAI_AGAIN db"));
   t.notOk(isExcusedWith("panic: index out of range", "main.connect()"));
-});
-
-t.test("a start belongs to the situation of its own fault", async (t) => {
-  const effect = { cut: [{ from: "db-1", to: "db-2" }], excused: [] };
-  const records = [
-    { ...stop, effect, situation: "a" },
-    { id: "own", effect: { down: ["db-1"] }, situation: "a", injectedAt: 10e9 },
-    { id: "other", effect: {}, injectedAt: 11e9 },
-  ] as never;
-  const starts = [{ node: "db-1", atNs: 12e9, by: "own" }];
-  const exit = { node: "db-1", atNs: 13e9 } as ProcessExit;
-  t.ok(lackedDependency(exit, { records, starts, topology, recoveryMs: 5000 }));
 });
 
 t.test("a store's node may refuse to start without its peers, but must not crash", async (t) => {

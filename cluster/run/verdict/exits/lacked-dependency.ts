@@ -7,8 +7,8 @@ import type { PlanTerms } from "../run-terms.ts";
 
 export type FaultSoFar = Pick<
   FaultRecord,
-  "fault" | "effect" | "situation" | "injectedAt" | "healBeganAt" | "healedAt" | "healed"
-> & { readonly id?: string };
+  "fault" | "effect" | "injectedAt" | "healedAt" | "healed"
+>;
 
 /** What a run knows at the time of an exit. */
 export type RunSoFar = Pick<PlanTerms, "topology" | "recoveryMs"> & {
@@ -20,7 +20,6 @@ export type RunSoFar = Pick<PlanTerms, "topology" | "recoveryMs"> & {
 
 /** A service may notice a missing dependency only after that has returned. */
 const graceNs = 10e9;
-const togetherNs = 1e8;
 const programmingError =
   /^panic|Assertion|NullPointer|(Type|Reference|Range|Index|Key|Attribute)Error/;
 const networkError =
@@ -52,28 +51,25 @@ export function lackedDependency(
       (next) => next === role || (!seen.includes(next) && mayNeed(role, [...seen, next])),
     );
   };
-  const { atNs: startedNs = -Infinity, by } =
-    starts.findLast((one) => one.node === node && one.atNs <= atNs) ?? {};
-  const atStart =
-    records.find(({ id }) => by !== undefined && id === by) ??
-    records.findLast(({ injectedAt }) => (injectedAt ?? Infinity) <= startedNs);
-  return records.some(({ fault, effect, situation, injectedAt, healBeganAt, healedAt, healed }) => {
+  const startedNs =
+    starts.findLast((one) => one.node === node && one.atNs <= atNs)?.atNs ?? -Infinity;
+  return records.some(({ fault, effect, injectedAt, healedAt, healed }) => {
     const { excused, cut = [], degraded = [] } = effect;
     const down = [...(effect.down ?? []), ...(effect.paused ?? [])].filter((one) => one !== node);
     if (excused === undefined || (injectedAt ?? Infinity) > atNs || healed === false) return false;
-    // The next fault may give the node another reason to exit.
+    // The next fault may expose a bug. In an application, any exit may be one.
     const isNext = (one: FaultSoFar): boolean =>
       Number(one.injectedAt) > Number(healedAt) && Number(one.injectedAt) <= atNs;
-    if (healed && (atNs > Number(healedAt) + afterHealNs || records.some(isNext))) return false;
+    const isSuspect = (isBug || application) && records.some(isNext);
+    if (healed && (atNs > Number(healedAt) + afterHealNs || isSuspect)) return false;
     if (traitsOf(fault).failsLookups && effect.impaired?.includes(node))
       return mayLackLookups(exit);
-    // Its own kill does not count, nor do the faults that are healed together with it.
+    // Its own kill does not count. Any other fault does, if it overlaps the first seconds after the start.
     const isStarting =
       !isBug &&
       !effect.down?.includes(node) &&
-      situation === atStart?.situation &&
       Number(injectedAt) < startedNs + graceNs &&
-      startedNs + togetherNs < (healBeganAt ?? Infinity);
+      (!healed || startedNs < Number(healedAt));
     const isCutOff = [...cut, ...degraded].some(({ from, to }) => from === node || to === node);
     if (isStarting && (isCutOff || down.some((one) => mayNeed(labelOf(roles, one) ?? ""))))
       return true;
