@@ -2,7 +2,7 @@ import { driverTraits } from "../../reports/drivers.ts";
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
 import { type JobPacer, jobPacer } from "../campaign/job-pacer.ts";
 import { type CampaignRunOptions, driverOf, isBoot } from "../campaign/plan-campaign.ts";
-import { machineCapacity } from "../drivers/machine-capacity.ts";
+import { type Capacity, machineCapacity } from "../drivers/machine-capacity.ts";
 import { measureUsage } from "../drivers/machine-usage.ts";
 import type { BootOptions, Driver } from "../interfaces/control.ts";
 import { containersOf, hostedOf } from "../interfaces/deployment.ts";
@@ -34,6 +34,13 @@ export function parseJobs(text: string | undefined, driver: string): number | un
   );
 }
 
+/** Docker has addresses for about 30 networks by default, and each run needs one. */
+export function jobsMax({ cores, source, freeBytes }: Capacity): number {
+  // The use of another machine cannot be measured from here, so each run gets several of its cores.
+  const jobs = source === "engine" ? Math.min(cores / 4, freeBytes / 2 ** 32) : 4 * cores;
+  return Math.min(Math.floor(jobs), 20);
+}
+
 /** A pacer starts with one job, and adds more while the machine has room. */
 export async function chooseJobs(
   flag: string | undefined,
@@ -44,16 +51,13 @@ export async function chooseJobs(
   const given = parseJobs(flag, driver.name);
   if (given !== undefined || existing?.size) return { jobs: given ?? 1 };
   const machine = await machineCapacity(driverTraits(driver.name));
-  const { cores, source } = machine;
+  const { cores } = machine;
   if (driver.isSimulated) return { jobs: cores };
   // Two networks cannot have the same subnet.
   const hasSubnet = [...registries.subjects.values()].some(
     (one) => containersOf(one)?.topology?.subnet,
   );
-  // The use of another machine cannot be measured from here, so each run gets several of its cores.
-  const jobs = Math.floor(
-    source === "engine" ? Math.min(cores / 4, machine.freeBytes / 2 ** 32) : 4 * cores,
-  );
+  const jobs = jobsMax(machine);
   if (!driver.hasContainers || hasSubnet || jobs < 2) return { jobs: 1 };
   // Other runs may measure the system's speed, and have no limit on their rate.
   const cpuShare = runs.every((cell) => isBoot(cell, means)) ? 1 : 0.5;

@@ -10,6 +10,7 @@ import type { Driver } from "../interfaces/control.ts";
 import { maskResult } from "../interfaces/secrets/mask-data.ts";
 import { loadRegistries } from "../registry/registry.ts";
 import { readCampaign } from "./read-campaign.ts";
+import { type SentError, sent } from "./terminal/errors.ts";
 
 export type ThreadJob = Pick<JobRequest, "folder" | "runDir" | "flags"> & {
   readonly cell: Cell;
@@ -19,14 +20,11 @@ export type ThreadJob = Pick<JobRequest, "folder" | "runDir" | "flags"> & {
   readonly text: string | undefined;
 };
 
-/** A message would drop an error's name, its code and its parts. */
-export type SentError = Omit<Error, "cause"> & { cause: SentError | null; errors?: SentError[] };
-
 /** What the thread calls on the campaign's thread. */
 export type Calls = RunWatch &
-  Pick<JobRequest, "onProgress" | "onNote" | "onStall" | "onCheck" | "shouldStop"> & {
+  Pick<JobRequest, "onProgress" | "onNote" | "onStall" | "onCheck" | "onError"> & {
     begin(...args: Parameters<StatusFileWriter["begin"]>): void;
-    onError(error: SentError): void;
+    shouldStop(): void;
     /** `run` is null if the files have changed. */
     done(run: CampaignRun | null, error?: SentError): void;
   };
@@ -37,17 +35,13 @@ function caller<Name extends keyof Calls>(name: Name) {
     parentPort?.postMessage({ name, args: maskResult(args) });
 }
 
-/** Waiting for the answer would block the clients. At worst, two parallel runs stop for the same new finding. */
-function shouldStop(): boolean {
-  caller("shouldStop")();
-  return true;
-}
+let stops: boolean | "undecided" | undefined;
 
-function sent(thrown: unknown): SentError {
-  const error = thrown instanceof Error ? thrown : new Error(String(thrown));
-  const { name, message, stack = "", cause } = error;
-  const parts = error instanceof AggregateError && { errors: error.errors.map(sent) };
-  return { ...error, name, message, stack, ...parts, cause: cause ? sent(cause) : null };
+/** Waiting for the campaign's answer would block the clients, so the run asks again. */
+function shouldStop(): boolean | "undecided" {
+  if (stops === undefined) caller("shouldStop")();
+  stops ??= "undecided";
+  return stops;
 }
 
 const builtIn = await loadRegistries();
@@ -60,6 +54,7 @@ const watch = { progress: caller("progress"), violation: caller("violation"), en
 async function execute({ cell, mayStop, missing, text, ...job }: ThreadJob): Promise<void> {
   const subject = read && registriesOf(cell, read.registries).subjects.get(cell.workload.subject);
   if (!subject || subject.source?.text !== text) return caller("done")(null);
+  stops = undefined;
   const request: JobRequest = {
     ...job,
     ...{ registries: read.registries, driver: dockerDriver(job.flags, missing) },
@@ -78,8 +73,12 @@ async function execute({ cell, mayStop, missing, text, ...job }: ThreadJob): Pro
   caller("done")(run, error === undefined ? undefined : sent(error));
 }
 
-parentPort?.on("message", (message: ThreadJob | { drain: boolean; abort: boolean }) => {
-  if ("cell" in message) return void execute(message);
-  if (message.drain) drain.abort();
-  if (message.abort) abort.abort();
-});
+parentPort?.on(
+  "message",
+  (message: ThreadJob | { drain?: boolean; abort?: boolean; stops?: boolean }) => {
+    if ("cell" in message) return void execute(message);
+    if (stops === "undecided") stops = message.stops ?? stops;
+    if (message.drain) drain.abort();
+    if (message.abort) abort.abort();
+  },
+);

@@ -9,7 +9,7 @@ import { type JobRequest, type JobResult, runJob } from "../campaign/run-job.ts"
 import { startWorker } from "../guests/start-worker.ts";
 import { projectRoot } from "../interfaces/utilities/project.ts";
 import type { NamedFile } from "../run/prepare/named-file.ts";
-import type { Calls, SentError, ThreadJob } from "./job-thread.ts";
+import type { Calls, ThreadJob } from "./job-thread.ts";
 
 /**
  * Executes each run in Docker on a thread that has no other run at that time. On a shared thread, one run's check or report would
@@ -50,17 +50,12 @@ function serve(thread: Worker, job: ThreadJob, request: JobRequest): Promise<Job
       progress: (line) => watch?.progress(line),
       violation: (line) => watch?.violation(line),
       end: () => watch?.end(),
-      onError: (error) => request.onError(received(error)),
-      done: (run, error) => resolve(run && { run, ...(error && { error: received(error) }) }),
+      shouldStop: () => thread.postMessage({ stops: request.shouldStop?.() }),
+      done: (run, error) => resolve(run && { run, ...(error && { error }) }),
     };
     thread.on("message", ({ name, args }) => Reflect.get(calls, name)?.(...args));
     thread.on("error", reject);
     thread.ref();
     thread.postMessage(job);
   });
-}
-
-function received({ errors, cause, ...fields }: SentError): Error {
-  const error = errors ? new AggregateError(errors.map(received)) : new Error();
-  return Object.assign(error, fields, cause && { cause: received(cause) });
 }

@@ -55,7 +55,7 @@ export type RunRequest = {
   /** Receives one line for each violation that is detected while the run is in progress. */
   readonly onViolation: (line: string) => void;
   /** Asked once, when the live check proves an anomaly during the load. Absent: the run continues. */
-  readonly shouldStop?: (() => boolean) | undefined;
+  readonly shouldStop?: (() => boolean | "undecided") | undefined;
   /** Called when the machine has stalled a node or the clients. */
   readonly onStall?: (() => void) | undefined;
   /** Called when the cluster's work is done, and the check begins. */

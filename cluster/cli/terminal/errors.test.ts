@@ -3,7 +3,7 @@ import { Worker } from "node:worker_threads";
 import t from "tap";
 import { WorkloadError } from "../../../workloads/yaml/workload-error.ts";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
-import { errorExitCode, formatError } from "./errors.ts";
+import { errorExitCode, formatError, sent } from "./errors.ts";
 
 const environment = 69;
 
@@ -68,4 +68,10 @@ t.test("each problem of a file has the error prefix", async (t) => {
     formatError(new WorkloadError(problems)),
     "error: w.yaml:1:3: a\n  hint\nerror: w.yaml:2:3: a\n  hint",
   );
+});
+
+t.test("an error from another thread keeps its text and its exit code", async (t) => {
+  const error = new AggregateError([new ClusterError("E_DOCKER", "no network"), new Error("left")]);
+  const received = structuredClone(sent(error));
+  t.same([formatError(received), errorExitCode(received)], [formatError(error), environment]);
 });

@@ -3,12 +3,20 @@ import { codeOf, errorKind, systemErrorAdvice } from "../../run/execute/error-ki
 import { exitCodes } from "./exit-code.ts";
 import { visible, visiblePath } from "./output.ts";
 
+/** An error from another thread. A message would drop its name, its code and its parts. */
+export type SentError = { readonly sentText: string; readonly sentCode: number };
+
+export function sent(error: unknown): SentError {
+  return { sentText: formatError(error), sentCode: errorExitCode(error) };
+}
+
 export function errorExitCode(error: unknown): number {
-  return exitCodes[errorKind(error)];
+  return (error as SentError | null)?.sentCode ?? exitCodes[errorKind(error)];
 }
 
 /** Formats an error for the user: one line, or with the stack for an internal error. */
 export function formatError(error: unknown): string {
+  if ((error as SentError | null)?.sentText) return (error as SentError).sentText;
   const folder = error instanceof Error && "logFolder" in error ? error.logFolder : null;
   return visible(textOf(error)) + (typeof folder === "string" ? `\n${logsLine(folder)}` : "");
 }

@@ -17,7 +17,7 @@ import { openJournalFile } from "./saved/journal-file.ts";
 import { finishMasking, requireMasking } from "./saved/masked-history.ts";
 import { type ClientsAndNemesis, createClientsAndNemesis } from "./stages/clients-and-nemesis.ts";
 import type { Extension } from "./stages/extend-load.ts";
-import { prefixCheck, readLoad, runUntilEnd, type Session } from "./stages/run-until-end.ts";
+import { checkSoFar, readLoad, runUntilEnd, type Session } from "./stages/run-until-end.ts";
 import { stopOnAnomaly, watchJournal } from "./watch/live-check.ts";
 import { takeExits } from "./watch/watch-exits.ts";
 import { watchHost } from "./watch/watch-host.ts";
@@ -37,7 +37,9 @@ export async function recordRealLoad(options: LoadOptions, boots: Boots): Promis
   if (request.subject.source !== null || knowsSecrets()) requireMasking(request.runDir);
   const journal = openJournalFile(join(request.runDir, "history.jsonl"), header);
   const stopper = stopOnAnomaly(request, options.env.clock, () => actors.nemesis);
-  const live = watchJournal({ ...request, ...stopper, journal, checkPrefix: prefixCheck(options) });
+  // The check would only cost time if an anomaly cannot stop the run.
+  const checkPrefix = request.shouldStop && checkSoFar.bind(null, options);
+  const live = watchJournal({ ...request, ...stopper, journal, checkPrefix });
   const responses = new RecentResponses();
   const actors: ClientsAndNemesis = createClientsAndNemesis({
     context: request,

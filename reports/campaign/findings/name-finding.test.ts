@@ -4,7 +4,7 @@ import { formatFindings } from "../../exports/findings-yaml.ts";
 import { syntheticCampaign } from "../../testing/synthetic-campaign.ts";
 import { summaryOf } from "../campaign-summary.ts";
 import { campaignFindings } from "./campaign-findings.ts";
-import { nameFinding, type Symptom } from "./name-finding.ts";
+import { hasOwnCause, nameFinding, type Symptom } from "./name-finding.ts";
 import { isKnown } from "./notes.ts";
 
 const symptom = (checker: string, found: Symptom["class"], rule: string | null = null) => ({
@@ -155,3 +155,21 @@ t.test("each crash needs its own entry, unless the entry has no signature", asyn
   t.ok(isKnown(atRestart, { "kv, failed restart": "" }));
   t.notOk(isKnown(first, { "kv, failed restart": "" }));
 });
+
+t.test(
+  "a node that does not recover is a further finding, unless a crash or an outage explains it",
+  async (t) => {
+    const stale = symptom("linearizable", "stale-read");
+    const unrecovered = symptom("node-recovery", "no-recovery");
+    const impossible = symptom("responses", "impossible-response");
+
+    t.ok(hasOwnCause(unrecovered, [stale, unrecovered]));
+    for (const cause of [
+      symptom("exits", "crash", "panic: a hole"),
+      symptom("liveness", "stuck"),
+    ]) {
+      t.notOk(hasOwnCause(unrecovered, [stale, cause, unrecovered]));
+      t.ok(hasOwnCause(impossible, [stale, cause, impossible]));
+    }
+  },
+);

@@ -2,7 +2,9 @@ import { join } from "node:path";
 import { checkers } from "porcupine-ts";
 import { readHistory } from "porcupine-ts/node";
 import { withShards } from "../../../../nemesis/verdict/quorums.ts";
+import type { CheckerResult } from "../../../../reports/result.ts";
 import { formatCount } from "../../../../reports/wording/describe.ts";
+import type { CheckSpec } from "../../../../workloads/workload.ts";
 import type { ClientEnv, NodeName } from "../../../interfaces/node-env.ts";
 import { membersOf, tolerates } from "../../../interfaces/topology.ts";
 import { type Load, type LoadOptions, loadOf, type RunRequest } from "../../run-request.ts";
@@ -12,7 +14,6 @@ import type { ClassifiedExit } from "../../verdict/exits/classify-exit.ts";
 import { isStarved } from "../../verdict/explain/overload.ts";
 import { checkHistory } from "../saved/saved-evidence.ts";
 import { findExited } from "../watch/gone-nodes.ts";
-import type { LiveCheckOptions } from "../watch/live-check.ts";
 import { crashLoops, exitLine, takeExits } from "../watch/watch-exits.ts";
 import type { HostWatch } from "../watch/watch-host.ts";
 import { type ClientsAndNemesis, withTimestamps } from "./clients-and-nemesis.ts";
@@ -143,27 +144,24 @@ export async function readLoad({ request, cluster }: LoadOptions): Promise<Load>
   return loadOf(ops, cluster.control.nodes);
 }
 
-/** Undefined if an anomaly would not stop the run, so that the check would only cost time. */
-export function prefixCheck(options: LoadOptions): LiveCheckOptions["checkPrefix"] {
-  const { request } = options;
-  return (
-    request.shouldStop &&
-    (async (asked) => checkHistory(request, asked, (await readLoad(options)).ops))
+/** Runs those of the checks whose findings no later operation can undo. The final check reports any error. */
+export function checkSoFar(
+  options: LoadOptions,
+  checks: readonly CheckSpec[],
+): Promise<CheckerResult[]> {
+  const asked = checks.filter(
+    ({ checker }) => checkers[checker]?.soundOnPrefix && !checkers[checker].needsLogs,
   );
+  return readLoad(options)
+    .then(({ ops }) => checkHistory(options.request, asked, ops))
+    .catch(() => []);
 }
 
-/** Runs the checks whose findings no later operation can undo. */
 async function passesSoFar(
   options: LoadOptions,
   exits: readonly ClassifiedExit[],
 ): Promise<boolean> {
-  const asked = options.request.workload.check.filter(
-    ({ checker }) => checkers[checker]?.soundOnPrefix && !checkers[checker].needsLogs,
-  );
-  // The final check reports any error.
-  const results = await readLoad(options)
-    .then(({ ops }) => checkHistory(options.request, asked, ops))
-    .catch(() => []);
+  const results = await checkSoFar(options, options.request.workload.check);
   if (exits.some(({ blame }) => blame === "system")) return false;
   return !results.some((one) => isOfWarmUp(one) && one.verdict !== "valid");
 }

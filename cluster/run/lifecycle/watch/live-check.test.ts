@@ -3,7 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import type { Anomaly, Op } from "porcupine-ts";
 import t from "tap";
 import type { Workload } from "../../../../workloads/workload.ts";
-import { watchJournal } from "./live-check.ts";
+import { stopOnAnomaly, watchJournal } from "./live-check.ts";
 
 function workloadWith(check: Workload["check"]): Workload {
   return { check } as Workload;
@@ -81,8 +81,26 @@ t.test("transactions are checked now and then, until the first anomaly", async (
     checkPrefix: async () => [{ ...result, verdict: "invalid" }],
   });
   for (let count = 0; count < 3; count++) {
-    mock.timers.tick(40_000);
+    mock.timers.tick(20_000);
     await setImmediate();
+    t.same(found, [anomaly]);
   }
-  t.same(found, [anomaly]);
+});
+
+t.test("a run goes on until its campaign has decided whether it stops", async (t) => {
+  for (const decision of [true, false]) {
+    const answers = ["undecided" as const, decision];
+    const timers: (() => void)[] = [];
+    const clock = { now: () => 0, setTimer: (_ms: number, fire: () => void) => timers.push(fire) };
+    const skipToEnd = t.captureFn(() => undefined);
+    const request = { onViolation: () => undefined, shouldStop: () => answers.shift() ?? true };
+    const stopper = stopOnAnomaly(
+      request,
+      clock as never,
+      () => ({ isRunning: true, skipToEnd }) as never,
+    );
+    stopper.onAnomaly({ kind: "stale-read", related: [] });
+    for (const fire of timers) fire();
+    t.same([answers, skipToEnd.calls.length], [[], Number(decision)]);
+  }
 });

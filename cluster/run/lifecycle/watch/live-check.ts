@@ -35,8 +35,8 @@ export type LiveCheck = {
 /** Low enough that the search does not delay any client's response. */
 const configurationsMax = 1_000;
 const probeEveryMs = 2_000;
-/** Each check starts from the beginning. So there are few, and none in a short run, which gains little by stopping. */
-const prefixesAtMs = [40_000, 80_000];
+/** Each check starts from the beginning. So there are few. */
+const prefixesAtMs = [20_000, 40_000, 80_000];
 
 /**
  * Checks the history while it is recorded, if the workload asks for linearizability or has transactions.
@@ -75,12 +75,11 @@ export function watchJournal(options: LiveCheckOptions): LiveCheck {
 
 /** Returns the function that stops it. */
 function watchPrefixes({ workload, checkPrefix, onAnomaly }: LiveCheckOptions): () => void {
-  const asked = workload.check.filter(
-    ({ checker }) =>
-      checkers[checker]?.functions?.includes("txn") && checkers[checker].soundOnPrefix,
+  const asked = workload.check.filter(({ checker }) =>
+    checkers[checker]?.functions?.includes("txn"),
   );
   const check = async (): Promise<void> => {
-    const results = asked.length > 0 ? await checkPrefix?.(asked).catch(() => []) : [];
+    const results = asked.length > 0 ? await checkPrefix?.(asked) : [];
     const [anomaly] = results?.find(({ verdict }) => verdict === "invalid")?.anomalies ?? [];
     if (anomaly === undefined) return;
     timers.forEach(clearTimeout);
@@ -104,7 +103,9 @@ export function stopOnAnomaly(
   const decide = (anomaly: string): void => {
     // An anomaly in the warm-up stops the load when it starts.
     if (nemesis().isHeld) clock.setTimer(100, () => decide(anomaly));
-    if (!nemesis().isRunning || shouldStop?.() !== true) return;
+    const answer = nemesis().isRunning && shouldStop?.();
+    if (answer === "undecided") clock.setTimer(100, () => decide(anomaly));
+    if (answer !== true) return;
     stoppedEarly = { atNs: Math.round(clock.now()), anomaly };
     nemesis().skipToEnd();
   };
