@@ -17,7 +17,7 @@ export type StoredSearch = {
   readonly progress: SearchProgress;
   /** The situations and the log templates that it has reached, oldest first. */
   readonly knowledge: { readonly situations: readonly string[]; readonly lines: readonly string[] };
-  /** The time that the latest boot spent without load. */
+  /** The time that recent boots spent without load. */
   readonly overheadMs: number;
 };
 

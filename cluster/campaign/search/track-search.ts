@@ -78,7 +78,7 @@ function loadMsOf(overheadMs: number, leftMs: number): number {
 }
 
 function afterBoot(
-  { progress, knowledge: before }: StoredSearch,
+  { progress, knowledge: before, overheadMs }: StoredSearch,
   { loadMs, episodes, logTemplates }: BootSeen,
   bootMs: number,
 ): StoredSearch {
@@ -106,5 +106,7 @@ function afterBoot(
     bootsMs: progress.bootsMs + Math.max(1, bootMs),
     newTemplates: [...fresh, ...progress.newTemplates].slice(0, newTemplatesMax),
   };
-  return { progress: next, knowledge, overheadMs: Math.max(0, bootMs - loadMs) };
+  // A boot that lost its cluster waited out every limit, which says little about the next one.
+  const mostMs = 1.5 * overheadMs || Infinity;
+  return { progress: next, knowledge, overheadMs: Math.min(mostMs, Math.max(0, bootMs - loadMs)) };
 }

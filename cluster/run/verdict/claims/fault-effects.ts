@@ -23,7 +23,7 @@ export function neverHappened(records: readonly FaultRecord[]): Gap[] {
     if (unmet === undefined) return [];
     const text =
       fault === waitKind
-        ? `a script waited in vain: ${skipped}. Make the schedule cause this event in time, or add \`optional: true\` to the step`
+        ? `an event that a script waits for never came: ${skipped}. Make the schedule cause this event in time, or add \`optional: true\` to the step`
         : `a scheduled ${currentName("faults", fault)} fault never happened, because ${skipped}. ${remediesIfUnmet[unmet]}`;
     return { code: `unmet-${unmet}:${fault}`, text: printable(text) };
   });
