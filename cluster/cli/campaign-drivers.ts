@@ -60,7 +60,8 @@ export async function chooseJobs(
   const jobs = jobsMax(machine);
   if (!driver.hasContainers || hasSubnet || jobs < 2) return { jobs: 1 };
   // Other runs may measure the system's speed, and have no limit on their rate.
-  const cpuShare = runs.every((cell) => isBoot(cell, means)) ? 1 : 0.5;
+  // The measured use per boot includes the campaign's own, so it overstates what one more costs.
+  const cpuShare = runs.every((cell) => isBoot(cell, means)) ? 1.15 : 0.5;
   return { jobs: 1, pacer: jobPacer({ jobs, cores, cpuShare }, measureUsage(cores)) };
 }
 

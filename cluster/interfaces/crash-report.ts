@@ -20,7 +20,8 @@ const headlines: Readonly<Record<CrashKind, RegExp>> = {
     /(?:\b\w+(?:\([^()]*\)[\w ]*)?: )?\bassertion .{1,300} failed|(?<!no )\bassert(?:ion)? fail(?:ed|ure)|\bfailed assert(?:ion)?[:(](?! <no )|(?<=\d\] )check failed: /i,
   signal:
     /\b\w+Sanitizer: [\w-]+|\bSIG(?:SEGV|ABRT|BUS|ILL|FPE)\b|Segmentation fault|\bsignal:? (?:[4678]|11)\b/,
-  fatal: /\bFATAL\b|\b[Ff]atal(?: error)?: |\blevel"?[:=] ?"?fatal\b|\bwhat\(\): /,
+  fatal:
+    /\bFATAL\b|\b[Ff]atal(?: error)?: |\b[Uu]nrecoverable error|\blevel"?[:=] ?"?fatal\b|\bwhat\(\): /,
   exception:
     /(?<=^|^Caused by: |^Exception in thread ".*" )[\w.$]*(?:Error|Exception)\b(?! in thread)/,
 };

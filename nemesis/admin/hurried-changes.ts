@@ -55,13 +55,16 @@ export function hurriedChanges(means: Means, operator: Operator): Methods {
 
   /** Sets `problem` unless the change is complete. */
   function* complete(change: Change, node: NodeName): Routine {
+    const { join } = change;
     change.problem = null;
     try {
-      if (change.join !== undefined && roster.outside.has(node)) yield* change.join.attempt();
-      else if (roster.isInDoubt && !operator.hasSettled)
+      if (join && !join.isRefused && roster.outside.has(node)) {
+        yield* join.attempt();
+        if (join.isRefused) operator.doubted.add(node);
+      } else if (roster.isInDoubt && !operator.hasSettled)
         change.problem = yield* operator.learn(node);
     } catch (error) {
-      if (change.join?.hasBegun) change.problem = `${change.join}: ${messageOf(error)}`;
+      if (join?.hasBegun) change.problem = `${join}: ${messageOf(error)}`;
       else change.join = undefined;
     }
   }
@@ -79,13 +82,14 @@ export function hurriedChanges(means: Means, operator: Operator): Methods {
       const change = changeOf(detail);
       const isAdded = detail["as"] === "added";
       // Another change may have moved the same node.
-      const own = change.join === undefined ? change.accepted : targets;
+      const own = change.join?.isRefused === false ? targets : change.accepted;
       const moved = own.filter((node) =>
         isAdded ? !roster.outside.has(node) : operator.hasLeft(node),
       );
       const proof = moved.map(
         (node) => `\`members\` confirmed ${isAdded ? "join" : "leave"} ${node}`,
       );
+      if (change.join?.isRefused) proof.push(`\`members\` never listed ${targets[0]}`);
       const unknown = operator.hasSettled && roster.isInDoubt ? "the members stayed unknown" : [];
       return {
         effective: moved.length > 0 || null,

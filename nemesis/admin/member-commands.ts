@@ -91,6 +91,10 @@ function undoneChanges(means: Means, operator: Operator): Fault {
         hasBegun(change) && change.doneCount >= forth.length && forth.some((one) => !one.isRefused);
       return {
         effective: (isChanged && isVerified) || null,
+        ...(forth.length > 0 &&
+          forth.every((one) => one.isRefused) && {
+            excluded: `the system refused ${change.problem}`,
+          }),
         leavesTrace: true,
         healed: !hasBegun(change) || isRestored(change),
         evidence: () => describe(change, isVerified),

@@ -21,7 +21,7 @@ export type Means = Omit<FaultContext, "admin"> & {
   readonly acceptsRefusals: boolean;
 };
 
-/** A healthy system that has refused a `leave` for this long means it. */
+/** A system that has refused a change for this long means it. */
 const refusalNs = 8e9;
 
 /** Runs `members` on these nodes. Returns the lists of this node's role, and one of the errors. */
@@ -48,7 +48,7 @@ function moveOf({ outside }: Roster, node: NodeName): Move {
 
 /**
  * One `join` or `leave` of one node. A command that failed or timed out may still take effect, so a move is never abandoned or
- * undone halfway. It is attempted until it is complete, or until a search accepts the refusal of a `leave`.
+ * undone halfway. It is attempted until it is complete, or until a search accepts a refusal.
  */
 export class MemberMove {
   readonly #means: Means;
@@ -56,7 +56,7 @@ export class MemberMove {
   readonly node: NodeName;
   readonly #via: NodeName | undefined;
   hasBegun = false;
-  /** Whether the node stayed inside, because a `leave` was refused. */
+  /** Whether the node stayed where it was. */
   isRefused = false;
   #refusedSinceNs = Infinity;
   #runCount = 0;
@@ -79,15 +79,18 @@ export class MemberMove {
     const [{ members, roster, control }, node] = [this.#means, this.node];
     const isJoin = this.#command === "join";
     const stopsOutside = members.planOf(node)?.joinCommand !== undefined;
-    if (isJoin && !this.hasBegun && !roster.outside.has(node)) return this.#stay();
+    if (isJoin && !this.hasBegun && !roster.outside.has(node)) return yield* this.#giveUp("inside");
     const wasDone = yield* this.#isConfirmed();
-    if (!wasDone && this.#means.clock.now() - this.#refusedSinceNs > refusalNs) return this.#stay();
+    if (!wasDone && this.#means.clock.now() - this.#refusedSinceNs > refusalNs)
+      return yield* this.#giveUp(isJoin ? "outside" : "inside");
     if (!this.hasBegun) {
       // A list that never names the node would confirm any `leave`, and a member would lose its data.
       if (wasDone) throw new Error(`${this.#listing(isJoin)} even before the command`);
       if (this.#means.effects().some((one) => (one.upgraded ?? one.stalled)?.includes(node)))
         throw new Error("an upgrade or a disk stall holds the node");
       this.hasBegun = true;
+      // A leader may accept a node and then lose that entry, and the node would wait for ever.
+      if (this.#via !== undefined) this.#refusedSinceNs = this.#means.clock.now();
       members.allowExit(node, true);
       roster.set(node, "changing");
     }
@@ -103,9 +106,12 @@ export class MemberMove {
     roster.set(node, isJoin ? "inside" : "outside");
   }
 
-  #stay(): void {
+  *#giveUp(state: "inside" | "outside"): Routine {
+    const { members, roster, control } = this.#means;
+    if (state === "outside" && members.planOf(this.node)?.joinCommand)
+      yield* call((done) => control.kill(this.node, done));
     this.isRefused = true;
-    this.#means.roster.set(this.node, "inside");
+    roster.set(this.node, state);
   }
 
   get #move(): Move {
@@ -128,8 +134,9 @@ export class MemberMove {
     const error = yield* resultOf<Error | null>((done) =>
       members.run(this.#command, this.#move, on, done),
     );
-    const isRefusal = error && areHealed(effects()) && acceptsRefusals && this.#command === "leave";
-    this.#refusedSinceNs = isRefusal ? Math.min(this.#refusedSinceNs, clock.now()) : Infinity;
+    const isRefusal = error && areHealed(effects()) && acceptsRefusals;
+    if (this.#command === "leave")
+      this.#refusedSinceNs = isRefusal ? Math.min(this.#refusedSinceNs, clock.now()) : Infinity;
     if (error !== null) throw error;
     this.#hasSucceeded = true;
   }

@@ -94,6 +94,14 @@ t.test("a refusal is normal", async (t) => {
   t.equal(inside, "n1 n2 n3");
 });
 
+t.test("a node that is never listed after its join is stopped, and stays outside", async (t) => {
+  const { records, calls, inside } = run("refusing", { faults: [change(2000, "added")] });
+
+  t.match(records, [{ effective: null, healed: true, evidence: "never listed n4" }]);
+  t.match(calls, /kill n4$/);
+  t.equal(inside, "n1 n2 n3");
+});
+
 t.test("a removal that timed out may apply after its heal", async (t) => {
   const { inside, mayExit } = run("late", { faults: [change(2000, "removed", "n2")] });
 

@@ -19,7 +19,7 @@ const recentNs = 2e9;
  */
 export class Operator {
   readonly #means: Means;
-  /** The members that were asked to leave. They may still do so, and may therefore exit. */
+  /** The nodes whose `leave` or `join` was not confirmed. It may still take effect. */
   readonly doubted: Set<NodeName> = new Set();
   readonly #time = { nowMs: () => this.#means.clock.now() / 1e6 };
   #hasListed = false;
@@ -111,7 +111,7 @@ export class Operator {
     if (agreed === undefined) yield* sleep(askAgainMs);
     this.#isAsking = false;
     if (agreed === undefined || isOpen())
-      return error?.message ?? "the members' lists disagree, or lack a member";
+      return error?.message ?? "the members' lists disagree, or differ from the known members";
     this.#hasListed = true;
     roster.doubt(false);
     for (const gone of before.filter((one) => !agreed.includes(one))) {
@@ -160,7 +160,8 @@ function agreedList(
       own.length >= majoritySize(list.length) &&
       own.every((one) => one === String(list)) &&
       gone.length < majoritySize(before.length) &&
-      gone.every((node) => doubted.has(node))
+      gone.every((node) => doubted.has(node)) &&
+      list.every((node) => before.includes(node))
     );
   });
   return new Set(agreed.map(String)).size === 1 ? agreed[0] : undefined;

@@ -73,14 +73,21 @@ t.test("a fault whose target has left meanwhile spoils only its episode", async 
   t.equal(verdict, "valid");
 });
 
-t.test("a change that the system keeps refusing is no finding, and no pass", async (t) => {
-  const { verdict, records, environment } = run([{ ...leave, script: [killLeader] }, killLeader], {
-    operator: operator(true),
-  });
+t.test("a change that the system keeps refusing is listed as excluded", async (t) => {
+  const { verdict, records, environment, claims } = run(
+    [{ ...leave, script: [killLeader] }, killLeader],
+    {
+      operator: operator(true),
+    },
+  );
 
-  t.equal(verdict, "vacuous");
+  t.equal(verdict, "valid");
+  t.match(
+    claims?.find(({ id }) => id === "fault/membership"),
+    { need: "excluded", reason: /refused leave/ },
+  );
   t.same(environment, []);
-  t.match(records[0], { effective: null, healed: true, evidence: /refused/ });
+  t.match(records[0], { effective: null, excluded: /refused/ });
   t.match(records.at(-1), { fault: "kill", effective: true }, "the search continues");
 });
 
