@@ -30,7 +30,7 @@ const headlines: Readonly<Record<CrashKind, RegExp>> = {
 const frameFormats = [
   /\(([\w:]+)\+0x[\da-f]+\) ?\[0x/, // glibc
   /^\s*(?:#\d+|@) +0x[\da-f]+ +(?:in )?([\w:~]+)/, // gdb, sanitizers and glog
-  /^(?:[\w.-]+\/)*(\w+\.[\w.*()[\]]+)\([^()]*\)$/, // Go
+  /^\s*(?:[\w.-]+\/)*(\w+\.[\w.*()[\]]+)\([^()]*\)$/, // Go
   /^\s+\d+: +(?:0x[\da-f]+ - )?(\S+?::.*?)(?:::h[\da-f]{16})?$/, // Rust
   /^\s+at (?:async |new |\S+\/)?([\w.$<>]+) ?\(/, // Java and Node.js
 ];
@@ -57,7 +57,9 @@ export function findReport(
     const endsInTrace = lines.slice(at + 3, -nearLines).every((line) => /^\s/.test(line));
     // A sanitizer ends the process with a status of its own.
     const isCause = endsInTrace || fitsStatus(kind) || /\wSanitizer: /.test(lines[at] ?? "");
-    if (at >= lines.length - nearLines || (hasTrace && isCause))
+    // Rust prints no trace by default.
+    const isTraced = hasTrace || (kind === "panic" && fitsStatus(kind));
+    if (at >= lines.length - nearLines || (isTraced && isCause))
       return { kind, at, signature: nameReport(lines, kind, at) };
   }
   return undefined;

@@ -105,3 +105,12 @@ t.test("an exit does not quote a key that no file declares", async (t) => {
   t.same(exit.lastLines, ['Error: bad config {"apiKey":"***"}']);
   t.notMatch(exit.reason, "ak93");
 });
+
+t.test("a long race report, or a panic without a trace, is still a panic", async (t) => {
+  const after = (line: string) => Array<string>(30).fill(line).join("\n");
+  const isPanic = (status: number, log: string) =>
+    processExit({ ...byItself, ending: endingOf(status), log }).isPanic;
+
+  t.ok(isPanic(66, `WARNING: DATA RACE\n${after("  main.f()\n    /a/b.go:12 +0x44")}`));
+  t.ok(isPanic(101, `thread 'a' panicked at src/log.rs:3:5:\nno entry\n${after("INFO stopping")}`));
+});

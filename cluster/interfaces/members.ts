@@ -6,6 +6,9 @@ type Done = (error: Error | null) => void;
 /** A node that joins or leaves, and the other nodes that are outside the cluster meanwhile. */
 export type Move = { readonly node: NodeName; readonly outside: readonly NodeName[] };
 
+/** The shell could not execute a command, so its failure is not the system's refusal. */
+export class BrokenCommand extends Error {}
+
 /** What a driver can do for the membership changes of a system file. Commands run on the member `on`. */
 export type MemberControl = {
   /** Undefined if the node's role has no `join` and `leave`. */

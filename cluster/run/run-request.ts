@@ -54,7 +54,7 @@ export type RunRequest = {
   readonly onProgress: (line: string) => void;
   /** Receives one line for each violation that is detected while the run is in progress. */
   readonly onViolation: (line: string) => void;
-  /** Asked once, when the live check proves an anomaly during the load. Absent: the run continues. */
+  /** Asked when the live check proves an anomaly during the load. Absent: the run continues. */
   readonly shouldStop?: (() => boolean | "undecided") | undefined;
   /** Called when the machine has stalled a node or the clients. */
   readonly onStall?: (() => void) | undefined;

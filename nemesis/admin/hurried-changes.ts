@@ -1,4 +1,5 @@
 import { messageOf } from "porcupine-ts";
+import { BrokenCommand } from "../../cluster/interfaces/members.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { Interpreter, type Routine } from "../actor/interpreter.ts";
 import type { Fault, Instance } from "../fault.ts";
@@ -18,6 +19,7 @@ type Change = {
 
   join?: MemberMove | undefined;
   problem: string | null;
+  broken?: Error;
 };
 
 /** The `membership` fault with `via`. Its heal restores nothing: it completes a join, or learns which removals took effect. */
@@ -41,7 +43,8 @@ export function hurriedChanges(means: Means, operator: Operator): Methods {
     else if (detail["as"] === "removed")
       yield* operator.remove(inside, via, (one, error) => {
         if (error === null) change.accepted.push(one);
-        change.outcomes.push(error ?? `${via} accepted leave ${one}`);
+        if (error instanceof BrokenCommand) change.broken = error;
+        change.outcomes.push(error?.message ?? `${via} accepted leave ${one}`);
       });
     else {
       // The join erases the node's data.
@@ -60,9 +63,11 @@ export function hurriedChanges(means: Means, operator: Operator): Methods {
     try {
       if (join && !join.isRefused && roster.outside.has(node)) {
         yield* join.attempt();
-        if (join.isRefused) operator.doubted.add(node);
-      } else if (roster.isInDoubt && !operator.hasSettled)
-        change.problem = yield* operator.learn(node);
+        // A join that was given up may still take effect.
+        operator.doubted[join.isRefused ? "add" : "delete"](node);
+        if (join.isRefused) roster.doubt(true);
+      }
+      if (roster.isInDoubt && !operator.hasSettled) change.problem = yield* operator.learn(node);
     } catch (error) {
       if (join?.hasBegun) change.problem = `${join}: ${messageOf(error)}`;
       else change.join = undefined;
@@ -71,7 +76,8 @@ export function hurriedChanges(means: Means, operator: Operator): Methods {
 
   return {
     resolve: (...draw) => drawChange(means, operator, ...draw),
-    inject: (_context, instance, done) => interpreter.spawn(inject(instance), done),
+    inject: (_context, instance, done) =>
+      interpreter.spawn(inject(instance), () => done(changeOf(instance.detail).broken ?? null)),
     heal(_context, { targets: [node = ""], detail }, done) {
       const change = changeOf(detail);
       interpreter.spawn(complete(change, node), () =>

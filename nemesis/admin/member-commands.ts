@@ -92,7 +92,7 @@ function undoneChanges(means: Means, operator: Operator): Fault {
       return {
         effective: (isChanged && isVerified) || null,
         ...(forth.length > 0 &&
-          forth.every((one) => one.isRefused) && {
+          forth.every((one) => one.isRefused && one.hasBegun) && {
             excluded: `the system refused ${change.problem}`,
           }),
         leavesTrace: true,

@@ -1,5 +1,5 @@
 import type { Done } from "../../cluster/interfaces/control.ts";
-import type { MemberControl, Move } from "../../cluster/interfaces/members.ts";
+import { BrokenCommand, type MemberControl, type Move } from "../../cluster/interfaces/members.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { StatusProbe } from "../../cluster/interfaces/subject.ts";
 import { majoritySize } from "../../cluster/interfaces/topology.ts";
@@ -21,8 +21,8 @@ export type Means = Omit<FaultContext, "admin"> & {
   readonly acceptsRefusals: boolean;
 };
 
-/** A system that has refused a change for this long means it. */
-const refusalNs = 8e9;
+/** A healthy system that has refused a `leave` for this long means it. */
+const refusalMs = 8000;
 
 /** Runs `members` on these nodes. Returns the lists of this node's role, and one of the errors. */
 export function* listsOf(
@@ -76,12 +76,13 @@ export class MemberMove {
 
   /** Throws the reason why the move is not complete yet. */
   *attempt(): Routine {
-    const [{ members, roster, control }, node] = [this.#means, this.node];
+    const [{ members, roster, control, clock, recoveryMs }, node] = [this.#means, this.node];
     const isJoin = this.#command === "join";
     const stopsOutside = members.planOf(node)?.joinCommand !== undefined;
     if (isJoin && !this.hasBegun && !roster.outside.has(node)) return yield* this.#giveUp("inside");
     const wasDone = yield* this.#isConfirmed();
-    if (!wasDone && this.#means.clock.now() - this.#refusedSinceNs > refusalNs)
+    const limitMs = isJoin ? recoveryMs : refusalMs * (clock.timeoutScale ?? 1);
+    if (!wasDone && clock.now() - this.#refusedSinceNs > limitMs * 1e6)
       return yield* this.#giveUp(isJoin ? "outside" : "inside");
     if (!this.hasBegun) {
       // A list that never names the node would confirm any `leave`, and a member would lose its data.
@@ -90,7 +91,7 @@ export class MemberMove {
         throw new Error("an upgrade or a disk stall holds the node");
       this.hasBegun = true;
       // A leader may accept a node and then lose that entry, and the node would wait for ever.
-      if (this.#via !== undefined) this.#refusedSinceNs = this.#means.clock.now();
+      if (this.#via !== undefined) this.#refusedSinceNs = clock.now();
       members.allowExit(node, true);
       roster.set(node, "changing");
     }
@@ -134,7 +135,8 @@ export class MemberMove {
     const error = yield* resultOf<Error | null>((done) =>
       members.run(this.#command, this.#move, on, done),
     );
-    const isRefusal = error && areHealed(effects()) && acceptsRefusals;
+    const isRefusal =
+      error && !(error instanceof BrokenCommand) && areHealed(effects()) && acceptsRefusals;
     if (this.#command === "leave")
       this.#refusedSinceNs = isRefusal ? Math.min(this.#refusedSinceNs, clock.now()) : Infinity;
     if (error !== null) throw error;

@@ -40,7 +40,7 @@ export class Operator {
   *remove(
     nodes: readonly NodeName[],
     via: NodeName,
-    onEnd: (node: NodeName, error: string | null) => void,
+    onEnd: (node: NodeName, error: Error | null) => void,
   ): Routine {
     const { members, roster, clock, effects } = this.#means;
     // After an earlier removal, the node may already have a majority.
@@ -48,7 +48,7 @@ export class Operator {
     for (const node of nodes) {
       // A list that never names a node would confirm its removal, and a member would lose its data.
       const problem = this.#hasListed ? null : yield* this.learn(node);
-      if (problem !== null) return onEnd(node, problem);
+      if (problem !== null) return onEnd(node, new Error(problem));
       // A command that hangs may succeed after the heal, and so might the next one.
       const isHarmless = wasKnown && this.#runningCount === 0 && this.isCutOff(via, effects());
       if (this.spareCount(via) <= 0 && !isHarmless) return;
@@ -59,7 +59,7 @@ export class Operator {
       members.run("leave", { node, outside: [...roster.outside] }, via, (error) => {
         this.#runningCount -= 1;
         this.#endedNs = clock.now();
-        onEnd(node, error?.message ?? null);
+        onEnd(node, error);
       });
       yield* poll(
         this.#time,

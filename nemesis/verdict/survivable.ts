@@ -26,7 +26,7 @@ export function lastingOf({ retired = [], forgets = [], damaged }: Effect): Effe
 
 /** Whether nothing is left of these faults but lost data and membership changes. */
 export function areHealed(effects: readonly Effect[]): boolean {
-  return effects.every((effect) => effect.joined ?? lastingOf(effect));
+  return effects.every((effect) => effect.joined ?? (!effect.down && lastingOf(effect)));
 }
 
 /** The nodes whose data cannot be relied on any more. */

@@ -1,5 +1,7 @@
 import t from "tap";
 import type { ContainerPlan, MemberPlan } from "../../../cluster/interfaces/container.ts";
+import type { Done } from "../../../cluster/interfaces/control.ts";
+import { BrokenCommand } from "../../../cluster/interfaces/members.ts";
 import type { VersionState } from "../../../cluster/interfaces/versions.ts";
 import { type Behavior, runVirtualSystem } from "../../../cluster/run/testing/virtual-system.ts";
 
@@ -89,6 +91,20 @@ t.test("a change that the system keeps refusing is listed as excluded", async (t
   t.same(environment, []);
   t.match(records[0], { effective: null, excluded: /refused/ });
   t.match(records.at(-1), { fault: "kill", effective: true }, "the search continues");
+});
+
+t.test("a command that the shell cannot find is no refusal", async (t) => {
+  const broken: Behavior["operator"] = (clock) => {
+    const usual = operator(false)(clock);
+    const fail = (...args: unknown[]) => (args[3] as Done)(new BrokenCommand("not found"));
+    return { ...usual, members: { ...usual.members, run: fail } };
+  };
+
+  for (const change of [leave, { ...leave, via: "leader" }])
+    t.match(run([killLeader, change, killLeader], { operator: broken }), {
+      verdict: "vacuous",
+      sentence: "not found",
+    });
 });
 
 t.test("a boot does not pass if none of its changes worked", async (t) => {

@@ -1,7 +1,12 @@
 import { type ContainerPlan, type NodePlace, planOf } from "../../../interfaces/container.ts";
 import type { BootOptions, Control } from "../../../interfaces/control.ts";
 import { containersOf } from "../../../interfaces/deployment.ts";
-import { hasMemberCommands, type MemberControl, type Move } from "../../../interfaces/members.ts";
+import {
+  BrokenCommand,
+  hasMemberCommands,
+  type MemberControl,
+  type Move,
+} from "../../../interfaces/members.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import { hideSecrets } from "../../../interfaces/secrets/secrets.ts";
 import { mapValues } from "../../../interfaces/utilities/callbacks.ts";
@@ -56,7 +61,8 @@ function memberControl(
       withinMs: commandWithinMs,
     });
     const error = commandError({ place: command.place, name, node: on }, end);
-    if (error !== null) throw error;
+    if (error !== null)
+      throw [126, 127].includes(end.code ?? 0) ? new BrokenCommand(error.message) : error;
     return end.said;
   }
 

@@ -147,7 +147,7 @@ function evidenceOf(kind: string, run: ClaimRun): Evidence {
     record.fault === kind && (!isOfEpisode(record, run) || isFailedUpgrade(record));
   // Without `via`, a membership change is repeated after the faults, so they do not explain why none worked.
   if (own.length > 0 && !own.some(isOwn))
-    return own.some(({ effect, detail }) => effect.joined && !detail["via"])
+    return own.some(({ effect, detail, failure }) => effect.joined && (failure ?? !detail["via"]))
       ? { ...evidence, gaps: absence }
       : evidence;
   const windows = run.timeline.windows.filter(({ record }) => isOwn(record));

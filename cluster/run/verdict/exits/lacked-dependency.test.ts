@@ -161,5 +161,12 @@ t.test("a store's node may refuse to start without its peers, but must not crash
   t.ok(excuses(1, "FATAL no quorum"));
   t.ok(excuses(2, "panic: cannot connect to db-1"));
   t.notOk(excuses(2, "panic: the log has a hole"));
+  t.notOk(excuses(101, "thread 'a' panicked at src/connection.rs:3:5:\nindex out of bounds"));
+  t.notOk(excuses(1, 'Exception in thread "main" java.lang.NullPointerException'));
   t.notOk(excuses(134, "kv: a.c:1: send: Assertion `isConnected' failed."));
+  t.ok(excuses(1, "FATAL the log has a hole"));
+
+  run.records.push({ ...down("db-2"), healedAt: 11.1e9, healed: true } as unknown as FaultRecord);
+  t.notOk(excuses(1, "FATAL the log has a hole"), "it had been ready again");
+  t.ok(excuses(1, "FATAL no quorum"));
 });

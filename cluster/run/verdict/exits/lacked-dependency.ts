@@ -24,6 +24,7 @@ const programmingError =
   /^panic|Assertion|NullPointer|(Type|Reference|Range|Index|Key|Attribute)Error/;
 const networkError =
   /dns|look ?up|resolv|resolution|addrinfo|ENOTFOUND|EAI_|gaierror|host|not known|connect|unreachable|unavailable|timed? ?out/i;
+const peerError = new RegExp(`${networkError.source}|quorum|peer|primary`, "i");
 
 /**
  * Whether the node lacked something at the exit or just before, under a fault that allows an outage: all nodes of another role or
@@ -37,11 +38,7 @@ export function lackedDependency(
   const { roles = {}, application } = topology;
   // A service without a health check counts as ready while it still starts.
   const afterHealNs = Math.max(graceNs, application ? recoveryMs * 1e6 : 0);
-  // A store is built to start without its peers, so only a panic about the network can be on purpose.
-  const isBug =
-    !application &&
-    hitBug(exit) &&
-    !(exit.report?.kind === "panic" && networkError.test(exit.reason));
+  const isBug = !application && isOwnBug(exit);
   const own = labelOf(roles, node) ?? "";
   const mayNeed = (role: string, seen: readonly string[] = [own]): boolean => {
     if (application === undefined) return true;
@@ -53,6 +50,10 @@ export function lackedDependency(
   };
   const startedNs =
     starts.findLast((one) => one.node === node && one.atNs <= atNs)?.atNs ?? -Infinity;
+  const restart = records.findLast(({ effect }) => effect.down?.includes(node));
+  const wasReady = restart?.healed === true && Number(restart.healedAt) >= startedNs;
+  // Where faults overlap, most restarts meet one. So a store that was ready again must say what it lacks.
+  const isUnrelated = isBug || (!application && wasReady && !namesCause(exit, peerError));
   return records.some(({ fault, effect, injectedAt, healedAt, healed }) => {
     const { excused, cut = [], degraded = [] } = effect;
     const down = [...(effect.down ?? []), ...(effect.paused ?? [])].filter((one) => one !== node);
@@ -66,7 +67,7 @@ export function lackedDependency(
       return mayLackLookups(exit);
     // Its own kill does not count. Any other fault does, if it overlaps the first seconds after the start.
     const isStarting =
-      !isBug &&
+      !isUnrelated &&
       !effect.down?.includes(node) &&
       Number(injectedAt) < startedNs + graceNs &&
       (!healed || startedNs < Number(healedAt));
@@ -80,11 +81,23 @@ export function lackedDependency(
 }
 
 /** A program may give up with any message. But a panic or a failed assertion must mention the network. */
-function mayLackLookups({ isPanic, message, lastLines = [] }: Partial<ProcessExit>): boolean {
-  if (!isPanic && !programmingError.test(message ?? "")) return true;
+function mayLackLookups(exit: Exit): boolean {
+  const isPlain = !exit.isPanic && !programmingError.test(exit.message ?? "");
+  return isPlain || namesCause(exit, networkError);
+}
+
+/** A store is built to start without its peers, so only a panic about the network can be on purpose. */
+function isOwnBug(exit: Exit): boolean {
+  if (exit.report?.kind !== "panic")
+    return hitBug(exit) || programmingError.test(exit.message ?? "");
+  // The names of files and functions say nothing.
+  return !networkError.test(exit.report.signature.replace(/panicked at \S+| in \S+$/g, ""));
+}
+
+function namesCause({ message, lastLines = [] }: Partial<ProcessExit>, cause: RegExp): boolean {
   // A wrapped error has its cause in other lines, but the names in a stack trace say nothing.
   const causes = lastLines.filter((line) =>
-    /error|warn|no such host|exception|cause|panic|Err\b/i.test(line),
+    /error|warn|fatal|no such host|exception|cause|panic|Err\b/i.test(line),
   );
-  return [message ?? "", ...causes].some((line) => networkError.test(line));
+  return [message ?? "", ...causes].some((line) => cause.test(line));
 }
