@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Usage } from "../drivers/machine-usage.ts";
+import type { Usage } from "../interfaces/utilities/machine-usage.ts";
 import type { RunRequest } from "../run/run-request.ts";
 
 /** How a run tells the campaign about its use of the machine. */

@@ -3,10 +3,10 @@ import type { Campaign } from "../../workloads/reader/load-campaign.ts";
 import { type JobPacer, jobPacer } from "../campaign/job-pacer.ts";
 import { type CampaignRunOptions, driverOf, isBoot } from "../campaign/plan-campaign.ts";
 import { type Capacity, machineCapacity } from "../drivers/machine-capacity.ts";
-import { measureUsage } from "../drivers/machine-usage.ts";
 import type { BootOptions, Driver } from "../interfaces/control.ts";
 import { containersOf, hostedOf } from "../interfaces/deployment.ts";
 import { InputError } from "../interfaces/errors.ts";
+import { measureUsage } from "../interfaces/utilities/machine-usage.ts";
 import type { Registries } from "../run/planning/plan-run.ts";
 import {
   chooseDriver,

@@ -6,8 +6,8 @@ import type { RunWatch } from "../../reports/campaign/files/status-file.ts";
 import { driverTraits } from "../../reports/drivers.ts";
 import { registriesOf } from "../campaign/plan-campaign.ts";
 import { type JobRequest, type JobResult, runJob } from "../campaign/run-job.ts";
-import { startWorker } from "../guests/start-worker.ts";
 import { projectRoot } from "../interfaces/utilities/project.ts";
+import { startWorker } from "../interfaces/utilities/start-worker.ts";
 import type { NamedFile } from "../run/prepare/named-file.ts";
 import type { Calls, ThreadJob } from "./job-thread.ts";
 

@@ -1,5 +1,5 @@
 import { availableParallelism, freemem, release, totalmem } from "node:os";
-import { cpuQuota } from "./machine-usage.ts";
+import { cpuQuota } from "../interfaces/utilities/machine-usage.ts";
 
 /** The cores and memory that the nodes of a run can use. */
 export type Capacity = {

@@ -62,9 +62,12 @@ export function systematicFaults(run: FailingRun): Variation[] {
 
 /** The closest episodes of a search, each with only the first faults of its boot. Its steps keep the events that they wait for. */
 function episodesAlone({ workload }: FailingRun, suspects: readonly Injection[]): Variation[] {
-  const episodes = mappingIn(workload["nemesis"])["episodes"]
-    ? entriesIn(workload).filter(({ optional, until }) => optional || until === "end")
-    : [];
+  const nemesis = mappingIn(workload["nemesis"]);
+  // The episodes of a dense boot are single faults, which the other candidates cover in less time.
+  const episodes =
+    nemesis["episodes"] && !nemesis["overlap"]
+      ? entriesIn(workload).filter(({ optional, until }) => optional || until === "end")
+      : [];
   const closest = new Set(
     suspects.flatMap((one) => episodes.filter(({ situation }) => situation === one.situation)),
   );

@@ -1,6 +1,6 @@
 import { MessageChannel, receiveMessageOnPort, type Worker } from "node:worker_threads";
 import { ClusterError } from "../../interfaces/errors.ts";
-import { startWorker } from "../start-worker.ts";
+import { startWorker } from "../../interfaces/utilities/start-worker.ts";
 import { isForNode } from "./executable.ts";
 import type { Order, Report, ThreadData } from "./orders.ts";
 

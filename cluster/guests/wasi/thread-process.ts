@@ -1,6 +1,6 @@
 import { MessageChannel } from "node:worker_threads";
+import { startWorker } from "../../interfaces/utilities/start-worker.ts";
 import { FileError } from "../data-directory.ts";
-import { startWorker } from "../start-worker.ts";
 import { type End, type Request, receive, send, trimmed } from "./lockstep.ts";
 import type { OpenFiles } from "./open-files.ts";
 import type { Time } from "./process-clock.ts";

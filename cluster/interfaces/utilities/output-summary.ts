@@ -22,7 +22,7 @@ export function outputSummary(output: string): string {
     .map((line) => unlessBinary(line.trim()))
     .filter((line, at, all) => line !== "" && line !== all[at - 1])
     .slice(-linesMax)
-    .map((line) => (line.length > lineCharsMax ? `${line.slice(0, lineCharsMax)}…` : line))
+    .map((line) => clipped(line, lineCharsMax))
     .join(" | ");
 }
 
@@ -41,4 +41,8 @@ function messagesIn(lines: readonly string[]): string[] {
     .slice(lines.findLastIndex((line) => frame.test(line)) + 1)
     .filter((line) => !filler.test(line));
   return [...messages, ...below.filter((_, at) => at === 0 || at === below.length - 1)];
+}
+
+export function clipped(text: string, charsMax: number): string {
+  return text.length > charsMax ? `${text.slice(0, charsMax)}…` : text;
 }

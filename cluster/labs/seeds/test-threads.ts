@@ -1,7 +1,7 @@
 import { once, setMaxListeners } from "node:events";
 import type { Worker } from "node:worker_threads";
-import { startWorker } from "../../guests/start-worker.ts";
 import type { Program } from "../../guests/wasi/wasi-process.ts";
+import { startWorker } from "../../interfaces/utilities/start-worker.ts";
 import type { TestJob, TestRun } from "./run-test.ts";
 
 export type TestThreads = {

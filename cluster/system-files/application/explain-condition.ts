@@ -1,9 +1,11 @@
 // Says why a condition is false. For `body.title === value.title && body.tags.join() === "2"`, that may be the second operand,
 // in which `body.tags` was `[1]`.
+
 import type { AnyNode } from "acorn";
 import type { Mismatch } from "porcupine-ts";
 import type { FalsePart } from "../../interfaces/custom-operations.ts";
 import { isSecretName } from "../../interfaces/secrets/secret-names.ts";
+import { clipped } from "../../interfaces/utilities/output-summary.ts";
 import { plainText } from "../../interfaces/utilities/plain-text.ts";
 import type { Values } from "../clients/http-messages.ts";
 import { childrenOf, expressionsIn, type Template } from "../compile-template.ts";
@@ -97,5 +99,5 @@ function format(value: unknown, code: string): string {
   const masked = (_: string, one: unknown) =>
     typeof one === "string" || typeof one === "bigint" ? plainText(String(one)) : one;
   const text = plainText(JSON.stringify(value, masked) ?? "undefined");
-  return text.length > valueCharsMax ? `${text.slice(0, valueCharsMax)}…` : text;
+  return clipped(text, valueCharsMax);
 }

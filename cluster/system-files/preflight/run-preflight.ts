@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { isReadOnly, isServed } from "porcupine-ts";
-import { truncated } from "../../../reports/wording/describe.ts";
 import { withCustomOperations } from "../../../workloads/clients/generators/custom.ts";
 import type { PreflightStep } from "../../../workloads/model-entry.ts";
 import { type ModelEntry, type ModelName, models } from "../../../workloads/models.ts";
@@ -11,6 +10,7 @@ import type { NodeName } from "../../interfaces/node-env.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
+import { clipped } from "../../interfaces/utilities/output-summary.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
 import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import { operationsOf, type System } from "../system.ts";
@@ -99,7 +99,7 @@ function describeRequest(node: NodeName, call: Invocation, { completion }: Answe
     type,
     error ?? JSON.stringify(value),
   ];
-  return truncated(hideSecrets(`${node}: ${words.filter(Boolean).join(" ")}`), requestCharsMax);
+  return clipped(hideSecrets(`${node}: ${words.filter(Boolean).join(" ")}`), requestCharsMax);
 }
 
 /** A wrong client is wrong everywhere. The store is the suspect only if the script passes on one node, and then fails again on all. */
@@ -295,7 +295,7 @@ async function doStep(
         throw mismatch(system, f, `${call} was rejected with ${error}`, answered);
       }
       if (!isRefused && !mayRetry()) {
-        const expected = `after \`${before}\`, it returned ${truncated(String(JSON.stringify(got)), requestCharsMax)}, expected ${JSON.stringify(step.gives)}`;
+        const expected = `after \`${before}\`, it returned ${clipped(String(JSON.stringify(got)), requestCharsMax)}, expected ${JSON.stringify(step.gives)}`;
         throw mismatch(system, f, expected, answered);
       }
       await sleep(pauseMs, undefined, { signal }).catch(() => undefined);

@@ -31,10 +31,9 @@ const classOfSelfNamed: typeof classByName = {
 
 export function classOfIsolation({ name, cycle }: IsolationAnomaly): AnomalyClass {
   // A node that has not loaded its data yet is another bug than one that lags behind.
-  const isEmpty = cycle.some(
-    ({ kind, before }) => kind === "rw" && [before ?? []].flat().length === 0,
-  );
-  if (name === "G-single-realtime" && cycle.length === 2 && isEmpty) return "empty-read";
+  const isEmpty = (): boolean =>
+    cycle.some(({ kind, before }) => kind === "rw" && [before ?? []].flat().length === 0);
+  if (name === "G-single-realtime" && cycle.length === 2 && isEmpty()) return "empty-read";
   return classByName[name] ?? classOfSelfNamed[name] ?? "unordered";
 }
 

@@ -68,13 +68,9 @@ export const M47: Bug<Rules> = {
 
 /** A leader that is cut off can remove the other voters one by one, until it is a majority by itself (thesis §4.1). */
 export const M52: Bug<Rules> = {
-  breaks:
-    "a leader without a quorum stays in office, and starts one membership change after another",
+  breaks: "a leader starts a membership change before the previous one is committed",
   clientMaySee: "split brain with stale reads and lost writes",
   shownBy: "isolate the leader, and tell it to remove all other nodes",
   guided: "several removals in a row must go to an isolated leader",
-  plant: (rules) => ({
-    ...rules,
-    raft: { ...rules.raft, mayChangeMembers: () => true, hearsQuorum: () => true },
-  }),
+  plant: plantRule("raft", "mayChangeMembers", () => true),
 };

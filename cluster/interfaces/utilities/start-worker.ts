@@ -4,7 +4,7 @@ import { Worker, type WorkerOptions } from "node:worker_threads";
 export function startWorker(name: string, url: string, options: WorkerOptions): Worker {
   // Only a checkout runs from the sources, with the loader of the tests.
   const isSource = url.endsWith(".ts");
-  const loader = new URL("../../.ci/typescript.mjs", import.meta.url);
+  const loader = new URL("../../../.ci/typescript.mjs", import.meta.url);
   const main = new URL(`./${name}.${isSource ? "ts" : "js"}`, url);
   return new Worker(main, {
     ...options,
