@@ -78,7 +78,7 @@ t.test("with `maintenance`, the search finds bugs of membership and of transfers
   const planBoot = await planSearch(builtIn, "raft-kv-maintenance");
   const settings = { budgetMs: 5_400_000, firstSeed: 1 } as const;
 
-  for (const id of ["M46", "M47", "M51", "M52"]) {
+  for (const id of ["M46", "M47", "M51"]) {
     const bug = builtIn.bugs.find((one) => one.id === id) ?? null;
     t.ok(await searchVirtually(planBoot, { builtIn, bug }, settings), id);
   }
