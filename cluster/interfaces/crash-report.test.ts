@@ -29,6 +29,11 @@ const reports: readonly [status: number, log: (n: number) => string, signature: 
     (n) => `crashed by signal: 11\n# Failed assertion: isNew (db.c:${n})${backtrace(n, "dbAdd")}`,
     "Failed assertion: isNew (db.c:N) in dbAdd",
   ],
+  [
+    1,
+    (n) => `ERROR Severe unrecoverable error, from thread : Sync:${n}\nERROR Exiting with code 1`,
+    "unrecoverable error from thread : Sync:N",
+  ],
   [139, segfault, "signal: 11 in freeLink < runLoop"],
   [139, (n) => `leads term ${n}`, "killed by SIGSEGV"],
   [

@@ -3,6 +3,7 @@ import { exitDetail } from "../../../../reports/explanation/anomaly-detail.ts";
 import { explorationIn } from "../../../../reports/explanation/by-checker/trial-view.ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
+import { formatMoment } from "../../../../reports/wording/describe.ts";
 import type { Exit } from "../../../interfaces/exits.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { Load } from "../../run-request.ts";
@@ -49,6 +50,34 @@ export function exitsResult(
   const summary = anomalies.map(({ observed }) => observed).join("; ");
   const stats = Object.keys(lastLines).length === 0 ? {} : { stats: { lastLines } };
   return { checker: "exits", verdict: "invalid", summary, anomalies, ...stats, tookMs: 0 };
+}
+
+/**
+ * A node that exits without a reason while it starts under another fault has either crashed or missed its peers. Only a second
+ * exit of the same kind, at the very next start, shows that it waits for them. Such exits then end with the fault, or are crashes.
+ */
+export function checkUnexplainedStarts({
+  exits,
+  records,
+}: Pick<Load, "exits" | "records">): CheckerResult[] {
+  const unexplained = exits.filter(({ cause }) => cause === "unexplained-start");
+  const isRepeat = (first: Exit, next: Exit): boolean =>
+    first.node === next.node &&
+    first.atNs < next.atNs &&
+    !records.some(
+      ({ effect, injectedAt }) =>
+        effect.down?.includes(next.node) &&
+        first.atNs < Number(injectedAt) &&
+        Number(injectedAt) < next.atNs,
+    );
+  const [exit] =
+    groupBy(unexplained, signatureOfExit).find(
+      (alike) => !alike.some((first) => alike.some((next) => isRepeat(first, next))),
+    ) ?? [];
+  if (exit === undefined) return [];
+  const { node, atNs, reason } = exit;
+  const summary = `${node} exited once while it started under another fault, at ${formatMoment(atNs, 1)}: ${firstLine(reason)}. It may have crashed, because its last error does not say that it lacked a peer. See logs/${node}.log`;
+  return [{ checker: "starts", verdict: "unknown", summary, anomalies: [], tookMs: 0 }];
 }
 
 /** The services whose crashes a baseline accepts or an impossible fault may have caused, if no outage is left unexplained. */

@@ -11,7 +11,12 @@ import { checkPhases, endedInWarmUp } from "./check-phases.ts";
 import { checkRestarts, failedRestarts, isPartOf } from "./failed-restarts.ts";
 import { checkIntegrity, hasTokens } from "./integrity.ts";
 import { namedMoments } from "./named-moments.ts";
-import { acceptedCrashes, exitsResult, signatureOfExit } from "./node-exits.ts";
+import {
+  acceptedCrashes,
+  checkUnexplainedStarts,
+  exitsResult,
+  signatureOfExit,
+} from "./node-exits.ts";
 import { checkPreflight, checkResponses } from "./wrong-responses.ts";
 
 type Run = RunEvidence & CheckedRange;
@@ -71,6 +76,7 @@ const table: readonly Entry[] = [
     const all = exits.filter(({ blame, node }) => blame === "system" && !accepted.includes(node));
     return all.length === 0 ? [] : [exitsResult(all, { isUp: load.ops.length > 0 })];
   }),
+  entry(["isWhole"], ({ load }) => checkUnexplainedStarts(load)),
   entry(["logTails", "isWhole"], async ({ load, logTails }) =>
     failedRestarts(load).length === 0 || load.records.some(staysImpaired)
       ? []

@@ -28,6 +28,8 @@ const everywhere = (blame: string) => ({ ...local(blame), kubernetes: blame });
 const host = { ...local("host"), kubernetes: "nobody" };
 const panic = { status: 2, log: "panic: nil map" };
 const dbDown = { fault: "kill", effect: { down: ["db"], excused: [] }, injectedAt: 0 };
+const cut = [{ from: "api", to: "db" }];
+const cutOff = { fault: "partition", effect: { cut, excused: [] }, injectedAt: 0 };
 const powerLoss = { fault: "power-loss", effect: { down: ["api"] }, injectedAt: 0 };
 
 /** The compiler requires a case for every cause. */
@@ -57,6 +59,9 @@ const cases: Record<ExitCause, readonly [Case, ...Case[]]> = {
     { ...panic, hasLostApi: true, blames: { kubernetes: "nobody" } },
   ],
   "missing-dependency": [{ ...panic, fault: dbDown, blames: everywhere("nobody") }],
+  "unexplained-start": [
+    { log: "fatal: the log has a hole", fault: cutOff, blames: local("nobody") },
+  ],
   crash: [
     { ...panic, blames: everywhere("system") },
     { status: 0, blames: local("system") },
@@ -132,7 +137,9 @@ for (const [cause, examples] of Object.entries(cases)) {
   t.test(cause, async (t) => {
     const folder = t.testdir(Object.fromEntries(examples.map((_, at) => [at, {}])));
     for (const [at, example] of examples.entries()) {
-      const run = { topology, recoveryMs: 0, records: [example.fault ?? []].flat() as never };
+      const records = [example.fault ?? []].flat() as never;
+      const starts = example.fault === cutOff ? [{ node, atNs: 0 }] : [];
+      const run = { topology, recoveryMs: 0, records, starts };
       for (const [name, blame] of Object.entries(example.blames)) {
         const end = drivers[name as keyof typeof drivers];
         const exit = await new Promise<Exit>((done) => end(example, done, join(folder, `${at}`)));

@@ -16,6 +16,7 @@ export type ExitCause =
   | "restart-policy"
   | "deliberate-in-pod"
   | "missing-dependency"
+  | "unexplained-start"
   | "crash";
 
 /** `system` is a finding. `host` ends the run with exit code 69. With `nobody`, the node starts again and the exit is counted. */
@@ -72,8 +73,14 @@ const exitRules: readonly Rule[] = [
   {
     cause: "missing-dependency",
     blame: "nobody",
-    applies: (exit, run) => run && lackedDependency(exit, run),
+    applies: (exit, run) => run && lackedDependency(exit, run) === "yes",
     restartBecause: "a dependency was down",
+  },
+  {
+    cause: "unexplained-start",
+    blame: "nobody",
+    applies: (exit, run) => run && lackedDependency(exit, run) === "maybe",
+    restartBecause: "it may need a peer to start",
   },
 ];
 

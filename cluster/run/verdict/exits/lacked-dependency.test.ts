@@ -1,8 +1,9 @@
 import t from "tap";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { endingOf, type ProcessExit, processExit } from "../../../interfaces/exits.ts";
-import { lackedDependency } from "./lacked-dependency.ts";
+import { lackedDependency as lacked } from "./lacked-dependency.ts";
 
+const lackedDependency = (...args: Parameters<typeof lacked>) => lacked(...args) !== "no";
 const topology = { groups: [], roles: { api: ["api"], db: ["db-1", "db-2"] } };
 const stop = {
   effect: { down: ["db-1", "db-2"], excused: ["db-1"] },
@@ -155,18 +156,21 @@ t.test("a store's node may refuse to start without its peers, but must not crash
     topology,
     recoveryMs: 5000,
   };
-  const excuses = (status: number, log: string): boolean =>
-    lackedDependency(processExit({ node: "db-2", atNs: 12e9, ending: endingOf(status), log }), run);
+  const lacks = (status: number, log: string) =>
+    lacked(processExit({ node: "db-2", atNs: 12e9, ending: endingOf(status), log }), run);
+  const noise = "ERROR cannot connect to peer db-1\n";
 
-  t.ok(excuses(1, "FATAL no quorum"));
-  t.ok(excuses(2, "panic: cannot connect to db-1"));
-  t.notOk(excuses(2, "panic: the log has a hole"));
-  t.notOk(excuses(101, "thread 'a' panicked at src/connection.rs:3:5:\nindex out of bounds"));
-  t.notOk(excuses(1, 'Exception in thread "main" java.lang.NullPointerException'));
-  t.notOk(excuses(134, "kv: a.c:1: send: Assertion `isConnected' failed."));
-  t.ok(excuses(1, "FATAL the log has a hole"));
+  t.equal(lacks(1, "FATAL no quorum"), "yes");
+  t.equal(lacks(2, "panic: cannot connect to db-1"), "yes");
+  t.equal(lacks(1, `${noise}ERROR aborting`), "yes");
+  t.equal(lacks(2, "panic: the log has a hole"), "no");
+  t.equal(lacks(101, "thread 'a' panicked at src/connection.rs:3:5:\nindex out of bounds"), "no");
+  t.equal(lacks(1, 'Exception in thread "main" java.lang.NullPointerException'), "no");
+  t.equal(lacks(134, "kv: a.c:1: send: Assertion `isConnected' failed."), "no");
+  t.equal(lacks(1, `${noise}FATAL the log has a hole`), "maybe");
+  t.equal(lacks(1, ""), "maybe");
 
   run.records.push({ ...down("db-2"), healedAt: 11.1e9, healed: true } as unknown as FaultRecord);
-  t.notOk(excuses(1, "FATAL the log has a hole"), "it had been ready again");
-  t.ok(excuses(1, "FATAL no quorum"));
+  t.equal(lacks(1, `${noise}FATAL the log has a hole`), "no", "it had been ready again");
+  t.equal(lacks(1, "FATAL no quorum"), "yes");
 });

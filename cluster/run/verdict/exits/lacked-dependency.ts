@@ -29,11 +29,13 @@ const peerError = new RegExp(`${networkError.source}|quorum|peer|primary`, "i");
 /**
  * Whether the node lacked something at the exit or just before, under a fault that allows an outage: all nodes of another role or
  * service, DNS, or any node or link while it was starting.
+ *
+ * Where faults overlap, most restarts meet one. So for a store's node that does not say what it lacks, the answer is only `maybe`.
  */
 export function lackedDependency(
   exit: Exit,
   { records, topology, recoveryMs, edges = [], starts = [] }: RunSoFar,
-): boolean {
+): "yes" | "maybe" | "no" {
   const { node, atNs } = exit;
   const { roles = {}, application } = topology;
   // A service without a health check counts as ready while it still starts.
@@ -52,52 +54,64 @@ export function lackedDependency(
     starts.findLast((one) => one.node === node && one.atNs <= atNs)?.atNs ?? -Infinity;
   const restart = records.findLast(({ effect }) => effect.down?.includes(node));
   const wasReady = restart?.healed === true && Number(restart.healedAt) >= startedNs;
-  // Where faults overlap, most restarts meet one. So a store that was ready again must say what it lacks.
-  const isUnrelated = isBug || (!application && wasReady && !namesCause(exit, peerError));
-  return records.some(({ fault, effect, injectedAt, healedAt, healed }) => {
-    const { excused, cut = [], degraded = [] } = effect;
-    const down = [...(effect.down ?? []), ...(effect.paused ?? [])].filter((one) => one !== node);
-    if (excused === undefined || (injectedAt ?? Infinity) > atNs || healed === false) return false;
+  const recent = records.filter(({ effect, injectedAt, healedAt, healed }) => {
+    if (effect.excused === undefined || (injectedAt ?? Infinity) > atNs || healed === false)
+      return false;
     // The next fault may expose a bug. In an application, any exit may be one.
     const isNext = (one: FaultSoFar): boolean =>
       Number(one.injectedAt) > Number(healedAt) && Number(one.injectedAt) <= atNs;
     const isSuspect = (isBug || application) && records.some(isNext);
-    if (healed && (atNs > Number(healedAt) + afterHealNs || isSuspect)) return false;
-    if (traitsOf(fault).failsLookups && effect.impaired?.includes(node))
-      return mayLackLookups(exit);
-    // Its own kill does not count. Any other fault does, if it overlaps the first seconds after the start.
-    const isStarting =
-      !isUnrelated &&
-      !effect.down?.includes(node) &&
-      Number(injectedAt) < startedNs + graceNs &&
-      (!healed || startedNs < Number(healedAt));
-    const isCutOff = [...cut, ...degraded].some(({ from, to }) => from === node || to === node);
-    if (isStarting && (isCutOff || down.some((one) => mayNeed(labelOf(roles, one) ?? ""))))
-      return true;
-    return Object.entries(roles).some(
-      ([role, nodes]) => role !== own && nodes.every((one) => down.includes(one)) && mayNeed(role),
-    );
+    return !(healed && (atNs > Number(healedAt) + afterHealNs || isSuspect));
   });
+  const downBy = ({ effect }: FaultSoFar): string[] =>
+    [...(effect.down ?? []), ...(effect.paused ?? [])].filter((one) => one !== node);
+  const tookDependency = (record: FaultSoFar): boolean =>
+    traitsOf(record.fault).failsLookups && record.effect.impaired?.includes(node)
+      ? mayLackLookups(exit)
+      : Object.entries(roles).some(
+          ([role, nodes]) =>
+            role !== own && nodes.every((one) => downBy(record).includes(one)) && mayNeed(role),
+        );
+  // Its own kill does not count. Any other fault does, if it overlaps the first seconds after the start.
+  const hinderedStart = (record: FaultSoFar): boolean => {
+    const { effect, injectedAt, healedAt, healed } = record;
+    const { down = [], cut = [], degraded = [] } = effect;
+    const overlaps =
+      Number(injectedAt) < startedNs + graceNs && (!healed || startedNs < Number(healedAt));
+    const isCutOff = [...cut, ...degraded].some(({ from, to }) => from === node || to === node);
+    const lacksNode = downBy(record).some((one) => mayNeed(labelOf(roles, one) ?? ""));
+    return overlaps && !down.includes(node) && (isCutOff || lacksNode);
+  };
+  if (recent.some(tookDependency)) return "yes";
+  if (isBug || !recent.some(hinderedStart)) return "no";
+  if (application || peerError.test(lastErrorOf(exit))) return "yes";
+  return wasReady ? "no" : "maybe";
 }
 
 /** A program may give up with any message. But a panic or a failed assertion must mention the network. */
 function mayLackLookups(exit: Exit): boolean {
   const isPlain = !exit.isPanic && !programmingError.test(exit.message ?? "");
-  return isPlain || namesCause(exit, networkError);
+  return isPlain || [exit.message ?? "", ...errorLines(exit)].some((one) => networkError.test(one));
 }
 
 /** A store is built to start without its peers, so only a panic about the network can be on purpose. */
 function isOwnBug(exit: Exit): boolean {
   if (exit.report?.kind !== "panic")
     return hitBug(exit) || programmingError.test(exit.message ?? "");
-  // The names of files and functions say nothing.
-  return !networkError.test(exit.report.signature.replace(/panicked at \S+| in \S+$/g, ""));
+  return !networkError.test(lastErrorOf(exit));
 }
 
-function namesCause({ message, lastLines = [] }: Partial<ProcessExit>, cause: RegExp): boolean {
-  // A wrapped error has its cause in other lines, but the names in a stack trace say nothing.
-  const causes = lastLines.filter((line) =>
+/** A wrapped error has its cause in other lines, but the names in a stack trace say nothing. */
+function errorLines({ lastLines = [] }: Partial<ProcessExit>): string[] {
+  return lastLines.filter((line) =>
     /error|warn|fatal|no such host|exception|cause|panic|Err\b/i.test(line),
   );
-  return [message ?? "", ...causes].some((line) => cause.test(line));
+}
+
+/** Under a partition, every node logs errors about its peers. Only the last error says why it exited. */
+function lastErrorOf(exit: Exit): string {
+  // The names of files and functions say nothing.
+  const reported = exit.report?.signature.replace(/panicked at \S+| in \S+$/g, "");
+  // The very last line often says only that the program gives up.
+  return reported ?? exit.message ?? errorLines(exit).slice(-2).join("\n");
 }
