@@ -58,7 +58,7 @@ t.test("a campaign lists each crash and each plain anomaly of one run", async (t
   const crash = (node: string, signature: string): Anomaly => ({
     kind: "gave-up",
     related: [],
-    observed: `${node} crashed`,
+    observed: `${node} started; it crashed`,
     detail: { kind: "exit", reason: "", isCorrupt: false, signature },
   });
   const classes = ["lost-write", "write-skew", "incompatible-order", "dirty-read"] as const;
@@ -91,5 +91,8 @@ t.test("a campaign lists each crash and each plain anomaly of one run", async (t
     "kv, node crash (exits), a",
     "kv, node crash (exits), b",
   ]);
+  const figures = createFigureReader().figures();
+  const { symptoms } = digestOf({ result: { ...result, bug: null, checks }, figures, turns: {} });
+  t.match(symptoms.at(-1)?.further, /: n2 started, and it crashed$/, "its sentence is one clause");
   t.same(listed("M1"), ["kv, lost write"], "a planted bug is one finding");
 });

@@ -152,7 +152,8 @@ function withFurtherCauses({ checks, bug }: RunResult, symptoms: readonly Sympto
     const isIt = (anomaly: Anomaly): boolean =>
       one.rule === null ? classByChecker(anomaly) === one.class : ruleOf(anomaly) === one.rule;
     const { reason, observed = reason ?? check?.summary } = check?.anomalies.find(isIt) ?? {};
-    const text = `${classNamed(one.class).title}: ${observed}`;
+    // A list of findings shows only the first clause of a sentence.
+    const text = `${classNamed(one.class).title}: ${observed?.replaceAll("; ", ", and ")}`;
     return { ...one, further: printable(text).slice(0, summaryCharactersMax) };
   });
 }
