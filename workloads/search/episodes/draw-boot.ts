@@ -38,8 +38,8 @@ export function drawBoot(
   const load = damages
     ? loadForDamage(shape, base, given)
     : { ...base, ...(isLarge && withLargeValues(shape, base, largeValueBytes)) };
-  // Episodes take twice as long, so they still get a quarter of the time.
-  const isDense = !damages && mayBeDense(shape) && rng.fork("density").chance(6, 7);
+  // Episodes take twice as long, so they still get a third of the time.
+  const isDense = !damages && mayBeDense(shape) && rng.fork("density").chance(4, 5);
   const denseMs = duration === undefined ? Math.min(loadMs, denseLoadMs) : loadMs;
   const dense = isDense ? drawDense(shape, denseMs, rng.fork("dense")) : undefined;
   if (dense !== undefined)

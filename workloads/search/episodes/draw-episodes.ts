@@ -3,6 +3,7 @@ import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { lastingLoads } from "../../../nemesis/plan/nemesis-spec.ts";
 import { Composer, restarts } from "./compose.ts";
+import { mayBeDense } from "./draw-dense.ts";
 import { hasMaintenance, withMaintenance } from "./maintenance.ts";
 import { type Moves, movesOf } from "./moves.ts";
 import { type Plot, plotOf } from "./plot.ts";
@@ -19,7 +20,10 @@ type Strategy = (shape: Shape, moves: Moves, rng: Rng) => Plot | undefined;
 export function drawEpisodes(shape: Shape, loadMs: number, rng: Rng): Plot[] {
   const moves = movesOf(shape);
   const strategies = [fromTable, composed, attack, ...(shape.kubernetes ? [ofPods] : [])];
-  if (hasMaintenance(shape)) strategies.push(withMaintenance);
+  const ofOperator = hasMaintenance(shape) ? [withMaintenance] : [];
+  strategies.push(...ofOperator);
+  // Dense boots have plenty of random faults, but no scripts.
+  if (mayBeDense(shape)) strategies.push(attack, attack, ...ofOperator);
   return Array.from({ length: Math.ceil(loadMs / episodeMsMin) }, (_, at) => {
     const own = rng.fork(`episode-${at}`);
     const draw = () => own.pick(strategies)(shape, moves, own);
