@@ -73,7 +73,7 @@ t.test(
       t.rejects(read(t, `workloads: [default]\nsystems: [store.yaml]\n${text}`), { message });
 
     await refused("images: [a]", /at least two different images, got a list of 1/);
-    await refused("images: [a, a]", /at least two different images, got a list of 2/);
+    await refused("images: [a, a]", /"a" is listed twice/);
     await refused(
       "images: [a, [b, c]]",
       /images\[1\]: expected the name of an image, .*got a list/,

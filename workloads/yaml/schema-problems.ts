@@ -2,12 +2,20 @@ import type { ErrorObject } from "ajv";
 import { type Diagnostic, didYouMean, expectedGot, type Path, unexpected } from "./diagnostic.ts";
 import type { Schema } from "./schema.ts";
 import { schemaErrors } from "./schema-errors.ts";
+import { colonAdvice, isMapping, listIn } from "./yaml-source.ts";
 
 /** Lists every schema violation of a value as a readable message. */
 export function findSchemaProblems(value: unknown, schema: Schema): Diagnostic[] {
-  return withoutBranches(schemaErrors(value, schema))
+  return withoutBranches(schemaErrors(value, schema).map(atRepetition))
     .filter(({ keyword, params }) => keyword !== "if" && !isMissingTag(keyword, params))
     .map((error) => describeError(error, parsePointer(error.instancePath)));
+}
+
+/** Moves the error for a repeated entry from the list to that entry, where it also survives `withoutBranches`. */
+function atRepetition(error: ErrorObject): ErrorObject {
+  if (error.keyword !== "uniqueItems") return error;
+  const at = Math.max(error.params["i"], error.params["j"]);
+  return { ...error, instancePath: `${error.instancePath}/${at}`, data: listIn(error.data)[at] };
 }
 
 /** The `required` error already reports this. */
@@ -56,11 +64,18 @@ function describeError(error: ErrorObject, path: Path): Diagnostic {
       const names = branchNames(parent, tag);
       return unexpected([...path, tag], `one of ${names.join(", ")}`, params["tagValue"], names);
     }
+    case "uniqueItems": {
+      const entry = JSON.stringify(error.data);
+      return { path, message: `${formatPath(path)}: ${entry} is listed twice; remove one` };
+    }
     default: {
       const names = ((parent["enum"] ?? []) as unknown[]).map(String);
       const message = expectedGot(expectation(parent), error.data);
       const where = path.length === 0 ? "" : `${formatPath(path)}: `;
-      return { path, message: where + message + didYouMean(error.data, names) };
+      // In a list, text with a colon is valid YAML for a mapping.
+      const isEntry = typeof path.at(-1) === "number" && parent["type"] === "string";
+      const advice = isEntry && isMapping(error.data) ? `; ${colonAdvice}` : "";
+      return { path, message: where + message + advice + didYouMean(error.data, names) };
     }
   }
 }

@@ -137,9 +137,15 @@ function isEmptyScalar(node: unknown): boolean {
   return isScalar(node) && node.value === null && (node.source ?? "") === "";
 }
 
-/** Replaces the parser's messages that refer to its API. */
+export const colonAdvice = "if a colon is part of the text, put the text in quotes";
+
+/** Replaces the parser's messages that refer to its API or to YAML's grammar. */
 function parserMessage(code: ErrorCode, text: string, offset: number): string | null {
   if (code === "MULTIPLE_DOCS") return "expected one document in the file, got another after ---";
+  const isNested = code === "BLOCK_AS_IMPLICIT_KEY" || code === "BLOCK_IN_FLOW";
+  // Wrong indentation has the same code, but its colon is on a later line.
+  if (isNested && /^.*:(\s|$)/.test(text.slice(offset)))
+    return `expected one value, got another key and colon; ${colonAdvice}`;
   if (code !== "DUPLICATE_KEY") return null;
   const key = /^[^\s:,{}]+/.exec(text.slice(offset))?.[0] ?? "";
   return `${key}: duplicate key; a mapping can have each key only once`;
