@@ -229,7 +229,7 @@ function faultsOf(comparison: Comparison, run: Run, results: readonly TrialResul
       return armed.has(name) && !hasFired ? "the fault never fired" : whyUntried(pair, run);
     if (own.some(shows)) return whyBypassed(run) ?? whyUnread(comparison, run);
     return effect.length === 0
-      ? `no read shows a lasting effect of ${operation}. Add one to \`explore.reads\``
+      ? `no read shows a lasting effect of ${operation}. ${adviceOnReads(comparison)}`
       : `${operation} returned no result, and every read of its object needs one. Add a list to \`explore.reads\` that does not use that result`;
   }
 
@@ -240,11 +240,15 @@ function faultsOf(comparison: Comparison, run: Run, results: readonly TrialResul
   });
 }
 
-function whyBlind(
-  { pair, learned, passed }: Comparison,
-  effects: Effects,
-  run: Run,
-): string | undefined {
+/** The read that would show the effect may exist already, and be too large or fail. */
+function adviceOnReads({ learned }: Comparison): string {
+  const reads = usualControls(learned).flatMap(({ reads }) => Object.entries(reads));
+  const [read, seen] = reads.find(([, one]) => one.problem) ?? [];
+  return seen ? `The read ${read} was left out: ${seen.problem}` : "Add one to `explore.reads`";
+}
+
+function whyBlind(comparison: Comparison, effects: Effects, run: Run): string | undefined {
+  const { pair, learned, passed } = comparison;
   const isIgnored = run.exploration.ignoredIn(pair);
   // A deletion leaves no field behind, and hides those of the other call.
   const isGone = (read: string) =>
@@ -258,10 +262,10 @@ function whyBlind(
   const unseen = writesOf(pair).find((f) => !effects.get(f)?.some(shows));
   if (unseen !== undefined)
     return effects.has(unseen)
-      ? `no read shows a lasting effect of ${unseen} in a field that is compared. Add one to \`explore.reads\``
+      ? `no read shows a lasting effect of ${unseen} in a field that is compared. ${adviceOnReads(comparison)}`
       : `${unseen} was not tried on its own`;
   if (!run.exploration.showsWork(pair))
-    return `no read shows a result of the work of ${pair.step}. Add one to \`explore.reads\``;
+    return `no read shows a result of the work of ${pair.step}. ${adviceOnReads(comparison)}`;
   const isTelling = ({ responseTo, body }: Observation) =>
     responseTo && placeholdersIn(JSON.stringify(body ?? null)).length > 0;
   const areReads = pair.scenario === "apart" && writesOf(pair).length === 0;
