@@ -112,7 +112,7 @@ function occurrencesOf(runs: readonly CampaignRun[]): Occurrence[] {
     const cell = cellName(run);
     const { seed, runDir } = run;
     const sentence = (symptoms[0].further ?? run.sentence).slice(0, sentenceCharactersMax);
-    const key = JSON.stringify([cell, symptoms]);
+    const key = JSON.stringify([cell, symptoms.map(({ sentence: _, ...one }) => one)]);
     const access = run.digest?.access;
     const hasImage = run.digest?.provenance["system"] !== undefined;
     const first = { cell, symptoms, seed, runDir, sentence, version: testedVersion(run) };

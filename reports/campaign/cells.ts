@@ -72,6 +72,17 @@ export function namesIn({ subject, bug }: Tested, symptoms: readonly Symptom[]):
   return nameFinding(subjectName({ subject, bug }), symptoms);
 }
 
+/** `sentence` is undefined if that of the run describes the finding. */
+type DescribedFinding = { name: string; class: AnomalyClass | null; sentence: string | undefined };
+
+/** Like `namesIn`, with what each finding's own symptom showed. */
+export function describeFindings(cell: Tested, symptoms: readonly Symptom[]): DescribedFinding[] {
+  return namesIn(cell, symptoms).map((name) => {
+    const own = symptoms.find((one) => namesIn(cell, [one])[0] === name);
+    return { name, class: own?.class ?? null, sentence: own?.further ?? own?.sentence };
+  });
+}
+
 export function countOutcomes(runs: readonly CampaignRun[]): OutcomeCounts {
   const counts: Partial<Record<Outcome, number>> = {};
   for (const run of runs) {

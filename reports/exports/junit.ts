@@ -48,7 +48,8 @@ function properties({ properties: entries }: Case): string {
   return `<properties>${elements.join("")}</properties>`;
 }
 
-function finding({ outcome, isKnown, isTolerated, anomaly, message, report }: Case): string {
+function finding(one: Case): string {
+  const { outcome, isKnown, isTolerated, anomaly, message, report, others = [] } = one;
   if (outcome === "valid") return "";
   if (isKnown) return `<skipped${attributes({ message: `known: ${message}` })}/>`;
   if (isTolerated) return `<skipped${attributes({ message: `vacuous: ${message}` })}/>`;
@@ -56,7 +57,8 @@ function finding({ outcome, isKnown, isTolerated, anomaly, message, report }: Ca
   const element = outcome === "invalid" ? "failure" : "error";
   const where = report === null ? "" : `\nreport: ${report}`;
   const opening = attributes({ message, type: anomaly ?? outcome });
-  return `<${element}${opening}>${escapeXml(withAnomalyName(anomaly, message) + where)}</${element}>`;
+  const text = [withAnomalyName(anomaly, message), ...others].join("\n");
+  return `<${element}${opening}>${escapeXml(text + where)}</${element}>`;
 }
 
 function nothingRan(suite: string): string {

@@ -1,16 +1,24 @@
-import type { CampaignResult, CampaignRun, CanaryResult, Outcome } from "../campaign/campaign.ts";
+import type {
+  CampaignResult,
+  CampaignRun,
+  CanaryResult,
+  Notes,
+  Outcome,
+} from "../campaign/campaign.ts";
 import { isCaught, outcomeOf, vacuousRuns } from "../campaign/campaign.ts";
 import { canaryInWords } from "../campaign/canary-in-words.ts";
 import {
   anomalyClassOf,
   cellName,
+  describeFindings,
   findingsIn,
   runInWords,
   subjectName,
 } from "../campaign/cells.ts";
 import { incompleteInWords, undecidedCheck } from "../campaign/evidence-gaps.ts";
 import { type ClaimDigest, claimDigest } from "../campaign/files/claim-digest.ts";
-import { isKnownRun } from "../campaign/findings/notes.ts";
+import { independentSymptoms } from "../campaign/findings/name-finding.ts";
+import { isKnown, isKnownRun } from "../campaign/findings/notes.ts";
 import { claimsOf } from "../claims/claims-of.ts";
 import type { AnomalyClass } from "../explanation/anomaly-classes.ts";
 import { explorationIn } from "../explanation/by-checker/trial-view.ts";
@@ -36,8 +44,10 @@ export type Case = {
   /** Names a campaign's run for people. `group` and `name` identify it in test histories, so they must not change. */
   readonly title?: string;
   readonly outcome: Outcome;
-  /** The main finding of a campaign's run. Absent if nothing was found. */
+  /** The first finding of a campaign's run that is not in the baseline, or else its main one. Absent if nothing was found. */
   readonly finding?: string;
+  /** The sentences of the run's other findings that are not in the baseline. */
+  readonly others?: readonly string[];
   /** The finding is in the baseline, so it does not cause a failure. */
   readonly isKnown?: boolean;
   /** The run was vacuous, and the campaign allows that many vacuous runs. */
@@ -113,14 +123,25 @@ export function suiteOfCampaign(campaign: CampaignResult): Suite {
     ...casesOfIncomplete(campaign),
     ...canaries.map((canary) => caseOfCanary(name, canary)),
     ...runs.map((run) => {
-      const [finding] = findingsIn(run);
-      const isKnown = isKnownRun(run, baseline) && !undecidedCheck(run);
-      const found = finding === undefined ? {} : { finding, isKnown };
       const vacuous = outcomeOf(run) === "vacuous" ? { isTolerated } : {};
-      return { ...caseOf(name, run, isMixed), ...found, ...vacuous };
+      return { ...caseOf(name, run, isMixed), ...findingOf(run, baseline), ...vacuous };
     }),
   ];
   return { name, startedAt, durationMs, cases };
+}
+
+/** A failed case must describe what made it fail, and not a known finding of the same run. */
+function findingOf(run: CampaignRun, baseline: Notes | undefined): Partial<Case> {
+  const [main] = findingsIn(run);
+  if (main === undefined) return {};
+  const all = describeFindings(cellName(run), independentSymptoms(run.digest?.symptoms ?? []));
+  const [first, ...rest] = all.filter(({ name }) => !isKnown(name, baseline));
+  return {
+    finding: first?.name ?? main,
+    isKnown: isKnownRun(run, baseline) && !undecidedCheck(run),
+    ...(first?.sentence && { message: first.sentence, anomaly: first.class }),
+    others: rest.flatMap(({ sentence }) => sentence ?? []),
+  };
 }
 
 /** Without this case, a campaign that lacks runs would look green in CI. */

@@ -165,9 +165,10 @@ function findingRows({ result, earlier }: EndedCampaign, place: CampaignPlace): 
   return known === 0 ? rows : [...rows, { label: "Baseline", text }];
 }
 
-function exampleOf({ name, last }: CampaignFinding, invalid: readonly CampaignRun[]) {
-  const sentence = last.run.symptoms[0]?.further;
-  if (sentence === undefined) return invalid.find((run) => mayBe(findingsIn(run)[0] ?? "", name));
+function exampleOf({ name, last, runsNow }: CampaignFinding, invalid: readonly CampaignRun[]) {
+  const { symptoms, sentence } = last.run;
+  if (runsNow > 0 && !symptoms.some((one) => (one.further ?? one.sentence) === sentence))
+    return invalid.find((run) => mayBe(findingsIn(run)[0] ?? "", name));
   const run = invalid.find(({ runDir }) => runDir === last.run.runDir);
   return run && { ...run, sentence };
 }
@@ -211,11 +212,13 @@ function findingsJson(
   written: (file: string) => string | null,
 ): object[] {
   const all = campaignFindings(result, earlier);
+  const lists = listFindings(result, earlier);
+  const listed = [...lists.new, ...lists.known];
   return suite.cases.flatMap((one) => {
     const { group, name, outcome, message, properties, report } = one;
     if (outcome !== "invalid") return [];
     const { finding: own = "", isKnown: isInBaseline = false } = one;
-    const finding = all.find((other) => other.runsNow > 0 && mayBe(own, other.name));
+    const finding = [...listed, ...all].find((other) => mayBe(own, other.name));
     const page = report === null ? null : written(report);
     const main = {
       run: `${group}, ${name}`,
@@ -226,9 +229,9 @@ function findingsJson(
       repeat: properties["repeat"],
       report: page,
     };
-    const others = all.flatMap(({ name: finding, state, runsNow, last: { run } }) => {
-      const sentence = run.symptoms[0]?.further;
-      if (!sentence || runsNow === 0 || run.runDir !== properties["runDir"]) return [];
+    const others = listed.flatMap(({ name: finding, state, last: { run } }) => {
+      const { sentence, runDir } = run;
+      if (finding === main.finding || runDir !== properties["runDir"]) return [];
       return { ...main, finding, state, sentence, isInBaseline: isKnown(finding, result.baseline) };
     });
     return [main, ...others];

@@ -1,9 +1,13 @@
 import type { Anomaly } from "porcupine-ts";
 import t from "tap";
+import { campaignMessage } from "../../exports/campaign-message.ts";
+import { formatJUnit } from "../../exports/junit.ts";
+import { suiteOfCampaign } from "../../exports/suite.ts";
 import type { CheckerResult } from "../../result.ts";
 import { syntheticCampaign } from "../../testing/synthetic-campaign.ts";
 import { syntheticRun } from "../../testing/synthetic-run.ts";
 import type { CampaignRun } from "../campaign.ts";
+import { summaryOf } from "../campaign-summary.ts";
 import { findingsIn } from "../cells.ts";
 import { listFindings } from "../findings/list-findings.ts";
 import { mayBe } from "../findings/name-finding.ts";
@@ -95,4 +99,41 @@ t.test("a campaign lists each crash and each plain anomaly of one run", async (t
   const { symptoms } = digestOf({ result: { ...result, bug: null, checks }, figures, turns: {} });
   t.match(symptoms.at(-1)?.further, /: n2 started, and it crashed$/, "its sentence is one clause");
   t.same(listed("M1"), ["kv, lost write"], "a planted bug is one finding");
+});
+
+t.test("notifications and JUnit describe each finding outside the baseline", async (t) => {
+  const failing = (node: string): CampaignRun =>
+    runWith("a", {
+      verdict: "invalid",
+      anomalies: ["old", "sum", "order"].map((message) => ({
+        kind: "failed-assertion",
+        related: [],
+        observed: `${node} failed ${message}`,
+        detail: { kind: "assertion", message },
+      })),
+    });
+  const baseline = { 'a, failed assertion, "old"': "ticket 1" };
+  const night = { ...campaign, baseline, runs: [failing("n1"), failing("n2")] };
+  t.same(
+    campaignMessage(night, []).findings.map(({ sentence }) => sentence),
+    ["Failed assertion: n1 failed sum", "Failed assertion: n1 failed order"],
+  );
+  t.match(formatJUnit(suiteOfCampaign(night)), /message="[^"]*n2 failed sum".*\n.*n2 failed order/);
+  t.equal(summaryOf(night, "").sightings.length, 1, "sentences do not split alike runs");
+});
+
+t.test("the finding that names a run does not borrow the sentence of a worse one", async (t) => {
+  const run = runWith("a", {
+    checker: "transactions",
+    verdict: "invalid",
+    class: "write-skew",
+    anomalies: (["write-skew", "lost-write"] as const).map((own) => {
+      const kind = own === "lost-write" ? own : "custom";
+      return { kind, class: own, related: [], operation: 1, observed: `a ${own}` };
+    }),
+  });
+  t.same(
+    listFindings({ ...campaign, runs: [run] }, []).new.map(({ last }) => last.run.sentence),
+    ["Write skew: a write-skew", "Lost write: a lost-write"],
+  );
 });

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { Anomaly, Verdict } from "porcupine-ts";
 import { type AnomalyClass, classNamed } from "../../explanation/anomaly-classes.ts";
 import { classByChecker } from "../../explanation/by-checker/explain-by-checker.ts";
-import { trialStats } from "../../explanation/by-checker/trial-view.ts";
+import { isOfTrials, trialStats } from "../../explanation/by-checker/trial-view.ts";
 import { classOf, leadingAnomaly, worstClass } from "../../explanation/classify.ts";
 import { invariantOf } from "../../explanation/raft/broken-invariant.ts";
 import { namingCheck, worstAnomaly, worstCheck } from "../../explanation/ranking.ts";
@@ -12,7 +12,12 @@ import { checkName, phaseOf } from "../../wording/check-name.ts";
 import { printable } from "../../wording/describe.ts";
 import { type CoverageCount, coverageOf, type RoleTurns } from "../coverage.ts";
 import type { EventCoverage } from "../event-coverage.ts";
-import { hasOwnCause, type Symptom, withoutAnomaly } from "../findings/name-finding.ts";
+import {
+  hasOwnCause,
+  leadingSymptom,
+  type Symptom,
+  withoutAnomaly,
+} from "../findings/name-finding.ts";
 import type { HistoryFigures } from "../history-figures.ts";
 
 /** The summary of a run that multi-run pages use without reading its folder. */
@@ -143,18 +148,28 @@ function ruleOf({ detail }: Anomaly): string | undefined {
 
 /** One bug must hide no other, so a symptom that may have a cause of its own counts as if another run had found it. */
 function withFurtherCauses({ checks, bug }: RunResult, symptoms: readonly Symptom[]): Symptom[] {
-  return symptoms.map((one) => {
-    // A planted bug is one cause.
-    if (bug !== null || !hasOwnCause(one, symptoms)) return one;
+  // A planted bug is one cause.
+  const isFurther = (one: Symptom): boolean => bug === null && hasOwnCause(one, symptoms);
+  const evidenceOf = (one: Symptom) => {
     const check = checks.find(
       ({ checker, verdict }) => checker === one.checker && verdict === "invalid",
     );
     const isIt = (anomaly: Anomaly): boolean =>
       one.rule === null ? classByChecker(anomaly) === one.class : ruleOf(anomaly) === one.rule;
-    const { reason, observed = reason ?? check?.summary } = check?.anomalies.find(isIt) ?? {};
+    return { check, anomaly: check?.anomalies.find(isIt) };
+  };
+  // The run's sentence describes its worst anomaly, which may be a further cause.
+  const worst = worstAnomaly(worstCheck(checks) ?? { anomalies: [] });
+  const isTaken = symptoms.some((one) => isFurther(one) && evidenceOf(one).anomaly === worst);
+  const described = isTaken ? undefined : leadingSymptom(symptoms);
+  return symptoms.map((one) => {
+    if (one === described || isOfTrials(one)) return one;
+    const { check, anomaly } = evidenceOf(one);
+    const { reason, observed = reason ?? check?.summary } = anomaly ?? {};
     // A list of findings shows only the first clause of a sentence.
     const text = `${classNamed(one.class).title}: ${observed?.replaceAll("; ", ", and ")}`;
-    return { ...one, further: printable(text).slice(0, summaryCharactersMax) };
+    const sentence = printable(text).slice(0, summaryCharactersMax);
+    return { ...one, ...(isFurther(one) ? { further: sentence } : { sentence }) };
   });
 }
 

@@ -111,7 +111,7 @@ function isAssertionDigest(value: unknown): value is AssertionDigest {
 /** Files from the first version call symptoms signatures, and may have only the checker's own `kind`. */
 function parseSymptom(value: unknown): Symptom | null {
   if (!isRecord(value)) return null;
-  const { checker, kind, rule, further } = value;
+  const { checker, kind, rule, further, sentence } = value;
   const name = value["class"] ?? kind;
   if (!isText(checker) || !isText(name)) return null;
   const known = isAnomalyClass(name)
@@ -123,5 +123,6 @@ function parseSymptom(value: unknown): Symptom | null {
     class: known,
     rule: isText(rule) ? rule : null,
     ...(isText(further) && { further }),
+    ...(isText(sentence) && { sentence }),
   };
 }

@@ -1,7 +1,7 @@
 import type { AnomalyClass } from "../../explanation/anomaly-classes.ts";
 import { groupBy } from "../../group-by.ts";
 import { type CampaignSummary, cleanRuns, type Occurrence } from "../campaign-summary.ts";
-import { cellKey, namesIn } from "../cells.ts";
+import { cellKey, describeFindings, namesIn } from "../cells.ts";
 import { wilsonInterval } from "../scorecard.ts";
 import { chanceOfAbsence } from "./chance-of-absence.ts";
 import { findingId, leadingSymptom, mayBe, namesById } from "./name-finding.ts";
@@ -195,10 +195,15 @@ function seenIn(
 ): Map<string, [Appearance, ...Appearance[]]> {
   const seen = new Map<string, [Appearance, ...Appearance[]]>();
   for (const sighting of sightings) {
-    const names = namesIn(sighting.cell, sighting.symptoms);
-    const [own, ...others] = new Set(names.map((name) => fullNames.get(findingId(name)) ?? name));
+    const found = describeFindings(sighting.cell, sighting.symptoms);
+    const names = found.map(({ name }) => fullNames.get(findingId(name)) ?? name);
+    const [own, ...others] = new Set(names);
     for (const name of own === undefined ? [] : [own, ...others]) {
-      const appearance: Appearance = { sighting, others: name === own ? others : null };
+      const { sentence = sighting.sentence } = found[names.indexOf(name)] ?? {};
+      const appearance: Appearance = {
+        sighting: { ...sighting, sentence },
+        others: name === own ? others : null,
+      };
       const before = seen.get(name);
       if (before === undefined) seen.set(name, [appearance]);
       else before.push(appearance);

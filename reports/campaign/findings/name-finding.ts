@@ -12,6 +12,8 @@ export type Symptom = {
   readonly rule: string | null;
   /** Describes a further cause that the run found. The summary of the run has only the worst. */
   readonly further?: string;
+  /** Describes another symptom that the summary of the run may lack. Unlike `further`, it does not make it a cause of its own. */
+  readonly sentence?: string;
 };
 
 /** The symptom of a check that failed without an anomaly, which means that the cluster never came up. */
