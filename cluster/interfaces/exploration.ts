@@ -84,3 +84,9 @@ export function trialNeeds(trials: ExploreSpec | null | undefined): ("named-call
 export function locatesCalls(trials: ExploreSpec | null | undefined): boolean {
   return trialNeeds(trials).length > 0 && !trials?.saved;
 }
+
+/** Only `explore` refuses such a name, because other runs work with it. */
+export function whyNotReplayable(f: string): string | undefined {
+  if (!/[,@]/.test(f)) return undefined;
+  return `\`explore --only\` and saved tests separate names with "," and "@", so rename ${f}`;
+}

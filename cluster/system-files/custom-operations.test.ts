@@ -137,6 +137,8 @@ t.test("a mistake is reported at its line and column", async (t) => {
     [`${program}  a: { final: true, readOnly: false }`, /:6:31: readOnly: expected true/],
     [`${program}  a: { weight: 0 }`, /:5:1: operations: expected at least one/],
     [`${program}  status: { readOnly: true }`, /:6:3: operations: Whitewater uses the name/],
+    [`${program}  a,b: { readOnly: false }\nexplore: {}`, /:6:3: .*rename a,b/],
+    [`${program}  a@b: { readOnly: false }\nexplore: {}`, /:6:3: .*rename a@b/],
     [`${program}  - read`, /:1:1: missing key model/],
     [`${withModel}  reed:`, /:7:3: .*got reed; did you mean read/],
     [`${withModel}  compact:`, /:7:3: .*write compact: { readOnly: true }/],

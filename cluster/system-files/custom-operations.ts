@@ -13,6 +13,7 @@ import {
 } from "../../workloads/yaml/schema.ts";
 import { isMapping } from "../../workloads/yaml/yaml-source.ts";
 import type { CustomArgument, CustomOperations } from "../interfaces/custom-operations.ts";
+import { whyNotReplayable } from "../interfaces/exploration.ts";
 import { mapValues } from "../interfaces/utilities/callbacks.ts";
 import type { OperationConfig, ReadConfig, SystemConfig } from "./system-config.ts";
 
@@ -175,6 +176,8 @@ export function* checkOperationNames(written: SystemConfig): Generator<Diagnosti
       const message = `operations: Whitewater uses the name ${f} itself. Choose another name`;
       yield { path, message, at: "key" };
     }
+    const problem = written.explore && whyNotReplayable(f);
+    if (problem) yield { path, message: `operations: ${problem}`, at: "key" };
   }
 }
 

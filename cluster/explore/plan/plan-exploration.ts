@@ -7,7 +7,7 @@ import type { Workload } from "../../../workloads/workload.ts";
 import { didYouMean } from "../../../workloads/yaml/diagnostic.ts";
 import { type Mapping, mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { type ExploreSpec, trialNeeds } from "../../interfaces/exploration.ts";
+import { type ExploreSpec, trialNeeds, whyNotReplayable } from "../../interfaces/exploration.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import { pairsOf } from "./pairs.ts";
@@ -42,6 +42,8 @@ export function whyNotExplorable(subject: Subject): string | undefined {
   const [pair] = pairsIn(subject);
   if (explorable === undefined || pair === undefined)
     return "it has no custom writes. Add `journeys` or `operations` to a system file, or test it with `whitewater run`";
+  const misnamed = [...subject.customOperations.keys()].map(whyNotReplayable).find(Boolean);
+  if (misnamed) return misnamed;
   const sources = [
     explorable.reads,
     explorable.commands,
