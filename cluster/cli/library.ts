@@ -176,7 +176,7 @@ export async function runTests(
 ): Promise<TestsOutcome> {
   const watcher = watcherOf(signal, onProgress);
   return withVariables(env, () =>
-    runSavedTests([paths].flat(), { driver: "auto", ...options }, async (system, flags) =>
+    runSavedTests([paths].flat(), { driver: "auto", ...options, signal }, async (system, flags) =>
       executeSingleRun(await prepareSingleRun(system, flags, watcher), flags),
     ),
   );

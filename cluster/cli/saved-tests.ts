@@ -2,10 +2,11 @@
 import { join } from "node:path";
 import { mergeVerdicts } from "porcupine-ts";
 import type { RunResult } from "../../reports/result.ts";
+import { durationIn } from "../../workloads/yaml/units.ts";
 import { pairNameOf } from "../explore/plan/pairs.ts";
 import { bootsOf, readTests, type SavedTest, testsFolder } from "../explore/saved/test-files.ts";
-import { verdictOf } from "../explore/saved/test-verdicts.ts";
-import { ClusterError, InputError } from "../interfaces/errors.ts";
+import { type TestVerdict, verdictOf } from "../explore/saved/test-verdicts.ts";
+import { InputError } from "../interfaces/errors.ts";
 import type { RunOutcome, TestOutcome, TestsOutcome } from "../interfaces/run-outcome.ts";
 import { hideSecrets } from "../interfaces/secrets/secrets.ts";
 import { readTrials } from "./read-notes.ts";
@@ -14,6 +15,7 @@ import type { RunFlags } from "./single-run.ts";
 export type TestFlags = Omit<RunFlags, "duration" | "trials" | "baselineFile"> & {
   readonly budget?: string | undefined;
   readonly baseline?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
 };
 
 type Explore = (
@@ -21,14 +23,15 @@ type Explore = (
   flags: RunFlags,
 ) => Promise<{ readonly result: RunResult; readonly outcome: RunOutcome }>;
 
-/** Runs the tests of each system file in one exploration. */
+/** Runs the tests in as few explorations as possible. After an interruption, it returns the results so far, if there are any. */
 export async function runSavedTests(
   paths: readonly string[],
-  { budget: duration, baseline, out, ...flags }: TestFlags,
+  { budget, baseline, out, signal, ...flags }: TestFlags,
   explore: Explore,
 ): Promise<TestsOutcome> {
   const boots = bootsOf(readTests(paths.length > 0 ? paths : [testsFolder]));
   const [tests, runs] = [[] as TestOutcome[], [] as RunOutcome[]];
+  const leftMs = new Map<string, number>();
   for (const [at, own] of boots.entries()) {
     const [{ system, variant, seed }] = own;
     const trials = {
@@ -37,20 +40,32 @@ export async function runSavedTests(
       fields: fieldsOf(own),
     };
     const folder = out !== undefined && { out: boots[1] ? join(out, String(at + 1)) : out };
+    const [left, startMs] = [leftMs.get(system), performance.now()];
+    const duration = left === undefined ? budget : `${Math.ceil(left)}ms`;
     const settings = { ...flags, ...folder, ...(variant && { variant }), seed, duration, trials };
-    const { result, outcome } = await explore(system, {
-      ...settings,
-      baselineFile: baseline,
-    }).catch((error) => Promise.reject(withTestFile(error, own)));
-    runs.push(outcome);
+    const isOver = (signal?.aborted && at > 0) || (left !== undefined && left <= 0);
+    const run = isOver
+      ? undefined
+      : await explore(system, { ...settings, baselineFile: baseline }).catch((error) =>
+          signal?.aborted && at > 0 ? undefined : Promise.reject(withTestFile(error, own)),
+        );
+    const hadMs = left ?? durationIn(budget);
+    // The boots count too, because hundreds of tests may each need one.
+    if (typeof hadMs === "number") leftMs.set(system, hadMs - (performance.now() - startMs));
+    if (run) runs.push(run.outcome);
+    const report = run?.outcome.report ?? null;
     for (const { name, file, only } of own) {
-      const { verdict, summary } = verdictOf(only, result);
-      tests.push({ name, file, verdict, summary: hideSecrets(summary), report: outcome.report });
+      const { verdict, summary } = run ? verdictOf(only, run.result) : unstarted(signal);
+      tests.push({ name, file, verdict, summary: hideSecrets(summary), report });
     }
-    if (result.interrupted && boots[at + 1])
-      throw new ClusterError("E_INTERRUPTED", "interrupted before the last test");
   }
   return { verdict: mergeVerdicts([...tests, ...runs].map(({ verdict }) => verdict)), tests, runs };
+}
+
+function unstarted(signal: AbortSignal | undefined): TestVerdict {
+  return signal?.aborted
+    ? { verdict: "unknown", summary: "not tested, because the run was interrupted" }
+    : { verdict: "vacuous", summary: "not tested, because the budget ended first" };
 }
 
 function fieldsOf(tests: readonly SavedTest[]): Record<string, string[]> {

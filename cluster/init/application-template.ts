@@ -4,6 +4,7 @@ import { stringify } from "yaml";
 import { WorkloadError } from "../../workloads/yaml/workload-error.ts";
 import { listIn, mappingIn } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
+import { readText } from "../interfaces/utilities/read-text.ts";
 import { typedCommand } from "../run/planning/repeat-command.ts";
 import { isJob, isStore } from "../system-files/compose/application-services.ts";
 import { findOverride } from "../system-files/compose/compose-files.ts";
@@ -13,7 +14,6 @@ import { enabledServices } from "../system-files/compose/read-compose.ts";
 import { refusedKeys } from "../system-files/compose/service-keys.ts";
 import { dependenciesOf } from "../system-files/compose/starts-after.ts";
 import { readSystem } from "../system-files/read-system.ts";
-import { readText } from "../system-files/read-text.ts";
 import { type Store, storeExamples } from "./store-examples.ts";
 import type { Template } from "./template.ts";
 

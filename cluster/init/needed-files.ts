@@ -6,13 +6,13 @@ import { withImports } from "../custom-code/keep-checks.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { withEnvironment } from "../interfaces/utilities/environment.ts";
 import { plannedImages } from "../interfaces/utilities/planned-images.ts";
+import { readText } from "../interfaces/utilities/read-text.ts";
 import { allModels } from "../registry/registry.ts";
 import { isProgramFile, isSystemFile } from "../run/prepare/with-system.ts";
 import { pipPackages } from "../system-files/archive/dependencies.ts";
 import { programFiles } from "../system-files/archive/program-files.ts";
 import { filesInGit } from "../system-files/compose/mounts.ts";
 import { readAllVariants } from "../system-files/read-system.ts";
-import { readText } from "../system-files/read-text.ts";
 import type { System, SystemPart } from "../system-files/system.ts";
 import { testedSecrets } from "./tested-file.ts";
 

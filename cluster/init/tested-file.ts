@@ -2,10 +2,10 @@ import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
 import { isSecretName } from "../interfaces/secrets/secret-names.ts";
+import { readText } from "../interfaces/utilities/read-text.ts";
 import { findOverride } from "../system-files/compose/compose-files.ts";
 import { isLocalApplication } from "../system-files/local/local-keys.ts";
 import { readExtended } from "../system-files/read-system.ts";
-import { readText } from "../system-files/read-text.ts";
 import { secretsUsedIn } from "../system-files/system-secrets.ts";
 
 /** The file that a workflow or a campaign in this folder runs. A system file needs no workload. */

@@ -10,9 +10,9 @@ import { parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
 import type { Prepared } from "../guests/guest.ts";
 import { learnEnvironment } from "../interfaces/secrets/secret-variables.ts";
 import type { Subject } from "../interfaces/subject.ts";
+import { readText } from "../interfaces/utilities/read-text.ts";
 import { sha256 } from "../system-files/archive/archived-system.ts";
 import { trustRun } from "../system-files/archive/trusted-runs.ts";
-import { readText } from "../system-files/read-text.ts";
 import { type Config, configKeys, configSchema, type PreparedSystem } from "./config.ts";
 import { subjectOf } from "./subject.ts";
 

@@ -20,6 +20,7 @@ import {
 } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { mapValues } from "../interfaces/utilities/callbacks.ts";
+import { readText } from "../interfaces/utilities/read-text.ts";
 import { allVariants, type Variant } from "../interfaces/variants.ts";
 import { checkJourneys, withSteps } from "./application/journeys.ts";
 import { checkNamedUsers } from "./application/named-users.ts";
@@ -40,7 +41,6 @@ import { type Kubernetes, readKubernetes } from "./kubernetes/read-kubernetes.ts
 import { checkLocalKeys, isLocalApplication } from "./local/local-keys.ts";
 import { type Local, readLocal } from "./local/read-local.ts";
 import { checkMaintenance } from "./maintenance.ts";
-import { readText } from "./read-text.ts";
 import { checkReady } from "./ready.ts";
 import { entryPorts, isApplication, withServiceRoles } from "./roles/application.ts";
 import { checkTopology } from "./roles/check-topology.ts";

@@ -14,7 +14,10 @@ import { annotate, checkBudget, onTerminal } from "../terminal-run.ts";
 export function declareTest(command: Command): void {
   command
     .argument("[paths...]", `saved tests, or folders of them (default: ${testsFolder})`)
-    .option("--budget <time>", "the time limit for all tests of one system (default: 10m)")
+    .option(
+      "--budget <time>",
+      "the time limit for all tests of one system (default: 10m for each boot)",
+    )
     .option("--baseline <file>", "accept the results that this baseline file lists")
     .option(...systemDriverFlag, "auto")
     .option("--image <name>", "overrides the image of the system file")
@@ -29,14 +32,15 @@ export function declareTest(command: Command): void {
 
 function testCommand(paths: readonly string[], flags: TestFlags & OutputFlags): Promise<number> {
   checkBudget(flags.budget);
-  return onTerminal(flags, async ({ output, runOnce }) => {
+  return onTerminal(flags, async ({ output, runOnce, watcher: { drainSignal: signal } }) => {
     const codes: number[] = [];
-    const outcome = await runSavedTests(paths, flags, async (system, own) => {
+    const outcome = await runSavedTests(paths, { ...flags, signal }, async (system, own) => {
       const { result, outcome } = await runOnce(system, own);
       codes.push(exitCodes[runOutcome(result)]);
       await annotate(result, outcome.runDir, output);
       return { result, outcome };
     });
+    if (signal.aborted) codes.push(exitCodes.interrupted);
     const { verdict, tests, runs } = outcome;
     const exitCode = worstExitCode([exitCodes[verdict], ...codes]);
     const passed = tests.filter((test) => test.verdict === "valid").length;

@@ -2,13 +2,13 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import { basename, dirname, extname, join, relative, resolve, sep } from "node:path";
-import { decodeText } from "porcupine-ts";
 import { stringify } from "yaml";
 import { integer, key, mapping, type Schema } from "../../../workloads/yaml/schema.ts";
 import { findSchemaProblems } from "../../../workloads/yaml/schema-problems.ts";
 import { throwIfAny } from "../../../workloads/yaml/workload-error.ts";
 import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
+import { readText } from "../../interfaces/utilities/read-text.ts";
 import { seedMax } from "../../interfaces/utilities/rng.ts";
 import { pairNameOf } from "../plan/pairs.ts";
 
@@ -65,7 +65,7 @@ function filesAt(path: string): string[] {
 }
 
 export function readTest(file: string): SavedTest {
-  const source = parseYamlSource(file, decodeText(readFileSync(file)));
+  const source = parseYamlSource(file, readText(file));
   throwIfAny(source.problems);
   throwIfAny(findSchemaProblems(source.value, schema).map(source.locate));
   const keys = source.value as Keys;

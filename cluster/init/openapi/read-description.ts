@@ -5,7 +5,7 @@ import { CORE_SCHEMA, load, mergeTag, YAMLException } from "js-yaml";
 import { WorkloadError } from "../../../workloads/yaml/workload-error.ts";
 import { type Mapping, mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { readText } from "../../system-files/read-text.ts";
+import { readText } from "../../interfaces/utilities/read-text.ts";
 import { shortLine } from "../quote.ts";
 import { resolveRefs } from "./resolve-refs.ts";
 

@@ -3,7 +3,7 @@ import { unescape as decode } from "node:querystring";
 import { parseJsonOr } from "porcupine-ts";
 import { listIn, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { readText } from "../../system-files/read-text.ts";
+import { readText } from "../../interfaces/utilities/read-text.ts";
 
 type Pair = [name: string, value: string];
 

@@ -1,12 +1,12 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join, normalize } from "node:path";
 import dockerignore from "@balena/dockerignore";
-import { decodeText } from "porcupine-ts";
+import { readText } from "./read-text.ts";
 
 /** The relative paths that `docker build` sends from a folder, honoring `.dockerignore`. Passes on errors from listing a folder. */
 export function buildContextEntries(folder: string, dockerfile = "Dockerfile"): string[] {
   const file = join(folder, ".dockerignore");
-  const patterns = existsSync(file) ? decodeText(readFileSync(file)).split(/\r?\n/) : [];
+  const patterns = existsSync(file) ? readText(file).split(/\r?\n/) : [];
   // The engine needs these two files, and excludes them from the image itself.
   patterns.push(`!${normalize(dockerfile)}`, "!.dockerignore");
   const rules = dockerignore.default({ ignorecase: false }).add(patterns);

@@ -8,10 +8,10 @@ import { mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.
 import { aliases } from "../../interfaces/aliases.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Subject } from "../../interfaces/subject.ts";
+import { readText } from "../../interfaces/utilities/read-text.ts";
 import type { Variant } from "../../interfaces/variants.ts";
 import { defaultWorkload } from "../../system-files/default-workload.ts";
 import { readSystem } from "../../system-files/read-system.ts";
-import { readText } from "../../system-files/read-text.ts";
 import { systemSubject } from "../../system-files/system-subject.ts";
 import type { Registries } from "../planning/plan-run.ts";
 import type { NamedFile } from "./named-file.ts";

@@ -5,7 +5,7 @@ import { execaSync } from "execa";
 import { mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
-import { readText } from "../read-text.ts";
+import { readText } from "../../interfaces/utilities/read-text.ts";
 import type { SystemPart } from "../system.ts";
 import { parseDocuments } from "./kubectl-yaml.ts";
 

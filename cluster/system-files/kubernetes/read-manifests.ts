@@ -8,7 +8,7 @@ import { InputError } from "../../interfaces/errors.ts";
 import type { KubernetesObject, Manifest } from "../../interfaces/kubernetes.ts";
 import { learnSecretObject } from "../../interfaces/secrets/secret-objects.ts";
 import { learnVariable } from "../../interfaces/secrets/secret-variables.ts";
-import { readText } from "../read-text.ts";
+import { readText } from "../../interfaces/utilities/read-text.ts";
 import type { SystemPart } from "../system.ts";
 import { learnNames } from "../system-secrets.ts";
 import { parseDocuments } from "./kubectl-yaml.ts";

@@ -6,7 +6,7 @@ import { type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts"
 import { InputError } from "../../interfaces/errors.ts";
 import type { ClusterApis, Manifest } from "../../interfaces/kubernetes.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
-import { readText } from "../read-text.ts";
+import { readText } from "../../interfaces/utilities/read-text.ts";
 import { isChart, parseManifests } from "./read-manifests.ts";
 
 /** The paths are absolute, so Helm never takes one for a flag, a URL or a chart in a repository. */

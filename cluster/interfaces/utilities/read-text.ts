@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { decodeText, messageOf } from "porcupine-ts";
-import { InputError } from "../interfaces/errors.ts";
+import { InputError } from "../errors.ts";
 
 export function readText(path: string): string {
   try {
