@@ -23,6 +23,8 @@ export type Means = Omit<FaultContext, "admin"> & {
 
 /** A healthy system that has refused a `leave` for this long means it. */
 const refusalMs = 8000;
+/** A cluster that has acknowledged a write this recently has no change pending. */
+export const recentNs = 2e9;
 
 /** Runs `members` on these nodes. Returns the lists of this node's role, and one of the errors. */
 export function* listsOf(
@@ -80,6 +82,8 @@ export class MemberMove {
     const isJoin = this.#command === "join";
     const stopsOutside = members.planOf(node)?.joinCommand !== undefined;
     if (isJoin && !this.hasBegun && !roster.outside.has(node)) return yield* this.#giveUp("inside");
+    if (!isJoin && !this.hasBegun && roster.outside.has(node))
+      return yield* this.#giveUp("outside");
     const wasDone = yield* this.#isConfirmed();
     const limitMs = isJoin ? recoveryMs : refusalMs * (clock.timeoutScale ?? 1);
     if (!wasDone && clock.now() - this.#refusedSinceNs > limitMs * 1e6)
@@ -99,8 +103,10 @@ export class MemberMove {
     if (!wasDone) yield* this.#runCommand();
     // Some systems list a new member only after it has started.
     if (isJoin && stopsOutside) yield* this.#startEmpty();
-    if (!wasDone && !(yield* this.#isConfirmed()))
+    if (!wasDone && !(yield* this.#isConfirmed())) {
+      if (isJoin && this.#via === undefined) this.#noteRefusal(true);
       throw new Error(`the command succeeded, but ${this.#listing(!isJoin)}`);
+    }
     if (isJoin) yield* this.#checkReady();
     else if (stopsOutside) yield* call((done) => control.kill(node, done));
     members.allowExit(node, !isJoin);
@@ -129,18 +135,23 @@ export class MemberMove {
 
   /** The members take turns, because one may be down or cut off, or only the leader may accept the command. */
   *#runCommand(): Routine {
-    const { members, clock, effects, acceptsRefusals } = this.#means;
+    const { members } = this.#means;
     const turns = [...(this.#via ? [this.#via] : []), ...this.#others];
     const on = turns[this.#runCount++ % turns.length] ?? this.node;
     const error = yield* resultOf<Error | null>((done) =>
       members.run(this.#command, this.#move, on, done),
     );
-    const isRefusal =
-      error && !(error instanceof BrokenCommand) && areHealed(effects()) && acceptsRefusals;
-    if (this.#command === "leave")
-      this.#refusedSinceNs = isRefusal ? Math.min(this.#refusedSinceNs, clock.now()) : Infinity;
+    if (this.#command === "leave") this.#noteRefusal(error && !(error instanceof BrokenCommand));
     if (error !== null) throw error;
     this.#hasSucceeded = true;
+  }
+
+  /** Only a cluster that commits writes means its answer. One without a leader may still complete an earlier attempt. */
+  #noteRefusal(isRejected: boolean | null): void {
+    const { clock, effects, acceptsRefusals, hasWrittenSince } = this.#means;
+    const isHealthy = areHealed(effects()) && hasWrittenSince(clock.now() - recentNs);
+    const counts = isRejected && isHealthy && acceptsRefusals;
+    this.#refusedSinceNs = counts ? Math.min(this.#refusedSinceNs, clock.now()) : Infinity;
   }
 
   /** An isolated member has an outdated list, so a majority of the other members must agree. */

@@ -4,14 +4,12 @@ import { Deadline } from "../../cluster/interfaces/utilities/deadline.ts";
 import { poll, type Routine, resultOf, sleep } from "../actor/interpreter.ts";
 import { type Effect, marked } from "../effect.ts";
 import { areHealed } from "../verdict/survivable.ts";
-import { listsOf, type Means } from "./member-move.ts";
+import { listsOf, type Means, recentNs } from "./member-move.ts";
 
 /** The next removal follows after this long, even if the previous command still hangs. */
 const impatienceMs = 700;
 /** Each list of members starts a process in a node. */
 const askAgainMs = 1000;
-/** A cluster that acknowledged a write this shortly before the end of the load has no change pending. */
-const recentNs = 2e9;
 
 /**
  * Removes members as a hurried operator does: without waiting for the outcome, and without undoing anything. Any such
