@@ -172,6 +172,15 @@ export type LongestOutage = {
   readonly unended?: boolean;
   /** Present if service was owed for longer than the limit of the `recovery` check. */
   readonly overLimit?: { readonly owedMs: number; readonly limitMs: number };
+  /** For an outage over the limit: what each node had last reported about the leader, halfway through. */
+  readonly roles?: readonly NodeReport[];
+};
+
+/** A response to the `leader` request. The role `unknown` means that the node did not respond. */
+export type NodeReport = {
+  readonly node: string;
+  readonly role: string;
+  readonly term: number | null;
 };
 
 /** What a run put the system through. */

@@ -11,6 +11,7 @@ const benchmarks = new Map([
     ...real,
     "start",
     "faults",
+    "campaign",
     "openapi",
     "learn",
     "recording",

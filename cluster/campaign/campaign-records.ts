@@ -1,13 +1,20 @@
 import { messageOf } from "porcupine-ts";
-import type { CampaignRun, CellName, PlannedCell } from "../../reports/campaign/campaign.ts";
+import type {
+  CampaignRun,
+  CellName,
+  PlannedCell,
+  SpentMs,
+} from "../../reports/campaign/campaign.ts";
 import { cellKey } from "../../reports/campaign/cells.ts";
 import { claimDigest } from "../../reports/campaign/files/claim-digest.ts";
+import { totalMs } from "../../reports/campaign/spent-time.ts";
 import { isMissing, type SettledClaim } from "../../reports/claims/claim.ts";
 import { claimsOf } from "../../reports/claims/claims-of.ts";
+import { driverTraits } from "../../reports/drivers.ts";
 import { groupBy } from "../../reports/group-by.ts";
 import { runOutcome } from "../../reports/outcome.ts";
 import type { RunResult } from "../../reports/result.ts";
-import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
+import { type CampaignRun as Cell, hasListedSeed } from "../../workloads/reader/expand-matrix.ts";
 import { effectiveVariant } from "../interfaces/variants.ts";
 import { codeOf } from "../run/execute/error-kind.ts";
 import { isOfService } from "../run/verdict/checks/availability.ts";
@@ -26,6 +33,7 @@ export function finishedRun(cell: Cell, driver: string, result: RunResult): Camp
     durationMs,
     operations,
     startedAt,
+    spentMs: stagesOf(result),
     claims: claimDigest(claims),
     ...(cell.isExploration && { explored: exploredAfter(cell, result) }),
     ...(runOutcome(result) !== "valid" && { reasonCode: reasonCodeOf(result, claims) }),
@@ -36,6 +44,27 @@ export function finishedRun(cell: Cell, driver: string, result: RunResult): Camp
     ...(result.overload?.isCause && { overload: true as const }),
     ...(result.interrupted ? { interrupted: true as const } : {}),
   };
+}
+
+/** Empty in the simulator, whose times are virtual. */
+function stagesOf({ driver, durationMs, loadMs = 0, faults }: RunResult): SpentMs {
+  if (driverTraits(driver).isDeterministic) return {};
+  const healsMs = faults.flatMap(({ healedAt }) => (healedAt === null ? [] : healedAt / 1e6));
+  const load = Math.round(Math.min(loadMs, Math.max(0, ...healsMs) || loadMs));
+  return { boots: Math.max(0, durationMs - loadMs), load, recovery: loadMs - load };
+}
+
+/** Assigns the rest of the time that the run took. A simulation is its own load. */
+export function withElapsed(run: CampaignRun, elapsedMs: number): CampaignRun {
+  const rest = driverTraits(run.driver).isDeterministic ? "load" : "checks";
+  const restMs = Math.max(0, Math.round(elapsedMs - totalMs(run)));
+  return { ...run, spentMs: { ...run.spentMs, [rest]: restMs } };
+}
+
+/** Adds the time of an attempt that `run` replaces. */
+export function afterAttempt(first: CampaignRun, run: CampaignRun): CampaignRun {
+  const repeats = (run.spentMs?.repeats ?? 0) + (totalMs(first) || first.durationMs);
+  return { ...run, spentMs: { ...run.spentMs, repeats } };
 }
 
 function reasonCodeOf(result: RunResult, claims: readonly SettledClaim[]): string {
@@ -68,7 +97,8 @@ export function isDisturbed({ overload, environment, digest }: CampaignRun): boo
 
 /** The record of a run that never started, with the reason. */
 export function skippedRun(cell: Cell, driver: string, reason: string): CampaignRun {
-  return { ...emptyRun(cell, driver), skipped: reason };
+  const listed = hasListedSeed(cell) && { hasListedSeed: true as const };
+  return { ...emptyRun(cell, driver), ...listed, skipped: reason };
 }
 
 /** A run that ended without a result. */
@@ -81,6 +111,7 @@ export function failedRun(
   return {
     ...emptyRun(cell, driver),
     durationMs,
+    spentMs: { boots: durationMs },
     sentence: reason,
     environment: reason,
     reasonCode,

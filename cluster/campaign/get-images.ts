@@ -3,7 +3,7 @@ import type { Driver } from "../interfaces/control.ts";
 import { containersOf } from "../interfaces/deployment.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 import { withImage } from "../run/planning/with-image.ts";
-import { type CampaignRunOptions, registriesOf } from "./plan-campaign.ts";
+import { type CampaignRunOptions, type Drivers, driverOf, registriesOf } from "./plan-campaign.ts";
 
 /**
  * Fetches or builds the images of a campaign's systems before the first run. Throws a `ClusterError` if a compared image is
@@ -11,10 +11,9 @@ import { type CampaignRunOptions, registriesOf } from "./plan-campaign.ts";
  */
 export async function getImages(
   { runs }: Pick<Campaign, "runs">,
-  { driver, registries }: Pick<CampaignRunOptions, "driver" | "registries">,
+  { registries, ...drivers }: Drivers & Pick<CampaignRunOptions, "registries">,
   progress: Parameters<NonNullable<Driver["getImages"]>>[1],
 ): Promise<void> {
-  if (!("boot" in driver)) return;
   const keyOf = ({ workload, image, variant }: Campaign["runs"][number]): string =>
     JSON.stringify([workload.subject, image?.source, variant]);
   const tested = new Map(runs.map((run) => [keyOf(run), run]));
@@ -29,7 +28,8 @@ export async function getImages(
     const { workload, image } = run;
     const subject = registriesOf(run, registries).subjects.get(workload.subject);
     const containers = subject && containersOf(withImage(subject, image?.source));
-    if (containers === undefined) continue;
+    const driver = driverOf(run, drivers);
+    if (containers === undefined || !("boot" in driver)) continue;
     try {
       await driver.getImages?.(containers, { ...progress, onProgress });
     } catch (error) {

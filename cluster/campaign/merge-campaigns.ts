@@ -11,15 +11,22 @@ import type {
 import type { CampaignSummary } from "../../reports/campaign/campaign-summary.ts";
 import { cellKey } from "../../reports/campaign/cells.ts";
 import { writeHeader } from "../../reports/campaign/files/header.ts";
-import { readCampaign, readEarlierCampaigns } from "../../reports/campaign/files/read-campaign.ts";
+import {
+  readCampaign,
+  readEarlierCampaigns,
+  rememberCampaigns,
+} from "../../reports/campaign/files/read-campaign.ts";
 import { readStatusFile } from "../../reports/campaign/files/read-status-file.ts";
 import { rewriteRunLog } from "../../reports/campaign/files/run-log.ts";
+import type { SearchProgress } from "../../reports/campaign/search-progress.ts";
 import { groupBy } from "../../reports/group-by.ts";
 import { campaignWriter } from "../../reports/store/campaign-folder.ts";
 import { createRunDir } from "../../reports/store/run-folder.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { timestamp } from "../run/planning/run-id.ts";
 import { runKey } from "./resume-state.ts";
+import { mergeSearches, progressOf } from "./search/extend-search.ts";
+import { readSearches, writeSearches } from "./search/stored-search.ts";
 import { isUnfinished, mergeShards, type Part } from "./shards.ts";
 
 const hourMs = 3_600_000;
@@ -60,7 +67,7 @@ export async function mergeCampaigns(
   for (const part of parts) results.push(await withCopies(part, folder, onError));
   const canaries = mergeCanaries(results);
   const shrinks = results.flatMap((part) => part.shrinks ?? []);
-  const searches = results.flatMap((part) => part.searches ?? []);
+  const searches = await mergedSearches(parts, folder, onError);
   const result: CampaignResult = {
     whitewater: 1,
     name,
@@ -69,6 +76,7 @@ export async function mergeCampaigns(
     durationMs: Math.max(...results.map(({ durationMs }) => durationMs)),
     ...(merged !== undefined && { merged }),
     ...(results.some((part) => part.hasListedSeeds) && { hasListedSeeds: true }),
+    ...(results.every((part) => part.allowsUnreached) && { allowsUnreached: true }),
     ...(unfinished !== undefined && { stopped: `${unfinished.folder} is unfinished` }),
     ...(maxVacuousPercent !== undefined && { maxVacuousPercent }),
     ...(Object.keys(variants).length > 0 && { variants }),
@@ -82,9 +90,25 @@ export async function mergeCampaigns(
   await rewriteRunLog(folder, result.runs)
     .then(() => writeHeader(folder, result))
     .catch(onError);
+  await rememberCampaigns(folder).catch(onError);
   const earlier = await readEarlierCampaigns(folder, result);
   await campaignWriter(folder, earlier)(result, true).catch(onError);
   return { folder, result, earlier, errors };
+}
+
+/** Writes the memory from which the next campaign continues. A part that was copied without its own keeps its separate figures. */
+async function mergedSearches(
+  parts: readonly Part[],
+  folder: string,
+  onError: (error: unknown) => void,
+): Promise<SearchProgress[]> {
+  const stored = await Promise.all(
+    parts.map((part) => readSearches(part.folder, [], () => undefined)),
+  );
+  const merged = mergeSearches(stored.flat());
+  if (merged.length > 0) await writeSearches(folder, merged).catch(onError);
+  const apart = parts.filter((_, at) => stored[at]?.length === 0);
+  return [...progressOf(merged), ...apart.flatMap(({ result }) => result.searches ?? [])];
 }
 
 async function readPart(folder: string): Promise<CampaignResult> {

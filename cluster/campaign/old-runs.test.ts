@@ -27,7 +27,7 @@ const nights = nightsOf(
   ["vacuous", "invalid", "valid"],
 );
 const removed = (keep: Partial<typeof always>): (string | null)[] =>
-  [...oldRuns(nights, { ...always, ...keep }, {})].map(({ runDir }) => runDir).sort();
+  [...oldRuns(nights, { ...always, ...keep }, {}).runs].map(({ runDir }) => runDir).sort();
 
 t.test(
   "runs that did not fail lose their folder after the configured number of campaigns, counting this one",
@@ -60,7 +60,9 @@ t.test(
     }));
     const name = "store, contradiction between clients, old answers";
     const goes = (note: Readonly<Record<string, string>>, isNotedKept = false) =>
-      [...oldRuns(found, { ...always, nights: 1, isNotedKept }, note)].map(({ runDir }) => runDir);
+      [...oldRuns(found, { ...always, nights: 1, isNotedKept }, note).runs].map(
+        ({ runDir }) => runDir,
+      );
 
     t.same(goes({}), [], "nobody has noted it");
     t.same(goes({ [name]: "known, ticket 123" }), ["runs/0-0"]);
@@ -68,3 +70,23 @@ t.test(
     t.same(goes({ [name]: "mended in v2.3" }), [], "it came back");
   },
 );
+
+t.test("a campaign without runs loses its reports, unless it is the latest", async (t) => {
+  const all = nightsOf(["valid"], ["valid"], ["invalid"], ["valid"], []);
+  const expired = (keep: Partial<typeof always>, campaigns = all): number[] =>
+    [...oldRuns(campaigns, { ...always, ...keep }, {}).campaigns].map((one) =>
+      campaigns.indexOf(one),
+    );
+  const withReports = all.map((one) => ({ ...one, bytes: one.bytes + 1000 }));
+
+  t.same(expired({ nights: 1 }), [4, 3, 1]);
+  t.same(expired({ nights: 5 }), [4]);
+  t.same(expired({ bytes: 3500 }, withReports), [4, 3]);
+  t.same(
+    expired(
+      { nights: 1 },
+      all.map((one) => ({ ...one, isNeeded: true })),
+    ),
+    [],
+  );
+});

@@ -46,7 +46,7 @@ export type CampaignRecord = {
 
 export async function openRecord(
   folder: string,
-  { name, runs: cells, seeds, shard, maxVacuousPercent, variants }: FolderCampaign,
+  { name, runs: cells, seeds, shard, maxVacuousPercent, variants, allowsUnreached }: FolderCampaign,
   known: {
     readonly before: ResumeState | null;
     readonly notes: Notes;
@@ -83,6 +83,7 @@ export async function openRecord(
     ...(seeds === undefined ? { hasListedSeeds: true } : { seeds }),
     ...(shard !== undefined && { shard }),
     ...(maxVacuousPercent !== undefined && { maxVacuousPercent }),
+    ...(allowsUnreached && { allowsUnreached }),
     ...(stopped !== undefined && { stopped }),
     ...(variants !== undefined && { variants }),
     planned: endsAfterMs === undefined ? matrix : soFar(matrix, runs, isClosed),

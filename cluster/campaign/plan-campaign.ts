@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import type { PlannedCell } from "../../reports/campaign/campaign.ts";
+import type { CampaignSummary } from "../../reports/campaign/campaign-summary.ts";
 import { cellKey } from "../../reports/campaign/cells.ts";
 import { formatVariant } from "../../reports/wording/variant.ts";
-import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
+import { type CampaignRun as Cell, hasListedSeed } from "../../workloads/reader/expand-matrix.ts";
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
 import type { Canary } from "../../workloads/reader/take-canaries.ts";
 import { bootLoadMsMin } from "../../workloads/search/episodes/draw-boot.ts";
@@ -19,6 +20,8 @@ export type CampaignRunOptions = {
   readonly driver: AnyDriver;
   /** The drivers of existing clusters and of Kubernetes, by subject. They replace `driver` for those subjects. */
   readonly existing?: ReadonlyMap<string, AnyDriver>;
+  /** The drivers that entries name, by name. */
+  readonly named?: ReadonlyMap<string, AnyDriver>;
   readonly registries: Registries;
   /** Command-line flags, which apply to all runs. */
   readonly flags: PlanFlags;
@@ -28,12 +31,18 @@ export type CampaignRunOptions = {
   readonly budgetMs: number;
 };
 
+export type Drivers = Pick<CampaignRunOptions, "driver" | "existing" | "named">;
+
 /** The runs that a campaign would execute, and their estimated duration. */
 export type CampaignPlan = {
   readonly planned: number;
   /** How many runs the driver supports and can start within the budget. */
   readonly played: number;
-  /** Assumes one run per canary, although a canary may need more. */
+  /** The time of the latest campaign that the estimate rests on. Absent if it is a guess. */
+  readonly measuredAt?: string;
+  /** The number of parallel runs that the estimate assumes. */
+  readonly jobs: number;
+  /** A guess assumes one run per canary, although a canary may need more. */
   readonly estimatedMs: number;
   readonly canaries: readonly {
     readonly name: string;
@@ -52,21 +61,36 @@ export type CampaignPlan = {
 /** The time for boot, final reads, checks and the report of a run on containers or processes. */
 const overheadMs = 15_000;
 /** How much faster than real time a run is simulated and checked. */
-const simulatedSpeed = 100;
+const simulatedSpeed = 40;
 
-/** Pure: nothing is booted or written. */
+/** Pure: nothing is booted or written. The `earlier` campaigns show how long each cell takes, and how many runs fit side by side. */
 export function planCampaign(
   { runs, canaries: expected }: Campaign,
-  means: CampaignRunOptions,
+  means: CampaignRunOptions & { readonly pacer?: unknown },
+  earlier: readonly CampaignSummary[] = [],
 ): CampaignPlan {
+  const measured = new Map(
+    earlier.flatMap(({ cells }) =>
+      cells.flatMap(({ name, pace }) =>
+        pace ? [[`${cellKey(name)} ${pace.driver}`, pace.runMs] as const] : [],
+      ),
+    ),
+  );
+  const msOf = (run: Cell): number | undefined =>
+    measured.get(`${cellKey(cellNameOf(run))} ${driverOf(run, means).name}`);
+  const latest = runs.some(msOf) ? earlier.findLast(({ pace }) => pace) : undefined;
+  const jobs = means.pacer === undefined ? means.jobs : (latest?.pace?.jobs ?? means.jobs);
   const cells = new Map<string, CampaignPlan["cells"][number]>();
   /** The canaries run first, so they delay every parallel job. */
   const first = expected.map((canary) => ({
     name: canary.name,
     run: firstSupported(canary, means),
   }));
-  const canariesMs = first.reduce((sum, { run }) => sum + estimateMs(run, means), 0);
-  const endsMs = Array.from({ length: means.jobs }, () => canariesMs);
+  const guessedMs = first.reduce((sum, { run }) => sum + estimateMs(run, means), 0);
+  const canariesMs = (first.length > 0 && latest?.pace?.canariesMs) || guessedMs;
+  const endsMs = Array.from({ length: Math.ceil(jobs) }, () => canariesMs);
+  // If 2.5 runs fit on average, three jobs each run more slowly.
+  const slowness = endsMs.length / jobs;
   let played = 0;
   for (const run of runs.map((one) => withTimeShare(one, runs, means))) {
     const name = cellNameOf(run);
@@ -75,12 +99,20 @@ export function planCampaign(
     cells.set(key, { ...cell, runs: cell.runs + 1 });
     const beginsMs = Math.min(...endsMs);
     if (cell.skipped !== undefined || beginsMs > means.budgetMs) continue;
-    endsMs[endsMs.indexOf(beginsMs)] = beginsMs + estimateMs(run, means);
+    endsMs[endsMs.indexOf(beginsMs)] = beginsMs + slowness * (msOf(run) ?? estimateMs(run, means));
     played++;
   }
   const estimatedMs = Math.max(...endsMs);
   const canaries = first.map(({ name, run }) => ({ name, ...previewRun(run, means) }));
-  return { planned: runs.length, played, estimatedMs, canaries, cells: [...cells.values()] };
+  const basis = { jobs: Math.round(jobs), ...(latest && { measuredAt: latest.startedAt }) };
+  return {
+    planned: runs.length,
+    played,
+    ...basis,
+    estimatedMs,
+    canaries,
+    cells: [...cells.values()],
+  };
 }
 
 /** The canary's first supported run. If there is none, its first run, which supplies the reason for skipping. */
@@ -100,17 +132,14 @@ function previewRun(run: Cell, means: CampaignRunOptions): { loadMs: number; ski
   }
 }
 
-export function driverOf(
-  { workload }: Cell,
-  { driver, existing }: Pick<CampaignRunOptions, "driver" | "existing">,
-): AnyDriver {
-  return existing?.get(workload.subject) ?? driver;
+export function driverOf({ workload, own }: Cell, { driver, existing, named }: Drivers): AnyDriver {
+  return named?.get(own?.driver ?? "") ?? existing?.get(workload.subject) ?? driver;
 }
 
 /** Whether the run is a boot of a search on a real cluster. */
 export function isBoot(
   cell: Cell,
-  means: Pick<CampaignRunOptions, "driver" | "existing" | "registries">,
+  means: Drivers & Pick<CampaignRunOptions, "registries">,
 ): boolean {
   const subject = means.registries.subjects.get(cell.workload.subject);
   const isReal = !driverOf(cell, means).isSimulated && !(subject && hostedOf(subject));
@@ -123,7 +152,7 @@ export function isOpenEnded({ runs, freshSeeds }: Campaign, means: CampaignRunOp
     freshSeeds !== undefined &&
     Number.isFinite(means.budgetMs) &&
     runs.some((cell) => !cell.isExploration) &&
-    runs.every((cell) => cell.isExploration || isBoot(cell, means))
+    runs.every((cell) => cell.isExploration || (isBoot(cell, means) && !hasListedSeed(cell)))
   );
 }
 
@@ -157,7 +186,7 @@ export function registriesOf(cell: Cell, all: CampaignRunOptions["registries"]):
 /** Throws an `InputError` if the driver does not support this run. */
 export function planCell(
   cell: Cell,
-  means: Pick<CampaignRunOptions, "registries" | "driver" | "existing" | "flags">,
+  means: Drivers & Pick<CampaignRunOptions, "registries" | "flags">,
 ): RunPlan {
   const { workload, source, overrides, bug, image, seed } = cell;
   const registries = registriesOf(cell, means.registries);

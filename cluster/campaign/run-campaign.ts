@@ -29,7 +29,8 @@ import { type ResumeState, runKey } from "./resume-state.ts";
 import { areTried, runCanaries } from "./run-canaries.ts";
 import { type JobRequest, type JobResult, rerunJob, runJob } from "./run-job.ts";
 import { lastLoadMs, type Tracked, trackSearches } from "./search/track-search.ts";
-import { noTimeInWords, type ShrinkRun, shrinkFindings, shrinkPauses } from "./shrink-findings.ts";
+import { shareTime } from "./share-time.ts";
+import { type ShrinkRun, shrinkPauses, shrinkRest } from "./shrink-findings.ts";
 
 export type CampaignRequest = {
   readonly campaign: FolderCampaign;
@@ -81,8 +82,8 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignEnd
   const { campaign, folder, onError } = request;
   const { canaries } = campaign;
   const openEnded = isOpenEnded(campaign, request) && { endsAfterMs: request.budgetMs };
-  const record = await openRecord(folder, campaign, { ...request, ...openEnded });
   await makeRoom(request);
+  const record = await openRecord(folder, campaign, { ...request, ...openEnded });
   const runner = jobRunner(request, record, await trackSearches(request, record));
   const ranNow: CampaignRun[] = [];
   const execute: RunJob = async (cell, isSample) => {
@@ -104,8 +105,7 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignEnd
       await record.addCanaries(await runCanaries(canaries, attempt, request.onCanary));
     }
     await runJobs(request, record, execute, runErrors);
-    const waiting = await shrinkFindings(request, record);
-    if (waiting > 0) request.onNote(noTimeInWords(waiting));
+    await shrinkRest(request, record);
   } catch (error) {
     fail(error);
     record.stop(messageOf(error));
@@ -120,7 +120,7 @@ async function rebuildRuns(
   record: CampaignRecord,
   onError: CampaignRequest["onError"],
 ): Promise<void> {
-  const { campaign, folder, before, driver, drainSignal } = request;
+  const { campaign, folder, before, drainSignal } = request;
   const lacking = before?.runs.filter((run) => lacksReports(folder, run)) ?? [];
   if (lacking.length === 0) return;
   const folders = foldersOf(request);
@@ -132,8 +132,9 @@ async function rebuildRuns(
     listeners.onNote("rebuilding its report");
     const replay = async (): Promise<CampaignRun | null> => {
       const runDir = folders.get(cell);
+      const driver = driverOf(cell, request);
       if (!("simulate" in driver) || runDir === undefined) return null;
-      const how = { isSample: true, runDir, now: record.now };
+      const how = { isSample: true, driver, runDir, now: record.now };
       return (await runJob({ ...request, ...listeners, ...how }, cell)).run;
     };
     await rebuildReports(folder, run, replay, listeners.onNote)
@@ -155,7 +156,7 @@ async function runJobs(
   const { pacer, elsewhere } = request;
   const room = { jobs: pacer?.jobs ?? request.jobs, hasRoom: pacer?.hasRoom };
   const cells = cellsLeft(request, record.earlierCampaigns);
-  const left = cells.values();
+  const { items: left, charge } = shareTime(cells, record.spentMs);
   let keptCount = 0;
   const compact = withoutRepeatedWords();
   const isEndless = isOpenEnded(request.campaign, request);
@@ -185,7 +186,9 @@ async function runJobs(
   const pauses = shrinkPauses(request, record);
   // Every cell needs a record, so `execute` applies the budget and the signal by skipping it.
   while (keptCount < cells.length) {
-    await runMany(left, { ...room, until: () => reruns.length > 0 || pauses.isDue() }, runCell);
+    await runMany(left, { ...room, until: () => reruns.length > 0 || pauses.isDue() }, (one) =>
+      charge(one.cell, runCell(one)),
+    );
     for (const rerun of reruns.splice(0)) await rerun();
     await pauses.shrink();
   }
@@ -263,8 +266,8 @@ function cellsLeft(
 
 /** A failure to remove old runs is reported, and does not stop the campaign. */
 async function makeRoom(request: CampaignRequest): Promise<void> {
-  const { folder, campaign, notes, onNote, onError } = request;
-  const count = await removeOldRuns(folder, campaign, notes).catch(onError);
+  const { onNote, onError } = request;
+  const count = await removeOldRuns(request).catch(onError);
   if (count) onNote(`deleted ${plural(count, "run folder")} of earlier campaigns (see \`keep\`)`);
 }
 

@@ -22,7 +22,14 @@ import { keepResult } from "../run/execute/salvage-finding.ts";
 import type { RunPlan } from "../run/planning/plan-run.ts";
 import { folderCommand } from "../run/planning/repeat-command.ts";
 import type { RunRequest } from "../run/run-request.ts";
-import { cellNameOf, failedRun, finishedRun, skippedRun } from "./campaign-records.ts";
+import {
+  afterAttempt,
+  cellNameOf,
+  failedRun,
+  finishedRun,
+  skippedRun,
+  withElapsed,
+} from "./campaign-records.ts";
 import type { Pacing } from "./job-pacer.ts";
 import { type CampaignRunOptions, planCell } from "./plan-campaign.ts";
 
@@ -57,7 +64,7 @@ export async function runJob(request: JobRequest, cell: Cell): Promise<JobResult
   const putBack = await setAside(request.runDir, "logs");
   const { run, error } = await attempt(request, cell);
   await putBack("first-attempt-logs");
-  return { run: { ...run, failedBefore: environment }, error };
+  return { run: { ...afterAttempt(first.run, run), failedBefore: environment }, error };
 }
 
 /** Repeats a run that overload left without a verdict. Its files are kept, because it may show a hang that does not recur. */
@@ -78,7 +85,7 @@ export async function rerunJob(
   const missed = (verdict === "unknown" || first.run.missedLimitBefore) && {
     missedLimitBefore: true as const,
   };
-  return { run: { ...run, disturbedBefore: sentence, ...missed }, error };
+  return { run: { ...afterAttempt(first.run, run), disturbedBefore: sentence, ...missed }, error };
 }
 
 /** Saves a part of a run's folder from the next attempt. Either attempt may end without a folder. */
@@ -125,7 +132,8 @@ async function attempt(request: JobRequest, cell: Cell): Promise<JobResult> {
       onCheck,
       ...(planned.shouldStop && { shouldStop }),
     };
-    return { run: await ("simulate" in driver ? runSimulated : runWithFiles)(request, cell, plan) };
+    const run = await ("simulate" in driver ? runSimulated : runWithFiles)(request, cell, plan);
+    return { run: withElapsed(run, performance.now() - startMs) };
   } catch (error) {
     if (error instanceof InputError) {
       return { run: skippedRun(cell, driver.name, error.message) };

@@ -96,10 +96,18 @@ t.test("findings share a part of the budget, and the runs get what is left of it
   const { start } = campaigns(t);
   const keys = "seeds: 1..7, budget: 55m, shrink: 40%";
   const { events, result } = await start("one/a", keys);
-  t.same(events.slice(3), ["run 4", "shrink 1 in 7.5", "shrink 2 in 14", "run 5", "run 6"]);
+  t.same(events.slice(3), ["run 4", "shrink 1 in 11", "shrink 2 in 21", "run 5", "run 6"]);
   t.match(countRuns(result), { planned: 7, invalid: 2, valid: 4, notRun: 1 });
   const parallel = await start("two/a", keys, { jobs: 2 });
   t.equal(parallel.result.shrinks?.length, 2, "parallel jobs pause too");
+});
+
+t.test("a finding on an existing cluster gets no advice to shrink for longer", async (t) => {
+  const notes: string[] = [];
+  const existing = new Map([["raft-kv", { ...driver, name: "running" } as unknown as Simulator]]);
+  const onNote = (line: string) => void notes.push(line);
+  await campaigns(t).start("a", "seeds: [1], shrink: 1s", { existing, onNote });
+  t.same(notes, ["  raft-kv, stale read cannot be shrunk, because it ran on an existing cluster"]);
 });
 
 const real = { driver: { ...driver, isSimulated: false } as unknown as Simulator };
@@ -179,7 +187,7 @@ t.test(
     const { store, start } = campaigns(t);
     const notes: string[] = [];
     const onNote = (line: string) => void notes.push(line);
-    t.same((await start("a", "seeds: [1], budget: 10m", { onNote })).events, ["run 1"]);
+    t.same((await start("a", "seeds: [1], shrink: 1s", { onNote })).events, ["run 1"]);
     t.match(notes, [/no time was left to shrink 1 finding/]);
     t.same((await start("b", "seeds: [3]")).events, ["run 3", "shrink 1 in 1"]);
 

@@ -7,6 +7,7 @@ import { cellKey, cellName } from "../../reports/campaign/cells.ts";
 import { campaignFindings } from "../../reports/campaign/findings/campaign-findings.ts";
 import { isKnown } from "../../reports/campaign/findings/notes.ts";
 import { attemptsOf } from "../../reports/campaign/findings/shrinks.ts";
+import { driverTraits } from "../../reports/drivers.ts";
 import { isOfTrials } from "../../reports/explanation/by-checker/trial-view.ts";
 import { formatDuration } from "../../reports/wording/campaign-format.ts";
 import { plural } from "../../reports/wording/describe.ts";
@@ -15,6 +16,7 @@ import { hideSecrets } from "../interfaces/secrets/secrets.ts";
 import { cellNameOf } from "./campaign-records.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 import type { CampaignRecord } from "./open-record.ts";
+import { type Drivers, driverOf } from "./plan-campaign.ts";
 import { runKey } from "./resume-state.ts";
 import type { JobRequest } from "./run-job.ts";
 
@@ -32,6 +34,7 @@ export type ShrinkRun = (
 ) => Promise<ShrunkTest>;
 
 type Request = Control &
+  Drivers &
   Pick<JobRequest, "folder" | "onNote"> & {
     readonly campaign: FolderCampaign;
     readonly notes: Notes;
@@ -42,6 +45,7 @@ type Request = Control &
 type Pending = {
   readonly finding: string;
   readonly runDir: string;
+  readonly driver: Control["driver"];
   readonly isEarlier: boolean;
   /** It was never attempted, or it is a regression. */
   readonly isNew: boolean;
@@ -98,7 +102,8 @@ function areVariantsTried({ campaign }: Request, record: CampaignRecord): boolea
 function hasPriority({ campaign, driver, budgetMs }: Request, record: CampaignRecord): boolean {
   const isShort = !Number.isFinite(budgetMs) && record.spentMs() < shortCampaignMs;
   const isSearch =
-    Number.isFinite(budgetMs) && campaign.runs.some(({ workload }) => workload.search);
+    Number.isFinite(budgetMs) &&
+    campaign.runs.every((run) => run.isExploration ?? run.workload.search);
   return campaign.shrink === undefined && !driver.isSimulated && !isShort && !isSearch;
 }
 
@@ -119,23 +124,21 @@ function urgentFindings(request: Request, record: CampaignRecord): Pending[] {
  * Shrinks the findings that need it, one at a time, and returns how many got no time. No run may be in progress. A failure is
  * recorded and never thrown. An attempt that was interrupted without a result is not recorded, so that it is repeated.
  */
-export async function shrinkFindings(
+async function shrinkFindings(
   request: Request,
   record: CampaignRecord,
   pending: readonly Pending[] = pendingFindings(request, record),
 ): Promise<number> {
-  const { folder, driver, shrinkRun, drainSignal, abortSignal, onNote } = request;
-  for (const [at, { finding, runDir, isEarlier, isNew }] of pending.entries()) {
+  const { folder, shrinkRun, drainSignal, abortSignal, onNote } = request;
+  for (const [at, { finding, runDir, driver, isEarlier, isNew }] of pending.entries()) {
     if (shrinkRun === undefined || drainSignal.aborted) return 0;
     const startMs = record.spentMs();
     const waiting = pending.length - at;
     const owedMs = isNew && hasPriority(request, record) ? waiting * budgetsMs.real : 0;
-    const allowedMs = Math.max(
-      Math.min(owedMs, halfLeftMs(request, record)),
-      shareLeftMs(request, record),
-    );
-    const leftMs = Math.min(allowedMs, request.budgetMs - startMs);
-    const turns = Math.min(waiting, Math.floor(leftMs / leastMs(request)));
+    const priorityMs = Math.min(owedMs, halfLeftMs(request, record), request.budgetMs - startMs);
+    // The runs that were in progress when the share began must not use it up.
+    const leftMs = Math.max(priorityMs, shareLeftMs(request, record));
+    const turns = Math.min(waiting, Math.floor(leftMs / leastMs({ driver })));
     if (turns < 1) return waiting;
     const budgetMs = leftMs / turns;
     onNote(`  shrinking ${finding}, for at most ${formatDuration(budgetMs)}`);
@@ -152,11 +155,19 @@ export async function shrinkFindings(
   return 0;
 }
 
-export function noTimeInWords(findings: number): string {
-  return `  no time was left to shrink ${plural(findings, "finding")}; to allow more, raise the budget or set \`shrink\` in the campaign file, such as \`shrink: 15m\``;
+/** Shrinks what is left after the last run, and says why any finding stays as it is. */
+export async function shrinkRest(request: Request, record: CampaignRecord): Promise<void> {
+  const all = unshrunkFindings(request, record);
+  for (const { finding } of all.filter((one) => !isShrinkable(one)))
+    request.onNote(`  ${finding} cannot be shrunk, because it ran on an existing cluster`);
+  const waiting = await shrinkFindings(request, record, all.filter(isShrinkable));
+  if (waiting > 0)
+    request.onNote(
+      `  no time was left to shrink ${plural(waiting, "finding")}; to allow more, raise the budget or set \`shrink\` in the campaign file, such as \`shrink: 15m\``,
+    );
 }
 
-function leastMs({ driver }: Request): number {
+function leastMs({ driver }: Pick<Request, "driver">): number {
   return driver.isSimulated ? usefulMs.simulated : usefulMs.real;
 }
 
@@ -180,8 +191,17 @@ function shareLeftMs({ campaign, budgetMs }: Request, record: CampaignRecord): n
   return (wholeMs * shrink.percent) / 100 - usedMs;
 }
 
-/** New findings come first. Any other finding gets a new attempt only when it has recurred. */
+/** Shrinking needs a fresh cluster for each attempt. */
+function isShrinkable({ driver }: Pending): boolean {
+  return !driverTraits(driver.name).borrowsNodes;
+}
+
 function pendingFindings(request: Request, record: CampaignRecord): Pending[] {
+  return unshrunkFindings(request, record).filter(isShrinkable);
+}
+
+/** New findings come first. Any other finding gets a new attempt only when it has recurred. */
+function unshrunkFindings(request: Request, record: CampaignRecord): Pending[] {
   const { folder, campaign, shrinkRun, notes, baseline } = request;
   const isOff = Object.values(campaign.shrink ?? {}).includes(0);
   if (shrinkRun === undefined || isOff) return [];
@@ -202,7 +222,9 @@ function pendingFindings(request: Request, record: CampaignRecord): Pending[] {
       if (isEarlier && campaign.shard !== undefined) return [];
       const path = join(folder, decodeURIComponent(last.base), last.run.runDir ?? "");
       const isNew = attempts.length === 0 || state === "back";
-      const pending = { finding: name, runDir: relative(folder, path), isEarlier, isNew };
+      const cell = campaign.runs.find((one) => cellKey(cellNameOf(one)) === cellKey(last.run.cell));
+      const driver = cell ? driverOf(cell, request) : request.driver;
+      const pending = { finding: name, runDir: relative(folder, path), driver, isEarlier, isNew };
       return existsSync(path) ? [{ ...pending, attempts: attempts.length }] : [];
     },
   );

@@ -1,13 +1,19 @@
 import { driverTraits } from "../../reports/drivers.ts";
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
 import { type JobPacer, jobPacer } from "../campaign/job-pacer.ts";
-import { type CampaignRunOptions, driverOf, isBoot } from "../campaign/plan-campaign.ts";
+import {
+  type CampaignRunOptions,
+  type Drivers,
+  driverOf,
+  isBoot,
+} from "../campaign/plan-campaign.ts";
 import { type Capacity, machineCapacity } from "../drivers/machine-capacity.ts";
 import type { BootOptions, Driver } from "../interfaces/control.ts";
 import { containersOf, hostedOf } from "../interfaces/deployment.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { measureUsage } from "../interfaces/utilities/machine-usage.ts";
 import type { Registries } from "../run/planning/plan-run.ts";
+import type { AnyDriver } from "../run/run-request.ts";
 import {
   chooseDriver,
   type DriverFlags,
@@ -45,9 +51,16 @@ export function jobsMax({ cores, source, freeBytes }: Capacity): number {
 export async function chooseJobs(
   flag: string | undefined,
   { runs }: Campaign,
-  means: Pick<CampaignRunOptions, "driver" | "existing" | "registries">,
+  means: Drivers & Pick<CampaignRunOptions, "registries">,
 ): Promise<{ readonly jobs: number; readonly pacer?: JobPacer }> {
-  const { driver, existing, registries } = means;
+  const { existing, registries } = means;
+  // The driver that allows the fewest jobs decides.
+  const used = [...new Set(runs.map((cell) => driverOf(cell, means)))];
+  const driver =
+    used.find(({ name }) => driverTraits(name).sharesPorts) ??
+    used.find(({ isSimulated }) => !isSimulated) ??
+    used[0] ??
+    means.driver;
   const given = parseJobs(flag, driver.name);
   if (given !== undefined || existing?.size) return { jobs: given ?? 1 };
   const machine = await machineCapacity(driverTraits(driver.name));
@@ -74,8 +87,11 @@ export async function campaignDrivers(
   { subjects }: CampaignRunOptions["registries"],
   flags: CampaignFlags,
   onNote: (line: string) => void,
-): Promise<Pick<CampaignRunOptions, "driver" | "existing">> {
-  const all = cellsOf(campaign);
+): Promise<Drivers> {
+  const named = await driversOfEntries(campaign, subjects, flags, onNote);
+  const all = cellsOf(campaign).filter(({ own }) => own?.driver === undefined);
+  const [any] = named.values();
+  if (all.length === 0 && any) return { driver: any, named };
   const names = new Set(all.map(({ workload }) => workload.subject));
   const clusters = [...names].flatMap((name) => {
     const deployment = subjects.get(name)?.deployment;
@@ -114,12 +130,37 @@ export async function campaignDrivers(
       `${other.name} cannot share a campaign with a program that runs as real processes. Write a campaign for each`,
     );
   }
-  if (hosted !== undefined) return { driver: hosted, existing };
+  if (hosted !== undefined) return { driver: hosted, existing, named };
   const [first] = existing.values();
   const isSearch = all.every(({ workload }) => isSimulatedSearch(workload));
   const name = flags.driver === "auto" && isSearch ? "sim" : flags.driver;
   const driver = startsNone && first ? first : await chooseDriver(name, flags, onNote);
-  return { driver, existing };
+  return { driver, existing, named };
+}
+
+/** Only a built-in system runs on several drivers. Any other has a file that decides. */
+async function driversOfEntries(
+  campaign: Campaign,
+  subjects: Registries["subjects"],
+  flags: CampaignFlags,
+  onNote: (line: string) => void,
+): Promise<Map<string, AnyDriver>> {
+  const named = new Map<string, AnyDriver>();
+  for (const { own, workload } of cellsOf(campaign)) {
+    if (own?.driver === undefined) continue;
+    const subject = subjects.get(workload.subject);
+    const isInDocker = subject?.deployment.kind === "containers" && own.driver === "docker";
+    if (subject?.source && !isInDocker)
+      throw new InputError(
+        `workloads: ${own.file} has \`driver: ${own.driver}\`, but the system file of ${subject.name} decides how it runs. Remove \`driver\`, or exclude that system`,
+      );
+    const images = driverTraits(own.driver).hasImages ? flags : {};
+    named.set(
+      own.driver,
+      named.get(own.driver) ?? (await chooseDriver(own.driver, images, onNote)),
+    );
+  }
+  return named;
 }
 
 function cellsOf({ runs, canaries }: Campaign): Campaign["runs"] {
@@ -147,13 +188,15 @@ export async function checkDrivers(
   { runs }: Campaign,
   means: CampaignRunOptions,
   progress: Pick<BootOptions, "signal" | "onProgress">,
-): Promise<Pick<CampaignRunOptions, "driver" | "existing">> {
-  const checked = { driver: means.driver, existing: new Map(means.existing) };
-  for (const one of new Set([means.driver, ...checked.existing.values()])) {
+): Promise<Drivers> {
+  const [existing, named] = [new Map(means.existing), new Map(means.named)];
+  const checked = { driver: means.driver, existing, named };
+  for (const one of new Set([means.driver, ...existing.values(), ...named.values()])) {
     const workloads = runs.filter((run) => driverOf(run, means) === one).map((run) => run.workload);
     const here = await onThisMachine(one, workloads, { ...means.registries, ...progress });
     if (one === means.driver) checked.driver = here;
-    for (const [name, own] of checked.existing) if (own === one) checked.existing.set(name, here);
+    for (const drivers of [existing, named])
+      for (const [name, own] of drivers) if (own === one) drivers.set(name, here);
   }
   return checked;
 }

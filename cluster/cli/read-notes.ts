@@ -1,13 +1,14 @@
 import { existsSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import type { Notes } from "../../reports/campaign/campaign.ts";
 import { knownNames } from "../../reports/campaign/findings/notes.ts";
 import { runsFolder } from "../../reports/store/runs-folder.ts";
+import type { Campaign } from "../../workloads/reader/load-campaign.ts";
 import { findSchemaProblems } from "../../workloads/yaml/schema-problems.ts";
 import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
-import { parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
+import { mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
 import type { ExploreSpec } from "../interfaces/exploration.ts";
-import { readNamed } from "../run/prepare/named-file.ts";
+import { type NamedFile, readNamed } from "../run/prepare/named-file.ts";
 
 /** This file is next to the campaigns' folder, because that folder is rarely committed to Git. */
 export const notesFile = "whitewater-findings.yaml";
@@ -57,8 +58,35 @@ export async function readTrials({
   };
 }
 
+/** Warns if no entry can match, because none starts with a system of the campaign. */
+export function strayEntries(baseline: Notes, { runs }: Campaign): string[] {
+  const systems = new Set(runs.map(({ workload }) => workload.subject));
+  const isStray = (name: string) => ![...systems].some((system) => name.startsWith(system));
+  // The entries of `explore` start with a code, and one baseline may serve several campaigns.
+  const names = knownNames(baseline);
+  if (
+    names.length === 0 ||
+    runs.some(({ isExploration }) => isExploration) ||
+    !names.every(isStray)
+  )
+    return [];
+  return [
+    `warning: the baseline accepts nothing in this campaign, because no entry starts with the name of its system (${[...systems].join(", ")}). Copy the names from findings.yaml`,
+  ];
+}
+
+/** Whether a file looks like a baseline, whose keys are the names of findings. It is only scanned. */
+export function isBaseline({ file, text }: NamedFile): boolean {
+  const names = Object.keys(mappingIn(parseYamlSource(file, text, { mayRepeat: true }).value));
+  return names.some((name) => name.includes(", ")) || basename(file) === notesFile;
+}
+
 async function read(name: string): Promise<Notes> {
-  const { file, text } = await readNamed(name, "workloads/campaigns");
+  return parseNotes(await readNamed(name, "workloads/campaigns"));
+}
+
+/** Throws a `WorkloadError`. */
+export function parseNotes({ file, text }: NamedFile): Notes {
   // Users append the results of several runs to this file.
   const source = parseYamlSource(file, text, { mayRepeat: true });
   throwIfAny(source.problems);

@@ -9,6 +9,7 @@ import type { ReadyProbes } from "./ready.ts";
 import type { SearchSpace } from "./search-space.ts";
 import type { Shape } from "./shape.ts";
 import type { EffectRoute } from "./stand-ins.ts";
+import type { States } from "./states.ts";
 import type { OpenSuite } from "./suite.ts";
 import type { Timeouts } from "./timeouts.ts";
 import type { NamedNodes, Topology } from "./topology.ts";
@@ -224,6 +225,8 @@ type Guarantees = {
   readonly allowsRestartAll: boolean;
   /** Whether another node takes over when the leader fails. Default: true. */
   readonly hasFailover?: boolean;
+  /** Whether the reported terms are election terms that survive a restart. Default: false. */
+  readonly hasDurableTerms?: boolean;
 };
 
 /** The system file that describes a subject. Each run saves a copy. */
@@ -300,6 +303,7 @@ export type Subject = NamedNodes & {
   /** The maximum number of keys in a transaction. Absent if the subject states no limit. */
   readonly transactionKeysMax?: number;
   /** The size of the largest value that the system accepts. Absent if it accepts every `size`. */
+  readonly states?: States | undefined;
   readonly valueBytesMax?: number | undefined;
   readonly bugs: readonly BugInfo[];
   /** The options that a workload's `options` may set, by name. */

@@ -144,6 +144,8 @@ export type Load = {
   readonly responses?: readonly RawResponse[];
   /** Present in a search. */
   readonly logTemplates?: readonly string[] | undefined;
+  /** When a node printed the line of a state, by the state's name. */
+  readonly loggedStates?: ReadonlyMap<string, readonly number[]>;
   /** Whether the live check has proven an anomaly. */
   readonly hasLiveAnomaly?: boolean;
   /** Absent in the simulator. */

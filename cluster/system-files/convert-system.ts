@@ -25,6 +25,7 @@ import { convertRoles } from "./roles/convert-roles.ts";
 import { convertTopology } from "./roles/convert-topology.ts";
 import { roleFiles } from "./roles/role-files.ts";
 import { runningPlaces } from "./running-nodes.ts";
+import { statesIn } from "./states.ts";
 import type { System } from "./system.ts";
 import type { SystemConfig } from "./system-config.ts";
 import { declaredNames } from "./template-names.ts";
@@ -75,6 +76,7 @@ export function convertSystem(
     effectRoutes: effectRoutes.filter((one) => one.isAtMostOnce || one.declaredBy.size > 0),
     ...parseGuarantees(written),
     rate: written.rate,
+    states: statesIn(written),
     timeouts: {
       ...(written.application && {
         recoveryMs: recoveryDefaultMs,

@@ -78,6 +78,11 @@ export const guaranteeKeys: KeySchemas = {
     "Whether another node takes over automatically when the leader fails.",
     true,
   ),
+  durableTerms: key(
+    boolean,
+    "Whether the `term` that a node reports is an election term that it stores on disk, as in Raft. Two leaders in one term are then a finding, and so is a term that goes back.",
+    false,
+  ),
   restartAll: key(
     boolean,
     "Whether the default run may stop all nodes at once. Default: `true`, but `false` for an existing cluster.",
@@ -111,6 +116,7 @@ export function parseGuarantees(
   | "survives"
   | "maintenance"
   | "hasFailover"
+  | "hasDurableTerms"
   | "allowsRestartAll"
   | "valueBytesMax"
 > {
@@ -127,6 +133,7 @@ export function parseGuarantees(
     maintenance: written.maintenance,
     valueBytesMax: readBytes(written.maxValueSize) ?? undefined,
     hasFailover: written.failover ?? true,
+    hasDurableTerms: written.durableTerms === true,
     // Stopping all nodes of a cluster that other people use requires an explicit opt-in.
     allowsRestartAll: written.restartAll ?? runningPlaces(written) === null,
   };

@@ -46,6 +46,7 @@ import { entryPorts, isApplication, withServiceRoles } from "./roles/application
 import { checkTopology } from "./roles/check-topology.ts";
 import { roleFiles, withAllNodes } from "./roles/role-files.ts";
 import { checkRunningNodes, ownNodeKeys, runningPlaces } from "./running-nodes.ts";
+import { checkStates } from "./states.ts";
 import { learnSystemSecrets } from "./surrounding-secrets.ts";
 import type { System, SystemPart } from "./system.ts";
 import { checkSystemChecks, readSystemChecks } from "./system-checks.ts";
@@ -98,6 +99,7 @@ export function readSystem(
     ),
     ...checkVersions(written),
     ...checkMaintenance(written),
+    ...checkStates(written),
     ...checkRunningNodes(written),
   ];
   const report = (finding: Diagnostic): number => problems.push(finding);

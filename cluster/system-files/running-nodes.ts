@@ -9,6 +9,7 @@ export const ownNodeKeys = [
   "versions",
   "variants",
   "assertions",
+  "states",
   "network",
   "roles",
   "entry",

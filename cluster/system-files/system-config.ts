@@ -4,6 +4,7 @@ import type { Path } from "../../workloads/yaml/diagnostic.ts";
 import type { Scope } from "../interfaces/custom-operations.ts";
 import type { Maintenance } from "../interfaces/shape.ts";
 import type { StandIns } from "../interfaces/stand-ins.ts";
+import type { State } from "../interfaces/states.ts";
 import type { Topology } from "../interfaces/topology.ts";
 import type { DataConfig } from "./data-directory.ts";
 import type { TimeoutsConfig } from "./timeouts.ts";
@@ -217,6 +218,7 @@ export type SystemConfig = MembershipConfig & {
   readonly maxValueSize?: number | string;
   readonly failover?: boolean;
   readonly maintenance?: Maintenance;
+  readonly durableTerms?: boolean;
   readonly restartAll?: boolean;
   readonly rate?: string;
   readonly timeouts?: TimeoutsConfig;
@@ -236,5 +238,6 @@ export type SystemConfig = MembershipConfig & {
   readonly logs?: readonly string[];
   readonly network?: "isolated" | "open";
   readonly assertions?: boolean;
+  readonly states?: Readonly<Record<string, State | false>>;
   readonly version?: string;
 };

@@ -38,6 +38,7 @@ import {
   users,
 } from "./request-schemas.ts";
 import { topologyKeys } from "./roles/topology-schema.ts";
+import { statesSchema } from "./states.ts";
 import { timeoutsSchema } from "./timeouts.ts";
 import { variantsSchema } from "./variants.ts";
 import { versionsSchema } from "./versions.ts";
@@ -207,6 +208,7 @@ const outputKeys: KeySchemas = {
     "Whether to check assertions from the Antithesis SDKs.",
     false,
   ),
+  states: statesSchema,
   version: key(
     text,
     "A command that prints the system's version, for the report. Default: the image digest.",

@@ -12,6 +12,7 @@ import type { ReadyProbes } from "../interfaces/ready.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
 import type { Maintenance } from "../interfaces/shape.ts";
 import type { EffectRoute } from "../interfaces/stand-ins.ts";
+import type { States } from "../interfaces/states.ts";
 import type { UsedEnvironment } from "../interfaces/subject.ts";
 import { suiteOperation } from "../interfaces/suite.ts";
 import type { Timeouts } from "../interfaces/timeouts.ts";
@@ -198,9 +199,11 @@ export type System = NamedNodes & {
   readonly survives: readonly string[] | null;
   /** Whether another node takes over automatically when the leader is lost. */
   readonly hasFailover: boolean;
+  readonly hasDurableTerms?: boolean;
   /** Whether the default schedule may kill all nodes at once. */
   readonly allowsRestartAll: boolean;
   readonly maintenance?: Maintenance | undefined;
+  readonly states?: States;
   readonly valueBytesMax: number | undefined;
   /** The rate of the default run, such as `10/s`. */
   readonly rate?: string | undefined;

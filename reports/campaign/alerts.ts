@@ -11,6 +11,7 @@ import {
   vacuousInWords,
 } from "./evidence-gaps.ts";
 import { missedCampaigns } from "./missed-campaigns.ts";
+import { unreachedInWords } from "./states.ts";
 import { untestedVariantsInWords } from "./variants.ts";
 
 /** A notice about what a campaign's result does not cover. */
@@ -41,6 +42,7 @@ export function alertsOf(result: Current, earlier: Earlier): CampaignAlerts[] {
 export function gapsOf(result: Current, earlier: Earlier): Gap[] {
   const titled = (isAlarm: boolean, texts: Record<string, string[]>): Gap[] =>
     Object.entries(texts).flatMap(([title, own]) => own.map((text) => ({ title, text, isAlarm })));
+  const unreached = unreachedInWords(result);
   return [
     ...titled(true, {
       "Out of time": budgetInWords(result),
@@ -50,6 +52,7 @@ export function gapsOf(result: Current, earlier: Earlier): Gap[] {
       "Earlier campaigns": lostCampaigns(result, earlier),
       "Too little evidence": vacuousInWords(result).flatMap((one) => (one.isAlarm ? one.text : [])),
     }),
+    ...titled(unreached.isAlarm, { "Never reached": unreached.texts }),
     ...titled(false, {
       "Repeated runs": rerunsInWords(result),
       ...claimGaps(result),

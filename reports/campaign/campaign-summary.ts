@@ -22,7 +22,8 @@ import {
 import { heldClaims } from "./claim-tallies.ts";
 import type { RunDigest } from "./files/digest.ts";
 import type { Symptom } from "./findings/name-finding.ts";
-import { type Medians, mediansOf } from "./run-figures.ts";
+import { type Medians, mediansOf, wasExecuted } from "./run-figures.ts";
+import { paceOf, totalMs } from "./spent-time.ts";
 
 /** The summary of one campaign, for comparison with other campaigns of the same name. */
 export type CampaignSummary = {
@@ -43,7 +44,11 @@ export type CampaignSummary = {
     readonly medians?: Medians;
     /** The valid explorations that did not reach all pairs. Earlier versions also count interrupted runs as valid. */
     readonly shortened?: number;
+    /** The mean time of a run. Absent in files of earlier versions. */
+    readonly pace?: { readonly driver: string; readonly runMs: number };
   }[];
+  /** The mean number of parallel runs, and the time for the canaries. Absent in files of earlier versions. */
+  readonly pace?: { readonly jobs: number; readonly canariesMs: number } | undefined;
   readonly sightings: readonly Occurrence[];
   /** By system, the ids of the claims that held. Absent in files of earlier versions. */
   readonly held?: Readonly<Record<string, readonly string[]>>;
@@ -83,8 +88,18 @@ export function summaryOf(result: CampaignResult, base: string): CampaignSummary
         (run) =>
           outcomeOf(run) === "valid" && run.digest?.isShortened && !run.explored?.hasRetested,
       ).length;
-      return { name, counts, medians: mediansOf(own), ...(shortened > 0 && { shortened }) };
+      const timed = own.filter((run) => run.spentMs !== undefined && wasExecuted(run));
+      const runMs = Math.round(timed.reduce((sum, run) => sum + totalMs(run), 0) / timed.length);
+      const pace = timed[0]?.driver && { pace: { driver: timed[0].driver, runMs } };
+      return {
+        name,
+        counts,
+        medians: mediansOf(own),
+        ...(shortened > 0 && { shortened }),
+        ...pace,
+      };
     }),
+    pace: paceOf(result),
     sightings: occurrencesOf(runs),
     held: heldClaims(result),
     ...(result.shrinks && { shrinks: result.shrinks }),

@@ -1,8 +1,9 @@
 import { mergeVerdicts, type Verdict } from "porcupine-ts";
+import { groupBy } from "../group-by.ts";
 import { type RunEnding, runOutcome, runOutcomes } from "../outcome.ts";
 import type { RunResult } from "../result.ts";
 import type { Tally } from "../wording/rate.ts";
-import type { ClaimDigest } from "./files/claim-digest.ts";
+import type { ClaimDigest, Standing } from "./files/claim-digest.ts";
 import type { RunDigest } from "./files/digest.ts";
 import type { SearchProgress } from "./search-progress.ts";
 
@@ -34,6 +35,8 @@ export type CampaignResult = {
   readonly hasListedSeeds?: true;
   /** The campaign's `maxVacuous`, if its file sets one. */
   readonly maxVacuousPercent?: number;
+  /** Set by `--allow-unreached`. */
+  readonly allowsUnreached?: true;
   /** Why the campaign stopped before it used up its runs or its budget. */
   readonly stopped?: string;
   /** Set by `--shard`. */
@@ -91,6 +94,10 @@ export type CampaignRun = {
   readonly operations: RunResult["operations"];
   /** Why the run was skipped: the driver does not support its faults, or the budget was spent. */
   readonly skipped?: string;
+  /** Set for a skipped run whose entry lists its seeds. */
+  readonly hasListedSeed?: true;
+  /** Where the time of the run and of its earlier attempts went. Absent in files of earlier versions. */
+  readonly spentMs?: SpentMs;
   /** The environment error that ended the run. */
   readonly environment?: string;
   /** The environment error of the first attempt. This record describes the second attempt. */
@@ -133,6 +140,9 @@ export type CampaignRun = {
   /** Absent for a run that left nothing to read. */
   readonly digest?: RunDigest;
 };
+
+export const runStages = ["boots", "load", "recovery", "checks", "repeats"] as const;
+export type SpentMs = Readonly<Partial<Record<(typeof runStages)[number], number>>>;
 
 /** Reasons for skipping a run that are not about the run itself. Stored in run logs, so they must not change. */
 export const skipReasons = { interrupted: "interrupted", budget: "the budget was spent" } as const;
@@ -217,7 +227,9 @@ function keyOf({ workload, schedule, subject, bug, image, explored }: CampaignRu
 export function owedRuns({ runs, hasListedSeeds }: Evidence): CampaignRun[] {
   const seen = new Set(runs.filter(({ skipped }) => skipped === undefined).map(keyOf));
   const isFirst = (run: CampaignRun) => !seen.has(keyOf(run)) && seen.add(keyOf(run));
-  return runs.filter((run) => run.skipped !== undefined && (hasListedSeeds ?? isFirst(run)));
+  return runs.filter(
+    (run) => run.skipped !== undefined && (hasListedSeeds ?? run.hasListedSeed ?? isFirst(run)),
+  );
 }
 
 export function vacuousRuns(
@@ -236,13 +248,37 @@ export function vacuousRuns(
 /** What a campaign's verdict depends on. */
 export type Evidence = Pick<
   CampaignResult,
-  "runs" | "canaries" | "maxVacuousPercent" | "stopped" | "merged" | "hasListedSeeds"
+  | "runs"
+  | "canaries"
+  | "maxVacuousPercent"
+  | "stopped"
+  | "merged"
+  | "hasListedSeeds"
+  | "shard"
+  | "allowsUnreached"
 >;
+
+/** The claims that some run of their system had to test, such as a declared state, and that none did. */
+export function unreachedClaims({
+  runs,
+}: Pick<Evidence, "runs">): { subject: string; id: string }[] {
+  return groupBy(runs, ({ subject = "" }) => subject).flatMap((own) => {
+    const idsOf = (standing: Standing) =>
+      new Set(own.flatMap((run) => run.claims?.ids[standing] ?? []));
+    const [held, subject] = [idsOf("held"), own[0].subject ?? ""];
+    return [...idsOf("owed")].flatMap((id) => (held.has(id) ? [] : { subject, id }));
+  });
+}
+
+/** Whether such a claim keeps the campaign from passing. Another shard may have tested it, so a shard leaves that to `merge`. */
+export function isUnreached(result: Evidence): boolean {
+  return !result.shard && !result.allowsUnreached && unreachedClaims(result).length > 0;
+}
 
 /**
  * The worst verdict of the finished runs, ignoring tolerated vacuous runs, or `vacuous` if no run finished. After a missed
  * canary only an anomaly counts, because other bugs may have been missed too. A campaign that stopped early, or lacks a shard,
- * a cell or a listed seed, is never `valid`.
+ * a cell, a listed seed or a declared state, is never `valid`.
  */
 export function campaignVerdict(result: Evidence): Verdict {
   const { runs, canaries, stopped, merged } = result;
@@ -253,7 +289,7 @@ export function campaignVerdict(result: Evidence): Verdict {
     return [outcome === "environment" ? "unknown" : outcome];
   });
   const lacking = [...(merged?.missing ?? []), ...(merged?.unfinished ?? []), ...owedRuns(result)];
-  if (stopped !== undefined || lacking.length > 0) verdicts.push("vacuous");
+  if (stopped !== undefined || lacking.length > 0 || isUnreached(result)) verdicts.push("vacuous");
   const worst = mergeVerdicts(verdicts);
   return worst !== "invalid" && canaries?.every(isCaught) === false ? "vacuous" : worst;
 }

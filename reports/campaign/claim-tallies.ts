@@ -1,6 +1,6 @@
 import { groupBy } from "../group-by.ts";
 import { printable } from "../wording/describe.ts";
-import { type CampaignResult, type CampaignRun, outcomeOf } from "./campaign.ts";
+import { type CampaignResult, type CampaignRun, outcomeOf, unreachedClaims } from "./campaign.ts";
 import { cellName } from "./cells.ts";
 import type { Standing } from "./files/claim-digest.ts";
 import { wasExecuted } from "./run-figures.ts";
@@ -44,6 +44,14 @@ export function tallyClaims({ runs }: WithRuns): ClaimTally[] {
     }
     return [...tallies.values()].filter((tally) => Object.keys(tally.runs).length > 0);
   });
+}
+
+/** The tallies of the `unreachedClaims`. */
+export function unreachedTallies(result: WithRuns): ClaimTally[] {
+  const unreached = unreachedClaims(result);
+  return tallyClaims(result).filter(({ subject, id }) =>
+    unreached.some((one) => one.subject === subject && one.id === id),
+  );
 }
 
 export function testedRuns({ runs: { held = 0, violated = 0 } }: ClaimTally): number {

@@ -65,7 +65,7 @@ t.test("each claim has its number of runs, and the last campaign in which it hel
     ["b", "pause faults", "0 of 1 run", "–", lacking("1 run")],
     ["a", "kill faults", "1 of 2 runs", "this campaign", lacking("1 run")],
   ]);
-  t.equal(claimsInWords(tonight), "1 of 3 claims tested");
+  t.equal(claimsInWords(tonight), "1 of 4 claims tested (1 excluded)");
   t.match(
     formatCampaignMarkdown(tonight, undefined, nights.slice(0, -1)),
     "| a | pause faults | 0 of 2 runs | 2026-12-02 12:00 |",

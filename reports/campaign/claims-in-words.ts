@@ -22,6 +22,14 @@ export const claimColumns: readonly string[] = [
   "Notes",
 ];
 
+const notedStandings: Partial<Record<Standing, string>> = {
+  violated: "violated",
+  undecided: "undecided",
+  required: "required, but untested",
+  owed: "not reached",
+  optional: "optional, but untested",
+};
+
 /** A row for each claim that is not excluded, least tested first. `nights` is in time order, and ends with this campaign. */
 export function claimRows(result: WithRuns, nights: readonly CampaignSummary[]): string[][] {
   const shareOf = (tally: ClaimTally) => (tally.runs.held ?? 0) / listedRuns(tally);
@@ -35,8 +43,8 @@ export function claimRows(result: WithRuns, nights: readonly CampaignSummary[]):
         ({ held, isBlind }) => !isBlind && held?.[subject]?.includes?.(id),
       );
       const day = last && (last === nights.at(-1) ? "this campaign" : formatDay(last.startedAt));
-      const notes = (["violated", "undecided", "required", "optional"] as const).flatMap((one) => {
-        const what = one === "required" || one === "optional" ? `${one}, but untested` : one;
+      const notes = Object.entries(notedStandings).flatMap(([standing, what]) => {
+        const one = standing as Standing;
         const example = reasons[one] === undefined ? "" : `: ${reasons[one]}`;
         return runs[one] ? `${what} in ${plural(runs[one], "run")}${example}` : [];
       });
@@ -45,11 +53,15 @@ export function claimRows(result: WithRuns, nights: readonly CampaignSummary[]):
     });
 }
 
-/** `24 of 26 claims were tested`. Null if no run has claims. */
+/** `21 of 26 claims tested (3 excluded)`. Null if no run has claims. */
 export function claimsInWords(result: WithRuns): string | null {
-  const tallies = tallyClaims(result).filter((tally) => listedRuns(tally) > 0);
+  const tallies = tallyClaims(result);
+  const excluded = tallies.filter((tally) => listedRuns(tally) === 0).length;
+  const note = excluded > 0 ? ` (${formatCount(excluded)} excluded)` : "";
   const tested = formatCount(tallies.filter((tally) => testedRuns(tally) > 0).length);
-  return tallies.length === 0 ? null : `${tested} of ${plural(tallies.length, "claim")} tested`;
+  return tallies.length === 0
+    ? null
+    : `${tested} of ${plural(tallies.length, "claim")} tested${note}`;
 }
 
 /** The optional claims that no run of their system tested. A check that found an anomaly does not count its parts. */
@@ -58,7 +70,9 @@ export function untestedClaims(result: WithRuns): ClaimTally[] {
   const failed = tallies.filter(({ runs }) => runs.violated && !runs.held);
   const isUncounted = ({ subject, id }: ClaimTally) =>
     failed.some((check) => check.subject === subject && isPartOf(check.id, id));
-  return tallies.filter((one) => one.runs.optional && testedRuns(one) === 0 && !isUncounted(one));
+  return tallies.filter(
+    (one) => !one.runs.owed && one.runs.optional && testedRuns(one) === 0 && !isUncounted(one),
+  );
 }
 
 /** An assertion has a colon in its id, and has its own evidence even if another assertion fails. */

@@ -31,7 +31,16 @@ export function coverageGrid(runs: readonly CampaignRun[]): CoverageGrid {
   // Subjects without roles get their own column. It is omitted if all subjects have roles.
   const hasRoles = counts.some(({ role }) => role !== "no-role");
   const hasNone = counts.some(({ role }) => role === "no-role");
-  const roles = coverageRoles.filter((role) => (role === "no-role" ? hasNone : hasRoles));
+  const hasCandidates = digests.some(
+    (one) => !one.hasReportedRoles && one.coverage.some(({ role }) => role !== "no-role"),
+  );
+  const isShown = {
+    leader: hasRoles,
+    follower: hasRoles,
+    candidate: hasCandidates,
+    "no-role": hasNone,
+  };
+  const roles = coverageRoles.filter((role) => isShown[role]);
   const rows = [...faults]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([fault, ofFault]) => ({

@@ -1,6 +1,7 @@
 import t from "tap";
+import { reportedRoles } from "../nodes/reported-roles.ts";
 import type { FaultResult } from "../result.ts";
-import { coverageOf, type RoleTurns, sumCoverage } from "./coverage.ts";
+import { coverageOf, type RoleTurns, reportedTurns, sumCoverage } from "./coverage.ts";
 
 const turns: RoleTurns = {
   n1: [
@@ -68,4 +69,29 @@ t.test(
 t.test("the coverage of several runs is summed", async (t) => {
   const one = coverageOf([fault(5, "n1")], turns);
   t.match(sumCoverage([...one, ...one]), [{ fault: "pause", role: "leader", count: 2 }]);
+});
+
+t.test("without traces, the roles come from the nodes' reports", async (t) => {
+  const report = (at: number, node: string, role: string, more = {}) => ({
+    ...{ process: "nemesis", f: "role", time: at * 1e9 },
+    value: { node, role, ...more },
+  });
+  const cellsOf = (lines: object[], ...faults: FaultResult[]) =>
+    coverageOf(faults, ...reportedTurns(reportedRoles(lines))).map(
+      ({ role, phase }) => `${role} ${phase}`,
+    );
+  const lines = [
+    report(0, "n1", "leader"),
+    report(0, "n2", "follower"),
+    report(5, "n1", "unknown"),
+  ];
+  const sharded = [
+    report(0, "n1", "follower", { shard: "a" }),
+    report(0, "n2", "leader", { shard: "a" }),
+    report(0, "n1", "leader", { shard: "b" }),
+  ];
+
+  t.same(cellsOf(lines, fault(1, "n1"), fault(3, "n2")), ["leader steady", "follower steady"]);
+  t.same(cellsOf(lines, fault(6, "n2"), fault(8, "n1")), ["follower election", "no-role election"]);
+  t.same(cellsOf(sharded, fault(1, "n1")), ["leader steady"]);
 });

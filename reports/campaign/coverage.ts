@@ -1,4 +1,6 @@
+import { groupBy } from "../group-by.ts";
 import { type FaultBand, faultBands, nodesHit } from "../nodes/fault-bands.ts";
+import type { ReportedRoles } from "../nodes/reported-roles.ts";
 import type { FaultResult } from "../result.ts";
 
 /**
@@ -14,7 +16,7 @@ export type CoverageCount = {
   readonly count: number;
 };
 
-/** `no-role`: the node has no trace, or its subject has no roles. */
+/** `no-role`: the node has neither a trace nor a response to the `leader` request. */
 export type CoverageRole = "leader" | "follower" | "candidate" | "no-role";
 
 /**
@@ -37,15 +39,29 @@ export type RoleTurn = { readonly at: number; readonly role: string; readonly te
 /** Each node's role changes, in time order. */
 export type RoleTurns = Readonly<Record<string, readonly RoleTurn[]>>;
 
-/** The coverage of one run, in a fixed order and without zero counts. */
-export function coverageOf(faults: readonly FaultResult[], turns: RoleTurns): CoverageCount[] {
+/** The turns of each shard or role that has had a leader, according to the nodes' responses. */
+export function reportedTurns(roles: ReportedRoles): RoleTurns[] {
+  const all = [...roles].flatMap(([node, own]) =>
+    own.map((one) => ({ ...one, node, term: one.term ?? 0 })),
+  );
+  return groupBy(all, ({ electorate = "" }) => electorate)
+    .filter((own) => own.some(({ role }) => role === "leader"))
+    .map((own) => groupBy(own, ({ node }) => node).map((turns) => [turns[0].node, turns]))
+    .map(Object.fromEntries);
+}
+
+/** The coverage of one run, in a fixed order and without zero counts. A node that leads any shard counts as a leader. */
+export function coverageOf(
+  faults: readonly FaultResult[],
+  ...electorates: readonly RoleTurns[]
+): CoverageCount[] {
   const bands = faultBands(faults, Number.POSITIVE_INFINITY);
   const counts: CoverageCount[] = [];
   for (const band of bands) {
     if (band.effective !== true) continue;
-    const roles = new Set(nodesHit(band).map((node) => roleAt(turns[node], band.from)));
+    const roles = new Set(nodesHit(band).map((node) => roleAt(electorates, node, band.from)));
     for (const role of roles) {
-      for (const phase of phasesAt(band, bands, turns)) {
+      for (const phase of phasesAt(band, bands, electorates)) {
         counts.push({ fault: band.kind, role, phase, count: 1 });
       }
     }
@@ -68,17 +84,23 @@ export function sumCoverage(counts: readonly CoverageCount[]): CoverageCount[] {
   );
 }
 
-function roleAt(turns: readonly RoleTurn[] | undefined, at: number): CoverageRole {
-  const role = turns?.findLast((turn) => turn.at <= at)?.role;
-  if (role === "leader" || role === "candidate") return role;
-  return role === undefined ? "no-role" : "follower";
+function roleAt(electorates: readonly RoleTurns[], node: string, at: number): CoverageRole {
+  const roles = electorates
+    .flatMap((turns) => turns[node]?.findLast((turn) => turn.at <= at)?.role ?? [])
+    .filter((role) => role !== "unknown" && role !== "none");
+  const active = (["leader", "candidate"] as const).find((role) => roles.includes(role));
+  return active ?? (roles.length > 0 ? "follower" : "no-role");
 }
 
-function phasesAt(band: FaultBand, bands: readonly FaultBand[], turns: RoleTurns): Phase[] {
+function phasesAt(
+  band: FaultBand,
+  bands: readonly FaultBand[],
+  electorates: readonly RoleTurns[],
+): Phase[] {
   const others = bands.filter(
     (other) => other !== band && other.from <= band.from && other.to > band.from,
   );
-  const isElection = isElecting(turns, silentNodes(others), band.from);
+  const isElection = electorates.some((turns) => isElecting(turns, silentNodes(others), band.from));
   const isOverlap = others.length > 0;
   if (!isElection && !isOverlap) return ["steady"];
   return [...(isElection ? ["election" as const] : []), ...(isOverlap ? ["overlap" as const] : [])];

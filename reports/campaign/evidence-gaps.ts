@@ -27,9 +27,14 @@ export function incompleteInWords(result: Evidence): string[] {
   ];
 }
 
+/** Whether the runs that never ran were owed because the user listed their seeds. */
+export function hasListedSeeds(result: Evidence): boolean {
+  return result.hasListedSeeds ?? owedRuns(result).some((run) => run.hasListedSeed);
+}
+
 function owedInWords(result: Evidence): string[] {
-  const noun = result.hasListedSeeds ? "listed run" : "cell";
-  const fewer = result.hasListedSeeds ? "use `seeds: { count: N }`" : "list fewer cells";
+  const noun = hasListedSeeds(result) ? "listed run" : "cell";
+  const fewer = hasListedSeeds(result) ? "use `seeds: { count: N }`" : "list fewer cells";
   return groupBy(owedRuns(result), ({ skipped }) => skipped).map((all) => {
     const [first] = all;
     const advice = first.skipped === skipReasons.budget ? ` Raise \`budget\`, or ${fewer}.` : "";

@@ -1,19 +1,21 @@
 import type { Verdict } from "porcupine-ts";
-import { formatCount, plural } from "../wording/describe.ts";
+import { firstFew, formatCount, plural } from "../wording/describe.ts";
 import { compareBuilds } from "./builds/compare-builds.ts";
 import {
   type CampaignResult,
   type CampaignRun,
   campaignVerdict,
   isCaught,
+  isUnreached,
   owedRuns,
   vacuousRuns,
 } from "./campaign.ts";
 import { type CampaignSummary, summaryOf } from "./campaign-summary.ts";
 import { cellsOf } from "./cells.ts";
+import { unreachedTallies } from "./claim-tallies.ts";
 import { partlyTestedCells, untestedClaims } from "./claims-in-words.ts";
 import { countRuns } from "./count-runs.ts";
-import { undecidedCheck, undecidedInWords } from "./evidence-gaps.ts";
+import { hasListedSeeds, undecidedCheck, undecidedInWords } from "./evidence-gaps.ts";
 import { type FindingLists, listFindings } from "./findings/list-findings.ts";
 import { isKnown, isKnownRun } from "./findings/notes.ts";
 import { missedCampaigns } from "./missed-campaigns.ts";
@@ -110,17 +112,24 @@ function gapOf(result: CampaignResult): string | undefined {
   const ofAll = (count: number): string => `${formatCount(count)} of ${plural(planned, "run")}`;
   if (valid + invalid === 0) return "nothing was tested";
   if (unknown > 0 || !vacuousRuns(result).isTolerated) {
-    return `${ofAll(unknown + vacuous)} proved nothing`;
+    const finished = plural(valid + invalid + unknown + vacuous, "run");
+    return `${formatCount(unknown + vacuous)} of ${finished} proved nothing`;
   }
+  if (isUnreached(result)) return neverReached(result);
   if (undecidedInWords(result).length > 0)
     return "a run with a known finding also had an inconclusive check";
   const owed = owedRuns(result).length;
-  if (owed > 0 && result.hasListedSeeds) return `${ofAll(owed)} never ran`;
+  if (owed > 0 && hasListedSeeds(result)) return `${ofAll(owed)} never ran`;
   if (owed === 0 && (valid + invalid) * 2 < planned)
     return `only ${ofAll(valid + invalid)} tested anything`;
   const cells = cellsOf(result.runs);
   const idle = cells.filter(({ counts }) => !counts.valid && !counts.invalid).length;
   return idle > 0 ? `${idle} of ${cells.length} cells of the matrix went untested` : undefined;
+}
+
+function neverReached(result: CampaignResult): string | undefined {
+  const names = unreachedTallies(result).map(({ text }) => text);
+  return names.length === 0 ? undefined : `no run tested ${firstFew([...new Set(names)])}`;
 }
 
 /** A doubt or a change for the worse that does not affect the exit code. */
@@ -146,5 +155,5 @@ function changeOf(
   const untested = untestedClaims(result).length;
   return untested > 0
     ? `${plural(untested, "optional claim was", "optional claims were")} never tested`
-    : undefined;
+    : neverReached(result);
 }

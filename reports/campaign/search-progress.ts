@@ -24,6 +24,8 @@ export type SearchProgress = {
   readonly bootsMs: number;
   /** Some of the log templates that this campaign was the first to see, latest first. */
   readonly newTemplates: readonly string[];
+  /** The log templates of earlier campaigns that this one has not reached. Absent in files of earlier versions. */
+  readonly missedTemplates?: { readonly count: number; readonly first: readonly string[] };
 };
 
 export const searchStart: SearchPoint = {
@@ -38,9 +40,15 @@ function isSearchPoint(value: unknown): value is SearchPoint {
 }
 
 export function isSearchProgress(value: unknown): value is SearchProgress {
-  const { subject, start, points, bootsMs, newTemplates } = fieldsOf(value);
+  const { subject, start, points, bootsMs, newTemplates, missedTemplates } = fieldsOf(value);
+  const { count = 0, first = [] } = fieldsOf(missedTemplates);
   const hasPoints = isSearchPoint(start) && isListOf(points, isSearchPoint);
-  return isText(subject) && hasPoints && isNumber(bootsMs) && isListOf(newTemplates, isText);
+  return (
+    isText(subject) &&
+    hasPoints &&
+    [bootsMs, count].every(isNumber) &&
+    [newTemplates, first].every((list) => isListOf(list, isText))
+  );
 }
 
 function since(from: SearchPoint, { points, start }: SearchProgress): Required<SearchPoint> {
@@ -73,8 +81,16 @@ export function searchInWords(search: SearchProgress): string {
       : `${formatCount(own.effective)} of ${plural(own.episodes, "episode")} took full effect.`,
     `The search reached ${newsIn(own)}.`,
     ...(start.loadMs > 0 ? [totals] : []),
+    ...missedInWords(search),
     ...(late === undefined ? [] : [outlookOf(since(late, search))]),
   ].join(" ");
+}
+
+function missedInWords({ missedTemplates }: SearchProgress): string[] {
+  const { count = 0, first = [] } = missedTemplates ?? {};
+  const examples = first.slice(0, 3).map((template) => `"${printable(template)}"`);
+  const missed = `It missed ${plural(count, "log template")} that earlier campaigns reached`;
+  return count === 0 ? [] : [`${missed}${count > 3 ? ", such as" : ":"} ${examples.join(", ")}.`];
 }
 
 /** Fewer episodes without anything new may be chance. */

@@ -19,6 +19,8 @@ export type Claim = {
   readonly source: string;
   /** For the family `check`: the name of the check that settles it. */
   readonly check?: string;
+  /** Set for an untested optional claim that some other run of a campaign must test. */
+  readonly isOwed?: true;
 };
 
 /** A claim, and what the run showed of it. */
@@ -32,6 +34,8 @@ export type SettledClaim = Claim &
          */
         readonly witnesses: number;
         readonly evidence: string;
+        /** For the family `state`: how many of the witnesses came under each kind of fault. */
+        readonly underFaults?: Readonly<Record<string, number>>;
       }
     | {
         readonly status: "violated" | "undecided";

@@ -147,6 +147,14 @@ export const classes: Readonly<Record<AnomalyClass, AnomalyClassText>> = {
     title: "Impossible response",
     meaning: "A client received a response that the system's protocol does not allow.",
   },
+  "two-leaders": {
+    title: "Two leaders in one term",
+    meaning: "Two nodes each reported that they were the leader of the same term.",
+  },
+  "backward-term": {
+    title: "Term went back",
+    meaning: "A node reported a lower term than before, so it may also have forgotten its vote.",
+  },
   preflight: {
     title: "Wrong data without faults",
     meaning: "The preflight check read wrong data, with one request at a time and no fault.",

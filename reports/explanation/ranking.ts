@@ -96,6 +96,8 @@ const ranks: { readonly [kind in Anomaly["kind"]]?: number } = {
 
 function rankOf(check: CheckerResult): number {
   const [anomaly] = check.anomalies;
+  // The nodes' own reports show a broken rule of the protocol, but no harm to a client.
+  if (check.checker === "terms") return 2;
   // A check that can explain how the anomaly happened ranks highest.
   if (anomaly?.story !== undefined) return -1;
   if (anomaly?.kind === "broken-invariant") return 2;

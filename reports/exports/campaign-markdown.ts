@@ -18,6 +18,8 @@ import { shrunkInWords } from "../campaign/findings/shrinks.ts";
 import { campaignHeadline, type Headline, headlineMarks } from "../campaign/headline.ts";
 import { searchesInWords } from "../campaign/search-progress.ts";
 import { slowdowns, slowdownsInWords } from "../campaign/slower-campaign.ts";
+import { timeInWords } from "../campaign/spent-time.ts";
+import { statesInWords } from "../campaign/states.ts";
 import { eventsInWords } from "../campaign/unreached-events.ts";
 import { type VariantValue, variantsOfFinding, variantValues } from "../campaign/variants.ts";
 import { classNamed } from "../explanation/anomaly-classes.ts";
@@ -71,7 +73,9 @@ export function formatCampaignMarkdown(
       ...slowdownsInWords(slowdowns(nights)),
       ...buildsInWords(campaign),
       ...eventsInWords(campaign),
+      ...statesInWords(campaign),
       ...searchesInWords(campaign),
+      ...timeInWords(campaign).map((parts) => `The time went to ${parts}.`),
     ]),
   ];
   const groups = listed.flatMap((outcome) => group(outcome, runs));

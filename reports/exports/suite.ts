@@ -19,6 +19,7 @@ import { incompleteInWords, undecidedCheck } from "../campaign/evidence-gaps.ts"
 import { type ClaimDigest, claimDigest } from "../campaign/files/claim-digest.ts";
 import { independentSymptoms } from "../campaign/findings/name-finding.ts";
 import { isKnown, isKnownRun } from "../campaign/findings/notes.ts";
+import { unreachedInWords } from "../campaign/states.ts";
 import { claimsOf } from "../claims/claims-of.ts";
 import type { AnomalyClass } from "../explanation/anomaly-classes.ts";
 import { explorationIn } from "../explanation/by-checker/trial-view.ts";
@@ -144,9 +145,13 @@ function findingOf(run: CampaignRun, baseline: Notes | undefined): Partial<Case>
   };
 }
 
-/** Without this case, a campaign that lacks runs would look green in CI. */
+/** Without this case, a campaign that lacks runs or a state would look green in CI. */
 function casesOfIncomplete(campaign: CampaignResult): Case[] {
-  const message = incompleteInWords(campaign).join(" ");
+  const unreached = unreachedInWords(campaign);
+  const message = [
+    ...incompleteInWords(campaign),
+    ...(unreached.isAlarm ? unreached.texts : []),
+  ].join(" ");
   return message === "" ? [] : [vacuousCase(campaign.name, "is complete", message)];
 }
 

@@ -1,6 +1,8 @@
 import { electorateName } from "porcupine-ts";
 import type { PairedOperation } from "../operations/operation.ts";
+import type { NodeReport } from "../result.ts";
 import { fieldsOf, isRecord } from "../schema/shapes.ts";
+import { compareNodes } from "./node-order.ts";
 
 /** A role that a node reported through the status request of a system file. It holds until the node's next report for that electorate. */
 export type ReportedRole = {
@@ -51,6 +53,16 @@ export function reportAt(
   at: number,
 ): ReportedRole | undefined {
   return roles.get(node)?.findLast((one) => one.at <= at && one.electorate === electorate);
+}
+
+/** What each node had last reported by `at`, about this shard or else about the cluster. */
+export function reportsAt(roles: ReportedRoles, at: number, shard?: string): NodeReport[] {
+  return [...roles.keys()].sort(compareNodes).flatMap((node) => {
+    const last = roles.get(node)?.findLast((one) => one.at <= at && one.shard === shard);
+    return last === undefined || last.role === "none"
+      ? []
+      : { node, role: last.role, term: last.term };
+  });
 }
 
 /** `n1 and n3 both claimed to be the leader` of the operation's electorate, or what its node had last reported; empty if that is unknown. */

@@ -1,5 +1,6 @@
-import type { LongestOutage } from "../result.ts";
-import { formatMoment } from "./describe.ts";
+import { groupBy } from "../group-by.ts";
+import type { LongestOutage, NodeReport } from "../result.ts";
+import { firstFew, formatMoment } from "./describe.ts";
 
 export function describeOutage(outage: LongestOutage): string {
   const { of, shard, fromNs, toNs, askedNs = toNs - fromNs, fault, unended } = outage;
@@ -8,11 +9,23 @@ export function describeOutage(outage: LongestOutage): string {
   return `no ${what} for ${length} (from ${formatMoment(fromNs, 1)}, ${fault ?? "while no fault was active"})`;
 }
 
+/** `n1, n2 reported follower in term 4, and n3 did not respond`. Empty without reports. */
+export function describeReports(reports: readonly NodeReport[]): string {
+  const saidBy = ({ role, term }: NodeReport): string =>
+    role === "unknown"
+      ? "did not respond"
+      : `reported ${role}${term === null ? "" : ` in term ${term}`}`;
+  return groupBy(reports, saidBy)
+    .map((same) => `${firstFew(same.map(({ node }) => node))} ${saidBy(same[0])}`)
+    .join(", and ");
+}
+
 /** An outage that is over the limit, with what to change. */
 export function describeLateOutage(late: LongestOutage): string {
   const { owedMs = 0, limitMs = 0 } = late.overLimit ?? {};
   const owed = `service was owed for ${formatMoment(owedMs * 1e6, 1)} of that time`;
   const needs = late.fault === undefined ? "" : "If the system needs more nodes, set `needs`. ";
+  const said = late.roles?.length ? `Meanwhile, ${describeReports(late.roles)}. ` : "";
   const limit = `The limit is ${formatMoment(limitMs * 1e6, 1)}: \`timeouts.recovery\`, or \`within\` of the \`recovery\` check`;
-  return `the system served ${describeOutage(late)}, although ${owed}. ${needs}${limit}. If that limit is right, the outage is a defect of the system`;
+  return `the system served ${describeOutage(late)}, although ${owed}. ${said}${needs}${limit}. If that limit is right, the outage is a defect of the system`;
 }

@@ -1,4 +1,10 @@
-import { type CheckedValues, type LineReader, lineReader, type Stretch } from "porcupine-ts";
+import {
+  type CheckedValues,
+  type LineReader,
+  lineReader,
+  type RoleReport,
+  type Stretch,
+} from "porcupine-ts";
 import type { CommandCheck, CommandOutcome } from "../../cluster/interfaces/command-checks.ts";
 import type { EffectRoute } from "../../cluster/interfaces/stand-ins.ts";
 import type { SuiteRound } from "../../cluster/interfaces/suite.ts";
@@ -8,6 +14,8 @@ import type { FaultValues } from "../../nemesis/verdict/fault-records.ts";
 export type RunValues = FaultValues &
   Omit<CheckedValues, "drain"> & {
     readonly preflight: WrongData;
+    /** A role and a term that a ready node has reported twice in a row. */
+    readonly term: RoleReport & { readonly term: number };
     readonly "warm-up": ServedLine;
     readonly rate: RateLine;
     readonly recovered: ServedLine;

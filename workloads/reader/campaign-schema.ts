@@ -6,8 +6,10 @@ import {
   kebabCase,
   key,
   mapping,
+  oneOf,
   type Schema,
   sentence,
+  when,
 } from "../yaml/schema.ts";
 import { runsMax } from "./expand-matrix.ts";
 import { imageSchema } from "./image.ts";
@@ -63,6 +65,46 @@ const seeds: Schema = {
   ],
 };
 
+const workload = { title: "the name of a workload, or the path of its file", type: "string" };
+
+const entry = mapping(
+  "a mapping with file, and driver, seeds, duration or share",
+  {
+    file: key(workload, "The name or path of the workload."),
+    driver: key(oneOf(["docker", "process", "sim"]), "The entry's driver. Default: `--driver`."),
+    seeds: key(
+      seeds,
+      "The entry's seeds. A `count` starts at the campaign's first seed. Default: the campaign's `seeds`.",
+    ),
+    duration: key(duration, "The length of the entry's load. Default: the campaign's `duration`."),
+    share: key(
+      { title: "a percentage from 1% to 100%", type: "string", pattern: "^(100|[1-9][0-9]?) ?%$" },
+      "The entry's share of the time for runs. The entries without a share divide the rest.",
+    ),
+  },
+  "file",
+);
+
+const nameOf = (what: string): Schema =>
+  key(
+    { title: `the name of ${what}`, type: "string" },
+    `The name of ${what}, as this file has it.`,
+  );
+
+const exclude = key(
+  listOf("cells", {
+    ...mapping("a mapping with workload, system, schedule, bug or image", {
+      workload: nameOf("a workload"),
+      system: nameOf("a system"),
+      schedule: nameOf("a schedule"),
+      bug: nameOf("a planted bug"),
+      image: nameOf("an image"),
+    }),
+    minProperties: 1,
+  }),
+  "The cells that the campaign leaves out. An entry matches every cell that has all of its values.",
+);
+
 const shrink: Schema = {
   title: "a percentage up to 50%, a duration such as 15m, or off",
   description:
@@ -99,8 +141,7 @@ export function campaignSchema(registries: Registries): Schema {
     type: "string",
     pattern: "^(none|[A-Za-z]+[0-9]+)$",
   };
-  // The files next to the campaign are unknown here. Editors offer the 'examples' as completions.
-  const workload = { title: "the name of a workload, or the path of its file", type: "string" };
+  // The schedules next to the campaign are unknown here. Editors offer the 'examples' as completions.
   const schedule = {
     title: "own, the name of a schedule, or the path of its file",
     type: "string",
@@ -110,8 +151,8 @@ export function campaignSchema(registries: Registries): Schema {
     name: key(kebabCase, "The name of the campaign, in kebab-case. Use the name of the file."),
     summary: key(sentence, "A one-sentence description of the campaign."),
     workloads: key(
-      listOf("workloads", workload),
-      "The workloads to run. An entry is the name or path of a file, relative to this file, or the name of a built-in workload. `default` is the default run of each system file in `systems`.",
+      listOf("workloads", when({ type: "object" }, entry, workload)),
+      "The workloads to run. An entry is the name or path of a file, relative to this file, or the name of a built-in workload. `default` is the default run of each system file in `systems`. An entry with settings of its own is a mapping with `file`.",
     ),
     systems: key(
       withMergedAlias(aliases.keys.systems, listOf("systems", systemNameSchema(registries))),
@@ -126,6 +167,7 @@ export function campaignSchema(registries: Registries): Schema {
       "Planted bugs, from `whitewater list bugs`. Each built-in system runs with each bug. `none` is the correct build. Default: `[none]`.",
     ),
     images,
+    exclude,
     seeds,
     duration: key(
       duration,

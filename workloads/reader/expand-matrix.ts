@@ -8,7 +8,8 @@ import type { Overrides } from "./load-workload.ts";
 export type RawCampaign = {
   readonly name: string;
   readonly summary?: string;
-  readonly workloads: readonly string[];
+  readonly workloads: readonly (string | RawEntry)[];
+  readonly exclude?: readonly Readonly<Record<string, string>>[];
   /** The former key for the built-in entries of `systems`. */
   readonly subjects?: readonly string[];
   readonly systems?: readonly string[];
@@ -30,6 +31,17 @@ export type RawCampaign = {
   readonly keep?: RawKeep;
 };
 
+/** An entry of `workloads` with settings of its own. */
+export type RawEntry = Partial<Pick<RawCampaign, "seeds" | "duration">> & {
+  readonly file: string;
+  readonly driver?: string;
+  readonly share?: string;
+};
+
+export function entriesOf({ workloads }: Pick<RawCampaign, "workloads">): RawEntry[] {
+  return workloads.map((entry) => (typeof entry === "string" ? { file: entry } : entry));
+}
+
 /** One run of the matrix. */
 export type CampaignRun = Setup & {
   readonly workload: Workload;
@@ -49,8 +61,20 @@ export type CampaignRun = Setup & {
   readonly isExploration?: true;
   /** For an exploration: the pairs and faults that did damage in earlier campaigns. */
   readonly brokenBefore?: readonly string[];
+  /** The settings of its entry, if that has any. */
+  readonly own?: RawEntry;
   readonly seed: number;
 };
+
+/** Whether the run's entry lists its seeds, so that they stay as they are, and all must run. */
+export function hasListedSeed({ own }: Pick<CampaignRun, "own">): boolean {
+  return own?.seeds !== undefined && countOf(own.seeds) === undefined;
+}
+
+/** N of `{ count: N }`. */
+export function countOf(seeds: RawCampaign["seeds"]): number | undefined {
+  return typeof seeds === "object" && "count" in seeds ? seeds.count : undefined;
+}
 
 type CampaignImage = {
   /** The name shown in reports. */

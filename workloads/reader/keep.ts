@@ -39,7 +39,7 @@ export const keepSchema: Schema = {
     ),
   }),
   description:
-    "The retention policy for run folders, applied when a campaign starts. Campaign reports and each run's result and reproduce command are always kept. Default: keep everything.",
+    "The retention policy for run folders, applied when a campaign starts. A campaign whose runs have all expired loses its report too, and stays in the trends. Default: keep everything.",
 };
 
 /** `raw` fits the schema. */

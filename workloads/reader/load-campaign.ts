@@ -7,9 +7,12 @@ import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { parseDurationMs } from "../yaml/units.ts";
 import { type OnWarning, type Problem, throwIfAny, WorkloadError } from "../yaml/workload-error.ts";
 import { parseYamlSource, type YamlSource } from "../yaml/yaml-source.ts";
+import { checkEntries, checkExclusions, isExcluded, seedsOfEntry } from "./campaign-entries.ts";
 import { campaignSchema } from "./campaign-schema.ts";
 import {
   type CampaignRun,
+  countOf,
+  entriesOf,
   type RawCampaign,
   runsMax,
   type Setup,
@@ -104,7 +107,7 @@ export function loadCampaign(
   const schema = acceptAliases(campaignSchema(options.registries));
   throwIfAny(findSchemaProblems(source.value, schema).map(source.locate));
   const raw = source.value as RawCampaign;
-  throwIfAny(unknownFiles(raw, options).map(source.locate));
+  throwIfAny([...unknownFiles(raw, options), ...checkEntries(raw)].map(source.locate));
   if (raw.budget !== undefined && parseDurationMs(raw.budget) === 0) {
     const problem = unexpected(["budget"], "more than 0s", raw.budget);
     throw new WorkloadError([source.locate(problem)]);
@@ -115,12 +118,14 @@ export function loadCampaign(
       "images: applies only to system files, but this campaign has none; add one to systems";
     throw new WorkloadError([source.locate({ path: ["images"], message, at: "key" })]);
   }
-  const { tested, canaries, problems } = takeCanaries(raw, combinations);
+  throwIfAny([...checkExclusions(raw, combinations)].map(source.locate));
+  const included = combinations.filter((cell) => !isExcluded(raw, cell));
+  const { tested, canaries, problems } = takeCanaries(raw, included);
   throwIfAny(problems.map(source.locate));
-  const seeds = seedsOf(raw.seeds);
-  const runCount = seeds.length * tested.length;
-  const freshSeeds = typeof raw.seeds === "object" && "count" in raw.seeds ? raw.seeds.count : null;
-  if (runCount === 0 || runCount > runsMax) {
+  const seeds = tested.map(({ own }) => seedsOfEntry(raw, own));
+  const runCount = seeds.reduce((sum, own) => sum + own.length, 0);
+  const freshSeeds = countOf(raw.seeds) ?? null;
+  if (seedsOf(raw.seeds).length === 0 || runCount > runsMax) {
     const expected = `${freshSeeds === null ? "an ascending range" : "a count"} that gives at most ${runsMax} runs`;
     throw new WorkloadError([source.locate(unexpected(["seeds"], expected, raw.seeds))]);
   }
@@ -137,7 +142,10 @@ export function loadCampaign(
     ...(freshSeeds !== null && { freshSeeds }),
     ...(raw.maxVacuous !== undefined && { maxVacuousPercent: Number.parseFloat(raw.maxVacuous) }),
     ...(variants.length > 0 && { withSeed, variants: Object.fromEntries(variants) }),
-    runs: seeds.flatMap((seed) => tested.map((combination) => withSeed(combination, seed))),
+    runs: tested
+      .flatMap((cell, at) => (seeds[at] ?? []).map((seed, round) => ({ cell, seed, round })))
+      .sort((a, b) => a.round - b.round)
+      .map(({ cell, seed }) => withSeed(cell, seed)),
     canaries,
     addresses: {
       ...(raw.ping === undefined ? {} : { ping: raw.ping }),
@@ -158,7 +166,7 @@ function unknownFiles(
   { workloads, registries, scheduleFiles = new Map(), systems = new Map() }: CampaignContext,
 ): Diagnostic[] {
   const unknown = (key: "workloads" | "schedules", known: readonly string[]): Diagnostic[] =>
-    (raw[key] ?? []).flatMap((name, at) => {
+    entriesOf({ workloads: raw[key] ?? [] }).flatMap(({ file: name }, at) => {
       if (known.includes(name)) return [];
       const expected = expectedGot(`one of ${known.join(", ")}`, name);
       const message = `${key}[${at}]: ${expected}${didYouMean(name, known)}`;
@@ -283,8 +291,11 @@ function loadCombinations(
   const systemNames = new Set(registries.systemFiles?.values());
   const combinations: Omit<CampaignRun, "seed">[] = [];
   const warnings = new Set<string>();
-  for (const [at, name] of raw.workloads.entries()) {
-    for (const { file, text, resolved, isWritten } of resolveSetups(name, raw, context)) {
+  for (const [at, own] of entriesOf(raw).entries()) {
+    const { file: name, duration = raw.duration } = own;
+    const settings = typeof raw.workloads[at] !== "string" && { own };
+    const setups = resolveSetups(name, { ...raw, ...(duration && { duration }) }, context);
+    for (const { file, text, resolved, isWritten } of setups) {
       const { schedule, overrides } = resolved;
       try {
         const workload = loadWorkload({
@@ -297,11 +308,12 @@ function loadCombinations(
         const builds = systemNames.has(workload.subject) ? images : [{}];
         combinations.push(
           ...bugs.flatMap((bug) =>
-            builds.map((build) => ({ ...resolved, workload, bug, ...build })),
+            builds.map((build) => ({ ...resolved, ...settings, workload, bug, ...build })),
           ),
         );
       } catch (error) {
         if (!(error instanceof WorkloadError)) throw error;
+        if (isExcluded(raw, resolved)) continue;
         const values = Object.entries(other?.variant ?? {}).map((pair) => `, ${pair.join("=")}`);
         const message = `workloads: cannot run ${name} with schedule ${schedule}${values.join("")}; see the errors below`;
         const place = source.locate({ path: ["workloads", at], message });

@@ -1,5 +1,6 @@
 import { type Diagnostic, unexpected } from "../yaml/diagnostic.ts";
-import { type CampaignRun, type RawCampaign, seedsOf } from "./expand-matrix.ts";
+import { namesOf } from "./campaign-entries.ts";
+import { type CampaignRun, entriesOf, type RawCampaign, seedsOf } from "./expand-matrix.ts";
 import { imageName } from "./image.ts";
 
 /** A campaign entry that `expect` marks as invalid. The campaign must detect it, to show that it can find bugs. */
@@ -46,17 +47,14 @@ export function takeCanaries(
   return { tested, canaries, problems };
 }
 
-function isEntry(
-  name: string,
-  { workload, schedule, bug, image, ...written }: Combination,
-): boolean {
-  const { entry, system } = written;
-  const entries = [written.name, entry, system, workload.subject, schedule, image?.name];
-  return entries.includes(name) || bug === name.toUpperCase();
+function isEntry(name: string, cell: Combination): boolean {
+  const { bug: _, ...names } = namesOf(cell);
+  return Object.values(names).flat().includes(name) || cell.bug === name.toUpperCase();
 }
 
 function notThere(name: string, raw: RawCampaign): Diagnostic {
-  const { workloads, subjects = [], systems = [], schedules = [], bugs = [] } = raw;
+  const workloads = entriesOf(raw).map(({ file }) => file);
+  const { subjects = [], systems = [], schedules = [], bugs = [] } = raw;
   const images = (raw.images ?? []).map(imageName);
   const known = [...workloads, ...subjects, ...systems, ...schedules, ...bugs, ...images];
   const expected = `an entry of this campaign that has runs without another canary (${known.join(", ")})`;

@@ -5,12 +5,12 @@ import { lastLinesOfLog } from "../../interfaces/exits.ts";
 import { plantBug } from "../../interfaces/program.ts";
 import type { BugInfo, ProgramSubject } from "../../interfaces/subject.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
-import { recordRoles } from "../../run/lifecycle/record-real-load.ts";
 import { awaitHealth } from "../../run/lifecycle/stages/await-health.ts";
 import { createClientsAndNemesis } from "../../run/lifecycle/stages/clients-and-nemesis.ts";
 import { runStages } from "../../run/lifecycle/stages/run-stages.ts";
 import { demandOfIntactNodes } from "../../run/lifecycle/stages/run-until-end.ts";
 import { stopOnAnomaly, watchJournal } from "../../run/lifecycle/watch/live-check.ts";
+import { recordRoles } from "../../run/lifecycle/watch/record-roles.ts";
 import type { RunPlan } from "../../run/planning/plan-run.ts";
 import { type Load, loadOf, type RunContext } from "../../run/run-request.ts";
 import { failedRestarts } from "../../run/verdict/checks/failed-restarts.ts";
@@ -96,7 +96,7 @@ function recordLoad(
     journal: live.journal,
   });
   const session = { request, env };
-  recordRoles(session, actors, control.nodes);
+  recordRoles(session, actors, control);
   const isOver = (): boolean => false;
   let isDone = false;
   const demandLiveness = (done: () => void) => demandOfIntactNodes(session, actors, isOver, done);

@@ -9,7 +9,7 @@ import {
 import { fieldsOf, isListOf, isNumber, isText } from "../../../reports/schema/shapes.ts";
 import { writeWhole } from "../../../reports/write-whole.ts";
 
-const fileName = "search.json";
+export const searchFile = "search.json";
 const bytesMax = 64 * 2 ** 20;
 
 /** All that a campaign keeps of the search of one system. */
@@ -17,13 +17,15 @@ export type StoredSearch = {
   readonly progress: SearchProgress;
   /** The situations and the log templates that it has reached, oldest first. */
   readonly knowledge: { readonly situations: readonly string[]; readonly lines: readonly string[] };
+  /** The log templates of earlier campaigns that this one has not reached. */
+  readonly missed?: readonly string[];
   /** The time that recent boots spent without load. */
   readonly overheadMs: number;
 };
 
 export function writeSearches(folder: string, searches: readonly StoredSearch[]): Promise<void> {
   const text = JSON.stringify({ whitewater: 1, searches });
-  return writeWhole(join(folder, fileName), `${text}\n`);
+  return writeWhole(join(folder, searchFile), `${text}\n`);
 }
 
 /** The searches of the resumed campaign in `folder`, or else where the latest earlier campaign left them. */
@@ -33,7 +35,7 @@ export async function readSearches(
   onNote: (line: string) => void,
 ): Promise<StoredSearch[]> {
   for (const base of ["", ...earlier.flatMap(({ base }) => base ?? []).reverse()]) {
-    const file = join(folder, decodeURIComponent(base), fileName);
+    const file = join(folder, decodeURIComponent(base), searchFile);
     const { whitewater, searches } = fieldsOf(await readJson(file, bytesMax));
     if (whitewater === 1 && isListOf(searches, isWritten))
       return searches.map((one) => (base === "" ? parse(one) : continued(parse(one))));
@@ -45,7 +47,8 @@ export async function readSearches(
 
 function continued({ progress, ...others }: StoredSearch): StoredSearch {
   const start = progress.points.at(-1) ?? progress.start;
-  return { ...others, progress: { ...progress, start, bootsMs: 0, newTemplates: [] } };
+  const missed = others.knowledge.lines;
+  return { ...others, missed, progress: { ...progress, start, bootsMs: 0, newTemplates: [] } };
 }
 
 /** Some files pair each name with details that no search uses. */
@@ -63,9 +66,13 @@ function nameIn(written: WrittenName): string {
 }
 
 function isWritten(value: unknown): value is Written {
-  const { progress, knowledge, overheadMs } = fieldsOf(value);
+  const { progress, knowledge, overheadMs, missed = [] } = fieldsOf(value);
   const { situations, lines } = fieldsOf(knowledge);
   const areNames = (list: unknown): boolean =>
     Array.isArray(list) && list.map(nameIn).every(isText);
-  return isSearchProgress(progress) && isNumber(overheadMs) && [situations, lines].every(areNames);
+  return (
+    isSearchProgress(progress) &&
+    isNumber(overheadMs) &&
+    [situations, lines, missed].every(areNames)
+  );
 }

@@ -1,17 +1,13 @@
 import { join } from "node:path";
-import {
-  type SearchPoint,
-  type SearchProgress,
-  searchStart,
-} from "../../../reports/campaign/search-progress.ts";
+import { searchStart } from "../../../reports/campaign/search-progress.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import { bootLoadMsMin } from "../../../workloads/search/episodes/draw-boot.ts";
 import { unnumbered } from "../../../workloads/search/episodes/plot.ts";
 import { type BootSeen, readEpisodes } from "../../run/lifecycle/saved/saved-episodes.ts";
-import { templatesMax } from "../../run/lifecycle/watch/log-templates.ts";
 import type { CampaignRecord } from "../open-record.ts";
 import { type CampaignRunOptions, isBoot } from "../plan-campaign.ts";
 import type { JobResult } from "../run-job.ts";
+import { extendSearch, progressOf } from "./extend-search.ts";
 import { readSearches, type StoredSearch, writeSearches } from "./stored-search.ts";
 
 /** A boot's load lasts this many times as long as its start, checks and report. */
@@ -19,7 +15,6 @@ const loadPerOverhead = 8;
 const loadMsMax = 600_000;
 /** The boot at the end of the budget gets at least this long. */
 export const lastLoadMs = 20_000;
-const [pointsMax, newTemplatesMax, situationsMax] = [200, 50, 20_000];
 
 type Means = CampaignRunOptions & {
   readonly folder: string;
@@ -60,7 +55,7 @@ export async function trackSearches(means: Means, record: CampaignRecord): Promi
     const all = [...searches.values()];
     written = written.then(() => writeSearches(folder, all)).catch(means.onError);
     await written;
-    await record.setSearches(all.flatMap(({ progress }) => (progress.bootsMs > 0 ? progress : [])));
+    await record.setSearches(progressOf(all));
     return executed;
   };
 }
@@ -78,35 +73,16 @@ function loadMsOf(overheadMs: number, leftMs: number): number {
 }
 
 function afterBoot(
-  { progress, knowledge: before, overheadMs }: StoredSearch,
-  { loadMs, episodes, logTemplates }: BootSeen,
-  bootMs: number,
+  search: StoredSearch,
+  { loadMs, episodes, logTemplates: lines }: BootSeen,
+  bootsMs: number,
 ): StoredSearch {
-  const tested = episodes.flatMap(({ situation, isTested }) =>
+  const situations = episodes.flatMap(({ situation, isTested }) =>
     isTested ? unnumbered(situation) : [],
   );
-  const knowledge = {
-    situations: [...new Set([...before.situations, ...tested])].slice(0, situationsMax),
-    lines: [...new Set([...before.lines, ...logTemplates])].slice(0, templatesMax),
-  };
-  const last = progress.points.at(-1) ?? searchStart;
-  const point: SearchPoint = {
-    loadMs: last.loadMs + loadMs,
-    episodes: last.episodes + episodes.length,
-    effective: (last.effective ?? 0) + tested.length,
-    situations: knowledge.situations.length,
-    templates: knowledge.lines.length,
-  };
-  const isThinned = progress.points.length >= pointsMax;
-  const fresh = knowledge.lines.slice(before.lines.length).reverse();
-  const next: SearchProgress = {
-    ...progress,
-    points: [...progress.points.filter((_, at) => !isThinned || at % 2 === 1), point],
-    // Zero means that this campaign has not booted the system.
-    bootsMs: progress.bootsMs + Math.max(1, bootMs),
-    newTemplates: [...fresh, ...progress.newTemplates].slice(0, newTemplatesMax),
-  };
+  const counts = { episodes: episodes.length, effective: situations.length };
+  const extended = extendSearch(search, { loadMs, bootsMs, ...counts, situations, lines });
   // A boot that lost its cluster waited out every limit, which says little about the next one.
-  const mostMs = 1.5 * overheadMs || Infinity;
-  return { progress: next, knowledge, overheadMs: Math.min(mostMs, Math.max(0, bootMs - loadMs)) };
+  const mostMs = 1.5 * search.overheadMs || Infinity;
+  return { ...extended, overheadMs: Math.min(mostMs, Math.max(0, bootsMs - loadMs)) };
 }

@@ -1,12 +1,11 @@
+import { join } from "node:path";
 import type { Command } from "commander";
 import { messageOf } from "porcupine-ts";
-import { subjectName } from "../../../reports/campaign/cells.ts";
 import { readEarlierCampaigns } from "../../../reports/campaign/files/read-campaign.ts";
 import { hasCampaignReports } from "../../../reports/store/campaign-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
-import { formatCount, plural } from "../../../reports/wording/describe.ts";
-import { triesMax } from "../../../workloads/reader/take-canaries.ts";
+import { plural } from "../../../reports/wording/describe.ts";
 import type { FolderCampaign } from "../../campaign/fresh-seeds.ts";
 import { getImages } from "../../campaign/get-images.ts";
 import { fillAddresses } from "../../campaign/notify/fill-addresses.ts";
@@ -45,8 +44,9 @@ import { jobThreads } from "../job-threads.ts";
 import type { CampaignQueue } from "../join-queue.ts";
 import { type AccessFlags, addAccessFlags, refuseAccess } from "../kubernetes-access.ts";
 import { readCampaign } from "../read-campaign.ts";
-import { notesFile, readNotes } from "../read-notes.ts";
+import { notesFile, readNotes, strayEntries } from "../read-notes.ts";
 import { announceCampaign, troubleOf } from "../terminal/announce-campaign.ts";
+import { announceDryRun } from "../terminal/announce-plan.ts";
 import { campaignProgress } from "../terminal/campaign-progress.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
@@ -71,11 +71,12 @@ type CampaignFlags = OutputFlags &
     readonly base?: string;
     readonly skipUnsupported?: boolean;
     readonly keepGoing?: boolean;
+    readonly allowUnreached?: true;
   };
 
 type CampaignSetup = Pick<
   CampaignRequest,
-  "budgetMs" | "driver" | "existing" | "jobs" | "pacer" | "runApart"
+  "budgetMs" | "driver" | "existing" | "named" | "jobs" | "pacer" | "runApart"
 > & {
   readonly campaign: FolderCampaign;
   readonly registries: WithSystems;
@@ -122,6 +123,7 @@ export function declareCampaign(command: Command): void {
       "run the nodes in this Docker image, unmodified; overrides the image of a system file",
     )
     .option("--base <name>", "the Docker base image on which the nodes' image is built")
+    .option("--allow-unreached", "pass even if no run reaches one of the system file's `states`")
     .option("--keep-going", "never stop a default run early, not even for a new finding")
     .option(
       "--skip-unsupported",
@@ -169,7 +171,10 @@ async function campaignCommand(
   // The runs of a system carry its image, in which built-in nodes could not run.
   const { image: _, ...others } = given;
   const flags: CampaignFlags = hasOwnImages(whole, registries.subjects) ? others : given;
-  const campaign = shardOf(whole, flags.shard);
+  const campaign: FolderCampaign = {
+    ...shardOf(whole, flags.shard),
+    ...(flags.allowUnreached && { allowsUnreached: true }),
+  };
   const budgetMs = budgetOf(flags.budget) ?? campaign.budgetMs ?? Number.POSITIVE_INFINITY;
   const addresses = fillAddresses(campaign.addresses, process.env, output.warn);
   const setup = { campaign, registries, budgetMs, addresses };
@@ -187,6 +192,13 @@ async function campaignCommand(
       `${deployed} runs on Kubernetes, which workers do not support. Remove --queue, and use --jobs for parallel runs in separate namespaces`,
     );
   }
+  const [entry] = [...campaign.runs, ...campaign.canaries.flatMap(({ runs }) => runs)].flatMap(
+    ({ own }) => (own?.driver ? own.file : []),
+  );
+  if (entry !== undefined)
+    throw new InputError(
+      `${entry} has its own \`driver\`, but all workers of a queue have the same. Remove \`driver\` or --queue`,
+    );
   refuseAccess(campaign.name, flags);
   const { joinQueue } = await import("../join-queue.ts");
   const queue = await joinQueue(flags.queue, flags, { ...setup, onNote: output.warn });
@@ -206,14 +218,16 @@ async function executeCampaign(
 ): Promise<number> {
   const { budgetMs } = setup;
   const means = { ...setup, flags };
+  const known = await readNotes(flags);
+  for (const problem of strayEntries(known.baseline, campaign)) output.warn(problem);
   if (flags.dryRun === true) {
-    const plan = planCampaign(campaign, means);
-    announcePlan(output, isOpenEnded(campaign, means) ? withinBudget(plan, budgetMs) : plan, means);
+    const next = { name: campaign.name, startedAt: new Date().toISOString() };
+    const earlier = await readEarlierCampaigns(flags.out ?? join(runsFolder(), "next"), next);
+    announceDryRun(output, campaign, means, earlier);
     return exitCodes.valid;
   }
   rejectUnsupported(planCampaign(campaign, means));
   await loadCustomCode([...new Set(campaign.runs.map(({ workload }) => workload))]);
-  const known = await readNotes(flags);
   // Nothing exists yet that an interruption would leave behind.
   const { signal } = new AbortController();
   await getImages(campaign, means, { signal, onProgress: output.progress });
@@ -288,7 +302,13 @@ function heading(
   const [{ name, runs, seeds }, { driver, jobs, pacer, budgetMs }] = [campaign, means];
   const size = isOpenEnded(campaign, means) ? formatDuration(budgetMs) : plural(runs.length, "run");
   const parallel = pacer ? `up to ${pacer.jobs} jobs` : plural(jobs, "job");
-  const parts = [name, size, `${driver.name} driver`, parallel];
+  const drivers = new Set([driver.name, ...(means.named?.keys() ?? [])]);
+  const parts = [
+    name,
+    size,
+    `${[...drivers].join(" and ")} driver${drivers.size > 1 ? "s" : ""}`,
+    parallel,
+  ];
   return [...parts, ...(seeds === undefined ? [] : [`seeds ${seeds}`])].join(" · ");
 }
 
@@ -310,40 +330,6 @@ function budgetOf(text: string | undefined): number | undefined {
   const budgetMs = parseTime("--budget", text, "8h");
   if (budgetMs > 0) return budgetMs;
   throw new InputError(`--budget must be greater than zero, such as 8h, got ${text}`);
-}
-
-/** An open-ended search plans only the runs that fit, and its last boot takes the rest of the budget. */
-function withinBudget({ cells, played, ...plan }: CampaignPlan, estimatedMs: number): CampaignPlan {
-  // An exploration has one run, and the searches share the rest.
-  const single = cells.filter(({ runs }) => runs === 1).length;
-  const runs = Math.max(1, Math.ceil((played - single) / (cells.length - single)));
-  const own = cells.map((cell) => (cell.runs === 1 ? cell : { ...cell, runs }));
-  return { ...plan, played, planned: played, cells: own, estimatedMs };
-}
-
-function announcePlan(output: Output, plan: CampaignPlan, means: CampaignRunOptions): void {
-  const { driver, jobs, budgetMs } = means;
-  const { planned, played, estimatedMs, canaries, cells } = plan;
-  const total = plural(planned, "run");
-  const isAll = played === planned;
-  const count = isAll
-    ? `${planned > 1 ? "All " : ""}${total}`
-    : `${formatCount(played)} of ${total}`;
-  const outlook = Number.isFinite(budgetMs)
-    ? `${planned === 1 ? "fits" : "fit"} the ${formatDuration(budgetMs)} budget`
-    : "can start";
-  const how = `${driver.name} driver, ${plural(jobs, "job")}`;
-  output.say(`${count} ${outlook}. Estimated time: ${formatDuration(estimatedMs)} (${how}).`);
-  for (const { workload, schedule, runs, loadMs, skipped, ...tested } of cells) {
-    const name = `${workload}  schedule=${schedule}  ${subjectName(tested)}`;
-    output.say(`  ${plural(runs, "run")} of ${formatDuration(loadMs)}: ${name}`);
-    if (skipped !== undefined) output.say(`    skipped: ${skipped}`);
-  }
-  for (const { name, loadMs, skipped } of canaries) {
-    const tries = `at most ${triesMax} runs of ${formatDuration(loadMs)}`;
-    output.say(`  canary ${name}: ${skipped === undefined ? tries : `cannot run: ${skipped}`}`);
-  }
-  output.json({ driver: driver.name, jobs, ...plan });
 }
 
 const reportsMissing =

@@ -1,4 +1,3 @@
-import { execSync } from "node:child_process";
 import {
   existsSync,
   mkdirSync,
@@ -122,16 +121,29 @@ t.test("init writes a campaign, and the files that run it nightly from this fold
   const nightly = read(".github/workflows/whitewater-nightly.yml");
   const { jobs } = parse(nightly);
   t.equal(jobs.campaign.steps.at(-1).with["include-hidden-files"], true);
-  const shards = ["whitewater-0", "whitewater-3"];
-  const cwd = t.testdir(
-    Object.fromEntries(
-      [...shards, "whitewater-runs", "whitewater-1.2.0.tgz"].map((one) => [one, {}]),
-    ),
-  );
-  const merged = `echo ${/whitewater merge (.*)/.exec(nightly)?.[1]}`;
-  t.equal(execSync(merged, { cwd, encoding: "utf8" }), `${shards.join(" ")}\n`);
   const campaigns = jobs.campaign.steps.filter(({ run = "" }) => run.includes("campaign.yaml"));
-  t.match(campaigns, [{ run: /--shard "\$\{\{ matrix\.part \}\}\/4"/ }]);
+  t.match(campaigns, [{ run: /--shard "\$\{\{ matrix\.part \}\}\/.* --budget 5h/ }]);
+});
+
+t.test("init nightly uses the campaign and the baseline that exist", async (t) => {
+  const cwd = t.testdir({
+    "store.yaml": `{ system: store, env: { KEY: "\${secret.KEY}" }, image: a, port: 1, model: register, client: a, operations: [read, write] }`,
+    "soak.yaml":
+      "{ name: soak, workloads: [search], systems: [store.yaml], seeds: 1..9, budget: 2h }",
+    "accepted.yaml": "store, stale read: known",
+  });
+  const printed = await init(["nightly", "nightly"], cwd);
+  const { jobs } = parse(readFileSync(join(cwd, "nightly"), "utf8"));
+  const runOf = ({ steps }: { steps: { run: string }[] }, command: string) =>
+    steps.find(({ run = "" }) => run.includes(command));
+
+  t.match(runOf(jobs.campaign, "campaign soak.yaml"), {
+    run: /}}" --baseline accepted\.yaml/,
+    env: { KEY: /secrets/ },
+  });
+  t.match(runOf(jobs.merge, "whitewater merge")?.run, "--baseline accepted.yaml");
+  t.match(printed, /git add nightly soak\.yaml store\.yaml .*git add accepted\.yaml/s);
+  t.notMatch(printed, " init ");
 });
 
 t.test("init ci writes a workflow, and reports what GitHub would not find", async (t) => {

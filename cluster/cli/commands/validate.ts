@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { knownNames } from "../../../reports/campaign/findings/notes.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { type FileKind, fileKindOf } from "../../../workloads/reader/file-kind.ts";
 import { loadSchedule } from "../../../workloads/reader/load-schedule.ts";
@@ -12,6 +13,7 @@ import { type NamedFile, readNamed } from "../../run/prepare/named-file.ts";
 import { isProgramFile, withSystem } from "../../run/prepare/with-system.ts";
 import { readAllVariants } from "../../system-files/read-system.ts";
 import { readCampaign } from "../read-campaign.ts";
+import { isBaseline, parseNotes } from "../read-notes.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import { createOutput, type OutputFlags } from "../terminal/output.ts";
@@ -25,7 +27,7 @@ export function declareValidate(command: Command): void {
   command
     .argument(
       "<files...>",
-      "workload, campaign, schedule or system files, or the names of built-in ones",
+      "workload, campaign, schedule, system or baseline files, or the names of built-in ones",
     )
     .option("--json", jsonHelp)
     .addHelpText(
@@ -67,9 +69,10 @@ async function validateCommand(names: readonly string[], flags: OutputFlags): Pr
   return worstExitCode(codes);
 }
 
-type Kind = FileKind | "test";
+type Kind = FileKind | "test" | "baseline";
 
 function kindOf({ file, text }: NamedFile): Kind {
+  if (isBaseline({ file, text })) return "baseline";
   const source = parseYamlSource(file, text);
   throwIfAny(source.problems);
   return "only" in mappingIn(source.value) ? "test" : fileKindOf(source);
@@ -79,6 +82,10 @@ function kindOf({ file, text }: NamedFile): Kind {
 const readers: Readonly<
   Record<Kind, (...of: [NamedFile, FullRegistries, OnWarning]) => Promise<Content>>
 > = {
+  baseline: async (named) => {
+    const value = parseNotes(named);
+    return { description: plural(knownNames(value).length, "known finding"), value };
+  },
   test: async ({ file }) => {
     const value = readTest(file);
     return { description: `${value.only} of ${value.system}`, value };

@@ -37,10 +37,21 @@ export function fillPushWorkflow(text: string): string {
   return fillWorkflow(steps).replace(" run system.yaml ", search);
 }
 
+/** A campaign names its own files, so it needs no `workload.yaml`. */
+function executedFiles(others: readonly string[]): string[] {
+  const isSelfContained = others.some((file) => existsSync(file)) && !existsSync(testedFile());
+  return [...new Set([...(isSelfContained ? [] : [testedFile()]), ...others])];
+}
+
+function secretsOf(others: readonly string[]): string[] {
+  const yaml = findNeeds(others).parts.flatMap(({ path, holds }) => (holds === "yaml" ? path : []));
+  return [...new Set([testedFile(), ...yaml].flatMap((file) => testedSecrets(file)))];
+}
+
 /** Only the step that runs Whitewater gets the secrets, so that the scripts of `npm ci` cannot read them. */
 export function fillWorkflow(text: string, ...others: readonly string[]): string {
-  const lines = testedSecrets().map((name) => `\n          ${name}: \${{ secrets.${name} }}`);
-  const { packages, isLocal } = findNeeds([testedFile(), ...others]);
+  const lines = secretsOf(others).map((name) => `\n          ${name}: \${{ secrets.${name} }}`);
+  const { packages, isLocal } = findNeeds(executedFiles(others));
   if (isLocal) lines.push(mayBeUnisolated);
   const env = lines.length === 0 ? "" : `\n        env:${lines.join("")}`;
   const install = installInVenv(packages.map(shellWord).join(" "));
@@ -58,7 +69,7 @@ export function fillWorkflow(text: string, ...others: readonly string[]): string
  * or a committed tarball.
  */
 export function nextForGitHub(file: string, ...others: readonly string[]): string[] {
-  const executed = [testedFile(), ...others];
+  const executed = executedFiles(others);
   const spec = installedFrom();
   const isAddress = spec !== "" && !spec.startsWith("file:");
   const named = /^file:(.+\.tgz)$/.exec(spec)?.[1];
@@ -78,7 +89,7 @@ export function nextForGitHub(file: string, ...others: readonly string[]): strin
   return [
     ...missing(executed),
     ...notes,
-    ...testedSecrets().map((name) => `gh secret set ${name}`),
+    ...secretsOf(others).map((name) => `gh secret set ${name}`),
     ...(isAddress || isHere ? [] : install),
     ...(permission === null || isConfigured(permission)
       ? []

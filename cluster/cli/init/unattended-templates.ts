@@ -6,7 +6,7 @@ import { isApplication, testedFile } from "../../init/tested-file.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { shellWord } from "../../run/planning/shell-word.ts";
-import { fillWorkflow, nextForGitHub } from "./next-for-github.ts";
+import { fillNightly, nextForNightly } from "./nightly-workflow.ts";
 
 const folder = "cluster/cli/templates";
 const searchOfSystem = `# The search composes new sequences of faults every night, and reports what earlier nights did not reach.
@@ -33,8 +33,8 @@ export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string
     {
       sources: [`${folder}/nightly.yml`],
       file: ".github/workflows/whitewater-nightly.yml",
-      fill: (text) => fillWorkflow(text, "campaign.yaml"),
-      next: (file) => nextForGitHub(file, "campaign.yaml"),
+      fill: fillNightly,
+      next: nextForNightly,
     },
   ],
   [

@@ -39,7 +39,7 @@ export function inSubfolder(text: string): string {
   return text
     .replace(/^name: (.*)/m, (_, name) => `name: ${JSON.stringify(`${name} (${folder})`)}`)
     .replace(/^jobs:/m, `${defaults}\n\njobs:`)
-    .replace("cache: npm", `cache: npm, cache-dependency-path: ${lock}`)
+    .replaceAll("cache: npm", `cache: npm, cache-dependency-path: ${lock}`)
     .replaceAll("node_modules/.bin", besideLock("node_modules/.bin"))
     .replace(/(?<=^ +!?|hashFiles\(')(?=whitewater-(runs|tests)|\$\{\{ env\.NIGHT)/gm, `${folder}/`)
     .replace(/(?<=keys?: )whitewater-/g, `${posix.basename(workflowFile("whitewater.yml"))}-`);

@@ -9,6 +9,7 @@ workloads: [workload.yaml]
 schedules: [own, partitions, crashes] # npx whitewater list schedules; own is the workload's own schedule
 seeds: { count: 20 } # new random seeds for each campaign, recorded for replay; 1..20 always runs the same ones
 budget: 5h # no run starts after this time; the report lists the skipped runs
+keep: { valid: 14 campaigns, size: 20GB, failures: until noted } # deletes old runs; a failed run stays until you note its finding
 # shrink: 10% # limits the time for shrinking new findings, or off; by default, they go before further seeds
 # maxVacuous: 20% # the campaign fails if more of its runs prove nothing
 

@@ -30,6 +30,8 @@ import { mayBe } from "../../../reports/campaign/findings/name-finding.ts";
 import { isKnown, isKnownRun } from "../../../reports/campaign/findings/notes.ts";
 import { campaignHeadline, campaignOutcome } from "../../../reports/campaign/headline.ts";
 import { searchesInWords } from "../../../reports/campaign/search-progress.ts";
+import { timeInWords, timeParts } from "../../../reports/campaign/spent-time.ts";
+import { statesInWords, tallyStates } from "../../../reports/campaign/states.ts";
 import { eventsBySystem, eventsInWords } from "../../../reports/campaign/unreached-events.ts";
 import { variantsOfFinding, variantValues } from "../../../reports/campaign/variants.ts";
 import { formatCampaignMarkdown } from "../../../reports/exports/campaign-markdown.ts";
@@ -84,11 +86,13 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
     ...vacuousRows(vacuousRuns(result).runs),
     ...buildsInWords(result).map((text) => ({ label: "Builds", text })),
     ...eventsInWords(result).map((text) => ({ label: "Coverage", text })),
+    ...statesInWords(result).map((text) => ({ label: "State", text })),
     ...searchesInWords(result).map((text) => ({ label: "Search", text })),
     // Warnings are next to the verdict that they qualify, where a long list of findings cannot push them off the screen.
     ...news.map(({ text, isAlarm }) => ({ label: isAlarm ? "WARNING" : "Note", text })),
     verdictRow(verdict, code),
     { label: "Runs", text: `${counts}, in ${formatDuration(durationMs)}` },
+    ...timeInWords(result).map((text) => ({ label: "Time", text })),
     ...[claimsInWords(result) ?? []].flat().map((text) => ({ label: "Claims", text })),
     ...(canaries ?? []).map((canary) => ({ label: "Canary", text: canaryInWords(canary, "") })),
     ...(seeds === undefined ? [] : [verbatimRow("Seeds", seeds)]),
@@ -109,6 +113,8 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
     ...summary,
     ...details,
     claims: tallyClaims(result),
+    states: tallyStates(result),
+    time: timeParts(result),
     assertions: assertionsJson(result),
     coverage,
     searches: result.searches,

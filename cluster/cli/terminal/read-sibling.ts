@@ -56,7 +56,8 @@ export async function readSibling<Context extends CampaignContext>(
 async function readFiles(folder: string, names: unknown) {
   const texts = new Map<string, string>();
   const files = new Map<string, string>();
-  for (const name of Array.isArray(names) ? names : []) {
+  for (const entry of Array.isArray(names) ? names : []) {
+    const name: unknown = entry?.file ?? entry;
     if (typeof name !== "string") continue;
     const written = /\.ya?ml$/.test(name) ? name : `${name}.yaml`;
     const path = isAbsolute(written) ? written : join(folder, written);

@@ -60,7 +60,7 @@ export class Boots {
           onFailure: () => Object.assign(this, { hasFailedTls: true }),
         },
         zoning: request.terms.topology,
-        followsLogs: followsLogs(workload),
+        followsLogs: followsLogs(request),
         originNs,
         seed: request.seed,
         onProgress: this.#onProgress,

@@ -1,14 +1,11 @@
 import { join } from "node:path";
 import type { Op } from "porcupine-ts";
-import type { FaultContext } from "../../../nemesis/fault.ts";
 import { formatSchedule } from "../../../nemesis/plan/format-schedule.ts";
 import { unmaskedAdvice } from "../../../reports/store/shown-history.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { WrongData } from "../../../workloads/clients/run-lines.ts";
 import { runTrials } from "../../explore/stage/run-trials.ts";
-import type { NodeName } from "../../interfaces/node-env.ts";
 import { knowsSecrets } from "../../interfaces/secrets/secrets.ts";
-import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import { type Load, type LoadOptions, loadOf } from "../run-request.ts";
 import { type ClassifiedExit, classifyExit } from "../verdict/exits/classify-exit.ts";
 import { RecentResponses } from "../verdict/explain/kept-responses.ts";
@@ -17,13 +14,12 @@ import { openJournalFile } from "./saved/journal-file.ts";
 import { finishMasking, requireMasking } from "./saved/masked-history.ts";
 import { type ClientsAndNemesis, createClientsAndNemesis } from "./stages/clients-and-nemesis.ts";
 import type { Extension } from "./stages/extend-load.ts";
-import { checkSoFar, readLoad, runUntilEnd, type Session } from "./stages/run-until-end.ts";
+import { checkSoFar, readLoad, runUntilEnd } from "./stages/run-until-end.ts";
 import { stopOnAnomaly, watchJournal } from "./watch/live-check.ts";
+import { recordRoles } from "./watch/record-roles.ts";
 import { takeExits } from "./watch/watch-exits.ts";
 import { watchHost } from "./watch/watch-host.ts";
-import { watchRoles } from "./watch/watch-roles.ts";
-
-const statusTimeoutMs = scaled(500);
+import { watchStates } from "./watch/watch-states.ts";
 
 /**
  * Runs the workload and its nemesis against a healthy cluster: load, heal, settle, final reads.
@@ -57,7 +53,8 @@ export async function recordRealLoad(options: LoadOptions, boots: Boots): Promis
     request.onStall?.();
   });
   const { trials } = request.workload;
-  const roles = trials ? undefined : recordRoles(options, actors, cluster.control.nodes);
+  const roles = trials ? undefined : recordRoles(options, actors, cluster.control);
+  const loggedStates = watchStates(actors.events, request.terms.states);
   let extension: Extension = {};
   let host: Pick<Load, "machine" | "shortage">;
   const exits: ClassifiedExit[] = [];
@@ -92,30 +89,12 @@ export async function recordRealLoad(options: LoadOptions, boots: Boots): Promis
     exits: trials ? exits : [...exits, ...takeExits(options, actors.nemesis)],
     hasLiveAnomaly: stopper.hasAnomaly(),
     logTemplates: actors.logTemplates?.list(),
+    loggedStates,
     responses: responses.list(),
     ...extension,
     hasBackedOff: actors.interpreter.hasBackedOff(),
     ...host,
   };
-}
-
-/** Writes each change of a node's role to the history, unless the nodes' traces have the roles. Episodes need them during the run. */
-export function recordRoles(
-  { request: { subject, workload }, env }: Session,
-  { nemesis, recorder }: ClientsAndNemesis,
-  nodes: readonly NodeName[],
-): { stop(): void } {
-  const status: FaultContext["status"] = (node, done) =>
-    subject.status(env, node, statusTimeoutMs, done);
-  const { roster } = nemesis;
-  return watchRoles({
-    nodes:
-      subject.leaderFrom === "traces" && !workload.nemesis.episodes ? [] : (roster?.nodes ?? nodes),
-    clock: env.clock,
-    status: roster?.ofMembers(status) ?? status,
-    isPaused: () => nemesis.needsQuiet(),
-    onChange: (report) => recorder.record(nemesisLine("role", report)),
-  });
 }
 
 /** The load of a run that ended before its clients started, because nodes crashed or the preflight check read wrong data. */

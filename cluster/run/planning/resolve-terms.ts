@@ -42,6 +42,8 @@ export function termsOf(plan: Plan): PlanTerms {
   return {
     ...subjectTermsOf(plan),
     isRealCluster: true,
+    // An exploration has no load.
+    ...(!plan.workload.trials && { states: plan.subject.states }),
     fitsRate: plan.workload.fitRate === true,
     whyNoPowerLoss: whyNoPowerLoss(plan),
     ...(plan.subject.guarantees.survivesCorruption && { whyNoDamage: whyNoDamageIn(plan) }),

@@ -15,8 +15,9 @@ export function triggersOf(workload: Workload): Trigger[] {
 }
 
 /** A search counts the templates of the log lines, although it waits for none. An exploration looks for stack traces. */
-export function followsLogs(workload: Workload): boolean {
+export function followsLogs({ workload, terms }: Pick<RunRequest, "workload" | "terms">): boolean {
   return (
+    Object.values(terms.states ?? {}).some(({ log }) => log !== undefined) ||
     workload.nemesis.episodes !== undefined ||
     locatesCalls(workload.trials) ||
     triggersOf(workload).some(({ kind }) => kind === "log")

@@ -1,4 +1,5 @@
 import type { CustomOperations } from "../../interfaces/custom-operations.ts";
+import type { States } from "../../interfaces/states.ts";
 import type { Topology } from "../../interfaces/topology.ts";
 
 /** What a verdict depends on besides the workload and the history. */
@@ -20,6 +21,8 @@ export type RunTerms = {
   readonly allowsRestartAll?: boolean;
   /** Whether another node takes over from a leader. Default: true. */
   readonly hasFailover?: boolean;
+  /** Whether the reported terms are election terms that survive a restart. */
+  readonly hasDurableTerms?: boolean;
   /** Whether commands of the system file check the final state. */
   readonly hasInvariants?: boolean;
   /** Whether a suite sends the requests, so that the workload does not know them. */
@@ -28,6 +31,7 @@ export type RunTerms = {
   readonly hasOwnChecks?: boolean;
   /** Whether the nodes are pods, which Kubernetes also stops and starts by itself. */
   readonly hasPods?: boolean;
+  readonly states?: States | undefined;
   /** False or absent in the simulator. */
   readonly isRealCluster?: boolean;
   /** Why durability was not tested and how to test it, in case no power loss takes effect. Absent in the simulator. */

@@ -1,9 +1,15 @@
 import type { ClaimStatus, Need, SettledClaim } from "../../claims/claim.ts";
 import { groupBy } from "../../group-by.ts";
-import { fieldsOf, isListOf, isRecord, isText } from "../../schema/shapes.ts";
+import { fieldsOf, isListOf, isNumber, isRecord, isText } from "../../schema/shapes.ts";
 
-/** The status of a claim, or its need if it was not tested. */
-export type Standing = Exclude<ClaimStatus, "untested"> | Need;
+/** The status of a claim, or its need if it was not tested. `owed` is optional for the run, but required of the campaign. */
+export type Standing = Exclude<ClaimStatus, "untested"> | Need | "owed";
+
+/** How often a run reached a state: in all, and under each kind of fault. */
+export type Reached = {
+  readonly count: number;
+  readonly underFaults: Readonly<Record<string, number>>;
+};
 
 /** `reason` says why the claim was not tested. For an excluded claim, it is the setting. */
 type Words = { readonly text: string; readonly reason?: string };
@@ -13,18 +19,27 @@ export type ClaimDigest = {
   readonly ids: Readonly<Partial<Record<Standing, readonly string[]>>>;
   /** By id. See `withoutRepeatedWords`. */
   readonly words?: Readonly<Record<string, Words>>;
+  /** By the id of a state's claim. */
+  readonly reached?: Readonly<Record<string, Reached>>;
 };
 
 export type ClaimEntry = Words & { readonly id: string; readonly standing: Standing };
 
 export function claimDigest(claims: readonly SettledClaim[]): ClaimDigest {
-  return digestOfEntries(
+  const digest = digestOfEntries(
     claims.map((claim) => {
       const { id, text, need, source } = claim;
       if (claim.status !== "untested") return { id, text, standing: claim.status };
-      return { id, text, standing: need, reason: need === "excluded" ? source : claim.reason };
+      const standing = claim.isOwed ? "owed" : need;
+      return { id, text, standing, reason: need === "excluded" ? source : claim.reason };
     }),
   );
+  const reached = claims.flatMap((claim) =>
+    claim.status === "held" && claim.underFaults
+      ? [[claim.id, { count: claim.witnesses, underFaults: claim.underFaults }]]
+      : [],
+  );
+  return reached.length === 0 ? digest : { ...digest, reached: Object.fromEntries(reached) };
 }
 
 export function digestOfEntries(entries: readonly ClaimEntry[]): ClaimDigest {
@@ -45,19 +60,23 @@ export function withoutRepeatedWords(): <Run extends WithClaims>(run: Run) => Ru
   const seen = new Set<string>();
   return (run) => {
     if (run.claims === undefined) return run;
-    const [{ ids }, before] = [run.claims, seen.size];
-    for (const [standing, own] of Object.entries(ids)) {
+    const [{ words: _, ...claims }, before] = [run.claims, seen.size];
+    for (const [standing, own] of Object.entries(claims.ids)) {
       for (const id of own) seen.add(`${run.subject} ${standing} ${id}`);
     }
-    return seen.size > before ? run : { ...run, claims: { ids } };
+    return seen.size > before ? run : { ...run, claims };
   };
 }
 
 export function isClaimDigest(value: unknown): value is ClaimDigest {
-  const { ids, words = {} } = fieldsOf(value);
+  const { ids, words = {}, reached = {} } = fieldsOf(value);
   const hasOnly = (all: unknown, is: (one: unknown) => boolean) =>
     isRecord(all) && Object.values(all).every(is);
+  const isReached = ({ count, underFaults }: Record<string, unknown>) =>
+    isNumber(count) && hasOnly(underFaults, isNumber);
   return (
-    hasOnly(ids, (own) => isListOf(own, isText)) && hasOnly(words, (one) => hasOnly(one, isText))
+    hasOnly(ids, (own) => isListOf(own, isText)) &&
+    hasOnly(words, (one) => hasOnly(one, isText)) &&
+    hasOnly(reached, (one) => isReached(fieldsOf(one)))
   );
 }

@@ -7,10 +7,11 @@ import { classOf, leadingAnomaly, worstClass } from "../../explanation/classify.
 import { invariantOf } from "../../explanation/raft/broken-invariant.ts";
 import { namingCheck, worstAnomaly, worstCheck } from "../../explanation/ranking.ts";
 import { groupBy } from "../../group-by.ts";
+import type { ReportedRoles } from "../../nodes/reported-roles.ts";
 import type { AssertionResult, ClusterAccess, RunResult } from "../../result.ts";
 import { checkName, phaseOf } from "../../wording/check-name.ts";
 import { printable } from "../../wording/describe.ts";
-import { type CoverageCount, coverageOf, type RoleTurns } from "../coverage.ts";
+import { type CoverageCount, coverageOf, type RoleTurns, reportedTurns } from "../coverage.ts";
 import type { EventCoverage } from "../event-coverage.ts";
 import {
   hasOwnCause,
@@ -37,6 +38,8 @@ export type RunDigest = HistoryFigures & {
   /** An exploration that did not reach all its trials, apart from those that cannot be tried. */
   readonly isShortened?: true;
   readonly coverage: readonly CoverageCount[];
+  /** Set if the roles in `coverage` come from the `leader` request, which shows no candidates. */
+  readonly hasReportedRoles?: true;
   /** Present only for simulated runs. */
   readonly events?: EventCoverage;
   readonly checks: readonly {
@@ -71,8 +74,11 @@ export function digestOf(of: {
   readonly result: RunResult;
   readonly figures: HistoryFigures;
   readonly turns: RoleTurns;
+  /** They count only if the run has no traces. */
+  readonly roles?: ReportedRoles;
 }): RunDigest {
-  const { result, figures, turns } = of;
+  const { result, figures, turns, roles = new Map() } = of;
+  const isTraced = Object.keys(turns).length > 0;
   const [leading, worst] = [worstCheck(result.checks), worstClass(result.checks)];
   const key = leading && worstAnomaly(leading)?.key;
   const symptoms = withFurtherCauses(result, symptomsOf(result));
@@ -89,7 +95,8 @@ export function digestOf(of: {
     symptoms,
     ...(worst !== null && worst !== symptoms[0]?.class && { worst }),
     faults: faultCounts(result),
-    coverage: coverageOf(result.faults, turns),
+    coverage: coverageOf(result.faults, ...(isTraced ? [turns] : reportedTurns(roles))),
+    ...(!isTraced && roles.size > 0 && { hasReportedRoles: true }),
     checks: result.checks.map((check) => ({
       checker: checkName(check),
       verdict: check.verdict,

@@ -47,6 +47,8 @@ export function parseRun(value: unknown): CampaignRun | null {
   for (const name of optionalTexts) if (!isText(run[name])) delete run[name];
   const { variant } = run;
   if (!isRecord(variant) || !Object.values(variant).every(isText)) delete run["variant"];
+  const { spentMs } = run;
+  if (!isRecord(spentMs) || !Object.values(spentMs).every(isNumber)) delete run["spentMs"];
   const parsed = parseDigest(digest);
   const known = {
     ...(run as CampaignRun),

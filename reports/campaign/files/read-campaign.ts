@@ -10,6 +10,7 @@ import { folderStamp } from "./folder-stamp.ts";
 import { headerFile } from "./header.ts";
 import { parseRun } from "./parse-run.ts";
 import { readJson } from "./read-plain-file.ts";
+import { readStatusFile } from "./read-status-file.ts";
 import { readRunLog } from "./run-log.ts";
 
 /** Enough for about fifty thousand runs. */
@@ -88,6 +89,8 @@ async function findSibling(folder: string): Promise<{
     if (beside === basename(folder)) continue;
     const stamp = folderStamp(join(parent, beside));
     if (known.get(beside)?.stamp === stamp) continue;
+    // A campaign that is still running has no result yet.
+    if ((await readStatusFile(join(parent, beside))) !== null) continue;
     const result = await readCampaign(join(parent, beside));
     if (result === null) continue;
     const { base: _, ...night } = summaryOf(result, "");
@@ -114,6 +117,7 @@ function parseCampaign(value: unknown): CampaignResult | null {
     ...(Array.isArray(value.shrinks) && { shrinks: value.shrinks.filter(isShrinkAttempt) }),
     ...(isListOf(value.searches, isSearchProgress) && { searches: value.searches }),
     ...(value.hasListedSeeds === true && { hasListedSeeds: true }),
+    ...(value.allowsUnreached === true && { allowsUnreached: true }),
     ...detailsIn(value),
     ...variantsIn(value),
   };

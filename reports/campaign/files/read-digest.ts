@@ -3,6 +3,7 @@ import { basename, join } from "node:path";
 import type { Op } from "porcupine-ts";
 import { parseJsonLine } from "../../nodes/byte-lines.ts";
 import { eachLine } from "../../nodes/file-lines.ts";
+import { reportedRoles } from "../../nodes/reported-roles.ts";
 import type { RunResult } from "../../result.ts";
 import { parseResult } from "../../schema/parse-result.ts";
 import { fieldsOf } from "../../schema/shapes.ts";
@@ -18,12 +19,15 @@ import { readJson } from "./read-plain-file.ts";
  */
 export async function readDigest(runDir: string, result: RunResult): Promise<RunDigest> {
   const reader = createFigureReader();
+  const ofNemesis: Op[] = [];
   await eachText(shownHistory(runDir), (line) => {
     const op = parseJsonLine(line);
-    if (isOp(op)) reader.push(op);
+    if (!isOp(op)) return;
+    reader.push(op);
+    if (op.process === "nemesis") ofNemesis.push(op);
   });
   const turns = await readTurns(join(runDir, "trace"));
-  return digestOf({ result, figures: reader.figures(), turns });
+  return digestOf({ result, figures: reader.figures(), turns, roles: reportedRoles(ofNemesis) });
 }
 
 /** A larger result would be too large to view. */

@@ -19,7 +19,7 @@ export function findingSteps(
 ): NextStep[] {
   const { base, run } = finding.last;
   // These commands would diagnose the leading finding of the run instead.
-  if (run.symptoms[0]?.further) return [];
+  if (run.symptoms[0]?.further || finding.runs === 0) return [];
   const shrunk = shrunkPath(finding, folder);
   const runDir = shrunk ?? pathOf(folder, base, run.runDir);
   const isMinimal = finding.shrink?.shrunk?.isMinimal === true;

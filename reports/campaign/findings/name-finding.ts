@@ -151,7 +151,7 @@ export function hasOwnCause(one: Symptom, all: readonly Symptom[]): boolean {
   const leading = leadingSymptom(all) ?? one;
   if (one === leading || isOfTrials(leading)) return false;
   if (findingId(`, ${describe(one)}`) === findingId(`, ${describe(leading)}`)) return false;
-  if (one.class === "impossible-response") return true;
+  if (["impossible-response", "two-leaders", "backward-term"].includes(one.class)) return true;
   // One node that stays out of service is explained by a crash or by a lost cluster, but not by wrong data.
   if (one.class === "no-recovery")
     return !all.some((other) => isOfExits(other) || other.class === "stuck");

@@ -1,7 +1,9 @@
 import type { Anomaly } from "porcupine-ts";
 import type { TimeWindow } from "../../nodes/anomaly-windows.ts";
+import { reportsAt } from "../../nodes/reported-roles.ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { formatMoment } from "../../wording/describe.ts";
+import { describeReports } from "../../wording/outage.ts";
 import {
   type AnomalyAnalysis,
   type Case,
@@ -56,16 +58,19 @@ export function describeStall(
   const kept = since === undefined ? [] : absences(bands, { from: since - backNs, to: since });
   const begun = from === null ? [] : absences(bands, { from, to: from + beginsNs });
   const away = kept.length > 0 ? kept : begun;
+  const due = dueDuring(anomaly, culprit, lookup);
+  const said = describeReports(
+    reportsAt(facts.reportedRoles ?? new Map(), (due.from + due.to) / 2, culprit?.shard),
+  );
   const clauses = [
     finding.text,
+    // Traces say more.
+    said && Object.keys(traces).length === 0 ? `meanwhile, ${said}` : "",
     deposal?.clause ?? "",
     away.map(({ clause }) => clause).join(", "),
     inside === null || culprit === null ? "" : insideClause(inside, rival ?? culprit),
   ];
-  const rule =
-    inside === null
-      ? ruleOfStuck(anomaly, dueDuring(anomaly, culprit, lookup), facts)
-      : ruleOf(finding, null, facts);
+  const rule = inside === null ? ruleOfStuck(anomaly, due, facts) : ruleOf(finding, null, facts);
   const at = deposal === null ? {} : { at: deposal.at };
   const fault = away[0] ?? null;
   return { ...finding, sentence: joinClauses(clauses), rule, serving: null, fault, ...at };

@@ -93,6 +93,33 @@ t.test("a change that the system keeps refusing is listed as excluded", async (t
   t.match(records.at(-1), { fault: "kill", effective: true }, "the search continues");
 });
 
+t.test("a join that the cluster accepts and loses is given up", async (t) => {
+  const forgetful: Behavior["operator"] = (clock) => {
+    const usual = operator(false)(clock);
+    const run: typeof usual.members.run = (command, move, on, done) =>
+      command === "join"
+        ? clock.setTimer(100, () => done(null))
+        : usual.members.run(command, move, on, done);
+    return { ...usual, members: { ...usual.members, run } };
+  };
+  const { verdict, records } = run([leave, killLeader], { operator: forgetful });
+
+  t.equal(verdict, "valid");
+  t.match(records.at(-1), { fault: "kill", effective: true }, "the search continues");
+});
+
+t.test("a campaign owes a change if the system rejects three", async (t) => {
+  const hurried = { ...leave, via: "leader" };
+  const { claims = [] } = run([hurried, hurried, hurried, killLeader], {
+    operator: operator(true),
+  });
+
+  t.match(
+    claims.find(({ id }) => id === "fault/membership"),
+    { status: "untested", isOwed: true },
+  );
+});
+
 t.test("a command that the shell cannot find is no refusal", async (t) => {
   const broken: Behavior["operator"] = (clock) => {
     const usual = operator(false)(clock);

@@ -35,6 +35,8 @@ export function watchRoles(options: {
   /** While this is true, no request is sent. */
   readonly isPaused: () => boolean;
   readonly onChange: (report: RoleReport) => void;
+  /** Gets the outcome of every request, and the time at which it was sent. A node has one request in flight at a time. */
+  readonly onProbe?: (node: NodeName, roles: readonly RoleReport[], sentNs: number) => void;
 }): { stop(): void } {
   const { nodes, clock, status, onChange, everyMs = 500 } = options;
   const reported = new Map<NodeName, Map<string, RoleReport>>();
@@ -65,11 +67,13 @@ export function watchRoles(options: {
       again(misses);
       return;
     }
+    const sentNs = clock.now();
     status(node, (probe) => {
       if (isStopped) return;
       const roles = probe.kind === "answers" ? rolesIn(node, probe.status) : null;
       if (roles !== null) report(node, roles, "none");
       else if (probe.kind === "refused" || misses + 1 >= missesMax) report(node, [], "unknown");
+      options.onProbe?.(node, roles ?? [], sentNs);
       if (probe.kind === "answers" && roles === null) roleless += 1;
       if (reported.size === 0 && roleless >= rolelessMax * nodes.length) return;
       again(roles === null ? misses + 1 : 0);

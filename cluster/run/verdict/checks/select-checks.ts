@@ -8,6 +8,7 @@ import type { CheckedRange, Results, RunEvidence } from "../run-evidence.ts";
 import { checkAvailability } from "./availability.ts";
 import { assertionsResult } from "./check-assertions.ts";
 import { checkPhases, endedInWarmUp } from "./check-phases.ts";
+import { checkTerms } from "./check-terms.ts";
 import { checkRestarts, failedRestarts, isPartOf } from "./failed-restarts.ts";
 import { checkIntegrity, hasTokens } from "./integrity.ts";
 import { namedMoments } from "./named-moments.ts";
@@ -57,6 +58,12 @@ const table: readonly Entry[] = [
   ),
   entry(["checkProtocol", "isWhole"], (run, earlier) =>
     run.checkProtocol(namedMoments(earlier, run.ops)),
+  ),
+  entry(["hasDurableTerms"], ({ workload, ops, records }) =>
+    // Nothing asks for the roles before the load, or in an exploration.
+    workload.trials || !ops.some(({ process }) => process !== "nemesis")
+      ? []
+      : [checkTerms(ops, records)],
   ),
   entry(["crashes", "isWhole"], ({ load, crashes, topology }, earlier) => {
     const failed = failedRestarts(load);

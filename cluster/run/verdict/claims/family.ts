@@ -48,6 +48,10 @@ export type Evidence = {
   readonly isUndeclared?: boolean;
   /** Why the deployment ruled the claim out, if only the run could show that. It counts only without a witness. */
   readonly excluded?: string | undefined;
+  /** Set if a campaign must have a witness in some run, although this run need not. */
+  readonly isOwed?: boolean;
+  /** How many of the witnesses came under each kind of fault. */
+  readonly underFaults?: Readonly<Record<string, number>>;
   /** A gap makes an optional claim required, because chance did give the run its opportunity. */
   readonly gaps?: readonly Gap[];
 };

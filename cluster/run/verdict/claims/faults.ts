@@ -60,9 +60,12 @@ export const faultClaims: Family = {
   discover: ({ records }) => [
     ...records.map(({ fault }) => entryOf(fault, false)),
     ...records.flatMap(({ detail }) => (detail["mayFail"] ? commandEntryOf(detail) : [])),
+    ...(records.some(isJoin) ? [joinEntry] : []),
   ],
 };
 
+/** A system may reject some of an operator's commands. If it rejects this many, and accepts none in a campaign, the command is probably wrong. */
+const attemptsMin = 3;
 const neverBegun = "no episode had the time or a target for it";
 
 /** An episode without a target leaves no record, so the operator's actions are listed in advance. */
@@ -87,10 +90,28 @@ function commandEntryOf({ order }: FaultRecord["detail"]): Entry {
       // One attempt may only have met a stopped node.
       const errors = [...new Set(own.map(({ evidence }) => evidence))].slice(-3).join("; ");
       const lacking = own.length > 0 ? `it never succeeded: ${errors}` : neverBegun;
-      return { witnesses, shown, lacking };
+      return { witnesses, shown, lacking, isOwed: own.length >= attemptsMin };
     },
   };
 }
+
+function isJoin({ detail }: FaultRecord): boolean {
+  return detail["via"] !== undefined && detail["as"] === "added";
+}
+
+/** The removals that succeed would hide a `join` that never works. */
+const joinEntry: Entry = {
+  id: "fault/membership/join",
+  text: "a node that joins",
+  need: "optional",
+  source: "`nemesis`",
+  settle({ records }) {
+    const own = records.filter(isJoin);
+    const witnesses = own.filter(({ effective }) => effective).length;
+    const shown = `${witnesses} of ${plural(own.length, "attempt")} succeeded`;
+    return { witnesses, shown, lacking: `it never succeeded: ${own.at(-1)?.evidence}` };
+  },
+};
 
 function reachesPods(kind: string): boolean {
   return !traitsOf(kind).onClientTraffic;
@@ -140,6 +161,7 @@ function evidenceOf(kind: string, run: ClaimRun): Evidence {
     shown: [count, ...shortened].join("; "),
     lacking: absence[0]?.text ?? "",
     excluded: whyExcluded(own),
+    isOwed: own.filter(({ detail }) => detail["via"]).length >= attemptsMin,
   };
   if (run.hasOwnChecks) return evidence;
   // An episode with a fault that had no effect does not count, and the other episodes make up for it.

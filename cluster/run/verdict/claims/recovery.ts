@@ -1,3 +1,4 @@
+import { Stalls } from "porcupine-ts";
 import { faultLines } from "../../../../nemesis/verdict/fault-records.ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { LongestOutage } from "../../../../reports/result.ts";
@@ -164,7 +165,10 @@ function withinLimit(served: number, outages: readonly LongestOutage[], run: Cla
       ? { witnesses: 0, shown, lacking: "the recovery check did not pass" }
       : { witnesses: served, shown, lacking: "it is not known to have served a request" };
   const text = describeLateOutage(late);
-  const gaps: Gap[] = run.isRealCluster ? [{ code: "outage", text, speed: "missed" }] : [];
+  // A busy machine is to blame only if its stalls left the system less than its limit.
+  const isStalled = new Stalls(run.ops).excuse(late, limitNs / 1e6, false) !== undefined;
+  const speed = isStalled ? "missed" : undefined;
+  const gaps: Gap[] = run.isRealCluster ? [{ code: "outage", text, speed }] : [];
   return { witnesses: 0, shown, lacking: text, gaps };
 }
 

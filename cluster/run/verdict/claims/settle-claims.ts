@@ -25,6 +25,7 @@ import { operationClaims } from "./operations.ts";
 import { readBackClaims } from "./read-back.ts";
 import { recoveryClaims } from "./recovery.ts";
 import { situationClaims } from "./situations.ts";
+import { stateClaims } from "./states.ts";
 
 /** The first gap is printed with the verdict, so causes go before their consequences. */
 const families: readonly Family[] = [
@@ -36,6 +37,7 @@ const families: readonly Family[] = [
   faultClaims,
   damageClaims,
   situationClaims,
+  stateClaims,
   recoveryClaims,
   operationClaims,
   contentionClaims,
@@ -107,9 +109,12 @@ function settle({ settle: count, ...claim }: Entry, run: ClaimRun, end: Gap | nu
     return untested(claim, [{ code: "excluded", text: claim.source }]);
   const evidence = count(run);
   if ("status" in evidence) return { claim: { ...evidence, ...claim }, gaps: [] };
-  const { witnesses, shown, lacking, gaps = [] } = evidence;
+  const { witnesses, shown, lacking, underFaults, gaps = [] } = evidence;
+  const held = { witnesses, evidence: shown, ...(underFaults && { underFaults }) };
   if (witnesses > 0 && gaps.length === 0)
-    return { claim: { ...claim, status: "held", witnesses, evidence: shown }, gaps };
+    return { claim: { ...claim, status: "held", ...held }, gaps };
+  if (evidence.isOwed && gaps.length === 0)
+    return untested({ ...claim, isOwed: true }, [{ code: "unreached", text: lacking }]);
   if (witnesses === 0 && evidence.excluded)
     return settle({ ...claim, need: "excluded", source: evidence.excluded }, run, end);
   if (evidence.isUndeclared)

@@ -10,6 +10,7 @@ import {
 } from "porcupine-ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { Seat } from "../../../../nemesis/verdict/seat.ts";
+import { reportedRoles, reportsAt } from "../../../../reports/nodes/reported-roles.ts";
 import type { LongestOutage } from "../../../../reports/result.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
 import type { Load } from "../../run-request.ts";
@@ -46,7 +47,10 @@ export function longestOutages(run: Excusable, seats: readonly Seat[] = []): Lon
       ...(quiet.length > 0 && { askedNs: askedNs(outage) }),
       ...(fault !== undefined && { fault }),
       ...(next === undefined && { unended: true }),
-      ...(late.includes(outage) && { overLimit: { owedMs: owedMs(outage), limitMs } }),
+      ...(late.includes(outage) && {
+        overLimit: { owedMs: owedMs(outage), limitMs },
+        roles: reportsAt(reportedRoles(load.ops), (fromNs + toNs) / 2, shard),
+      }),
     };
   });
 }

@@ -11,11 +11,14 @@ import type { CampaignStatus } from "../../../campaign/files/status-file.ts";
 import { findingsByCampaign } from "../../../campaign/findings/findings-over.ts";
 import { listFindings } from "../../../campaign/findings/list-findings.ts";
 import type { CampaignData, CampaignNews } from "../../../campaign/page-data.ts";
+import { timeInWords } from "../../../campaign/spent-time.ts";
+import { tallyStates } from "../../../campaign/states.ts";
 import { eventsBySystem } from "../../../campaign/unreached-events.ts";
 import { untestedRuns } from "../../../campaign/untested-runs.ts";
 import { variantValues } from "../../../campaign/variants.ts";
 import { campaignHead } from "../../../html/campaign-header.ts";
 import { formatDuration } from "../../../wording/campaign-format.ts";
+import { Section } from "../../shared/table.tsx";
 import { ComparisonSection } from "../comparison.tsx";
 import { type HashState, useHashState } from "../hash-state.ts";
 import { ConnectionMark, StatusPanel } from "../live.tsx";
@@ -30,6 +33,7 @@ import { FindingsSection } from "./findings.tsx";
 import { GridSection } from "./grid.tsx";
 import { NotTestedSection } from "./not-tested.tsx";
 import { SearchSection } from "./search.tsx";
+import { StatesSection } from "./states.tsx";
 import { VariantsSection } from "./variants.tsx";
 
 /** The page of a campaign. */
@@ -82,7 +86,13 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
       ))}
       <NotTestedSection runs={analysis.untested} gaps={analysis.gaps} />
       <GridSection grid={analysis.grid} chosen={state["cell"] ?? null} onChoose={chooseCell} />
+      <StatesSection states={analysis.states} />
       <SearchSection searches={result.searches ?? []} />
+      {timeInWords(result).map((parts) => (
+        <Section key="time" id="time" title="Time">
+          <p>The time went to {parts}.</p>
+        </Section>
+      ))}
       {analysis.tally && <ClaimsFold tally={analysis.tally} rows={analysis.claims} />}
       <details class="fold" id="all-runs" ref={runsFold}>
         <summary>List of runs</summary>
@@ -121,6 +131,7 @@ function analyse(result: CampaignResult, earlier: CampaignData["earlier"]) {
     overNights: [...cellsOverCampaigns(nights).values()],
     coverage: coverageGrid(runs),
     events: eventsBySystem(result),
+    states: tallyStates(result),
     tally: claimsInWords(result),
     claims: claimRows(result, nights),
     variants: variantValues(result),

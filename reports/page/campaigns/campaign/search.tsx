@@ -22,12 +22,14 @@ export function SearchSection({ searches }: { searches: readonly SearchProgress[
             <Curve search={search} of="situations" />
             <Curve search={search} of="templates" />
           </div>
-          {search.newTemplates.length > 0 && (
-            <details>
-              <summary>The latest {plural(search.newTemplates.length, "new log template")}</summary>
-              <pre class="templates">{search.newTemplates.join("\n")}</pre>
-            </details>
-          )}
+          <Templates
+            title={`The latest ${plural(search.newTemplates.length, "new log template")}`}
+            all={search.newTemplates}
+          />
+          <Templates
+            title="Log templates that earlier campaigns reached and this one missed, oldest first"
+            all={search.missedTemplates?.first ?? []}
+          />
         </div>
       ))}
       <p class="hint">
@@ -35,6 +37,15 @@ export function SearchSection({ searches }: { searches: readonly SearchProgress[
         numbers. The shaded part is this campaign.
       </p>
     </Section>
+  );
+}
+
+function Templates({ title, all }: { title: string; all: readonly string[] }): VNode | null {
+  return all.length === 0 ? null : (
+    <details>
+      <summary>{title}</summary>
+      <pre class="templates">{all.join("\n")}</pre>
+    </details>
   );
 }
 

@@ -1,0 +1,47 @@
+import { readdirSync } from "node:fs";
+import { parseDurationMs } from "../../../workloads/yaml/units.ts";
+import { mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
+import { testedFile } from "../../init/tested-file.ts";
+import { readText } from "../../interfaces/utilities/read-text.ts";
+import { shellWord } from "../../run/planning/shell-word.ts";
+import { isBaseline, notesFile } from "../read-notes.ts";
+import { fillWorkflow, nextForGitHub } from "./next-for-github.ts";
+
+/** GitHub ends a job after six hours. */
+const budgetMsMax = 5 * 3_600_000;
+
+/** The files in the current folder that a night should use. They are only scanned, because they may be unfinished. */
+function nightlyFiles(): { campaign: string; baseline: string | undefined; hasBudget: boolean } {
+  // A workflow has no way to quote other characters.
+  const names = readdirSync(".").filter((name) => /^\w[\w .-]*\.ya?ml$/.test(name));
+  const preferred = ["nightly.yaml", "campaign.yaml", notesFile, "baseline.yaml"];
+  const files = [...preferred.filter((name) => names.includes(name)), ...names.sort()].map(
+    (file) => {
+      const text = readText(file);
+      return { file, text, keys: mappingIn(parseYamlSource(file, text).value) };
+    },
+  );
+  const found = files.find(({ keys }) => "workloads" in keys && "seeds" in keys);
+  // The campaign of a system file is its search.
+  const campaign =
+    found?.file ?? (testedFile() === "system.yaml" ? "system.yaml" : "campaign.yaml");
+  const budget = found?.keys["budget"];
+  const hasBudget = typeof budget === "string" && parseDurationMs(budget) <= budgetMsMax;
+  return { campaign, baseline: files.find(isBaseline)?.file, hasBudget };
+}
+
+export function fillNightly(text: string): string {
+  const { campaign, baseline, hasBudget } = nightlyFiles();
+  const accepting = baseline === undefined ? "" : ` --baseline ${shellWord(baseline)}`;
+  const filled = text
+    .replaceAll("campaign.yaml", shellWord(campaign))
+    .replace(" --budget 5h", (budget) => (hasBudget ? "" : budget))
+    .replaceAll(' --out "$NIGHT"', (out) => accepting + out);
+  return fillWorkflow(filled, campaign);
+}
+
+export function nextForNightly(file: string): string[] {
+  const { campaign, baseline } = nightlyFiles();
+  const add = baseline === undefined ? [] : [`git add ${shellWord(baseline)}`];
+  return [...nextForGitHub(file, campaign), ...add];
+}

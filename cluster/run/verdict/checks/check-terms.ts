@@ -1,0 +1,114 @@
+// Checks two rules of Raft from the nodes' own reports: a term has at most one leader, and a node's term never decreases.
+// Terms are compared only within one shard, and only while the data that stores them is intact.
+
+import { type Anomaly, electorateName, type Op, storyOf } from "porcupine-ts";
+import { type FaultRecord, faultLines } from "../../../../nemesis/verdict/fault-records.ts";
+import { groupBy } from "../../../../reports/group-by.ts";
+import type { CheckerResult } from "../../../../reports/result.ts";
+import { formatMoment, plural, printable } from "../../../../reports/wording/describe.ts";
+import { type RunValues, runLines } from "../../../../workloads/clients/run-lines.ts";
+import { damagedNodes } from "./failed-restarts.ts";
+
+type Report = RunValues["term"] & { readonly time: number };
+
+const noTerms =
+  "no ready node reported a term twice in a row. Check `term` in the `leader` request, or remove `durableTerms`";
+
+export function checkTerms(ops: readonly Op[], records: readonly FaultRecord[]): CheckerResult {
+  const reports = runLines.named(ops, "term").map(({ time, value }) => ({ ...value, time }));
+  const departures = faultLines.named(ops, "role").filter(({ value }) => value.role === "none");
+  const hasLeftShard = (first: Report, { time: untilNs }: Report): boolean =>
+    departures.some(
+      ({ time, value }) =>
+        memberOf(value) === memberOf(first) && first.time < time && time < untilNs,
+    );
+  const rivals = pairsIn(
+    reports.filter(({ role }) => role === "leader"),
+    (one) => `${electorateName(one)} ${one.term}`,
+    // A node that has lost its vote may cast another.
+    (first, next) => first.node !== next.node && damagedNodes(records, next.time).size === 0,
+  );
+  const setbacks = pairsIn(
+    reports,
+    memberOf,
+    (first, next) =>
+      next.term < first.term && !hasLeftShard(first, next) && keptData(first, next, records),
+  );
+  const anomalies = [...rivals.map(twoLeaders), ...setbacks.map(termWentBack)];
+  const result = { checker: "terms", anomalies, tookMs: 0 };
+  if (anomalies[0]) return { ...result, verdict: "invalid", summary: String(anomalies[0].reason) };
+  if (reports.length === 0) return { ...result, verdict: "vacuous", summary: noTerms };
+  const terms = new Set(reports.map((one) => `${electorateName(one)} ${one.term}`));
+  const summary = `${plural(terms.size, "term")}: none had two leaders, and none went back`;
+  return { ...result, verdict: "valid", summary };
+}
+
+function memberOf(report: Omit<Report, "time" | "term">): string {
+  return `${report.node} ${electorateName(report)}`;
+}
+
+/** In each group, the first report that contradicts an earlier one, and the latest such earlier one. */
+function pairsIn(
+  reports: readonly Report[],
+  groupOf: (report: Report) => string,
+  contradict: (first: Report, next: Report) => boolean,
+): [Report, Report][] {
+  return groupBy(reports, groupOf).flatMap((own): [Report, Report][] => {
+    for (const [at, next] of own.entries()) {
+      const first = own.slice(0, at).findLast((one) => contradict(one, next));
+      if (first !== undefined) return [[first, next]];
+    }
+    return [];
+  });
+}
+
+/** A node that joins again starts empty, and one with a slow or failing disk may not have stored its term yet. */
+function keptData({ node, time }: Report, next: Report, records: readonly FaultRecord[]): boolean {
+  return !records.some((record) => {
+    const { effect, targets, injectedAt, healedAt } = record;
+    const { disks = [], joined } = effect;
+    const touched = [
+      ...damagedNodes([record]),
+      ...disks,
+      ...(joined ? [...joined, ...targets] : []),
+    ];
+    const overlaps = (injectedAt ?? Infinity) <= next.time && time <= (healedAt ?? Infinity);
+    return overlaps && touched.includes(node);
+  });
+}
+
+function twoLeaders([first, next]: [Report, Report]): Anomaly {
+  const times = `at ${formatMoment(first.time, 1)} and at ${formatMoment(next.time, 1)}`;
+  const reason = `${first.node} and ${next.node} both led term ${first.term}${placeOf(first)}, ${times}`;
+  return anomalyOf("two-leaders", reason, first, next);
+}
+
+function termWentBack([first, next]: [Report, Report]): Anomaly {
+  const termAt = ({ term, time }: Report): string => `${term} at ${formatMoment(time, 1)}`;
+  const reason = `the term of ${first.node}${placeOf(first)} fell from ${termAt(first)} to ${termAt(next)}`;
+  return anomalyOf("backward-term", reason, first, next);
+}
+
+function placeOf({ shard, group }: Report): string {
+  return shard === undefined ? (group ? ` in ${group}` : "") : ` in shard ${shard}`;
+}
+
+function anomalyOf(name: string, reason: string, first: Report, next: Report): Anomaly {
+  const eventOf = ({ node, time, role, term }: Report) => ({
+    who: node,
+    time,
+    text: `${role} in term ${term}`,
+  });
+  return {
+    kind: "custom",
+    class: name,
+    related: [],
+    time: next.time,
+    nodes: [...new Set([first.node, next.node])],
+    reason: printable(reason),
+    story: storyOf("What the nodes reported", [
+      eventOf(first),
+      { ...eventOf(next), mark: "wrong" },
+    ]),
+  };
+}
