@@ -97,7 +97,7 @@ export function isDisturbed({ overload, environment, digest }: CampaignRun): boo
 
 /** The record of a run that never started, with the reason. */
 export function skippedRun(cell: Cell, driver: string, reason: string): CampaignRun {
-  const listed = hasListedSeed(cell) && { hasListedSeed: true as const };
+  const listed = cell.own?.seeds !== undefined && { hasListedSeed: hasListedSeed(cell) };
   return { ...emptyRun(cell, driver), ...listed, skipped: reason };
 }
 

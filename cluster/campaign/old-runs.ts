@@ -13,7 +13,7 @@ export type RetainedRun = {
 export type RetainedCampaign = {
   readonly bytes: number;
   readonly runs: readonly RetainedRun[];
-  /** It has a shrunk run, or a summary that the trends lack. */
+  /** It has a shrunk run, runs in another place, or a summary that the trends lack. */
   readonly isNeeded?: boolean;
 };
 

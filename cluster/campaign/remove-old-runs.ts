@@ -109,9 +109,9 @@ async function earlierCampaigns(
 async function measured(folder: string, result: CampaignResult): Promise<RetainedCampaign> {
   const kept: RetainedRun[] = [];
   const ofCanaries = (result.canaries ?? []).flatMap(({ runs }) => runs);
-  let isNeeded = false;
-  // Do not follow a symlink, which may point anywhere.
+  // Do not follow a symlink, which may point anywhere. Its runs still need their record.
   const isOwn = (await lstat(join(folder, "runs")).catch(() => null))?.isDirectory();
+  let isNeeded = isOwn === false;
   for (const run of isOwn ? [...ofCanaries, ...result.runs] : []) {
     const { runDir } = run;
     // Never remove a path that comes from a damaged file.

@@ -53,6 +53,8 @@ type Pending = {
 
 /** Less time than this would be spent without a result. */
 const usefulMs = { simulated: 2000, real: 180_000 };
+/** Shrinking ends at most this long after the budget, because a job may have a time limit. */
+const lateMsMax = 600_000;
 /** Someone is waiting for a campaign that has no budget and is shorter than this. */
 const shortCampaignMs = 120_000;
 
@@ -137,7 +139,8 @@ async function shrinkFindings(
     const owedMs = isNew && hasPriority(request, record) ? waiting * budgetsMs.real : 0;
     const priorityMs = Math.min(owedMs, halfLeftMs(request, record), request.budgetMs - startMs);
     // The runs that were in progress when the share began must not use it up.
-    const leftMs = Math.max(priorityMs, shareLeftMs(request, record));
+    const shareMs = Math.min(shareLeftMs(request, record), request.budgetMs + lateMsMax - startMs);
+    const leftMs = Math.max(priorityMs, shareMs);
     const turns = Math.min(waiting, Math.floor(leftMs / leastMs({ driver })));
     if (turns < 1) return waiting;
     const budgetMs = leftMs / turns;

@@ -90,7 +90,7 @@ export async function campaignDrivers(
 ): Promise<Drivers> {
   const named = await driversOfEntries(campaign, subjects, flags, onNote);
   const all = cellsOf(campaign).filter(({ own }) => own?.driver === undefined);
-  const [any] = named.values();
+  const [any] = [...named.values()].sort((a, b) => Number(a.isSimulated) - Number(b.isSimulated));
   if (all.length === 0 && any) return { driver: any, named };
   const names = new Set(all.map(({ workload }) => workload.subject));
   const clusters = [...names].flatMap((name) => {
@@ -149,7 +149,8 @@ async function driversOfEntries(
   for (const { own, workload } of cellsOf(campaign)) {
     if (own?.driver === undefined) continue;
     const subject = subjects.get(workload.subject);
-    const isInDocker = subject?.deployment.kind === "containers" && own.driver === "docker";
+    const isInDocker =
+      subject?.deployment.kind === "containers" && driverTraits(own.driver).usesDocker;
     if (subject?.source && !isInDocker)
       throw new InputError(
         `workloads: ${own.file} has \`driver: ${own.driver}\`, but the system file of ${subject.name} decides how it runs. Remove \`driver\`, or exclude that system`,

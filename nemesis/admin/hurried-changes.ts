@@ -69,6 +69,7 @@ export function hurriedChanges(means: Means, operator: Operator): Methods {
       }
       if (roster.isInDoubt && !operator.hasSettled) change.problem = yield* operator.learn(node);
     } catch (error) {
+      if (error instanceof BrokenCommand) change.broken = error;
       if (join?.hasBegun) change.problem = `${join}: ${messageOf(error)}`;
       else change.join = undefined;
     }

@@ -94,8 +94,8 @@ export type CampaignRun = {
   readonly operations: RunResult["operations"];
   /** Why the run was skipped: the driver does not support its faults, or the budget was spent. */
   readonly skipped?: string;
-  /** Set for a skipped run whose entry lists its seeds. */
-  readonly hasListedSeed?: true;
+  /** For a skipped run of an entry with its own seeds: whether it lists them. */
+  readonly hasListedSeed?: boolean;
   /** Where the time of the run and of its earlier attempts went. Absent in files of earlier versions. */
   readonly spentMs?: SpentMs;
   /** The environment error that ended the run. */
@@ -228,7 +228,7 @@ export function owedRuns({ runs, hasListedSeeds }: Evidence): CampaignRun[] {
   const seen = new Set(runs.filter(({ skipped }) => skipped === undefined).map(keyOf));
   const isFirst = (run: CampaignRun) => !seen.has(keyOf(run)) && seen.add(keyOf(run));
   return runs.filter(
-    (run) => run.skipped !== undefined && (hasListedSeeds ?? run.hasListedSeed ?? isFirst(run)),
+    (run) => run.skipped !== undefined && ((run.hasListedSeed ?? hasListedSeeds) || isFirst(run)),
   );
 }
 
@@ -258,15 +258,15 @@ export type Evidence = Pick<
   | "allowsUnreached"
 >;
 
-/** The claims that some run of their system had to test, such as a declared state, and that none did. */
+/** The claims that some run of a system had to test, such as a declared state, and that none did. Each image counts by itself. */
 export function unreachedClaims({
   runs,
-}: Pick<Evidence, "runs">): { subject: string; id: string }[] {
-  return groupBy(runs, ({ subject = "" }) => subject).flatMap((own) => {
+}: Pick<Evidence, "runs">): { run: CampaignRun; id: string }[] {
+  return groupBy(runs, ({ subject, image }) => `${subject} ${image}`).flatMap((own) => {
     const idsOf = (standing: Standing) =>
       new Set(own.flatMap((run) => run.claims?.ids[standing] ?? []));
-    const [held, subject] = [idsOf("held"), own[0].subject ?? ""];
-    return [...idsOf("owed")].flatMap((id) => (held.has(id) ? [] : { subject, id }));
+    const held = idsOf("held");
+    return [...idsOf("owed")].flatMap((id) => (held.has(id) ? [] : { run: own[0], id }));
   });
 }
 

@@ -1,7 +1,7 @@
 import { groupBy } from "../group-by.ts";
 import { printable } from "../wording/describe.ts";
 import { type CampaignResult, type CampaignRun, outcomeOf, unreachedClaims } from "./campaign.ts";
-import { cellName } from "./cells.ts";
+import { cellName, subjectName } from "./cells.ts";
 import type { Standing } from "./files/claim-digest.ts";
 import { wasExecuted } from "./run-figures.ts";
 
@@ -46,12 +46,15 @@ export function tallyClaims({ runs }: WithRuns): ClaimTally[] {
   });
 }
 
-/** The tallies of the `unreachedClaims`. */
+/** The tallies of the `unreachedClaims`, whose `subject` also names the image. */
 export function unreachedTallies(result: WithRuns): ClaimTally[] {
   const unreached = unreachedClaims(result);
-  return tallyClaims(result).filter(({ subject, id }) =>
-    unreached.some((one) => one.subject === subject && one.id === id),
-  );
+  const tallies = unreached.length === 0 ? [] : tallyClaims(result);
+  return unreached.flatMap(({ run, id }) => {
+    const name = cellName(run);
+    const tally = tallies.find((one) => one.subject === name.subject && one.id === id);
+    return tally ? { ...tally, subject: subjectName(name) } : [];
+  });
 }
 
 export function testedRuns({ runs: { held = 0, violated = 0 } }: ClaimTally): number {

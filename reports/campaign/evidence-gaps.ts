@@ -29,7 +29,7 @@ export function incompleteInWords(result: Evidence): string[] {
 
 /** Whether the runs that never ran were owed because the user listed their seeds. */
 export function hasListedSeeds(result: Evidence): boolean {
-  return result.hasListedSeeds ?? owedRuns(result).some((run) => run.hasListedSeed);
+  return owedRuns(result).some((run) => run.hasListedSeed ?? result.hasListedSeeds);
 }
 
 function owedInWords(result: Evidence): string[] {

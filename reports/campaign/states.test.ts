@@ -62,3 +62,11 @@ t.test("the total of the claims includes the excluded ones", async (t) => {
   const excluded = { ...missed, id: "durability", need: "excluded", isOwed: undefined };
   t.equal(claimsInWords(campaignOf(reached(1, {}), excluded)), "1 of 2 claims tested (1 excluded)");
 });
+
+t.test("one image does not reach a state for another", async (t) => {
+  const campaign = campaignOf(reached(1, {}), missed);
+  const runs = campaign.runs.map((run, at) => ({ ...run, image: `kv:${at}` }));
+  t.match(alertsOf({ ...campaign, runs }, []), [
+    { text: /in kv:1 tested the state/, isAlarm: true },
+  ]);
+});

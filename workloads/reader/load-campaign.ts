@@ -102,11 +102,7 @@ export function loadCampaign(
 ): Campaign {
   const { file, text, overrides = {} } = options;
   const source = withOverrides(parseYamlSource(file, text), overrides);
-  throwIfAny(source.problems);
-  throwIfAny(findOtherKind(source.value, "campaign").map(source.locate));
-  const schema = acceptAliases(campaignSchema(options.registries));
-  throwIfAny(findSchemaProblems(source.value, schema).map(source.locate));
-  const raw = source.value as RawCampaign;
+  const raw = rawCampaign(source, options.registries);
   throwIfAny([...unknownFiles(raw, options), ...checkEntries(raw)].map(source.locate));
   if (raw.budget !== undefined && parseDurationMs(raw.budget) === 0) {
     const problem = unexpected(["budget"], "more than 0s", raw.budget);
@@ -147,12 +143,21 @@ export function loadCampaign(
       .sort((a, b) => a.round - b.round)
       .map(({ cell, seed }) => withSeed(cell, seed)),
     canaries,
-    addresses: {
-      ...(raw.ping === undefined ? {} : { ping: raw.ping }),
-      ...raw.notify,
-      ...(raw.reportUrl === undefined ? {} : { reportUrl: raw.reportUrl }),
-    },
+    addresses: addressesIn(raw),
   };
+}
+
+export function addressesIn({ ping, notify, reportUrl }: RawCampaign): Addresses {
+  return { ...(ping && { ping }), ...notify, ...(reportUrl && { reportUrl }) };
+}
+
+/** Checks only the file itself, and none that it refers to. Throws a `WorkloadError`. */
+export function rawCampaign(source: YamlSource, registries: Registries): RawCampaign {
+  throwIfAny(source.problems);
+  throwIfAny(findOtherKind(source.value, "campaign").map(source.locate));
+  const schema = acceptAliases(campaignSchema(registries));
+  throwIfAny(findSchemaProblems(source.value, schema).map(source.locate));
+  return source.value as RawCampaign;
 }
 
 function shrinkTime(value: string | false): NonNullable<Campaign["shrink"]> {

@@ -195,6 +195,12 @@ notify: { json: "\${secret.BASE}/json-secret" }
       const text = readFileSync(join(file.parentPath, file.name), "utf8");
       t.notOk(/(ping|json)-secret/.test(text), file.name);
     }
+
+    heard.clear();
+    await campaign("told.yaml", { out: "part", shard: "1/1", noNotify: true });
+    t.equal(heard.size, 0);
+    await callCliIn(folder, "merge", "part", "--notify", "told.yaml");
+    t.same([...heard.keys()].sort(), ["/json-secret", "/ping-secret"], "`merge` notifies instead");
   },
 );
 

@@ -72,6 +72,7 @@ type CampaignFlags = OutputFlags &
     readonly skipUnsupported?: boolean;
     readonly keepGoing?: boolean;
     readonly allowUnreached?: true;
+    readonly notify?: boolean;
   };
 
 type CampaignSetup = Pick<
@@ -124,6 +125,7 @@ export function declareCampaign(command: Command): void {
     )
     .option("--base <name>", "the Docker base image on which the nodes' image is built")
     .option("--allow-unreached", "pass even if no run reaches one of the system file's `states`")
+    .option("--no-notify", "send no notifications, because `merge --notify` sends them")
     .option("--keep-going", "never stop a default run early, not even for a new finding")
     .option(
       "--skip-unsupported",
@@ -176,7 +178,11 @@ async function campaignCommand(
     ...(flags.allowUnreached && { allowsUnreached: true }),
   };
   const budgetMs = budgetOf(flags.budget) ?? campaign.budgetMs ?? Number.POSITIVE_INFINITY;
-  const addresses = fillAddresses(campaign.addresses, process.env, output.warn);
+  const addresses = fillAddresses(
+    flags.notify === false ? {} : campaign.addresses,
+    process.env,
+    output.warn,
+  );
   const setup = { campaign, registries, budgetMs, addresses };
   // A dry run is always planned for this machine.
   if (flags.queue === undefined || flags.dryRun === true) {

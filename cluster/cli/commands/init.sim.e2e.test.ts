@@ -138,7 +138,7 @@ t.test("init nightly uses the campaign and the baseline that exist", async (t) =
     steps.find(({ run = "" }) => run.includes(command));
 
   t.match(runOf(jobs.campaign, "campaign soak.yaml"), {
-    run: /}}" --baseline accepted\.yaml/,
+    run: /--no-notify --baseline accepted\.yaml/,
     env: { KEY: /secrets/ },
   });
   t.match(runOf(jobs.merge, "whitewater merge")?.run, "--baseline accepted.yaml");

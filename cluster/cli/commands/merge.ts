@@ -1,18 +1,33 @@
 import type { Command } from "commander";
+import {
+  type Addresses,
+  addressesIn,
+  rawCampaign,
+} from "../../../workloads/reader/load-campaign.ts";
+import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { mergeCampaigns } from "../../campaign/merge-campaigns.ts";
+import { fillAddresses } from "../../campaign/notify/fill-addresses.ts";
+import { sendNotifications } from "../../campaign/notify/send-notifications.ts";
+import { loadRegistries } from "../../registry/registry.ts";
+import { readNamed } from "../../run/prepare/named-file.ts";
 import { readNotes } from "../read-notes.ts";
-import { announceCampaign } from "../terminal/announce-campaign.ts";
+import { announceCampaign, troubleOf } from "../terminal/announce-campaign.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
 import type { OutputFlags } from "../terminal/output.ts";
 import { createOutput, quietFlag } from "../terminal/output.ts";
 
-type MergeFlags = OutputFlags & { readonly out?: string; readonly baseline?: string };
+type MergeFlags = OutputFlags & {
+  readonly out?: string;
+  readonly baseline?: string;
+  readonly notify?: string;
+};
 
 export function declareMerge(command: Command): void {
   command
     .argument("<folders...>", "the output folders of `whitewater campaign --shard`")
     .option("--out <folder>", "the output folder, which must be new or empty")
     .option("--baseline <file>", "fail only for findings that are not in this baseline file")
+    .option("--notify <file>", "send the notifications of this campaign file")
     .option(...quietFlag)
     .option("--json", "print the result as JSON")
     .addHelpText(
@@ -33,11 +48,23 @@ Example:
 async function mergeCommand(folders: readonly string[], flags: MergeFlags): Promise<number> {
   const output = createOutput(flags);
   const known = await readNotes(flags);
+  const addresses = fillAddresses(await readAddresses(flags.notify), process.env, output.warn);
   const merged = await mergeCampaigns(folders, { out: flags.out, ...known });
   const { result, errors } = merged;
   if (errors.length > 0) output.warn(formatError(errors[0]));
   if (result.merged === undefined) {
     output.warn("these folders record no shard, so Whitewater cannot check that none is missing");
   }
-  return announceCampaign(output, merged.folder, { ...merged, codes: errors.map(errorExitCode) });
+  const ended = { ...merged, codes: errors.map(errorExitCode) };
+  const code = announceCampaign(output, merged.folder, ended);
+  const options = { signal: new AbortController().signal, onWarning: output.warn };
+  await sendNotifications(addresses, { ...merged, trouble: troubleOf(ended) }, options);
+  return code;
+}
+
+/** The systems are not loaded, so the merge needs none of their secrets. */
+async function readAddresses(name: string | undefined): Promise<Addresses> {
+  if (name === undefined) return {};
+  const { file, text } = await readNamed(name, "workloads/campaigns");
+  return addressesIn(rawCampaign(parseYamlSource(file, text), await loadRegistries()));
 }

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { parseDurationMs } from "../../../workloads/yaml/units.ts";
 import { mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
-import { testedFile } from "../../init/tested-file.ts";
+import { testedFile, testedSecrets } from "../../init/tested-file.ts";
 import { readText } from "../../interfaces/utilities/read-text.ts";
 import { shellWord } from "../../run/planning/shell-word.ts";
 import { isBaseline, notesFile } from "../read-notes.ts";
@@ -33,7 +33,14 @@ function nightlyFiles(): { campaign: string; baseline: string | undefined; hasBu
 export function fillNightly(text: string): string {
   const { campaign, baseline, hasBudget } = nightlyFiles();
   const accepting = baseline === undefined ? "" : ` --baseline ${shellWord(baseline)}`;
-  const filled = text
+  const secrets = testedSecrets(campaign).filter((name) => name !== "PING_URL");
+  const env = secrets.map((name) => `\n          ${name}: \${{ secrets.${name} }}`).join("");
+  // A system file has no notifications.
+  const filled = (
+    campaign === "system.yaml"
+      ? text.replace(" --notify campaign.yaml", "").replace(/ +env:\n +PING_URL.*\n/, "")
+      : text.replace(/PING_URL: .*/, (line) => line + env)
+  )
     .replaceAll("campaign.yaml", shellWord(campaign))
     .replace(" --budget 5h", (budget) => (hasBudget ? "" : budget))
     .replaceAll(' --out "$NIGHT"', (out) => accepting + out);
@@ -43,5 +50,6 @@ export function fillNightly(text: string): string {
 export function nextForNightly(file: string): string[] {
   const { campaign, baseline } = nightlyFiles();
   const add = baseline === undefined ? [] : [`git add ${shellWord(baseline)}`];
-  return [...nextForGitHub(file, campaign), ...add];
+  const secrets = testedSecrets(campaign).map((name) => `gh secret set ${name}`);
+  return [...new Set([...secrets, ...nextForGitHub(file, campaign), ...add])];
 }

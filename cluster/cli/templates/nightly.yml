@@ -22,9 +22,6 @@ jobs:
       fail-fast: false # a finding in one shard must not cancel the others
       matrix:
         part: [1, 2, 3, 4] # one number for each shard
-    env:
-      # For `ping` in campaign.yaml. Each shard needs its own monitor (.../whitewater-0 to -3), so that a missing shard is noticed.
-      PING_URL: ${{ secrets.PING_URL }}-${{ strategy.job-index }}
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
       - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
@@ -41,7 +38,7 @@ jobs:
           restore-keys: whitewater-nights-
       # The job fails if the campaign has a finding or proves nothing. The report is in the step summary.
       # With exec and without npx, Whitewater receives the signal when the job is cancelled.
-      - run: exec node_modules/.bin/whitewater campaign campaign.yaml --driver docker --shard "${{ matrix.part }}/${{ strategy.job-total }}" --budget 5h --out "$NIGHT"
+      - run: exec node_modules/.bin/whitewater campaign campaign.yaml --driver docker --shard "${{ matrix.part }}/${{ strategy.job-total }}" --no-notify --budget 5h --out "$NIGHT"
       # history.jsonl keeps any secret that the system returned, so only history.masked.jsonl is uploaded.
       # A finished run without that copy has no secret in its history, which this step links under the uploaded name.
       - if: always()
@@ -81,13 +78,14 @@ jobs:
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           pattern: whitewater-shard-*
-          path: |
-            whitewater-runs/shards
+          path: ${{ runner.temp }}/shards
       # With only one artifact, the download has no subfolder for it.
       - run: |
-          shards=(whitewater-runs/shards/whitewater-shard-*)
-          if [ -e whitewater-runs/shards/campaign.json ]; then shards=(whitewater-runs/shards); fi
-          node_modules/.bin/whitewater merge "${shards[@]}" --out "$NIGHT"
+          shards=("$RUNNER_TEMP"/shards/*)
+          if [ -e "$RUNNER_TEMP/shards/campaign.json" ]; then shards=("$RUNNER_TEMP/shards"); fi
+          node_modules/.bin/whitewater merge "${shards[@]}" --notify campaign.yaml --out "$NIGHT"
+        env:
+          PING_URL: ${{ secrets.PING_URL }} # for `ping` in the campaign file
       # nights.jsonl has a summary of each earlier night, so the next one needs only the files of this one.
       - if: always()
         run: if [ -e "$NIGHT/campaign.json" ]; then find whitewater-runs -mindepth 1 -maxdepth 1 -type d ! -path "$NIGHT" -exec rm -r {} +; fi

@@ -62,9 +62,9 @@ t.test("every boot is a valid workload", async (t) => {
         registries: { ...registries, subjects: new Map([["own", subject]]) },
         bootLoadMs: 450_000,
       }).nemesis;
-    const nemesis = boot(1);
+    const nemesis = boot(2);
 
-    for (const seed of [2, 4, 5]) t.equal(boot(seed).overlap, !shape.application, name);
+    for (const seed of [1, 4, 5]) t.equal(boot(seed).overlap, !shape.application, name);
     t.same(nemesis.episodes, { limitMs: 450_000 }, name);
     t.ok(nemesis.faults.filter(({ steps = [] }) => steps.length > 1).length > 100, name);
   }

@@ -54,7 +54,7 @@ async function afterWorkflow(cwd: string, workflow: string): Promise<string[]> {
     if (at < 2) await finishMasking(runDir);
     if (at !== 2) writeFileSync(join(runDir, "result.json"), "{}");
   }
-  for (const [step] of workflow.matchAll(/find whitewater-runs .*/g))
+  for (const [step] of workflow.matchAll(/find whitewater-runs -name .*/g))
     execSync(step, { cwd, env: { PATH: "/usr/bin:/bin" } });
   return runs;
 }

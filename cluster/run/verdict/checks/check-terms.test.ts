@@ -27,6 +27,12 @@ t.test("terms are compared only within one lifetime of a node's data", async (t)
   t.same(found(forgets, fault("membership", { away: ["n1"], joined: [] })), []);
   t.same(found(forgets, fault("wipe", { forgets: ["n2"] }, ["n2"])), ["backward-term"]);
   t.same(found(twice, fault("wipe", { forgets: ["n3"] }, ["n3"])), [], "n3 may vote twice");
+  const later = [
+    said(4, "n1", "leader", 3),
+    said(6, "n1", "leader", 4),
+    said(7, "n2", "leader", 4),
+  ];
+  t.same(found(later, fault("wipe", { forgets: ["n3"] }, ["n3"])), ["two-leaders"]);
 });
 
 t.test("terms are compared only within one shard", async (t) => {

@@ -25,8 +25,7 @@ export function checkTerms(ops: readonly Op[], records: readonly FaultRecord[]):
   const rivals = pairsIn(
     reports.filter(({ role }) => role === "leader"),
     (one) => `${electorateName(one)} ${one.term}`,
-    // A node that has lost its vote may cast another.
-    (first, next) => first.node !== next.node && damagedNodes(records, next.time).size === 0,
+    (first, next) => first.node !== next.node && keptVotes(next, reports, records),
   );
   const setbacks = pairsIn(
     reports,
@@ -60,6 +59,25 @@ function pairsIn(
     }
     return [];
   });
+}
+
+/** A node that has lost its data may vote twice in a term, unless that term began later. An earlier term's leader shows that. */
+function keptVotes(
+  leader: Report,
+  reports: readonly Report[],
+  records: readonly FaultRecord[],
+): boolean {
+  const earlier = reports.findLast(
+    (one) =>
+      one.role === "leader" &&
+      one.term < leader.term &&
+      electorateName(one) === electorateName(leader),
+  );
+  return !records.some(
+    (record) =>
+      damagedNodes([record], leader.time).size > 0 &&
+      (record.healedAt ?? Infinity) > (earlier?.time ?? 0),
+  );
 }
 
 /** A node that joins again starts empty, and one with a slow or failing disk may not have stored its term yet. */

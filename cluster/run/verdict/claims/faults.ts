@@ -109,7 +109,8 @@ const joinEntry: Entry = {
     const own = records.filter(isJoin);
     const witnesses = own.filter(({ effective }) => effective).length;
     const shown = `${witnesses} of ${plural(own.length, "attempt")} succeeded`;
-    return { witnesses, shown, lacking: `it never succeeded: ${own.at(-1)?.evidence}` };
+    const lacking = `it never succeeded: ${own.at(-1)?.evidence}`;
+    return { witnesses, shown, lacking, isOwed: own.length >= attemptsMin };
   },
 };
 

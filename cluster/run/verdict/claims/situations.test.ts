@@ -107,7 +107,7 @@ t.test("the next fault does not excuse reads that have not come back", async (t)
   t.equal(sequence.verdict, "vacuous");
   t.match(sequence.vacuous.join(), /served no reads for/);
 
-  const search = runVirtualSystem({ hangs }, {}, { search: true, duration: "60s" });
+  const search = runVirtualSystem({ hangs, seed: 2 }, {}, { search: true, duration: "60s" });
   t.equal(search.verdict, "vacuous");
   t.match(search.vacuous.join(), /did not recover from the previous fault: no reads succeeded/);
   t.notMatch(search.vacuous.join(), /longer `duration`/);

@@ -162,7 +162,9 @@ t.test("a store's node may refuse to start without its peers, but must not crash
 
   t.equal(lacks(1, "FATAL no quorum"), "yes");
   t.equal(lacks(2, "panic: cannot connect to db-1"), "yes");
-  t.equal(lacks(1, `${noise}ERROR aborting`), "yes");
+  t.equal(lacks(1, noise), "yes");
+  t.equal(lacks(1, `${noise}ERROR the index does not match`), "maybe");
+  t.equal(lacks(1, "WARN cannot connect to peer db-1"), "maybe");
   t.equal(lacks(2, "panic: the log has a hole"), "no");
   t.equal(lacks(101, "thread 'a' panicked at src/connection.rs:3:5:\nindex out of bounds"), "no");
   t.equal(lacks(1, 'Exception in thread "main" java.lang.NullPointerException'), "no");

@@ -85,7 +85,9 @@ export function lackedDependency(
   if (recent.some(tookDependency)) return "yes";
   if (isBug || !recent.some(hinderedStart)) return "no";
   if (application || peerError.test(lastErrorOf(exit))) return "yes";
-  return wasReady ? "no" : "maybe";
+  // The very last line often says only that the program gives up.
+  const isHinted = !exit.report && peerError.test(errorLines(exit).at(-2) ?? "");
+  return wasReady && !isHinted ? "no" : "maybe";
 }
 
 /** A program may give up with any message. But a panic or a failed assertion must mention the network. */
@@ -112,6 +114,7 @@ function errorLines({ lastLines = [] }: Partial<ProcessExit>): string[] {
 function lastErrorOf(exit: Exit): string {
   // The names of files and functions say nothing.
   const reported = exit.report?.signature.replace(/panicked at \S+| in \S+$/g, "");
-  // The very last line often says only that the program gives up.
-  return reported ?? exit.message ?? errorLines(exit).slice(-2).join("\n");
+  const { lastLines = [] }: Partial<ProcessExit> = exit;
+  const logged = errorLines({ lastLines: lastLines.slice(-3) }).at(-1) ?? "";
+  return reported ?? exit.message ?? (/warn/i.test(logged) ? "" : logged);
 }
