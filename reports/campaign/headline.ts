@@ -110,7 +110,7 @@ function failureOf({ runs, canaries, stopped, merged }: CampaignResult): string 
 function gapOf(result: CampaignResult): string | undefined {
   const { planned, valid = 0, invalid = 0, unknown = 0, vacuous = 0 } = countRuns(result);
   const ofAll = (count: number): string => `${formatCount(count)} of ${plural(planned, "run")}`;
-  if (valid + invalid === 0) return "nothing was tested";
+  if (valid + invalid + unknown === 0) return "nothing was tested";
   if (unknown > 0 || !vacuousRuns(result).isTolerated) {
     const finished = plural(valid + invalid + unknown + vacuous, "run");
     return `${formatCount(unknown + vacuous)} of ${finished} proved nothing`;

@@ -68,11 +68,13 @@ export class Readers {
       }
       for (const [node, role] of members?.() ?? []) {
         const read = generator.readLatest?.();
-        if (read === undefined || demands.get(node)?.isServed || !isAwaited(node)) continue;
+        // The nodes that have recovered keep reading, so that one that has not is no outage of the whole system.
+        if (read === undefined || !isAwaited(node)) continue;
         const expected = Math.min(...(this.#usual.get(role)?.values() ?? [unserved]));
         const call = { ...read, isDirect: expected === served };
         const end = yield* resultOf<Completion>((next) => this.#send(node, call, next));
-        const isAsBefore = isServed(end) || expected === unserved;
+        const isAsBefore =
+          isServed(end) || expected === unserved || demands.get(node)?.isServed === true;
         demands.set(node, { f: read.f, node, isServed: isAsBefore, error: end.error });
       }
       if (isLast || [...demands.values()].every((one) => one.isServed || !isAwaited(one.node)))

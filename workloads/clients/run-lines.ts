@@ -45,6 +45,8 @@ export type RateLine = {
 export type ServedLine = {
   readonly withinMs: number;
   readonly unserved: readonly Demand[];
+  /** Set if only reads were sent. */
+  readonly isOfReads?: true;
   readonly hasFixedAccounts?: true | undefined;
   readonly excuse?: string | undefined;
 };

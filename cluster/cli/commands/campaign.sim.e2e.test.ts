@@ -153,7 +153,10 @@ t.test("a dry run prints the matrix and its estimated time, and writes nothing",
   t.equal(code, 0);
   t.match(result, { planned: 6, played: 6, estimatedMs: Number });
   t.match(result.cells, [{ workload: "puts", schedule: "own", runs: 6, loadMs: 20_000 }]);
-  t.match(stdout, /^All 6 runs fit the 5 h budget\. Estimated time: .* \(sim driver, 1 job\)\.\n/);
+  t.match(
+    stdout,
+    /^All 6 runs fit the 5 h budget\. Estimated time: .* \(sim driver, 1 job, a guess .*\)\.\n/,
+  );
   t.same(readdirSync(folder), before);
 });
 

@@ -76,7 +76,7 @@ export function* awaitMembers(options: StagesOptions): Routine {
   if (unserved.length === all.length) return;
   const isUnsent = unserved.some(({ error }) => error === clientNotReady);
   const excuse = isUnsent ? "the client program did not start in time" : deadline.excuse();
-  recorder.record(nemesisLine("recovered", { withinMs, unserved, excuse }));
+  recorder.record(nemesisLine("recovered", { withinMs, unserved, excuse, isOfReads: true }));
 }
 
 /** The part of the recovery limit that the clients need, after their writes were held back. */

@@ -59,7 +59,9 @@ function checkRecovered(ops: readonly Op[]): CheckerResult[] {
   const { unserved, withinMs } = line.value;
   const { time } = line;
   const result = { checker: "operations", anomalies: [], stats: { withinMs, unserved }, tookMs: 0 };
-  const expected = "each entry node served its operations again after the last fault";
+  const expected = line.value.isOfReads
+    ? "each member responded to reads as before, after the last fault"
+    : "each entry node served its operations again after the last fault";
   if (unserved[0] === undefined) return [{ ...result, verdict: "valid", summary: expected }];
   const { f, node } = unserved[0];
   const ends = ops.filter(

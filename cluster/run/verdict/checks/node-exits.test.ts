@@ -24,6 +24,13 @@ t.test(
     t.equal(verdictOf([exit("n1", 5), exit("n2", 6)]), "unknown", "two nodes");
     t.equal(verdictOf([exit("n1", 5), exit("n1", 9)], [kill("n1", 8)]), "unknown", "two restarts");
     t.equal(verdictOf([exit("n1", 5), exit("n1", 6, "bad header")]), "unknown", "two errors");
-    t.equal(verdictOf([{ ...exit("n1", 5), cause: "missing-dependency" }]), "valid");
+    const excused = {
+      ...exit("n1", 5, "no quorum"),
+      cause: "missing-dependency",
+      restartBecause: "a",
+    };
+    t.match(checkUnexplainedStarts({ exits: [excused], records: [] } as never), [
+      { verdict: "valid", summary: "excused 1 exit for lack of other nodes (n1: no quorum)" },
+    ]);
   },
 );

@@ -3,7 +3,7 @@ import { exitDetail } from "../../../../reports/explanation/anomaly-detail.ts";
 import { explorationIn } from "../../../../reports/explanation/by-checker/trial-view.ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
-import { formatMoment } from "../../../../reports/wording/describe.ts";
+import { firstFew, formatMoment, plural } from "../../../../reports/wording/describe.ts";
 import type { Exit } from "../../../interfaces/exits.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { Load } from "../../run-request.ts";
@@ -74,10 +74,17 @@ export function checkUnexplainedStarts({
     groupBy(unexplained, signatureOfExit).find(
       (alike) => !alike.some((first) => alike.some((next) => isRepeat(first, next))),
     ) ?? [];
-  if (exit === undefined) return [];
+  const result = { checker: "starts", anomalies: [], tookMs: 0 };
+  if (exit === undefined) {
+    const excused = exits.flatMap(({ restartBecause, node, reason }) =>
+      restartBecause ? `${node}: ${firstLine(reason)}` : [],
+    );
+    const summary = `excused ${plural(excused.length, "exit")} for lack of other nodes (${firstFew([...new Set(excused)])})`;
+    return excused.length === 0 ? [] : [{ ...result, verdict: "valid", summary }];
+  }
   const { node, atNs, reason } = exit;
   const summary = `${node} exited once while it started under another fault, at ${formatMoment(atNs, 1)}: ${firstLine(reason)}. It may have crashed, because its last error does not say that it lacked a peer. See logs/${node}.log`;
-  return [{ checker: "starts", verdict: "unknown", summary, anomalies: [], tookMs: 0 }];
+  return [{ ...result, verdict: "unknown", summary }];
 }
 
 /** The services whose crashes a baseline accepts or an impossible fault may have caused, if no outage is left unexplained. */

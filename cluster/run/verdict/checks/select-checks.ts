@@ -83,7 +83,9 @@ const table: readonly Entry[] = [
     const all = exits.filter(({ blame, node }) => blame === "system" && !accepted.includes(node));
     return all.length === 0 ? [] : [exitsResult(all, { isUp: load.ops.length > 0 })];
   }),
-  entry(["isWhole"], ({ load }) => checkUnexplainedStarts(load)),
+  entry(["isWhole"], ({ load, topology }) =>
+    topology.application ? [] : checkUnexplainedStarts(load),
+  ),
   entry(["logTails", "isWhole"], async ({ load, logTails }) =>
     failedRestarts(load).length === 0 || load.records.some(staysImpaired)
       ? []

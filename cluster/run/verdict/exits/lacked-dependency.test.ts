@@ -170,6 +170,7 @@ t.test("a store's node may refuse to start without its peers, but must not crash
   t.equal(lacks(1, 'Exception in thread "main" java.lang.NullPointerException'), "no");
   t.equal(lacks(134, "kv: a.c:1: send: Assertion `isConnected' failed."), "no");
   t.equal(lacks(1, `${noise}FATAL the log has a hole`), "maybe");
+  t.equal(lacks(1, "ERROR failed to parse peers.json on this host"), "maybe");
   t.equal(lacks(1, ""), "maybe");
 
   run.records.push({ ...down("db-2"), healedAt: 11.1e9, healed: true } as unknown as FaultRecord);

@@ -24,7 +24,9 @@ const programmingError =
   /^panic|Assertion|NullPointer|(Type|Reference|Range|Index|Key|Attribute)Error/;
 const networkError =
   /dns|look ?up|resolv|resolution|addrinfo|ENOTFOUND|EAI_|gaierror|host|not known|connect|unreachable|unavailable|timed? ?out/i;
-const peerError = new RegExp(`${networkError.source}|quorum|peer|primary`, "i");
+/** A single word such as "peer" may only be the name of a file or a table, so these say what failed. */
+const peerError =
+  /connection (refused|reset|timed out)|(cannot|could not|failed to|unable to) (connect|reach|resolve)\b|\bno (quorum|leader|route to host|such host)|unreachable|name resolution|ECONN|ENOTFOUND|EAI_AGAIN/i;
 
 /**
  * Whether the node lacked something at the exit or just before, under a fault that allows an outage: all nodes of another role or
