@@ -114,7 +114,7 @@ t.test("only the history has a secret that the store echoes", async (t) => {
     cpSync(run, uploaded, { recursive: true });
     const killed = join(cwd, "whitewater-runs/killed");
     cpSync(join(run, "history.jsonl"), join(killed, "history.jsonl"));
-    for (const [step] of readFileSync(workflow, "utf8").matchAll(/find whitewater-runs .*/g))
+    for (const [step] of readFileSync(workflow, "utf8").matchAll(/find whitewater-runs -name .*/g))
       execSync(step, { cwd, env: { PATH: "/usr/bin:/bin" } });
     t.same(readdirSync(killed), ["history.jsonl"]);
     // The upload leaves this name out.

@@ -1,11 +1,15 @@
-import { writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
 import type { CampaignRun } from "../../../reports/campaign/campaign.ts";
 import { putsWorkload } from "../../testing/puts-workload.ts";
 import { callCliIn } from "../testing/call-cli.ts";
 
-const folder = t.testdir({ "a.yaml": putsWorkload("10s"), "b.yaml": putsWorkload("10s") });
+/** Inside the checkout, the campaigns of earlier test runs would be found. */
+const folder = mkdtempSync(join(tmpdir(), "whitewater-entries-"));
+t.teardown(() => rmSync(folder, { recursive: true }));
+for (const name of ["a.yaml", "b.yaml"]) writeFileSync(join(folder, name), putsWorkload("10s"));
 
 async function campaign(keys: string, ...flags: string[]) {
   writeFileSync(join(folder, "night.yaml"), `name: night\nseeds: { count: 1 }\n${keys}`);

@@ -7,11 +7,13 @@ const search = { search: true, duration: "60s" };
 const claimOf = ({ claims }: VirtualRun) => claims?.find(({ id }) => id === "situation/episodes");
 const availabilityOf = ({ evidence }: Pick<VirtualRun, "evidence">) =>
   evidence.checks?.find(({ checker }) => checker === "availability");
+/** This seed gives a boot with episodes. */
+const seed = 2;
 const firstFaults = ({ records }: VirtualRun) =>
   records.filter(({ situation = "", partOf }) => /^\d/.test(situation) && partOf === undefined);
 
 t.test("a boot runs many episodes, each on fresh keys, as one claim", async (t) => {
-  const run = runVirtualSystem({ failoverMs: 500 }, {}, search);
+  const run = runVirtualSystem({ seed, failoverMs: 500 }, {}, search);
   const startsNs = firstFaults(run).map(({ injectedAt }) => Number(injectedAt));
   const keysBetween = (fromNs: number, toNs: number, only = "write") =>
     run.evidence.load.ops.flatMap(({ type, f, time, key }) =>
@@ -34,7 +36,7 @@ t.test("a boot runs many episodes, each on fresh keys, as one claim", async (t) 
 
 t.test("no episode starts before a full recovery, and such a boot is no pass", async (t) => {
   const hangs = (_: unknown, nowMs: number) => nowMs > 20_000 && nowMs < 65_000;
-  const run = runVirtualSystem({ failoverMs: 500, hangs }, {}, search);
+  const run = runVirtualSystem({ seed, failoverMs: 500, hangs }, {}, search);
 
   t.not(run.verdict, "valid");
   t.same(
@@ -46,7 +48,7 @@ t.test("no episode starts before a full recovery, and such a boot is no pass", a
 t.test("without `restartAll`, no episode takes more nodes than `needs` allows", async (t) => {
   const groups = [{ name: "all", nodes: ["n1", "n2", "n3", "n4", "n5"], quorum: 4 }];
   const file = { allowsRestartAll: false, topology: () => ({ groups }) };
-  const run = runVirtualSystem({ readyAfterMs: 1500 }, file, search);
+  const run = runVirtualSystem({ seed, readyAfterMs: 1500 }, file, search);
   const injected = run.records.filter(({ injectedAt }) => injectedAt !== null);
 
   t.ok(firstFaults(run).length >= 4);
@@ -77,7 +79,11 @@ t.test("an episode has its own load, and ends if its log line never comes", asyn
     { ...episode, situation: "1. reads", load: "reads" },
     { ...episode, situation: "2. aimed", script: [aimed] },
   ];
-  const run = runVirtualSystem({}, {}, { nemesis: { sequential: true, episodes: true, faults } });
+  const run = runVirtualSystem(
+    { seed },
+    {},
+    { nemesis: { sequential: true, episodes: true, faults } },
+  );
   const [withReads, usual] = firstFaults(run).map(({ injectedAt, healedAt }) => {
     const calls = run.evidence.load.ops.filter(
       ({ type, time }) => type === "invoke" && Number(injectedAt) < time && time < Number(healedAt),
@@ -96,7 +102,7 @@ t.test("a system that is stuck after the last episode is reported as such", asyn
     { fault: "kill", until: "end", for: "1s", unless: "unavailable" },
   ];
   const nemesis = { sequential: true, episodes: true, faults };
-  const { records } = runVirtualSystem({ rejoinMs: 50_000 }, {}, { nemesis });
+  const { records } = runVirtualSystem({ seed, rejoinMs: 50_000 }, {}, { nemesis });
 
   t.match(records.at(-1), { fault: "kill", stuck: /^n\d was not ready/ });
 });
@@ -109,7 +115,7 @@ function pauseUnder(load: string) {
     { fault: "pause", nodes: "follower", for: "20s" },
   ];
   const nemesis = { sequential: true, episodes: true, faults };
-  const run = runVirtualSystem({}, {}, { nemesis, patientClients: 0, readers: false });
+  const run = runVirtualSystem({ seed }, {}, { nemesis, patientClients: 0, readers: false });
   const { ops } = run.evidence.load;
   const calls = ops.flatMap((op, at) => {
     if (op.type !== "invoke") return [];
@@ -159,6 +165,7 @@ t.test("no write repairs replicas that start slowly after the last crash", async
   const faults = [{ fault: "pause", nodes: "random", for: "31s" }, crashWithLaggingNode];
   const { records, evidence } = runVirtualSystem(
     {
+      seed,
       ...{ isLeaderless: true, reveals: "node", lacksReadyProbe: true, readyAfterMs: 8000 },
       serves: ({ f }, ms, home) => ({
         afterMs: 100,
@@ -180,7 +187,7 @@ t.test("the wait for the replicas does not extend the recovery limit", async (t)
   const faults = [{ fault: "pause", nodes: "random", for: "31s" }, crashWithLaggingNode];
   const run = (readyAfterMs: number) =>
     runVirtualSystem(
-      { isLeaderless: true, reveals: "node", lacksReadyProbe: true, readyAfterMs },
+      { seed, isLeaderless: true, reveals: "node", lacksReadyProbe: true, readyAfterMs },
       { promise: "eventual" },
       { rate: "20/s", timeout: "4s", nemesis: { sequential: true, faults } },
     );
@@ -194,6 +201,7 @@ t.test("a replica that serves no reads does not extend the limit for writes", as
   const run = (writableMs: number, timeout = "4s") =>
     runVirtualSystem(
       {
+        seed,
         ...{ isLeaderless: true, reveals: "node" },
         hangs: ({ f }, ms, kills, home) =>
           f === "read" ? home === "n5" : kills > 1 && ms < writableMs,
@@ -214,6 +222,7 @@ t.test("no write precedes the return of a replica that served reads before", asy
   const run = (backMs: number) =>
     runVirtualSystem(
       {
+        seed,
         ...{ isLeaderless: true, reveals: "node" },
         hangs: (_, ms, kills, home) => kills > 1 && home === "n5" && ms < backMs,
       },

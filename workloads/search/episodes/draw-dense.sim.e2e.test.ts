@@ -7,9 +7,9 @@ import {
 import { hasQuorums } from "../../../nemesis/verdict/quorums.ts";
 
 /** These seeds give dense boots. */
-const seeds = [2, 4, 5];
+const seeds = [1, 4, 5];
 const boot = (behavior: Behavior, file = {}, keys = {}) =>
-  runVirtualSystem({ failoverMs: 500, seed: 2, ...behavior }, file, { search: true, ...keys });
+  runVirtualSystem({ failoverMs: 500, seed: 1, ...behavior }, file, { search: true, ...keys });
 const injectedIn = ({ records }: VirtualRun) => records.filter((one) => one.injectedAt !== null);
 const activeAt = (run: VirtualRun, atNs: number | null, restartNs = 0) =>
   injectedIn(run).filter(

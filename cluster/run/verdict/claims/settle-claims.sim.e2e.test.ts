@@ -136,7 +136,11 @@ t.test("every guarantee of a system file has a claim", async (t) => {
       "excluded untested",
     ),
   };
-  t.same(Object.keys(claims).sort(), Object.keys(guaranteeKeys).sort());
+  const ownChecks = ["durableTerms"];
+  t.same([...Object.keys(claims), ...ownChecks].sort(), Object.keys(guaranteeKeys).sort());
+  const { evidence } = runVirtualSystem({}, { hasDurableTerms: true });
+  const { checks: _, ...unchecked } = evidence;
+  t.equal(standing(evaluateRunNow(unchecked).claims)["check/terms"], "required untested");
   for (const [key, { id, is, claims: own }] of Object.entries(claims)) {
     t.equal((own ?? byDefault)[id], is, key);
     if (own !== undefined) t.not(byDefault[id], is, `${key} changes it`);
