@@ -50,5 +50,14 @@ t.test("a stall that all runs report costs one run, until the machine is calm", 
   checkOldest();
   checkOldest();
 
-  t.same([fillFor(25), fillFor(10)], [4, 5]);
+  t.same([fillFor(12), fillFor(10)], [4, 5]);
+});
+
+t.test("a stall during several checks costs one run, too", async (t) => {
+  const { runs, fillFor, checkOldest } = machine(t, { cpuShare: 0.15 });
+  fillFor(60);
+  for (const _ of [1, 2, 3]) checkOldest();
+  runs[0]?.onStall?.();
+
+  t.equal(fillFor(12), 4);
 });

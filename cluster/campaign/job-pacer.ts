@@ -16,7 +16,7 @@ export type JobPacer = {
 /** The machine's use is averaged over about this time, because a run's start and its check need more CPU than its load. */
 const averageMs = 60_000;
 /** After a stall, the limit rises by one run in this time. */
-const calmMs = 30_000;
+const calmMs = 15_000;
 /** Starting a cluster keeps a core busy for about this long, so starts take turns. */
 const startMs = 8000;
 const spareBytesMin = 2 ** 30;
@@ -27,6 +27,8 @@ export function jobPacer(
   measure: () => Usage,
 ): JobPacer {
   const running = new Set<object>();
+  /** Includes the runs that are being checked. */
+  let unfinishedCount = 0;
   const sums = { runs: 0, cpuShare: 0, usedBytes: 0 };
   let [waiting, startedAt, sampledAt, spareBytes] = [0, 0, performance.now(), 0];
   let stall = { at: 0, runs: limits.jobs };
@@ -56,8 +58,9 @@ export function jobPacer(
     );
   }
 
+  // Checks cause many of the stalls, so they count among the runs that were too many.
   const onStall = (): void => {
-    stall = { at: performance.now(), runs: Math.min(calmRuns(), Math.max(1, running.size - 1)) };
+    stall = { at: performance.now(), runs: Math.min(calmRuns(), Math.max(1, unfinishedCount - 1)) };
   };
   return {
     jobs: limits.jobs,
@@ -69,7 +72,11 @@ export function jobPacer(
       startedAt = performance.now();
       const pacing: Pacing = { onStall, onCheck: () => running.delete(pacing) };
       running.add(pacing);
-      return execute(pacing).finally(pacing.onCheck);
+      unfinishedCount++;
+      return execute(pacing).finally(() => {
+        running.delete(pacing);
+        unfinishedCount--;
+      });
     },
   };
 }
