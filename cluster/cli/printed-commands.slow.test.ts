@@ -65,7 +65,7 @@ async function inBrowser(t: Test): Promise<Pick<Expectation, "readPage">> {
     const { page } = await browser.open(pathToFileURL(file).href);
     await page.waitForSelector("#page[data-ready]");
     return page
-      .locator(".command code, code.repeat")
+      .locator(".command code, .repeat code")
       .allTextContents()
       .finally(() => page.close());
   };

@@ -127,7 +127,9 @@ function occurrencesOf(runs: readonly CampaignRun[]): Occurrence[] {
     const cell = cellName(run);
     const { seed, runDir } = run;
     const sentence = (symptoms[0].further ?? run.sentence).slice(0, sentenceCharactersMax);
-    const key = JSON.stringify([cell, symptoms.map(({ sentence: _, ...one }) => one)]);
+    // All causes of a run are represented by the same run, so that `seenIn` can count that run once.
+    const all = run.digest?.symptoms.map(({ sentence: _, ...one }) => one);
+    const key = JSON.stringify([cell, all, symptoms[0].further]);
     const access = run.digest?.access;
     const hasImage = run.digest?.provenance["system"] !== undefined;
     const first = { cell, symptoms, seed, runDir, sentence, version: testedVersion(run) };

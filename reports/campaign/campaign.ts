@@ -211,8 +211,6 @@ export type VacuousRuns = {
   readonly runs: readonly CampaignRun[];
   /** The first run of each matrix cell in which every run was vacuous. */
   readonly cells: readonly CampaignRun[];
-  /** All runs that were not skipped. */
-  readonly total: number;
   readonly maxPercent: number;
   readonly isOverShare: boolean;
   readonly isTolerated: boolean;
@@ -242,7 +240,7 @@ export function vacuousRuns(
   const cells = runs.filter((run) => !seen.has(keyOf(run)) && seen.add(keyOf(run)));
   const isOverShare = isOverVacuousShare({ vacuous: runs.length, total: done.length }, maxPercent);
   const isTolerated = cells.length === 0 && !isOverShare;
-  return { runs, cells, total: done.length, maxPercent, isOverShare, isTolerated };
+  return { runs, cells, maxPercent, isOverShare, isTolerated };
 }
 
 /** What a campaign's verdict depends on. */

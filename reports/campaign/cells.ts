@@ -8,7 +8,7 @@ import {
   outcomes,
   type PlannedCell,
 } from "./campaign.ts";
-import { nameFinding, type Symptom } from "./findings/name-finding.ts";
+import { mayBe, nameFinding, type Symptom } from "./findings/name-finding.ts";
 
 /** The number of runs by outcome. Outcomes that did not occur are absent. */
 export type OutcomeCounts = Readonly<Partial<Record<Outcome, number>>>;
@@ -22,6 +22,8 @@ export type Cell = {
   readonly key: string;
   readonly runs: readonly CampaignRun[];
   readonly counts: OutcomeCounts;
+  /** The number of runs that were not skipped. */
+  readonly ran: number;
   /** The median duration of the finished runs, or null if there are none. */
   readonly medianMs: number | null;
   readonly maxMs: number | null;
@@ -51,7 +53,7 @@ export function subjectName({ subject, bug, image }: Tested): string {
 
 /** `own` is how campaign files refer to the workload's `nemesis`. */
 export function scheduleName(schedule: string): string {
-  return schedule === "own" ? "default faults" : schedule;
+  return schedule === "own" ? "workload's faults" : schedule;
 }
 
 /** `kv on raft-kv (partitions schedule, seed 3)`. */
@@ -113,6 +115,10 @@ export function findingsIn(run: CampaignRun): string[] {
   return namesIn(cellName(run), run.digest?.symptoms ?? []);
 }
 
+export function showsFinding(run: CampaignRun, finding: string): boolean {
+  return findingsIn(run).some((name) => mayBe(name, finding));
+}
+
 /** Counts the classes that the leading check of each run found, most frequent first. */
 function countClasses(runs: readonly CampaignRun[]): ClassCount[] {
   const counts = new Map<AnomalyClass, number>();
@@ -140,6 +146,7 @@ export function cellsOf(runs: readonly CampaignRun[]): Cell[] {
       key: cellKey(name),
       runs: ofCell,
       counts: countOutcomes(ofCell),
+      ran: tookMs.length,
       medianMs: tookMs[(tookMs.length - 1) >> 1] ?? null,
       maxMs: tookMs.at(-1) ?? null,
     };

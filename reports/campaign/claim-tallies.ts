@@ -30,8 +30,11 @@ export function tallyClaims({ runs }: WithRuns): ClaimTally[] {
     for (const run of own) {
       const { ids = {}, words } = run.claims ?? {};
       const counts = isCounted(run);
-      for (const [standing, all] of Object.entries(ids) as [Standing, string[]][]) {
+      for (const [listed, all] of Object.entries(ids) as [Standing, string[]][]) {
         for (const id of all) {
+          // A check that finds an anomaly does not count its parts, although the anomaly may violate one.
+          const isUncounted = ids.violated?.some((check) => isPartOf(check, id));
+          const standing = isUncounted && /required|optional/.test(listed) ? "undecided" : listed;
           const tally = tallies.get(id) ?? { subject, id, text: id, runs: {}, reasons: {} };
           tallies.set(id, tally);
           if (counts) tally.runs[standing] = (tally.runs[standing] ?? 0) + 1;
@@ -44,6 +47,11 @@ export function tallyClaims({ runs }: WithRuns): ClaimTally[] {
     }
     return [...tallies.values()].filter((tally) => Object.keys(tally.runs).length > 0);
   });
+}
+
+/** An assertion has a colon in its id, and has its own evidence even if another assertion fails. */
+function isPartOf(check: string, id: string): boolean {
+  return check.startsWith("check/") && id.startsWith(`${check}/`) && !id.includes(":");
 }
 
 /** The tallies of the `unreachedClaims`, whose `subject` also names the image. */

@@ -153,3 +153,27 @@ t.test("the parts of a check with a finding are not called untested", async (t) 
   const part = { ...untested("pair", "optional"), id: "check/trials/all-pairs" };
   t.match(noticesOf(night(5, runOf("a", check, part), runOf("b", part))).join(), "faults in b (");
 });
+
+t.test("a cell whose replicas diverged does not lack their agreement", async (t) => {
+  const check = { ...claimOf(""), id: "check/sets", status: "violated", reason: "" } as const;
+  const part = { ...untested("agreement", "required"), id: "check/sets/replicas-agree" };
+  t.same(noticesOf(night(5, { ...runOf("a", check, part), verdict: "invalid" })), []);
+});
+
+t.test("the claims of cells that did not run stay in the total", async (t) => {
+  const [first, second] = [
+    runOf("a", held("kill")),
+    { ...runOf("a", held("pause")), workload: "b" },
+  ];
+  const short = (day: number) =>
+    night(day, first, { ...usual, subject: "a", workload: "b", skipped: "no time" });
+  const nights = [
+    night(1, runOf("a", held("removed"))),
+    night(2, first, second),
+    short(3),
+    short(4),
+  ].map((one) => summaryOf(one, ""));
+
+  t.equal(claimsInWords(short(4), nights), "1 of 2 claims tested (1 cell did not run)");
+  t.match(claimRows(short(4), nights)[0], ["a", "fault/pause", "0 of 0 runs", "2026-12-02"]);
+});

@@ -1,6 +1,6 @@
 import { groupBy } from "../group-by.ts";
 import { formatDay } from "../wording/campaign-format.ts";
-import { firstFew, formatCount, plural } from "../wording/describe.ts";
+import { firstFew, formatCount, plural, printable } from "../wording/describe.ts";
 import type { CampaignSummary } from "./campaign-summary.ts";
 import { cellInWords, cellsOf } from "./cells.ts";
 import {
@@ -32,9 +32,9 @@ const notedStandings: Partial<Record<Standing, string>> = {
 
 /** A row for each claim that is not excluded, least tested first. `nights` is in time order, and ends with this campaign. */
 export function claimRows(result: WithRuns, nights: readonly CampaignSummary[]): string[][] {
-  const shareOf = (tally: ClaimTally) => (tally.runs.held ?? 0) / listedRuns(tally);
-  const tallies = tallyClaims(result).filter((tally) => listedRuns(tally) > 0);
-  return tallies
+  const shareOf = (tally: ClaimTally) => (tally.runs.held ?? 0) / (listedRuns(tally) || 1);
+  return [...droppedClaims(result, nights), ...tallyClaims(result)]
+    .filter((tally) => !isExcluded(tally))
     .sort((a, b) => shareOf(a) - shareOf(b))
     .map((tally) => {
       const { subject, id, text, runs, reasons } = tally;
@@ -48,36 +48,55 @@ export function claimRows(result: WithRuns, nights: readonly CampaignSummary[]):
         const example = reasons[one] === undefined ? "" : `: ${reasons[one]}`;
         return runs[one] ? `${what} in ${plural(runs[one], "run")}${example}` : [];
       });
+      if (listedRuns(tally) === 0) notes.push("not tested, because some cells did not run");
       const tested = `${formatCount(testedRuns(tally))} of ${plural(listedRuns(tally), "run")}`;
       return [subject, text, tested, day ?? "–", notes.join("; ")];
     });
 }
 
-/** `21 of 26 claims tested (3 excluded)`. Null if no run has claims. */
-export function claimsInWords(result: WithRuns): string | null {
-  const tallies = tallyClaims(result);
-  const excluded = tallies.filter((tally) => listedRuns(tally) === 0).length;
-  const note = excluded > 0 ? ` (${formatCount(excluded)} excluded)` : "";
+/** `21 of 26 claims tested (3 excluded; 7 cells did not run)`. Null if no run has claims. */
+export function claimsInWords(
+  result: WithRuns,
+  nights: readonly CampaignSummary[] = [],
+): string | null {
+  const tallies = [...tallyClaims(result), ...droppedClaims(result, nights)];
+  const excluded = tallies.filter(isExcluded).length;
+  const idle = idleCells(cellsOf(result.runs)).length;
+  const notes = [
+    ...(excluded > 0 ? [`${formatCount(excluded)} excluded`] : []),
+    ...(idle > 0 ? [`${plural(idle, "cell")} did not run`] : []),
+  ];
   const tested = formatCount(tallies.filter((tally) => testedRuns(tally) > 0).length);
   return tallies.length === 0
     ? null
-    : `${tested} of ${plural(tallies.length, "claim")} tested${note}`;
+    : `${tested} of ${plural(tallies.length, "claim")} tested${notes[0] ? ` (${notes.join("; ")})` : ""}`;
 }
 
-/** The optional claims that no run of their system tested. A check that found an anomaly does not count its parts. */
-export function untestedClaims(result: WithRuns): ClaimTally[] {
-  const tallies = tallyClaims(result);
-  const failed = tallies.filter(({ runs }) => runs.violated && !runs.held);
-  const isUncounted = ({ subject, id }: ClaimTally) =>
-    failed.some((check) => check.subject === subject && isPartOf(check.id, id));
-  return tallies.filter(
-    (one) => !one.runs.owed && one.runs.optional && testedRuns(one) === 0 && !isUncounted(one),
+function isExcluded(tally: ClaimTally): boolean {
+  return tally.runs.excluded !== undefined && listedRuns(tally) === 0;
+}
+
+function idleCells(cells: CampaignSummary["cells"]): CampaignSummary["cells"] {
+  return cells.filter(({ counts }) => Object.keys(counts).join() === "skipped");
+}
+
+/** Only a run lists its claims. So those of the cells that did not run come from the campaigns since all cells last ran. */
+function droppedClaims(result: WithRuns, nights: readonly CampaignSummary[]): ClaimTally[] {
+  const whole = nights.findLastIndex(({ cells }) => idleCells(cells).length === 0);
+  const subjects = new Set(idleCells(cellsOf(result.runs)).map(({ name }) => name.subject));
+  const listed = tallyClaims(result);
+  return [...subjects].flatMap((subject) =>
+    [...new Set(nights.slice(Math.max(0, whole)).flatMap(({ held }) => held?.[subject] ?? []))]
+      .filter((id) => !listed.some((one) => one.subject === subject && one.id === id))
+      .map((id) => ({ subject, id, text: printable(`${id}`), runs: {}, reasons: {} })),
   );
 }
 
-/** An assertion has a colon in its id, and has its own evidence even if another assertion fails. */
-function isPartOf(check: string, id: string): boolean {
-  return check.startsWith("check/") && id.startsWith(`${check}/`) && !id.includes(":");
+/** The optional claims that no run of their system tested. */
+export function untestedClaims(result: WithRuns): ClaimTally[] {
+  return tallyClaims(result).filter(
+    (one) => !one.runs.owed && one.runs.optional && testedRuns(one) === 0,
+  );
 }
 
 /** The cells that lack a required claim in every run. Their findings hide that, because `invalid` outranks `vacuous`. */
@@ -94,7 +113,7 @@ export function partlyTestedCells({ runs }: WithRuns): string[] {
 export function claimGaps(result: WithRuns): Record<string, string[]> {
   const notice = (lead: string, items: string[]) =>
     items.length === 0 ? [] : [`${lead}: ${some(items)}.`];
-  const excluded = tallyClaims(result).filter((tally) => listedRuns(tally) === 0);
+  const excluded = tallyClaims(result).filter(isExcluded);
   return {
     "Partly tested": notice("Some cells never tested a required claim", partlyTestedCells(result)),
     "Optional claims": notice("No run tested", byReason(untestedClaims(result), "optional")),

@@ -21,6 +21,11 @@ export function countRuns({ planned = [], runs }: Counted): RunCounts {
   return { planned: all, played, notRun: all - played, ...counts };
 }
 
+/** `1 of 5 runs`. A run that was skipped can have no outcome, so it is not in the total. */
+export function ofPlayed(count: number, of: Counted): string {
+  return `${formatCount(count)} of ${plural(countRuns(of).played, "run")}`;
+}
+
 const words: Partial<Record<Outcome, string>> = {
   environment: "hit an environment failure",
   skipped: "not run",

@@ -10,6 +10,7 @@ import {
   vacuousRuns,
 } from "./campaign.ts";
 import { cellInWords, cellName, runInWords, subjectName } from "./cells.ts";
+import { countRuns, ofPlayed } from "./count-runs.ts";
 import type { RunDigest } from "./files/digest.ts";
 import { isKnownRun } from "./findings/notes.ts";
 
@@ -43,19 +44,19 @@ function owedInWords(result: Evidence): string[] {
 }
 
 /** A spent budget may cut random seeds, so a pass can rest on few of them. */
-export function budgetInWords({ runs }: Pick<CampaignResult, "runs">): string[] {
-  if (!runs.some(({ skipped }) => skipped === skipReasons.budget)) return [];
-  const ran = runs.filter(({ skipped }) => skipped === undefined).length;
-  return [`The time budget ran out after ${formatCount(ran)} of ${plural(runs.length, "run")}.`];
+export function budgetInWords(result: Pick<CampaignResult, "runs" | "planned">): string[] {
+  if (!result.runs.some(({ skipped }) => skipped === skipReasons.budget)) return [];
+  const { played, planned } = countRuns(result);
+  return [`The time budget ran out after ${formatCount(played)} of ${plural(planned, "run")}.`];
 }
 
 /** Names the vacuous runs, and says whether they exceed what the campaign allows. */
 export function vacuousInWords(
   result: Pick<CampaignResult, "runs" | "maxVacuousPercent">,
 ): { readonly text: string; readonly isAlarm: boolean }[] {
-  const { runs, cells, total, maxPercent, isOverShare } = vacuousRuns(result);
+  const { runs, cells, maxPercent, isOverShare } = vacuousRuns(result);
   if (runs.length === 0) return [];
-  const count = `${runs.length} of ${plural(total, "run")} proved nothing`;
+  const count = `${ofPlayed(runs.length, result)} proved nothing`;
   const limit = `the limit of ${maxPercent}% (maxVacuous)`;
   const names = cells.map((run) => cellInWords(cellName(run)));
   const alarms = [

@@ -14,7 +14,7 @@ import { type CampaignSummary, summaryOf } from "./campaign-summary.ts";
 import { cellsOf } from "./cells.ts";
 import { unreachedTallies } from "./claim-tallies.ts";
 import { partlyTestedCells, untestedClaims } from "./claims-in-words.ts";
-import { countRuns } from "./count-runs.ts";
+import { countRuns, ofPlayed } from "./count-runs.ts";
 import { hasListedSeeds, undecidedCheck, undecidedInWords } from "./evidence-gaps.ts";
 import { type FindingLists, listFindings } from "./findings/list-findings.ts";
 import { isKnown, isKnownRun } from "./findings/notes.ts";
@@ -25,6 +25,7 @@ import { slowdowns } from "./slower-campaign.ts";
 export type Headline = { readonly level: "act" | "look" | "fine"; readonly text: string };
 
 export const headlineMarks = { act: "✕", look: "!", fine: "✓" } as const;
+export const headlineTones = { act: "invalid", look: "unknown", fine: "valid" } as const;
 
 /** What decides the exit code. Runs that show only findings in the baseline get the verdict of their other checks. */
 export function campaignOutcome(result: CampaignResult): Verdict | "environment" {
@@ -93,11 +94,10 @@ function failingFindings({ baseline }: CampaignResult, lists: FindingLists): str
 }
 
 /** Why the campaign itself did not work. Causes go before their consequences. */
-function failureOf({ runs, canaries, stopped, merged }: CampaignResult): string | undefined {
+function failureOf(result: CampaignResult): string | undefined {
+  const { runs, canaries, stopped, merged } = result;
   const broken = runs.filter(({ environment }) => environment !== undefined).length;
-  if (broken > 0) {
-    return `the environment failed in ${formatCount(broken)} of ${plural(runs.length, "run")}`;
-  }
+  if (broken > 0) return `the environment failed in ${ofPlayed(broken, result)}`;
   if (stopped !== undefined) return "the campaign stopped early";
   const missed = canaries?.find((canary) => !isCaught(canary));
   if (missed) return `the canary ${missed.name} was missed, so bugs may have gone unnoticed`;
@@ -111,10 +111,8 @@ function gapOf(result: CampaignResult): string | undefined {
   const { planned, valid = 0, invalid = 0, unknown = 0, vacuous = 0 } = countRuns(result);
   const ofAll = (count: number): string => `${formatCount(count)} of ${plural(planned, "run")}`;
   if (valid + invalid + unknown === 0) return "nothing was tested";
-  if (unknown > 0 || !vacuousRuns(result).isTolerated) {
-    const finished = plural(valid + invalid + unknown + vacuous, "run");
-    return `${formatCount(unknown + vacuous)} of ${finished} proved nothing`;
-  }
+  if (unknown > 0 || !vacuousRuns(result).isTolerated)
+    return `${ofPlayed(unknown + vacuous, result)} proved nothing`;
   if (isUnreached(result)) return neverReached(result);
   if (undecidedInWords(result).length > 0)
     return "a run with a known finding also had an inconclusive check";

@@ -3,6 +3,7 @@ import type { CampaignResult, CampaignRun, Outcome } from "./campaign.ts";
 import type { CampaignSummary } from "./campaign-summary.ts";
 import type { CampaignStatus } from "./files/status-file.ts";
 import type { CampaignPlace } from "./findings/finding-steps.ts";
+import type { Headline } from "./headline.ts";
 
 /** The data for the script of a multi-run page. */
 export type ManyData = CampaignData | HomeData | CompareData;
@@ -60,10 +61,23 @@ export type ListedCampaign = Omit<CampaignSummary, "base"> & {
   readonly path: string;
   readonly href: string;
   readonly name: string;
+  /** The number of runs that were not skipped. */
   readonly runs: number;
+  /** Absent if its trend has `recentMax` later campaigns. */
+  readonly brief?: CampaignBrief | undefined;
   readonly workloads: readonly string[];
   readonly subjects: readonly string[];
   readonly bugs: readonly string[];
+};
+
+/** The top of a campaign's report. */
+export type CampaignBrief = {
+  readonly headline: Headline;
+  readonly counts: string;
+  /** The new findings and the regressions. */
+  readonly findings: readonly { readonly name: string; readonly title: string }[];
+  /** What did not run, or proved too little. */
+  readonly gaps: readonly string[];
 };
 
 export type ListedRun = {

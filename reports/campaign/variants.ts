@@ -1,8 +1,7 @@
 import { plural } from "../wording/describe.ts";
 import { type CampaignResult, type CampaignRun, outcomeOf } from "./campaign.ts";
-import { findingsIn } from "./cells.ts";
+import { showsFinding } from "./cells.ts";
 import { some } from "./evidence-gaps.ts";
-import { mayBe } from "./findings/name-finding.ts";
 
 type Sampled = Pick<CampaignResult, "runs" | "variants">;
 
@@ -38,7 +37,7 @@ export function variantsOfFinding(values: readonly VariantValue[], finding: stri
   const counted = values
     .filter(({ conclusive }) => conclusive.length > 0)
     .map(({ conclusive, ...one }) => {
-      const found = conclusive.filter((run) => mayBe(findingsIn(run)[0] ?? "", finding));
+      const found = conclusive.filter((run) => showsFinding(run, finding));
       const text = `${one.dimension}=${one.value} in ${found.length} of ${plural(conclusive.length, "run")}`;
       return { ...one, text, rate: found.length / conclusive.length };
     })

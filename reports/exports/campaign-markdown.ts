@@ -91,7 +91,7 @@ function section(title: string, items: readonly string[]): Block[][] {
 
 /** Lists only the claims with notes, because the others held in every run. */
 function claims(campaign: CampaignResult, nights: readonly CampaignSummary[]): Block[][] {
-  const tally = claimsInWords(campaign);
+  const tally = claimsInWords(campaign, nights);
   if (tally === null) return [];
   const noted = claimRows(campaign, nights).filter((row) => row.at(-1) !== "");
   const rows = [claimColumns, ...noted.slice(0, claimsMax)];

@@ -145,7 +145,7 @@ t.test(
     const { cases } = suiteOfCampaign(mixed);
     t.equal(new Set(cases.map(({ group, name }) => `${group} ${name}`)).size, mixed.runs.length);
     const markdown = formatCampaignMarkdown(mixed);
-    t.match(markdown, "| kv on raft-kv with M28 (default faults, seed 1) | Stale read |");
+    t.match(markdown, "| kv on raft-kv with M28 (workload's faults, seed 1) | Stale read |");
     t.match(markdown, "| `npx whitewater run workloads/kv.yaml --driver sim --seed 1` |");
     const correct = { ...mixed, runs: mixed.runs.filter(({ bug }) => bug === null) };
     t.equal(suiteOfCampaign(correct).cases[0]?.name, "own, seed 1");

@@ -2,13 +2,11 @@ import { streakInWords } from "../campaign/alerts.ts";
 import { type CampaignResult, isCaught } from "../campaign/campaign.ts";
 import { type CampaignSummary, summaryOf } from "../campaign/campaign-summary.ts";
 import { countsInWords } from "../campaign/count-runs.ts";
-import { campaignHeadline, headlineMarks } from "../campaign/headline.ts";
+import { campaignHeadline, headlineMarks, headlineTones } from "../campaign/headline.ts";
 import { slowdowns, slowdownsInWords } from "../campaign/slower-campaign.ts";
 import { formatDay, formatDuration } from "../wording/campaign-format.ts";
 import { formatCount, plural } from "../wording/describe.ts";
 import { escapeHtml } from "../wording/escape-html.ts";
-
-const tones = { act: "invalid", look: "unknown", fine: "valid" } as const;
 
 /** The title and the HTML header of a campaign's page. The page of a running campaign re-renders them. */
 export function campaignHead(
@@ -24,7 +22,7 @@ export function campaignHead(
     ...(level === "fine" ? streakInWords(result, earlier) : []),
   ];
   const items = facts(result).map((line) => `<li>${escapeHtml(line)}</li>`);
-  const header = `<header class="verdict campaign ${tones[level]}">
+  const header = `<header class="verdict campaign ${headlineTones[level]}">
 <p class="badge" aria-hidden="true"><span class="mark">${headlineMarks[level]}</span></p>
 <h1>${escapeHtml(text)}</h1>
 <p>${escapeHtml(details.join(" "))}</p>

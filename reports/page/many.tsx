@@ -2,6 +2,7 @@ import { render } from "preact";
 import type { ManyData } from "../campaign/page-data.ts";
 import { CampaignApp } from "./campaigns/campaign/campaign-app.tsx";
 import { ComparePage } from "./campaigns/comparison.tsx";
+import { keepPlace } from "./campaigns/hash-state.ts";
 import { HomeApp } from "./campaigns/home/home.tsx";
 import { inflate } from "./shared/inflate.ts";
 
@@ -13,6 +14,7 @@ async function show(root: Element): Promise<void> {
   const data = JSON.parse(await inflate(packed)) as ManyData;
   root.replaceChildren();
   render(page(data), root);
+  keepPlace();
   root.setAttribute("data-ready", "");
 }
 

@@ -1,15 +1,20 @@
 import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
+import { gapsOf } from "../campaign/alerts.ts";
 import { summaryOf } from "../campaign/campaign-summary.ts";
+import { countsInWords } from "../campaign/count-runs.ts";
 import { type RememberedCampaign, readCampaignLog } from "../campaign/files/campaign-log.ts";
 import { symptomsOf } from "../campaign/files/digest.ts";
 import { folderStamp } from "../campaign/files/folder-stamp.ts";
-import { readCampaign } from "../campaign/files/read-campaign.ts";
+import { readCampaign, readEarlierCampaigns } from "../campaign/files/read-campaign.ts";
 import { readResultFile } from "../campaign/files/read-digest.ts";
 import { readStatusFile } from "../campaign/files/read-status-file.ts";
 import { type CampaignStatus, statusFile } from "../campaign/files/status-file.ts";
-import type { ListedCampaign, ListedRun, Listing } from "../campaign/page-data.ts";
+import { findingTitle, listFindings } from "../campaign/findings/list-findings.ts";
+import { campaignHeadline } from "../campaign/headline.ts";
+import type { CampaignBrief, ListedCampaign, ListedRun, Listing } from "../campaign/page-data.ts";
+import { recentMax, trendsOf } from "../campaign/trend.ts";
 import { worstClass } from "../explanation/classify.ts";
 import { runOutcome } from "../outcome.ts";
 import type { RunResult } from "../result.ts";
@@ -23,6 +28,11 @@ export class StoreScanner {
   readonly #store: string;
   #scanning: Promise<Listing> | null = null;
   readonly #cache = new Map<string, { stamp: string; found: Found }>();
+  /** `earlier` counts the earlier campaigns, on which a headline also depends. A campaign that has changed is another key. */
+  readonly #briefs = new WeakMap<
+    ListedCampaign,
+    { earlier: number; brief?: CampaignBrief | undefined }
+  >();
 
   constructor(store: string) {
     this.#store = store;
@@ -39,10 +49,16 @@ export class StoreScanner {
   async #scan(): Promise<Listing> {
     const found: Found[] = [];
     await this.#look([], found);
-    const campaigns = found.flatMap(({ campaign }) => campaign ?? []);
+    const campaigns = found.flatMap(({ campaign }) => campaign ?? []).sort(newestFirst);
+    for (const trend of trendsOf(campaigns))
+      for (const [at, campaign] of trend.slice(0, recentMax).entries()) {
+        const earlier = trend.length - 1 - at;
+        if (this.#briefs.get(campaign)?.earlier === earlier) continue;
+        this.#briefs.set(campaign, { earlier, brief: await readBrief(this.#store, campaign.path) });
+      }
     const runs = found.flatMap(({ run }) => run ?? []);
     return {
-      campaigns: campaigns.sort(newestFirst),
+      campaigns: campaigns.map((one) => ({ ...one, brief: this.#briefs.get(one)?.brief })),
       runs: runs.sort(newestFirst),
       now: found.flatMap(({ now }) => now ?? []),
       unreadable: found.flatMap(({ unreadable }) => unreadable ?? []).sort(),
@@ -118,18 +134,36 @@ async function readFolder(names: readonly string[], folder: string): Promise<Fou
   return files.some((file) => existsSync(file)) ? { unreadable: names.join("/") } : {};
 }
 
+async function readBrief(store: string, path: string): Promise<CampaignBrief | undefined> {
+  const folder = join(store, path);
+  const result = await readCampaign(folder);
+  if (result === null) return undefined;
+  // If the store itself is a campaign, its sibling folders are outside the store.
+  const earlier = path === "" ? [] : await readEarlierCampaigns(folder, result);
+  return {
+    headline: campaignHeadline(result, earlier),
+    counts: countsInWords(result) || "no runs",
+    findings: listFindings(result, earlier).new.map((one) => ({
+      name: one.name,
+      title: findingTitle(one),
+    })),
+    gaps: gapsOf(result, earlier).flatMap(({ text, isAlarm }) => (isAlarm ? text : [])),
+  };
+}
+
 function listCampaign(
   names: readonly string[],
   { name, night }: Pick<RememberedCampaign, "name" | "night">,
 ): ListedCampaign {
   const distinct = (values: readonly string[]) => [...new Set(values)].sort();
+  const { skipped: _, ...ran } = night.counts;
   const cells = night.cells.map((cell) => cell.name);
   return {
     ...night,
     path: names.join("/"),
     href: storeHref(...names, "index.html"),
     name,
-    runs: Object.values(night.counts).reduce((sum, count) => sum + count, 0),
+    runs: Object.values(ran).reduce((sum, count) => sum + count, 0),
     workloads: distinct(cells.map(({ workload }) => workload)),
     subjects: distinct(cells.map(({ subject }) => subject)),
     bugs: distinct(cells.flatMap(({ bug }) => bug ?? [])),

@@ -33,7 +33,8 @@ export async function renderLiveCampaign(
   if (result === null) return null;
   return renderCampaignPage({
     result,
-    place: campaignPlace(folder),
+    // The absolute path lets a copied command work in any folder.
+    place: { ...campaignPlace(folder), folder },
     // If the store itself is a campaign, its sibling folders are outside the store.
     earlier: names.length === 0 ? [] : await readEarlierCampaigns(folder, result),
     server: { news: `/news.json?${new URLSearchParams({ path: names.join("/") })}`, home: "/" },

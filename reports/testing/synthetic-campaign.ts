@@ -66,7 +66,8 @@ function runOf(
     driver: "sim",
     startedAt: "2026-11-22T01:00:00.000Z",
     verdict: outcome,
-    sentence: text ?? (isInvalid ? "client 7 read a stale value." : "All is well."),
+    sentence:
+      text ?? (isInvalid ? "client 7 read a stale value." : "All is well, and 1 operation failed."),
     runDir: `runs/${cell.workload}-${cell.schedule}-${cell.bug}-${cell.seed}`,
     durationMs: 1000 * cell.seed,
     operations: { ok: 100 * cell.seed, fail: 1, info: 0 },

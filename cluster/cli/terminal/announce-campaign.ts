@@ -93,7 +93,7 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
     verdictRow(verdict, code),
     { label: "Runs", text: `${counts}, in ${formatDuration(durationMs)}` },
     ...timeInWords(result).map((text) => ({ label: "Time", text })),
-    ...[claimsInWords(result) ?? []].flat().map((text) => ({ label: "Claims", text })),
+    ...[claimsInWords(result, earlier) ?? []].flat().map((text) => ({ label: "Claims", text })),
     ...(canaries ?? []).map((canary) => ({ label: "Canary", text: canaryInWords(canary, "") })),
     ...(seeds === undefined ? [] : [verbatimRow("Seeds", seeds)]),
     ...(index === null ? [] : [verbatimRow("Report", visiblePath(index))]),

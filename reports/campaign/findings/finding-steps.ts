@@ -1,5 +1,6 @@
 import { isOfTrials } from "../../explanation/by-checker/trial-view.ts";
 import { type NextStep, type NextTarget, nextSteps } from "../../wording/next-steps.ts";
+import { storedRunCommand } from "../../wording/reproduce.ts";
 import type { CampaignFinding } from "./campaign-findings.ts";
 
 /** Where commands find a campaign. `folder` is a path. */
@@ -10,6 +11,17 @@ export function shrunkPath({ shrink }: CampaignFinding, folder: string): string 
   return shrink?.shrunk === undefined
     ? null
     : pathOf(folder, shrink.base, shrink.runDir && `${shrink.runDir}/shrunk`);
+}
+
+/** Repeats a run from its folder, so that the command needs no file of the working directory. */
+export function reproduceCommand(
+  place: CampaignPlace | undefined,
+  base: string | null,
+  runDir: string | null,
+  access: NextTarget["access"],
+): string | null {
+  const path = place && pathOf(place.folder, base, runDir);
+  return path ? storedRunCommand({ ...place, runDir: path, access }) : null;
 }
 
 /** The commands that diagnose a finding. They use its shrunk run if it has one, because that is the fastest to repeat. */

@@ -4,6 +4,7 @@ import type { CampaignRun } from "../campaign.ts";
 import { summaryOf } from "../campaign-summary.ts";
 import type { RunDigest } from "../files/digest.ts";
 import { type Finding, findingsOver, rateOf } from "./findings-over.ts";
+import { findingTitle } from "./list-findings.ts";
 import type { Symptom } from "./name-finding.ts";
 import { withNotes } from "./notes.ts";
 
@@ -108,6 +109,21 @@ t.test("a secondary finding is not new when it later appears alone", async (t) =
   const [alone, named] = findingsOver(nights);
   t.match(alone, { name: "raft-kv, liveness failure (liveness)", state: "known", runs: 1 });
   t.match(named, { name: staleName, beside: { "raft-kv, liveness failure (liveness)": 1 } });
+});
+
+t.test("a run counts once for a finding, also if that is a secondary symptom", async (t) => {
+  const titlesOf = (...found: Symptom[][]) =>
+    findingsOver([summary(1, 1, ...found)]).map(findingTitle);
+  const further = (name: Symptom["class"]): Symptom => ({ ...stale, class: name, further: name });
+
+  t.same(titlesOf([stale, further("lost-write"), further("phantom")]), [
+    `${staleName} (1 run)`,
+    "raft-kv, lost write (1 run)",
+  ]);
+  t.same(titlesOf([{ ...stale, class: "unordered" }, further("stale-read")]), [
+    `${staleName} (1 run)`,
+  ]);
+  t.match(titlesOf([stale, stuck], [stuck])[1], "(liveness) (2 runs)");
 });
 
 t.test("an unexplained missing order is merged with the more specific finding", async (t) => {

@@ -1,5 +1,6 @@
 import type { AnomalyClass } from "../../explanation/anomaly-classes.ts";
 import { groupBy } from "../../group-by.ts";
+import type { Share } from "../builds/significance.ts";
 import { type CampaignSummary, cleanRuns, type Occurrence } from "../campaign-summary.ts";
 import { cellKey, describeFindings, namesIn } from "../cells.ts";
 import { wilsonInterval } from "../scorecard.ts";
@@ -17,6 +18,8 @@ export type Finding = {
   readonly runs: number;
   /** The same count for the latest campaign. */
   readonly runsNow: number;
+  /** The runs of the latest campaign that show it, also as a secondary finding, among those that could have. */
+  readonly now: Share;
   /** The anomaly classes of these runs, each with the start of the campaign that first showed it (ISO 8601). */
   readonly classes: Readonly<{ [name in AnomalyClass]?: string }>;
   /** The other findings of these runs, by name, with their run counts. */
@@ -205,11 +208,25 @@ function seenIn(
         others: name === own ? others : null,
       };
       const before = seen.get(name);
+      const twin = before?.findIndex((one) => runOf(one.sighting) === runOf(sighting)) ?? -1;
       if (before === undefined) seen.set(name, [appearance]);
-      else before.push(appearance);
+      else if (twin < 0) before.push(appearance);
+      else if (before[twin]?.others === null && name === own) before[twin] = appearance;
     }
   }
   return seen;
+}
+
+/** Two causes of one run can have the same name. */
+function runOf({ cell, seed, runDir }: Occurrence): string {
+  return runDir ?? `${cellKey(cell)} ${seed}`;
+}
+
+/** The valid and invalid runs of a campaign in the cells of a finding. */
+export function conclusiveRuns(night: CampaignSummary, cells: Finding["cells"]): number {
+  return night.cells
+    .filter(({ name }) => cellKey(name) in cells)
+    .reduce((sum, { counts: { valid = 0, invalid = 0 } }) => sum + valid + invalid, 0);
 }
 
 function unseen(
@@ -219,7 +236,8 @@ function unseen(
 ): Finding {
   const at = seenAt(night, sighting);
   const none = { nights: 0, runs: 0, runsNow: 0, classes: {}, beside: {}, cells: {} };
-  return { name, first: at, last: at, ...none, state: "new", goneSince: null };
+  const now = { seen: 0, runs: 0 };
+  return { name, first: at, last: at, ...none, now, state: "new", goneSince: null };
 }
 
 function seenAt({ base, startedAt, version }: CampaignSummary, run: Occurrence): SeenAt {
@@ -262,7 +280,9 @@ function withAppearances(
   const telling = own.find(({ sighting }) => !sighting.symptoms[0]?.further) ?? own[0] ?? first;
   const last = seenAt(night, telling.sighting);
   const counts = { nights: before.nights + 1, runs: before.runs + ownRuns, runsNow: ownRuns };
-  return { ...before, ...counts, last, classes, beside, cells, goneSince: null };
+  const seen = appearances.reduce((sum, { sighting }) => sum + sighting.count, 0);
+  const now = { seen, runs: conclusiveRuns(night, cells) };
+  return { ...before, ...counts, now, last, classes, beside, cells, goneSince: null };
 }
 
 function withoutIt(finding: Finding, night: CampaignSummary, valid: ValidRuns): Finding {
@@ -278,6 +298,7 @@ function withoutIt(finding: Finding, night: CampaignSummary, valid: ValidRuns): 
   return {
     ...finding,
     runsNow: 0,
+    now: { seen: 0, runs: rateOf({ cells }).runs - rateOf(finding).runs },
     cells,
     goneSince,
     state: goneSince === null ? "missing" : "gone",

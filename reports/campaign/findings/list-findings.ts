@@ -3,7 +3,7 @@ import type { CampaignResult } from "../campaign.ts";
 import type { CampaignSummary } from "../campaign-summary.ts";
 import { namesIn } from "../cells.ts";
 import { type CampaignFinding, campaignFindings } from "./campaign-findings.ts";
-import { isSeen } from "./findings-over.ts";
+import { type Finding, isSeen } from "./findings-over.ts";
 import { independentSymptoms, mayBe } from "./name-finding.ts";
 import { isKnown } from "./notes.ts";
 
@@ -13,7 +13,7 @@ export type FindingLists = Record<"new" | "known" | "absent", readonly CampaignF
 export const listTitles = {
   new: "New findings",
   known: "Known findings",
-  absent: "No longer seen",
+  absent: "Not seen in this campaign",
 } as const;
 
 /** Sorts the findings into the lists that every summary shows. `earlier` is in time order. */
@@ -36,8 +36,8 @@ export function listFindings(
   };
 }
 
-export const stateNames = {
-  new: "new",
+const stateNames = {
+  new: null,
   back: "regression",
   worse: "more frequent",
   known: null,
@@ -45,8 +45,14 @@ export const stateNames = {
   gone: "gone",
 } as const;
 
-/** `raft-kv, stale read (3 runs, regression)`. The finding's list says whether it is new. */
-export function findingTitle({ name, state, runsNow }: CampaignFinding): string {
-  const details = [runsNow > 0 && plural(runsNow, "run"), state !== "new" && stateNames[state]];
-  return details.some(Boolean) ? `${name} (${details.filter(Boolean).join(", ")})` : name;
+/** Null if the state needs no remark. A finding's list says whether it is new. */
+export function stateName({ state, now }: Finding): string | null {
+  return state === "missing" && now.runs === 0 ? "not tested" : stateNames[state];
+}
+
+/** `raft-kv, stale read (3 runs, regression)`. */
+export function findingTitle(finding: Finding): string {
+  const { name, now } = finding;
+  const details = [now.seen > 0 && plural(now.seen, "run"), stateName(finding)].filter(Boolean);
+  return details[0] ? `${name} (${details.join(", ")})` : name;
 }

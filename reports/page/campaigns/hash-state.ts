@@ -19,10 +19,26 @@ export function useHashState(): [HashState, (change: HashState) => void] {
   const change = (fields: HashState) => {
     const next = Object.entries({ ...readHash(), ...fields }).filter(([, value]) => value !== "");
     // Replace instead of push, so that Back goes to the previous page and not through each typed letter.
-    history.replaceState(null, "", `#${new URLSearchParams(next)}`);
+    history.replaceState(history.state, "", `#${new URLSearchParams(next)}`);
     setState(Object.fromEntries(next));
   };
   return [state, change];
+}
+
+/**
+ * Lets Back return to the same place. The browser cannot do that itself, because it restores the scroll position before the
+ * script has rendered the page, and it does not restore open sections.
+ */
+export function keepPlace(): void {
+  const folds = () => [...document.querySelectorAll("details")];
+  const place = history.state as { top: number; open: boolean[] } | null;
+  if (place !== null) {
+    for (const [at, fold] of folds().entries()) fold.open = place.open[at] === true;
+    scrollTo(0, place.top);
+  }
+  const save = () =>
+    history.replaceState({ top: scrollY, open: folds().map((one) => one.open) }, "");
+  for (const event of ["click", "toggle", "scrollend"]) addEventListener(event, save, true);
 }
 
 function readHash(): HashState {

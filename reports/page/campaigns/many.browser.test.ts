@@ -2,6 +2,7 @@ import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import t from "tap";
+import { skipReasons } from "../../campaign/campaign.ts";
 import { summaryOf } from "../../campaign/campaign-summary.ts";
 import { writeHeader } from "../../campaign/files/header.ts";
 import { openStatusFile, statusFile } from "../../campaign/files/status-file.ts";
@@ -28,6 +29,7 @@ async function openCampaign(options: { hash?: string; dark?: boolean; text?: str
   const page = await renderCampaignPage({
     result: text === undefined ? result : syntheticCampaign({ ...result, seeds: 2, text }),
     earlier: [summaryOf(before, "../before/")],
+    place: { launcher: ["npx", "whitewater"], folder: "written/elsewhere" },
     server: null,
     now: null,
   });
@@ -57,6 +59,14 @@ t.test("grid, search, sort and comparison work from disk without requests", { sk
   t.match(await page.textContent("#runs"), "No run matches");
   await page.fill("#runs input[type=search]", "");
   await page.click("#runs button.outcome.invalid");
+  for (const [word, count] of Object.entries({ failed: 8, invalid: 8, valid: 36 })) {
+    await page.fill("#runs input[type=search]", word);
+    t.equal(await found(), `${count} of 48`, word);
+  }
+  await page.selectOption("#runs select[aria-label=workload]", "lock");
+  t.equal(await found(), "16 of 48");
+  await page.selectOption("#runs select[aria-label=workload]", "");
+  await page.fill("#runs input[type=search]", "");
   await page.click("#runs button.sort:has-text('Duration')");
   t.match(await rows.first().textContent(), "6 s", "the longest first");
   t.equal(await page.getAttribute("#runs th:has-text('Duration')", "aria-sort"), "descending");
@@ -89,7 +99,7 @@ t.test("a page shows findings, trend, flaky cells and coverage gaps", { skip }, 
     .locator("details a")
     .evaluateAll((all) => all.map((link) => link.getAttribute("href")));
   t.same(links, ["../before/runs/kv-own-M28-1/report.html", "./runs/kv-own-M28-1/report.html"]);
-  await finding.locator("button").click();
+  await finding.getByRole("button", { name: "List its runs" }).click();
   t.equal(await page.textContent("#runs h2 small"), "8 of 48");
   t.equal(await page.locator(".nights li").count(), 2);
   t.equal(
@@ -103,6 +113,35 @@ t.test("a page shows findings, trend, flaky cells and coverage gaps", { skip }, 
   t.same(troubles, []);
   await page.close();
 });
+
+t.test(
+  "a finding's command can be copied, and Back returns to the same place",
+  { skip },
+  async (t) => {
+    const { page } = await openCampaign();
+    const run = join(folder, "runs", "kv-own-M28-1");
+    await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+    await page.locator(".finding > .repeat").getByRole("button", { name: "Copy" }).click();
+    await page.getByText("Copied").waitFor();
+    t.equal(await page.evaluate(() => navigator.clipboard.readText()), `npx whitewater run ${run}`);
+
+    mkdirSync(run, { recursive: true });
+    writeFileSync(join(run, "report.html"), "<h1>The run</h1>");
+    await page.click("#all-runs > summary");
+    await page.click("#runs button.more");
+    const link = page.locator("#runs tbody a").first();
+    await link.evaluate((one) => one.scrollIntoView({ block: "center" }));
+    const place = await link.boundingBox();
+    await link.click();
+    await page.getByText("The run", { exact: true }).waitFor();
+    await page.goBack();
+    await page.waitForSelector("#page[data-ready]");
+    t.same(await link.boundingBox(), place);
+    t.ok(await page.evaluate(() => scrollY > 100));
+    t.equal(await page.locator("#runs tbody tr").count(), 48);
+    await page.close();
+  },
+);
 
 t.test("a URL restores the view, in dark mode without sideways scrolling", { skip }, async (t) => {
   const { page } = await openCampaign({ hash: "#outcome=unknown&compare=1,2", dark: true });
@@ -248,11 +287,24 @@ t.test("a served home page filters, and a running campaign updates", { skip }, a
   await page.close();
 });
 
-t.test("a served trend is sorted and selected, and the URL records it", { skip }, async (t) => {
-  const clean = { ...before, runs: before.runs.filter(({ bug }) => bug === null) };
+t.test("the home page says of each campaign whether you must act", { skip }, async (t) => {
+  const clean = {
+    ...before,
+    planned: [],
+    runs: before.runs.filter(({ seed, bug }) => seed === 1 && !bug),
+  };
+  const cut = {
+    ...result,
+    planned: [],
+    startedAt: "2026-11-23T01:00:00.000Z",
+    runs: result.runs.map(({ digest, ...run }, at) =>
+      at === 0 ? { ...run, digest } : { ...run, verdict: "vacuous", skipped: skipReasons.budget },
+    ),
+  };
   const store = t.testdir({
     "night-1": { "campaign.json": JSON.stringify(clean) },
-    "night-2": { "campaign.json": JSON.stringify({ ...result, durationMs: 120_000 }) },
+    "night-2": { "campaign.json": JSON.stringify({ ...result, planned: [], durationMs: 120_000 }) },
+    "night-3": { "campaign.json": JSON.stringify(cut) },
     other: { "campaign.json": JSON.stringify({ ...clean, name: "smoke" }) },
   });
   const onError = (error: unknown) => t.fail(String(error));
@@ -261,18 +313,29 @@ t.test("a served trend is sorted and selected, and the URL records it", { skip }
 
   const { page, troubles } = await browser.open(server.url, { hash: "#order=took" });
   await page.waitForSelector("#page[data-ready]");
-  const trend = page.locator("#trends tbody tr");
-  t.equal(await trend.count(), 1, "what came once has no trend");
-  t.match(await trend.textContent(), /nightly.*2.*1 new finding.*\+100%/);
-  t.equal(await trend.locator(".night-strip a").count(), 2);
+  const [nightly, smoke] = await page.locator("#latest .latest").allTextContents();
+  t.match(nightly, /Action needed: .*1 of 48 runs valid, 47 not run.*7 cells never ran/);
+  t.match(smoke, "No new findings in 4 runs. No action needed.");
+  t.equal(await page.locator(".night-strip a").count(), 3);
   const rows = page.locator("#campaigns tbody tr");
-  t.match(await rows.last().textContent(), "night-2", "the longest at the end");
-  await trend.locator("button").click();
-  t.equal(await rows.count(), 2);
+  t.match(
+    await rows.last().textContent(),
+    /night-2.*Action needed: 1 new finding.*stale read \(8 runs\)/,
+    "the longest at the end",
+  );
+  await page.selectOption("select[aria-label=campaign]", "nightly");
+  t.equal(await rows.count(), 3);
   t.equal(await page.evaluate(() => location.hash), "#order=took&campaign=nightly");
-  await page.click("#campaigns a:has-text('Stale read')");
-  await page.waitForSelector("#page[data-ready]");
+  await page.click("#campaigns a:has-text('stale read')");
+  await page.waitForSelector("#runs");
   t.equal(await page.textContent("#runs h2 small"), "8 of 48", "a link to the runs that show it");
+  t.match(await page.textContent(".finding > .repeat code"), ` run ${store}/night-2/runs/kv-`);
+
+  await page.goto(`${server.url}store/night-3/index.html`);
+  const absent = page.locator("#absent-findings");
+  t.match(await absent.textContent(), /^Not seen in this campaign.*M28 not tested/);
+  t.match(await absent.getByRole("img").getAttribute("aria-label"), /33%, not tested$/);
+  t.same(await page.locator("#slow td:first-of-type").allTextContents(), ["1"]);
   t.same(troubles, []);
   await page.close();
 });

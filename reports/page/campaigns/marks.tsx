@@ -1,9 +1,7 @@
 import type { VNode } from "preact";
 import { type Outcome, outcomes } from "../../campaign/campaign.ts";
 import type { OutcomeCounts } from "../../campaign/cells.ts";
-import { type Finding, isSeen } from "../../campaign/findings/findings-over.ts";
-import { stateNames } from "../../campaign/findings/list-findings.ts";
-import { capitalized, formatCount } from "../../wording/describe.ts";
+import { formatCount } from "../../wording/describe.ts";
 import { outcomeMarks } from "../../wording/verdict-mark.ts";
 
 /** Mark and word. */
@@ -51,17 +49,6 @@ function shares(counts: OutcomeCounts): VNode[] {
   return present(counts).map((outcome) => (
     <span key={outcome} class={`share ${outcome}`} style={{ flexGrow: counts[outcome] ?? 0 }} />
   ));
-}
-
-/** A finding's name without its subject. */
-export function titleOfFinding({ name }: Finding): string {
-  return capitalized(name.slice(name.indexOf(", ") + 2));
-}
-
-/** A finding's state in the latest campaign. Renders nothing if it is unchanged. */
-export function StateTag({ finding }: { finding: Finding }): VNode | null {
-  const name = stateNames[finding.state];
-  return name && <span class={isSeen(finding) ? "tag" : "tag quiet"}>{name}</span>;
 }
 
 export function present(counts: OutcomeCounts): Outcome[] {

@@ -1,6 +1,5 @@
 import type { VNode } from "preact";
-import { useState } from "preact/hooks";
-import { type CampaignRun, type Outcome, outcomeOf, outcomes } from "../../campaign/campaign.ts";
+import { type CampaignRun, outcomeOf, outcomes } from "../../campaign/campaign.ts";
 import {
   anomalyClassOf,
   cellInWords,
@@ -9,9 +8,10 @@ import {
   findingsIn,
   runInWords,
   scheduleName,
+  showsFinding,
   subjectName,
 } from "../../campaign/cells.ts";
-import { mayBe } from "../../campaign/findings/name-finding.ts";
+import { type CampaignPlace, reproduceCommand } from "../../campaign/findings/finding-steps.ts";
 import {
   type AnomalyClass,
   classNamed,
@@ -19,9 +19,11 @@ import {
 } from "../../explanation/anomaly-classes.ts";
 import { fileHref, formatRunDuration } from "../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../wording/describe.ts";
+import type { NextStep } from "../../wording/next-steps.ts";
 import { withVariantName } from "../../wording/variant.ts";
-import { outcomeMarks } from "../../wording/verdict-mark.ts";
+import { CopyButton } from "../shared/copy-button.tsx";
 import { prose } from "../shared/prose.tsx";
+import { matches, NameFilters, OutcomeFilter, SearchBox } from "./filters.tsx";
 import type { HashProps, HashState } from "./hash-state.ts";
 import { OutcomeChip } from "./marks.tsx";
 import { type Column, SortedTable, sortRows } from "./sorted-table.tsx";
@@ -29,15 +31,21 @@ import { type Column, SortedTable, sortRows } from "./sorted-table.tsx";
 /** A run with its position in the campaign. */
 type PlacedRun = { readonly run: CampaignRun; readonly at: number };
 
+type RunsProps = HashProps & {
+  readonly runs: readonly CampaignRun[];
+  readonly place: CampaignPlace | undefined;
+};
+
 const shownFirst = 25;
 
 /** All runs of the campaign: filtered, searched, sorted, and two of them chosen for comparison. */
-export function RunsSection(props: HashProps & { readonly runs: readonly CampaignRun[] }): VNode {
+export function RunsSection(props: RunsProps): VNode {
   const { runs, state, onChange } = props;
-  const [shownMax, setShownMax] = useState(shownFirst);
+  const shownMax = Number(state["rows"]) || shownFirst;
   const compared = comparedRuns(state);
   const columns = columnsOf({
     compared,
+    place: props.place,
     onCompare: (at) => onChange({ compare: toggled(compared, at).join(",") }),
   });
   const found = findRuns(runs, state);
@@ -49,7 +57,7 @@ export function RunsSection(props: HashProps & { readonly runs: readonly Campaig
         <h2 id="runs-title">
           Runs <small>{countOf(found.length, runs.length)}</small>
         </h2>
-        <Filters runs={runs} state={state} onChange={onChange} />
+        <Filters {...props} />
       </div>
       {found.length === 0 ? (
         <p class="hint">No run matches.</p>
@@ -66,7 +74,7 @@ export function RunsSection(props: HashProps & { readonly runs: readonly Campaig
       {sorted.length > shownMax && (
         <p class="hint">
           and {plural(sorted.length - shownMax, "more run")}{" "}
-          <button type="button" class="more" onClick={() => setShownMax(shownMax * 8)}>
+          <button type="button" class="more" onClick={() => onChange({ rows: `${shownMax * 8}` })}>
             Show more
           </button>
         </p>
@@ -90,22 +98,18 @@ export function countOf(found: number, all: number): string {
   return found === all ? formatCount(all) : `${formatCount(found)} of ${formatCount(all)}`;
 }
 
-/** Whether the text contains every word in the search box. */
-export function hasWords(text: string, state: HashState): boolean {
-  const words = (state["q"] ?? "").toLowerCase().split(/\s+/);
-  return words.every((word) => text.toLowerCase().includes(word));
-}
-
 function findRuns(runs: readonly CampaignRun[], state: HashState): PlacedRun[] {
-  const { outcome, cell, finding } = state as Partial<Record<string, string>>;
+  const { cell, finding } = state as Partial<Record<string, string>>;
   return runs
     .map((run, at) => ({ run, at }))
-    .filter(({ run }) => outcome === undefined || outcomeOf(run) === outcome)
     .filter(({ run }) => cell === undefined || cellKey(cellName(run)) === cell)
-    .filter(
-      ({ run }) => finding === undefined || findingsIn(run).some((name) => mayBe(name, finding)),
-    )
-    .filter(({ run }) => hasWords(textOf(run), state));
+    .filter(({ run }) => finding === undefined || showsFinding(run, finding))
+    .filter(({ run }) => matches(state, [outcomeOf(run)], namesOf(run), textOf(run)));
+}
+
+function namesOf(run: CampaignRun): Record<string, string[]> {
+  const schedule = [scheduleName(run.schedule)];
+  return { workload: [run.workload], system: [subjectName(cellName(run))], schedule };
 }
 
 function subjectOf(run: CampaignRun): string {
@@ -120,9 +124,8 @@ function textOf(run: CampaignRun): string {
     .join(" ");
 }
 
-function Filters(props: HashProps & { readonly runs: readonly CampaignRun[] }): VNode {
+function Filters(props: RunsProps): VNode {
   const { runs, state, onChange } = props;
-  const occurring = outcomes.filter((outcome) => runs.some((run) => outcomeOf(run) === outcome));
   const active = { cell: state["cell"] && describeCell(state["cell"]), finding: state["finding"] };
   return (
     <div class="tools">
@@ -140,37 +143,10 @@ function Filters(props: HashProps & { readonly runs: readonly CampaignRun[] }): 
             </button>
           ),
       )}
-      <OutcomeFilter outcomes={occurring} state={state} onChange={onChange} />
-      <input
-        type="search"
-        placeholder="Search runs"
-        aria-label="Search runs"
-        value={state["q"] ?? ""}
-        onInput={(event) => onChange({ q: event.currentTarget.value })}
-      />
+      <OutcomeFilter {...props} occurring={runs.map(outcomeOf)} />
+      <NameFilters {...props} names={runs.map(namesOf)} />
+      <SearchBox {...props} label="Search runs" />
     </div>
-  );
-}
-
-/** One button per outcome. Pressing it again clears the filter. */
-export function OutcomeFilter(props: HashProps & { readonly outcomes: readonly Outcome[] }): VNode {
-  return (
-    <>
-      {props.outcomes.map((outcome) => {
-        const isChosen = props.state["outcome"] === outcome;
-        return (
-          <button
-            key={outcome}
-            type="button"
-            class={`outcome ${outcome}`}
-            aria-pressed={isChosen}
-            onClick={() => props.onChange({ outcome: isChosen ? "" : outcome })}
-          >
-            <span aria-hidden="true">{outcomeMarks[outcome]}</span> {outcome}
-          </button>
-        );
-      })}
-    </>
   );
 }
 
@@ -189,6 +165,7 @@ function describeCell(key: string): string {
 
 function columnsOf(options: {
   readonly compared: readonly number[];
+  readonly place: CampaignPlace | undefined;
   readonly onCompare: (at: number) => void;
 }): Column<PlacedRun>[] {
   return [
@@ -223,7 +200,7 @@ function columnsOf(options: {
     {
       id: "sentence",
       title: "What happened",
-      show: ({ run }) => <WhatHappened run={run} />,
+      show: ({ run }) => <WhatHappened run={run} place={options.place} />,
     },
     {
       id: "operations",
@@ -250,10 +227,17 @@ function columnsOf(options: {
 }
 
 /** Shows two lines of the summary, with the full text as a tooltip. For a finding, adds the reproduce command. */
-function WhatHappened({ run }: { run: CampaignRun }): VNode {
+function WhatHappened({
+  run,
+  place,
+}: {
+  run: CampaignRun;
+  place: CampaignPlace | undefined;
+}): VNode {
   const found = anomalyClassOf(run);
   const reason = found === null ? (run.skipped ?? run.environment) : undefined;
-  const { failedBefore, disturbedBefore } = run;
+  const { failedBefore, disturbedBefore, runDir, digest } = run;
+  const command = reproduceCommand(place, "", runDir, digest?.access) ?? digest?.repeat;
   return (
     <>
       <Summary anomaly={found} sentence={reason ?? run.sentence} />
@@ -263,21 +247,23 @@ function WhatHappened({ run }: { run: CampaignRun }): VNode {
       {disturbedBefore !== undefined && (
         <small title={disturbedBefore}>rerun on its own after a CPU shortage</small>
       )}
-      {outcomeOf(run) === "invalid" && run.digest !== undefined && (
-        <Command command={run.digest.repeat} title="reproduces this run" />
-      )}
+      {outcomeOf(run) === "invalid" && command && <Command label="Reproduce" command={command} />}
     </>
   );
 }
 
-export function Command({ command, title }: { command: string; title: string }): VNode {
+export function Command({ command, label }: NextStep): VNode {
   return (
-    <code class="repeat" title={title}>
-      {/* A browser would also break the line at the hyphens of a flag. */}
-      {command.split(/(?<= )/).map((word, at) => (
-        <span key={at}>{word}</span>
-      ))}
-    </code>
+    <div class="repeat">
+      <small>{label}</small>
+      <code>
+        {/* A browser would also break the line at the hyphens of a flag. */}
+        {command.split(/(?<= )/).map((word, at) => (
+          <span key={at}>{word}</span>
+        ))}
+      </code>
+      <CopyButton text={() => command}>Copy</CopyButton>
+    </div>
   );
 }
 

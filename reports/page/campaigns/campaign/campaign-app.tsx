@@ -18,6 +18,7 @@ import { untestedRuns } from "../../../campaign/untested-runs.ts";
 import { variantValues } from "../../../campaign/variants.ts";
 import { campaignHead } from "../../../html/campaign-header.ts";
 import { formatDuration } from "../../../wording/campaign-format.ts";
+import { pageFolder } from "../../shared/page-folder.ts";
 import { Section } from "../../shared/table.tsx";
 import { ComparisonSection } from "../comparison.tsx";
 import { type HashState, useHashState } from "../hash-state.ts";
@@ -64,6 +65,7 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
     head.innerHTML = header;
     document.title = title;
   }, [result, elapsed]);
+  const place = data.place && { ...data.place, folder: pageFolder() ?? data.place.folder };
   const [left, right] = comparedRuns(state).map((at) => runs[at]);
   return (
     <main>
@@ -80,7 +82,7 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
           {...analysis}
           list={list}
           baseline={result.baseline}
-          place={data.place}
+          place={place}
           onChoose={(finding) => showRuns({ finding })}
         />
       ))}
@@ -96,7 +98,7 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
       {analysis.tally && <ClaimsFold tally={analysis.tally} rows={analysis.claims} />}
       <details class="fold" id="all-runs" ref={runsFold}>
         <summary>List of runs</summary>
-        <RunsSection runs={runs} state={state} onChange={change} />
+        <RunsSection runs={runs} place={place} state={state} onChange={change} />
         {left !== undefined && right !== undefined && (
           <ComparisonSection left={left} right={right} onClose={() => change({ compare: "" })} />
         )}
@@ -132,7 +134,7 @@ function analyse(result: CampaignResult, earlier: CampaignData["earlier"]) {
     coverage: coverageGrid(runs),
     events: eventsBySystem(result),
     states: tallyStates(result),
-    tally: claimsInWords(result),
+    tally: claimsInWords(result, nights),
     claims: claimRows(result, nights),
     variants: variantValues(result),
     builds: compareBuilds(result),

@@ -98,7 +98,7 @@ export function SlowSection(props: {
             <th scope="row">
               <CellLink cell={cell} onChoose={props.onChoose} />
             </th>
-            <td class="number">{cell.runs.length}</td>
+            <td class="number">{cell.ran}</td>
             <td class="number">{formatDuration(cell.medianMs ?? 0)}</td>
             <td class="number">{formatDuration(cell.maxMs ?? 0)}</td>
           </tr>

@@ -7,7 +7,6 @@ import { type VariantValue, variantsOfFinding } from "../../../campaign/variants
 import { type AnomalyClass, classNamed } from "../../../explanation/anomaly-classes.ts";
 import { fileHref, formatDay } from "../../../wording/campaign-format.ts";
 import { plural } from "../../../wording/describe.ts";
-import { pageFolder } from "../../shared/page-folder.ts";
 import { prose } from "../../shared/prose.tsx";
 import { Command } from "../runs.tsx";
 
@@ -42,8 +41,7 @@ export function FindingDetails(
   const { finding, place, variants, onChoose } = props;
   const { name, state, nights, first, last } = finding;
   const { shrunk, base = null, runDir = null } = finding.shrink ?? {};
-  const here = place && { ...place, folder: pageFolder() ?? place.folder };
-  const steps = here === undefined || state === "gone" ? [] : findingSteps(finding, here);
+  const steps = place === undefined || state === "gone" ? [] : findingSteps(finding, place);
   const otherNames = otherNamesOf(finding);
   return (
     <details class="fold">
@@ -69,11 +67,8 @@ export function FindingDetails(
           <a href={fileHref(base, `${runDir}/shrunk`, "report.html")}>Report of the shrunk run</a>
         </p>
       )}
-      {steps.map(({ label, command }) => (
-        <p key={label}>
-          <small>{label}</small>
-          <Command command={command} title={label} />
-        </p>
+      {steps.map((step) => (
+        <Command key={step.label} {...step} />
       ))}
     </details>
   );

@@ -3,16 +3,20 @@ import { formatShareOf } from "../../../campaign/builds/comparison-in-words.ts";
 import type { Share } from "../../../campaign/builds/significance.ts";
 import type { Notes } from "../../../campaign/campaign.ts";
 import type { CampaignSummary } from "../../../campaign/campaign-summary.ts";
-import { addCounts, cellKey } from "../../../campaign/cells.ts";
 import type { CampaignFinding } from "../../../campaign/findings/campaign-findings.ts";
-import { type Finding, isSeen, rateOf } from "../../../campaign/findings/findings-over.ts";
-import { type FindingLists, listTitles } from "../../../campaign/findings/list-findings.ts";
+import { reproduceCommand } from "../../../campaign/findings/finding-steps.ts";
+import { conclusiveRuns, type Finding, isSeen } from "../../../campaign/findings/findings-over.ts";
+import {
+  type FindingLists,
+  listTitles,
+  stateName,
+} from "../../../campaign/findings/list-findings.ts";
 import { isKnown } from "../../../campaign/findings/notes.ts";
 import { fileHref, formatShare } from "../../../wording/campaign-format.ts";
-import { formatCount, plural, splitClause } from "../../../wording/describe.ts";
+import { capitalized, formatCount, plural, splitClause } from "../../../wording/describe.ts";
 import { prose } from "../../shared/prose.tsx";
 import { Section } from "../../shared/table.tsx";
-import { StateTag, titleOfFinding } from "../marks.tsx";
+import { Command } from "../runs.tsx";
 import { Cause, type DetailsProps, FindingDetails } from "./finding-diagnosis.tsx";
 
 type ListProps = DetailsProps & {
@@ -46,13 +50,20 @@ export function FindingsSection(props: ListProps & { readonly lists: FindingList
 }
 
 function FindingRow(props: ListProps & { readonly finding: CampaignFinding }): VNode {
-  const { finding, list } = props;
-  const { name, note, state, last } = finding;
+  const { finding, list, place, history, nights } = props;
+  const { name, note, now, last } = finding;
   const { base, run } = last;
-  const rates = ratesByCampaign(finding, props);
-  const now = rates.at(-1);
+  const rates = nights.map(
+    (night, at) =>
+      history[at]?.find((one) => one.name === name)?.now ?? {
+        seen: 0,
+        runs: conclusiveRuns(night, finding.cells),
+      },
+  );
+  const state = stateName(finding);
+  const command = isSeen(finding) && reproduceCommand(place, base, run.runDir, run.access);
   const cells = plural(Object.keys(finding.cells).length, "cell");
-  const title = prose(titleOfFinding(finding));
+  const title = prose(capitalized(name.slice(name.indexOf(", ") + 2)));
   return (
     <li class={`finding ${list}`}>
       <div>
@@ -63,7 +74,7 @@ function FindingRow(props: ListProps & { readonly finding: CampaignFinding }): V
             <a href={fileHref(base, run.runDir, "report.html")}>{title}</a>
           )}{" "}
           <small>in {name.split(", ", 1)[0]}</small>{" "}
-          {state !== "new" && <StateTag finding={finding} />}
+          {state && <span class={isSeen(finding) ? "tag" : "tag quiet"}>{state}</span>}
           {list === "known" && !isKnown(name, props.baseline) && (
             <span class="tag">not in the baseline</span>
           )}
@@ -72,42 +83,32 @@ function FindingRow(props: ListProps & { readonly finding: CampaignFinding }): V
         {note && <p class="hint">Your note: {prose(note)}</p>}
       </div>
       <p class="rate">
-        <b>{now?.runs ? formatShare(now.seen / now.runs) : "–"}</b>
-        <small>{now?.runs ? `${formatShareOf(now)} in ${cells}` : "not tested"}</small>
+        <b>{now.runs ? formatShare(now.seen / now.runs) : "–"}</b>
+        <small>{now.runs ? `${formatShareOf(now)} in ${cells}` : "not tested"}</small>
       </p>
       <Trend finding={finding} rates={rates.slice(-barsMax)} />
+      {command && <Command label="Reproduce" command={command} />}
       {list === "new" && <Cause finding={finding} />}
       <FindingDetails {...props}>{list !== "new" && <Cause finding={finding} />}</FindingDetails>
     </li>
   );
 }
 
-/** A finding has only running totals, so a campaign's share is what it added to them. */
-function ratesByCampaign({ name, cells }: Finding, { history, nights }: ListProps): Share[] {
-  const totals = history.map((all) =>
-    rateOf(all.find((one) => one.name === name) ?? { cells: {} }),
-  );
-  return totals.map((total, at) => {
-    const before = totals[at - 1] ?? { seen: 0, runs: 0 };
-    const seen = total.seen - before.seen;
-    if (seen === 0) return { seen, runs: total.runs - before.runs };
-    // The totals omit runs with other findings, which would give two findings of one cell 100% each.
-    const own = nights[at]?.cells.filter((cell) => cellKey(cell.name) in cells) ?? [];
-    const { valid = 0, invalid = 0 } = own.map(({ counts }) => counts).reduce(addCounts, {});
-    return { seen, runs: valid + invalid };
-  });
-}
-
 function Trend({ finding, rates }: { finding: Finding; rates: readonly Share[] }): VNode {
   const shares = rates.map(({ seen, runs }) => seen / Math.max(1, runs));
   const most = Math.max(...shares) || 1;
-  const label = `Rate in each campaign, oldest first: ${shares.map(formatShare).join(", ")}`;
+  const words = rates.map(({ seen, runs }) => (runs ? formatShare(seen / runs) : "not tested"));
+  const label = `Rate in each campaign, oldest first: ${words.join(", ")}`;
   const end = isSeen(finding) ? "first" : "last";
   return (
     <p class="rate">
       <span class="spark" role="img" aria-label={label} title={label}>
         {shares.map((share, at) => (
-          <span key={at} style={{ height: `${(100 * share) / most}%` }} />
+          <span
+            key={at}
+            class={rates[at]?.runs ? "" : "untested"}
+            style={{ height: `${(100 * share) / most}%` }}
+          />
         ))}
       </span>
       <small>

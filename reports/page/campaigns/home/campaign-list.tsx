@@ -1,221 +1,173 @@
 import type { VNode } from "preact";
-import type { Finding } from "../../../campaign/findings/findings-over.ts";
+import { missingInWords } from "../../../campaign/alerts.ts";
+import { type Headline, headlineMarks, headlineTones } from "../../../campaign/headline.ts";
+import { campaignsOverdue } from "../../../campaign/missed-campaigns.ts";
 import type { ListedCampaign } from "../../../campaign/page-data.ts";
-import type { Trend, TrendCampaign } from "../../../campaign/trend.ts";
+import { recentMax, type Trend } from "../../../campaign/trend.ts";
 import { formatDay, formatDuration } from "../../../wording/campaign-format.ts";
-import { formatCount, plural } from "../../../wording/describe.ts";
-import { numeric, Section, Table } from "../../shared/table.tsx";
-import {
-  CampaignBar,
-  Counts,
-  countsInWords,
-  ShareBar,
-  StateTag,
-  titleOfFinding,
-  total,
-} from "../marks.tsx";
+import { formatCount } from "../../../wording/describe.ts";
+import { prose } from "../../shared/prose.tsx";
+import { Section } from "../../shared/table.tsx";
+import { CampaignBar, Counts, countsInWords, ShareBar, total } from "../marks.tsx";
 import { type Column, SortedTable, sortRows } from "../sorted-table.tsx";
 
-const barsMax = 20;
-
-type Row = { readonly campaign: ListedCampaign; readonly night: TrendCampaign | undefined };
-
-/** Every campaign of a store, each with what changed since the earlier campaigns. */
+/** Every campaign of a store. */
 export function CampaignList(props: {
   readonly campaigns: readonly ListedCampaign[];
-  readonly nights: ReadonlyMap<string, TrendCampaign>;
   readonly count: string;
   readonly order: string;
   readonly onOrder: (order: string) => void;
 }): VNode {
-  const rows = props.campaigns.map((campaign) => ({
-    campaign,
-    night: props.nights.get(campaign.path),
-  }));
   return (
-    <Section id="campaigns" title="Campaigns" note={props.count}>
+    <Section id="campaigns" title="All campaigns" note={props.count}>
       <SortedTable
-        rows={sortRows(rows, columns, props.order)}
+        rows={sortRows(props.campaigns, columns, props.order)}
         columns={columns}
         order={props.order}
         onOrder={props.onOrder}
-        keyOf={({ campaign }) => campaign.path}
+        keyOf={({ path }) => path}
       />
     </Section>
   );
 }
 
-const columns: readonly Column<Row>[] = [
+const columns: readonly Column<ListedCampaign>[] = [
   {
     id: "name",
     title: "Campaign",
     isHead: true,
-    by: ({ campaign }) => campaign.name,
-    show: ({ campaign }) => <a href={campaign.href}>{campaign.name}</a>,
+    by: ({ name }) => name,
+    show: ({ name, href }) => <a href={href}>{name}</a>,
   },
   {
     id: "folder",
     title: "Folder",
-    by: ({ campaign }) => campaign.path,
-    show: ({ campaign }) => <code>{campaign.path || "."}</code>,
+    by: ({ path }) => path,
+    show: ({ path }) => <code>{path || "."}</code>,
   },
   {
     id: "began",
     title: "Started",
-    by: ({ campaign }) => campaign.startedAt,
-    show: ({ campaign }) => formatDay(campaign.startedAt),
+    by: ({ startedAt }) => startedAt,
+    show: ({ startedAt }) => formatDay(startedAt),
+  },
+  {
+    id: "sentence",
+    title: "Headline",
+    by: urgencyOf,
+    show: (campaign) =>
+      campaign.brief ? (
+        <>
+          <HeadlineText {...campaign.brief.headline} />
+          <NewFindings {...campaign} />
+        </>
+      ) : (
+        <a href={campaign.href}>See its report</a>
+      ),
   },
   {
     id: "runs",
     title: "Runs",
     isNumber: true,
-    by: ({ campaign }) => campaign.runs,
-    show: ({ campaign }) => formatCount(campaign.runs),
+    by: ({ runs }) => runs,
+    show: ({ runs }) => formatCount(runs),
   },
   {
     id: "outcomes",
     title: "Outcomes",
-    by: ({ campaign }) => -(campaign.counts.invalid ?? 0) / Math.max(1, campaign.runs),
-    show: ({ campaign }) => (
+    by: ({ counts, runs }) => -(counts.invalid ?? 0) / Math.max(1, runs),
+    show: ({ counts, isBlind }) => (
       <>
-        <Counts counts={campaign.counts} />
-        {campaign.isBlind && <MissedCanary />}
-        <ShareBar counts={campaign.counts} />
+        <Counts counts={counts} />
+        {isBlind && <span class="tag">missed a canary</span>}
+        <ShareBar counts={counts} />
       </>
     ),
-  },
-  {
-    id: "findings",
-    title: "Findings",
-    by: ({ night }) => -1000 * freshOf(night).length - (night?.findings.length ?? 0),
-    show: (row) => <Findings {...row} />,
   },
   {
     id: "took",
     title: "Duration",
     isNumber: true,
-    by: ({ campaign }) => campaign.durationMs,
-    show: ({ campaign, night }) => (
-      <>
-        {formatDuration(campaign.durationMs)}
-        <DurationChange night={night} />
-      </>
-    ),
+    by: ({ durationMs }) => durationMs,
+    show: ({ durationMs }) => formatDuration(durationMs),
   },
 ];
 
-/** Lists findings by name. New findings and regressions come first, and gone findings are listed separately. */
-function Findings({ campaign, night }: Row): VNode {
-  const fresh = freshOf(night);
-  const others = (night?.findings ?? []).filter((finding) => !fresh.includes(finding));
-  const gone = night?.gone ?? [];
+/** Lower is more urgent. */
+function urgencyOf({ brief }: ListedCampaign): number {
+  return ["act", "look", "fine", undefined].indexOf(brief?.headline.level);
+}
+
+function HeadlineText({ level, text }: Headline): VNode {
   return (
-    <span class="finding-list">
-      {[...fresh, ...others].map((finding) => (
-        <a
-          key={finding.name}
-          href={`${campaign.href}#${new URLSearchParams({ finding: finding.name })}`}
-          title={`${finding.name}: show its runs`}
-        >
-          {titleOfFinding(finding)}
-          <StateTag finding={finding} />
-        </a>
-      ))}
-      {gone.length > 0 && (
-        <span class="hint" title={gone.map(({ name }) => name).join("\n")}>
-          {formatCount(gone.length)} gone
-        </span>
-      )}
+    <span class={`tone ${headlineTones[level]}`}>
+      <span aria-hidden="true">{headlineMarks[level]}</span> {prose(text)}
     </span>
   );
 }
 
-/** New findings and regressions. */
-function freshOf(night: TrendCampaign | undefined): Finding[] {
-  return (night?.findings ?? []).filter(({ state }) => state === "new" || state === "back");
-}
-
-/** Without this marker, a campaign that could not detect anything would look green. */
-function MissedCanary(): VNode {
-  return <span class="tag">missed a canary</span>;
-}
-
-/** Shown only if the change is notable. */
-function DurationChange({ night }: { night: TrendCampaign | undefined }): VNode | null {
-  const ratio = night?.durationRatio ?? 1;
-  if (ratio > 0.8 && ratio < 1.25) return null;
-  const percent = Math.round((ratio - 1) * 100);
+function NewFindings({ brief, href }: ListedCampaign): VNode {
   return (
-    <small title="compared with the previous campaign">
-      {" "}
-      {percent > 0 ? "+" : "−"}
-      {formatCount(Math.abs(percent))}%
-    </small>
+    <span class="finding-list">
+      {brief?.findings.map(({ name, title }) => (
+        <a key={name} href={`${href}#${new URLSearchParams({ finding: name })}`}>
+          {prose(title)}
+        </a>
+      ))}
+    </span>
   );
 }
 
-/** Recurring campaigns, with one bar per campaign that links to its page. */
-export function TrendList(props: {
-  readonly trends: readonly Trend[];
-  readonly chosen: string | undefined;
-  readonly onChoose: (name: string) => void;
-}): VNode | null {
-  const repeated = props.trends.filter(({ nights }) => nights.length > 1);
-  if (repeated.length === 0) return null;
+/** Answers whether the reader must act, so no filter hides a campaign here. */
+export function LatestCampaigns({ trends }: { readonly trends: readonly Trend[] }): VNode | null {
+  if (trends.length === 0) return null;
   return (
-    <Section id="trends" title="Trends" note={plural(repeated.length, "recurring campaign")}>
-      <Table
-        head={["Name", numeric("Campaigns"), "Runs by outcome (oldest first)", "Latest", "Changes"]}
-      >
-        {repeated.map((trend) => (
-          <TrendRow key={`${trend.folder}/${trend.name}`} {...props} trend={trend} />
-        ))}
-      </Table>
+    <Section id="latest" title="Latest campaigns">
+      <ul class="rows">
+        {trends
+          .toSorted((a, b) => urgencyOf(a[0]) - urgencyOf(b[0]))
+          .map((trend) => (
+            <Latest key={trend[0].path} trend={trend} />
+          ))}
+      </ul>
     </Section>
   );
 }
 
-function TrendRow(props: {
-  readonly trend: Trend;
-  readonly chosen: string | undefined;
-  readonly onChoose: (name: string) => void;
-}): VNode {
-  const { name, folder, nights } = props.trend;
-  const shown = nights.slice(-barsMax);
-  const most = Math.max(1, ...shown.map(({ campaign }) => total(campaign.counts)));
-  const last = nights.at(-1) as TrendCampaign;
-  const isChosen = props.chosen === name;
+function Latest({ trend }: { readonly trend: Trend }): VNode {
+  const [last] = trend;
+  const { name, href, path, startedAt, brief } = last;
+  const shown = trend.slice(0, recentMax).reverse();
+  const most = Math.max(1, ...shown.map(({ counts }) => total(counts)));
+  // An overdue campaign has no page that could report this.
+  const starts = trend.map((one) => one.startedAt).reverse();
+  const missing = campaignsOverdue(starts, Date.now());
   return (
-    <tr>
-      <th scope="row">
-        <button
-          type="button"
-          class="link"
-          aria-pressed={isChosen}
-          title="show this campaign only"
-          onClick={() => props.onChoose(isChosen ? "" : name)}
-        >
-          {name} {folder !== "" && <small>{folder}</small>}
-        </button>
-      </th>
-      <td class="number">{formatCount(nights.length)}</td>
-      <td>
+    <li class="latest">
+      <div>
+        <h3>{brief && <HeadlineText {...brief.headline} />}</h3>
+        {missing[0] && <p class="alarm">{missingInWords(missing)}</p>}
+        <p>
+          <a href={href} title={path}>
+            {name}, {formatDay(startedAt)} UTC
+          </a>
+          : {brief?.counts}.
+        </p>
+        <NewFindings {...last} />
+        {brief?.gaps.map((text) => (
+          <p key={text} class="hint">
+            {prose(text)}
+          </p>
+        ))}
+      </div>
+      {shown[1] && (
         <ol class="night-strip" aria-label={`history of ${name}`}>
-          {shown.map(({ campaign }) => (
+          {shown.map((campaign) => (
             <CampaignTick key={campaign.path} campaign={campaign} most={most} />
           ))}
         </ol>
-      </td>
-      <td>
-        <a href={last.campaign.href}>{formatDay(last.campaign.startedAt)}</a>{" "}
-        <Counts counts={last.campaign.counts} />
-        {last.campaign.isBlind && <MissedCanary />}
-      </td>
-      <td>
-        {changeInWords(last)}
-        <DurationChange night={last} />
-      </td>
-    </tr>
+      )}
+    </li>
   );
 }
 
@@ -229,23 +181,5 @@ function CampaignTick(props: { readonly campaign: ListedCampaign; readonly most:
         <CampaignBar counts={campaign.counts} most={most} />
       </a>
     </li>
-  );
-}
-
-function changeInWords(night: TrendCampaign): VNode {
-  const count = (state: Finding["state"]) =>
-    night.findings.filter((finding) => finding.state === state).length;
-  const [fresh, back, gone] = [count("new"), count("back"), night.gone.length];
-  const news = [
-    ...(fresh > 0 ? [plural(fresh, "new finding")] : []),
-    ...(back > 0 ? [plural(back, "regression")] : []),
-  ];
-  if (news.length + gone === 0) return <span class="hint">no changes</span>;
-  return (
-    <>
-      {news.length > 0 && <b class="tone invalid">{news.join(", ")}</b>}
-      {news.length > 0 && gone > 0 && ", "}
-      {gone > 0 && `${formatCount(gone)} gone`}
-    </>
   );
 }

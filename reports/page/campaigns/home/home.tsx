@@ -1,21 +1,20 @@
 import type { VNode } from "preact";
-import { useMemo, useState } from "preact/hooks";
-import { missingInWords } from "../../../campaign/alerts.ts";
+import { useState } from "preact/hooks";
 import { outcomes } from "../../../campaign/campaign.ts";
 import { namesIn, subjectName } from "../../../campaign/cells.ts";
-import { campaignsOverdue } from "../../../campaign/missed-campaigns.ts";
-import type { HomeData, ListedCampaign, ListedRun, Listing } from "../../../campaign/page-data.ts";
-import { campaignsByPath, type Trend, trendsOf } from "../../../campaign/trend.ts";
+import type { HomeData, ListedCampaign, ListedRun } from "../../../campaign/page-data.ts";
+import { trendsOf } from "../../../campaign/trend.ts";
 import { classNamed } from "../../../explanation/anomaly-classes.ts";
 import { formatDay, formatRunDuration } from "../../../wording/campaign-format.ts";
 import { plural } from "../../../wording/describe.ts";
-import { type HashProps, type HashState, useHashState } from "../hash-state.ts";
+import { matches, NameFilters, OutcomeFilter, SearchBox } from "../filters.tsx";
+import { type HashProps, useHashState } from "../hash-state.ts";
 import { ConnectionMark, StatusPanel } from "../live.tsx";
 import { OutcomeChip } from "../marks.tsx";
 import { useNews } from "../news.ts";
-import { countOf, hasWords, OutcomeFilter, Summary, toggled } from "../runs.tsx";
+import { countOf, Summary, toggled } from "../runs.tsx";
 import { type Column, SortedTable, sortRows } from "../sorted-table.tsx";
-import { CampaignList, TrendList } from "./campaign-list.tsx";
+import { CampaignList, LatestCampaigns } from "./campaign-list.tsx";
 
 const unreadableMax = 5;
 
@@ -24,19 +23,19 @@ export function HomeApp({ data }: { data: HomeData }): VNode {
   const [listing, setListing] = useState(data.listing);
   const connection = useNews("/listing.json", setListing);
   const [state, change] = useHashState();
-  // Ignore the filter, because what is new in a campaign depends on the earlier campaigns.
-  const trends = useMemo(() => trendsOf(listing.campaigns), [listing]);
-  const isFound = (campaign: ListedCampaign) => matchesCampaign(campaign, state);
+  const isFound = (row: ListedCampaign | ListedRun) => matches(state, ...factsOf(row));
   const campaigns = listing.campaigns.filter(isFound);
-  const runs = listing.runs.filter((run) => matchesRun(run, state));
+  const runs = listing.runs.filter(isFound);
+  const facts = [...listing.campaigns, ...listing.runs].map(factsOf);
+  const hash = { state, onChange: change };
   const isEmpty = Object.values(listing).every(({ length }) => length === 0);
   return (
     <main>
-      {trends.map((trend) => (
-        <Overdue key={`${trend.folder}/${trend.name}`} {...trend} />
-      ))}
+      <LatestCampaigns trends={trendsOf(listing.campaigns)} />
       <div class="bar home-bar">
-        <HomeFilters listing={listing} state={state} onChange={change} />
+        <OutcomeFilter {...hash} occurring={facts.flatMap(([own]) => own)} />
+        <NameFilters {...hash} names={facts.map(([, names]) => names)} />
+        <SearchBox {...hash} label="Search campaigns and runs" />
         <ConnectionMark connection={connection} />
       </div>
       {listing.now.map(({ path, href, now }) => (
@@ -56,72 +55,16 @@ export function HomeApp({ data }: { data: HomeData }): VNode {
           {listing.unreadable.length > unreadableMax && ", ..."}
         </p>
       )}
-      <TrendList
-        trends={trends.filter(({ nights }) => nights.some(({ campaign }) => isFound(campaign)))}
-        chosen={state["campaign"]}
-        onChoose={(campaign) => change({ campaign })}
-      />
       {listing.campaigns.length > 0 && (
         <CampaignList
           campaigns={campaigns}
-          nights={campaignsByPath(trends)}
           count={countOf(campaigns.length, listing.campaigns.length)}
           order={state["order"] ?? "-began"}
           onOrder={(order) => change({ order })}
         />
       )}
-      <RunList runs={runs} all={listing.runs.length} state={state} onChange={change} />
+      <RunList runs={runs} all={listing.runs.length} {...hash} />
     </main>
-  );
-}
-
-/** An overdue campaign has no page that could report this. */
-function Overdue({ name, nights }: Trend): VNode | null {
-  const starts = nights.map(({ campaign }) => campaign.startedAt);
-  const missing = campaignsOverdue(starts, Date.now());
-  return missing.length === 0 ? null : <p class="alarm">{`${name}: ${missingInWords(missing)}`}</p>;
-}
-
-function HomeFilters(props: HashProps & { readonly listing: Listing }): VNode {
-  const { listing, state, onChange } = props;
-  const { campaigns, runs } = listing;
-  const occurring = outcomes.filter(
-    (outcome) =>
-      runs.some((run) => run.outcome === outcome) ||
-      campaigns.some(({ counts }) => counts[outcome] !== undefined),
-  );
-  const names = {
-    campaign: campaigns.map(({ name }) => name),
-    workload: [...campaigns.flatMap(({ workloads }) => workloads), ...runs.map((r) => r.workload)],
-    subject: [...campaigns.flatMap(({ subjects }) => subjects), ...runs.map((r) => r.subject)],
-    bug: [...campaigns.flatMap(({ bugs }) => bugs), ...runs.flatMap((r) => r.bug ?? [])],
-  };
-  return (
-    <>
-      <OutcomeFilter outcomes={occurring} state={state} onChange={onChange} />
-      {Object.entries(names).map(([name, values]) => (
-        <select
-          key={name}
-          aria-label={name}
-          value={state[name] ?? ""}
-          onChange={(event) => onChange({ [name]: event.currentTarget.value })}
-        >
-          <option value="">any {name}</option>
-          {[...new Set(values)].sort().map((value) => (
-            <option key={value} value={value}>
-              {value}
-            </option>
-          ))}
-        </select>
-      ))}
-      <input
-        type="search"
-        placeholder="Search"
-        aria-label="Search campaigns and runs"
-        value={state["q"] ?? ""}
-        onInput={(event) => onChange({ q: event.currentTarget.value })}
-      />
-    </>
   );
 }
 
@@ -213,31 +156,20 @@ function runColumns(
   ];
 }
 
-function matchesCampaign(campaign: ListedCampaign, state: HashState): boolean {
-  const { outcome, workload, subject, bug } = state as Partial<Record<string, string>>;
-  const { name, path, counts, workloads, subjects, bugs, sightings } = campaign;
+/** What the filters and the search look at. */
+function factsOf(
+  row: ListedCampaign | ListedRun,
+): [outcomes: string[], names: Record<string, readonly string[]>, text: string] {
+  if ("outcome" in row) {
+    const { outcome, workload, subject, bug, path, sentence, seed } = row;
+    const names = { campaign: [], workload: [workload], subject: [subject], bug: bug ? [bug] : [] };
+    return [[outcome], names, [path, sentence, workload, subjectName(row), seed].join(" ")];
+  }
+  const { name, path, counts, workloads, subjects, bugs, sightings } = row;
   const found = sightings.flatMap(({ cell, symptoms }) => [
     ...namesIn(cell, symptoms),
     ...symptoms.map((symptom) => classNamed(symptom.class).title),
   ]);
-  return (
-    (state["campaign"] ?? name) === name &&
-    (outcome === undefined || Object.keys(counts).includes(outcome)) &&
-    (workload === undefined || workloads.includes(workload)) &&
-    (subject === undefined || subjects.includes(subject)) &&
-    (bug === undefined || bugs.includes(bug)) &&
-    hasWords([name, path, ...workloads, ...subjects, ...bugs, ...found].join(" "), state)
-  );
-}
-
-function matchesRun(run: ListedRun, state: HashState): boolean {
-  const { outcome, workload, subject, bug } = state as Partial<Record<string, string>>;
-  return (
-    state["campaign"] === undefined &&
-    (outcome === undefined || run.outcome === outcome) &&
-    (workload === undefined || run.workload === workload) &&
-    (subject === undefined || run.subject === subject) &&
-    (bug === undefined || run.bug === bug) &&
-    hasWords([run.path, run.sentence, run.workload, subjectName(run), run.seed].join(" "), state)
-  );
+  const names = { campaign: [name], workload: workloads, subject: subjects, bug: bugs };
+  return [Object.keys(counts), names, [path, ...Object.values(names).flat(), ...found].join(" ")];
 }
