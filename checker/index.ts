@@ -28,6 +28,7 @@ export type { ModelSpec } from "./contracts/define-model.ts";
 export { defineModel } from "./contracts/define-model.ts";
 export type { NondeterministicSpec } from "./contracts/define-nondeterministic.ts";
 export { defineNondeterministic } from "./contracts/define-nondeterministic.ts";
+export type { Diagnosis } from "./contracts/diagnosis.ts";
 export type { Explanation, LookAhead, Model } from "./contracts/model.ts";
 export { worstFirst } from "./contracts/ranking.ts";
 export type { Total, Totals } from "./contracts/totals.ts";

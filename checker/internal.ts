@@ -1,4 +1,7 @@
 // `porcupine-ts/internal`: what only Whitewater needs. Any release may change or remove these exports.
+export { isSameJson } from "./base/json.ts";
+export { diagnose } from "./reasons/diagnose.ts";
+export { countsOf } from "./reasons/elements.ts";
 export { suspectsIn } from "./trials/conclude/findings.ts";
 export { otherRows } from "./trials/conclude/other-rows.ts";
 export type { Suspect } from "./trials/conclude/shown-calls.ts";

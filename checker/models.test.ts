@@ -79,10 +79,10 @@ for (const [name, add, flaw] of [
     operations.push(read);
     const start = process.cpuUsage();
     const explanation = model.explain?.(operations, read);
-    const reason = model.reason?.([read], operations);
+    const reason = explanation?.reason ?? model.reason?.([read], operations);
     // A pairwise comparison would take more than 10 s. CPU time does not depend on other processes.
     t.ok(process.cpuUsage(start).user < 4e6);
-    t.equal(explanation?.kind, flaw === "fork" ? "unordered" : "phantom");
+    t.equal(explanation?.kind, flaw === "fork" ? undefined : "phantom");
     t.equal(reason?.includes(`saw ${count}`) ?? false, flaw !== "fork");
   });
 }

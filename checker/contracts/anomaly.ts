@@ -1,5 +1,6 @@
 import type { Operation } from "../history/operation.ts";
 import type { IsolationAnomaly } from "../transactions/explanation/isolation-anomaly.ts";
+import type { Diagnosis } from "./diagnosis.ts";
 import type { Story } from "./story.ts";
 
 /** A violation that a checker found, such as an operation that cannot be ordered, with the evidence for reports. */
@@ -63,6 +64,8 @@ export type Anomaly = {
   readonly observed?: string;
   /** One sentence: why no order of the core works. */
   readonly reason?: string;
+  /** For a known pattern of a built-in model: the class, and the role of each operation. */
+  readonly diagnosis?: Diagnosis;
   /** A machine-readable form of `expected` and `observed`. */
   readonly detail?: AnomalyDetail;
   /**

@@ -1,6 +1,7 @@
 import type { Operation } from "../history/operation.ts";
 import type { Operations } from "../history/operations.ts";
 import type { Anomaly } from "./anomaly.ts";
+import type { Diagnosis } from "./diagnosis.ts";
 import type { FastPath } from "./fast-path.ts";
 import type { RuleForm } from "./rule-form.ts";
 import type { SumForm } from "./sum-form.ts";
@@ -70,10 +71,11 @@ export type Model<State = unknown> = {
    * Explains in the model's terms why a core has no order. `operations` is a relaxed history, so every operation whose outcome
    * is not `open` belongs to the core. `culprit` is the core operation that returned last.
    */
-  explain?(operations: readonly Operation[], culprit: Operation): Explanation;
+  explain?(operations: readonly Operation[], culprit: Operation): Explanation | undefined;
   /**
    * Returns one sentence, without a period, on why `core` (sorted by return) has no order, or `undefined` if the model has no
-   * reason. The core is minimal unless the budget ran out. `relaxed` is the whole relaxed history, core included.
+   * reason. It is called only if `explain` gave none. The core is minimal unless the budget ran out. `relaxed` is the whole
+   * relaxed history, core included.
    */
   reason?(core: readonly Operation[], relaxed: readonly Operation[]): string | undefined;
 };
@@ -108,4 +110,6 @@ export type Explanation = {
   readonly expected: string;
   readonly observed: string;
   readonly related: readonly Operation[];
+  readonly reason?: string | undefined;
+  readonly diagnosis?: Diagnosis | undefined;
 };

@@ -57,7 +57,7 @@ export function explainInvalid(
     expected: anyAllowed,
     observed: model.describeOperation(culprit),
   };
-  const { kind, observed } = explanation;
+  const { kind, observed, diagnosis } = explanation;
   const [last = -1] = core.rows.filter((row) => operations.index[row] === culprit.index);
   const states = kind === "unordered" ? statesAt(model, core, last) : null;
   const expected = states ?? explanation.expected;
@@ -65,7 +65,7 @@ export function explainInvalid(
   const isStopped = budget.shouldStop();
   const isShown = kept.length <= shownMax;
   const isAsked = !isStopped && (isShown || core.isMinimal);
-  const words = isAsked ? model.reason?.(kept, all) : undefined;
+  const words = explanation.reason ?? (isAsked ? model.reason?.(kept, all) : undefined);
   const reason = words ?? reasonByOrders(model, kept, orders, core);
   const limit = isStopped ? stopped : core.isMinimal ? null : notSmaller;
   const named = [...explanation.related, ...(isShown ? kept : [])];
@@ -78,6 +78,7 @@ export function explainInvalid(
     expected,
     observed,
     reason: limit === null ? reason : cutShortText(reason, limit),
+    ...(diagnosis && { diagnosis }),
     ...(isShown ? describeCore(model, operations, core, culprit, expected) : {}),
     ...(orders === null ? {} : { orders }),
   };

@@ -1,13 +1,12 @@
-import { groupBy } from "../base/group-by.ts";
 import { canonicalJson, isSameJson } from "../base/json.ts";
-import { times } from "../base/plural.ts";
 import { initialElements } from "../contracts/begin-with.ts";
-import type { Explanation, LookAhead, Model } from "../contracts/model.ts";
+import type { LookAhead, Model } from "../contracts/model.ts";
 import type { Operation } from "../history/operation.ts";
 import { forms, outcomes } from "../history/operations.ts";
 import { fastPath } from "../linearizability/fast-paths/append-list.ts";
-import { reasonOfList } from "../reasons/append-list.ts";
-import { countsOf } from "../reasons/lists.ts";
+import { diagnoseList } from "../reasons/elements.ts";
+import { explainWith } from "../reasons/finding.ts";
+import { reasonOfPlaces } from "../reasons/list-places.ts";
 
 /**
  * A list as a path from the root of a tree, so that appending costs O(1) and equal lists are the same node. `children` caches
@@ -64,8 +63,8 @@ export const model: Model<List> = {
   describeOperation,
   fastPath,
   lookAhead,
-  explain,
-  reason: reasonOfList,
+  explain: explainWith(diagnoseList, describeOperation),
+  reason: reasonOfPlaces,
 };
 
 function append(list: List, element: unknown): List {
@@ -137,71 +136,6 @@ function longestRead(operations: readonly Operation[]): readonly unknown[] {
     if (elements.length > longest.length) longest = elements;
   }
   return longest;
-}
-
-function explain(operations: readonly Operation[], culprit: Operation): Explanation {
-  const observed = describeOperation(culprit);
-  const appends = operations.filter(({ f, outcome }) => f === "append" && outcome !== "refused");
-  const reads = operations.filter((other) => other.f === "read" && other !== culprit);
-  if (culprit.f !== "read") {
-    const expected = "a list with a valid position for this element";
-    return { kind: "unordered", related: reads.slice(-1), expected, observed };
-  }
-  const seen = elementsOf(culprit.output).map(canonicalJson);
-  const counts = countsOf(seen);
-  const count = (element: string): number => counts.get(element) ?? 0;
-  const appended = byElement(appends.filter(({ call }) => call < culprit.return));
-  const written = (element: string): readonly Operation[] => appended.get(element) ?? [];
-
-  const phantom = seen.find((element) => written(element).length === 0);
-  if (phantom !== undefined) {
-    return {
-      kind: "phantom",
-      related: [],
-      expected: `no client had appended ${phantom}`,
-      observed,
-    };
-  }
-  const twice = seen.find((element) => count(element) > written(element).length);
-  if (twice !== undefined) {
-    const appended = written(twice).length;
-    const expected = `${twice} ${times(appended)}, as often as it was appended`;
-    return { kind: "duplicate", related: written(twice), expected, observed };
-  }
-  const missing = appends.find(
-    ({ input, outcome, return: end }) =>
-      outcome === "ok" && end < culprit.call && count(canonicalJson(input)) === 0,
-  );
-  if (missing !== undefined) return explainMissing(reads, culprit, missing);
-  const other = reads.filter(({ outcome }) => outcome === "ok").at(-1);
-  return {
-    kind: "unordered",
-    related: other === undefined ? [] : [other],
-    expected: "a list that extends every other read or is a prefix of it",
-    observed,
-  };
-}
-
-function byElement(appends: readonly Operation[]): Map<string, Operation[]> {
-  return groupBy(appends, ({ input }) => canonicalJson(input));
-}
-
-/** An acknowledged append that was read before is not lost; the culprit saw a stale state. */
-function explainMissing(
-  reads: readonly Operation[],
-  culprit: Operation,
-  missing: Operation,
-): Explanation {
-  const element = canonicalJson(missing.input);
-  const reader = reads.find(({ output }) =>
-    elementsOf(output).some((other) => isSameJson(other, missing.input)),
-  );
-  return {
-    kind: reader === undefined ? "lost-write" : "stale-read",
-    related: reader === undefined ? [missing] : [missing, reader],
-    expected: `a list with ${element}, which was acknowledged earlier`,
-    observed: describeOperation(culprit),
-  };
 }
 
 function describeOperation({ process, f, outcome, input, output, error }: Operation): string {

@@ -1,8 +1,9 @@
 import { canonicalJson, fieldsOf, isSameJson } from "../base/json.ts";
-import type { Explanation, Model } from "../contracts/model.ts";
+import type { Model } from "../contracts/model.ts";
 import type { Operation } from "../history/operation.ts";
 import { fastPath } from "../linearizability/fast-paths/locks/fenced-lock.ts";
-import { reasonOfTokens } from "../reasons/fenced-lock.ts";
+import { diagnoseTokens, reasonOfTokens } from "../reasons/fenced-lock.ts";
+import { explainWith } from "../reasons/finding.ts";
 
 /** What the lock has granted and what the guarded resource has accepted. */
 type State = {
@@ -45,7 +46,7 @@ export const model: Model<State> = {
     `token ${granted} granted, ${JSON.stringify(value)} written with token ${written}`,
   describeOperation,
   fastPath,
-  explain,
+  explain: explainWith(diagnoseTokens, describeOperation),
   reason: reasonOfTokens,
 };
 
@@ -89,32 +90,4 @@ function describeOperation({ process, f, outcome, input, output, error }: Operat
   const what = `${JSON.stringify(value)} with token ${token}`;
   if (f === "write") return `${who} ${what} -> ${end}`;
   return `${who} -> ${outcome === "ok" ? what : end}`;
-}
-
-function explain(operations: readonly Operation[], culprit: Operation): Explanation {
-  const observed = describeOperation(culprit);
-  const token = tokenOf(culprit.f === "acquire" ? culprit.output : culprit.input);
-  const earlier = operations.filter(
-    (other) => other.return < culprit.call && other.outcome === "ok" && other !== culprit,
-  );
-  const lastOf = (f: string): Operation | undefined =>
-    earlier
-      .filter((other) => other.f === f)
-      .sort((a, b) => a.return - b.return)
-      .at(-1);
-  const newer = earlier
-    .filter((other) => other.f === "write" && tokenOf(other.input) > token)
-    .at(0);
-  if (culprit.f === "write" && newer !== undefined) {
-    const expected = `fenced, because of an earlier write (${describeOperation(newer)})`;
-    return { kind: "broken-lock", related: [newer], expected, observed };
-  }
-  const acquire = lastOf("acquire");
-  if (culprit.f === "acquire" && acquire !== undefined) {
-    const expected = `a token above ${tokenOf(acquire.output)} (${describeOperation(acquire)})`;
-    return { kind: "broken-lock", related: [acquire], expected, observed };
-  }
-  const related = [lastOf("write"), acquire].flatMap((other) => other ?? []);
-  const expected = "an outcome consistent with the surrounding tokens and writes";
-  return { kind: "unordered", related, expected, observed };
 }

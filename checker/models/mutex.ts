@@ -1,9 +1,10 @@
-import type { Explanation, Model } from "../contracts/model.ts";
+import type { Model } from "../contracts/model.ts";
 import { effects, tests } from "../contracts/rule-form.ts";
 import type { Operation } from "../history/operation.ts";
 import { never, outcomes } from "../history/operations.ts";
 import { fastPath } from "../linearizability/fast-paths/locks/mutex.ts";
-import { reasonOfMutex } from "../reasons/mutex.ts";
+import { explainWith } from "../reasons/finding.ts";
+import { diagnoseMutex, reasonOfMutex } from "../reasons/mutex.ts";
 
 /** The process that holds the lock, or null. */
 type State = number | null;
@@ -58,7 +59,7 @@ export const model: Model<State> = {
     },
     describe: (_, a) => describeHolder(a === 0 ? null : a - 1),
   },
-  explain,
+  explain: explainWith(diagnoseMutex, describeOperation),
   reason: reasonOfMutex,
 };
 
@@ -68,37 +69,4 @@ function describeHolder(holder: State): string {
 
 function describeOperation({ f, process, outcome, error }: Operation): string {
   return `client ${process}: ${f} -> ${error ?? outcome}`;
-}
-
-function explain(operations: readonly Operation[], culprit: Operation): Explanation {
-  const observed = describeOperation(culprit);
-  if (culprit.outcome === "refused") {
-    const expected = "the lock to be free: no client can have held it";
-    return { kind: "broken-lock", related: [], expected, observed };
-  }
-  const acquired = operations.filter(({ f, outcome }) => f === "acquire" && outcome === "ok");
-  if (culprit.f === "release") {
-    const own = acquired.filter(({ process }) => process === culprit.process).slice(-1);
-    const expected = "a release by the client that holds the lock";
-    return { kind: "broken-lock", related: own, expected, observed };
-  }
-  const isReleased = (acquire: Operation): boolean =>
-    operations.some(
-      ({ f, process, call, outcome }) =>
-        f === "release" &&
-        process === acquire.process &&
-        call > acquire.call &&
-        outcome !== "refused",
-    );
-  const others = acquired.filter((acquire) => acquire !== culprit);
-  const holder = others.filter((acquire) => !isReleased(acquire)).at(-1) ?? others.at(-1);
-  return {
-    kind: "broken-lock",
-    related: holder === undefined ? [] : [holder],
-    expected:
-      holder === undefined
-        ? "the lock to be free"
-        : `a rejection, because the lock was held (${describeOperation(holder)})`,
-    observed,
-  };
 }

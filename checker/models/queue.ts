@@ -1,9 +1,9 @@
 import { canonicalJson } from "../base/json.ts";
-import { times } from "../base/plural.ts";
 import { initialElements } from "../contracts/begin-with.ts";
-import type { Explanation, LookAhead, Model } from "../contracts/model.ts";
+import type { LookAhead, Model } from "../contracts/model.ts";
 import type { Operation } from "../history/operation.ts";
-import { reasonOfQueue } from "../reasons/queue.ts";
+import { explainWith } from "../reasons/finding.ts";
+import { diagnoseQueue, reasonOfTurn } from "../reasons/queue.ts";
 
 /** The queue's elements as canonical JSON, oldest first. */
 type State = readonly string[];
@@ -38,47 +38,10 @@ export const model: Model<State> = {
   isObserver: ({ outcome }) => outcome === "refused",
   describeState: (elements) => `[${elements.join(", ")}]`,
   describeOperation,
-  explain,
-  reason: reasonOfQueue,
+  explain: explainWith(diagnoseQueue, describeOperation),
+  reason: reasonOfTurn,
   lookAhead,
 };
-
-function explain(operations: readonly Operation[], culprit: Operation): Explanation {
-  const observed = describeOperation(culprit);
-  const before = operations.filter(({ call }) => call < culprit.return);
-  const known = before.filter(({ outcome }) => outcome !== "open");
-  const enqueuesOf = (element: string): readonly Operation[] =>
-    before.filter(
-      ({ f, outcome, input }) =>
-        f === "enqueue" && outcome !== "refused" && canonicalJson(input) === element,
-    );
-  if (culprit.f === "dequeue" && culprit.outcome === "ok") {
-    const element = canonicalJson(culprit.output);
-    const takers = known.filter(
-      ({ f, outcome, output }) =>
-        f === "dequeue" && outcome === "ok" && canonicalJson(output) === element,
-    );
-    const enqueued = enqueuesOf(element).length;
-    if (enqueued === 0) {
-      const expected = `no client had enqueued ${element} by then`;
-      return { kind: "phantom", related: [], expected, observed };
-    }
-    if (takers.length > enqueued) {
-      const expected = `${element} ${times(enqueued)}, as often as it was enqueued`;
-      const related = takers.filter((taker) => taker !== culprit);
-      return { kind: "duplicate", related, expected, observed };
-    }
-  }
-  const enqueue = known.find(({ f, outcome, return: end }) => {
-    return f === "enqueue" && outcome === "ok" && end < culprit.call;
-  });
-  if (culprit.outcome === "refused" && enqueue !== undefined) {
-    const expected = `an element, because ${canonicalJson(enqueue.input)} was enqueued earlier`;
-    return { kind: "lost-write", related: [enqueue], expected, observed };
-  }
-  const expected = "an outcome that some order of the surrounding operations allows";
-  return { kind: "unordered", related: [], expected, observed };
-}
 
 /** The queue's progress levels (see `lookAhead`). */
 const clear = 0;

@@ -1,8 +1,10 @@
 import { canonicalJson } from "../base/json.ts";
 import { initialElements } from "../contracts/begin-with.ts";
-import type { Explanation, Model } from "../contracts/model.ts";
+import type { Model } from "../contracts/model.ts";
 import type { Operation } from "../history/operation.ts";
 import { fastPath } from "../linearizability/fast-paths/set.ts";
+import { diagnoseSet } from "../reasons/elements.ts";
+import { explainWith } from "../reasons/finding.ts";
 import { reasonOfSet } from "../reasons/set.ts";
 
 /** Members as canonical JSON, sorted. */
@@ -37,7 +39,7 @@ export const model: Model<State> = {
   describeState: (members) => `{${members.join(", ")}}`,
   describeOperation,
   fastPath,
-  explain,
+  explain: explainWith(diagnoseSet, describeOperation),
   reason: reasonOfSet,
 };
 
@@ -55,45 +57,4 @@ function describeOperation({ process, f, outcome, input, output, error }: Operat
   const does = f === "add" ? `add ${JSON.stringify(input ?? null)}` : "read";
   const seen = f === "read" && outcome === "ok" ? JSON.stringify(output ?? []) : outcome;
   return `client ${process}: ${does} -> ${error ?? seen}`;
-}
-
-function explain(operations: readonly Operation[], culprit: Operation): Explanation {
-  const observed = describeOperation(culprit);
-  const listOf = ({ output }: Operation): readonly string[] =>
-    Array.isArray(output) ? output.map(canonicalJson) : [];
-  const list = listOf(culprit);
-  const seen = new Set(list);
-  const isRead = culprit.f === "read";
-  if (isRead && seen.size < list.length) {
-    return { kind: "duplicate", related: [], expected: "each element once", observed };
-  }
-  const added = new Set(
-    operations
-      .filter(({ f, call }) => f === "add" && call < culprit.return)
-      .map(({ input }) => canonicalJson(input)),
-  );
-  const phantom = isRead ? list.find((member) => !added.has(member)) : undefined;
-  if (phantom !== undefined) {
-    const expected = `only elements that were added: no client had tried to add ${phantom}`;
-    return { kind: "phantom", related: [], expected, observed };
-  }
-  const shown = (other: Operation): readonly string[] =>
-    other.f === "add" ? [canonicalJson(other.input)] : listOf(other);
-  const missed = operations.find(
-    (other) =>
-      isRead &&
-      other.outcome === "ok" &&
-      other.return < culprit.call &&
-      shown(other).some((member) => !seen.has(member)),
-  );
-  if (missed === undefined) {
-    const expected = "a set that grows from one read to the next";
-    return { kind: "unordered", related: [], expected, observed };
-  }
-  return {
-    kind: missed.f === "add" ? "lost-write" : "stale-read",
-    related: [missed],
-    expected: `the elements that were already in the set (${describeOperation(missed)})`,
-    observed,
-  };
 }

@@ -1,26 +1,49 @@
 import { fieldsOf } from "../base/json.ts";
 import type { Operation } from "../history/operation.ts";
+import type { Diagnose } from "./finding.ts";
 import type { OperationList, Reason } from "./reason.ts";
 import { at, isBefore, isDone, orderOf, pairs, pairsInTime, whom } from "./wording.ts";
 
 /** What a read shows before any write. */
 const untouched = "null with token 0";
 
-/** Explains why a core of a fenced lock has no order. */
+/** A token that is older than an earlier one. Only a grant or a write with such a token breaks the lock itself. */
+export const diagnoseTokens: Diagnose = ({ culprit, others }) => {
+  if (!isDone(culprit)) return undefined;
+  const { f } = culprit;
+  const token = tokenOf(culprit);
+  const isOfLock = f === "acquire" || f === "release";
+  const rival = others.find(
+    (one) =>
+      isDone(one) &&
+      isBefore(one, culprit) &&
+      (isOfLock ? one.f === "acquire" : shownBy(one) !== undefined) &&
+      (tokenOf(one) > token || (f === "acquire" && tokenOf(one) === token)),
+  );
+  if (rival === undefined) return undefined;
+  const old = tokenOf(rival);
+  const earlier = isOfLock
+    ? `token ${old} had been granted to ${whom(rival)}`
+    : `a write with the newer token ${old} had been ${knownTo(rival)}`;
+  const isBroken = f === rival.f && f !== "read";
+  return {
+    kind: isBroken ? "broken-lock" : "unordered",
+    pattern: isBroken ? "old-token" : undefined,
+    rival,
+    expected: f === "write" ? "fenced, because of an earlier write" : `a token above ${old}`,
+    reason: `${at(culprit)} ${didWithToken(culprit)}, but ${earlier} before (${orderOf(rival, culprit)})`,
+  };
+};
+
+function didWithToken(operation: Operation): string {
+  const { f } = operation;
+  const token = `token ${tokenOf(operation)}`;
+  if (f === "write") return `with ${token} was accepted`;
+  return `${f === "read" ? "saw" : f === "acquire" ? "was granted" : "used"} ${token}`;
+}
+
+/** Explains any other core of a fenced lock. */
 export function reasonOfTokens(core: OperationList, relaxed: OperationList): Reason {
-  for (const [first, second] of pairsInTime(core)) {
-    if (!isDone(first) || !isDone(second)) continue;
-    const [old, token] = [tokenOf(first), tokenOf(second)];
-    const order = orderOf(first, second);
-    if (first.f === "acquire" && old > token && ["acquire", "release"].includes(second.f)) {
-      const did = second.f === "acquire" ? `was granted token ${token}` : `used token ${token}`;
-      return `${at(second)} ${did}, but token ${old} had been granted to ${whom(first)} before (${order})`;
-    }
-    if (old > token && [first, second].every(({ f }) => f === "read" || f === "write")) {
-      const did = second.f === "write" ? `with token ${token} was accepted` : `saw token ${token}`;
-      return `${at(second)} ${did}, but a write with the newer token ${old} had been ${knownTo(first)} before (${order})`;
-    }
-  }
   const twice = pairs(core).find(
     ([first, second]) =>
       [first, second].every((one) => one.f === "acquire" && isDone(one)) &&
@@ -118,9 +141,8 @@ function reasonOfFenced(core: OperationList): Reason {
     if (!isFenced(fenced)) continue;
     const [old, token] = [tokenOf(fenced), tokenOf(later)];
     if (!isDone(later) || shownBy(later) === undefined || token > old) continue;
-    const did = later.f === "write" ? `with token ${token} was accepted` : `saw token ${token}`;
     return (
-      `${at(later)} ${did}, but a write with token ${old} had been fenced for ${whom(fenced)} before ` +
+      `${at(later)} ${didWithToken(later)}, but a write with token ${old} had been fenced for ${whom(fenced)} before ` +
       `(${orderOf(fenced, later)}), so a newer one had been written by then`
     );
   }

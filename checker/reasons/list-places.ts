@@ -1,8 +1,7 @@
 import { groupBy } from "../base/group-by.ts";
-import { canonicalJson } from "../base/json.ts";
 import { plural, times } from "../base/plural.ts";
 import type { Operation } from "../history/operation.ts";
-import { countsOf, seenBy } from "./lists.ts";
+import { countsOf, elementOf, seenBy } from "./elements.ts";
 import type { OperationList, Reason } from "./reason.ts";
 import { at, indexesOf, isBefore, isDone, orderOf, pairsInTime, whom } from "./wording.ts";
 
@@ -13,6 +12,7 @@ export function reasonOfPlaces(core: OperationList, relaxed: OperationList): Rea
     const seen = seenBy(read);
     if (seen === undefined) continue;
     const reason =
+      reasonOfShort(read, seen, core) ??
       reasonOfFew(read, seen, core) ??
       reasonOfTurn(read, seen, core) ??
       reasonOfPlace(read, seen, appends) ??
@@ -43,8 +43,16 @@ function isAppend({ f, outcome }: Operation): boolean {
   return f === "append" && outcome !== "refused";
 }
 
-function elementOf({ input }: Operation): string {
-  return canonicalJson(input);
+/** A read that is shorter than an earlier read, although it lacks none of its elements. */
+function reasonOfShort(read: Operation, seen: readonly string[], core: OperationList): Reason {
+  const longer = core.find(
+    (one) => isBefore(one, read) && (seenBy(one) ?? []).length > seen.length,
+  );
+  if (longer === undefined) return undefined;
+  return (
+    `${at(read)} saw ${plural(seen.length, "element")}, but ${seenBy(longer)?.length} had been read by ${whom(longer)} ` +
+    `before it was called (${orderOf(longer, read)})`
+  );
 }
 
 /** A read that saw an element fewer times than it had certainly been appended, in total or since an earlier read. */

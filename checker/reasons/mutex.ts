@@ -1,40 +1,67 @@
 import { times } from "../base/plural.ts";
 import type { Operation } from "../history/operation.ts";
+import type { Diagnose, Evidence, Finding } from "./finding.ts";
 import type { OperationList, Reason } from "./reason.ts";
-import { at, indexesOf, isBefore, isDone, orderOf, pairs, whom } from "./wording.ts";
+import { at, indexesOf, isBefore, isDone, orderOf, whom } from "./wording.ts";
 
-/** Explains why a core of acquires and releases has no order. */
+export const diagnoseMutex: Diagnose = (evidence) => {
+  const { culprit } = evidence;
+  if (!isDone(culprit)) {
+    const pattern = culprit.f === "acquire" ? "held-by-nobody" : undefined;
+    const expected = "the lock to be free: no client can have held it";
+    return { kind: "broken-lock", pattern, expected };
+  }
+  const grants = evidence.others.filter((one) => one.f === "acquire" && isDone(one));
+  return culprit.f === "acquire" ? twoHolders(evidence, grants) : notHeld(evidence, grants);
+};
+
+/** Explains a core of acquires and releases by counting who can have held the lock. */
 export function reasonOfMutex(core: OperationList, relaxed: OperationList): Reason {
-  return (
-    reasonOfHolders(core, relaxed) ??
-    reasonOfReleases(core, relaxed) ??
-    reasonOfHeld(core, relaxed) ??
-    reasonOfRelease(core, relaxed)
-  );
+  return reasonOfReleases(core, relaxed) ?? reasonOfHeld(core, relaxed);
 }
 
-/** Two grants, without a release that can have come in between. */
-function reasonOfHolders(core: OperationList, relaxed: OperationList): Reason {
-  const granted = core.filter((operation) => operation.f === "acquire" && isDone(operation));
+/** Two grants. They are proof by themselves if no release can have come in between. */
+function twoHolders({ culprit, others, history }: Evidence, grants: OperationList): Finding {
   const keeps = (holder: Operation, other: Operation): boolean =>
-    releasesOf(holder, other.return, core, relaxed).length === 0;
-  for (const pair of pairs(granted)) {
-    const isTurned = isBefore(pair[1], pair[0]);
-    const [holder, other] = isTurned ? [pair[1], pair[0]] : pair;
-    const isAfter = isBefore(holder, other);
-    if (!keeps(holder, other) || !(isAfter || keeps(other, holder))) continue;
-    if (holder.process === other.process) {
-      return (
-        `client ${holder.process} was granted the lock twice (${indexesOf([holder, other])}), and had called ` +
-        "no release in between"
-      );
-    }
-    const since = isAfter
-      ? `(${orderOf(holder, other)}), and no release since can have taken effect`
-      : "at the same time, and no release by then can have taken effect";
-    return `${at(other)} was granted to client ${other.process}, but ${whom(holder)} had the lock ${since}`;
+    releasesOf(holder, other.return, others, history).length === 0;
+  const holder = grants.find(
+    (one) => keeps(one, culprit) && (isBefore(one, culprit) || keeps(culprit, one)),
+  );
+  const rival = holder ?? grants.at(-1);
+  return {
+    kind: "broken-lock",
+    pattern: rival && "two-holders",
+    rival,
+    expected: "a rejection, because the lock was held",
+    reason: holder && reasonOfHolders(holder, culprit),
+  };
+}
+
+function reasonOfHolders(holder: Operation, other: Operation): string {
+  if (holder.process === other.process) {
+    return (
+      `client ${holder.process} was granted the lock twice (${indexesOf([holder, other])}), and had called ` +
+      "no release in between"
+    );
   }
-  return undefined;
+  const since = isBefore(holder, other)
+    ? `(${orderOf(holder, other)}), and no release since can have taken effect`
+    : "at the same time, and no release by then can have taken effect";
+  return `${at(other)} was granted to client ${other.process}, but ${whom(holder)} had the lock ${since}`;
+}
+
+function notHeld({ culprit, history }: Evidence, grants: OperationList): Finding {
+  const { process } = culprit;
+  const wasRequested = history.some((one) => one.f === "acquire" && one.process === process);
+  return {
+    kind: "broken-lock",
+    pattern: "not-held",
+    rival: grants.findLast((one) => one.process !== process),
+    expected: "a release by the client that holds the lock",
+    reason: wasRequested
+      ? undefined
+      : `${at(culprit)} was acknowledged, but client ${process} had never requested the lock`,
+  };
 }
 
 /** The releases that can have ended a grant before a given moment. */
@@ -111,14 +138,4 @@ function reasonOfHeld(core: OperationList, relaxed: OperationList): Reason {
     );
   }
   return undefined;
-}
-
-function reasonOfRelease(core: OperationList, relaxed: OperationList): Reason {
-  const [only] = core;
-  if (core.length !== 1 || only?.f !== "release" || !isDone(only)) return undefined;
-  const wasRequested = relaxed.some(
-    ({ f, process }) => f === "acquire" && process === only.process,
-  );
-  if (wasRequested) return undefined;
-  return `${at(only)} was acknowledged, but client ${only.process} had never requested the lock`;
 }

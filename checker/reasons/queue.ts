@@ -1,15 +1,11 @@
 import { canonicalJson } from "../base/json.ts";
 import { times } from "../base/plural.ts";
 import type { Operation } from "../history/operation.ts";
+import type { Diagnose, Evidence, Finding } from "./finding.ts";
 import type { OperationList, Reason } from "./reason.ts";
-import { at, isBefore, isDone, orderOf, pairs, pairsInTime, whom } from "./wording.ts";
+import { at, isBefore, isDone, orderOf, pairs, whom } from "./wording.ts";
 
-/** Explains why a core of enqueues and dequeues has no order. */
-export function reasonOfQueue(core: OperationList, relaxed: OperationList): Reason {
-  return (
-    reasonOfSupply(core, relaxed) ?? reasonOfEmpty(core, relaxed) ?? reasonOfTurn(core, relaxed)
-  );
-}
+export const diagnoseQueue: Diagnose = (evidence) => excess(evidence) ?? falselyEmpty(evidence);
 
 /** The element that a dequeue took for certain. */
 function taken({ f, outcome, output }: Operation): string | undefined {
@@ -27,43 +23,47 @@ function mayTake({ f, outcome, output }: Operation, element: string): boolean {
 }
 
 /** An element is taken more often than it was put in. */
-function reasonOfSupply(core: OperationList, relaxed: OperationList): Reason {
-  const end = Math.max(...core.map((operation) => operation.return));
-  for (const dequeue of core) {
-    const element = taken(dequeue);
-    if (element === undefined) continue;
-    const takers = core.filter((other) => taken(other) === element);
-    const enqueues = relaxed.filter((other) => mayEnqueue(other, element) && other.call < end);
-    if (enqueues.length >= takers.length) continue;
-    if (enqueues.length === 0) {
-      return `${at(dequeue)} took ${element}, but no client had tried to enqueue it by then`;
-    }
-    const indexes = takers.map(({ index }) => index).sort((a, b) => a - b);
-    return (
-      `${element} was taken ${takers.length} times (indexes ${indexes.join(", ")}), but it had been enqueued ` +
-      `${times(enqueues.length)} at most`
-    );
+function excess({ culprit, others, history }: Evidence): Finding | undefined {
+  const element = taken(culprit);
+  if (element === undefined) return undefined;
+  const takers = [...others, culprit].filter((one) => taken(one) === element);
+  const { length } = history.filter((one) => mayEnqueue(one, element) && !isBefore(culprit, one));
+  if (length >= takers.length) return undefined;
+  if (length === 0) {
+    const expected = `no client had enqueued ${element} by then`;
+    const reason = `${at(culprit)} took ${element}, but no client had tried to enqueue it by then`;
+    return { kind: "phantom", expected, reason };
   }
-  return undefined;
+  const indexes = takers.map(({ index }) => index).sort((a, b) => a - b);
+  return {
+    kind: "duplicate",
+    expected: `${element} ${times(length)}, as often as it was enqueued`,
+    reason:
+      `${element} was taken ${takers.length} times (indexes ${indexes.join(", ")}), but it had been enqueued ` +
+      `${times(length)} at most`,
+  };
 }
 
-/** The queue was found empty while it held an element that no dequeue can have taken. */
-function reasonOfEmpty(core: OperationList, relaxed: OperationList): Reason {
-  for (const [enqueue, empty] of pairsInTime(core)) {
-    if (empty.outcome !== "refused" || empty.error !== "empty") continue;
-    if (enqueue.f !== "enqueue" || !isDone(enqueue)) continue;
-    const element = canonicalJson(enqueue.input);
-    if (relaxed.some((other) => mayTake(other, element) && other.call < empty.return)) continue;
-    return (
-      `${at(empty)} found the queue empty, but ${element} had been enqueued by ${whom(enqueue)} before ` +
-      `(${orderOf(enqueue, empty)}), and no dequeue that takes it had been called by then`
-    );
-  }
-  return undefined;
+/** The queue was found empty after an enqueue. That is proof by itself if no dequeue can have taken the element. */
+function falselyEmpty({ culprit, others, history }: Evidence): Finding | undefined {
+  const enqueue = others.find(
+    (one) => one.f === "enqueue" && isDone(one) && isBefore(one, culprit),
+  );
+  if (enqueue === undefined || culprit.error !== "empty") return undefined;
+  const element = canonicalJson(enqueue.input);
+  const mayBeTaken = history.some((one) => mayTake(one, element) && !isBefore(culprit, one));
+  return {
+    kind: "lost-write",
+    expected: `an element, because ${element} was enqueued earlier`,
+    reason: mayBeTaken
+      ? undefined
+      : `${at(culprit)} found the queue empty, but ${element} had been enqueued by ${whom(enqueue)} before ` +
+        `(${orderOf(enqueue, culprit)}), and no dequeue that takes it had been called by then`,
+  };
 }
 
 /** The younger of two elements was taken while the older one was there. */
-function reasonOfTurn(core: OperationList, relaxed: OperationList): Reason {
+export function reasonOfTurn(core: OperationList, relaxed: OperationList): Reason {
   for (const [older, taker] of pairs(core).flatMap(([a, b]) => [
     [a, b] as const,
     [b, a] as const,

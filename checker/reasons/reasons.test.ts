@@ -1,5 +1,6 @@
 import t from "tap";
 import { checker } from "../checkers/order/linearizable.ts";
+import type { Operation } from "../history/operation.ts";
 import { outcomes } from "../history/operations.ts";
 import { operationsOf } from "../history/operations-of.ts";
 import { decide, toList } from "../linearizability/decide.ts";
@@ -10,7 +11,7 @@ import { models } from "../models.ts";
 import { corrupt } from "../testing/corrupt.ts";
 import { generateHistory } from "../testing/histories.ts";
 import { createRandom } from "../testing/random.ts";
-import type { Case } from "../testing/reasons/case.ts";
+import { type Case, inTurn, type Step } from "../testing/reasons/case.ts";
 import { ofCollections } from "../testing/reasons/collections.ts";
 import { ofLists } from "../testing/reasons/lists.ts";
 import { ofLocks } from "../testing/reasons/locks.ts";
@@ -28,6 +29,29 @@ t.test("mutex: a double grant names the first process as the holder", async (t) 
   );
   const { anomalies } = checker.check(ops, { model: "mutex" }, unlimited);
   t.match(anomalies, [{ operation: 1, related: [0], expected: /client 0: acquire/ }]);
+});
+
+t.test("an anomaly names its pattern, its class and the role of each operation", async (t) => {
+  const diagnosisOf = (model: string, ...steps: Step[]) =>
+    checker.check(inTurn(...steps), { model }, unlimited).anomalies[0]?.diagnosis;
+  const put = (value: string, version: number): Step => [0, "put", { value, version }];
+  const get: Step = [1, "get", undefined, { value: "a", version: 1 }];
+
+  t.strictSame(diagnosisOf("versioned-kv", put("a", 0), put("b", 1), get), {
+    pattern: "older-version",
+    class: "stale-read",
+    rival: 2,
+    source: 0,
+  });
+  t.match(diagnosisOf("set", [0, "add", 7], [1, "read", undefined, []]), {
+    pattern: "missing-element",
+    rival: 0,
+    element: "7",
+  });
+  t.match(diagnosisOf("mutex", [0, "acquire", null], [1, "acquire", null]), {
+    pattern: "two-holders",
+    rival: 0,
+  });
 });
 
 t.test(
@@ -106,7 +130,8 @@ for (const [name, model] of Object.entries(models)) {
           .filter(({ index }) => indexes.has(index))
           .sort((a, b) => a.return - b.return);
         asked++;
-        const reason = model.reason?.(core, all);
+        const culprit = core.at(-1) as Operation;
+        const reason = model.explain?.(all, culprit)?.reason ?? model.reason?.(core, all);
         if (reason !== undefined) wrong.push(reason);
       }
     }

@@ -23,6 +23,10 @@ export function isDone({ outcome }: Operation): boolean {
   return outcome === "ok";
 }
 
+export function isSameClientsRead(earlier: Operation, read: Operation): boolean {
+  return earlier.f === read.f && earlier.process === read.process;
+}
+
 /** The pairs in which the first operation returned before the second was called, latest second operation first. */
 export function pairsInTime(core: readonly Operation[]): [Operation, Operation][] {
   const latest = [...core].sort((a, b) => b.call - a.call);

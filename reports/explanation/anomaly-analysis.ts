@@ -74,6 +74,22 @@ export type Case = {
   readonly copies: Attempts | undefined;
 };
 
+/** A case with the checker's diagnosis. */
+export type Diagnosed = Case &
+  Pick<AnomalyAnalysis, "class" | "rival"> & {
+    readonly source: PairedOperation | undefined;
+    /** As JSON. */
+    readonly element: string;
+  };
+
+/** The clause for a diagnosis, and the fields that nodes, retries or later operations make more exact. */
+export type Said = Pick<Explanation, "text"> & Partial<Explanation>;
+
+/** All operations on the culprit's key. */
+export function onKeyOf({ culprit, lookup }: Case): readonly PairedOperation[] {
+  return lookup.onKey(culprit.key ?? noKey);
+}
+
 /** Stands for the only object of a history without keys. */
 export const noKey = "";
 

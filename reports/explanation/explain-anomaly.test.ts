@@ -132,12 +132,12 @@ t.test("anomalies of versioned values are classified", async (t) => {
         put(1, 2, "b", 0, { outcome: "fail", error: "ErrVersion" }),
         get(2, 3, "b", 1, { node: "n2" }),
       ],
-      /client 2 read k1 = b .* but client 1's put k1 = b at version 0 was recorded as failed \(ErrVersion\) on n1 at 2\.01 s; client 0's put wrote a as that version, acknowledged by n1 at 1\.01 s$/,
+      /client 2 read k1 = b .* but client 1's put k1 = b at version 0 was recorded as failed \(ErrVersion\) on n1 at 2\.01 s$/,
     ],
     [
       "one version with two values, from two nodes",
       "split-brain",
-      [first, get(2, 3, "b", 1, { node: "n2" })],
+      [first, put(1, 2, "b", 0, { outcome: "info" }), get(2, 3, "b", 1, { node: "n2" })],
       /but client 0's put had written a as that version, acknowledged by n1/,
     ],
     [
@@ -201,6 +201,14 @@ t.test("anomalies of versioned values are classified", async (t) => {
     t.match(found.text, text, name);
     t.notOk(/index|process/.test(found.text), `${name}: no positions, no processes`);
   }
+});
+
+t.test("the checker's diagnosis decides the class and the rival", async (t) => {
+  const operations = [put(0, 1, "a", 0), put(1, 2, "b", 1), get(2, 3, "c", 3), get(3, 4, "a", 1)];
+  const diagnosis = { pattern: "older-version", class: "stale-read", rival: 1 } as const;
+
+  t.equal(explain(operations).rival?.index, 2, "without one, it is computed");
+  t.match(explain(operations, { diagnosis }), { class: "stale-read", rival: { index: 1 } });
 });
 
 t.test("an order of events is claimed only if one ended before the other began", async (t) => {

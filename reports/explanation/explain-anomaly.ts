@@ -6,22 +6,18 @@ import { classOfKind } from "./anomaly-classes.ts";
 import { inWords } from "./anomaly-detail.ts";
 import { explainByChecker, isDescribedByChecker } from "./by-checker/explain-by-checker.ts";
 import { explainAny } from "./explain-any.ts";
-import { explainLock } from "./locks/explain-lock.ts";
+import { explainDiagnosis } from "./explain-diagnosis.ts";
 import { explainStuck, lastServed } from "./nodes/explain-stuck.ts";
 import { assertionClaim } from "./nodes/failed-assertion.ts";
 import { logClaim } from "./nodes/logged-error.ts";
 import { isOfRestarts } from "./nodes/node-checks.ts";
 import { exitClaim, insideClaim } from "./raft/broken-invariant.ts";
 import { explainAnswer } from "./values/explain-answer.ts";
-import { explainList } from "./values/explain-list.ts";
-import { explainVersions } from "./values/explain-versions.ts";
 import { withFailedWrite } from "./values/taken-for-refusal.ts";
 
 /**
- * Finds an anomaly's class and the two operations that contradict each other, and explains them in one clause.
- *
- * It relies on the operations and the checker's kind, and rarely on the checker's text. It claims an order of two events only
- * if one ended before the other began.
+ * Explains an anomaly in one clause, with its class and the two operations that contradict each other. It claims an order of
+ * two events only if one ended before the other began.
  */
 export function explainAnomaly(
   check: Pick<CheckerResult, "summary" | "checker">,
@@ -52,11 +48,6 @@ export function explainAnomaly(
     return { class: classOfKind(anomaly.kind), text, culprit: null, rival };
   }
   const explanation =
-    explainStuck(one) ??
-    explainAnswer(one) ??
-    explainVersions(one) ??
-    explainList(one) ??
-    explainLock(one) ??
-    explainAny(one);
+    explainStuck(one) ?? explainAnswer(one) ?? explainDiagnosis(one) ?? explainAny(one);
   return withFailedWrite({ ...explanation, culprit: one.culprit }, lookup);
 }

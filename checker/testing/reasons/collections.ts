@@ -39,7 +39,7 @@ export const ofCollections: Readonly<Record<string, Case>> = {
     ops: inTurn([0, "add", 1], [1, "read", undefined, []]),
     reason:
       "read at index 2 did not see 1, but its add had been acknowledged to client 0 (index 0) before the read " +
-      "was called (0 returned before 2 was called), and nothing is ever removed",
+      "was called (0 returned before 2 was called)",
   },
   "sum that no adds make": {
     model: "counter",

@@ -1,78 +1,54 @@
 import type { PairedOperation } from "../../operations/operation.ts";
 import { formatKey, formatValue } from "../../wording/describe.ts";
 import {
-  type Case,
-  type Explanation,
+  type Diagnosed,
+  endOf,
   isBefore,
   momentOf,
   nodeOf,
+  onKeyOf,
   outcomeOf,
+  type Said,
   who,
 } from "../anomaly-analysis.ts";
 
-/** Explains anomalies of locks, with or without fencing tokens. */
-export function explainLock(one: Case): Explanation | null {
-  const token = tokenOf(one.culprit);
-  if (token !== null) return explainToken(one, token);
+function lockOf({ key }: PairedOperation): string {
+  return formatKey(key ?? "the lock");
+}
+
+export function heldByNobody({ culprit }: Diagnosed): Said {
+  return {
+    text: `${who(culprit)} was denied the lock ${lockOf(culprit)} by ${nodeOf(culprit)} at ${momentOf(culprit)}, but no response shows that a client held it`,
+  };
+}
+
+export function twoHolders(one: Diagnosed, rival: PairedOperation): Said {
   const { culprit } = one;
-  const place = formatKey(culprit.key ?? "the lock");
-  if (culprit.f === "acquire" && culprit.outcome === "ok") return twoHolders(one, place);
-  if (culprit.f === "release" && culprit.outcome === "ok") return notItsOwn(one, place);
-  if (culprit.f !== "acquire" || culprit.outcome !== "fail") return null;
+  const releases = onKeyOf(one).filter(
+    ({ f, process, call }) =>
+      f === "release" && process === rival.process && call > rival.call && call < endOf(culprit),
+  );
+  const [first] = releases;
+  const still = releases.some(({ outcome }) => outcome !== "fail")
+    ? "no release explains that"
+    : first === undefined
+      ? "had not released it"
+      : `its release ${outcomeOf(first, culprit)}`;
+  const held = isBefore(rival, culprit) ? "had held it since" : "was also granted it at";
   return {
-    class: "broken-lock",
-    text: `${who(culprit)} was denied the lock ${place} by ${nodeOf(culprit)} at ${momentOf(culprit)}, but no response shows that a client held it`,
-    rival: null,
+    text:
+      `${who(culprit)} was granted the lock ${lockOf(culprit)} by ${nodeOf(culprit)} at ${momentOf(culprit, rival)}, ` +
+      `but ${who(rival)} ${held} ${momentOf(rival, culprit)}, and ${still}`,
   };
 }
 
-function twoHolders({ culprit, others, lookup }: Case, place: string): Explanation | null {
-  const granted = others.filter(({ f, outcome }) => f === "acquire" && outcome === "ok");
-  /** The releases that had been called by the time of the grant. */
-  const releasesOf = (holder: PairedOperation): readonly PairedOperation[] =>
-    lookup
-      .onKey(culprit.key ?? "")
-      .filter(
-        ({ f, process, call }) =>
-          f === "release" &&
-          process === holder.process &&
-          call > holder.call &&
-          call < (culprit.return ?? Infinity),
-      );
-  const isFree = (holder: PairedOperation): boolean =>
-    releasesOf(holder).some(({ outcome }) => outcome !== "fail");
-  const rival = granted.find((holder) => !isFree(holder)) ?? granted.at(-1);
-  if (rival === undefined) return null;
-  const refused = releasesOf(rival).find(({ outcome }) => outcome === "fail");
-  const still = isFree(rival)
-    ? "and no release explains that"
-    : refused === undefined
-      ? "and had not released it"
-      : `and its release ${outcomeOf(refused, culprit)}`;
-  const held = isBefore(rival, culprit)
-    ? `${who(rival)} had held it since ${momentOf(rival, culprit)}, ${still}`
-    : `${who(rival)} was also granted it at ${momentOf(rival, culprit)}, ${still}`;
-  return {
-    class: "broken-lock",
-    text: `${who(culprit)} was granted the lock ${place} by ${nodeOf(culprit)} at ${momentOf(culprit, rival)}, but ${held}`,
-    rival,
-  };
-}
-
-function notItsOwn({ culprit, others }: Case, place: string): Explanation {
-  const rival =
-    others.findLast(
-      ({ f, outcome, process }) =>
-        f === "acquire" && outcome === "ok" && process !== culprit.process,
-    ) ?? null;
+export function notHeld({ culprit, rival }: Diagnosed): Said {
   const holder =
     rival === null
       ? "the client did not hold the lock"
       : `${who(rival)} had been granted it at ${momentOf(rival, culprit)}`;
   return {
-    class: "broken-lock",
-    text: `${who(culprit)}'s release of the lock ${place} ${outcomeOf(culprit, rival ?? undefined)}, but ${holder}`,
-    rival,
+    text: `${who(culprit)}'s release of the lock ${lockOf(culprit)} ${outcomeOf(culprit, rival ?? undefined)}, but ${holder}`,
   };
 }
 
@@ -83,36 +59,14 @@ export function tokenOf({ f, input, output }: PairedOperation): number | null {
   return typeof value.token === "number" ? value.token : null;
 }
 
-/** Explains an older token that follows a newer token. */
-function explainToken({ culprit, others }: Case, token: number): Explanation | null {
-  const newer = others.filter(
-    (other) =>
-      other.outcome === "ok" &&
-      other.f === culprit.f &&
-      isBefore(other, culprit) &&
-      (tokenOf(other) ?? -1) >= token,
-  );
-  const rival = newer.find((other) => (tokenOf(other) ?? -1) > token) ?? newer[0];
-  if (rival === undefined || culprit.outcome !== "ok") return null;
-  const place = formatKey(culprit.key ?? "the lock");
-  const at = momentOf(culprit, rival);
-  if (culprit.f === "write") {
-    return {
-      class: "broken-lock",
-      text:
-        `${nodeOf(culprit)} accepted ${who(culprit)}'s write of ${writtenBy(culprit)} to ${place} with token ${token} at ${at}, but ${nodeOf(rival)} had accepted ` +
-        `${who(rival)}'s write with the newer token ${tokenOf(rival)} at ${momentOf(rival, culprit)}`,
-      rival,
-    };
-  }
-  if (culprit.f !== "acquire") return null;
-  return {
-    class: "broken-lock",
-    text:
-      `${who(culprit)} was granted the lock ${place} with token ${token} at ${at}, but ${who(rival)} ` +
-      `had been granted token ${tokenOf(rival)} at ${momentOf(rival, culprit)}`,
-    rival,
-  };
+export function oldToken({ culprit }: Diagnosed, rival: PairedOperation): Said {
+  const own = `${lockOf(culprit)} with token ${tokenOf(culprit)} at ${momentOf(culprit, rival)}`;
+  const other = `token ${tokenOf(rival)} at ${momentOf(rival, culprit)}`;
+  const text =
+    culprit.f === "write"
+      ? `${nodeOf(culprit)} accepted ${who(culprit)}'s write of ${writtenBy(culprit)} to ${own}, but ${nodeOf(rival)} had accepted ${who(rival)}'s write with the newer ${other}`
+      : `${who(culprit)} was granted the lock ${own}, but ${who(rival)} had been granted ${other}`;
+  return { text };
 }
 
 function writtenBy({ input }: PairedOperation): string {

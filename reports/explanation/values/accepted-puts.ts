@@ -1,45 +1,39 @@
 import type { PairedOperation } from "../../operations/operation.ts";
-import { formatKey, formatTook, formatValue, isRead } from "../../wording/describe.ts";
+import { formatKey, formatTook, formatValue } from "../../wording/describe.ts";
 import {
   type Case,
-  type Explanation,
+  type Diagnosed,
   endOf,
-  fromNode,
   isBefore,
   momentOf,
   named,
   nodeOf,
   overlapOf,
+  type Said,
   who,
 } from "../anomaly-analysis.ts";
 import { asAcknowledged } from "./resends.ts";
-import {
-  areApart,
-  isSame,
-  knownOf,
-  newerThan,
-  valueKnown,
-  versionKnown,
-  versionMade,
-} from "./versions.ts";
+import { areApart, knownOf, valueKnown, versionKnown, versionMade } from "./versions.ts";
 
-/** Two puts were acknowledged for one version. */
-export function rivalPut(one: Case, version: number): Explanation | null {
-  const { culprit, others } = one;
-  const rival = others.find(
-    (other) => !isRead(other) && other.outcome === "ok" && versionKnown(other) === version + 1,
-  );
-  if (rival === undefined) return null;
-  if (!areApart(rival, culprit)) return { ...acceptedTwice(one, [rival, culprit], version), rival };
+export function twoPuts(one: Diagnosed, rival: PairedOperation): Said {
+  const { culprit } = one;
+  if (!areApart(rival, culprit))
+    return acceptedTwice(one, [rival, culprit], versionKnown(culprit) - 1);
   const had = isBefore(rival, culprit) ? "had acknowledged" : "acknowledged";
   return {
     class: "split-brain",
     text:
-      `${nodeOf(culprit)} acknowledged ${who(culprit)}'s put ${formatKey(culprit.key ?? "it")} = ${formatValue(valueKnown(culprit))} as version ` +
-      `${version + 1} at ${momentOf(culprit, rival)}, but ${nodeOf(rival)} ${had} ${who(rival)}'s put of ` +
+      `${createdClaim(culprit, rival)}, but ${nodeOf(rival)} ${had} ${who(rival)}'s put of ` +
       `${formatValue(valueKnown(rival))} as the same version at ${momentOf(rival, culprit)}`,
-    rival,
   };
+}
+
+function createdClaim(put: PairedOperation, other: PairedOperation): string {
+  return `${nodeOf(put)} acknowledged ${who(put)}'s put ${formatKey(put.key ?? "it")} = ${formatValue(valueKnown(put))} as version ${versionKnown(put)} at ${momentOf(put, other)}`;
+}
+
+export function acceptedClaim(put: PairedOperation, other: PairedOperation): string {
+  return `${nodeOf(put)} acknowledged ${named(put)} at ${momentOf(put, other)}`;
 }
 
 /**
@@ -50,7 +44,7 @@ export function acceptedTwice(
   one: Case,
   puts: readonly [PairedOperation, PairedOperation],
   version: number,
-): Pick<Explanation, "class" | "text"> {
+): Said {
   const [first, second] = puts
     .map((put) => asAcknowledged(put, one.copies))
     .sort((a, b) => endOf(a) - endOf(b)) as [PairedOperation, PairedOperation];
@@ -62,12 +56,8 @@ export function acceptedTwice(
   const overlap = overlapOf(first, second);
   if (overlap === 0) {
     if (versionMade(second, one) === null) return staleWrite(one, second, first);
-    return {
-      class: "lost-write",
-      text:
-        `${nodeOf(second)} acknowledged ${who(second)}'s put ${formatKey(second.key ?? "it")} = ${formatValue(valueKnown(second))} as version ` +
-        `${version + 1} at ${momentOf(second, first)}, but ${describePut(first, second, " had been acknowledged as that version")}`,
-    };
+    const earlier = describePut(first, second, " had been acknowledged as that version");
+    return { class: "lost-write", text: `${createdClaim(second, first)}, but ${earlier}` };
   }
   const key = formatKey(second.key ?? "the key");
   const aim = version === 0 ? `create ${key}` : `replace version ${version} of ${key}`;
@@ -83,11 +73,7 @@ export function acceptedTwice(
  * A put that was accepted at a version other than the one it requested, or after that version was known to be gone. `other` is
  * the operation that had seen a later version.
  */
-export function staleWrite(
-  one: Case,
-  put: PairedOperation,
-  other: PairedOperation,
-): Pick<Explanation, "class" | "text"> {
+export function staleWrite(one: Case, put: PairedOperation, other: PairedOperation): Said {
   const condition = versionKnown(put) - 1;
   const asked = condition === 0 ? "an absent key" : `version ${condition}`;
   const claim = `${who(put)}'s put ${formatKey(put.key ?? "it")} = ${formatValue(valueKnown(put))} required ${asked}, but ${nodeOf(put)} accepted it`;
@@ -101,28 +87,12 @@ export function staleWrite(
   return { class: "stale-write", text };
 }
 
-/** Detects that a later version, or another value for the put's new version, was known before the put was sent. */
-export function overtakenPut(one: Case, version: number): Explanation | null {
-  const { culprit, others } = one;
-  const claim = (rival: PairedOperation): string =>
-    `${nodeOf(culprit)} acknowledged ${named(culprit)} at ${momentOf(culprit, rival)}`;
-  const newer = newerThan(one, version);
-  if (newer !== undefined) {
-    const made = versionMade(culprit, one);
-    const isStale = made === null ? !areApart(newer, culprit) : made > version + 1;
-    if (isStale) return { ...staleWrite(one, culprit, newer), rival: newer };
-    const text = `${claim(newer)}, but ${knownOf(newer, culprit)}`;
-    return { class: "lost-write", text, rival: newer };
-  }
-  const reader = others.find(
-    (other) =>
-      versionKnown(other) === version + 1 && !isSame(valueKnown(other), valueKnown(culprit)),
-  );
-  if (reader === undefined) return null;
-  const value = formatValue(valueKnown(reader));
-  return {
-    class: areApart(reader, culprit) ? "split-brain" : "duplicate-version",
-    text: `${claim(reader)}, but ${who(reader)} read version ${version + 1} as ${value}${fromNode(reader)} at ${momentOf(reader, culprit)}`,
-    rival: reader,
-  };
+/** A put that was accepted after a later version was known. Either the put was stale, or that version had been lost. */
+export function overtakenPut(one: Diagnosed, rival: PairedOperation): Said {
+  const { culprit } = one;
+  const made = versionMade(culprit, one);
+  const isStale = made === null ? !areApart(rival, culprit) : made > versionKnown(culprit);
+  if (isStale) return staleWrite(one, culprit, rival);
+  const text = `${acceptedClaim(culprit, rival)}, but ${knownOf(rival, culprit)}`;
+  return { class: "lost-write", text };
 }

@@ -1,44 +1,22 @@
+import { countsOf, isSameJson } from "porcupine-ts/internal";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { formatKey, formatValue, isRead, plural } from "../../wording/describe.ts";
 import {
-  type Case,
-  type Explanation,
+  type Diagnosed,
   endOf,
   failureOf,
   fromNode,
   isBefore,
   momentOf,
-  noKey,
+  onKeyOf,
   outcomeOf,
+  type Said,
   who,
 } from "../anomaly-analysis.ts";
 import { areApart } from "./versions.ts";
 
-/** The functions that add an element to a list or a set. */
-const adds: ReadonlySet<string> = new Set(["append", "add"]);
-
-/** Explains what a read of an append-only list contradicts. */
-export function explainList(one: Case): Explanation | null {
-  const list = listOf(one.culprit);
-  if (list === null) return null;
-  // These explanations assume that every element comes from an append, which is false for a register that holds lists.
-  const isReplaced = one.lookup.onKey(one.culprit.key ?? noKey).some(({ f }) => f === "write");
-  if (isReplaced || one.lookup.hasInitial === true) return null;
-  return twice(one, list) ?? unheardOf(one, list) ?? missing(one, list) ?? otherOrder(one, list);
-}
-
-function listOf({ output, outcome, f }: PairedOperation): readonly string[] | null {
-  if (f !== "read" || outcome !== "ok") return null;
-  if (output === null) return [];
-  return Array.isArray(output) ? output.map(text) : null;
-}
-
-function text(element: unknown): string {
-  return JSON.stringify(element) ?? "null";
-}
-
-function shown(element: string): string {
-  return formatValue(JSON.parse(element));
+function listOf({ output }: PairedOperation): readonly unknown[] {
+  return Array.isArray(output) ? output : [];
 }
 
 /** `client 445's read of k3-4 from n2 at 67.29 s`. */
@@ -46,126 +24,83 @@ function readOf(read: PairedOperation, rival?: PairedOperation): string {
   return `${who(read)}'s read of ${formatKey(read.key ?? "the list")}${fromNode(read)} at ${momentOf(read, rival)}`;
 }
 
-function isSet({ culprit, lookup }: Case): boolean {
-  return lookup.onKey(culprit.key ?? noKey).some(({ f }) => f === "add");
-}
-
-function appendsOf({ culprit, lookup }: Case): readonly PairedOperation[] {
-  return lookup
-    .onKey(culprit.key ?? noKey)
-    .filter(({ f, call }) => adds.has(f) && call < endOf(culprit));
-}
-
-function twice(one: Case, list: readonly string[]): Explanation | null {
-  const { culprit } = one;
-  const places = new Map<string, number[]>();
-  for (const [place, element] of list.entries()) {
-    places.set(element, [...(places.get(element) ?? []), place + 1]);
-  }
-  const repeated = [...places].filter(([, at]) => at.length > 1);
-  if (repeated.length === 0) return null;
-  const appends = appendsOf(one);
-  const askedFor = (element: string): readonly PairedOperation[] =>
-    appends.filter(({ input }) => text(input) === element);
-  const [first, ...others] = repeated.filter(([element, at]) => {
-    const asked = askedFor(element).length;
-    return asked > 0 && asked < at.length;
-  });
-  if (first === undefined) return null;
-  const [element, at] = first;
-  const rival = askedFor(element)[0] as PairedOperation;
-  const count = at.length === 2 ? "twice" : `${at.length} times`;
-  const isAlone = others.length === 0;
-  const more = isAlone ? "" : ` and ${plural(others.length, "other duplicate")}`;
-  return {
-    class: "duplicate",
-    text:
-      `${readOf(culprit, rival)} contains ${shown(element)} ${count} (positions ${at.slice(0, 3).join(", ")})${more}, but ` +
-      `${who(rival)} ${rival.f === "add" ? "added" : "appended"} ${isAlone ? "it" : shown(element)} only once: ${outcomeOf(rival, culprit, "")}`,
-    rival,
-  };
-}
-
-function unheardOf(one: Case, list: readonly string[]): Explanation | null {
-  const { culprit } = one;
-  if (one.anomaly.kind !== "phantom" && one.anomaly.kind !== "unordered") return null;
-  const appends = appendsOf(one);
-  const asked = new Map(appends.map((append) => [text(append.input), append]));
-  const possible = new Set(
-    appends.filter(({ outcome }) => outcome !== "fail").map(({ input }) => text(input)),
+function writesOf(one: Diagnosed, element: unknown): readonly PairedOperation[] {
+  return onKeyOf(one).filter(
+    (write) =>
+      !isRead(write) && write.call < endOf(one.culprit) && isSameJson(write.input, element),
   );
-  const element = list.find((each) => !possible.has(each));
-  if (element === undefined) return null;
-  const rival = asked.get(element) ?? null;
+}
+
+export function repeatedElement(one: Diagnosed, rival: PairedOperation): Said {
+  const { culprit } = one;
+  const list = listOf(culprit);
+  const element = formatValue(rival.input);
+  const at = list.flatMap((each, place) => (isSameJson(each, rival.input) ? place + 1 : []));
+  const writes = writesOf(one, rival.input);
+  const possible = writes.filter(({ outcome }) => outcome !== "fail").length;
+  const others = duplicatesIn(one) - 1;
+  const more = others < 1 ? "" : ` and ${plural(others, "other duplicate")}`;
+  const added = `${rival.f === "add" ? "added" : "appended"} ${more === "" ? "it" : element}`;
   const why =
-    rival === null
-      ? `no client had ${isSet(one) ? "added" : "appended"} it by then`
-      : `${who(rival)}'s ${rival.f} of it ${failureOf(rival, culprit)}`;
+    writes.length === 1
+      ? `${who(rival)} ${added} only once: ${outcomeOf(rival, culprit, "")}`
+      : rival.f === "add"
+        ? "a set has no duplicates"
+        : `at most ${plural(possible, "append")} of ${element} can have taken effect`;
+  const count = at.length === 2 ? "twice" : `${at.length} times`;
   return {
-    class: rival === null ? "phantom" : "dirty-read",
-    text: `${readOf(culprit, rival ?? undefined)} contains ${shown(element)}, but ${why}`,
-    rival,
+    text: `${readOf(culprit, rival)} contains ${element} ${count} (positions ${at.slice(0, 3).join(", ")})${more}, but ${why}`,
   };
 }
 
-/** Finds a missing element that was known before the read was called. */
-function missing(one: Case, list: readonly string[]): Explanation | null {
-  const { culprit, others, lookup } = one;
-  const before = others.filter((other) => isBefore(other, culprit) && other.outcome === "ok");
-  const rival = before.find((other) => lacking(other, list) !== null);
-  const element = rival === undefined ? null : lacking(rival, list);
-  if (rival === undefined || element === null) return null;
-  const later = lookup
-    .onKey(culprit.key ?? noKey)
-    .some((read) => read.call > culprit.call && (listOf(read) ?? []).includes(element));
-  const source = appendsOf(one).find(({ input }) => text(input) === element);
-  if (!later && isRead(rival) && source?.outcome === "ok" && isBefore(source, culprit)) {
-    return lost(culprit, source, element);
+/** How many elements were read more often than they were written. */
+function duplicatesIn(one: Diagnosed): number {
+  const written = countsOf(onKeyOf(one).map(({ input }) => JSON.stringify(input)));
+  const read = countsOf(listOf(one.culprit).map((element) => JSON.stringify(element)));
+  return [...read].filter(([element, count]) => count > (written.get(element) ?? count)).length;
+}
+
+export function unwrittenElement(one: Diagnosed): Said {
+  const { culprit } = one;
+  const element = JSON.parse(one.element);
+  const rival = writesOf(one, element).at(-1);
+  const claim = `${readOf(culprit, rival)} contains ${formatValue(element)}`;
+  if (rival === undefined) {
+    const added = onKeyOf(one).some(({ f }) => f === "add") ? "added" : "appended";
+    return { text: `${claim}, but no client had ${added} it by then` };
   }
-  const isOwn = isRead(rival) && rival.process === culprit.process;
-  if (!isRead(rival))
-    return { ...lost(culprit, rival, element), class: later ? "stale-read" : "lost-write" };
-  const known = `${isOwn ? "the same client" : who(rival)} had already read it${fromNode(rival)} at ${momentOf(rival, culprit)}`;
-  const kind = isOwn ? "non-monotonic-read" : later ? "stale-read" : "lost-write";
-  const claim = `${readOf(culprit, rival)} lacks ${shown(element)}`;
+  const text = `${claim}, but ${who(rival)}'s ${rival.f} of it ${failureOf(rival, culprit)}`;
+  return { class: "dirty-read", text, rival };
+}
+
+/** The element is lost if no later read has it. */
+export function missingElement(one: Diagnosed, known: PairedOperation): Said {
+  const { culprit, source } = one;
+  const element = JSON.parse(one.element);
+  const isLost = !onKeyOf(one).some(
+    (read) => read.call > culprit.call && listOf(read).some((each) => isSameJson(each, element)),
+  );
+  // The acknowledgement of a write matters more to a store's operator than later reads of it.
+  const isAcknowledged = isLost && source?.outcome === "ok" && isBefore(source, culprit);
+  const rival = isAcknowledged && isRead(known) ? source : known;
+  const isOwn = isRead(rival) && one.class === "non-monotonic-read";
+  const at = momentOf(rival, culprit);
   const aside = source?.outcome === "info" ? ` (its ${source.f} was never acknowledged)` : "";
-  return { class: kind, text: `${claim}, but ${known}${aside}`, rival };
+  const why = isRead(rival)
+    ? `${isOwn ? "the same client" : who(rival)} had already read it${fromNode(rival)} at ${at}${aside}`
+    : `its ${rival.f} had been acknowledged to ${who(rival)} at ${at}`;
+  const text = `${readOf(culprit, rival)} lacks ${formatValue(element)}, but ${why}`;
+  return { text, rival, ...(isLost && !isOwn && { class: "lost-write" }) };
 }
 
-/** The acknowledgement of a write matters more to a store's operator than later reads of it. */
-function lost(culprit: PairedOperation, source: PairedOperation, element: string): Explanation {
+export function twoOrders({ culprit, class: kind }: Diagnosed, rival: PairedOperation): Said {
+  const [list, known] = [listOf(culprit), listOf(rival)];
+  const place = known.findIndex((element, at) => !isSameJson(element, list[at]));
+  const had = isBefore(rival, culprit) ? "had read" : "read";
   return {
-    class: "lost-write",
+    class: areApart(rival, culprit) ? "split-brain" : kind,
     text:
-      `${readOf(culprit, source)} lacks ${shown(element)}, but its ${source.f} had been acknowledged to ` +
-      `${who(source)} at ${momentOf(source, culprit)}`,
-    rival: source,
+      `${readOf(culprit, rival)} has ${formatValue(list[place])} at position ${place + 1}, but ${who(rival)} ${had} ` +
+      `${formatValue(known[place])} there${fromNode(rival)} at ${momentOf(rival, culprit)}`,
   };
-}
-
-function lacking(operation: PairedOperation, list: readonly string[]): string | null {
-  const known = adds.has(operation.f) ? [text(operation.input)] : (listOf(operation) ?? []);
-  const present = new Set(list);
-  return known.find((element) => !present.has(element)) ?? null;
-}
-
-/** Finds two reads with different elements at the same position. */
-function otherOrder(one: Case, list: readonly string[]): Explanation | null {
-  if (isSet(one)) return null;
-  const { culprit, others } = one;
-  for (const rival of others) {
-    const known = listOf(rival);
-    if (known === null) continue;
-    const place = known.findIndex((element, at) => at < list.length && element !== list[at]);
-    if (place < 0) continue;
-    const had = isBefore(rival, culprit) ? "had read" : "read";
-    return {
-      class: areApart(rival, culprit) ? "split-brain" : "lost-write",
-      text:
-        `${readOf(culprit, rival)} has ${shown(list[place] ?? "null")} at position ${place + 1}, but ${who(rival)} ${had} ` +
-        `${shown(known[place] ?? "null")} there${fromNode(rival)} at ${momentOf(rival, culprit)}`,
-      rival,
-    };
-  }
-  return null;
 }

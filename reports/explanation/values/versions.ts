@@ -1,7 +1,7 @@
 import type { PairedOperation } from "../../operations/operation.ts";
 import { versionStated } from "../../operations/request-attempts.ts";
 import { asVersioned, formatValue, isRead } from "../../wording/describe.ts";
-import { type Case, endOf, fromNode, isBefore, momentOf, who } from "../anomaly-analysis.ts";
+import { type Case, endOf, fromNode, momentOf, who } from "../anomaly-analysis.ts";
 import { attemptsOf } from "./resends.ts";
 
 /** The version that certainly existed when the operation returned, because it read or created that version. */
@@ -30,13 +30,6 @@ export function versionMade(put: PairedOperation, { lookup, copies }: Case): num
   return read === undefined ? null : versionKnown(read);
 }
 
-/** The newest version that any client had seen before the culprit was called. Acknowledged puts are preferred. */
-export function newerThan({ culprit, others }: Case, version: number): PairedOperation | undefined {
-  const newer = others.filter((other) => isBefore(other, culprit) && versionKnown(other) > version);
-  const own = newer.find((other) => isSameClientsRead(other, culprit));
-  return own ?? newer.sort((a, b) => versionKnown(a) - versionKnown(b)).at(-1);
-}
-
 /** Describes how a client learned that `version` exists, which contradicts the culprit. */
 export function knownOf(
   rival: PairedOperation,
@@ -51,10 +44,6 @@ export function knownOf(
   const client = rival.process === culprit.process ? "the same client" : who(rival);
   const value = formatValue(valueKnown(rival));
   return `${client} ${isEarlier ? "had already read" : "read"} version ${version} (${value})${fromNode(rival)} at ${at}`;
-}
-
-export function isSameClientsRead(rival: PairedOperation, culprit: PairedOperation): boolean {
-  return isRead(rival) && isRead(culprit) && rival.process === culprit.process;
 }
 
 /** Whether different nodes of one shard served the two operations. */
