@@ -346,6 +346,22 @@ export type FittedRate = {
 export type KeptResponse = {
   /** The history index of the invocation. */
   readonly operation: number;
-  /** The status and the body, masked and cut at 4,000 characters. */
+  /** The status and the body, masked and cut at 4,000 characters, or why there was no response. */
   readonly text: string;
+  /** Absent for a command, and in results of earlier versions. */
+  readonly request?: SentRequest;
+  /** Whether Whitewater made this read on its own, to learn the version that the store expects in a write. */
+  readonly isOwnRead?: true;
 };
+
+/** A request as it was sent, masked. It names the node by its address inside the cluster. */
+export type SentRequest =
+  | { readonly address: string; readonly line: string }
+  | {
+      readonly method: string;
+      readonly url: string;
+      readonly headers: Readonly<Record<string, string>>;
+      readonly body: string | null;
+      /** Whether the body was too long to keep whole. */
+      readonly isCut?: true;
+    };

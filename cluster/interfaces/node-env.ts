@@ -192,9 +192,24 @@ export type ClientEnv = {
 /** A response as a client received it, with its secrets. */
 export type RawResponse = {
   readonly process: number;
-  /** Nanoseconds on the client's clock. */
+  /** When the request was sent, in nanoseconds on the client's clock. */
   readonly at: number;
-  /** Null for a line over TCP. */
+  /** The operation of the system file that made the request. */
+  readonly f: string;
+  /** Absent for a command. */
+  readonly request?: RawRequest | undefined;
+  /** Null for a line over TCP, and without a response. */
   readonly status: number | null;
   readonly text: string;
 };
+
+/** `origin` is the node's own address, with the scheme for HTTP. */
+export type RawRequest = { readonly origin: string } & (
+  | { readonly line: string }
+  | {
+      readonly method: string;
+      readonly path: string;
+      readonly headers: Readonly<Record<string, string>>;
+      readonly body: string | null;
+    }
+);

@@ -118,10 +118,13 @@ function clientPlaceOf(system: System, context: ClientContext): ClientPlace {
     route,
     timeoutMs,
     seed,
-    onAnswer: (outcome) => {
-      if (outcome.kind !== "answer") return;
-      const { status, text } = outcome;
-      env.onResponse?.({ process, at: env.clock.now(), status, text });
+    onExchange: (f, outcome, tookMs, request) => {
+      if (outcome.kind === "not-sent") return;
+      const { status, text } =
+        outcome.kind === "answer"
+          ? outcome
+          : { status: null, text: `No response: ${outcome.error}` };
+      env.onResponse?.({ process, at: env.clock.now() - tookMs * 1e6, f, request, status, text });
     },
   };
 }

@@ -24,7 +24,7 @@ import type { AnomalyClass } from "./anomaly-classes.ts";
 import { inWords } from "./anomaly-detail.ts";
 import { describeAnomaly, keyOf } from "./anomaly-sentence.ts";
 import { headOf, isDescribedByChecker } from "./by-checker/explain-by-checker.ts";
-import { lookupComparison, responsesOf, type ShownResponse } from "./by-checker/lookup-view.ts";
+import { lookupComparison } from "./by-checker/lookup-view.ts";
 import { type TrialDiff, trialDiff } from "./by-checker/trial-diff.ts";
 import { answerComparison, type Comparison, comparisonOf } from "./core/comparison.ts";
 import { coreLabel } from "./core/core-labels.ts";
@@ -44,6 +44,7 @@ import { type ContextRecord, recordsUpTo } from "./raft/context-records.ts";
 import type { Rule } from "./raft/rules.ts";
 import { shownAnomalies } from "./ranking.ts";
 import type { Explained, RunFacts } from "./run-facts.ts";
+import { exchangesOf, type ShownExchanges } from "./shown-exchanges.ts";
 import { attemptsOf, decisiveCopy } from "./values/resends.ts";
 
 const contextMax = 8;
@@ -113,7 +114,7 @@ export type Focus = {
   /** Why the model may demand more than the system promises. */
   readonly caveat?: string;
   readonly diff?: TrialDiff;
-  readonly responses: readonly ShownResponse[];
+  readonly wire: ShownExchanges;
   /** The time range shown, in nanoseconds. */
   readonly from: number;
   readonly to: number;
@@ -166,7 +167,7 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
     class: explained.class,
     ...headOf(explained.class, anomaly.isolation, anomaly.nodes),
     ...quotedFrom(check, anomaly),
-    responses: responsesOf(check, anomaly, lettered),
+    wire: exchangesOf(check, anomaly, lettered),
     sentence: explained.sentence,
     ...(explained.cause !== undefined && { cause: explained.cause }),
     ...(explained.after !== undefined && { after: explained.after }),

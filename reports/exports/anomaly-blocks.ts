@@ -15,6 +15,7 @@ import {
   formatPlace,
   formatResent,
   plural,
+  truncated,
   withClients,
 } from "../wording/describe.ts";
 import { clientName } from "../wording/notation.ts";
@@ -71,6 +72,7 @@ export function anomalyBlocks(focus: Focus, { bands, headline, again }: Context)
     ...logExcerpt(focus),
     ...storyBlocks(focus),
     ...core(focus),
+    ...wireBlocks(focus),
     ...argument(focus),
     ...records(focus),
   ];
@@ -111,6 +113,15 @@ function suspectBlocks({ suspect }: Focus): Block[] {
     ...(lines.length === 0 ? [] : [paragraph(text(`${title}:`)), verbatim(lines.join("\n"))]),
     ...(next ? [paragraph(text(`${next.title}:`)), verbatim(next.command)] : []),
   ];
+}
+
+function wireBlocks({ wire: { exchanges, notes } }: Focus): Block[] {
+  const sent = exchanges.flatMap(({ title, request, curl = request, response }) =>
+    curl === undefined
+      ? []
+      : [paragraph(text(short(title))), verbatim(`${curl}\n\n${truncated(response, sentenceMax)}`)],
+  );
+  return sent.length === 0 ? [] : [...sent, ...notes.map((note) => paragraph(text(note)))];
 }
 
 function logExcerpt({ logged }: Focus): Block[] {

@@ -85,7 +85,7 @@ export function formatBugReport(facts: BugFacts): string {
       heading(1, text(title)),
       say(`${focus?.meaning ?? ""} ${lost && `This run had ${lost}. `}${rate}`.trim()),
       say(
-        "Whitewater found this. It is a Jepsen-style test tool: it runs concurrent clients against a cluster, injects faults, records every request and response, and checks that record. Times are in seconds since the start of the run, and ◆ marks the operation whose result is wrong.",
+        "Whitewater found this. It is a Jepsen-style test tool: it runs concurrent clients against a cluster, injects faults, records each operation and its outcome, and checks that record. Times are in seconds since the start of the run, and ◆ marks the operation whose result is wrong.",
       ),
     ],
     section(
@@ -206,7 +206,7 @@ function howToRun({ name, view: { result }, shared, images }: BugFacts): Block[]
     ...accessWords(access),
   ]);
   const timing = ` The failure may depend on timing. \`${repro}\` repeats the test and counts the failures.`;
-  const intro = `The attached \`${name}.tar.gz\` holds the test, the full logs, and every request and response. Open \`run/report.html\` in it for an interactive timeline. To run the test, you need:`;
+  const intro = `The attached \`${name}.tar.gz\` holds the test, the full logs, and the history of all operations. Open \`run/report.html\` in it for an interactive timeline. To run the test, you need:`;
   const exit = `\`--trust\` lets Whitewater execute the code in \`run\`, so read that first. The command exits with code 1 if it finds an anomaly.${isDeterministic ? "" : timing}`;
   const changed = `These files changed after the run, so the command may now pass: ${quoted(shared.changed.map((path) => `run/${path}`))}. The archive has their new contents. Ask the reporter for the versions that failed.`;
   const script = [

@@ -1,7 +1,7 @@
 import { isReadOnly, messageOf } from "porcupine-ts";
 import type { RunCheck } from "../../interfaces/command-checks.ts";
 import type { Call } from "../../interfaces/custom-operations.ts";
-import type { Address, NodeName } from "../../interfaces/node-env.ts";
+import type { Address, NodeName, RawRequest } from "../../interfaces/node-env.ts";
 import { isSecretField } from "../../interfaces/secrets/secret-names.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import type {
@@ -31,7 +31,7 @@ import {
   type Values,
 } from "./http-messages.ts";
 import { readShard } from "./read-shards.ts";
-import type { Visit } from "./redirects.ts";
+import type { OnExchange, Visit } from "./redirects.ts";
 import {
   mayBeLoggedOut,
   type Sender,
@@ -61,6 +61,13 @@ export type HttpPlace = {
   readonly runCheck?: RunCheck | undefined;
   /** Called with each raw response, or with the failure to get one. */
   readonly onAnswer?: (outcome: TextOutcome) => void;
+  /** Called for each request of the operation `f`. A command has no request. */
+  readonly onExchange?: (
+    f: string,
+    outcome: TextOutcome,
+    tookMs: number,
+    request?: RawRequest,
+  ) => void;
 };
 
 type HttpClient = Extract<SystemClient, { readonly kind: "http" }>;
@@ -103,13 +110,17 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
     const missing = system.customOperations.get(f)?.lacks?.(call);
     if (missing)
       return { type: "fail", error: `not sent: an earlier step returned no \`${missing}\`` };
+    const { onAnswer, onExchange } = listenersOf(f, system, places, place);
     if (operation.command)
-      return runCommandStep(operation, senderOf(call, home, given, untilMs), place);
+      return runCommandStep(operation, senderOf(call, home, given, untilMs), {
+        ...place,
+        onAnswer,
+      });
     let last: Completion = { type: "fail", error: "no node was tried" };
     for (const at of nodes.keys()) {
       const first = nodes[(nodes.indexOf(home) + at) % nodes.length] ?? home;
       const sender = senderOf(call, first, given, untilMs);
-      const sent = await sendInSession(operation, sender);
+      const sent = await sendInSession(operation, { ...sender, onExchange });
       const { outcome, node } = sent;
       sessions?.noteOperation(sent.session);
       const reading = {
@@ -157,6 +168,26 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
     close() {
       isClosed = true;
       connections.close();
+    },
+  };
+}
+
+/** Passes on what the operation `f` sends and receives: the output of its command, or each of its requests. */
+function listenersOf(
+  f: string,
+  { tls }: System,
+  places: Readonly<Record<NodeName, Values>>,
+  place: HttpPlace,
+): { readonly onAnswer: (outcome: TextOutcome) => void; readonly onExchange: OnExchange } {
+  return {
+    onAnswer(outcome) {
+      place.onAnswer?.(outcome);
+      place.onExchange?.(f, outcome, 0);
+    },
+    onExchange(node, request, outcome, tookMs) {
+      const scheme = "line" in request ? "" : tls === null ? "http://" : "https://";
+      const origin = `${scheme}${places[node]?.["address"]}`;
+      place.onExchange?.(f, outcome, tookMs, { origin, ...request });
     },
   };
 }

@@ -27,7 +27,16 @@ export type Visit = {
   readonly isAfterWrite: boolean;
 };
 
+/** Called after each request that was sent or tried, including those that follow a redirect. */
+export type OnExchange = (
+  node: NodeName,
+  request: ClientRequest,
+  outcome: TextOutcome,
+  tookMs: number,
+) => void;
+
 type Visitor = {
+  readonly onExchange?: OnExchange | undefined;
   readonly cookies: Cookies | undefined;
   readonly stopsAt: (redirect: Answer, next: URL) => boolean;
 };
@@ -39,7 +48,7 @@ export async function visit(
   channel: Channel,
   first: NodeName,
   asked: ClientRequest,
-  { cookies, stopsAt }: Visitor,
+  { cookies, stopsAt, onExchange }: Visitor,
 ): Promise<Visit> {
   const { system, connections, addresses, untilMs } = channel;
   const isUser = system.logIn?.hasUsers === true;
@@ -49,12 +58,9 @@ export async function visit(
     const address = addresses[node];
     if (address === undefined) throw new RangeError(`no node ${node}`);
     const sent = isUser && cookies && "path" in request ? cookies.addTo(request) : request;
-    const answer = await connections.exchange(
-      node,
-      address,
-      sent,
-      Math.max(untilMs - performance.now(), 0),
-    );
+    const startMs = performance.now();
+    const answer = await connections.exchange(node, address, sent, Math.max(untilMs - startMs, 0));
+    onExchange?.(node, sent, answer, performance.now() - startMs);
     if (answer.kind !== "answer" || "line" in request)
       return { outcome: answer, node, url: null, next: null, isAfterWrite };
     cookies?.takeFrom(answer, request.path);

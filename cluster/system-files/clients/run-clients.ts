@@ -20,7 +20,7 @@ import { Sessions } from "./sessions.ts";
 import { VersionNumbers } from "./version-numbers.ts";
 
 export type ClientPlace = ProgramUser &
-  Pick<HttpPlace, "route" | "seed" | "timeoutMs" | "onAnswer" | "user"> &
+  Pick<HttpPlace, "route" | "seed" | "timeoutMs" | "onAnswer" | "onExchange" | "user"> &
   Partial<Pick<HttpPlace, "nodes">>;
 
 /** A login hashes a password, so it may take much longer than an operation. */

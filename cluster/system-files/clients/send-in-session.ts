@@ -5,7 +5,7 @@ import type { ClientRequest } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
 import { acceptsRedirect, fillRequest, summaryOf, type Values } from "./http-messages.ts";
 import { LoginError, type LoginPlace } from "./login.ts";
-import { type Visit, visit } from "./redirects.ts";
+import { type OnExchange, type Visit, visit } from "./redirects.ts";
 import { mustGuessLoss, type Session, type Sessions, sessionValues } from "./sessions.ts";
 
 export type Sender = LoginPlace & {
@@ -15,6 +15,8 @@ export type Sender = LoginPlace & {
   /** The journey's own user, who sends the requests without `as`. */
   readonly user: number;
   readonly namedUsers: Readonly<Record<string, number>>;
+  /** Does not see the requests of a login. */
+  readonly onExchange?: OnExchange;
   /** The session that the request must use. Default: the user's current one. */
   readonly within: Op["session"] | "new" | "newest" | "expired" | Session;
 };
@@ -57,6 +59,7 @@ export async function sendInSession(
   const { logIn } = channel.system;
   const filled = fillRequest(request, sender.headers, values);
   const end = await visit(channel, node, filled, {
+    onExchange: sender.onExchange,
     cookies: logIn?.hasUsers ? session?.cookies : undefined,
     stopsAt: (redirect, next) =>
       sessions?.pages.has(next) || acceptsRedirect(request, values, redirect),

@@ -15,6 +15,7 @@ import { prose } from "../shared/prose.tsx";
 import { numeric, Table } from "../shared/table.tsx";
 import { Argument } from "../transactions/argument.tsx";
 import { CoreDrawing } from "./core-drawing.tsx";
+import { Exchanges } from "./exchanges.tsx";
 import { Pager } from "./pager.tsx";
 import { StoryTable } from "./story.tsx";
 
@@ -87,7 +88,7 @@ export function AnomalySection(props: Props): VNode | null {
       <Argument key={position} steps={focus} onSelect={onSelect} />
       <Writer focus={focus} onSelect={onSelect} />
       {focus.orders !== null && <Struck orders={focus.orders} />}
-      <Responses focus={focus} />
+      <Exchanges {...focus.wire} />
       <FailedCalls focus={focus} onSelect={onSelect} />
       <Sidecar focus={focus} onSelect={onSelect} />
       {focus.records.length > 0 && <Records focus={focus} />}
@@ -106,15 +107,6 @@ function LastLines({ lines }: { readonly lines: readonly string[] }) {
       <pre class="last-lines">{lines.join("\n")}</pre>
     </>
   );
-}
-
-function Responses({ focus }: { readonly focus: Focus }) {
-  return focus.responses.map(({ title, text }, position) => (
-    <details key={position} class="response">
-      <summary>{title}</summary>
-      <pre>{text}</pre>
-    </details>
-  ));
 }
 
 function RuleLine({ rule }: Pick<Focus, "rule">) {

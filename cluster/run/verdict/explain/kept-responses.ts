@@ -1,20 +1,22 @@
 import { exchangesIn, type Op } from "porcupine-ts";
 import { shownAnomalies } from "../../../../reports/explanation/ranking.ts";
-import type { CheckerResult, KeptResponse } from "../../../../reports/result.ts";
+import type { CheckerResult, KeptResponse, SentRequest } from "../../../../reports/result.ts";
 import { truncated } from "../../../../reports/wording/describe.ts";
-import type { RawResponse } from "../../../interfaces/node-env.ts";
+import type { RawRequest, RawResponse } from "../../../interfaces/node-env.ts";
+import { mayBeSecretName } from "../../../interfaces/secrets/secret-names.ts";
+import { mapValues } from "../../../interfaces/utilities/callbacks.ts";
 import { quotable, unlessBinary } from "../../../interfaces/utilities/plain-text.ts";
 import { redactFile } from "../../../system-files/archive/redact.ts";
 
 const shownCharsMax = 4000;
 /** More is kept than shown, because a secret must be whole when it is masked. */
 const keptCharsMax = 2 * shownCharsMax;
-/** The approximate memory of an entry without its text. */
-const entryChars = 100;
-const operationsPerAnomalyMax = 4;
+/** The approximate memory of an entry without its texts. */
+const entryChars = 250;
+const operationsPerAnomalyMax = 8;
 const responsesPerOperationMax = 3;
 
-/** The latest responses of a run, in memory. Only the checks can tell which of them matter. */
+/** The latest requests and responses of a run, in memory. Only the checks can tell which of them matter. */
 export class RecentResponses {
   readonly #charsMax: number;
   #older: RawResponse[] = [];
@@ -27,11 +29,13 @@ export class RecentResponses {
   }
 
   readonly add = (response: RawResponse): void => {
-    let { text } = response;
-    // A slice alone would keep the whole string in memory.
-    if (text.length > keptCharsMax) text = structuredClone(truncated(text, keptCharsMax));
-    this.#newer.push({ ...response, text });
-    this.#newerChars += entryChars + text.length;
+    let { request } = response;
+    if (request && "body" in request && request.body !== null)
+      request = { ...request, body: kept(request.body) };
+    if (request && "line" in request) request = { ...request, line: kept(request.line) };
+    const text = kept(response.text);
+    this.#newer.push({ ...response, request, text });
+    this.#newerChars += entryChars + text.length + charsIn(request);
     if (2 * this.#newerChars < this.#charsMax) return;
     [this.#older, this.#newer, this.#newerChars] = [this.#newer, [], 0];
   };
@@ -41,7 +45,18 @@ export class RecentResponses {
   }
 }
 
-/** Adds to each check the masked responses to the operations of the anomalies that reports show. */
+function kept(text: string): string {
+  // A slice alone would keep the whole string in memory.
+  return text.length > keptCharsMax ? structuredClone(truncated(text, keptCharsMax)) : text;
+}
+
+function charsIn(request: RawRequest | undefined): number {
+  if (request === undefined || "line" in request) return request?.line.length ?? 0;
+  const texts = [request.path, request.body ?? "", ...Object.values(request.headers)];
+  return texts.reduce((sum, text) => sum + text.length, 0);
+}
+
+/** Adds to each check the masked requests and responses of the operations of the anomalies that reports show. */
 export function withResponses(
   checks: readonly CheckerResult[],
   ops: readonly Op[],
@@ -63,16 +78,35 @@ export function withResponses(
     const responses = exchanges.flatMap(({ call, end }): KeptResponse[] => {
       if (end === null || !indexes.has(call.index)) return [];
       return all
-        .filter(({ process, at }) => process === call.process && call.time < at && at <= end.time)
+        .filter(({ process, at }) => process === call.process && call.time <= at && at <= end.time)
         .slice(-responsesPerOperationMax)
-        .map((response) => ({ operation: call.index, text: masked(response) }));
+        .map(({ f, request, status, text }) => ({
+          operation: call.index,
+          text: truncated(`${status ?? ""} ${masked(text)}`.trim(), shownCharsMax),
+          ...(request && { request: maskedRequest(request) }),
+          ...(f !== call.f && { isOwnRead: true }),
+        }));
     });
     return responses.length === 0 ? check : { ...check, responses };
   });
 }
 
-/** A response may have a token that no file declares. */
-function masked({ status, text }: RawResponse): string {
-  const body = redactFile("", unlessBinary(quotable(text)));
-  return truncated(`${status ?? ""} ${body}`.trim(), shownCharsMax);
+/** A message may have a token that no file declares. */
+function masked(text: string): string {
+  return redactFile("", unlessBinary(quotable(text)));
+}
+
+function maskedRequest({ origin, ...request }: RawRequest): SentRequest {
+  if ("line" in request)
+    return { address: origin, line: truncated(masked(request.line), shownCharsMax) };
+  const { method, path, headers, body } = request;
+  // The body must stay as it was sent, so that it can be sent again.
+  const shown = body && truncated(redactFile("", body), shownCharsMax);
+  return {
+    method,
+    url: masked(origin + path),
+    headers: mapValues(headers, (value, name) => (mayBeSecretName(name) ? "***" : masked(value))),
+    body: shown,
+    ...(body !== null && body.length > shownCharsMax && { isCut: true }),
+  };
 }
