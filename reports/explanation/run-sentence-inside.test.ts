@@ -1,6 +1,6 @@
 import t from "tap";
 import type { FaultResult } from "../result.ts";
-import { check, isolated, ops, pieces, second } from "../testing/sentence-pieces.ts";
+import { check, isolated, pieces, second, twoValues } from "../testing/sentence-pieces.ts";
 import { worstCheck } from "./ranking.ts";
 import { type SentencePieces, sentenceFor } from "./run-sentence.ts";
 
@@ -118,8 +118,6 @@ t.test(
 t.test(
   "two leaders in one term are reported first, along with a violation in that term",
   async (t) => {
-    const other = { value: { value: "v99", version: 6 } };
-    const answered = ops.map((op) => (op.index === 3 ? { ...op, ...other } : op));
     const leader = (at: number) => [{ mono: at * second, kind: "role", role: "leader", term: 4 }];
     const traces = { n1: leader(3), n2: leader(5) };
     const at = (seconds: number, term: number) => ({
@@ -135,7 +133,7 @@ t.test(
       stats: { violations: 9, near: [at(5, 4), at(6, 5)] },
     };
     const checks = [...pieces.checks, broken];
-    const told = sentenceFor({ ...pieces, ops: answered, faults: [], traces, checks });
+    const told = sentenceFor({ ...pieces, ops: twoValues, faults: [], traces, checks });
     t.match(
       told,
       /^Split brain on k3: n1 and n2 both led term 4; client 7 read k3 = v99 \(version 6\) from n2/,

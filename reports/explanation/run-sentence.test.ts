@@ -1,7 +1,7 @@
 import type { Anomaly } from "porcupine-ts";
 import t from "tap";
 import type { FaultResult } from "../result.ts";
-import { check, isolated, ops, pieces, second } from "../testing/sentence-pieces.ts";
+import { check, isolated, ops, pieces, second, twoValues } from "../testing/sentence-pieces.ts";
 import { worstCheck } from "./ranking.ts";
 import { type SentencePieces, sentenceFor } from "./run-sentence.ts";
 
@@ -176,10 +176,8 @@ t.test("of two nodes that disagree, the isolated one is named", async (t) => {
       effect: { cut: [...cut("n2", ["n4", "n5"]), ...cut("n3", ["n4", "n5"])] },
     },
   ].map((fault) => ({ ...fault, healedAt: 13 * second }));
-  const other = { value: { value: "v99", version: 6 } };
-  const answered = ops.map((op) => (op.index === 3 ? { ...op, ...other } : op));
   t.match(
-    sentenceFor({ ...pieces, ops: answered, faults }),
+    sentenceFor({ ...pieces, ops: twoValues, faults }),
     "; n1 was isolated from 9.2 s to 13.0 s",
   );
 });

@@ -27,6 +27,13 @@ export const ops: Op[] = [
   },
 ];
 
+const other = { value: "v99", version: 6 };
+/** Like `ops`, but the read returns another value for the version that the put created. A put without a response wrote it. */
+export const twoValues: Op[] = [
+  ...ops.map((op) => (op.index === 3 ? { ...op, value: other } : op)),
+  { ...(ops[0] as Op), index: 4, time: 12.4 * second, process: 9, value: { ...other, version: 5 } },
+];
+
 export const isolated: FaultResult = {
   id: "partition-1",
   fault: "partition",

@@ -6,7 +6,7 @@ import { locatorFor } from "../../operations/locate.ts";
 import { tableOf } from "../../operations/table-builder.ts";
 import type { Exercised, FaultResult } from "../../result.ts";
 import { readRun } from "../../store/run-folder.ts";
-import { isolated, ops, pieces, second } from "../../testing/sentence-pieces.ts";
+import { isolated, ops, pieces, second, twoValues } from "../../testing/sentence-pieces.ts";
 import { syntheticRun } from "../../testing/synthetic-run.ts";
 import { factsOf } from "../../view-model.ts";
 import { lookupOf } from "../anomaly-analysis.ts";
@@ -102,7 +102,7 @@ t.test("a key that moved is no split brain", async (t) => {
   const conflict = (of: object) => [
     ...shards,
     role("n2", "follower", b),
-    ...ops.map((op) => (op.index === 3 ? { ...op, ...of, value: { value: "x", version: 6 } } : op)),
+    ...twoValues.map((op) => (op.index === 3 ? { ...op, ...of } : op)),
   ];
   t.match(sentence(conflict(a)), /^Split brain on k3 in shard a:/);
   t.match(sentence(conflict(b)), /^(?!Split).* on k3 in shards a and b:/);

@@ -42,7 +42,7 @@ const kill = (node: string): FaultResult => ({
 
 const writes = "1 n1 write a, 8 n1 write b";
 const puts = "1 n1 put a 0, 8 n1 put b 1";
-const lists = "1 n1 append a, 8 n1 read a+b, 20 n2 read a+c";
+const lists = "1 n1 append a, 8 n1 read a+b, 20 n2 read a+c, 7 n1 append b, 19 n2 append c";
 const stays = `${writes}, 20 n2 read a, 21 n1 read a, 22 n2 read a`;
 const reused = `${puts}, 20 n2 put c 1, 21 n2 get c 2, 22 n1 get c 2`;
 
