@@ -5,6 +5,7 @@ import type { Notes, ShrunkTest } from "../../reports/campaign/campaign.ts";
 import { summaryOf } from "../../reports/campaign/campaign-summary.ts";
 import { cellKey, cellName } from "../../reports/campaign/cells.ts";
 import { campaignFindings } from "../../reports/campaign/findings/campaign-findings.ts";
+import { listFindings } from "../../reports/campaign/findings/list-findings.ts";
 import { isKnown } from "../../reports/campaign/findings/notes.ts";
 import { attemptsOf } from "../../reports/campaign/findings/shrinks.ts";
 import { driverTraits } from "../../reports/drivers.ts";
@@ -24,10 +25,11 @@ type Control = Pick<JobRequest, "driver" | "drainSignal" | "abortSignal" | "onPr
   readonly budgetMs: number;
 };
 
-/** Shrinks a stored run into its subfolder `shrunk`, on one cluster at a time. Rejects if it has no result. */
+/** Shrinks one finding of a stored run, on one cluster at a time. Rejects if it has no result. */
 export type ShrinkRun = (
   runDir: string,
   options: Control & {
+    readonly finding: string;
     /** The run belongs to an earlier campaign, whose folder may come from another machine. */
     readonly isEarlier: boolean;
   },
@@ -146,7 +148,7 @@ async function shrinkFindings(
     const budgetMs = leftMs / turns;
     onNote(`  shrinking ${finding}, for at most ${formatDuration(budgetMs)}`);
     const onProgress = (line: string): void => request.onProgress(`shrinking: ${line}`);
-    const options = { budgetMs, driver, isEarlier, drainSignal, abortSignal, onProgress };
+    const options = { finding, budgetMs, driver, isEarlier, drainSignal, abortSignal, onProgress };
     const outcome = await shrinkRun(join(folder, runDir), options).then(
       (shrunk) => ({ shrunk }),
       (error: unknown) => ({ error: hideSecrets(messageOf(error)) }),
@@ -210,6 +212,7 @@ function unshrunkFindings(request: Request, record: CampaignRecord): Pending[] {
   if (shrinkRun === undefined || isOff) return [];
   const result = record.result();
   const campaigns = [...record.earlierCampaigns, summaryOf(result, "")];
+  const listed = listFindings(result, record.earlierCampaigns).new.map(({ name }) => name);
   const all = campaignFindings(result, record.earlierCampaigns).flatMap(
     ({ name, state, runs, last }) => {
       const attempts = attemptsOf(name, campaigns);
@@ -217,8 +220,10 @@ function unshrunkFindings(request: Request, record: CampaignRecord): Pending[] {
       // A regression may have another cause.
       const isDone = state !== "back" && attempts.some(({ shrunk }) => shrunk?.isMinimal);
       const isNoted = isKnown(name, notes) || isKnown(name, baseline);
-      if (runs === 0 || state === "gone" || isNoted || isTried || isDone) return [];
-      if (last.run.symptoms.some((one) => isOfTrials(one) || one.further)) return [];
+      // A symptom that only accompanies a known finding can still be new.
+      if (runs === 0 && !listed.includes(name)) return [];
+      if (state === "gone" || isNoted || isTried || isDone) return [];
+      if (last.run.symptoms.some(isOfTrials)) return [];
       const isEarlier = last.base !== "";
       // A path outside runs/ comes from a damaged file. Shards would all write into the same earlier run.
       if (last.base === null || !/^runs\/\w[\w.-]*$/.test(last.run.runDir ?? "")) return [];

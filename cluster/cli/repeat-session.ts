@@ -10,6 +10,7 @@ import {
   writeResult,
 } from "../../reports/store/run-folder.ts";
 import { type Failure, openFailure } from "../diagnose/failure.ts";
+import { describeFinding } from "../diagnose/finding.ts";
 import type { Tally } from "../diagnose/rate.ts";
 import { historyDifference } from "../diagnose/repro-exact.ts";
 import { pathOf, storedTrial } from "../diagnose/run-candidate.ts";
@@ -29,18 +30,24 @@ import { addOutputFlags, createOutput, type Output, type OutputFlags } from "./t
 export type SessionFlags = OutputFlags &
   AccessFlags & {
     readonly trust?: boolean;
+    readonly finding?: string;
     readonly replay?: boolean;
     readonly confidence: string;
   };
 
 export const confidenceDefault = "99";
 
+export const findingFlag = [
+  "--finding <name>",
+  "follow this finding of the run, named as in a campaign (default: the one that the report leads with)",
+] as const;
+
 export function addSessionFlags(command: Command): void {
   const confidence =
     "the confidence that is required to call a version good; a higher value needs more runs without a failure";
   const replay =
     "inject the recorded faults, on the same nodes at the same times (default: generate them from the seed)";
-  command.option("--confidence <percent>", confidence, confidenceDefault);
+  command.option(...findingFlag).option("--confidence <percent>", confidence, confidenceDefault);
   addAccessFlags(command);
   addOutputFlags(command.option("--replay", replay).option(...trustFlag));
 }
@@ -97,7 +104,7 @@ export async function withSession(
   if (!(percent >= 50 && percent <= 99.99)) {
     throw new InputError(`--confidence takes a percentage in 50..99.99, got ${flags.confidence}`);
   }
-  const failure = await openFailure(runDir);
+  const failure = await openFailure(runDir, flags.finding);
   return withFailure(failure, flags, async (output, interrupt) => {
     const signal = interrupt.drainSignal;
     const workload = flags.replay
@@ -131,7 +138,7 @@ export async function withSession(
       output.note(`${version}, run ${counts.get(version)}: ${describeOutcome(result)}`);
       return { ...result, difference };
     };
-    output.note(`looking for: ${failure.kind}`);
+    output.note(`looking for: ${describeFinding(failure)}`);
     return use({ failure, output, signal, confidence: percent / 100, run, kept });
   });
 }

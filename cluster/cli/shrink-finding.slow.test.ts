@@ -1,6 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
+import { openFailure } from "../diagnose/failure.ts";
 import type { Driver } from "../interfaces/control.ts";
 import { runCampaignCommand } from "./commands/testing/run-campaign-command.ts";
 import { shrinkFinding } from "./shrink-finding.ts";
@@ -25,7 +26,9 @@ t.test("a campaign shrinks its finding, and lists the faults that remain", async
   const { signal } = new AbortController();
   const driver = { name: "docker" } as Driver;
   const control = { drainSignal: signal, abortSignal: signal, onProgress: () => undefined };
-  const again = () => shrinkFinding(run, { ...control, driver, budgetMs: 1, isEarlier: true });
+  const { kind: name } = await openFailure(run);
+  const again = () =>
+    shrinkFinding(run, { ...control, driver, budgetMs: 1, isEarlier: true, finding: name });
   t.match(await again(), { isMinimal: true }, "a stored result is reused");
   rmSync(join(run, "shrink.json"));
   await t.rejects(again(), /ran on the sim driver/);

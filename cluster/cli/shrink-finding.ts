@@ -1,4 +1,4 @@
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { messageOf } from "porcupine-ts";
 import type { ShrunkTest } from "../../reports/campaign/campaign.ts";
 import { driverTraits } from "../../reports/drivers.ts";
@@ -13,7 +13,7 @@ import { viewModel } from "../../reports/view-model.ts";
 import { plural } from "../../reports/wording/describe.ts";
 import type { ShrinkRun } from "../campaign/shrink-findings.ts";
 import { faultSteps } from "../diagnose/bundle/plain-steps.ts";
-import { openFailure } from "../diagnose/failure.ts";
+import { type Failure, openFailure } from "../diagnose/failure.ts";
 import { decidedRuns, describeRate, noRuns } from "../diagnose/rate.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { loadRegistries } from "../registry/registry.ts";
@@ -32,10 +32,10 @@ export async function shrinkFinding(
   flags: AccessFlags = {},
 ): Promise<ShrunkTest> {
   const { budgetMs, drainSignal, abortSignal, onProgress } = options;
-  const failure = await openFailure(runDir);
+  const failure = await openFailure(runDir, options.finding);
   // The user may have shrunk an earlier campaign's run already.
-  const stored = await readShrunk(runDir);
-  if (stored?.stopped === "done") return describeShrunk(runDir, stored);
+  const stored = await readShrunk(failure.resultsDir);
+  if (stored?.stopped === "done") return describeShrunk(failure, stored);
   const { borrowsNodes, needsContext } = driverTraits(failure.driver);
   if (borrowsNodes) throw new InputError("it ran on an existing cluster");
   if (needsContext) checkAccessOfRepeat(failure.result, flags);
@@ -57,15 +57,19 @@ export async function shrinkFinding(
   }).catch((error: unknown) => {
     throw late.aborted ? new InputError(`the time ran out; ${messageOf(error)}`) : error;
   });
-  if (record.verified) return describeShrunk(runDir, record);
+  if (record.verified) return describeShrunk(failure, record);
   if (late.aborted && decidedRuns(record.rate) === 0) throw new InputError("the time ran out");
   throw new InputError(`the shrunk test did not fail again: ${describeRate(record.rate)}`);
 }
 
-async function describeShrunk(runDir: string, search: ShrinkSummary): Promise<ShrunkTest> {
-  const files = await readRun(join(runDir, "shrunk"));
+async function describeShrunk(
+  { runDir, resultsDir }: Failure,
+  search: ShrinkSummary,
+): Promise<ShrunkTest> {
+  const folder = join(resultsDir, "shrunk");
+  const files = await readRun(folder);
   const { driver, seed } = files.result;
-  const rate = (await readRate(join(runDir, "shrunk"))) ?? noRuns;
+  const rate = (await readRate(folder)) ?? noRuns;
   const omitted =
     rate.undecided > 0 ? `, not counting ${plural(rate.undecided, "undecided run")}` : "";
   const fails = driverTraits(driver).isDeterministic
@@ -74,6 +78,7 @@ async function describeShrunk(runDir: string, search: ShrinkSummary): Promise<Sh
   return {
     summary: `${shrunkSentence(search)} ${fails}.`,
     steps: faultSteps(files, viewModel(files), (await loadRegistries()).faults),
+    ...(resultsDir !== runDir && { folder: relative(runDir, folder) }),
     isMinimal: search.stopped === "done",
     faults: { before: search.before.faults, after: search.after.faults },
     ...(!driverTraits(driver).isDeterministic && { rate }),

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { rename, rm } from "node:fs/promises";
+import { mkdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { driverTraits } from "../../reports/drivers.ts";
 import { readRate, readShrunk } from "../../reports/store/diagnosis.ts";
@@ -11,7 +11,7 @@ import { journaled } from "../diagnose/shrink/journal.ts";
 import { budgetsMs, simulatorPolicy } from "../diagnose/shrink/policy.ts";
 import type { ShrinkOptions } from "../diagnose/shrink/shrink.ts";
 import { type ShrinkRecord, shrinkAndStore } from "../diagnose/shrink/store-shrunk.ts";
-import { onlyCompleteRuns } from "../diagnose/trial.ts";
+import { classifyTrial, onlyCompleteRuns } from "../diagnose/trial.ts";
 import { InputError } from "../interfaces/errors.ts";
 import type { KubernetesAccess } from "../interfaces/kubernetes.ts";
 import type { RunWatcher } from "../run/prepare/prepare-run.ts";
@@ -32,14 +32,18 @@ export async function shrinkRun(
       "an exploration cannot be shrunk, because each trial already has only one race or one fault. To try one alone, pass its name to `whitewater explore` with --only",
     );
   const { drainSignal: signal, abortSignal } = watcher;
-  const folder = join(failure.runDir, "shrunk");
+  const folder = join(failure.resultsDir, "shrunk");
+  await mkdir(failure.resultsDir, { recursive: true });
   // A process that was killed while it replaced the earlier result has left that result here.
   if (existsSync(`${folder}.previous`)) {
     await rm(folder, { recursive: true, force: true });
     await rename(`${folder}.previous`, folder);
   }
-  const summary = await readShrunk(failure.runDir);
-  const earlier = summary && { ...summary, run: await openFailure(folder) };
+  const summary = await readShrunk(failure.resultsDir);
+  const stored = summary && { ...summary, run: await openFailure(folder) };
+  // Earlier releases may have shrunk the run to a milder failure.
+  const earlier =
+    stored && classifyTrial(failure, stored.run.result).outcome === "same" ? stored : null;
   if (earlier) watcher.onNote(`continuing from ${visiblePath(folder)}. To start again, delete it`);
   const testbed = await openTestbed(watcher, options.access);
   // The search takes an input error for an impossible candidate, but an error in the run's folder would stop every candidate.
@@ -53,15 +57,15 @@ export async function shrinkRun(
     );
   const isSimulated = driverTraits(failure.driver).isDeterministic;
   // Only a second Ctrl-C stops the last simulated run, which writes the report of the best result.
-  const stored = storedTrial(failure, {
+  const trial = storedTrial(failure, {
     ...testbed,
     drainSignal: isSimulated ? abortSignal : signal,
   });
-  const rate = await readRate((earlier?.run ?? failure).runDir);
-  const journal = join(failure.runDir, "shrinking");
+  const rate = await readRate((earlier?.run ?? failure).resultsDir);
+  const journal = join(failure.resultsDir, "shrinking");
   // The search's runs chose the result, so they must never count towards its rate.
-  const search = journaled(stored, join(journal, "search"));
-  const final = journaled(onlyCompleteRuns(stored), join(journal, "final"));
+  const search = journaled(trial, join(journal, "search"));
+  const final = journaled(onlyCompleteRuns(trial), join(journal, "final"));
   const record = await shrinkAndStore({
     failure,
     earlier,

@@ -3,7 +3,7 @@ import type { RunResult } from "../../reports/result.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 import { createRng } from "../interfaces/utilities/rng.ts";
 import { bisect } from "./bisect.ts";
-import { kindsOf } from "./failure.ts";
+import { kindsOf } from "./finding.ts";
 import { cleanRunsNeeded, describeRate, missChance, noRuns } from "./rate.ts";
 import { classifyTrial, type TrialResult } from "./trial.ts";
 

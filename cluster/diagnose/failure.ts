@@ -1,15 +1,12 @@
 import { existsSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import type { Anomaly } from "porcupine-ts";
-import { namesIn } from "../../reports/campaign/cells.ts";
-import { symptomsOf } from "../../reports/campaign/files/digest.ts";
+import { findingId } from "../../reports/campaign/findings/name-finding.ts";
 import { repeatedBy, trialFindings } from "../../reports/explanation/by-checker/trial-view.ts";
-import { leadingAnomaly } from "../../reports/explanation/classify.ts";
 import { readNemesisLines } from "../../reports/nodes/read-recordings.ts";
 import { readTable } from "../../reports/operations/read-table.ts";
 import type { RunResult } from "../../reports/result.ts";
-import { originalOf } from "../../reports/store/diagnosis.ts";
+import { findingsFolder, originalOf, readShrunkKind } from "../../reports/store/diagnosis.ts";
 import { readResult } from "../../reports/store/run-folder.ts";
 import { storedHistory } from "../../reports/store/shown-history.ts";
 import { durationIn } from "../../workloads/yaml/units.ts";
@@ -17,30 +14,31 @@ import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
 import { type Mapping, mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { imageFact, theNodes } from "../interfaces/utilities/planned-images.ts";
+import { sha256 } from "../system-files/archive/archived-system.ts";
+import { anomalyNamed, type Finding, findingIn, kindsOf } from "./finding.ts";
 
-type Checked = Pick<RunResult, "subject" | "bug" | "checks">;
+/** One finding of a stored run. */
+export type Failure = Pick<RunResult, "seed" | "driver" | "bug"> &
+  Finding & {
+    /** An absolute path. The paths in `workload` are relative to it. */
+    readonly runDir: string;
+    readonly result: RunResult;
+    /** The value of the run's `workload.yaml`. */
+    readonly workload: Mapping;
+    /** The faults as they were injected, as a value for `nemesis`. Empty if the run has no `schedule.yaml`. */
+    readonly schedule: Mapping;
+    /** The digest of the nodes' image. Null unless a system file ran in Docker. */
+    readonly image: string | null;
+    /** When the finding first showed, on the clock of `result.faults`. Null if none has a time. */
+    readonly anomalyNs: number | null;
+    /** How long the phases lasted, which `until` leaves open. Absent without phases. */
+    readonly phasesMs?: number;
+    /** Has the finding's rate and shrunk test. It is `runDir` for the default finding, and may not exist yet for another. */
+    readonly resultsDir: string;
+  };
 
-/** A stored run that found an anomaly. */
-export type Failure = Pick<RunResult, "seed" | "driver" | "bug"> & {
-  /** An absolute path. The paths in `workload` are relative to it. */
-  readonly runDir: string;
-  readonly result: RunResult;
-  /** The value of the run's `workload.yaml`. */
-  readonly workload: Mapping;
-  /** The faults as they were injected, as a value for `nemesis`. Empty if the run has no `schedule.yaml`. */
-  readonly schedule: Mapping;
-  /** The digest of the nodes' image. Null unless a system file ran in Docker. */
-  readonly image: string | null;
-  /** When the first anomaly showed, on the clock of `result.faults`. Null if none has a time. */
-  readonly anomalyNs: number | null;
-  /** How long the phases lasted, which `until` leaves open. Absent without phases. */
-  readonly phasesMs?: number;
-  /** The name that a campaign gives this finding. */
-  readonly kind: string;
-};
-
-/** `run` is a run's folder, or a file in it. Throws an `InputError` unless the run is invalid, or `E_RUN_DIR`. */
-export async function openFailure(run: string): Promise<Failure> {
+/** `run` is a run's folder, or a file in it. Throws an `InputError` unless the run has the finding, or `E_RUN_DIR`. */
+export async function openFailure(run: string, name?: string): Promise<Failure> {
   const isFile = existsSync(run) && statSync(run).isFile();
   if (isFile && run.endsWith(".tar.gz"))
     throw new InputError(`${run} is an archive. Unpack it, and pass the folder \`run\` inside it.`);
@@ -48,12 +46,20 @@ export async function openFailure(run: string): Promise<Failure> {
   if (existsSync(join(runDir, "campaign.json")))
     throw new InputError(`${run} is a campaign. Pass the folder of one of its invalid runs.`);
   const result = await readResult(runDir);
-  const [kind] = kindsOf(result);
-  if (result.verdict !== "invalid" || kind === undefined) {
+  const usual = (await inheritedFinding(runDir, result)) ?? findingIn(result);
+  if (result.verdict !== "invalid" || usual === undefined) {
     throw new InputError(
       `${run} found no anomaly: its verdict is ${result.verdict}. Pass the folder of an invalid run.`,
     );
   }
+  const named = name === undefined ? usual : findingIn(result, name);
+  if (named === undefined) {
+    throw new InputError(
+      [`${run} has no finding "${name}". Its findings are:`, ...kindsOf(result)].join("\n  "),
+    );
+  }
+  const id = findingId(named.kind);
+  const finding = id === findingId(usual.kind) ? usual : named;
   const workload = await readMapping(join(runDir, "workload.yaml"));
   if (workload === null) throw new InputError(`${run} has no workload.yaml, so it cannot be run`);
   const { seed, driver, bug, provenance } = result;
@@ -67,14 +73,23 @@ export async function openFailure(run: string): Promise<Failure> {
     seed,
     driver,
     bug,
-    kind,
+    ...finding,
+    resultsDir: finding === usual ? runDir : join(runDir, findingsFolder, sha256(id).slice(0, 8)),
     ...(hasPhases && {
       phasesMs: phases.reduce((sum, { from, to }) => sum + (to - from) / 1e6, 0),
     }),
     schedule: (await readMapping(join(runDir, "schedule.yaml"))) ?? {},
     image: provenance[imageFact(theNodes)] ?? null,
-    anomalyNs: await readAnomalyNs(runDir, result),
+    anomalyNs: await readAnomalyNs(runDir, result, finding.kind),
   };
+}
+
+/** A shrunk run keeps the finding that it was shrunk for, whatever else it shows. */
+async function inheritedFinding(runDir: string, result: RunResult): Promise<Finding | undefined> {
+  const kind = await readShrunkKind(runDir);
+  if (kind === undefined || findingIn(result, kind) === undefined) return undefined;
+  const { harm } = findingIn(await readResult(originalOf(runDir)), kind) ?? {};
+  return { kind, harm: harm && findingIn(result, harm) && harm };
 }
 
 /** `workload` is the value of a run's `workload.yaml`. */
@@ -102,15 +117,15 @@ function withExtension(workload: Mapping, { overload }: RunResult): Mapping {
 }
 
 /** Like `openFailure`, but a shrunk run stands for the run that it was shrunk from. */
-export async function openOriginal(run: string): Promise<Failure> {
-  const given = await openFailure(run);
+export async function openOriginal(run: string, name?: string): Promise<Failure> {
+  const given = await openFailure(run, name);
   const original = originalOf(given.runDir);
-  return original === given.runDir ? given : openFailure(original);
-}
-
-/** The names of a run's findings, with the one closest to the cause first. */
-export function kindsOf(result: Checked): string[] {
-  return namesIn(result, symptomsOf(result));
+  if (original === given.runDir) return given;
+  const isDefault = dirname(given.runDir) === original;
+  return openFailure(
+    original,
+    name ?? (isDefault ? undefined : await readShrunkKind(given.runDir)),
+  );
 }
 
 export async function readMapping(file: string): Promise<Mapping | null> {
@@ -120,16 +135,13 @@ export async function readMapping(file: string): Promise<Mapping | null> {
   return mappingIn(value);
 }
 
-/** The anomaly that gives a run its name. It has a `time`, or the index of an `operation`. */
-export function namingAnomaly(result: Checked): Anomaly | null {
-  const [kind] = kindsOf(result);
-  const check = result.checks.find((one) => kindsOf({ ...result, checks: [one] })[0] === kind);
-  return check === undefined ? null : leadingAnomaly(check);
-}
-
-export async function readAnomalyNs(runDir: string, result: RunResult): Promise<number | null> {
+export async function readAnomalyNs(
+  runDir: string,
+  result: RunResult,
+  kind: string,
+): Promise<number | null> {
   const history = storedHistory(runDir);
-  const { time, operation } = namingAnomaly(result) ?? {};
+  const { time, operation } = anomalyNamed(result, kind) ?? {};
   if (time !== undefined || operation === undefined || !existsSync(history)) return time ?? null;
   const found = (await readTable(history)).find(operation);
   return found?.return ?? found?.call ?? null;

@@ -1,3 +1,4 @@
+import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { rateFile, readRate } from "../../reports/store/diagnosis.ts";
 import { decidedRuns, type Tally } from "../../reports/wording/rate.ts";
@@ -42,8 +43,9 @@ export function cleanRunsNeeded(tally: Tally, confidence: number): number {
 }
 
 /** Records repeats of the unchanged run, and returns the total. */
-export async function addToRate(runDir: string, more: Tally): Promise<Tally> {
-  const total = addTallies((await readRate(runDir)) ?? noRuns, more);
-  await writeWhole(join(runDir, rateFile), `${JSON.stringify(total, null, 2)}\n`);
+export async function addToRate(folder: string, more: Tally): Promise<Tally> {
+  const total = addTallies((await readRate(folder)) ?? noRuns, more);
+  await mkdir(folder, { recursive: true });
+  await writeWhole(join(folder, rateFile), `${JSON.stringify(total, null, 2)}\n`);
   return total;
 }

@@ -12,7 +12,8 @@ import { planRun } from "../run/planning/plan-run.ts";
 import { folderCommand } from "../run/planning/repeat-command.ts";
 import { prepareRun, type Testbed } from "../run/prepare/prepare-run.ts";
 import { readStoredRun } from "../run/prepare/read-stored-run.ts";
-import { type Failure, namingAnomaly, readAnomalyNs } from "./failure.ts";
+import { type Failure, readAnomalyNs } from "./failure.ts";
+import { anomalyNamed } from "./finding.ts";
 import { entriesIn } from "./shrink/failing-run.ts";
 import { classifyTrial, type Trial } from "./trial.ts";
 
@@ -39,7 +40,7 @@ export function storedTrial(failure: Failure, testbed: Testbed): Trial {
       const trial = classifyTrial(failure, result);
       await onFinished?.(out, trial);
       if (trial.outcome !== "same") return trial;
-      return { ...trial, anomalyNs: await readAnomalyNs(out, result) };
+      return { ...trial, anomalyNs: await readAnomalyNs(out, result, trial.reason) };
     } catch (error) {
       if (errorKind(error) === "ourBug" && !testbed.drainSignal.aborted) throw error;
       return { outcome: "undecided", reason: messageOf(error), error };
@@ -95,10 +96,13 @@ export async function memoryTrial(failure: Failure, testbed: Testbed): Promise<T
         injectedAt: inLoad(one.injectedAt),
         healedAt: inLoad(one.healedAt),
       }));
-      const anomaly = namingAnomaly(result);
-      const check = result.checks.findIndex(({ anomalies }) => anomalies[0] === anomaly);
+      const trial = classifyTrial(failure, { ...result, faults });
+      const anomaly = anomalyNamed(result, trial.reason);
+      const check = result.checks.findIndex(
+        ({ anomalies }) => anomaly && anomalies.includes(anomaly),
+      );
       const anomalyNs = inLoad(run.anomalyTimes[check] ?? null);
-      return { ...classifyTrial(failure, { ...result, faults }), anomalyNs };
+      return { ...trial, anomalyNs };
     } catch (error) {
       return { outcome: "undecided", reason: messageOf(error), error };
     }

@@ -1,9 +1,10 @@
 import { symptomsOf } from "../../reports/campaign/files/digest.ts";
 import { covers, mayBe, nameFinding } from "../../reports/campaign/findings/name-finding.ts";
-import { lostWritesClause } from "../../reports/explanation/totals.ts";
+import { lostWritesIn } from "../../reports/explanation/totals.ts";
 import type { RunResult } from "../../reports/result.ts";
 import type { Mapping } from "../../workloads/yaml/yaml-source.ts";
 import type { Failure } from "./failure.ts";
+import { type Finding, shortName } from "./finding.ts";
 
 const interrupted = "the run was interrupted";
 
@@ -46,25 +47,25 @@ export function onlyCompleteRuns(trial: Trial): Trial {
 }
 
 /**
- * Two failures are of the same kind if one entry of a baseline covers both. So are a stale read and a lost write
- * if both checks proved that acknowledged writes were lost, because chance decides which of the two shows first.
+ * A run has the same failure if it shows the finding and its harm. A lost write can stand for a stale read if both runs lost
+ * acknowledged writes, because chance decides which of the two shows first. A milder anomaly never stands for a worse one.
  */
 export function classifyTrial(
-  { kind, result: original }: Pick<Failure, "kind"> & Partial<Pick<Failure, "result">>,
+  { kind, harm, result: original }: Finding & Partial<Pick<Failure, "result">>,
   result: RunResult,
 ): TrialResult {
   if (result.verdict === "invalid") {
     const [tested = ""] = kind.split(", ");
-    const namesOf = (checks: RunResult["checks"]) => nameFinding(tested, symptomsOf({ checks }));
-    const lossesOf = (checks: RunResult["checks"] = []) =>
-      namesOf(checks.filter((check) => lostWritesClause([check]) !== "")).filter((name) =>
-        ["stale read", "lost write"].some((loss) => mayBe(`${tested}, ${loss}`, name)),
-      );
-    const names = namesOf(result.checks);
-    const isLoss = lossesOf(original?.checks).includes(kind) && lossesOf(result.checks).length > 0;
-    const same = names.find((name) => covers(kind, name) || mayBe(kind, name));
-    const reason = same ?? names[0] ?? result.sentence;
-    return { outcome: same !== undefined || isLoss ? "same" : "other", reason, result };
+    const names = nameFinding(tested, symptomsOf(result));
+    const shown = (wanted: string) =>
+      names.find((one) => covers(wanted, one) || mayBe(wanted, one));
+    const hasLoss = (run?: RunResult) => lostWritesIn(run?.checks ?? []) !== undefined;
+    const isLoss = mayBe(`${tested}, stale read`, kind) && hasLoss(original) && hasLoss(result);
+    const same = shown(kind) ?? (isLoss ? shown(`${tested}, lost write`) : undefined);
+    if (same === undefined)
+      return { outcome: "other", reason: names[0] ?? result.sentence, result };
+    if (harm === undefined || shown(harm)) return { outcome: "same", reason: same, result };
+    return { outcome: "other", reason: `${same}, without ${shortName(harm)}`, result };
   }
   const problem = result.interrupted ? interrupted : result.environment[0];
   const isClean = result.verdict === "valid" && problem === undefined;

@@ -161,7 +161,6 @@ export type ShrinkAttempt = {
   /** The failed run, relative to the campaign's folder. It may belong to an earlier campaign. Null if the folder is lost. */
   readonly runDir: string | null;
   readonly durationMs: number;
-  /** Describes the run in the subfolder `shrunk`. */
   readonly shrunk?: ShrunkTest;
   readonly error?: string;
 };
@@ -171,6 +170,8 @@ export type ShrunkTest = {
   readonly summary: string;
   /** The remaining faults, in plain words. */
   readonly steps: readonly string[];
+  /** The shrunk run, relative to the failed one. Default: `shrunk`. */
+  readonly folder?: string;
   /** False if the time ran out first. */
   readonly isMinimal: boolean;
   /** The number of injected faults. Absent in files of earlier versions. */

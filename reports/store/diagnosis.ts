@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { basename, join, relative, resolve } from "node:path";
 import { driverTraits } from "../drivers.ts";
 import { isOfTrials, trialFindings } from "../explanation/by-checker/trial-view.ts";
 import type { RunResult } from "../result.ts";
@@ -13,6 +13,8 @@ import { launcher } from "./runs-folder.ts";
 
 export const rateFile = "repro.json";
 export const shrinkFile = "shrink.json";
+/** Has a folder with these files for each further finding of a run. */
+export const findingsFolder = "findings";
 
 export type Size = {
   /** The number of injections. An entry that repeats counts each time. */
@@ -38,7 +40,8 @@ export async function readDiagnosis(runDir: string, result: RunResult): Promise<
   if (result.verdict !== "invalid" || !existsSync(join(runDir, "workload.yaml"))) return null;
   const rate = await readRate(runDir);
   const shrunk = await readShrunk(runDir);
-  const search = shrunk ?? (await readShrunk(originalOf(runDir)));
+  const isShrunk = originalOf(runDir) !== resolve(runDir);
+  const search = isShrunk ? await readShrunk(join(runDir, "..")) : shrunk;
   return {
     launcher: launcher(),
     runDir: relative(".", runDir),
@@ -60,7 +63,18 @@ export async function readDiagnosis(runDir: string, result: RunResult): Promise<
 export function originalOf(runDir: string): string {
   const folder = resolve(runDir);
   const isShrunk = basename(folder) === "shrunk" && existsSync(join(folder, "..", shrinkFile));
-  return isShrunk ? dirname(folder) : folder;
+  if (!isShrunk) return folder;
+  const isFurther =
+    basename(resolve(folder, "../..")) === findingsFolder &&
+    !existsSync(join(folder, "../result.json"));
+  return resolve(folder, isFurther ? "../../.." : "..");
+}
+
+/** The name of the finding that this run was shrunk for. Undefined unless it is a shrunk run. */
+export async function readShrunkKind(runDir: string): Promise<string | undefined> {
+  if (originalOf(runDir) === resolve(runDir)) return undefined;
+  const { kind } = await readFields(join(runDir, "..", shrinkFile));
+  return typeof kind === "string" ? kind : undefined;
 }
 
 /** Null unless `shrunk/` has a run that confirmed the result of shrinking. */

@@ -7,6 +7,8 @@ export type NextTarget = {
   /** The words that start Whitewater, such as `npx whitewater`. */
   readonly launcher: readonly string[];
   readonly runDir: string;
+  /** Selects one of the run's findings. */
+  readonly finding?: string | undefined;
   readonly access?: ClusterAccess | undefined;
   /** A system file ran in containers, so other images can take the place of its own. */
   readonly hasImage: boolean;
@@ -28,10 +30,10 @@ export type NextStep = { readonly label: string; readonly command: string };
 
 /** The remaining commands that lead from a failure to a bug report, in the order in which to run them. */
 export function nextSteps(target: NextTarget & Partial<Diagnosis>): NextStep[] {
-  const { launcher, runDir, hasImage, shrunk, done } = target;
+  const { launcher, runDir, finding, hasImage, shrunk, done } = target;
   const folder = runDir.startsWith("-") ? `./${runDir}` : runDir || ".";
   const fastest = shrunk ? `${folder}/shrunk` : folder;
-  const flags = accessWords(target.access);
+  const flags = [...(finding ? ["--finding", finding] : []), ...accessWords(target.access)];
   const step = (isSkipped: boolean | undefined, label: string, ...words: string[]): NextStep[] =>
     isSkipped ? [] : [{ label, command: shellCommand([...launcher, ...words]) }];
   return [

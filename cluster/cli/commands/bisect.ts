@@ -56,7 +56,7 @@ async function search(session: Session, images: readonly string[]): Promise<numb
     );
   }
   const attempt = (image: string) => session.run(image, { image });
-  const measured = (await readRate(failure.runDir)) ?? noRuns;
+  const measured = (await readRate(failure.resultsDir)) ?? noRuns;
   const found = await bisect({ images, attempt, measured, confidence, signal });
   const { suspects, lastGood, rate, cleanRuns, tested } = found;
   const error = tested.find(({ obstacle }) => obstacle?.error !== undefined)?.obstacle?.error;

@@ -177,7 +177,7 @@ async function repeatStored(
 
 async function record({ failure, output, isInGit }: Repro, rate: Tally): Promise<Tally> {
   if (decidedRuns(rate) === 0) return rate;
-  const total = await addToRate(failure.runDir, rate).catch((error: unknown) => {
+  const total = await addToRate(failure.resultsDir, rate).catch((error: unknown) => {
     output.warn(`warning: the rate was not saved: ${messageOf(error)}`);
     return rate;
   });
@@ -204,7 +204,7 @@ function conclude(repeats: Repeats, cleanRuns?: number): Omit<Conclusion, "facts
 /** Whether another version has the failure. */
 async function testVersion(repro: Repro): Promise<Conclusion> {
   const { failure, flags, times, signal, isInGit } = repro;
-  let rate: Tally = (await readRate(failure.runDir)) ?? noRuns;
+  let rate: Tally = (await readRate(failure.resultsDir)) ?? noRuns;
   // Only a stored image still holds the failing version.
   if (times === undefined && !isRateMeasured(rate) && failure.image !== null) {
     const before = rate;

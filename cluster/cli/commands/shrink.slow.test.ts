@@ -62,3 +62,23 @@ t.test("shrinks a simulated failure to a regression test", async (t) => {
   t.match(await cli("shrink", "fixed").ended, { code: 64, stderr: /its verdict is valid/ });
   t.match(await cli("shrink", "run", "--budget", "0s").ended, { code: 64, stderr: /--budget/ });
 });
+
+t.test("each finding of a run has its own shrunk test, which keeps that finding", async (t) => {
+  const cwd = t.testdir();
+  const cli = (...args: string[]) => startCli(args, cwd).ended;
+  const planted = ["--driver", "sim", "--bug", "M20", "--seed", "2425078213"];
+  await cli("run", "append", ...planted, "--out", "run");
+
+  const unknown = await cli("shrink", "run", "--finding", "split brain");
+  t.match(unknown, { code: 64, stderr: /Its findings are:\n.*apply-order\n.*lost write/ });
+
+  const first = await cli("shrink", "run", "--budget", "1h");
+  t.match(first.stdout, /Finding .* apply-order \(with lost write\)/);
+  t.match(readFileSync(join(cwd, "run/shrunk/report.md"), "utf8"), /> Lost write/);
+
+  const kept = readFileSync(join(cwd, "run/shrink.json"), "utf8");
+  const second = await cli("shrink", "run", "--finding", "lost write", "--budget", "1h");
+  const [folder = ""] = /run\/findings\/\w+\/shrunk/.exec(second.stdout) ?? [];
+  t.equal(readFileSync(join(cwd, "run/shrink.json"), "utf8"), kept);
+  t.match(await cli("repro", folder), { code: 1, stderr: /looking for: .*, lost write\n/ });
+});

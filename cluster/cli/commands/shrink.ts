@@ -5,14 +5,15 @@ import { describeClients, readDiagnosis, type Size } from "../../../reports/stor
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
-import { openOriginal } from "../../diagnose/failure.ts";
+import { type Failure, openOriginal } from "../../diagnose/failure.ts";
+import { describeFinding } from "../../diagnose/finding.ts";
 import { describeRate, readRate } from "../../diagnose/rate.ts";
 import { budgetsMs } from "../../diagnose/shrink/policy.ts";
 import type { ShrinkProgress } from "../../diagnose/shrink/shrink.ts";
 import type { ShrinkRecord } from "../../diagnose/shrink/store-shrunk.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { type AccessFlags, addAccessFlags, parseAccess } from "../kubernetes-access.ts";
-import { describeOutcome, withFailure } from "../repeat-session.ts";
+import { describeOutcome, findingFlag, withFailure } from "../repeat-session.ts";
 import { trustFlag } from "../review-run.ts";
 import { shrinkRun } from "../shrink-run.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
@@ -23,7 +24,7 @@ import { printNextSteps } from "../terminal/next-steps.ts";
 import type { Output, OutputFlags } from "../terminal/output.ts";
 
 type ShrinkFlags = OutputFlags &
-  AccessFlags & { readonly budget?: string; readonly trust?: boolean };
+  AccessFlags & { readonly budget?: string; readonly finding?: string; readonly trust?: boolean };
 
 export function declareShrink(command: Command): void {
   const [simulated, real] = [budgetsMs.simulated, budgetsMs.real].map(formatDuration);
@@ -33,6 +34,7 @@ export function declareShrink(command: Command): void {
       "--budget <time>",
       `the time limit, including confirmation; a run in progress still finishes (default: ${simulated} in the simulator, otherwise ${real})`,
     )
+    .option(...findingFlag)
     .option(...trustFlag)
     .option("--json", "print the result as JSON")
     .addHelpText(
@@ -56,9 +58,9 @@ async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<number> {
   if (budget === "" || budget?.budgetMs === 0)
     throw new InputError(`--budget must be greater than zero, got ${flags.budget}`);
   const words = { ...wordsOfRun, first: "interrupted: keeping the best result so far" };
-  const failure = await openOriginal(run);
+  const failure = await openOriginal(run, flags.finding);
   return withFailure(failure, { ...flags, words }, async (output, interrupt) => {
-    const rate = await readRate(failure.runDir);
+    const rate = await readRate(failure.resultsDir);
     if (rate?.same === 0) output.note(`warning: the failure recurred in ${describeRate(rate)}`);
     let shown = "";
     const onBest = (best: Size): void => {
@@ -75,8 +77,11 @@ async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<number> {
     const watcher = { ...interrupt, onProgress: () => undefined, onNote: output.note };
     const access = parseAccess(flags);
     const record = await shrinkRun(failure, watcher, { ...budget, access, onProgress, onBest });
-    printRecord(record, failure.runDir, output);
-    const diagnosis = await readDiagnosis(failure.runDir, failure.result);
+    printRecord(record, failure, output);
+    // The steps of the run itself are about its default finding.
+    const { runDir, resultsDir } = failure;
+    const next = resultsDir === runDir ? runDir : join(resultsDir, "shrunk");
+    const diagnosis = await readDiagnosis(next, failure.result);
     if (diagnosis !== null) printNextSteps(output, nextSteps({ ...diagnosis, access }));
     if (interrupt.drainSignal.aborted) return exitCodes.interrupted;
     return record.verified ? exitCodes.valid : exitCodes.unknown;
@@ -90,9 +95,9 @@ function describeSize(size: Size): string {
   return `${plural(faults, "fault")}${more}, ${formatDuration(durationMs)}, ${load}`;
 }
 
-function printRecord(record: ShrinkRecord, runDir: string, output: Output): void {
+function printRecord(record: ShrinkRecord, failure: Failure, output: Output): void {
   const { before, after, runs, undecided, stopped, verified, rate, report } = record;
-  const path = (name: string): string => relative(".", join(runDir, name));
+  const path = (name: string): string => relative(".", join(failure.resultsDir, name));
   const ending = {
     done: "",
     budget: "; a larger --budget may find a smaller result",
@@ -105,7 +110,7 @@ function printRecord(record: ShrinkRecord, runDir: string, output: Output): void
   if (record.schedule.length > 0) output.say(["", ...record.schedule].join("\n  - "));
   output.say("");
   output.rows([
-    { label: "Finding", text: record.kind },
+    { label: "Finding", text: describeFinding(failure) },
     { label: "Before", text: describeSize(before) },
     { label: "After", text: describeSize(after) },
     {

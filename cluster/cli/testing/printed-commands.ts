@@ -14,7 +14,7 @@ import type { Test } from "tap";
 import { parse } from "yaml";
 import { readResult } from "../../../reports/store/run-folder.ts";
 import { shellCommand, shellWord } from "../../../reports/wording/pasteable.ts";
-import { kindsOf } from "../../diagnose/failure.ts";
+import { kindsOf } from "../../diagnose/finding.ts";
 import { historyDifference } from "../../diagnose/repro-exact.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 

@@ -7,12 +7,11 @@ import { createGzip } from "node:zlib";
 import { pack } from "tar-fs";
 import { parse, stringify } from "yaml";
 import { namesIn } from "../../../reports/campaign/cells.ts";
-import { symptomsOf } from "../../../reports/campaign/files/digest.ts";
+import { symptomsOf, worstSymptom } from "../../../reports/campaign/files/digest.ts";
 import { driverTraits } from "../../../reports/drivers.ts";
 import { trialFindings } from "../../../reports/explanation/by-checker/trial-view.ts";
-import { worstClass } from "../../../reports/explanation/classify.ts";
 import { worstCheck } from "../../../reports/explanation/ranking.ts";
-import { readDiagnosis } from "../../../reports/store/diagnosis.ts";
+import { readDiagnosis, readShrunk, shrunkSentence } from "../../../reports/store/diagnosis.ts";
 import { readRun, writeReport, writeResult } from "../../../reports/store/run-folder.ts";
 import {
   awaitsMasking,
@@ -53,8 +52,8 @@ type BundleOptions = Pick<ShareOptions, "mebibytesMax" | "signal" | "allowUnknow
 export async function writeBundle(run: string, options: BundleOptions): Promise<Bundle> {
   const original = await openOriginal(run);
   const { runDir: systemDir, driver } = original;
-  const shrunk = (await readDiagnosis(systemDir, original.result))?.shrunk ?? null;
-  const runDir = shrunk === null ? systemDir : join(systemDir, "shrunk");
+  const shrunk = await readShrunk(original.resultsDir).then((one) => one && shrunkSentence(one));
+  const runDir = shrunk === null ? systemDir : join(original.resultsDir, "shrunk");
   const name = nameOf(await openFailure(runDir));
   const out = resolve(options.out ?? systemDir);
   const [archive, bugReport] = [join(out, `${name}.tar.gz`), join(out, `${name}.md`)];
@@ -131,9 +130,8 @@ function rateInTrials({ checks }: Failure["result"]): string | undefined {
 
 /** Named after the anomaly in the report's title, which a campaign's name for the finding may lack. */
 function nameOf({ result, kind }: Failure): string {
-  const [check, worst] = [worstCheck(result.checks), worstClass(result.checks)];
-  const [symptom] = symptomsOf({ checks: check === undefined ? [] : [check] });
-  const [finding = kind] = symptom && worst ? namesIn(result, [{ ...symptom, class: worst }]) : [];
+  const worst = worstSymptom(result, symptomsOf(result));
+  const [finding = kind] = worst ? namesIn(result, [worst]) : [];
   const words = finding.toLowerCase().match(/[a-z\d]+/g) ?? [];
   // The cut drops the word that it splits.
   return `${words.join("-")}-`.slice(0, 61).replace(/-[^-]*$/, "");

@@ -20,6 +20,8 @@ export type FailingRun = {
   readonly workload: Mapping;
   readonly seed: number;
   readonly result: RunResult;
+  /** The name of the finding in `result`. */
+  readonly kind: string;
   readonly anomalyNs: number | null;
   readonly loadMs: number;
 };

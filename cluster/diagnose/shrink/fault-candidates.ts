@@ -2,7 +2,7 @@ import { driverTraits } from "../../../reports/drivers.ts";
 import { durationIn, formatDuration } from "../../../workloads/yaml/units.ts";
 import { isMapping, listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { Rng } from "../../interfaces/utilities/rng.ts";
-import { namingAnomaly } from "../failure.ts";
+import { anomalyNamed } from "../finding.ts";
 import { byRole, sourceOf } from "./by-role.ts";
 import {
   entriesIn,
@@ -31,7 +31,7 @@ function suspectsOf(run: FailingRun): Injection[] {
   const endMs = anomalyMs(run);
   const lastMs = ({ toMs, effective }: Injection) => Math.min(toMs, endMs) / (effective ? 1 : 2);
   // A write that is lost early may be missed only by the final reads. Its acknowledgement is then the better clue.
-  const firstMs = scheduleMs(run.result, namingAnomaly(run.result)?.core?.[0]?.callTime);
+  const firstMs = scheduleMs(run.result, anomalyNamed(run.result, run.kind)?.core?.[0]?.callTime);
   // An application is checked only at the end, long after the faults that hit the failed calls.
   const blamed = run.result.checks.flatMap(({ attribution }) => attribution?.faults ?? []);
   const gapMs = (one: Injection) =>

@@ -33,7 +33,15 @@ const faults = [
   fault("kill", 25_000, "n3", "n3"),
 ];
 const failure = {
-  ...{ runDir: "", seed: 1, driver: "docker", bug: null, image: null, kind: "store, lost write" },
+  ...{
+    runDir: "",
+    resultsDir: "",
+    seed: 1,
+    driver: "docker",
+    bug: null,
+    image: null,
+    kind: "store, lost write",
+  },
   result: resultWith(faults),
   anomalyNs: 15e9,
   schedule: {},
@@ -131,7 +139,11 @@ t.test("a fruitless search leaves time for the rate of the original, and reports
     return { outcome: "undecided", reason: "", error: new Error("stopped while booting") };
   };
   const search = { ...options, policy: dockerPolicy(null), trial: brief, now: () => nowMs };
-  const stored = { failure: { ...failure, runDir: t.testdir() }, storedTrial, signal: stop.signal };
+  const stored = {
+    failure: { ...failure, resultsDir: t.testdir() },
+    storedTrial,
+    signal: stop.signal,
+  };
 
   await t.rejects(shrinkAndStore({ ...search, ...stored }), { message: /did not recur: 0 of 2/ });
 
@@ -185,7 +197,12 @@ t.test("stores a result only if the failure recurred, and says if it is unconfir
   const runDir = t.testdir();
   const clean: Trial = async () => ({ outcome: "clean", reason: "" });
   const policy = { ...simulatorPolicy, rounds: 1, finalRuns: 30 };
-  const stored = { ...options, failure: { ...failure, runDir }, policy, storedTrial: clean };
+  const stored = {
+    ...options,
+    failure: { ...failure, resultsDir: runDir },
+    policy,
+    storedTrial: clean,
+  };
   await t.rejects(shrinkAndStore({ ...stored, trial: clean }), {
     message: /did not recur: 0 of 30 runs, so the rate is below 10%/,
   });
@@ -208,7 +225,7 @@ t.test(
   "a test that cannot be reduced loses its minimum of writes, and a broken one fails at once",
   async (t) => {
     const runDir = t.testdir();
-    const stored = { ...options, failure: { ...failure, runDir }, policy: noSearch };
+    const stored = { ...options, failure: { ...failure, resultsDir: runDir }, policy: noSearch };
     const same: Trial = async ({ keepIn = "" }) => {
       mkdirSync(keepIn);
       return { outcome: "same", reason: "" };
@@ -236,7 +253,11 @@ t.test("only a smaller result that failed again replaces an earlier one", async 
     return { ...smallest, run: { ...failure, anomalyNs: null, workload, result } };
   };
   const workload = { ...failure.workload, check: [{ checker: "service", phase: "gone" }] };
-  const stored = { ...options, failure: { ...failure, runDir, workload }, storedTrial: trial };
+  const stored = {
+    ...options,
+    failure: { ...failure, resultsDir: runDir, workload },
+    storedTrial: trial,
+  };
   const read = (name: string) => readFileSync(join(runDir, name), "utf8");
   const clean: Trial = async ({ keepIn = "" }) => {
     mkdirSync(keepIn);
@@ -268,7 +289,13 @@ t.test("the regression test has a relative path, and names its variables", async
   const folder = t.testdir({ "store.yaml": text, run: { "system.yaml": text } });
   const workload = { ...failure.workload, system: join(folder, "store.yaml") };
   const result = { ...failure.result, subject: "store" };
-  const own = { ...failure, runDir: join(folder, "run"), workload, result };
+  const own = {
+    ...failure,
+    runDir: join(folder, "run"),
+    resultsDir: join(folder, "run"),
+    workload,
+    result,
+  };
 
   const { command } = await shrinkAndStore({ ...options, failure: own, storedTrial: trial });
 
@@ -291,7 +318,11 @@ t.test("the budget also limits the runs of the finished file", async (t) => {
       nowMs += 300;
       return { outcome: "same", reason: "", result: resultWith(faults.slice(0, 1)) };
     };
-    const stored = { failure: { ...failure, runDir: t.testdir() }, trial: slow, storedTrial: slow };
+    const stored = {
+      failure: { ...failure, resultsDir: t.testdir() },
+      trial: slow,
+      storedTrial: slow,
+    };
 
     const record = await shrinkAndStore({
       ...stored,

@@ -172,14 +172,17 @@ class Search {
     return false;
   }
 
-  #failingRun(workload: Mapping, { result, anomalyNs = null }: TrialResult): FailingRun {
+  #failingRun(
+    workload: Mapping,
+    { result, reason: kind, anomalyNs = null }: TrialResult,
+  ): FailingRun {
     if (result === undefined) throw new RangeError("a failure needs a result");
     const isEpisodic = mappingIn(workload["nemesis"])["episodes"] !== undefined;
     const loadMs =
       durationIn(workload["duration"]) ??
       (isEpisodic ? result.loadMs : undefined) ??
       this.best.loadMs;
-    return { workload, seed: result.seed, result, anomalyNs, loadMs };
+    return { workload, seed: result.seed, result, kind, anomalyNs, loadMs };
   }
 
   async #runOnce({ workload, change }: Variation, seed: number): Promise<TrialResult> {

@@ -19,13 +19,14 @@ import {
   findArchivedSystem,
 } from "../../system-files/archive/archived-system.ts";
 import { type Failure, readMapping } from "../failure.ts";
+import { describeFinding } from "../finding.ts";
 import { addToRate, allRuns, describeRate, noRuns, type Tally, withOutcome } from "../rate.ts";
 import type { Trial, TrialResult } from "../trial.ts";
 import { withRelaxedChecks } from "./fault-candidates.ts";
 import { formatShrunk, scheduleLines, trimmed } from "./format-shrunk.ts";
 import { type ShrinkOptions, shrink } from "./shrink.ts";
 
-/** The contents of a run's `shrink.json`. Its paths are relative to the run's folder. */
+/** The contents of a run's `shrink.json`. Its paths are relative to its own folder. */
 export type ShrinkRecord = ShrinkSummary & {
   readonly kind: string;
   readonly driver: string;
@@ -63,8 +64,8 @@ type StoreOptions = ShrinkOptions & {
  */
 export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecord> {
   const { failure, earlier, policy, storedTrial, signal, now = () => performance.now() } = options;
-  const { runDir, kind, driver } = failure;
-  const [folder, unconfirmedFile] = [join(runDir, "shrunk"), join(runDir, "shrunk.yaml")];
+  const { resultsDir, kind, driver } = failure;
+  const [folder, unconfirmedFile] = [join(resultsDir, "shrunk"), join(resultsDir, "shrunk.yaml")];
   const startedMs = now();
   const reviewed = (one: Mapping) => withRelaxedChecks(withReviewedCode(one, failure));
   const from = earlier?.run ?? failure;
@@ -106,7 +107,7 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
     throw last?.error ?? new InputError(skipped > 0 ? `${message}. Raise --budget` : message);
   }
   const file = verified ? "shrunk/workload.yaml" : "shrunk.yaml";
-  const command = await writeTest(options, join(runDir, file), { workload, seed, verified });
+  const command = await writeTest(options, join(resultsDir, file), { workload, seed, verified });
   if (verified) rate = await addToRate(folder, rate);
   if (verified && isSmaller) await rm(unconfirmedFile, { force: true });
   const record: ShrinkRecord = {
@@ -128,7 +129,7 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
     command,
   };
   if (verified || !earlier)
-    await writeWhole(join(runDir, shrinkFile), `${JSON.stringify(record, null, 2)}\n`);
+    await writeWhole(join(resultsDir, shrinkFile), `${JSON.stringify(record, null, 2)}\n`);
   return record;
 }
 
@@ -138,7 +139,7 @@ async function writeTest(
   file: string,
   { workload, seed, verified }: { workload: Mapping; seed: number; verified: boolean },
 ): Promise<string> {
-  const { runDir, result, kind, driver, bug } = failure;
+  const { runDir, result, driver, bug } = failure;
   let { system } = workload;
   let isRunnable = true;
   if (typeof system === "string" && isOutsideRun(system)) {
@@ -160,7 +161,7 @@ async function writeTest(
   };
   const shared = { ...run, driver: { name: driver, access: sharedAccess(access) } };
   const header = [
-    `Shrunk from the run ${result.run}. Finding: ${kind}.`,
+    `Shrunk from the run ${result.run}. Finding: ${describeFinding(failure)}.`,
     verified ? "This command reproduces it:" : "No run of this file has confirmed the failure:",
     `  ${repeatCommand({ ...shared, source: "THIS_FILE", launcher: ["npx", "whitewater"] })}`,
     ...(system === undefined ? [] : ["If you move this file, update its relative paths."]),

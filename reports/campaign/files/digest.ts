@@ -8,7 +8,7 @@ import { invariantOf } from "../../explanation/raft/broken-invariant.ts";
 import { namingCheck, worstAnomaly, worstCheck } from "../../explanation/ranking.ts";
 import { groupBy } from "../../group-by.ts";
 import type { ReportedRoles } from "../../nodes/reported-roles.ts";
-import type { AssertionResult, ClusterAccess, RunResult } from "../../result.ts";
+import type { AssertionResult, CheckerResult, ClusterAccess, RunResult } from "../../result.ts";
 import { checkName, phaseOf } from "../../wording/check-name.ts";
 import { printable } from "../../wording/describe.ts";
 import { type CoverageCount, coverageOf, type RoleTurns, reportedTurns } from "../coverage.ts";
@@ -153,18 +153,33 @@ function ruleOf({ detail }: Anomaly): string | undefined {
   return detail && "signature" in detail ? detail.signature : undefined;
 }
 
+/** The check of a symptom, and the first anomaly that has its class or rule. */
+export function anomalyOf(
+  { checks }: Pick<RunResult, "checks">,
+  symptom: Symptom,
+): { readonly check?: CheckerResult | undefined; readonly anomaly?: Anomaly | undefined } {
+  const check = checks.find(
+    ({ checker, verdict }) => checker === symptom.checker && verdict === "invalid",
+  );
+  const isIt = (one: Anomaly): boolean =>
+    symptom.rule === null ? classByChecker(one) === symptom.class : ruleOf(one) === symptom.rule;
+  return { check, anomaly: check?.anomalies.find(isIt) };
+}
+
+/** The one of a run's `symptoms` that its report leads with. */
+export function worstSymptom(
+  { checks }: Pick<RunResult, "checks">,
+  symptoms: readonly Symptom[],
+): Symptom | undefined {
+  const own = symptoms.filter(({ checker }) => checker === worstCheck(checks)?.checker);
+  return own.find((one) => one.class === worstClass(checks)) ?? own[0];
+}
+
 /** One bug must hide no other, so a symptom that may have a cause of its own counts as if another run had found it. */
 function withFurtherCauses({ checks, bug }: RunResult, symptoms: readonly Symptom[]): Symptom[] {
   // A planted bug is one cause.
   const isFurther = (one: Symptom): boolean => bug === null && hasOwnCause(one, symptoms);
-  const evidenceOf = (one: Symptom) => {
-    const check = checks.find(
-      ({ checker, verdict }) => checker === one.checker && verdict === "invalid",
-    );
-    const isIt = (anomaly: Anomaly): boolean =>
-      one.rule === null ? classByChecker(anomaly) === one.class : ruleOf(anomaly) === one.rule;
-    return { check, anomaly: check?.anomalies.find(isIt) };
-  };
+  const evidenceOf = (one: Symptom) => anomalyOf({ checks }, one);
   // The run's sentence describes its worst anomaly, which may be a further cause.
   const worst = worstAnomaly(worstCheck(checks) ?? { anomalies: [] });
   const isTaken = symptoms.some((one) => isFurther(one) && evidenceOf(one).anomaly === worst);

@@ -2,15 +2,14 @@ import { isOfTrials } from "../../explanation/by-checker/trial-view.ts";
 import { type NextStep, type NextTarget, nextSteps } from "../../wording/next-steps.ts";
 import { storedRunCommand } from "../../wording/reproduce.ts";
 import type { CampaignFinding } from "./campaign-findings.ts";
+import { shrunkDir } from "./shrinks.ts";
 
 /** Where commands find a campaign. `folder` is a path. */
 export type CampaignPlace = Pick<NextTarget, "launcher"> & { readonly folder: string };
 
 /** The path of the finding's shrunk run, or null if it has none. */
 export function shrunkPath({ shrink }: CampaignFinding, folder: string): string | null {
-  return shrink?.shrunk === undefined
-    ? null
-    : pathOf(folder, shrink.base, shrink.runDir && `${shrink.runDir}/shrunk`);
+  return shrink === undefined ? null : pathOf(folder, shrink.base, shrunkDir(shrink));
 }
 
 /** Repeats a run from its folder, so that the command needs no file of the working directory. */
@@ -30,17 +29,21 @@ export function findingSteps(
   { launcher, folder }: CampaignPlace,
 ): NextStep[] {
   const { base, run } = finding.last;
-  // These commands would diagnose the leading finding of the run instead.
-  if (run.symptoms[0]?.further || finding.runs === 0) return [];
   const shrunk = shrunkPath(finding, folder);
   const runDir = shrunk ?? pathOf(folder, base, run.runDir);
   const isMinimal = finding.shrink?.shrunk?.isMinimal === true;
+  const isTrial = run.symptoms.some(isOfTrials);
+  // The commands would take the exploration's first finding, and a bug report describes a run's worst one.
+  const isFurther = run.symptoms[0]?.further !== undefined || finding.runs === 0;
+  if (isTrial && isFurther) return [];
   const done =
-    shrunk === null
-      ? { shrink: run.symptoms.some(isOfTrials) }
-      : { repro: true, shrink: isMinimal };
+    shrunk === null ? { shrink: isTrial, bundle: isFurther } : { repro: true, shrink: isMinimal };
+  // A shrunk run knows its finding.
+  const name = shrunk === null && !isTrial ? finding.name : undefined;
   const hasImage = run.hasImage === true;
-  return runDir === null ? [] : nextSteps({ launcher, runDir, hasImage, done, access: run.access });
+  return runDir === null
+    ? []
+    : nextSteps({ launcher, runDir, finding: name, hasImage, done, access: run.access });
 }
 
 /** The page runs this too, so it cannot use `node:path`. */

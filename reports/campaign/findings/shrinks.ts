@@ -22,6 +22,11 @@ export function bestAttempt(attempts: readonly PastAttempt[]): PastAttempt | und
   );
 }
 
+/** The folder of the shrunk run, relative to the campaign's. Null if the attempt has none. */
+export function shrunkDir({ runDir, shrunk }: ShrinkAttempt): string | null {
+  return runDir === null || shrunk === undefined ? null : `${runDir}/${shrunk.folder ?? "shrunk"}`;
+}
+
 /** The summary and the steps as one paragraph. */
 export function shrunkInWords({ summary, steps }: ShrunkTest): string {
   return [summary, ...steps].join(" ");
@@ -33,10 +38,11 @@ function isOptionalCounts(value: unknown, keys: readonly string[]): boolean {
 
 export function isShrinkAttempt(value: unknown): value is ShrinkAttempt {
   const { finding, runDir, durationMs, shrunk, error } = fieldsOf(value);
-  const { summary, steps, rate, faults } = fieldsOf(shrunk);
+  const { summary, steps, rate, faults, folder } = fieldsOf(shrunk);
   const isShrunk =
     isText(summary) &&
     isListOf(steps, isText) &&
+    (folder === undefined || (isText(folder) && /^findings\/\w+\/shrunk$/.test(folder))) &&
     isOptionalCounts(rate, ["same", "other", "clean", "undecided"]) &&
     isOptionalCounts(faults, ["before", "after"]);
   const hasOutcome = shrunk === undefined ? isText(error) : isShrunk;

@@ -3,6 +3,7 @@ import { cellInWords } from "../../../campaign/cells.ts";
 import type { CampaignFinding } from "../../../campaign/findings/campaign-findings.ts";
 import { type CampaignPlace, findingSteps } from "../../../campaign/findings/finding-steps.ts";
 import { isSeen, rateOf, type SeenAt } from "../../../campaign/findings/findings-over.ts";
+import { shrunkDir } from "../../../campaign/findings/shrinks.ts";
 import { type VariantValue, variantsOfFinding } from "../../../campaign/variants.ts";
 import { type AnomalyClass, classNamed } from "../../../explanation/anomaly-classes.ts";
 import { fileHref, formatDay } from "../../../wording/campaign-format.ts";
@@ -40,7 +41,8 @@ export function FindingDetails(
 ): VNode {
   const { finding, place, variants, onChoose } = props;
   const { name, state, nights, first, last } = finding;
-  const { shrunk, base = null, runDir = null } = finding.shrink ?? {};
+  const { base = null } = finding.shrink ?? {};
+  const folder = finding.shrink ? shrunkDir(finding.shrink) : null;
   const steps = place === undefined || state === "gone" ? [] : findingSteps(finding, place);
   const otherNames = otherNamesOf(finding);
   return (
@@ -61,10 +63,10 @@ export function FindingDetails(
       {variantsOfFinding(variants, name).map((rates) => (
         <p key={rates}>Variants: {rates}.</p>
       ))}
-      {shrunk !== undefined && base !== null && runDir !== null && (
+      {base !== null && folder !== null && (
         <p>
-          <a href={fileHref(base, `${runDir}/shrunk`, "workload.yaml")}>Shrunk workload</a> ·{" "}
-          <a href={fileHref(base, `${runDir}/shrunk`, "report.html")}>Report of the shrunk run</a>
+          <a href={fileHref(base, folder, "workload.yaml")}>Shrunk workload</a> ·{" "}
+          <a href={fileHref(base, folder, "report.html")}>Report of the shrunk run</a>
         </p>
       )}
       {steps.map((step) => (
