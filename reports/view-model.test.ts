@@ -21,8 +21,8 @@ t.test("latency and rate account for every completed operation", async (t) => {
   const files = syntheticRun({ verdict: "valid", operations: 4000 });
   const { series } = viewModel(files);
   const windowSeconds = (series.at[1] ?? 0) - (series.at[0] ?? 0);
-  const total = (rates: readonly number[]) =>
-    Math.round(rates.reduce((sum, rate) => sum + rate, 0) * windowSeconds);
+  const total = (rates: readonly (number | null)[]) =>
+    Math.round(rates.reduce<number>((sum, rate) => sum + (rate ?? 0), 0) * windowSeconds);
 
   t.equal(total(series.rate.ok), files.result.operations.ok);
   t.equal(total(series.rate.fail), files.result.operations.fail);

@@ -44,6 +44,8 @@ export type ViewModel = LoadStructure & {
   readonly omittedLogBytes: Readonly<Record<string, number>>;
   /** Present for a stored run that is invalid. */
   readonly diagnosis?: Diagnosis;
+  /** Absolute paths, with which the commands work from any folder. Absent in a page for someone else. */
+  readonly home?: Pick<Diagnosis, "launcher" | "runDir">;
   /** Present for an exploration. */
   readonly explored?: {
     readonly results: ReturnType<typeof trialResults>;

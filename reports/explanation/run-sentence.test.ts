@@ -14,7 +14,7 @@ t.test("a stale read names client, node, key, values, times and fault", async (t
 });
 
 t.test("a pass gives the time of the load, without building and booting", async (t) => {
-  t.match(sentenceFor({ ...pieces, verdict: "valid", loadMs: 25_000 }), /operations over 25 s/);
+  t.match(sentenceFor({ ...pieces, verdict: "valid", loadMs: 25_000 }), /operations over 25\.0 s/);
 });
 
 t.test("the old leader is identified if a script knows the leaders before and after", async (t) => {
@@ -89,7 +89,7 @@ t.test("an anomaly without an operation uses the check's summary", async (t) => 
 t.test("the other verdicts give their figures or their reason", async (t) => {
   t.equal(
     sentenceFor({ ...pieces, verdict: "valid" }),
-    "No anomalies in 3,900 successful operations over 60 s (not counting 300 failed and 12 unknown). " +
+    "No anomalies in 4,212 operations over 60.0 s (3,900 ok, 300 rejected or failed, 12 unknown). " +
       "1 fault took effect (partition).",
   );
   t.match(

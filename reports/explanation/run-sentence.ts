@@ -11,7 +11,8 @@ import { type Attempts, attemptsIn } from "../operations/request-attempts.ts";
 import { tableOf } from "../operations/table-builder.ts";
 import type { CheckerResult, FaultResult, RunResult } from "../result.ts";
 import { checkName, phaseOf } from "../wording/check-name.ts";
-import { formatCount, plural, printable, withClients } from "../wording/describe.ts";
+import { plural, printable, withClients } from "../wording/describe.ts";
+import { describeLoad, describeOutcomes } from "../wording/load.ts";
 import type { ClusterShape } from "../wording/node-list.ts";
 import { overloadSentence } from "../wording/overload.ts";
 import { suspectClause } from "../wording/suspect.ts";
@@ -115,9 +116,6 @@ export function describeEmptied({ emptied }: Pick<RunResult, "emptied">): string
 
 /** The summary of a pass. It names the claims that the verdict does not cover. */
 export function validSentence(pieces: ResultPieces): string {
-  const { ok, fail, info } = pieces.operations;
-  const seconds = `${((pieces.loadMs ?? pieces.durationMs) / 1000).toFixed(0)} s`;
-  const outcomes = `not counting ${formatCount(fail)} failed and ${formatCount(info)} unknown`;
   const explored = pieces.checks
     .filter(isOfTrials)
     .map(({ summary }) => summary)
@@ -125,7 +123,7 @@ export function validSentence(pieces: ResultPieces): string {
   const figures = explored
     ? [`No anomalies: ${explored}`]
     : [
-        `No anomalies in ${plural(ok, "successful operation")} over ${seconds} (${outcomes})`,
+        `No anomalies in ${describeLoad(pieces)} (${describeOutcomes(pieces.operations)})`,
         faultFigures(pieces.faults),
       ];
   const sentences = [...figures, ...untestedInWords(claimsOf(pieces))];

@@ -10,6 +10,7 @@ import { checkName } from "../wording/check-name.ts";
 import { formatCount, formatMoment, plural, withClients } from "../wording/describe.ts";
 import { exercisedLines } from "../wording/exercised.ts";
 import { faultEvidence } from "../wording/fault-evidence.ts";
+import { describeLoad } from "../wording/load.ts";
 import { type Diagnosis, nextSteps } from "../wording/next-steps.ts";
 import { describeTargets } from "../wording/node-list.ts";
 import { phaseCells, phaseColumns } from "../wording/phase-table.ts";
@@ -130,13 +131,12 @@ function next(diagnosis: Diagnosis): Block[] {
 
 function verdict(result: RunResult, claims: WordedClaims): Block[] {
   const unchecked = uncheckedReason(result, claims.lines);
-  const { ok, fail, info } = result.operations;
   const planted = result.bug === null ? "" : ` with planted bug ${result.bug}`;
   const facts = [
     `${withVariantName(result.subject, result.variant)}${planted}`,
     `${plural(result.nodes.length, "node")} on ${result.driver}`,
     `seed ${result.seed}`,
-    `${formatCount(ok + fail + info)} operations in ${((result.loadMs ?? result.durationMs) / 1000).toFixed(1)} s`,
+    describeLoad(result),
     result.startedAt,
   ];
   return [

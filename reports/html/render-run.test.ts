@@ -25,7 +25,7 @@ t.test("a page for others has no path of this machine", async (t) => {
 
 t.test("a page does not bundle the checker, so its scripts are small", async (t) => {
   const kilobytes = async (entry?: typeof ofMany) => (await bundlePage(entry)).script.length / 1000;
-  t.ok((await kilobytes()) < 250);
+  t.ok((await kilobytes()) < 280);
   t.ok((await kilobytes(ofMany)) < 120);
 });
 

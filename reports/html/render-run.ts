@@ -6,8 +6,9 @@ import { otherCrashes } from "../explanation/run-sentence.ts";
 import type { RunResult } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";
 import { type ViewModel, viewModel } from "../view-model.ts";
-import { formatCount, plural, printable } from "../wording/describe.ts";
+import { plural, printable } from "../wording/describe.ts";
 import { escapeHtml, withCode } from "../wording/escape-html.ts";
+import { describeLoad } from "../wording/load.ts";
 import { uncheckedReason } from "../wording/unchecked.ts";
 import { withVariantName } from "../wording/variant.ts";
 import { plainPage } from "./plain-page.ts";
@@ -53,13 +54,12 @@ function crashLines({ checks }: RunResult): string {
 }
 
 function header(result: RunResult, { evidence, claims }: ViewModel): string {
-  const { ok, fail, info } = result.operations;
   const facts = [
     `workload ${result.workload}`,
     `system ${withVariantName(result.subject, result.variant)}${result.bug === null ? "" : ` with planted bug ${result.bug}`}`,
     `${plural(result.nodes.length, "node")}, ${result.driver}`,
     `seed ${result.seed}`,
-    `${formatCount(ok + fail + info)} operations in ${((result.loadMs ?? result.durationMs) / 1000).toFixed(1)} s`,
+    describeLoad(result),
     result.startedAt.replace("T", " ").replace(/\.\d+Z$/, " UTC"),
   ];
   const gap = evidence.history;

@@ -90,6 +90,17 @@ export function nodesHit({ targets, touched }: FaultBand): string[] {
   return [...new Set((cut.length > 0 ? cut : touched).map(({ node }) => node))];
 }
 
+/** Distributes faults that are in time order over as few rows as keep them from overlapping. */
+export function stacked(bands: readonly FaultBand[]): FaultBand[][] {
+  const rows: FaultBand[][] = [];
+  for (const band of bands) {
+    const free = rows.find((row) => (row.at(-1)?.to ?? 0) <= band.from);
+    if (free === undefined) rows.push([band]);
+    else free.push(band);
+  }
+  return rows;
+}
+
 /** The injected faults, in time order. Skipped faults have no band. */
 export function faultBands(
   faults: readonly FaultResult[],

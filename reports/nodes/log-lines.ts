@@ -19,7 +19,7 @@ export const alignments = {
   wall: "aligned through the node's trace, to about a millisecond",
   start: "aligned by the start of the run, to within a second (less accurate under clock skew)",
   absent: "none",
-  none: "not aligned, because they have no readable timestamps",
+  none: "not merged, because they have no readable timestamps. See the whole log below",
 } as const;
 
 const logLinesMax = 3000;
@@ -52,19 +52,22 @@ export function logLines(text: string, windows: readonly TimeWindow[], clock: Lo
 export class LogScan {
   readonly #windows: readonly TimeWindow[];
   readonly #clock: LogClock;
+  readonly #linesMax: number;
   readonly #lines: LogLine[] = [];
   #alignment: NodeLog["alignment"] = "absent";
   #omitted = 0;
   #isShown = false;
 
-  constructor(windows: readonly TimeWindow[], clock: LogClock) {
+  constructor(windows: readonly TimeWindow[], clock: LogClock, linesMax: number = logLinesMax) {
+    this.#linesMax = linesMax;
     this.#windows = windows;
     this.#clock = clock;
   }
 
-  readonly take: TakeLine = (bytes, from, end) => {
-    if (from === end) return;
-    const line = bytes.toString("utf8", from, end);
+  readonly take: TakeLine = (bytes, from, end) => this.add(bytes.toString("utf8", from, end));
+
+  add(line: string): void {
+    if (line === "") return;
     const stamp = stampOf(line, this.#clock);
     if (stamp === null) {
       if (this.#alignment === "absent") this.#alignment = "none";
@@ -73,10 +76,10 @@ export class LogScan {
     }
     this.#alignment = stamp.alignment;
     const isInside = isWithin(this.#windows, stamp.at);
-    this.#isShown = isInside && this.#lines.length < logLinesMax;
+    this.#isShown = isInside && this.#lines.length < this.#linesMax;
     if (this.#isShown) this.#lines.push({ at: stamp.at, text: stamp.rest });
     else if (isInside) this.#omitted += 1;
-  };
+  }
 
   #continueLast(line: string): void {
     const last = this.#isShown ? this.#lines.pop() : undefined;

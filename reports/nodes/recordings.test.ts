@@ -1,5 +1,5 @@
 import t from "tap";
-import { filterEntries, logEntries } from "../page/sections/log-entries.ts";
+import { filterEntries, logEntries, runEntries } from "../page/sections/log-entries.ts";
 import { hostileRun, hostileText } from "../testing/hostile-run.ts";
 import { syntheticRun } from "../testing/synthetic-run.ts";
 import { viewModel } from "../view-model.ts";
@@ -48,7 +48,7 @@ t.test("a value holds from its time until the next value", async (t) => {
 
 t.test("faults, operations, traces and logs are merged in time order", async (t) => {
   const { bands, focuses } = viewModel(files);
-  const entries = logEntries(inside, bands, focuses);
+  const entries = logEntries(inside.nodes, runEntries(bands, focuses));
 
   t.same(
     [...new Set(entries.map(({ source }) => source))].sort(),
@@ -61,13 +61,13 @@ t.test("faults, operations, traces and logs are merged in time order", async (t)
 
 t.test("lines are filtered by node and text, and replication is hidden by default", async (t) => {
   const { bands, focuses } = viewModel(files);
-  const entries = logEntries(inside, bands, focuses);
+  const entries = logEntries(inside.nodes, runEntries(bands, focuses));
   const all = { nodes: null, text: "", hasRoutine: true };
 
   t.same(filterEntries(entries, all), entries);
   const quiet = filterEntries(entries, { ...all, hasRoutine: false });
   t.ok(quiet.length > 0 && quiet.every(({ kind }) => kind !== "append" && kind !== "commit"));
-  const ofN3 = filterEntries(entries, { ...all, nodes: new Set(["n3"]), text: "APPEND" });
+  const ofN3 = filterEntries(entries, { ...all, nodes: ["n3"], text: "APPEND" });
   t.ok(ofN3.length > 0 && ofN3.every(({ node, kind }) => node === "n3" && kind === "append"));
 });
 
@@ -75,7 +75,7 @@ t.test("hostile text in traces, messages and logs stays text", async (t) => {
   const run = hostileRun();
   const hostile = insideOf(run);
   const { bands, focuses } = viewModel(run);
-  const texts = logEntries(hostile, bands, focuses).map(({ text }) => text);
+  const texts = logEntries(hostile.nodes, runEntries(bands, focuses)).map(({ text }) => text);
   t.ok(texts.some((text) => text.includes(hostileText)));
   t.ok(hostile.messages.dictionary.includes(hostileText));
 });

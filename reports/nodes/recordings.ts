@@ -4,7 +4,7 @@ import { differences, sums } from "../operations/differences.ts";
 import type { TraceLine } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";
 import { truncated } from "../wording/describe.ts";
-import type { TimeWindow } from "./anomaly-windows.ts";
+import { isWithin, type TimeWindow } from "./anomaly-windows.ts";
 import type { NodeLog } from "./log-lines.ts";
 import type { Messages } from "./messages.ts";
 import type { NodeTrace, Steps } from "./trace-scan.ts";
@@ -15,6 +15,8 @@ export type Inside = {
   /** The periods for which messages, trace lines and log lines are shown. Empty without an anomaly. */
   readonly windows: readonly TimeWindow[];
   readonly messages: Messages;
+  /** The wall clock from which `clockOffset` counts, in the unit of `NodeTrace.wall`. */
+  readonly firstWall: number;
 };
 
 export type InsideNode = {
@@ -23,9 +25,10 @@ export type InsideNode = {
   readonly lastLogIndex: Steps;
   /** How many milliseconds the node's wall clock was ahead of the others, taking their first records as the baseline. */
   readonly clockOffset: Steps;
-  /** Its trace in the windows. */
+  /** Its trace in the windows, and its starts and changes of role outside them. */
   readonly events: readonly NodeEvent[];
-  readonly eventsOmitted: number;
+  /** The periods in which `events` has the whole trace. Null if the node left no trace. */
+  readonly traced: readonly TimeWindow[] | null;
   /** Its log in the windows. */
   readonly log: NodeLog;
 };
@@ -45,20 +48,37 @@ export function insideOf(files: Pick<RunFiles, "result" | "around">): Inside {
   return {
     windows: around.windows,
     messages: around.messages,
+    firstWall,
     nodes: result.nodes.map((node) => {
       const of: NodeTrace | undefined = traces[node];
       const wall = of?.wall ?? noSteps;
+      const traced = of ? completeIn(around.windows, of.omitted, of.window.at(-1)?.mono) : null;
+      const landmarks = (of?.lines ?? []).filter(
+        ({ kind, mono }) => (kind === "role" || kind === "start") && !isWithin(traced ?? [], mono),
+      );
       return {
         node,
         commitIndex: of?.commitIndex ?? noSteps,
         lastLogIndex: of?.lastLogIndex ?? noSteps,
         clockOffset: { at: wall.at, value: wall.value.map((ms) => round(ms - firstWall)) },
-        events: (of?.window ?? []).map(eventOf),
-        eventsOmitted: of?.omitted ?? 0,
+        events: [...(of?.window ?? []), ...landmarks].map(eventOf),
+        traced,
         log: around.logs[node] ?? noLog,
       };
     }),
   };
+}
+
+/** The part of the windows for which a scan kept every line. If it omitted lines, that ends at the last one that it kept. */
+export function completeIn(
+  windows: readonly TimeWindow[],
+  omitted: number,
+  lastAt = 0,
+): readonly TimeWindow[] {
+  if (omitted === 0) return windows;
+  return windows.flatMap(({ from, to }) =>
+    from > lastAt ? [] : { from, to: Math.min(to, lastAt) },
+  );
 }
 
 /** Digests and the fields common to all lines do not help a reader. */

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import type { Op } from "porcupine-ts";
 import t from "tap";
 import { lookupOf } from "../explanation/anomaly-analysis.ts";
-import { describeCall, describeResult } from "../wording/describe.ts";
+import { describeCall, describeResult, resultOf } from "../wording/describe.ts";
 import { packTable, unpackTable } from "./packed-table.ts";
 import { readTable } from "./read-table.ts";
 import { tableOf } from "./table-builder.ts";
@@ -36,4 +36,30 @@ t.test("only a call that the system served is shown as rejected", async (t) => {
   const shown = (error: string) =>
     describeResult({ ...tableOf(ops).at(0), outcome: "fail", error });
   t.same(["not sent", "ErrVersion"].map(shown), ["failed: not sent", "rejected: ErrVersion"]);
+});
+
+t.test("a stored custom operation keeps the difference between rejected and failed", async (t) => {
+  const ends = [{ error: "taken", rejected: true }, { error: "not sent" }].flatMap((end, at) => [
+    { index: 2 * at, time: at, process: 0, type: "invoke", f: "book", custom: "write" },
+    { index: 2 * at + 1, time: at, process: 0, type: "fail", f: "book", ...end },
+  ]);
+  const lines = [{ ...header, customOperations: ["book"] }, ...ends];
+  const folder = t.testdir({ history: lines.map((line) => `${JSON.stringify(line)}\n`).join("") });
+  const table = unpackTable(packTable(await readTable(join(folder, "history"))));
+  t.same(
+    [0, 1].map((row) => describeResult(table.at(row))),
+    ["rejected: taken", "failed: not sent"],
+  );
+});
+
+t.test("a completion that repeats its argument has no result", async (t) => {
+  const input = { value: "v1", version: 17 };
+  const put = { ...tableOf(ops).at(0), f: "put", input, output: { ...input } };
+  t.strictSame([describeResult(put), resultOf(put)], ["ok: version 18", undefined]);
+  t.equal(resultOf({ ...put, f: "add", input: 1, output: 1 }), 1, "a counter's value stays");
+  t.equal(
+    resultOf({ ...put, f: "read", input: null, output: null }),
+    null,
+    "so does an empty read",
+  );
 });

@@ -24,6 +24,8 @@ export type OperationColumns = {
   readonly texts: Texts;
   /** The names of the custom operations. */
   readonly custom?: readonly string[];
+  /** The errors with which custom operations were rejected. */
+  readonly rejections?: readonly string[];
   /** Clients never share a lane. By default, a client takes over the lane of a client that has finished. */
   readonly isLanePerClient?: boolean;
 };
@@ -31,7 +33,7 @@ export type OperationColumns = {
 /** The columns that hold numbers. */
 export type NumberColumns = Omit<
   OperationColumns,
-  "dictionary" | "texts" | "custom" | "isLanePerClient"
+  "dictionary" | "texts" | "custom" | "rejections" | "isLanePerClient"
 >;
 type Column = Int32Array | Uint8Array | Float64Array;
 

@@ -22,6 +22,7 @@ export class OperationTable implements OperationColumns {
   readonly dictionary: readonly string[];
   readonly texts: Texts;
   readonly custom: readonly string[];
+  readonly rejections: readonly string[];
   readonly isLanePerClient: boolean;
   /** The timeline lane of each row. Operations in one lane never overlap. */
   readonly lane: Int32Array;
@@ -47,6 +48,7 @@ export class OperationTable implements OperationColumns {
     this.dictionary = columns.dictionary;
     this.texts = columns.texts;
     this.custom = columns.custom ?? [];
+    this.rejections = columns.rejections ?? [];
     this.isLanePerClient = columns.isLanePerClient ?? false;
     const { lane, laneCount } = layLanes(columns);
     this.lane = lane;
@@ -69,13 +71,20 @@ export class OperationTable implements OperationColumns {
       key: this.word(this.key[row]),
       input: valueAt(this.input, this.texts, row),
       output: valueAt(this.output, this.texts, row),
-      outcome: outcomes[this.outcome[row] ?? 2] ?? "info",
-      error: this.word(this.error[row]),
+      ...this.outcomeAt(row),
       node: this.word(this.node[row]),
       call,
       return: took < 0 ? null : call + took,
       ...(this.custom.includes(f) && { isCustom: true }),
     };
+  }
+
+  /** How a row ended, without the cost of reading its values. */
+  outcomeAt(row: number): Pick<LaidOperation, "outcome" | "error" | "isRejected"> {
+    const outcome = outcomes[this.outcome[row] ?? 2] ?? "info";
+    const error = this.word(this.error[row]);
+    const isRejected = outcome === "fail" && this.rejections.includes(error ?? "");
+    return { outcome, error, ...(isRejected && { isRejected }) };
   }
 
   /** The row of the invocation with this `index`, or -1. */

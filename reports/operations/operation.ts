@@ -12,6 +12,8 @@ export type PairedOperation = {
   /** `info` also stands for an invocation without a recorded completion. */
   readonly outcome: Outcome;
   readonly error: string | null;
+  /** A custom operation has `Op.rejected`. The errors of the built-in models speak for themselves. */
+  readonly isRejected?: true;
   readonly node: string | null;
   /** For explanations: the node that responded, if it only passed the request on. `node` is then null. */
   readonly gateway?: string;

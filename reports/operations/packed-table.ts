@@ -13,14 +13,21 @@ const ascending = 2;
 
 /** Serializes a table as JSON with one list per column. */
 export function packTable(table: OperationColumns): string {
-  const { dictionary, custom = [], isLanePerClient = false } = table;
+  const { dictionary, custom = [], rejections = [], isLanePerClient = false } = table;
   // Round to whole nanoseconds, because fractional deltas would not sum back exactly.
   const rounded = { ...table, call: table.call.map(Math.round), took: table.took.map(Math.round) };
   const columns = listColumns(rounded).map((column, place) =>
     place < ascending ? differences(column) : [...column],
   );
   const texts = Array.from({ length: table.texts.count }, (_, id) => table.texts.text(id));
-  return JSON.stringify({ columns, dictionary, texts, custom, isLanePerClient } satisfies Packed);
+  return JSON.stringify({
+    columns,
+    dictionary,
+    texts,
+    custom,
+    rejections,
+    isLanePerClient,
+  } satisfies Packed);
 }
 
 /** The inverse of `packTable`. */

@@ -1,5 +1,5 @@
 import { createReadStream } from "node:fs";
-import { formats, HistoryError, parseHeader, parseOp } from "porcupine-ts";
+import { formats, HistoryError, type Op, parseHeader, parseOp } from "porcupine-ts";
 import { parseJsonLine, type TakeLine } from "../nodes/byte-lines.ts";
 import { eachLine } from "../nodes/file-lines.ts";
 import type { OperationTable } from "./operation-table.ts";
@@ -34,7 +34,17 @@ async function readWellFormed(file: string): Promise<OperationTable | null> {
     throw error;
   }
   for (const f of reader?.header?.customOperations ?? []) builder.custom.add(f);
+  // The reader does not pass `rejected` on, which only custom operations have.
+  if (builder.custom.size > 0) await eachLine(file, takeRejections(builder.rejections));
   return builder.errors.list.includes(anotherError) ? null : builder.finish();
+}
+
+function takeRejections(errors: Set<string>): TakeLine {
+  return (bytes, from, end) => {
+    if (!bytes.subarray(from, end).includes('"rejected"')) return;
+    const op = parseJsonLine<Op>(bytes.toString("utf8", from, end));
+    if (op?.rejected) errors.add(op.error ?? "");
+  };
 }
 
 async function readLineByLine(file: string): Promise<OperationTable> {

@@ -1,6 +1,6 @@
 import { quantile } from "../median.ts";
 import { sums } from "./differences.ts";
-import { outcomes } from "./operation.ts";
+import { type Outcome, outcomes } from "./operation.ts";
 import type { OperationTable } from "./operation-table.ts";
 
 /** Latency and rate over time, with one value per window. Times are in seconds, as the plots require. */
@@ -14,18 +14,16 @@ export type Series = {
     readonly p99: readonly (number | null)[];
     readonly max: readonly (number | null)[];
   };
-  /** Completions per second. */
-  readonly rate: {
-    readonly ok: readonly number[];
-    readonly fail: readonly number[];
-    readonly info: readonly number[];
-  };
+  /** Completions per second. Null while there is no load, as before the final reads, because zero would look like an outage. */
+  readonly rate: Readonly<Record<Outcome, readonly (number | null)[]>>;
   /** Operations in flight in the middle of each window. An operation without a completion stays in flight. */
   readonly open: readonly number[];
 };
 
 const windowsMax = 240;
 const windowMinNs = 100e6;
+/** Without an operation in flight for this long, there is no load. */
+const idleMinNs = 1e9;
 
 /** Splits the run into at most 240 windows of at least 100 ms. */
 export function seriesOf(table: OperationTable, endNs: number): Series {
@@ -34,16 +32,26 @@ export function seriesOf(table: OperationTable, endNs: number): Series {
   const windowOf = (ns: number) =>
     Math.min(windowCount - 1, Math.max(0, Math.floor(ns / windowNs)));
   const tookMs: number[][] = Array.from({ length: windowCount }, () => []);
-  const rate = { ok: zeros(windowCount), fail: zeros(windowCount), info: zeros(windowCount) };
+  const counts = (): (number | null)[] => zeros(windowCount);
+  const rate = { ok: counts(), fail: counts(), info: counts() };
+  let busyUntil = 0;
+  const idleUntil = (ns: number, end: number) => {
+    if (ns - busyUntil < idleMinNs) return;
+    for (const line of Object.values(rate)) line.fill(null, windowOf(busyUntil) + 1, end);
+  };
   const perSecond = 1e9 / windowNs;
   for (let row = 0; row < table.size; row++) {
     const call = table.call[row] as number;
     const took = table.took[row] as number;
     const outcome = outcomes[table.outcome[row] as number] ?? "info";
+    idleUntil(call, windowOf(call));
+    // An operation without a completion stays in flight.
+    busyUntil = Math.max(busyUntil, table.endOf(row));
     const window = windowOf(call + Math.max(0, took));
     rate[outcome][window] = (rate[outcome][window] ?? 0) + perSecond;
     if (outcome === "ok" && took >= 0) tookMs[windowOf(call)]?.push(took / 1e6);
   }
+  idleUntil(endNs, windowCount);
   for (const window of tookMs) window.sort((a, b) => a - b);
   return {
     at: tookMs.map((_, window) => ((window + 0.5) * windowNs) / 1e9),

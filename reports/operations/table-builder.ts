@@ -30,6 +30,7 @@ export class TableBuilder implements OperationSink {
   readonly values: ValueTable = new ValueTable();
   /** The names of the custom operations. */
   readonly custom: Set<string> = new Set();
+  readonly rejections: Set<string> = new Set();
   #size = 0;
   #columns = allocate(1024);
   readonly #openByProcess = new Map<number, number>();
@@ -67,6 +68,7 @@ export class TableBuilder implements OperationSink {
     const row = this.#openByProcess.get(op.process);
     if (row === undefined) return;
     this.#openByProcess.delete(op.process);
+    if (op.rejected) this.rejections.add(op.error ?? "");
     event.error = op.error === undefined ? 0 : this.errors.intern(op.error);
     this.#complete(row, event, op.type === "info" ? unknownOutcome : codes[op.type]);
   }
@@ -125,6 +127,7 @@ export class TableBuilder implements OperationSink {
       dictionary: dictionary.list,
       texts: this.values,
       custom: [...this.custom],
+      rejections: [...this.rejections],
     });
   }
 }

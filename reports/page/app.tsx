@@ -1,9 +1,9 @@
 import type { VNode } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { explorationIn } from "../explanation/by-checker/trial-view.ts";
-import type { Phase } from "../operations/load-structure.ts";
 import { followAddress } from "./address/address.ts";
 import { stateOfHash } from "./address/hash.ts";
+import { type Links, linksOf, PageLinks } from "./address/links.tsx";
 import { AffectedCalls } from "./application/affected-calls.tsx";
 import { CallCoverage } from "./application/call-coverage.tsx";
 import { Exploration } from "./application/exploration.tsx";
@@ -15,13 +15,14 @@ import { LinearizationSection } from "./orders/linearization.tsx";
 import { Plots } from "./plots/plots.tsx";
 import { Assertions } from "./sections/assertions.tsx";
 import { Claims } from "./sections/claims.tsx";
+import { Contents } from "./sections/contents.tsx";
 import { Logs } from "./sections/logs.tsx";
 import { DiagnosisResults, NextSteps, Repeat } from "./sections/next-steps.tsx";
 import { Phases } from "./sections/phases.tsx";
 import { Checks, Environment, Exercised, Faults } from "./sections/sections.tsx";
 import { observable, useObserved } from "./shared/observable.ts";
 import type { PageData } from "./shared/page-data.ts";
-import { createTimeline } from "./timeline/model/timeline-model.ts";
+import { createTimeline, type Timeline as TimelineModel } from "./timeline/model/timeline-model.ts";
 import { type Moves, movesOf } from "./timeline/model/timeline-moves.ts";
 import { initialState } from "./timeline/model/timeline-state.ts";
 import { Timeline } from "./timeline-section.tsx";
@@ -33,20 +34,31 @@ const plottedMin = 10;
 /** Everything below the verdict, in the order in which a reader needs it. */
 export function App({ data }: { data: PageData }): VNode {
   const { view } = data;
-  const { result } = view;
   const [state] = useState(() =>
     observable(stateOfHash(location.hash, view) ?? initialState(view)),
   );
   const timeline = useMemo(() => createTimeline(data, state), [data]);
   const moves = useMemo(() => movesOf(timeline), [timeline]);
-  const position = useObserved(state, ({ anomaly }) => anomaly);
-  const selected = useObserved(state, (now) => now.selected);
+  const links = useMemo(() => linksOf(timeline), [timeline]);
 
   useEffect(() => timeline.end, [timeline]);
   // A hash cannot be applied until the operations are loaded. After that, no click may be missed.
   useLayoutEffect(() => (data.isRead ? followAddress(timeline, moves) : undefined), [timeline]);
-  useEffect(() => scrollToSelected(timeline), []);
+  return (
+    <PageLinks.Provider value={links}>
+      <Contents timeline={timeline} links={links} />
+      <Sections timeline={timeline} moves={moves} links={links} />
+    </PageLinks.Provider>
+  );
+}
 
+function Sections(props: { timeline: TimelineModel; moves: Moves; links: Links }): VNode {
+  const { timeline, moves, links } = props;
+  const { data, state } = timeline;
+  const { view } = data;
+  const { result } = view;
+  const position = useObserved(state, ({ anomaly }) => anomaly);
+  const selected = useObserved(state, (now) => now.selected);
   const anomaly = view.focuses[position] !== undefined && (
     <AnomalySection
       focuses={view.focuses}
@@ -56,14 +68,14 @@ export function App({ data }: { data: PageData }): VNode {
       selected={selected}
       manual={view.manual}
       onPosition={moves.showAnomaly}
-      onSelect={moves.select}
+      onSelect={links.toOperation}
     />
   );
   const linearization = (
     <LinearizationSection
       data={data}
       keyAtFirst={view.focuses[position]?.key ?? null}
-      onSelect={moves.select}
+      onSelect={links.toOperation}
     />
   );
   const [{ history, explored }, stats] = [view, explorationIn(result.checks)];
@@ -72,7 +84,7 @@ export function App({ data }: { data: PageData }): VNode {
     const isDrawn = view.laneCount > 0;
     return (
       <main>
-        <Inconclusive result={result} onSelect={moves.select} />
+        <Inconclusive result={result} onSelect={links.toOperation} />
         {anomaly}
         {!isDrawn && <UndrawnCore check={result.checks[0]} />}
         <Levels check={result.checks[0]} />
@@ -93,12 +105,12 @@ export function App({ data }: { data: PageData }): VNode {
           explored={explored}
           stats={stats}
           position={position}
-          onPosition={moves.showAnomaly}
+          onPosition={links.toAnomaly}
           details={anomaly}
         />
       )}
       {hasLoad && anomaly}
-      <AffectedCalls data={data} onSelect={moves.select} />
+      <AffectedCalls data={data} onSelect={links.toOperation} />
       {view.diagnosis && <DiagnosisResults diagnosis={view.diagnosis} />}
       <Claims view={view} />
       {view.hasTraffic && <TrafficSection view={view} focus={view.focuses[position]} />}
@@ -106,16 +118,16 @@ export function App({ data }: { data: PageData }): VNode {
       {hasLoad ? <Services result={result} /> : <Starts checks={result.checks} />}
       {hasLoad && <Exercised result={result} />}
       <Timeline timeline={timeline} moves={moves} />
-      <Phases phases={view.phases} onShow={(phase) => showPhase(phase, moves)} />
+      <Phases phases={view.phases} />
       {hasLoad && <Faults view={view} />}
-      <Repeat repeat={result.repeat} diagnosis={view.diagnosis} />
-      <Logs view={view} inside={data.inside} />
+      <Repeat view={view} />
+      <Logs timeline={timeline} moves={moves} />
       <Plots timeline={timeline} moves={moves} />
       {linearization}
       <Checks result={result} />
       <Assertions checks={result.checks} />
       <Environment result={result} />
-      {view.diagnosis && <NextSteps diagnosis={view.diagnosis} />}
+      <NextSteps view={view} />
     </main>
   );
 }
@@ -125,19 +137,4 @@ function lanesIn({ nodes, electorates }: PageData["view"], shards: readonly stri
   const own = electorates.filter(({ shard }) => shard !== null && shards.includes(shard));
   const members = own.flatMap((one) => one.members);
   return nodes.map((lane) => ({ ...lane, ...members.find(({ node }) => node === lane.node) }));
-}
-
-function showPhase({ from, to }: Phase, moves: Moves): void {
-  moves.show({ from, to: Math.max(to, from + 1e6) });
-  document.querySelector("#timeline")?.scrollIntoView();
-}
-
-/** Shows the timeline whenever the URL selects an operation. Returns a function that stops this. */
-function scrollToSelected({ state }: ReturnType<typeof createTimeline>): () => void {
-  const toTimeline = () => {
-    if (state.get().selected !== null) document.querySelector("#timeline")?.scrollIntoView();
-  };
-  toTimeline();
-  addEventListener("hashchange", toTimeline);
-  return () => removeEventListener("hashchange", toTimeline);
 }

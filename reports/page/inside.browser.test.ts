@@ -55,11 +55,11 @@ t.test("lines around the anomaly are filtered by node and text", { skip }, async
   await page.getByLabel("replication").check();
   t.ok((await rows.count()) > quiet);
 
-  await page.getByLabel("Search the lines around the anomaly").fill("append");
+  await page.getByLabel("Search the merged log").fill("append");
   for (const node of ["n1", "n2", "n4", "n5"]) {
     await page.locator(".log-bar").getByLabel(node, { exact: true }).uncheck();
   }
-  const nodes = await page.locator(".log-rows .log-node").allTextContents();
+  const nodes = await page.locator(".log-rows tr:not(.gap) .log-node").allTextContents();
   t.ok(nodes.length > 5);
   t.same([...new Set(nodes)], ["n3"]);
   await page.close();

@@ -9,7 +9,6 @@ import { KubernetesNotes, KubernetesTable } from "./sections/kubernetes.tsx";
 import { useObserved } from "./shared/observable.ts";
 import type { Timeline as Model } from "./timeline/model/timeline-model.ts";
 import type { Moves } from "./timeline/model/timeline-moves.ts";
-import { frame } from "./timeline/model/viewport.ts";
 import { Overview } from "./timeline/overview/overview.tsx";
 import { TimelineBar } from "./timeline/timeline-bar.tsx";
 import { TimelineCanvas } from "./timeline/timeline-canvas.tsx";
@@ -33,22 +32,22 @@ export function Timeline({ timeline, moves }: Props): VNode {
           {plural(hiddenShards, "other shard")}.
         </p>
       )}
-      {kubernetes && (
-        <KubernetesNotes
-          {...kubernetes}
-          onShow={({ from, to }) => moves.show(frame(from, to, endNs))}
-        />
-      )}
+      {kubernetes && <KubernetesNotes {...kubernetes} endNs={endNs} />}
       <Overview timeline={timeline} moves={moves} />
-      <TimelineCanvas timeline={timeline} moves={moves} onSearch={() => search.current?.focus()} />
-      <StretchBar timeline={timeline} moves={moves} />
-      <OperationDetails
-        operation={operation}
-        missing={operation === undefined && timeline.data.isRead ? selected : null}
-        moves={moves}
-      >
-        <Help />
-      </OperationDetails>
+      <div class="lanes">
+        <TimelineCanvas
+          timeline={timeline}
+          moves={moves}
+          onSearch={() => search.current?.focus()}
+        />
+        <StretchBar timeline={timeline} moves={moves} />
+        <OperationDetails
+          operation={operation}
+          missing={operation === undefined && timeline.data.isRead ? selected : null}
+          moves={moves}
+        />
+      </div>
+      <Help />
       <OperationsTable timeline={timeline} moves={moves} />
       {kubernetes && <KubernetesTable {...kubernetes} />}
     </section>
@@ -59,8 +58,8 @@ function Help() {
   return (
     <div class="hint keys">
       <p>
-        Click an operation for its details. Drag to pan. To zoom, click and then scroll. You can
-        also Ctrl-scroll or pinch at any time.
+        Click an operation for its details, a fault to zoom to it, or a node to choose its log. Drag
+        to pan. To zoom, click and then scroll. You can also Ctrl-scroll or pinch at any time.
       </p>
       <p>
         {keyHelp.map(([keys, does]) => (

@@ -26,7 +26,7 @@ import type { NextTarget } from "../wording/next-steps.ts";
 import { storedRunCommand } from "../wording/reproduce.ts";
 import { writeWhole } from "../write-whole.ts";
 import { originalOf, readDiagnosis } from "./diagnosis.ts";
-import { launcher, runsFolder } from "./runs-folder.ts";
+import { absoluteLauncher, launcher, runsFolder } from "./runs-folder.ts";
 import { awaitsMasking, shownHistory, unmaskedAdvice } from "./shown-history.ts";
 import { writeRunExports } from "./write-exports.ts";
 
@@ -130,7 +130,10 @@ export async function writeReport(
   explained.set(files.result.checks, view.focuses);
   const traffic = await readTraffic(runDir, view.focuses.map(momentsOf));
   const isForOthers = target?.launcher !== undefined;
-  await writeWhole(page, await renderReport({ ...files, traffic }, view, { isForOthers }));
+  const canRepeat = !isForOthers && existsSync(join(runDir, "workload.yaml"));
+  const home = { launcher: absoluteLauncher(), runDir: resolve(runDir) };
+  const shown = { ...view, ...(canRepeat && { home }) };
+  await writeWhole(page, await renderReport({ ...files, traffic }, shown, { isForOthers }));
   await writeRunExports(runDir, files.result, view);
   if (updated !== stored.result) await writeResult(runDir, updated);
   return page;

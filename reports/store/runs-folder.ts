@@ -23,3 +23,8 @@ export function launcher(): string[] {
     ? ["npx", "whitewater"]
     : ["node", script];
 }
+
+/** Starts this copy of Whitewater from any folder. Outside a project, npx would look for the name in the registry. */
+export function absoluteLauncher(): string[] {
+  return ["node", join(projectRoot(), "cluster", "cli", "whitewater.mjs")];
+}

@@ -125,12 +125,32 @@ export function describeCall(operation: PairedOperation): string {
   return `${name} = ${formatValue(versioned.value)} ${condition}`;
 }
 
-/** The result: `v41 (version 5)`, `ok: version 4`, `rejected: ErrVersion`. The table lacks `Op.rejected`, so any other error has `failed`, unless the caller knows better. */
+/** The one name of an outcome. A store rejects an operation because of its contents, so a rejection is not an error. */
+export function outcomeName(
+  operation: Pick<PairedOperation, "outcome" | "error" | "isRejected">,
+): (typeof outcomeNames)[number] {
+  const { outcome: type, error, isRejected } = operation;
+  if (type !== "fail") return type === "ok" ? "ok" : "unknown";
+  return isRejected || isServed({ type, error: error ?? "" }) ? "rejected" : "failed";
+}
+
+export const outcomeNames = ["ok", "rejected", "failed", "unknown"] as const;
+
+/** The names of the history's three outcomes, where rejections are not told from failures. */
+export const outcomeTitles = { ok: "ok", fail: "rejected or failed", info: "unknown" } as const;
+
+/** What the operation returned. The completion of a write repeats its argument, which is not a result. */
+export function resultOf({ input, output }: PairedOperation): unknown {
+  // A counter or an offset can equal the argument by chance.
+  const canEcho = (input ?? null) !== null && typeof input !== "number";
+  return canEcho && JSON.stringify(input) === JSON.stringify(output) ? undefined : output;
+}
+
+/** The result: `v41 (version 5)`, `ok: version 4`, `rejected: ErrVersion`. */
 export function describeResult(operation: PairedOperation, isRejected = false): string {
   if (operation.error === ignoredNil) return ignoredNil;
   if (operation.outcome === "fail") {
-    const error = operation.error ?? "no reason given";
-    return `${isRejected || isServed({ type: "fail", error }) ? "rejected" : "failed"}: ${error}`;
+    return `${isRejected ? "rejected" : outcomeName(operation)}: ${operation.error ?? "no reason given"}`;
   }
   if (operation.outcome === "info") {
     return `outcome unknown: ${operation.error ?? "no response recorded"}`;

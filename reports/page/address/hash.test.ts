@@ -12,7 +12,7 @@ t.test("a fresh page has an empty hash", async (t) => {
 });
 
 t.test("#op=1234 selects an operation and nothing else", async (t) => {
-  t.equal(hashOfState({ ...fresh, selected: 1234 }, run), "#op=1234");
+  t.equal(hashOfState({ ...fresh, selected: 1234 }, run), "#op=1234&t=0..60");
   t.same(stateOfHash("#op=1234", run), { ...fresh, selected: 1234 });
   t.equal(namesViewport("#op=1234"), false);
   t.equal(namesViewport("#op=1234&t=1..2"), true);
@@ -21,6 +21,8 @@ t.test("#op=1234 selects an operation and nothing else", async (t) => {
 t.test("any state round-trips through its hash", async (t) => {
   const states: readonly TimelineState[] = [
     { ...fresh, viewport: { from: 12_410_000_001, to: 12_410_100_001 } },
+    { ...fresh, log: { at: -1.5e9, nodes: ["n1", "n3"], text: "a&b", hasRoutine: true } },
+    { ...fresh, log: { ...fresh.log, at: 10e9, nodes: [] }, section: "faults" },
     { ...fresh, stretch: { from: 0, to: 1 } },
     { ...fresh, sort: { by: "took", isDescending: true } },
     {

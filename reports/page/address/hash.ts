@@ -6,8 +6,8 @@ import { initialState, type Sort, type TimelineState } from "../timeline/model/t
 import type { Viewport } from "../timeline/model/viewport.ts";
 
 /**
- * Applies a hash (`#op=1234&key=k3&t=12.41..13.2`) to the initial state, ignoring unknown fields. Returns null if the hash is
- * not about the timeline (`""`, `#faults`).
+ * Applies a hash (`#op=1234&key=k3&t=12.41..13.2`) to the initial state, ignoring unknown fields. Returns null if the hash has
+ * no fields (`""`, `#faults`).
  */
 export function stateOfHash(hash: string, run: Run): TimelineState | null {
   if (!hash.includes("=")) return null;
@@ -16,6 +16,7 @@ export function stateOfHash(hash: string, run: Run): TimelineState | null {
   const anomaly = run.focuses[named] === undefined ? 0 : named;
   const start = initialState(run, anomaly);
   const outcome = values.get("outcome");
+  const logSeconds = Number.parseFloat(values.get("log") ?? "");
   return {
     viewport: stretchOf(values.get("t"), run.endNs) ?? start.viewport,
     selected: countOf(values.get("op")),
@@ -31,7 +32,23 @@ export function stateOfHash(hash: string, run: Run): TimelineState | null {
       text: values.get("q") ?? "",
       others: values.get("others") === "hidden" ? "hidden" : "dimmed",
     },
+    log: {
+      at: Number.isFinite(logSeconds) ? Math.round(logSeconds * 1e9) : null,
+      nodes: values.get("log-nodes")?.split(",").filter(Boolean) ?? null,
+      text: values.get("log-q") ?? "",
+      hasRoutine: values.has("replication"),
+    },
+    section: values.get("section"),
   };
+}
+
+/** The id of the element at which a link opens. Without `section`, that is the one that its fields are about. */
+export function sectionOfHash(hash: string): string {
+  if (!hash.includes("=")) return hash.slice(1);
+  const values = new URLSearchParams(hash.slice(1));
+  const names = [...values.keys()].filter((name) => name !== "anomaly");
+  const implied = names.every((name) => name.startsWith("log")) ? "logs" : "timeline";
+  return values.get("section") ?? (names.length === 0 ? "anomaly" : implied);
 }
 
 /** Whether the hash specifies a time range. */
@@ -41,7 +58,7 @@ export function namesViewport(hash: string): boolean {
 
 /** The shortest hash that restores this state. Empty for the initial state. */
 export function hashOfState(state: TimelineState, run: Run): string {
-  const { viewport, filter, selected, stretch, anomaly, sort } = state;
+  const { viewport, filter, selected, stretch, anomaly, sort, log, section } = state;
   const home = homeOf(run, anomaly);
   const isHome = viewport.from === home.from && viewport.to === home.to;
   const isAnyOutcome = filter.outcomes.length === outcomeNames.length;
@@ -49,7 +66,8 @@ export function hashOfState(state: TimelineState, run: Run): string {
   const parts: readonly (readonly [string, string | number | null])[] = [
     ["op", selected],
     ["anomaly", anomaly === 0 ? null : anomaly + 1],
-    ["t", isHome ? null : textOfStretch(viewport)],
+    // A link without a range zooms to its operation.
+    ["t", isHome && selected === null ? null : textOfStretch(viewport)],
     ["key", filter.key],
     ["client", filter.client],
     ["node", filter.node],
@@ -59,6 +77,11 @@ export function hashOfState(state: TimelineState, run: Run): string {
     ["others", filter.others === noFilter.others ? null : filter.others],
     ["marked", stretch === null ? null : textOfStretch(stretch)],
     ["sort", isUnsorted ? null : `${sort.isDescending ? "-" : ""}${sort.by}`],
+    ["log", log.at === null ? null : secondsOf(log.at)],
+    ["log-nodes", log.nodes?.join(",") ?? null],
+    ["log-q", log.text === "" ? null : log.text],
+    ["replication", log.hasRoutine ? 1 : null],
+    ["section", section],
   ];
   const said = parts.flatMap(([name, value]) =>
     value === null ? [] : [`${name}=${encodeURIComponent(value)}`],
@@ -77,9 +100,12 @@ function outcomesOf(text: string): Outcome[] {
 }
 
 /** Seconds with as many decimals as nanoseconds need. */
+function secondsOf(ns: number): string {
+  return (Math.round(ns) / 1e9).toFixed(9).replace(/\.?0+$/, "");
+}
+
 function textOfStretch({ from, to }: Viewport): string {
-  const seconds = (ns: number) => (Math.round(ns) / 1e9).toFixed(9).replace(/\.?0+$/, "");
-  return `${seconds(from)}..${seconds(to)}`;
+  return `${secondsOf(from)}..${secondsOf(to)}`;
 }
 
 function stretchOf(text: string | null, endNs: number): Viewport | null {

@@ -8,11 +8,13 @@ import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { NodeLane } from "../../nodes/node-lanes.ts";
 import { asSentence, formatKey, formatMoment, plural } from "../../wording/describe.ts";
 import { clientName } from "../../wording/notation.ts";
+import { LogLink } from "../address/links.tsx";
 import { FailedCalls, Suspect } from "../application/suspect.tsx";
 import { TrialEvidence } from "../application/trial-evidence.tsx";
 import { LogExcerpt } from "../sections/log-excerpt.tsx";
 import { prose } from "../shared/prose.tsx";
 import { numeric, Table } from "../shared/table.tsx";
+import { momentOf } from "../timeline/model/opening-view.ts";
 import { Argument } from "../transactions/argument.tsx";
 import { CoreDrawing } from "./core-drawing.tsx";
 import { Exchanges } from "./exchanges.tsx";
@@ -52,6 +54,7 @@ export function AnomalySection(props: Props): VNode | null {
             </>
           )}
         </h2>
+        {!focus.diff && <LogLink at={momentOf(focus)}>Show in the logs</LogLink>}
         {focuses.length > 1 && (
           <Pager focuses={focuses} position={position} onPosition={onPosition} />
         )}
@@ -277,7 +280,11 @@ function Records({ focus }: { readonly focus: Focus }) {
           class={isAgainst || position === focus.records.length - 1 ? "culprit" : kind}
         >
           <td class="number">{formatMoment(at, 3)}</td>
-          <td>{node}</td>
+          <td>
+            <LogLink at={at} node={node}>
+              {node}
+            </LogLink>
+          </td>
           <td>{kind}</td>
           <td>
             {pieces.map(({ text, isDifferent }, place) => (

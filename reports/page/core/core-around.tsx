@@ -4,6 +4,7 @@ import { nodeTitle } from "../../nodes/group-nodes.ts";
 import { type NodeLane, roleName, type StateSpan } from "../../nodes/node-lanes.ts";
 import { formatMoment, formatTook } from "../../wording/describe.ts";
 import { isByPosition } from "../../wording/notation.ts";
+import { Link, LogLink } from "../address/links.tsx";
 import { percent, stretch } from "./core-place.ts";
 import { isSeen, placeOn, type Stretch } from "./core-scale.ts";
 import { statesSeen } from "./core-states.ts";
@@ -11,6 +12,9 @@ import { statesSeen } from "./core-states.ts";
 /** Pixel heights in a node's row, for its role and for each state below it. */
 const roleHeight = 22;
 const stateHeight = 20;
+
+/** How much of a node's lane its link shows, before and after the anomaly. */
+const aroundNs = 1.5e9;
 
 /** Width that the times of a fault need, as a share of the axis. */
 const timesRoom = 0.24;
@@ -30,8 +34,11 @@ export function BandRow({ band, scale, isBlamed }: BandProps): VNode {
   const left = Math.min(placeOn(scale, from), 1 - timesRoom);
   return (
     <div class={`core-band ${isBlamed ? "blamed" : "other"}`}>
-      <span class="name" title={label}>
-        {label}
+      <span class="name">
+        <Link title={`Show ${label} on the timeline`} to={({ toFault }) => toFault(band)}>
+          {label}
+        </Link>
+        <LogLink at={band.from} />
       </span>
       <span class="track">
         <span class="times" style={{ left: percent(left) }}>
@@ -47,12 +54,15 @@ export function BandRow({ band, scale, isBlamed }: BandProps): VNode {
 
 type NodeProps = {
   readonly lane: NodeLane;
+  /** The moment of the anomaly. */
+  readonly at: number;
   readonly bands: readonly FaultBand[];
   readonly scale: readonly Stretch[];
 };
 
 /** A node's roles, with its faults below. */
-export function NodeRow({ lane, bands, scale }: NodeProps): VNode {
+export function NodeRow({ lane, at, bands, scale }: NodeProps): VNode {
+  const shown = { from: Math.max(0, at - aroundNs), to: at + aroundNs };
   const spans = lane.roles.filter(({ from, to }) => isSeen(scale, from, to));
   const states = statesSeen(lane, scale, bands);
   const lanes = Math.max(
@@ -61,7 +71,12 @@ export function NodeRow({ lane, bands, scale }: NodeProps): VNode {
   );
   return (
     <div class="core-node">
-      <span class="name">{nodeTitle(lane)}</span>
+      <span class="name">
+        <Link to={({ toRange }) => toRange(shown)}>{nodeTitle(lane)}</Link>
+        <LogLink at={at} node={lane.node}>
+          log
+        </LogLink>
+      </span>
       <span class="track" style={{ height: `${roleHeight + stateHeight * lanes}px` }}>
         {spans.map(({ from, to, role, term, ...span }) => (
           <i

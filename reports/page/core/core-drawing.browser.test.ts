@@ -28,7 +28,7 @@ t.test(
     const files = checkedRun();
     const core = files.result.checks[0]?.anomalies[0]?.core ?? [];
     const { page, troubles } = await browser.openRun(files);
-    const rows = page.locator(".core-operations button");
+    const rows = page.locator(".core-operations .row");
     t.equal(await rows.count(), core.length);
     t.match(
       await page.textContent(".struck"),

@@ -4,6 +4,7 @@ import { letterOf } from "../../explanation/core/core-orders.ts";
 import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { NodeLane } from "../../nodes/node-lanes.ts";
 import { hasRealTime } from "../../wording/notation.ts";
+import { momentOf } from "../timeline/model/opening-view.ts";
 import { Axis, BandRow, NodeRow } from "./core-around.tsx";
 import { Arrows } from "./core-arrows.tsx";
 import { CoreKey } from "./core-key.tsx";
@@ -56,7 +57,13 @@ export function CoreDrawing(props: CoreProps): VNode | null {
         ))}
       </ol>
       {lanes.map((lane) => (
-        <NodeRow key={lane.node} lane={lane} bands={props.bands} scale={scale} />
+        <NodeRow
+          key={lane.node}
+          lane={lane}
+          at={momentOf(focus)}
+          bands={props.bands}
+          scale={scale}
+        />
       ))}
       <Axis scale={scale} />
       <CoreKey

@@ -2,6 +2,7 @@ import type { VNode } from "preact";
 import { type FaultBand, heldFrom } from "../../nodes/fault-bands.ts";
 import { decimalsFor, formatMoment, formatResent, formatTook } from "../../wording/describe.ts";
 import { clientName, isByPosition } from "../../wording/notation.ts";
+import { LogLink } from "../address/links.tsx";
 import { percent, stretch } from "./core-place.ts";
 import { type CoreRowPlaces, lineHeight } from "./core-rows.ts";
 import type { Stretch } from "./core-scale.ts";
@@ -23,6 +24,7 @@ export function CoreRow({ row, letter, scale, bands, isSelected, onSelect }: Pro
     <li class={part}>
       <button
         type="button"
+        class="row"
         style={{ "--height": `${height}px` }}
         aria-pressed={isSelected}
         title="Show on the timeline"
@@ -42,16 +44,19 @@ export function CoreRow({ row, letter, scale, bands, isSelected, onSelect }: Pro
           <Answer row={row} />
         </span>
       </button>
+      <LogLink at={operation.call} node={operation.node}>
+        log
+      </LogLink>
     </li>
   );
 }
 
 function Who({ row, letter }: Pick<Props, "row" | "letter">) {
-  const { index, process, node, gateway, label, copies } = row.operation;
+  const { index, process, node, gateway, label, copies, answered } = row.operation;
   const resent = formatResent(copies);
   return (
     <span class="who">
-      <span class="head" style={{ height: `${row.head}px` }}>
+      <span class="head" style={{ "--head": `${row.head}px` }}>
         <b class="letter">{letter}</b>
         <span>
           <span class="client">
@@ -65,16 +70,12 @@ function Who({ row, letter }: Pick<Props, "row" | "letter">) {
               {text}
             </span>
           ))}
+          <span class="narrow-answer">→ {answered}</span>
           <span class="part">{label}</span>
         </span>
       </span>
       {row.operation.lines.map(({ text, isDecisive }, place) => (
-        <span
-          key={place}
-          class={`core-line ${isDecisive ? "decisive" : ""}`}
-          style={{ height: `${lineHeight}px` }}
-          title={text}
-        >
+        <span key={place} class={`core-line ${isDecisive ? "decisive" : ""}`} title={text}>
           {text}
         </span>
       ))}

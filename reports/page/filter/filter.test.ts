@@ -1,4 +1,5 @@
 import t from "tap";
+import { outcomes } from "../../operations/operation.ts";
 import type { ValueColumns } from "../../operations/value-columns.ts";
 import { type Filter, type FilterSource, matchRows, noFilter } from "./filter.ts";
 
@@ -28,6 +29,7 @@ function source(): FilterSource {
     dictionary,
     texts: { count: texts.length, text: (id) => texts[id] ?? "" },
     codeOf: (word) => dictionary.indexOf(word),
+    outcomeAt: (row) => ({ outcome: outcomes[[0, 1, 2][row] ?? 0] ?? "ok", error: null }),
   };
 }
 
@@ -73,6 +75,9 @@ const cases: readonly { readonly filter: Partial<Filter>; readonly rows: readonl
   { filter: { text: "took<10" }, rows: [0] },
   { filter: { text: "op:5" }, rows: [2] },
   { filter: { text: "outcome:info" }, rows: [2] },
+  { filter: { text: "outcome:unknown" }, rows: [2] },
+  { filter: { text: "failed" }, rows: [1] },
+  { filter: { text: "rejected" }, rows: [] },
   { filter: { text: "client:7", outcomes: ["ok"] }, rows: [0] },
 ];
 

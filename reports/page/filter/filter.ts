@@ -2,6 +2,7 @@ import { type LoadStructure, plainLoad } from "../../operations/load-structure.t
 import { type Outcome, outcomes as outcomeNames } from "../../operations/operation.ts";
 import type { OperationTable } from "../../operations/operation-table.ts";
 import { type ValueColumns, valueForms } from "../../operations/value-columns.ts";
+import { outcomeName, outcomeNames as shownOutcomes } from "../../wording/describe.ts";
 import { clientName } from "../../wording/notation.ts";
 import { parseQuery, type Term } from "./query.ts";
 
@@ -46,6 +47,7 @@ export type FilterSource = Pick<
   | "dictionary"
   | "texts"
   | "codeOf"
+  | "outcomeAt"
 >;
 
 export type Matches = {
@@ -137,6 +139,8 @@ function* positiveTestOf(
     };
   }
   const { field, value, isExact } = term;
+  const isOutcome = shownOutcomes.some((name) => name === value);
+  const hasOutcome: RowTest = (row) => isOutcome && outcomeName(table.outcomeAt(row)) === value;
   switch (field) {
     case "client":
       return (row) =>
@@ -154,7 +158,8 @@ function* positiveTestOf(
     case "version":
       return (row) => hasVersion(table.input, row, value) || hasVersion(table.output, row, value);
     case "outcome":
-      return (row) => outcomeNames[table.outcome[row] as number] === value;
+      // The history's names work too: `fail` is rejected or failed, and `info` is unknown.
+      return (row) => outcomeNames[table.outcome[row] as number] === value || hasOutcome(row);
     case "key":
     case "node":
     case "f":
@@ -167,7 +172,7 @@ function* positiveTestOf(
       const columns = [table.key, table.f, table.node, table.error];
       const inWords = wordTest(table, columns, (word) => isMatch(word, value, isExact));
       const inValues = yield* valueTest(table, (text) => isMatch(text, value, isExact));
-      return (row) => inWords(row) || inValues(row);
+      return (row) => inWords(row) || inValues(row) || hasOutcome(row);
     }
   }
 }

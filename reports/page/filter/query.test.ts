@@ -49,8 +49,8 @@ const understood = [
     text: "Key:k3 outcome:failed outcome:Unknown outcome:ok",
     terms: [
       { field: "key", value: "k3", isExact: true, isNegated: false },
-      { field: "outcome", value: "fail", isExact: true, isNegated: false },
-      { field: "outcome", value: "info", isExact: true, isNegated: false },
+      { field: "outcome", value: "failed", isExact: true, isNegated: false },
+      { field: "outcome", value: "unknown", isExact: true, isNegated: false },
       { field: "outcome", value: "ok", isExact: true, isNegated: false },
     ],
   },

@@ -1,6 +1,6 @@
 import { isClientName } from "../../wording/notation.ts";
 
-/** What a term looks at; `any` = key, function, node, error, argument and result. */
+/** What a term looks at; `any` = key, function, node, outcome, error, argument and result. */
 type Field = "any" | (typeof fields)[number];
 
 /** One condition of a search. */
@@ -45,11 +45,6 @@ const fields = [
 /** Fields for which a colon means a substring match. */
 const inPart: ReadonlySet<Field> = new Set(["any", "error", "value"]);
 const numeric: ReadonlySet<Field> = new Set(["client", "version", "op"]);
-/** The page's names for outcomes that the history names differently. */
-const outcomeWords: ReadonlyMap<string, string> = new Map([
-  ["failed", "fail"],
-  ["unknown", "info"],
-]);
 const units = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9 } as const;
 
 /**
@@ -90,10 +85,7 @@ function termOf({ name, operator, value, isNegated }: Parts): Term | string | nu
   if (numeric.has(field) && !/^\d+$/.test(value) && !(field === "client" && isClientName(value))) {
     return `${field} expects a number, not "${value}".`;
   }
-  if (field === "outcome") {
-    const outcome = value.toLowerCase();
-    return { field, value: outcomeWords.get(outcome) ?? outcome, isExact: true, isNegated };
-  }
+  if (field === "outcome") return { field, value: value.toLowerCase(), isExact: true, isNegated };
   const isExact = operator === "=" || !inPart.has(field);
   return { field, value: isExact ? value : value.toLowerCase(), isExact, isNegated };
 }

@@ -1,7 +1,17 @@
 import type { OperationTable } from "../../operations/operation-table.ts";
 
-/** What the table of operations can be sorted by; `op` is the order of the calls. */
-const sortColumns = ["op", "client", "f", "key", "node", "outcome", "error", "took"] as const;
+/** What the table of operations can be sorted by; `op` and `time` are the order of the calls. */
+const sortColumns = [
+  "op",
+  "time",
+  "client",
+  "f",
+  "key",
+  "node",
+  "outcome",
+  "error",
+  "took",
+] as const;
 export type SortColumn = (typeof sortColumns)[number];
 
 export function isSortColumn(text: string): text is SortColumn {
@@ -24,7 +34,7 @@ export function sortRows(
   by: SortColumn,
   isDescending: boolean,
 ): void {
-  if (by === "op") {
+  if (by === "op" || by === "time") {
     if (isDescending) rows.reverse();
     return;
   }
@@ -41,7 +51,10 @@ export function sortRows(
 }
 
 /** Returns an integer sort key for each row. A negative key means that the value is missing. */
-function keyOf(table: OrderSource, by: Exclude<SortColumn, "op">): (row: number) => number {
+function keyOf(
+  table: OrderSource,
+  by: Exclude<SortColumn, "op" | "time">,
+): (row: number) => number {
   switch (by) {
     case "client":
       return (row) => table.process[row] as number;

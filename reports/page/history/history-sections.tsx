@@ -1,7 +1,8 @@
 import type { VNode } from "preact";
 import type { HistorySource } from "../../history/history-source.ts";
 import type { CheckerResult, RunResult } from "../../result.ts";
-import { asSentence, formatCount, withClients } from "../../wording/describe.ts";
+import { asSentence, withClients } from "../../wording/describe.ts";
+import { describeOutcomes, operationCount } from "../../wording/load.ts";
 import { Section } from "../shared/table.tsx";
 
 // The sections that only the page of a plain history has.
@@ -88,9 +89,10 @@ export function Levels({ check }: { check: CheckerResult | undefined }): VNode |
 }
 
 export function Reading(props: { history: HistorySource; result: RunResult }): VNode {
-  const { ok, fail, info } = props.result.operations;
-  const outcomes = `${formatCount(ok)} ok, ${formatCount(fail)} failed, ${formatCount(info)} unknown`;
-  const facts = [...props.history.facts, ...(ok + fail + info > 0 ? [["outcomes", outcomes]] : [])];
+  const { operations } = props.result;
+  const outcomes =
+    operationCount(operations) > 0 ? [["outcomes", describeOutcomes(operations)]] : [];
+  const facts = [...props.history.facts, ...outcomes];
   return (
     <Section id="reading" title="How the file was read">
       <dl class="facts-grid">

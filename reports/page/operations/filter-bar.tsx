@@ -2,7 +2,7 @@ import type { RefObject, VNode } from "preact";
 import { useMemo } from "preact/hooks";
 import { outcomes } from "../../operations/operation.ts";
 import type { OperationTable } from "../../operations/operation-table.ts";
-import { formatCount } from "../../wording/describe.ts";
+import { formatCount, outcomeTitles } from "../../wording/describe.ts";
 import { clientName, isByPosition } from "../../wording/notation.ts";
 import { countOf } from "../address/hash.ts";
 import { type Filter, isOpen, noFilter } from "../filter/filter.ts";
@@ -16,9 +16,8 @@ type Props = {
   readonly search: RefObject<HTMLInputElement | null>;
 };
 
-const outcomeTitles = { ok: "ok", fail: "failed", info: "unknown" } as const;
 const searchHelp =
-  'Searches keys, values, functions, nodes and errors. Use "a phrase", -exclude, or fields: ' +
+  'Searches keys, values, functions, nodes, outcomes and errors. Use "a phrase", -exclude, or fields: ' +
   "key:k3 client:7 node:n2 f:put outcome:unknown error:timeout value=v41 version:5 took>100ms op:1234 group:readers phase:load";
 
 /** The filter controls, the number of matches, and buttons to step through them. */

@@ -1,7 +1,15 @@
 import type { ComponentChildren, VNode } from "preact";
 import type { LaidOperation } from "../../operations/operation.ts";
-import { describeCall, describeResult, formatMoment, formatTook } from "../../wording/describe.ts";
+import {
+  describeCall,
+  describeResult,
+  formatMoment,
+  formatTook,
+  outcomeName,
+  resultOf,
+} from "../../wording/describe.ts";
 import { clientName, isByPosition } from "../../wording/notation.ts";
+import { LogLink } from "../address/links.tsx";
 import type { Filter } from "../filter/filter.ts";
 import { CopyButton } from "../shared/copy-button.tsx";
 import type { Moves } from "../timeline/model/timeline-moves.ts";
@@ -12,12 +20,10 @@ type Props = {
   /** An operation index from the URL that does not exist in this history. */
   readonly missing: number | null;
   readonly moves: Moves;
-  /** Shown while no operation is selected. */
-  readonly children: ComponentChildren;
 };
 
 /** The details of the selected operation. Keeps its space when nothing is selected. */
-export function OperationDetails({ operation, missing, moves, children }: Props): VNode {
+export function OperationDetails({ operation, missing, moves }: Props): VNode {
   return (
     <div class="details">
       <div id="operation" aria-live="polite">
@@ -31,7 +37,6 @@ export function OperationDetails({ operation, missing, moves, children }: Props)
           <Fields operation={operation} moves={moves} />
         )}
       </div>
-      {operation === undefined && children}
     </div>
   );
 }
@@ -52,10 +57,10 @@ function Fields({ operation, moves }: { operation: LaidOperation; moves: Moves }
     ["invoked at", formatMoment(call, 6)],
     ["completed at", returned === null ? "never" : formatMoment(returned, 6)],
     ["took", returned === null || isByPosition() ? "–" : formatTook(returned - call)],
-    ["outcome", operation.outcome],
+    ["outcome", outcomeName(operation)],
     ["error", operation.error ?? "–"],
     ["argument", JSON.stringify(operation.input) ?? "–"],
-    ["result", JSON.stringify(operation.output) ?? "–"],
+    ["result", JSON.stringify(resultOf(operation)) ?? "–"],
   ];
   return (
     <>
@@ -64,8 +69,8 @@ function Fields({ operation, moves }: { operation: LaidOperation; moves: Moves }
           {describeCall(operation)} → {describeResult(operation)}
         </p>
         <span class="tools">
+          <LogLink at={call} node={node} />
           <CopyButton text={() => operationJson(operation)}>Copy JSON</CopyButton>
-          <CopyButton text={() => location.href}>Copy link</CopyButton>
           <button type="button" onClick={() => moves.select(null)}>
             Close
           </button>

@@ -6,6 +6,7 @@ import {
   describeResult,
   formatMoment,
   formatTook,
+  outcomeName,
   plural,
 } from "../../wording/describe.ts";
 import { clientName, isByPosition } from "../../wording/notation.ts";
@@ -28,6 +29,7 @@ const rowsBelow = 6;
 
 const columns: readonly (readonly [by: SortColumn, title: string, isNumber?: true])[] = [
   ["op", "Op", true],
+  ["time", "Invoked at", true],
   ["client", "Client", true],
   ["f", "Operation"],
   ["key", "Key"],
@@ -244,11 +246,12 @@ function Row(props: {
   const { index, process, outcome, call, return: returned } = operation;
   const cells: readonly string[] = [
     String(index),
+    formatMoment(call, 4),
     clientName(process),
     describeCall(operation),
     operation.key ?? "–",
     operation.node ?? "–",
-    outcome,
+    outcomeName(operation),
     describeResult(operation),
     returned === null ? "–" : formatTook(returned - call),
   ];
@@ -258,7 +261,6 @@ function Row(props: {
       class={`${isActive ? "active" : ""} ${isMarked ? "culprit" : ""} ${isAfterMoment ? "after-moment" : ""}`}
       aria-rowindex={position + 2}
       aria-selected={index === selected}
-      title={`invoked at ${formatMoment(call, 6)}`}
       onClick={onSelect}
     >
       {columns.map(([by, , isNumber], at) => (

@@ -19,7 +19,6 @@ import { PartialOrderList } from "./partial-orders.tsx";
 
 /** The number of operations per page of an order. */
 const pageSize = 60;
-const rowHeight = 18;
 
 /** One order of the operations of a key, as it was found when the page was written. */
 export function LinearizationSection(props: {
@@ -167,7 +166,9 @@ function Drawing(props: {
   readonly onSelect: (index: number) => void;
 }) {
   const { points, stuck, onSelect } = props;
-  const all = [...points.map(({ operation }) => operation), ...(stuck === null ? [] : [stuck])];
+  const last = stuck && { operation: stuck, at: null, state: `✕ ${describeResult(stuck)}` };
+  const rows = last === null ? points : [...points, last];
+  const all = rows.map(({ operation }) => operation);
   if (all.length === 0) return null;
   const from = Math.min(...all.map(({ call }) => call));
   const to = Math.max(
@@ -182,41 +183,22 @@ function Drawing(props: {
   });
   return (
     <ol class="linear">
-      {points.map(({ operation, at, state }) => (
-        <li key={operation.index}>
-          <button
-            type="button"
-            style={{ height: `${rowHeight}px` }}
-            onClick={() => onSelect(operation.index)}
-          >
+      {rows.map(({ operation, at, state }) => (
+        <li key={operation.index} class={at === null ? "stuck" : undefined}>
+          <button type="button" onClick={() => onSelect(operation.index)}>
             <span class="op-line">
               client {clientName(operation.process)}: {describeCall(operation)}
             </span>
             <span class="track">
               <i class={`op ${operation.outcome}`} style={bar(operation)} />
-              <i class="point" style={{ left: left(at) }} title={formatMoment(at, 6)} />
+              {at !== null && (
+                <i class="point" style={{ left: left(at) }} title={formatMoment(at, 6)} />
+              )}
             </span>
             <span class="op-line state">{state}</span>
           </button>
         </li>
       ))}
-      {stuck !== null && (
-        <li class="stuck">
-          <button
-            type="button"
-            style={{ height: `${rowHeight}px` }}
-            onClick={() => onSelect(stuck.index)}
-          >
-            <span class="op-line">
-              client {clientName(stuck.process)}: {describeCall(stuck)}
-            </span>
-            <span class="track">
-              <i class={`op ${stuck.outcome}`} style={bar(stuck)} />
-            </span>
-            <span class="op-line state">✕ {describeResult(stuck)}</span>
-          </button>
-        </li>
-      )}
     </ol>
   );
 }

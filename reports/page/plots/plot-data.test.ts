@@ -75,3 +75,12 @@ t.test("a cut follower lags behind the leader, and the leader has no lag", async
   t.equal(lagOf("n1", 12), null, "it leads");
   t.equal(lagOf("n3", 18), null, "it is down");
 });
+
+t.test("throughput has a gap without load, and is zero while operations wait", async (t) => {
+  const op = (index: number, time: number, type: "invoke" | "ok") =>
+    ({ index, time: time * second, process: 0, type, f: "get", key: "k" }) as const;
+  const ops = [op(0, 0, "invoke"), op(1, 3, "ok"), op(2, 6, "invoke"), op(3, 6.01, "ok")];
+  const { at, rate } = seriesOf(tableOf(ops), 8 * second);
+  const rateAt = (seconds: number) => rate.ok[at.findIndex((middle) => middle >= seconds)];
+  t.strictSame([1.5, 3.01, 4.5, 6.01, 7.5].map(rateAt), [0, 10, null, 10, null]);
+});

@@ -1,11 +1,12 @@
 import type { VNode } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import uPlot from "uplot";
-import type { FaultBand } from "../../nodes/fault-bands.ts";
+import { type FaultBand, stacked } from "../../nodes/fault-bands.ts";
 import type { Phase } from "../../operations/load-structure.ts";
 import { isOnPaper, paperWidth } from "../shared/print-mode.ts";
 import type { Viewport } from "../timeline/model/viewport.ts";
 import { onPaletteChange, type Palette, readPalette } from "../timeline/palette.ts";
+import { faultLines, type Pointed, Tooltip } from "../timeline/pointing.tsx";
 import type { PlotColumns } from "./plot-data.ts";
 
 /** The time range that all plots show, and how to change it. */
@@ -14,6 +15,7 @@ export type PlotWindow = {
   /** The timeline's range, which is marked if it covers only part of the plot. */
   readonly marked: Viewport;
   readonly show: (window: Viewport) => void;
+  readonly showFault: (band: FaultBand) => void;
 };
 
 export type PlotProps = {
@@ -44,6 +46,7 @@ export function Plot(props: PlotProps): VNode {
   const plot = useRef<uPlot | null>(null);
   const window = useRef(props.window);
   window.current = props.window;
+  const [pointed, setPointed] = useState<Pointed | null>(null);
   const { columns } = props;
   useEffect(() => {
     const element = box.current;
@@ -53,6 +56,7 @@ export function Plot(props: PlotProps): VNode {
       data ??= aligned(columns());
       plot.current?.destroy();
       plot.current = drawn(element, options(props, widthOf(element), window), data, window.current);
+      followFaults(plot.current, props.bands, window, setPointed);
     };
     const observer = new ResizeObserver(() =>
       plot.current?.setSize({ width: widthOf(element), height: props.height }),
@@ -80,8 +84,33 @@ export function Plot(props: PlotProps): VNode {
         {props.note !== undefined && <small> · {props.note ?? "…"}</small>}
       </figcaption>
       <div class="plot" ref={box} style={{ "--height": `${props.height + legendHeight}px` }} />
+      {pointed && <Tooltip pointed={pointed} width={box.current?.clientWidth ?? 0} />}
     </figure>
   );
+}
+
+/** Names the faults under the pointer, and zooms to the latest of them on a click. uPlot swallows the click that ends a drag. */
+function followFaults(
+  plot: uPlot,
+  bands: readonly FaultBand[],
+  window: { readonly current: PlotWindow },
+  setPointed: (pointed: Pointed | null) => void,
+): void {
+  const { over } = plot;
+  const bandsAt = ({ offsetX }: MouseEvent) => {
+    const nsAt = (x: number) => plot.posToVal(x, "x") * 1e9;
+    return bands.filter(({ from, to }) => from <= nsAt(offsetX + 2) && nsAt(offsetX - 2) <= to);
+  };
+  over.onmousemove = (event) => {
+    const lines = bandsAt(event).flatMap(faultLines);
+    const [x, y] = [over.offsetLeft + event.offsetX, over.offsetTop + event.offsetY + 24];
+    setPointed(lines.length === 0 ? null : { x, y, lines, row: -1 });
+  };
+  over.onmouseleave = () => setPointed(null);
+  over.onclick = (event) => {
+    const band = bandsAt(event).at(-1);
+    if (band !== undefined) window.current.showFault(band);
+  };
 }
 
 /** Draws synchronously. By default uPlot draws in a microtask, which is too late for printing. */
@@ -249,14 +278,17 @@ function drawBands(plot: uPlot, bands: readonly FaultBand[], palette: Palette): 
   plot.ctx.beginPath();
   plot.ctx.rect(left, top, width, height);
   plot.ctx.clip();
-  for (const { kind, from, to } of bands) {
-    const x = plot.valToPos(from / 1e9, "x", true);
-    const end = plot.valToPos(to / 1e9, "x", true);
-    plot.ctx.fillStyle = palette.fault(kind);
-    plot.ctx.globalAlpha = 0.12;
-    plot.ctx.fillRect(x, top, end - x, height);
-    plot.ctx.globalAlpha = 0.9;
-    plot.ctx.fillRect(x, top, end - x, 3 * devicePixelRatio);
+  const stripe = 3 * devicePixelRatio;
+  for (const [place, row] of stacked(bands).entries()) {
+    for (const { kind, from, to } of row) {
+      const x = plot.valToPos(from / 1e9, "x", true);
+      const end = plot.valToPos(to / 1e9, "x", true);
+      plot.ctx.fillStyle = palette.fault(kind);
+      plot.ctx.globalAlpha = 0.12;
+      plot.ctx.fillRect(x, top, end - x, height);
+      plot.ctx.globalAlpha = 0.9;
+      plot.ctx.fillRect(x, top + place * (stripe + 1), end - x, stripe);
+    }
   }
   plot.ctx.restore();
 }

@@ -1,7 +1,7 @@
 import type { VNode } from "preact";
 import { useMemo, useRef } from "preact/hooks";
 import type uPlot from "uplot";
-import { formatCount } from "../../wording/describe.ts";
+import { formatCount, outcomeTitles } from "../../wording/describe.ts";
 import { useObserved, useSettled } from "../shared/observable.ts";
 import type { PageData } from "../shared/page-data.ts";
 import { Section } from "../shared/table.tsx";
@@ -47,6 +47,7 @@ export function Plots({ timeline, moves }: Props): VNode {
       dragged.current = stretch;
       moves.show(stretch);
     },
+    showFault: moves.zoomToFault,
   };
   const common = { bands: view.bands, phases: view.phases, window };
   const fixed = useMemo(
@@ -71,7 +72,7 @@ export function Plots({ timeline, moves }: Props): VNode {
     <Section id="plots" title={isRun ? "Latency, rate, clocks and logs" : "Latency and rate"}>
       <p class="hint">
         The plots follow the timeline's visible range, with a margin if that range is short. Drag
-        over a plot to select another time range.{" "}
+        over a plot to select another time range, or click a fault to zoom to it.{" "}
         <button type="button" disabled={isWhole} onClick={moves.fit}>
           {isRun ? "Whole run" : "Whole history"}
         </button>
@@ -93,12 +94,13 @@ export function Plots({ timeline, moves }: Props): VNode {
       <Plot
         {...common}
         title="Throughput by outcome (operations per second)"
+        {...(rate.ok.includes(null) && { note: "a gap means that the clients sent nothing" })}
         columns={fixed.rate}
         scale="from-zero"
         height={160}
         lines={(palette) => [
           { label: "ok", stroke: palette.ok, width: 2 },
-          { label: "failed", stroke: palette.fail, width: 1.5, dash: [6, 3] },
+          { label: outcomeTitles.fail, stroke: palette.fail, width: 1.5, dash: [6, 3] },
           { label: "unknown", stroke: palette.info, width: 1.5, dash: [2, 3] },
         ]}
       />
@@ -162,7 +164,7 @@ function Scatter({ data, ...common }: Common & { readonly data: PageData }): VNo
       overlay={drawScatter}
       lines={(palette) => [
         { label: "● ok", stroke: palette.ok, ...unlined },
-        { label: "□ failed", stroke: palette.fail, ...unlined },
+        { label: `□ ${outcomeTitles.fail}`, stroke: palette.fail, ...unlined },
         { label: "▲ unknown", stroke: palette.info, ...unlined },
       ]}
     />

@@ -2,20 +2,21 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import type { KubernetesView } from "../../kubernetes/kubernetes-view.ts";
 import { formatMoment } from "../../wording/describe.ts";
+import { Link, LogLink } from "../address/links.tsx";
 import { numeric, Table } from "../shared/table.tsx";
-import type { Viewport } from "../timeline/model/viewport.ts";
+import { frame } from "../timeline/model/viewport.ts";
 
-type Props = KubernetesView & { readonly onShow: (period: Viewport) => void };
+type Props = KubernetesView & { readonly endNs: number };
 
-export function KubernetesNotes({ overlaps, notes, onShow }: Props): VNode {
+export function KubernetesNotes({ overlaps, notes, endNs }: Props): VNode {
   return (
     <>
       {overlaps.map((overlap) => (
         <p key={overlap.sentence} class="observation">
           {overlap.sentence} This observation does not affect the verdict.{" "}
-          <button type="button" class="link" onClick={() => onShow(overlap)}>
+          <Link to={({ toRange }) => toRange(frame(overlap.from, overlap.to, endNs))}>
             Show on the timeline
-          </button>
+          </Link>
         </p>
       ))}
       {notes.length > 0 && <p class="hint">{notes.join(" ")}</p>}
@@ -38,7 +39,9 @@ export function KubernetesTable({ lanes }: KubernetesView): VNode {
       <Table head={[numeric("Time"), "Lane", "What happened"]}>
         {rows.map(({ at, name, text }, position) => (
           <tr key={position}>
-            <td class="number">{formatMoment(at)}</td>
+            <td class="number">
+              <LogLink at={at}>{formatMoment(at)}</LogLink>
+            </td>
             <td>{name}</td>
             <td>{text}</td>
           </tr>

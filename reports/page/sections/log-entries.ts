@@ -1,13 +1,14 @@
-import type { Focus, FocusOperation } from "../../explanation/anomaly-view.ts";
+import type { Focus } from "../../explanation/anomaly-view.ts";
 import type { FaultBand } from "../../nodes/fault-bands.ts";
-import type { Inside, InsideNode } from "../../nodes/recordings.ts";
+import type { InsideNode } from "../../nodes/recordings.ts";
+import type { PairedOperation } from "../../operations/operation.ts";
 import { describeCall, describeResult } from "../../wording/describe.ts";
 
-/** One line of the merged log around the anomalies: an action of a node, a client or the nemesis. */
+/** One line of the merged log: an action of a node, a client or the nemesis, or the edge of a gap. */
 export type LogEntry = {
   /** Nanoseconds since the run began. */
   readonly at: number;
-  readonly source: "trace" | "log" | "fault" | "operation";
+  readonly source: "trace" | "log" | "fault" | "operation" | "gap";
   /** Null if the entry concerns no particular node. */
   readonly node: string | null;
   /** The kind of a trace line, or a word that describes any other entry. */
@@ -15,9 +16,12 @@ export type LogEntry = {
   readonly text: string;
   /** The `index` of an operation to link to. */
   readonly operation: number | null;
+  readonly band?: FaultBand;
   /** Routine replication, which is plentiful and rarely informative. */
   readonly isRoutine: boolean;
 };
+
+type NodeLines = Pick<InsideNode, "node" | "events" | "log">;
 
 const routineKinds: ReadonlySet<string> = new Set([
   "append",
@@ -27,29 +31,26 @@ const routineKinds: ReadonlySet<string> = new Set([
   "status",
 ]);
 
-/** All entries in the windows, in time order on one clock. Ties are ordered by `source`. */
-export function logEntries(
-  { nodes, windows }: Inside,
-  bands: readonly FaultBand[],
-  focuses: readonly Focus[],
-): LogEntry[] {
-  const isInside = ({ at }: LogEntry) => windows.some(({ from, to }) => from <= at && at <= to);
-  const entries = [...runEntries(bands, focuses), ...nodes.flatMap(nodeEntries)];
-  return entries.filter(isInside).sort((a, b) => a.at - b.at);
+/** All entries, in time order on one clock. Ties are ordered by `source`. */
+export function logEntries(nodes: readonly NodeLines[], others: readonly LogEntry[]): LogEntry[] {
+  return [...others, ...nodes.flatMap(nodeEntries)].sort((a, b) => a.at - b.at);
 }
 
-/** The faults, and the operations of the anomalies. */
-export function runEntries(bands: readonly FaultBand[], focuses: readonly Focus[]): LogEntry[] {
-  const operations = new Map(
-    focuses
-      .flatMap((focus) => focus.operations)
-      .filter(({ part }) => part !== "context")
-      .map((operation) => [operation.index, operation]),
-  );
+/** The faults, the operations of the anomalies, and the selected operation. */
+export function runEntries(
+  bands: readonly FaultBand[],
+  focuses: readonly Focus[],
+  selected?: PairedOperation,
+): LogEntry[] {
+  const named = focuses
+    .flatMap((focus) => focus.operations)
+    .filter(({ part }) => part !== "context");
+  const all = selected === undefined ? named : [selected, ...named];
+  const operations = new Map(all.map((operation) => [operation.index, operation]));
   return [...bands.flatMap(faultEntries), ...[...operations.values()].flatMap(operationEntries)];
 }
 
-function nodeEntries({ node, events, log }: InsideNode): LogEntry[] {
+function nodeEntries({ node, events, log }: NodeLines): LogEntry[] {
   const none = { node, operation: null };
   const traced = events.map(({ at, kind, text }) => {
     return { ...none, at, kind, text, source: "trace" as const, isRoutine: routineKinds.has(kind) };
@@ -61,14 +62,14 @@ function nodeEntries({ node, events, log }: InsideNode): LogEntry[] {
 }
 
 function faultEntries(band: FaultBand): LogEntry[] {
-  const common = { node: null, operation: null, isRoutine: false, source: "fault" as const };
+  const common = { band, node: null, operation: null, isRoutine: false, source: "fault" as const };
   return [
     { ...common, at: band.from, kind: "fault", text: `${band.label} begins (${band.id})` },
     { ...common, at: band.to, kind: "heal", text: `${band.label} ends (${band.id})` },
   ];
 }
 
-function operationEntries(operation: FocusOperation): LogEntry[] {
+function operationEntries(operation: PairedOperation): LogEntry[] {
   const { index, process, node, call } = operation;
   const common = { node, operation: index, isRoutine: false, source: "operation" as const };
   const who = `client ${process}`;
@@ -81,7 +82,7 @@ function operationEntries(operation: FocusOperation): LogEntry[] {
 /** The reader's filter. Empty sets and strings do not restrict anything. */
 export type LogFilter = {
   /** Keeps the lines of these nodes and lines without a node. Null keeps all. */
-  readonly nodes: ReadonlySet<string> | null;
+  readonly nodes: readonly string[] | null;
   /** A case-insensitive substring of the text, kind or node. */
   readonly text: string;
   readonly hasRoutine: boolean;
@@ -94,8 +95,9 @@ export function filterEntries(
   const wanted = text.trim().toLowerCase();
   return entries.filter((entry) => {
     if (entry.isRoutine && !hasRoutine) return false;
-    if (nodes !== null && entry.node !== null && !nodes.has(entry.node)) return false;
-    if (wanted === "") return true;
+    if (nodes !== null && entry.node !== null && !nodes.includes(entry.node)) return false;
+    // A search may find nothing only because the lines are missing.
+    if (wanted === "" || entry.source === "gap") return true;
     return `${entry.node ?? ""} ${entry.kind} ${entry.text}`.toLowerCase().includes(wanted);
   });
 }

@@ -1,26 +1,41 @@
 import type { VNode } from "preact";
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { firstPlace } from "../../first-place.ts";
 import { nodeTitle } from "../../nodes/group-nodes.ts";
 import { alignments } from "../../nodes/log-lines.ts";
-import type { Inside } from "../../nodes/recordings.ts";
 import type { ViewModel } from "../../view-model.ts";
 import { formatCount, formatMoment, plural } from "../../wording/describe.ts";
+import { Link, type Links } from "../address/links.tsx";
+import { useObserved } from "../shared/observable.ts";
 import { part } from "../shared/parts.ts";
 import { Section } from "../shared/table.tsx";
-import { filterEntries, type LogEntry, logEntries } from "./log-entries.ts";
+import { momentOf } from "../timeline/model/opening-view.ts";
+import type { Timeline } from "../timeline/model/timeline-model.ts";
+import type { Moves } from "../timeline/model/timeline-moves.ts";
+import { filterEntries, type LogEntry, logEntries, runEntries } from "./log-entries.ts";
 import { logId, withMarks } from "./log-excerpt.tsx";
+import { gapEntries, gapsOf, type LogTexts, type NodeLines, nodeLines } from "./log-sources.ts";
 
-type Props = { readonly view: ViewModel; readonly inside: Inside | null };
+type Props = { readonly timeline: Timeline; readonly moves: Moves };
 
-/** The nodes' trace and log lines around the anomaly, and their full logs. */
-export function Logs({ view, inside }: Props): VNode {
+/** The nodes' traces and logs merged in time order, and each log as it was written. */
+export function Logs({ timeline, moves }: Props): VNode {
+  const { view, inside } = timeline.data;
+  const [logs, setLogs] = useState<LogTexts | null>(null);
+  useEffect(() => {
+    part("logs").then(
+      (text) => setLogs(JSON.parse(text) as LogTexts),
+      () => setLogs({}),
+    );
+  }, []);
+  const sources = useMemo(() => inside && logs && nodeLines(view, inside, logs), [inside, logs]);
   return (
     <Section id="logs" title="Node traces and logs">
       {view.evidence.inside.length > 0 && (
         <p class="incomplete">{view.evidence.inside.join(" ")}</p>
       )}
-      {view.focuses.length > 0 && <Story view={view} inside={inside} />}
-      <FullLogs view={view} />
+      <MergedLog timeline={timeline} moves={moves} sources={sources} />
+      <FullLogs view={view} logs={logs} />
     </Section>
   );
 }
@@ -28,93 +43,101 @@ export function Logs({ view, inside }: Props): VNode {
 /** The number of rows shown initially, and added on each request for more. */
 const rowsAtOnce = 200;
 const rowsBefore = 60;
-/** Up to this many lines need no scroll box. */
-const shortMax = 15;
-/** The pixels initially visible above the anomaly. */
-const leadPx = 260;
+/** The pixels initially visible above the chosen moment. */
+const leadPx = 200;
 
-function Story({ view, inside }: Props): VNode {
-  const entries = useMemo(
-    () => (inside === null ? [] : logEntries(inside, view.bands, view.focuses)),
-    [inside, view],
+function MergedLog(props: Props & { readonly sources: readonly NodeLines[] | null }): VNode {
+  const { timeline, moves, sources } = props;
+  const { view, table } = timeline.data;
+  const log = useObserved(timeline.state, (state) => state.log);
+  const anomaly = useObserved(timeline.state, (state) => state.anomaly);
+  const selected = useObserved(timeline.state, (state) => state.selected);
+  const { nodes, text, hasRoutine } = log;
+  const at = log.at ?? momentOf(view.focuses[anomaly]);
+  const shown = useMemo(
+    () => (sources ?? []).filter(({ node }) => nodes?.includes(node) ?? true),
+    [sources, nodes],
   );
-  const [text, setText] = useState("");
-  const [nodes, setNodes] = useState<ReadonlySet<string> | null>(null);
-  const [hasRoutine, setRoutine] = useState(false);
-  const found = useMemo(
-    () => filterEntries(entries, { nodes, text, hasRoutine }),
-    [entries, nodes, text, hasRoutine],
-  );
-  // Until the lines are loaded, reserve space for many.
-  const isShort = inside !== null && entries.length <= shortMax;
+  const gaps = useMemo(() => gapsOf(shown, view.endNs), [shown]);
+  const entries = useMemo(() => {
+    const ofRun = runEntries(view.bands, view.focuses, table.find(selected ?? -1));
+    return logEntries(shown, [...ofRun, ...gaps.flatMap(gapEntries)]);
+  }, [shown, selected]);
+  const found = useMemo(() => filterEntries(entries, log), [entries, log]);
+  const all = sources?.map(({ node }) => node) ?? view.result.nodes;
   const toggle = (node: string) => {
-    const next = new Set(nodes ?? view.result.nodes);
-    if (!next.delete(node)) next.add(node);
-    setNodes(next.size === view.result.nodes.length ? null : next);
+    const next = all.filter((other) => (other === node) !== (nodes ?? all).includes(other));
+    moves.filterLog({ nodes: next.length === all.length ? null : next });
   };
+  const lacking = gaps.filter(({ from, to }) => from <= at && at < to).map((gap) => gap.text);
   return (
-    <>
+    <div class={view.focuses.length === 0 && log.at === null ? "merged-log unasked" : "merged-log"}>
       <div class="log-bar">
-        {view.result.nodes.map((node) => (
+        {all.map((node) => (
           <label key={node}>
             <input
               type="checkbox"
-              checked={nodes === null || nodes.has(node)}
+              checked={nodes?.includes(node) ?? true}
               onChange={() => toggle(node)}
             />{" "}
             {node}
           </label>
         ))}
-        <label>
-          <input type="checkbox" checked={hasRoutine} onChange={() => setRoutine(!hasRoutine)} />{" "}
-          replication
-        </label>
+        <button
+          type="button"
+          disabled={nodes === null}
+          onClick={() => moves.filterLog({ nodes: null })}
+        >
+          All nodes
+        </button>
+        {view.evidence.hasTraces && (
+          <label>
+            <input
+              type="checkbox"
+              checked={hasRoutine}
+              onChange={() => moves.filterLog({ hasRoutine: !hasRoutine })}
+            />{" "}
+            replication
+          </label>
+        )}
         <input
           type="search"
           placeholder="Search these lines"
-          aria-label="Search the lines around the anomaly"
+          aria-label="Search the merged log"
           value={text}
-          onInput={(event) => setText(event.currentTarget.value)}
+          onInput={(event) => moves.filterLog({ text: event.currentTarget.value })}
         />
         <span class="log-count" aria-live="polite">
           {formatCount(found.length)} of {formatCount(entries.length)} lines
         </span>
       </div>
-      <Rows entries={found} anchorNs={anchorOf(view)} isShort={isShort} />
-      <p class="hint log-clocks">{inside !== null && clockText(inside, view.evidence.hasTraces)}</p>
-    </>
+      {/* Only another moment or filter scrolls the lines, so that Back finds them where they were. */}
+      <Rows
+        key={JSON.stringify([at, nodes, text, hasRoutine, sources === null])}
+        entries={sources === null ? [] : found}
+        anchorNs={at}
+      />
+      <p class="hint log-clocks">
+        {[`The red line marks ${formatMoment(at, 4)}.`, ...lacking, ...clockNotes(shown)].join(" ")}
+      </p>
+    </div>
   );
 }
 
-/** When the operation that cannot be ordered was called, or when the anomaly happened. */
-function anchorOf({ focuses: [focus] }: ViewModel): number {
-  const culprit = focus?.operations.find(({ part }) => part === "culprit");
-  return culprit?.call ?? focus?.at ?? focus?.from ?? 0;
-}
-
-type RowsProps = {
-  readonly entries: readonly LogEntry[];
-  readonly anchorNs: number;
-  readonly isShort: boolean;
-};
-
-function Rows({ entries, anchorNs, isShort }: RowsProps): VNode {
-  const anchor = entries.findIndex(({ at }) => at >= anchorNs);
-  const start = Math.max(0, (anchor < 0 ? entries.length : anchor) - rowsBefore);
+function Rows({ entries, anchorNs }: { entries: readonly LogEntry[]; anchorNs: number }): VNode {
+  const anchor = firstPlace(entries.length, (place) => (entries[place] as LogEntry).at >= anchorNs);
+  const start = Math.max(0, anchor - rowsBefore);
   const [range, setRange] = useState({ from: start, to: start + rowsAtOnce });
-  useEffect(() => setRange({ from: start, to: start + rowsAtOnce }), [entries]);
   const box = useRef<HTMLElement>(null);
-  // Open at the anomaly, with the preceding lines above it.
-  useEffect(() => {
-    const row = box.current?.querySelector<HTMLElement>("tr.anchor");
+  useLayoutEffect(() => {
+    const row = box.current?.querySelector<HTMLElement>(".anchor");
     if (box.current !== null && row) box.current.scrollTop = row.offsetTop - leadPx;
-  }, [entries]);
+  }, []);
   const { from, to } = range;
-  const name = isShort ? "log-rows short" : "log-rows";
   const more = (change: Partial<typeof range>) => () => setRange({ ...range, ...change });
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reachable by keys
-    <section class={name} ref={box} tabIndex={0} aria-label="Lines around the anomaly">
+    <section class="log-rows" ref={box} tabIndex={0} aria-label="Merged log">
       {from > 0 && (
         <button type="button" onClick={more({ from: Math.max(0, from - rowsAtOnce) })}>
           {formatCount(from)} earlier
@@ -127,6 +150,7 @@ function Rows({ entries, anchorNs, isShort }: RowsProps): VNode {
           ))}
         </tbody>
       </table>
+      {anchor === entries.length && <div class="anchor" />}
       {entries.length > to && (
         <button type="button" onClick={more({ to: to + rowsAtOnce })}>
           {formatCount(entries.length - to)} later
@@ -136,10 +160,13 @@ function Rows({ entries, anchorNs, isShort }: RowsProps): VNode {
   );
 }
 
-const marks = { trace: "·", log: "›", fault: "▲", operation: "■" };
+const marks = { trace: "·", log: "›", fault: "▲", operation: "■", gap: "⋯" };
 
 function Row({ entry, isAnchor }: { entry: LogEntry; isAnchor: boolean }): VNode {
-  const { at, source, node, kind, text, operation } = entry;
+  const { at, source, node, kind, text, operation, band } = entry;
+  const toTimeline = ({ toOperation, toFault }: Links) =>
+    band === undefined ? toOperation(operation ?? 0) : toFault(band);
+  const isLink = operation !== null || band !== undefined;
   return (
     <tr class={isAnchor ? `${source} anchor` : source}>
       <td class="number">{formatMoment(at, 4)}</td>
@@ -147,41 +174,23 @@ function Row({ entry, isAnchor }: { entry: LogEntry; isAnchor: boolean }): VNode
       <td class="log-kind">
         <span aria-hidden="true">{marks[source]}</span> {kind}
       </td>
-      <td class="log-text">
-        {operation === null ? text : <a href={`#op=${operation}`}>{text}</a>}
-      </td>
+      <td class="log-text">{isLink ? <Link to={toTimeline}>{text}</Link> : text}</td>
     </tr>
   );
 }
 
-/** Describes how reliable the order of the lines is, and which lines are missing. */
-function clockText({ nodes }: Inside, hasTraces: boolean): string {
-  const groups = new Map<string, string[]>();
-  for (const { node, log } of nodes) {
-    if (log.alignment === "absent") continue;
-    const text = alignments[log.alignment];
-    groups.set(text, [...(groups.get(text) ?? []), node]);
-  }
-  const omitted = nodes.filter(({ eventsOmitted, log }) => eventsOmitted + log.omitted > 0);
-  return [
-    ...(hasTraces ? ["Traces use the run's clock."] : []),
-    ...[...groups].map(([text, names]) => `Log lines of ${names.join(", ")}: ${text}.`),
-    ...omitted.map(
-      ({ node, eventsOmitted, log }) =>
-        `${formatCount(eventsOmitted + log.omitted)} lines of ${node} are omitted here. See trace/ and logs/ in the run's folder.`,
-    ),
-  ].join(" ");
+/** Describes how reliable the order of the lines is. */
+function clockNotes(sources: readonly NodeLines[]): string[] {
+  const notes = Object.entries(alignments).flatMap(([alignment, text]) => {
+    const names = sources.filter(({ log }) => log.alignment === alignment).map(({ node }) => node);
+    const isNeeded = names.length > 0 && alignment !== "absent";
+    return isNeeded ? `Log lines of ${names.join(", ")}: ${text}.` : [];
+  });
+  return sources.some(({ traced }) => traced) ? ["Traces use the run's clock.", ...notes] : notes;
 }
 
-/** The tail of each log, loaded once the page has settled. Space for each node is reserved in advance. */
-function FullLogs({ view }: Pick<Props, "view">): VNode {
-  const [logs, setLogs] = useState<Readonly<Record<string, string>> | null>(null);
-  useEffect(() => {
-    part("logs").then(
-      (text) => setLogs(JSON.parse(text) as Record<string, string>),
-      () => setLogs({}),
-    );
-  }, []);
+/** The tail of each log. Space for each node is reserved in advance. */
+function FullLogs({ view, logs }: { view: ViewModel; logs: LogTexts | null }): VNode {
   const all = [...new Set([...view.result.nodes, ...Object.keys(logs ?? {})])];
   return (
     <>

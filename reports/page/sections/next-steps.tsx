@@ -1,7 +1,8 @@
 import type { VNode } from "preact";
+import type { ViewModel } from "../../view-model.ts";
 import { type Diagnosis, nextSteps } from "../../wording/next-steps.ts";
 import { reproduceCommands } from "../../wording/reproduce.ts";
-import { pageFolder } from "../shared/page-folder.ts";
+import { whereabouts } from "../shared/page-folder.ts";
 import { Section } from "../shared/table.tsx";
 import { Command } from "./sections.tsx";
 
@@ -18,10 +19,15 @@ export function DiagnosisResults({ diagnosis }: { diagnosis: Diagnosis }): VNode
   );
 }
 
-export function Repeat(props: { repeat: string; diagnosis: Diagnosis | undefined }): VNode {
+export function Repeat({ view }: { view: ViewModel }): VNode {
+  const { result, diagnosis } = view;
+  const { here, folder } = whereabouts(view);
+  const place = here ? { ...here, access: result.access } : diagnosis;
+  // The command that works from any folder comes first.
+  const commands = reproduceCommands(result.repeat, place, folder).toReversed();
   return (
     <Section id="repeat" title="Reproduce this run">
-      {reproduceCommands(props.repeat, props.diagnosis, pageFolder()).map(({ hint, command }) => (
+      {commands.map(({ hint, command }) => (
         <div key={command}>
           {hint && <p class="hint">{hint}</p>}
           <Command command={command} />
@@ -31,8 +37,11 @@ export function Repeat(props: { repeat: string; diagnosis: Diagnosis | undefined
   );
 }
 
-export function NextSteps({ diagnosis }: { diagnosis: Diagnosis }): VNode {
-  const steps = nextSteps({ ...diagnosis, runDir: pageFolder() ?? diagnosis.runDir });
+export function NextSteps({ view }: { view: ViewModel }): VNode | null {
+  const { diagnosis } = view;
+  if (diagnosis === undefined) return null;
+  const { here, folder } = whereabouts(view);
+  const steps = nextSteps({ ...diagnosis, runDir: folder ?? diagnosis.runDir, ...here });
   return (
     <Section id="next" title="Next steps">
       {steps.map(({ label, command }) => (

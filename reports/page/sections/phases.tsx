@@ -1,11 +1,10 @@
 import type { VNode } from "preact";
 import type { Phase } from "../../operations/load-structure.ts";
 import { phaseCells, phaseColumns } from "../../wording/phase-table.ts";
+import { Link } from "../address/links.tsx";
 import { numeric, Section, Table } from "../shared/table.tsx";
 
-type Props = { readonly phases: readonly Phase[]; readonly onShow: (phase: Phase) => void };
-
-export function Phases({ phases, onShow }: Props): VNode | null {
+export function Phases({ phases }: { readonly phases: readonly Phase[] }): VNode | null {
   if (phases.length === 0) return null;
   return (
     <Section id="phases" title="Phases">
@@ -17,14 +16,7 @@ export function Phases({ phases, onShow }: Props): VNode | null {
         {phases.map((phase) => (
           <tr key={phase.firstIndex}>
             <th scope="row">
-              <button
-                type="button"
-                class="link"
-                title="Show on the timeline"
-                onClick={() => onShow(phase)}
-              >
-                {phase.name}
-              </button>
+              <Link to={({ toRange }) => toRange(rangeOf(phase))}>{phase.name}</Link>
             </th>
             {phaseCells(phase)
               .slice(1)
@@ -38,4 +30,9 @@ export function Phases({ phases, onShow }: Props): VNode | null {
       </Table>
     </Section>
   );
+}
+
+/** An empty phase still needs a range. */
+function rangeOf({ from, to }: Phase) {
+  return { from, to: Math.max(to, from + 1e6) };
 }

@@ -1,4 +1,5 @@
 import type { VNode } from "preact";
+import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { FaultResult, RunResult } from "../../result.ts";
 import type { ViewModel } from "../../view-model.ts";
 import { describeAccounting, describeWrites } from "../../wording/accounting.ts";
@@ -7,12 +8,13 @@ import { formatCount, formatMoment, plural, withClients } from "../../wording/de
 import { exercisedLines } from "../../wording/exercised.ts";
 import { faultEvidence } from "../../wording/fault-evidence.ts";
 import { describeTargets } from "../../wording/node-list.ts";
+import { Link, LogLink } from "../address/links.tsx";
 import { CopyButton } from "../shared/copy-button.tsx";
 import { prose } from "../shared/prose.tsx";
 import { numeric, Section, Table } from "../shared/table.tsx";
 import { Figures } from "./figures.tsx";
 
-// The non-interactive sections of the page.
+// The sections of the page that have no state.
 
 /** Shows how hard the system was exercised, which limits what the verdict is worth. */
 export function Exercised({ result }: { result: RunResult }): VNode | null {
@@ -40,6 +42,7 @@ export function Faults({ view }: { view: ViewModel }): VNode {
       {faults.length === 0 && <p class="hint">No faults were injected.</p>}
       {injected.length > 0 && (
         <Table
+          caption="Click a fault to show it on the timeline, or a time to show the logs."
           head={[
             "Fault",
             "Targets",
@@ -54,6 +57,7 @@ export function Faults({ view }: { view: ViewModel }): VNode {
             <FaultRow
               key={fault.id}
               fault={fault}
+              band={view.bands.find(({ id }) => id === fault.id)}
               targets={describeTargets(fault, view.result)}
               met={view.operationsDuring[fault.id]}
               isGone={!environment.some((trouble) => isNotGone(trouble, fault.id))}
@@ -95,30 +99,34 @@ function SkippedFaults({ faults }: { faults: readonly FaultResult[] }) {
 
 type FaultRowProps = {
   readonly fault: FaultResult;
+  /** Undefined if the fault was never injected. */
+  readonly band: FaultBand | undefined;
   readonly targets: string;
   readonly met: number | undefined;
   /** The probes after the heal saw no remaining effect. */
   readonly isGone: boolean;
 };
 
-function FaultRow({ fault, targets, met, isGone }: FaultRowProps) {
-  const from = fault.injectedAt;
+function FaultRow({ fault, band, targets, met, isGone }: FaultRowProps) {
+  const moment = (at: number | null) =>
+    at === null ? "–" : <LogLink at={at}>{formatMoment(at)}</LogLink>;
   const shape = fault.detail["shape"] ?? fault.detail["kind"] ?? fault.detail["signal"];
   const effect = { true: "✓ yes", false: "✕ no", null: "not verified" }[`${fault.effective}`];
   return (
     <tr>
       <th scope="row">
-        <i class={`swatch fault ${fault.fault}`} /> {fault.id}
+        <i class={`swatch fault ${fault.fault}`} />{" "}
+        {band ? <Link to={({ toFault }) => toFault(band)}>{fault.id}</Link> : fault.id}
         {typeof shape === "string" && <small> {shape}</small>}
       </th>
       <td data-label="Targets" title={fault.targets.join(" ")}>
         {targets || "–"}
       </td>
       <td class="number" data-label="From">
-        {from === null ? "–" : formatMoment(from)}
+        {moment(fault.injectedAt)}
       </td>
       <td class="number" data-label="To">
-        {fault.healedAt === null ? "–" : formatMoment(fault.healedAt)}
+        {moment(fault.healedAt)}
       </td>
       <td class="number" data-label="Operations">
         {met === undefined ? "–" : formatCount(met)}

@@ -1,5 +1,6 @@
 import type { VNode } from "preact";
 import type { KubernetesLane } from "../../kubernetes/kubernetes-view.ts";
+import { type FaultBand, formatTimes } from "../../nodes/fault-bands.ts";
 import { nodeTitle } from "../../nodes/group-nodes.ts";
 import { type NodeLane, roleName } from "../../nodes/node-lanes.ts";
 import { type Inside, insideLines } from "../../nodes/recordings.ts";
@@ -10,6 +11,8 @@ import {
   describeResult,
   formatMoment,
   formatTook,
+  outcomeName,
+  resultOf,
   truncated,
 } from "../../wording/describe.ts";
 import { clientName, isByPosition } from "../../wording/notation.ts";
@@ -25,6 +28,8 @@ export type Pointed = {
   readonly lines: readonly string[];
   /** The table row, or -1 if the target is not an operation. */
   readonly row: number;
+  readonly band?: FaultBand;
+  readonly node?: string;
 };
 
 const reachPx = 3;
@@ -46,6 +51,7 @@ export function pointAt(
 ): Pointed | null {
   const { layout, view, viewport, width } = where;
   const at = toTime(point.x, viewport, width);
+  const reachNs = toTime(point.x + reachPx, viewport, width) - at;
   const isIn = (row: Row) => point.y >= row.top && point.y < row.top + row.height;
   const lines = (said: readonly string[]) => ({ ...point, lines: said, row: -1 });
   if (isIn(layout.lanes)) {
@@ -70,12 +76,8 @@ export function pointAt(
   }
   const band = layout.faultRows
     .find(isIn)
-    ?.bands.findLast(({ from, to }) => from <= at && at <= to);
-  if (band !== undefined) {
-    const stretch = `${formatMoment(band.from)} to ${formatMoment(band.to)}`;
-    const seen = { true: "took effect", false: "had no effect", null: "not verified" };
-    return lines([band.label, stretch, seen[`${band.effective}`]]);
-  }
+    ?.bands.findLast(({ from, to }) => from - reachNs <= at && at <= to + reachNs);
+  if (band !== undefined) return { ...lines(faultLines(band)), band };
   const electorate = view.electorates[layout.electorateRows.findIndex(isIn)];
   if (electorate !== undefined) {
     const members = electorate.members.flatMap((one) =>
@@ -89,7 +91,14 @@ export function pointAt(
   const message = messageAt(point, where);
   if (message !== null) return lines(message);
   const lane = view.nodes[layout.nodeRows.findIndex(isIn)];
-  return lane === undefined ? null : lines(nodeLines(lane, where.inside, at));
+  return lane === undefined
+    ? null
+    : { ...lines(nodeLines(lane, where.inside, at)), node: lane.node };
+}
+
+export function faultLines(band: FaultBand): string[] {
+  const seen = { true: "took effect", false: "had no effect", null: "not verified" };
+  return [band.label, `${band.id}, ${formatTimes(band)}, ${seen[`${band.effective}`]}`];
 }
 
 /** Tooltip lines for the state of a Service or pod at a time, and for the marks within reach. */
@@ -132,18 +141,18 @@ const valueCharactersMax = 300;
 
 /** Tooltip lines for an operation. */
 function operationLines(operation: LaidOperation, groups: Groups): string[] {
-  const { index, process, node, call, return: returned, outcome, error } = operation;
+  const { index, process, node, call, return: returned, error } = operation;
   const group = groups[process] === undefined ? "" : ` (${groups[process]})`;
   const took = returned === null ? "no response" : `took ${formatTook(returned - call)}`;
   const until = returned === null ? "" : ` to ${formatMoment(returned, 6)}`;
   return [
     describeCall(operation),
     `→ ${describeResult(operation)}`,
-    `op ${index} · client ${clientName(process)}${group}${node === null ? "" : ` · ${node}`} · ${outcome}`,
+    `op ${index} · client ${clientName(process)}${group}${node === null ? "" : ` · ${node}`} · ${outcomeName(operation)}`,
     `${formatMoment(call, 6)}${until}${returned !== null && isByPosition() ? "" : `, ${took}`}`,
     ...(error === null ? [] : [`error ${truncated(error, valueCharactersMax)}`]),
     ...value("argument", operation.input),
-    ...value("result", operation.output),
+    ...value("result", resultOf(operation)),
   ];
 }
 

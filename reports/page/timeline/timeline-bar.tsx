@@ -1,5 +1,7 @@
 import type { VNode } from "preact";
 import type { StateSpan } from "../../nodes/node-lanes.ts";
+import { outcomes } from "../../operations/operation.ts";
+import { outcomeTitles } from "../../wording/describe.ts";
 import { useObserved } from "../shared/observable.ts";
 import { marksOf, type Timeline } from "./model/timeline-model.ts";
 import type { Moves } from "./model/timeline-moves.ts";
@@ -65,15 +67,11 @@ type LegendProps = {
 function Legend({ hasAnomaly, hasLeaders, looks, states }: LegendProps) {
   return (
     <ul class="legend" aria-label="Legend">
-      <li>
-        <i class="swatch ok" /> ok
-      </li>
-      <li>
-        <i class="swatch fail" /> failed
-      </li>
-      <li>
-        <i class="swatch info" /> outcome unknown
-      </li>
+      {outcomes.map((name) => (
+        <li key={name}>
+          <i class={`swatch ${name}`} /> {outcomeTitles[name]}
+        </li>
+      ))}
       {hasAnomaly && (
         <li>
           <i class="swatch culprit" /> anomaly

@@ -3,6 +3,7 @@ import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { observable } from "../shared/observable.ts";
 import { keepPainted, type Pointer } from "./draw/painter.ts";
 import { followGestures } from "./gestures.ts";
+import { toTime } from "./model/layout.ts";
 import type { Highlights } from "./model/scene.ts";
 import { markedNow, type Timeline } from "./model/timeline-model.ts";
 import type { Moves } from "./model/timeline-moves.ts";
@@ -87,8 +88,11 @@ function follow(
       });
     },
     onClick: (point) => {
-      const row = pick(point)?.row ?? -1;
-      moves.select(row === -1 ? null : (data.table.index[row] as number));
+      const { row = -1, band, node } = pick(point) ?? {};
+      const at = toTime(point.x, state.get().viewport, canvas.clientWidth);
+      if (band !== undefined) moves.zoomToFault(band);
+      else if (node !== undefined) moves.pointLog(at, node);
+      else moves.reveal(row === -1 ? null : (data.table.index[row] as number));
     },
   });
   return () => {

@@ -9,9 +9,10 @@ export function drawFaults(context: CanvasRenderingContext2D, scene: Scene): voi
   for (const row of layout.faultRows) {
     const colour = palette.fault(row.kind);
     const words = wordsOf(context, width);
-    for (const [position, band] of row.bands.entries()) {
+    for (const band of row.bands) {
       const x = toX(band.from, viewport, width);
-      const end = Math.max(x + 2, toX(band.to, viewport, width));
+      // The last pixel stays free, so that a bar does not merge with the next one.
+      const end = Math.max(x + 2, toX(band.to, viewport, width) - 1);
       if (end < 0 || x > width) continue;
       context.fillStyle = colour;
       context.globalAlpha = 0.09;
@@ -25,10 +26,7 @@ export function drawFaults(context: CanvasRenderingContext2D, scene: Scene): voi
         context.fillRect(x + 1.5, row.top + 3.5, end - x - 3, row.height - 7);
       }
       const ink = band.effective === false ? palette.ink : palette.panel;
-      // Bars of one kind may overlap, so a label ends where the next bar begins.
-      const next = row.bands[position + 1];
-      const until = next === undefined ? end : Math.min(end, toX(next.from, viewport, width));
-      words.put(labelsOf(band, scene), { x, end: until, y: row.top + row.height / 2, ink });
+      words.put(labelsOf(band, scene), { x, end, y: row.top + row.height / 2, ink });
     }
   }
 }

@@ -1,5 +1,5 @@
 import type { KubernetesLane } from "../../../kubernetes/kubernetes-view.ts";
-import type { FaultBand } from "../../../nodes/fault-bands.ts";
+import { type FaultBand, stacked } from "../../../nodes/fault-bands.ts";
 import type { ViewModel } from "../../../view-model.ts";
 import type { Viewport } from "./viewport.ts";
 
@@ -48,9 +48,9 @@ export function layOut(view: ViewModel, hasLeaders: boolean): Layout {
   const phaseRow = view.phases.length > 0 ? nextRow(faultRowHeight) : null;
   const leaderRow = hasLeaders ? nextRow(leaderRowHeight) : null;
   const kinds = [...new Set(view.bands.map(({ kind }) => kind))].sort();
-  const faultRows = kinds.map((kind) => {
-    const bands = view.bands.filter((band) => band.kind === kind);
-    return { ...nextRow(faultRowHeight), kind, bands };
+  const faultRows = kinds.flatMap((kind) => {
+    const rows = stacked(view.bands.filter((band) => band.kind === kind));
+    return rows.map((bands) => ({ ...nextRow(faultRowHeight), kind, bands }));
   });
   top += faultRows.length > 0 ? groupGap : 0;
   const kubernetesRows = (view.kubernetes?.lanes ?? []).map((lane) => {

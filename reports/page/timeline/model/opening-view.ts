@@ -36,3 +36,9 @@ export function coreStretch(focus: Run["focuses"][number] | undefined): Viewport
   if (times.length === 0) return null;
   return { from: Math.min(...times), to: Math.max(...times) };
 }
+
+/** When the operation that cannot be ordered was called, or when the anomaly happened. */
+export function momentOf(focus: Run["focuses"][number] | undefined): number {
+  const culprit = focus?.operations.find(({ part }) => part === "culprit");
+  return culprit?.call ?? focus?.at ?? focus?.from ?? 0;
+}

@@ -1,8 +1,9 @@
+import type { FaultBand } from "../../../nodes/fault-bands.ts";
 import type { Filter } from "../../filter/filter.ts";
 import { firstEndingAt } from "../lanes/lane-summary.ts";
 import { coreStretch, homeOf } from "./opening-view.ts";
 import { markedNow, type Timeline } from "./timeline-model.ts";
-import type { Sort, TimelineState } from "./timeline-state.ts";
+import type { LogView, Sort, TimelineState } from "./timeline-state.ts";
 import { between, frame, pan, type Viewport, zoom } from "./viewport.ts";
 
 /** All actions that a reader can perform on the timeline, with any input device. */
@@ -15,8 +16,14 @@ export type Moves = {
   readonly fit: () => void;
   /** Shows the anomaly and selects its culprit. */
   readonly jump: () => void;
-  /** Selects an operation and brings it into view. */
+  /** Selects an operation, and keeps the visible range. */
   readonly select: (index: number | null) => void;
+  /** Selects an operation and brings it into view. */
+  readonly reveal: (index: number | null) => void;
+  readonly zoomToFault: (band: FaultBand) => void;
+  /** Moves the merged log to a node's lines at a moment. */
+  readonly pointLog: (at: number, node: string) => void;
+  readonly filterLog: (change: Partial<LogView>) => void;
   /** Selects the next or previous operation in the same lane. */
   readonly step: (by: 1 | -1) => void;
   /** Selects the next or previous operation that matches the filter, in call order. */
@@ -36,9 +43,11 @@ const momentNs = 0.5e9;
 export function movesOf(timeline: Timeline): Moves {
   const { state, data } = timeline;
   const { endNs } = data.view;
-  const change = (part: Partial<TimelineState>) => state.set({ ...state.get(), ...part });
+  const change = (part: Partial<TimelineState>) =>
+    state.set({ ...state.get(), section: null, ...part });
   const view = () => state.get().viewport;
-  const select = (index: number | null) => change({ selected: index, ...reveal(timeline, index) });
+  const reveal = (index: number | null) =>
+    change({ selected: index, ...revealed(timeline, index) });
   return {
     show: (viewport) => change({ viewport }),
     move: (share) => change({ viewport: pan(view(), share * spanOf(view()), endNs) }),
@@ -54,11 +63,15 @@ export function movesOf(timeline: Timeline): Moves {
       const viewport = frame(core.from - around, core.to + around, endNs);
       change({ viewport, selected: markedNow(timeline)[0] ?? null });
     },
-    select,
-    step: (by) => select(neighbour(timeline, by)),
+    select: (selected) => change({ selected }),
+    reveal,
+    zoomToFault: (band) => change(zoomedToFault(timeline, band)),
+    pointLog: (at, node) => change(logAt(timeline, at, node)),
+    filterLog: (part) => change({ log: { ...state.get().log, ...part }, section: "logs" }),
+    step: (by) => reveal(neighbour(timeline, by)),
     stepMatch: (by) => {
       const index = nextMatch(timeline, by);
-      if (index !== null) select(index);
+      if (index !== null) reveal(index);
     },
     filter: (part) => change({ filter: { ...state.get().filter, ...part } }),
     mark: (stretch) => change({ stretch }),
@@ -67,7 +80,7 @@ export function movesOf(timeline: Timeline): Moves {
       if (stretch !== null) change({ viewport: between(stretch.from, stretch.to, endNs) });
     },
     sort: (sort) => change({ sort }),
-    showAnomaly: (anomaly) => change({ anomaly, viewport: homeOf(data.view, anomaly) }),
+    showAnomaly: (anomaly) => change({ ...openedAt(timeline, anomaly), section: "anomaly" }),
     escape: () => {
       if (state.get().stretch !== null) change({ stretch: null });
       else change({ selected: null });
@@ -79,8 +92,27 @@ function spanOf({ from, to }: Viewport): number {
   return to - from;
 }
 
+type Change = Partial<TimelineState>;
+
+/** The timeline and the log follow the anomaly. */
+export function openedAt({ state, data }: Timeline, anomaly: number): Change {
+  const log = { ...state.get().log, at: null, nodes: null };
+  return { anomaly, viewport: homeOf(data.view, anomaly), log };
+}
+
+/** Drops the log's search, which could hide the lines of that moment. */
+export function logAt({ state }: Timeline, at: number, node: string | null): Change {
+  const nodes = node === null ? null : [node];
+  return { log: { ...state.get().log, at: Math.floor(at), nodes, text: "" } };
+}
+
+export function zoomedToFault(timeline: Timeline, { from, to }: FaultBand): Change {
+  const viewport = frame(from, Math.max(to, from + momentNs), timeline.data.view.endNs);
+  return { viewport, ...logAt(timeline, from, null) };
+}
+
 /** Returns a viewport that shows the operation, or no change if it is already visible. */
-function reveal({ state, data }: Timeline, index: number | null): Partial<TimelineState> {
+export function revealed({ state, data }: Timeline, index: number | null): Change {
   const { table, view } = data;
   const row = index === null ? -1 : table.rowOf(index);
   if (row === -1) return {};
