@@ -131,6 +131,7 @@ t.test("init nightly uses the campaign and the baseline that exist", async (t) =
     "soak.yaml":
       "{ name: soak, workloads: [search], systems: [store.yaml], seeds: 1..9, budget: 2h }",
     "accepted.yaml": "store, stale read: known",
+    "a-copy-of-findings.yaml": "store, lost write: seen in 1 of 9 runs",
   });
   const printed = await init(["nightly", "nightly"], cwd);
   const { jobs } = parse(readFileSync(join(cwd, "nightly"), "utf8"));

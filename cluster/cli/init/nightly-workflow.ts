@@ -9,6 +9,7 @@ import { fillWorkflow, nextForGitHub } from "./next-for-github.ts";
 
 /** GitHub ends a job after six hours. */
 const budgetMsMax = 5 * 3_600_000;
+const baselineName = /baseline|accepted|known|^whitewater-findings\./i;
 
 /** The files in the current folder that a night should use. They are only scanned, because they may be unfinished. */
 function nightlyFiles(): { campaign: string; baseline: string | undefined; hasBudget: boolean } {
@@ -27,7 +28,9 @@ function nightlyFiles(): { campaign: string; baseline: string | undefined; hasBu
     found?.file ?? (testedFile() === "system.yaml" ? "system.yaml" : "campaign.yaml");
   const budget = found?.keys["budget"];
   const hasBudget = typeof budget === "string" && parseDurationMs(budget) <= budgetMsMax;
-  return { campaign, baseline: files.find(isBaseline)?.file, hasBudget };
+  // A baseline lets findings pass, so only its name shows that the user meant a file as one.
+  const baseline = files.find((one) => baselineName.test(one.file) && isBaseline(one));
+  return { campaign, baseline: baseline?.file, hasBudget };
 }
 
 export function fillNightly(text: string): string {
