@@ -1,9 +1,12 @@
 import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import t, { type Test } from "tap";
 import { syntheticCampaign } from "../../testing/synthetic-campaign.ts";
 import { campaignLogFile } from "./campaign-log.ts";
 import { readEarlierCampaigns, rememberCampaigns } from "./read-campaign.ts";
+import { readStatusFile } from "./read-status-file.ts";
+import { openStatusFile } from "./status-file.ts";
 
 /** Creates a store with a campaign on each of these days of November, and the folder for a new campaign. */
 function storeWith(t: Test, days: readonly number[]) {
@@ -62,5 +65,16 @@ t.test("damaged lines are skipped, and a file from a later version is not modifi
   const before = readFileSync(file, "utf8");
   await t.rejects(rememberCampaigns(tonight), { code: "E_NEWER_FORMAT", message: /newer version/ });
   t.equal(readFileSync(file, "utf8"), before);
+  t.equal((await nights()).length, 1);
+});
+
+t.test("a campaign that is still running is no earlier campaign", async (t) => {
+  const { store, nights } = storeWith(t, [1]);
+  const of = { kind: "campaign", name: "nightly", total: 9 } as const;
+  const status = openStatusFile(join(store, "night-1"), of, { done: 0, spentMs: 0 });
+  while ((await readStatusFile(join(store, "night-1"))) === null) await setTimeout(10);
+
+  t.same(await nights(), []);
+  await status.close();
   t.equal((await nights()).length, 1);
 });

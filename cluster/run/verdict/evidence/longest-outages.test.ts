@@ -1,5 +1,6 @@
 import t from "tap";
 import { fiveNodes } from "../../../../nemesis/testing/fake-cluster.ts";
+import { describeLateOutage } from "../../../../reports/wording/outage.ts";
 import { oneGroup } from "../../../interfaces/topology.ts";
 import type { System } from "../../../system-files/system.ts";
 import { type Behavior, runVirtualSystem } from "../../testing/virtual-system.ts";
@@ -57,6 +58,16 @@ t.test("a longer outage with an excuse hides no shorter one without", async (t) 
   t.same(
     writes?.map(({ fromNs }) => Math.round(fromNs / 5e9) * 5),
     [45],
+  );
+});
+
+t.test("an outage over the limit says what each node reported meanwhile", async (t) => {
+  const { exercised } = run(unwritable([20, 40]), []);
+  const outage = exercised?.outages?.find(({ overLimit }) => overLimit);
+
+  t.match(
+    outage && describeLateOutage(outage),
+    /Meanwhile, n1 reported leader.*, and n2, .* reported follower/,
   );
 });
 
