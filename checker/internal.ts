@@ -5,6 +5,7 @@ export { countsOf } from "./reasons/elements.ts";
 export { suspectsIn } from "./trials/conclude/findings.ts";
 export { otherRows } from "./trials/conclude/other-rows.ts";
 export type { Suspect } from "./trials/conclude/shown-calls.ts";
+export { describePair } from "./trials/conclude/words.ts";
 export { requestName } from "./trials/decide/result-names.ts";
 export { table as differenceRows } from "./trials/decide/table.ts";
 export {

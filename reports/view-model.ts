@@ -3,7 +3,6 @@ import { type WordedClaims, wordClaims } from "./claims/word-claims.ts";
 import { lookupOf } from "./explanation/anomaly-analysis.ts";
 import { dataSoundIn, insideOf, raftHeldIn } from "./explanation/anomaly-sentence.ts";
 import { type Focus, focuses } from "./explanation/anomaly-view.ts";
-import { type PairMatrix, pairMatrix } from "./explanation/by-checker/pair-matrix.ts";
 import { isOfTrials, trialResults } from "./explanation/by-checker/trial-view.ts";
 import { type Evidence, evidenceOf, missingTraces } from "./explanation/missing-evidence.ts";
 import type { RunFacts } from "./explanation/run-facts.ts";
@@ -49,10 +48,7 @@ export type ViewModel = LoadStructure & {
   /** Present for an exploration. */
   readonly explored?: {
     readonly results: ReturnType<typeof trialResults>;
-    readonly matrix: PairMatrix;
   };
-  /** The URL of the package's folder, if the page links to the manual. */
-  readonly manual?: string;
   /** Whether the page has a message diagram. */
   readonly hasTraffic?: true;
   /** Present if the page shows a plain history instead of a run. */
@@ -78,7 +74,7 @@ export function viewModel(files: RunFiles): ViewModel {
     endNs,
     focuses: found,
     ...(result.checks.some(isOfTrials) && {
-      explored: { results: trialResults(result), matrix: pairMatrix(result.checks) },
+      explored: { results: trialResults(result) },
     }),
     bands,
     operationsDuring: Object.fromEntries(

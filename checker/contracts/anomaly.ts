@@ -191,6 +191,8 @@ export type AnomalyDetail =
       readonly nearest?: string;
       /** The known mistake that the calls of a race show. `name` is its anchor in the manual's page of remedies. */
       readonly pattern?: { readonly name: string; readonly title: string; readonly remedy: string };
+      /** What to change in the application. Absent in the runs of earlier versions. */
+      readonly remedy?: string;
       /** The calls between services around a fault or a hold. `note` marks the call that it hit. */
       readonly calls?: readonly {
         readonly who: string;
@@ -198,6 +200,8 @@ export type AnomalyDetail =
         readonly note?: string;
         /** Its part in a race, such as "stale read". */
         readonly part?: string;
+        /** The one call to change. Without a `pattern`, it is only the likeliest. */
+        readonly isCulprit?: boolean;
         /** The place in the code that the statement's comment names. */
         readonly location?: string;
         /** The application's own frames in the stack trace that it logged when this call failed, the innermost first. */

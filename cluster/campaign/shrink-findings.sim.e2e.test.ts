@@ -195,7 +195,7 @@ t.test(
     const { events, findings } = await start("c", `seeds: [1], ${keep}`);
     t.same(events, ["run 1"], "a finding is shrunk only once");
     await start("d", `seeds: [3], ${keep}`, { notes: { [stale]: "known" } });
-    const place = { launcher: ["ww"], folder: "store/c" };
+    const place = { launcher: ["ww"], runDir: "store/c" };
     t.same(
       findings.flatMap((one) => findingSteps(one, place)).map(({ command }) => command),
       ["ww bundle store/a/runs/tiny-raft-kv-own-1/shrunk"],

@@ -171,7 +171,7 @@ t.test("an effect counts although its value shows no trial", async (t) => {
   t.equal(run("buy+buy", { charges: "reference" }).verdict, "valid");
   t.match(run("buy@api:db:COMMIT:1:reset-before", { charges: "reference" }), {
     verdict: "unknown",
-    summary: "the change of the charge effects at bank",
+    summary: "the change of charge requests carried out by bank",
   });
 });
 
@@ -237,7 +237,11 @@ t.test("a hold shows how two operations interleave", async (t) => {
       { who: "buy#2", text: "UPDATE wallets" },
       { who: "buy#2", text: "INSERT feed" },
       { who: "buy#2", text: "SELECT orders" },
-      { who: "buy", text: "INSERT orders", note: "was held until buy#2 had finished" },
+      {
+        who: "buy",
+        text: "INSERT orders",
+        note: "Whitewater delayed this call until buy#2 had finished",
+      },
       { who: "buy", text: "UPDATE wallets" },
     ],
   });

@@ -1,6 +1,7 @@
 // An exploration learns what each write does on its own. It then sends two writes at once (`race.ts`), and fails the calls of one
 // write (`calls/sweep.ts`). Each trial has fresh objects. This file divides the budget, and the checker `trials` decides.
 import { causeOf, type TrialLine } from "porcupine-ts";
+import { describePair } from "porcupine-ts/internal";
 import type { Routine } from "../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../../workloads/clients/recorder.ts";
 import { createRng } from "../interfaces/utilities/rng.ts";
@@ -163,7 +164,8 @@ export class Explorer {
     const left = this.#open().reduce((sum, one) => sum + one.trialsLeft(), 0);
     // A scenario that does not apply may take no time at all.
     if (!pair.scenario || options.clock.now() > this.#announcedNs + announceNs) {
-      options.onProgress(`${pair.name}: ${done} trials done, ${left} more planned`);
+      const next = `${describePair(pair, "present")} (${pair.name})`;
+      options.onProgress(`${next}: ${done} trials done, ${left} more planned`);
       this.#announcedNs = options.clock.now();
     }
     const lane = laneOf(tester);

@@ -1,7 +1,7 @@
 // The pair `edit+rename` starts with the controls `edit, rename` and `rename, edit`, which also show the calls of both. Each of those
 // calls is then held in a trial of its own. If a trial leaves a third state, more trials and controls show whether it recurs.
 import type { PlannedPair, TrialLine } from "porcupine-ts";
-import { orderName, writesOf } from "porcupine-ts/internal";
+import { describePair, orderName, writesOf } from "porcupine-ts/internal";
 import type { Routine } from "../../nemesis/actor/interpreter.ts";
 import type { Rng } from "../interfaces/utilities/rng.ts";
 import { ForcedOrders } from "./calls/forced-orders.ts";
@@ -154,7 +154,7 @@ export class Race implements Tester {
         hasEffect.set(f, hasEffect.get(f) || effect.length > 0);
       if (recurring[0] && !this.#hasRecurred)
         runner.options.onProgress(
-          `${group.pair.name}: a difference recurs, and is a finding if it lasts`,
+          `${describePair(group.pair)}: a difference recurs, and is a finding if it lasts`,
         );
       this.#hasRecurred = recurring.length > 0;
       const wanted = lacking.filter((order) => this.#mayRepeat(`control ${order}`, controlsMax));

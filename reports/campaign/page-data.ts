@@ -16,6 +16,8 @@ export type CampaignData = {
   readonly earlier: readonly CampaignSummary[];
   /** Without it, the page shows no next steps. */
   readonly place?: CampaignPlace;
+  /** The same with absolute paths, so that a copied command works in any folder. */
+  readonly home?: CampaignPlace;
   /** Set only on a server: the URL to poll for updates, and the link back. */
   readonly server: ServerLinks | null;
   readonly now: CampaignStatus | null;

@@ -81,22 +81,16 @@ export function anomalyBlocks(focus: Focus, { bands, headline, again }: Context)
 /** A brief finding has only its worst differences, and the calls that have a remark. */
 export function diffBlocks({ diff }: Focus, isBrief = false): Block[] {
   if (diff === undefined) return [];
-  const { head, pattern, caption, schedule } = diff;
+  const { head, pattern, caption, schedule, fix } = diff;
   const rows = isBrief ? diff.rows.slice(0, 2) : diff.rows;
-  const calls = diff.calls.filter(({ remark }) => remark || !isBrief);
+  const calls = diff.calls.filter(({ remark, isCulprit }) => remark || isCulprit || !isBrief);
   return [
     ...(rows[0] ? [table([head, ...rows].map((row) => row.map(text)))] : []),
     ...(caption ? [paragraph(text(caption))] : []),
     ...(calls[0] ? [verbatim(callLines(calls).join("\n"))] : []),
+    ...fix.map((one) => paragraph(strong(`${one.label}:`), text(` ${one.text}`))),
     ...(pattern
-      ? [
-          paragraph(
-            strong(`${pattern.title}.`),
-            text(` ${pattern.remedy}. See `),
-            code(pattern.page),
-            text(" in Whitewater's package."),
-          ),
-        ]
+      ? [paragraph(text("See "), code(pattern.page), text(" in Whitewater's package."))]
       : []),
     ...(schedule ? [paragraph(text("In a schedule: "), code(schedule))] : []),
   ];

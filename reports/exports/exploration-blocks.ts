@@ -4,6 +4,7 @@ import {
   explorationIn,
   howToAccept,
   type ResultView,
+  shownStatus,
   startsIn,
   statusWords,
   tallyOf,
@@ -32,29 +33,31 @@ function findingsIn(result: RunResult): ResultView[] {
 }
 
 export function findingList(result: RunResult): Block[] {
-  const rows = findingsIn(result).map(({ number, code: name, headline = "", pattern = "" }) => [
+  const rows = findingsIn(result).map(({ number, name, headline = "", pattern = "" }) => [
     text(`${number}`),
-    code(name),
+    text(name),
     text(short(headline)),
     text(pattern),
   ]);
-  const head = ["no.", "code", "what happened", "pattern"].map(text);
+  const head = ["no.", "finding", "what happened", "cause"].map(text);
   return rows[0] ? [heading(2, text("Findings")), table([head, ...rows])] : [];
 }
 
 /** One section for each finding. `focuses` starts with them. */
 export function findingDetails(result: RunResult, focuses: readonly Focus[]): Block[][] {
-  return findingsIn(result).map(({ number, text: said, replay = "", line }, at) => {
-    const focus = focuses[at] as Focus;
-    return [
-      heading(2, text(`Finding ${number}: ${focus.title}`)),
-      paragraph(...prose(short(said, 1200))),
-      ...diffBlocks(focus, at >= wholeMax),
-      ...(at < wholeMax ? storyBlocks(focus) : []),
-      paragraph(text("To repeat it: "), code(replay)),
-      ...(line ? [paragraph(text("In a baseline: "), code(line))] : []),
-    ];
-  });
+  return findingsIn(result).map(
+    ({ number, headline = "", elsewhere = "", replay = "", line }, at) => {
+      const focus = focuses[at] as Focus;
+      return [
+        heading(2, text(`Finding ${number}: ${focus.title}`)),
+        paragraph(text(short(`${headline}. ${elsewhere}`.trim(), 1200))),
+        ...diffBlocks(focus, at >= wholeMax),
+        ...(at < wholeMax ? storyBlocks(focus) : []),
+        paragraph(text("To repeat it: "), code(replay)),
+        ...(line ? [paragraph(text("In a baseline: "), code(line))] : []),
+      ];
+    },
+  );
 }
 
 /** The other results, and then what was tested. Each is a section, so that a long table of pairs displaces nothing. */
@@ -67,7 +70,7 @@ export function explorationDetails(result: RunResult): Block[][] {
       : [
           heading(2, text(title)),
           list(
-            all.map((one) => [code(one.code), ...prose(`: ${one.text} `), code(one.line ?? "")]),
+            all.map((one) => [code(one.name), ...prose(`: ${one.text} `), code(one.line ?? "")]),
           ),
         ],
   );
@@ -76,10 +79,12 @@ export function explorationDetails(result: RunResult): Block[][] {
     text(`: ${statusWords[status]}`),
   ]);
   const { pairs = [], faults = [], ignored } = explorationIn(checks) ?? {};
-  const rows = pairs.map(({ name, status, trials, differing, reason = "" }) =>
-    [name, statusWords[status], trials, differing, reason].map((cell) => text(short(`${cell}`))),
-  );
-  const head = ["pair", "status", "trials", "differing", "reason"].map(text);
+  const rows = pairs.map((pair) => {
+    const { name, text: scenario = "", trials, differing, reason = "" } = pair;
+    const cells = [name, scenario, statusWords[shownStatus(pair)], trials, differing, reason];
+    return cells.map((cell) => text(short(`${cell}`)));
+  });
+  const head = ["pair", "scenario", "status", "trials", "differing", "reason"].map(text);
   const tallies = groupBy(faults, ({ operation }) => operation).map((own) => [
     code(own[0].operation),
     text(`: ${tallyOf(own)}`),

@@ -17,10 +17,8 @@ t.test("the page refers to no external resources", async (t) => {
   t.notMatch(html, /@import|url\((?!#)/);
 });
 
-t.test("a page for others has no path of this machine", async (t) => {
-  const files = wideExploration();
-  t.ok((await renderReport(files)).includes("file://"));
-  t.notOk((await renderReport(files, undefined, { isForOthers: true })).includes("file://"));
+t.test("a page has no path of this machine", async (t) => {
+  t.notOk((await renderReport(wideExploration())).includes("file://"));
 });
 
 t.test("a page does not bundle the checker, so its scripts are small", async (t) => {

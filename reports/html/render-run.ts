@@ -1,5 +1,8 @@
-import { pathToFileURL } from "node:url";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { headlineOf } from "../explanation/anomaly-classes.ts";
+import type { Focus } from "../explanation/anomaly-view.ts";
+import { remediesFile } from "../explanation/by-checker/trial-diff.ts";
 import { describeCrash } from "../explanation/nodes/crashes.ts";
 import { findOrders } from "../explanation/orders/find-orders.ts";
 import { otherCrashes } from "../explanation/run-sentence.ts";
@@ -15,14 +18,12 @@ import { plainPage } from "./plain-page.ts";
 import { projectRoot } from "./project-root.ts";
 import { reportPage, verdictHeader } from "./report-page.ts";
 
-/** Renders a run's page as one self-contained HTML file. A page for someone else must not link to the files of this machine. */
+/** Renders a run's page as one self-contained HTML file. */
 export async function renderReport(
   files: RunFiles,
   view: ViewModel = viewModel(files),
-  { isForOthers = false }: { readonly isForOthers?: boolean } = {},
 ): Promise<string> {
   const { result, table } = files;
-  const hasPattern = view.focuses.some(({ diff }) => diff?.pattern);
   return await reportPage({
     title: titleOf(view),
     header: header(result, view),
@@ -30,11 +31,25 @@ export async function renderReport(
     view: {
       ...view,
       ...(files.traffic && { hasTraffic: true }),
-      ...(hasPattern && !isForOthers && { manual: pathToFileURL(projectRoot()).href }),
+      focuses: view.focuses.map(withRemedies),
     },
     files,
     orders: findOrders(result, table),
   });
+}
+
+/** The page quotes the manual, because a link to its file works neither from a server nor on another machine. */
+function withRemedies(focus: Focus): Focus {
+  const { diff } = focus;
+  if (diff?.pattern === undefined) return focus;
+  const sections = readFileSync(join(projectRoot(), remediesFile), "utf8").split("\n## ");
+  const heading = `${diff.pattern.title}\n`;
+  const remedies =
+    sections
+      .find((one) => one.startsWith(heading))
+      ?.slice(heading.length)
+      .trim() ?? "";
+  return { ...focus, diff: { ...diff, pattern: { ...diff.pattern, remedies } } };
 }
 
 /** Distinguishes browser tabs: `invalid: Stale read on k3 · kv-contended, seed 7`. */

@@ -22,6 +22,7 @@ import { Phases } from "./sections/phases.tsx";
 import { Checks, Environment, Exercised, Faults } from "./sections/sections.tsx";
 import { observable, useObserved } from "./shared/observable.ts";
 import type { PageData } from "./shared/page-data.ts";
+import { commandPlace } from "./shared/page-folder.ts";
 import { createTimeline, type Timeline as TimelineModel } from "./timeline/model/timeline-model.ts";
 import { type Moves, movesOf } from "./timeline/model/timeline-moves.ts";
 import { initialState } from "./timeline/model/timeline-state.ts";
@@ -66,7 +67,6 @@ function Sections(props: { timeline: TimelineModel; moves: Moves; links: Links }
       bands={view.bands}
       nodes={lanesIn(view, view.focuses[position].shards)}
       selected={selected}
-      manual={view.manual}
       onPosition={moves.showAnomaly}
       onSelect={links.toOperation}
     />
@@ -80,6 +80,8 @@ function Sections(props: { timeline: TimelineModel; moves: Moves; links: Links }
   );
   const [{ history, explored }, stats] = [view, explorationIn(result.checks)];
   const hasLoad = explored === undefined;
+  // The commands of an exploration as a whole work on its first finding.
+  const isOfRun = hasLoad || position === 0;
   if (history !== undefined) {
     const isDrawn = view.laneCount > 0;
     return (
@@ -104,6 +106,7 @@ function Sections(props: { timeline: TimelineModel; moves: Moves; links: Links }
         <Exploration
           explored={explored}
           stats={stats}
+          place={view.diagnosis && commandPlace(view.diagnosis, view)}
           position={position}
           onPosition={links.toAnomaly}
           details={anomaly}
@@ -120,14 +123,14 @@ function Sections(props: { timeline: TimelineModel; moves: Moves; links: Links }
       <Timeline timeline={timeline} moves={moves} />
       <Phases phases={view.phases} />
       {hasLoad && <Faults view={view} />}
-      <Repeat view={view} />
+      {isOfRun && <Repeat view={view} />}
       <Logs timeline={timeline} moves={moves} />
       <Plots timeline={timeline} moves={moves} />
       {linearization}
       <Checks result={result} />
       <Assertions checks={result.checks} />
       <Environment result={result} />
-      <NextSteps view={view} />
+      {isOfRun && <NextSteps view={view} />}
     </main>
   );
 }

@@ -5,7 +5,7 @@ import { readStatusFile } from "../campaign/files/read-status-file.ts";
 import type { ComparedRun, Listing } from "../campaign/page-data.ts";
 import { renderCampaignPage } from "../html/campaign-page.ts";
 import { type ManyPage, renderMany } from "../html/render-many.ts";
-import { campaignPlace } from "../store/campaign-folder.ts";
+import { placesOfPage } from "../store/campaign-folder.ts";
 import { plural } from "../wording/describe.ts";
 import { escapeHtml } from "../wording/escape-html.ts";
 import { isPlainFolder } from "./store-file.ts";
@@ -33,8 +33,7 @@ export async function renderLiveCampaign(
   if (result === null) return null;
   return renderCampaignPage({
     result,
-    // The absolute path lets a copied command work in any folder.
-    place: { ...campaignPlace(folder), folder },
+    ...placesOfPage(folder),
     // If the store itself is a campaign, its sibling folders are outside the store.
     earlier: names.length === 0 ? [] : await readEarlierCampaigns(folder, result),
     server: { news: `/news.json?${new URLSearchParams({ path: names.join("/") })}`, home: "/" },

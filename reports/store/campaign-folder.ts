@@ -1,12 +1,13 @@
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
-import { join, relative } from "node:path";
+import { join, relative, resolve } from "node:path";
 import type { CampaignResult } from "../campaign/campaign.ts";
 import type { CampaignSummary } from "../campaign/campaign-summary.ts";
 import type { CampaignPlace } from "../campaign/findings/finding-steps.ts";
+import type { CampaignData } from "../campaign/page-data.ts";
 import { renderCampaignPage } from "../html/campaign-page.ts";
 import { writeWhole } from "../write-whole.ts";
-import { launcher } from "./runs-folder.ts";
+import { absoluteLauncher, launcher } from "./runs-folder.ts";
 import { writeCampaignExports } from "./write-exports.ts";
 
 const reports = ["findings.yaml", "report.md", "junit.xml", "ctrf.json", "index.html"];
@@ -21,7 +22,12 @@ export async function removeCampaignReports(folder: string): Promise<void> {
 }
 
 export function campaignPlace(folder: string): CampaignPlace {
-  return { launcher: launcher(), folder: relative(".", folder) };
+  return { launcher: launcher(), runDir: relative(".", folder) };
+}
+
+export function placesOfPage(folder: string): Pick<CampaignData, "place" | "home"> {
+  const home = { launcher: absoluteLauncher(), runDir: resolve(folder) };
+  return { place: campaignPlace(folder), home };
 }
 
 export type WriteCampaign = (result: CampaignResult, isLast: boolean) => Promise<void>;
@@ -66,7 +72,7 @@ async function writeCampaign(
   const page = await renderCampaignPage({
     result,
     earlier,
-    place: campaignPlace(folder),
+    ...placesOfPage(folder),
     server: null,
     now: null,
   });

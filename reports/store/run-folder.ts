@@ -133,7 +133,7 @@ export async function writeReport(
   const canRepeat = !isForOthers && existsSync(join(runDir, "workload.yaml"));
   const home = { launcher: absoluteLauncher(), runDir: resolve(runDir) };
   const shown = { ...view, ...(canRepeat && { home }) };
-  await writeWhole(page, await renderReport({ ...files, traffic }, shown, { isForOthers }));
+  await writeWhole(page, await renderReport({ ...files, traffic }, shown));
   await writeRunExports(runDir, files.result, view);
   if (updated !== stored.result) await writeResult(runDir, updated);
   return page;

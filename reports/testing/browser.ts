@@ -6,6 +6,7 @@ import { pathToFileURL } from "node:url";
 import { type Browser, chromium, type Page, type Route } from "playwright-core";
 import { renderReport } from "../html/render-run.ts";
 import type { RunFiles } from "../run-files.ts";
+import { type ViewModel, viewModel } from "../view-model.ts";
 
 // Opens pages as a reader does: in a real browser, from disk, without a network.
 
@@ -24,6 +25,8 @@ export type OpenOptions = {
   readonly width?: number;
   /** Disables scripts. */
   readonly scripts?: false;
+  /** What a stored run adds to its view. */
+  readonly view?: Partial<ViewModel>;
 };
 
 /** A page and its problems: console errors and warnings, exceptions, and external requests. */
@@ -75,7 +78,7 @@ export async function launchBrowser(): Promise<TestBrowser> {
     open,
     openRun: async (files, options) => {
       const file = join(folder, `${count++}-${files.result.verdict}.html`);
-      await writeFile(file, await renderReport(files));
+      await writeFile(file, await renderReport(files, { ...viewModel(files), ...options?.view }));
       const opened = await open(pathToFileURL(file).href, options);
       await opened.page.waitForSelector("#page[data-ready]");
       return opened;

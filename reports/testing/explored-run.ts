@@ -31,7 +31,7 @@ export function forcedOrder(operations: readonly [string, string], calls: readon
     const [verb = "", ...targets] = text.split(" ", 2);
     const kind = /^(SELECT|FIND|GET)/.test(verb) ? "read" : "write";
     const id = { caller: "api", callee: "db", call: `${verb} ${targets}`, occurrence: 1 };
-    const note = at === calls.length - 1 && { note: "was held until the other had finished" };
+    const note = at === calls.length - 1 && { note: "Whitewater delayed this call" };
     return {
       who: operations[slot],
       text,
@@ -65,7 +65,10 @@ export function exploredRun(pairs: readonly ExploredPair[]): RunFiles {
         ...endOf(slot, isControl, fate),
       }));
       for (const type of ["invoke", "ok"])
-        for (const slot of slots) add({ process: slot, type, f: operations[slot], value: {} });
+        for (const slot of slots) {
+          const f = operations[slot];
+          add({ process: slot, type, f, value: { text: `text of ${f}` } });
+        }
       const line = { id, pair: operations.join("+"), isControl, setup: [], calls, ids: {} };
       record("trial", { ...line, ...(!isControl && race) });
       const isSound = isControl || (fate === "once" && at > controls.length);
@@ -125,7 +128,7 @@ function readsAfter(names: readonly string[], field: string, fate: Fate): object
   const count = names.length - Number(fate === "miscounts");
   const charges = Array(Math.min(1, names.length) + Number(fate === "charges twice"));
   return {
-    [longRead]: { body: { [field]: { texts, count } } },
+    [longRead]: { status: 200, body: { [field]: { texts, count } } },
     "the charges": { body: charges.fill(`‹${field}.card›`), isStrict: true, promisedBy: [] },
   };
 }

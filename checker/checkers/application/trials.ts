@@ -46,8 +46,8 @@ function check(ops: readonly Op[]): ShownResult {
   const comparisons = exploration.plan.pairs
     .filter(({ name }) => !end?.unrelated?.includes(name))
     .map((pair) => exploration.compare(pair));
-  const run = { exploration, comparisons, end, completions };
-  const { anomalies, findings } = findingsOf(run, ops);
+  const run = { ops, exploration, comparisons, end, completions };
+  const { anomalies, findings } = findingsOf(run);
   const stats = statsOf(run, resultsOf(run, findings));
   const { pairs, faults = [], leftOut = [] } = stats;
   const all = [...pairs, ...faults];

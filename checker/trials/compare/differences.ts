@@ -100,7 +100,7 @@ export const damageClasses: Readonly<Record<Damage, AnomalyClassText>> = {
   "extra-effect": {
     title: "Extra data",
     meaning:
-      "The trial has data that the controls lack. A call took effect twice, left a trace, or failed to delete it.",
+      "The trial has data that is absent without a race or a fault. A call took effect twice, left a trace, or failed to delete it.",
   },
   "impossible-state": {
     title: "Impossible state",

@@ -17,6 +17,7 @@ import {
 } from "../lines.ts";
 import { fieldOf, placesIn } from "../normalize/places.ts";
 import type { Run, TrialResult } from "./results.ts";
+import { describePair } from "./words.ts";
 
 export type Standing = {
   readonly name: string;
@@ -35,6 +36,10 @@ export type Coverage = {
       readonly trials: number;
       readonly differing: number;
       readonly notes: readonly string[];
+      /** What it does, as a clause. Absent in the runs of earlier versions. */
+      readonly text?: string;
+      /** Some of its planned trials or forced orders did not happen. */
+      readonly isPartial?: boolean;
     })[];
   /** The planned pairs that turned out not to apply. */
   readonly unrelated?: readonly string[];
@@ -126,6 +131,8 @@ export function coverageOf(run: Run, results: readonly TrialResult[]): Coverage 
         trials: one.tests.length,
         differing: one.deviations.length,
         notes: notesOn(one),
+        text: describePair(one.pair, "present"),
+        ...(isPartial(one, run) && { isPartial: true }),
       })),
   };
 }
@@ -147,6 +154,14 @@ function standingOf(
 
 function whyUntried({ name }: PlannedPair, { end }: Run): string {
   return end?.skipped[name] ?? `the ${end && !end.isCutShort ? "budget" : "run"} ended first`;
+}
+
+function isPartial(comparison: Comparison, run: Run): boolean {
+  const { lacking = [], unfinished = [] } = run.end ?? {};
+  return (
+    [...lacking, ...unfinished].includes(comparison.pair.name) ||
+    ordersOf(comparison, run).some(({ status }) => status === "untested")
+  );
 }
 
 function whyCut(pair: PlannedPair, run: Run): string | undefined {

@@ -23,9 +23,10 @@ function doubtsAfter(read: string, before: readonly object[], after: readonly ob
   for (const [trial, seen] of all.entries())
     push("snapshot", { trial, isSettled: true, reads: { [read]: seen } });
   const comparisons = [exploration.compare(pair)];
-  return resultsOf({ exploration, comparisons, end: undefined, completions: new Map() }, []).filter(
-    ({ outcome }) => outcome === "undecided",
-  );
+  return resultsOf(
+    { ops: [], exploration, comparisons, end: undefined, completions: new Map() },
+    [],
+  ).filter(({ outcome }) => outcome === "undecided");
 }
 
 t.test("a kill that erases the data of a control is undecided", async (t) => {

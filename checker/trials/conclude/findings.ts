@@ -4,7 +4,14 @@ import type { Anomaly } from "../../contracts/anomaly.ts";
 import { type Story, type StoryEvent, storyOf } from "../../contracts/story.ts";
 import type { Op } from "../../history/history.ts";
 import { comparedFields, type Learned } from "../compare/controls.ts";
-import { byDamage, type Damage, damageOf, isOfResponse, rankOf } from "../compare/differences.ts";
+import {
+  byDamage,
+  type Damage,
+  type Difference,
+  damageOf,
+  isOfResponse,
+  rankOf,
+} from "../compare/differences.ts";
 import { type Comparison, type Deviation, impossibleAdvice } from "../decide/compare-trials.ts";
 import { isOpen } from "../decide/judge.ts";
 import { isKnownFinding, lateCallName } from "../decide/result-names.ts";
@@ -19,14 +26,16 @@ import {
   type TrialCall,
 } from "../lines.ts";
 import { fieldOf, type Location, pathText } from "../normalize/places.ts";
+import { rows } from "./other-rows.ts";
+import { realValues } from "./real-values.ts";
 import type { Run, Seen } from "./results.ts";
 import { type Explained, explain, type Suspect, shownCalls } from "./shown-calls.ts";
 import {
+  describeCause,
   describeDifference,
-  describeFault,
   describeOrder,
-  describePair,
   inWords,
+  readInWords,
   shortRead,
 } from "./words.ts";
 
@@ -46,19 +55,15 @@ type Found = Pick<Seen, "code" | "name" | "isAccepted" | "only"> & {
 const differencesMax = 8;
 
 /** One anomaly for each name of a finding, with all races or faults that cause it. The worst comes first. */
-export function findingsOf(
-  run: Run,
-  ops: readonly Op[],
-): { anomalies: Anomaly[]; findings: Seen[] } {
-  const { exploration } = run;
+export function findingsOf(run: Run): { anomalies: Anomaly[]; findings: Seen[] } {
   const found = foundIn(run);
   return {
-    anomalies: byName(found).map((same) => anomalyOf(same, exploration, ops)),
+    anomalies: byName(found).map((same) => anomalyOf(same, run)),
     findings: found.map((one) => {
-      const { code, name, isAccepted = false, trial, only, explained } = one;
-      const text = headlineOf(one, exploration);
+      const { code, name, isAccepted = false, trial, only } = one;
+      const text = headlineOf(one, run);
       const path = one.deviation && pathText(one.deviation.differences[0].path);
-      const advice = code === "unconfirmed" ? impossibleAdvice : explained?.pattern?.remedy;
+      const advice = adviceOf(one);
       return { code, name, isAccepted, cause: causeOf(trial), text, only, path, advice };
     }),
   };
@@ -169,13 +174,20 @@ function shareOf({ count, total, deviation }: Found): string {
   return `${count} of ${plural(total, deviation ? "trial" : "boot")}`;
 }
 
-function headlineOf(found: Found, exploration: Exploration): string {
-  const { pair, trial, symptom } = found;
-  const fault = exploration.faultOf(trial);
-  return `${symptom} when ${fault ? describeFault(fault, pair) : describePair(pair)} (${shareOf(found)})`;
+function adviceOf({ code, explained }: Found): string {
+  return code === "unconfirmed"
+    ? impossibleAdvice
+    : (explained?.pattern?.remedy ?? rows[code].advice);
 }
 
-function anomalyOf(same: readonly Found[], exploration: Exploration, ops: readonly Op[]): Anomaly {
+function headlineOf(found: Found, run: Run): string {
+  const { trial, symptom } = found;
+  const cause = describeCause(trial, run.exploration);
+  return `${realValues(trial, run)(symptom)} when ${cause} (${shareOf(found)})`;
+}
+
+function anomalyOf(same: readonly Found[], run: Run): Anomaly {
+  const { exploration, ops } = run;
   const first = same[0] as Found;
   const {
     name,
@@ -188,8 +200,18 @@ function anomalyOf(same: readonly Found[], exploration: Exploration, ops: readon
   } = first;
   const [prefix, f, call] = name.split(", ");
   const [lead, ...others] = deviation?.differences ?? [];
-  const [fault, headline] = [exploration.faultOf(trial), headlineOf(first, exploration)];
-  const read = shortRead(lead?.read ?? "");
+  const [fault, headline] = [exploration.faultOf(trial), headlineOf(first, run)];
+  const real = realValues(trial, run);
+  const read = real(shortRead(readInWords(lead?.read ?? "")));
+  const differences = (deviation?.differences ?? [])
+    .slice(0, differencesMax)
+    .map(inWords)
+    .map((one) => ({
+      read: real(one.read),
+      field: real(one.field),
+      expected: real(one.expected),
+      observed: real(one.observed),
+    }));
   const [operation = 0, ...related] = trial.calls.map(({ index }) => index);
   return {
     kind: damage === "lost-effect" || damage === "unreadable-data" ? "lost-write" : "custom",
@@ -215,10 +237,11 @@ function anomalyOf(same: readonly Found[], exploration: Exploration, ops: readon
       ...(trial.trace && { calls: shownCalls(trial, pair, explained, exploration) }),
       ...(explained.pattern && { pattern: explained.pattern }),
       ...(fault && { fault: parametersOf(fault) }),
-      differences: (deviation?.differences ?? []).slice(0, differencesMax).map(inWords),
+      remedy: adviceOf(first),
+      differences,
       more: Math.max(0, others.length + 1 - differencesMax),
     },
-    story: requestsOf(trial, ops),
+    story: requestsOf(trial, ops, snapshotRead(lead, trial, real)),
   };
 }
 
@@ -242,7 +265,14 @@ function parametersOf({ caller, callee, call, occurrence, how, evenIfEmpty }: Pl
   };
 }
 
-function requestsOf({ id, setup, calls }: Trial, ops: readonly Op[]): Story {
+/** The read that showed the damage after the race. Undefined if the damage is in a response to one of the trial's calls. */
+function snapshotRead(lead: Difference | undefined, trial: Trial, real: (text: string) => string) {
+  if (lead === undefined) return undefined;
+  const { status, responseTo } = trial.reads[lead.read] ?? {};
+  return status && !responseTo ? `${real(shortRead(lead.read))} → ${status}` : undefined;
+}
+
+function requestsOf({ id, setup, calls }: Trial, ops: readonly Op[], read?: string): Story {
   const eventOf = ({ index, request, status, outcome }: TrialCall): StoryEvent => {
     const { time, process, f, value = {} } = ops[index] as Op;
     return {
@@ -251,8 +281,11 @@ function requestsOf({ id, setup, calls }: Trial, ops: readonly Op[]): Story {
       text: `${f}: ${request ?? JSON.stringify(value)} → ${status ?? outcome}`,
     };
   };
-  return storyOf(`The requests of trial ${id}`, [
+  const story = storyOf(`The requests of trial ${id}`, [
     ...setup.map(eventOf),
     ...calls.map((call): StoryEvent => ({ ...eventOf(call), mark: "wrong" })),
   ]);
+  if (read === undefined) return story;
+  const cells = story.columns.map((_, at) => (at === 0 ? { text: read } : null));
+  return { ...story, rows: [...story.rows, { at: "afterwards", cells }] };
 }

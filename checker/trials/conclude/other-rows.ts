@@ -1,7 +1,7 @@
 // The results that are no difference between one trial and a legal state.
-import type { Row } from "../decide/table.ts";
+import { type Code, type Row, table } from "../decide/table.ts";
 
-export type OtherCode =
+type OtherCode =
   | "outage"
   | "unconfirmed"
   | "not-compared"
@@ -54,3 +54,5 @@ export const otherRows: Readonly<Record<OtherCode, Row>> = {
     advice: "Correct the rule, or remove it",
   },
 };
+
+export const rows: Readonly<Record<Code | OtherCode, Row>> = { ...table, ...otherRows };

@@ -19,6 +19,10 @@ type Parts = readonly (readonly [step: Step, part: string, witness?: "witness"])
 type Pattern = {
   readonly title: string;
   readonly remedy: string;
+  /** The remedy if a call at fault has failed. */
+  readonly remedyOfFailure?: string;
+  /** The remedy changes the first call at fault, and not the last. */
+  readonly changesFirst?: true;
   readonly find: (evidence: Evidence) => Parts | false | undefined;
 };
 
@@ -42,11 +46,14 @@ const patterns: Readonly<Record<string, Pattern>> = {
   "check-then-act": {
     title: "Check-then-act",
     remedy: "Lock or claim the row before the outside call, and send an idempotency key",
+    changesFirst: true,
     find: (evidence) => has(evidence.deviation, "repeated-effect") && repeatedCall(evidence),
   },
   "check-then-insert": {
     title: "Check-then-insert",
     remedy: "Add a unique index, and turn its violation into status 409 or use an upsert",
+    remedyOfFailure:
+      "The unique index has rejected the duplicate. Use an upsert, or catch that error and return the existing row or status 409",
     find: secondInsert,
   },
   "stale-cache-fill": {
@@ -80,6 +87,8 @@ const patterns: Readonly<Record<string, Pattern>> = {
 export type Diagnosis = {
   readonly pattern?: { readonly name: string; readonly title: string; readonly remedy: string };
   readonly parts: Parts;
+  /** The one call that the pattern's remedy changes. */
+  readonly culprit?: Step | undefined;
   /** If no call has a part: the calls that may have one. */
   readonly candidates: readonly Step[];
 };
@@ -88,13 +97,20 @@ export function diagnose(given: Omit<Evidence, "overlaps">): Diagnosis {
   // The actors of `apart` share tables, but no rows.
   const overlaps = given.pair.scenario === "apart" ? [] : overlapsIn(given.steps, given.deviation);
   const evidence = { ...given, overlaps };
-  for (const [name, { find, ...texts }] of Object.entries(patterns)) {
+  for (const [name, { find, title, changesFirst, ...remedies }] of Object.entries(patterns)) {
     const parts = find(evidence);
-    if (parts) return { pattern: { name, ...texts }, parts, candidates: [] };
+    if (!parts) continue;
+    const culprit = blamedIn(parts).at(changesFirst ? 0 : -1);
+    const remedy = (culprit?.failure && remedies.remedyOfFailure) || remedies.remedy;
+    return { pattern: { name, title, remedy }, parts, culprit, candidates: [] };
   }
   const parts = partsOf(overwrite(evidence), "later write") ?? [];
   const open = parts[0] ? [] : overlaps.filter(isOnOneTarget);
   return { parts, candidates: open.flatMap(({ read, rival, write }) => [read, rival, write]) };
+}
+
+export function blamedIn(parts: Parts): Step[] {
+  return parts.flatMap(([step, , witness]) => (witness ? [] : step));
 }
 
 function partsOf(overlap: Overlap | undefined, ofWrite: string): Parts | undefined {
@@ -169,7 +185,9 @@ function secondInsert(evidence: Evidence): Parts | undefined {
       [one.rival, one.write].every(({ verb }) => verb === "INSERT") &&
       (one.write.failure ? one.write.failure.startsWith("unique") : isDouble),
   );
-  return partsOf(found, "second insert");
+  // The insert that was sent first may have been committed last.
+  const { failure } = found?.write ?? {};
+  return partsOf(found, `duplicate insert${failure ? `, failed: ${failure}` : ""}`);
 }
 
 /** A reader fills a key that it has just found empty. If it writes nothing and still changes later reads, its cache is in memory. */

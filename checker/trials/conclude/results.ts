@@ -1,12 +1,10 @@
 // All that an exploration saw, grouped by cause. The verdict and the status of each pair and fault follow from this list.
 import { groupBy } from "../../base/group-by.ts";
 import { plural } from "../../base/plural.ts";
-import type { Op } from "../../history/history.ts";
 import { problemOf } from "../decide/accept-rules.ts";
 import type { Comparison } from "../decide/compare-trials.ts";
 import { isOpen, type Ruling } from "../decide/judge.ts";
 import { isInBaseline, placeName, readName, whoIn } from "../decide/result-names.ts";
-import { type Code, type Row, table } from "../decide/table.ts";
 import type { Exploration } from "../exploration.ts";
 import type { ExploredLine } from "../explored-line.ts";
 import { causeOf, exactName, orderName, replaysOf, type Trial } from "../lines.ts";
@@ -20,13 +18,9 @@ import {
 } from "../normalize/places.ts";
 import { describeSuspicion } from "../outages.ts";
 import { erasuresIn } from "./erased-data.ts";
-import { type OtherCode, otherRows } from "./other-rows.ts";
-import { describeDifference, shortRead } from "./words.ts";
-
-const rows: Readonly<Record<Code | OtherCode, Row>> = {
-  ...table,
-  ...otherRows,
-};
+import { rows } from "./other-rows.ts";
+import { type Recorded, realValues } from "./real-values.ts";
+import { describeCause, describeDifference, readInWords, shortRead } from "./words.ts";
 
 export type TrialResult = Pick<Ruling, "outcome" | "name"> & {
   readonly code: keyof typeof rows;
@@ -35,16 +29,16 @@ export type TrialResult = Pick<Ruling, "outcome" | "name"> & {
   readonly advice: string;
   /** The pairs and faults in which it happened. */
   readonly causes: readonly string[];
+  /** The first of those as clauses, such as "edit and tag ran at once". Absent in the runs of earlier versions. */
+  readonly scenarios?: readonly string[];
   /** For the finding of a forced order: the name with which `--only` replays it. */
   readonly only?: string | undefined;
 };
 
-export type Run = {
+export type Run = Recorded & {
   readonly exploration: Exploration;
   readonly comparisons: readonly Comparison[];
   readonly end: ExploredLine | undefined;
-  /** The completion of each invocation, by its index. */
-  readonly completions: ReadonlyMap<number, Op | null>;
 };
 
 /** One occurrence of a result. Those with a `trial` are counted. */
@@ -59,6 +53,7 @@ export type Seen = Pick<TrialResult, "code" | "name" | "text" | "only"> & {
 };
 
 const pathsMax = 8;
+const scenariosMax = 4;
 const order = ["finding", "undecided", "warning", "accepted"];
 /** An application can have dozens of these, which must not bury a crash. */
 const minor = ["unstable-field", "missing-entry", "odd-response"];
@@ -88,6 +83,7 @@ export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
     comparisons.flatMap((one) => one.tests),
     causeOf,
   );
+  const trials = groupBy([...exploration.trials.values()], causeOf);
   return [...groupBy([...findings, ...others], (one) => `${outcomeOf(one)} ${one.name}`).values()]
     .map((same): TrialResult => {
       const first = same[0] as Seen;
@@ -108,6 +104,10 @@ export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
         text: text + share + further,
         advice: first.advice ?? rows[code].advice,
         causes,
+        scenarios: causes.slice(0, scenariosMax).map((cause) => {
+          const trial = trials.get(cause)?.[0];
+          return trial ? describeCause(trial, exploration) : `${cause} was tried`;
+        }),
         ...(only && { only }),
       };
     })
@@ -118,21 +118,19 @@ export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
     );
 }
 
-function ruledIn(
-  { pair, passed, deviations, recurring }: Comparison,
-  { exploration }: Run,
-): Seen[] {
+function ruledIn({ pair, passed, deviations, recurring }: Comparison, run: Run): Seen[] {
+  const { exploration } = run;
   const seenOf = (trial: Trial, { code, name, outcome, difference, advice }: Ruling): Seen => {
     const text = describeDifference(difference);
-    const where = text.includes(shortRead(difference.read))
+    const where = text.includes(shortRead(readInWords(difference.read)))
       ? ""
-      : ` (${readName(difference, exploration.plan)})`;
+      : ` (${readInWords(readName(difference, exploration.plan))})`;
     const isAccepted = outcome === "accepted";
     const path = code === "partial-write" ? pathText(difference.path) : undefined;
     return {
       code,
       name,
-      text: text + where,
+      text: realValues(trial, run)(text + where),
       cause: causeOf(trial),
       trial: trial.id,
       isAccepted,

@@ -5,7 +5,7 @@ import type { Deviation } from "../decide/compare-trials.ts";
 import type { Exploration } from "../exploration.ts";
 import type { CallFacts, CallId, PlannedPair, Trial } from "../lines.ts";
 import { stepsOf } from "./overlaps.ts";
-import { type Diagnosis, diagnose } from "./patterns.ts";
+import { blamedIn, type Diagnosis, diagnose } from "./patterns.ts";
 
 /** A call at fault, which the actor in `slot` makes. `at` is its position in the trace. */
 export type Suspect = CallId & { readonly slot: number; readonly at: number };
@@ -30,7 +30,7 @@ export function explain(
   const hit = trace.findIndex(({ note }) => note);
   const fault = exploration.faultOf(trial);
   if (fault) return { ...diagnosis, suspects: hit < 0 ? [] : [{ ...fault, slot: 0, at: hit }] };
-  const blamed = diagnosis.parts.flatMap(([step, , witness]) => (witness ? [] : step));
+  const blamed = blamedIn(diagnosis.parts);
   const other =
     steps.find(({ failure }) => failure) ??
     steps.findLast(({ isBlocked }) => isBlocked && lateCall) ??
@@ -41,7 +41,7 @@ export function explain(
 export function shownCalls(
   { trace = [] }: Trial,
   pair: PlannedPair,
-  { parts = [], candidates = [], suspects = [] }: Partial<Explained>,
+  { parts = [], candidates = [], suspects = [], culprit }: Partial<Explained>,
   exploration: Exploration,
 ): ShownCalls {
   const hit = trace.findIndex(({ note }) => note);
@@ -51,9 +51,11 @@ export function shownCalls(
     const site = suspect && exploration.siteOf(pair.operations[suspect.slot] ?? "", suspect);
     const { frames, location } = site ?? {};
     const code = { ...(frames?.[0] && { frames }), ...(location && { location }) };
-    const isKey = !facts || part || call.note || candidates.some((step) => step.at === at);
+    const isKey =
+      !facts || part || suspect || call.note || candidates.some((step) => step.at === at);
     const rank = isKey ? 0 : rankOf(facts);
-    return { at, rank, shown: { ...call, ...(part && { part }), ...code } };
+    const blame = at === (culprit ?? suspects.at(-1))?.at && { isCulprit: true };
+    return { at, rank, shown: { ...call, ...(part && { part }), ...blame, ...code } };
   });
   return all
     .sort((a, b) => a.rank - b.rank || Math.abs(a.at - hit) - Math.abs(b.at - hit))

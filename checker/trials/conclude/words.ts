@@ -1,4 +1,5 @@
 import { type Difference, growthOf, isOfResponse } from "../compare/differences.ts";
+import type { Exploration } from "../exploration.ts";
 import {
   actorName,
   type FaultMethod,
@@ -19,13 +20,22 @@ export function shortRead(read: string): string {
   return read.length > readCharsMax ? `${read.slice(0, readCharsMax)}…` : read;
 }
 
+/** The names of reads are in baselines, so they cannot change. This one is no request, and needs other words. */
+export function readInWords(read: string): string {
+  return read.replace(/\bthe (\S+) effects at (\S+)/, "$1 requests carried out by $2");
+}
+
 export function inWords(
   difference: Difference,
 ): Record<"read" | "field" | "expected" | "observed", string> {
-  const { read, path, expected, observed } = difference;
+  const { path, expected, observed } = difference;
+  const read = readInWords(difference.read);
   if (isItem(difference) && growthOf(difference) !== 0) {
     const key = path.at(-1)?.slice(1, -1).replace(/^id /, "the id of ");
-    const field = `the number of items${key ? ` with ${key}` : ""} in ${path.length === 2 ? shortRead(read) : pathText(path.slice(0, -1))}`;
+    const which = key ? ` with ${key}` : "";
+    const list = path.length === 2 ? shortRead(read) : pathText(path.slice(0, -1));
+    const isOfEffects = read.includes(list) && read !== difference.read;
+    const field = `the number of ${isOfEffects ? list + which : `items${which} in ${list}`}`;
     return { read, field, expected: `${expected.length}`, observed: `${observed.length}` };
   }
   const textOf = (values: Values): string => {
@@ -50,21 +60,35 @@ export function describeDifference(difference: Difference): string {
   return `${field} was ${observed} instead of ${expected}${retry}`;
 }
 
-export function describePair({ kind, operations, scenario, step }: PlannedPair): string {
-  const [one, other] = operations;
-  if (kind === "retry") return `one ${one} call was sent twice`;
-  const both = one === other ? `two ${one} calls ran at once` : `${one} and ${other} ran at once`;
+/** What a pair does, as a clause. A pair that may not have been tried needs the present tense. */
+export function describePair(
+  { kind, operations: [one, other], scenario, step }: PlannedPair,
+  tense: "past" | "present" = "past",
+): string {
+  const [is, run, runs, does] =
+    tense === "past" ? ["was", "ran", "ran", "did"] : ["is", "run", "runs", "do"];
+  if (kind === "retry") return `one ${one} call ${is} sent twice`;
+  if (kind === "sweep") return `${one} ${runs} with a fault at one of its calls`;
+  const both = `${one === other ? `two ${one} calls` : `${one} and ${other}`} ${run} at once`;
   const clauses: Partial<Record<ScenarioName, string>> = {
     twice: `${both} with the same arguments`,
-    shared: `${both} ${step === "user" ? "for two objects of one user" : `and shared the object of ${step}`}`,
-    last: `${both} for the last place`,
+    shared: `${both} ${step === "user" ? "for two objects of one user" : `on the same object from ${step}`}`,
+    last: `${both}, with room for only one more`,
     apart: `${both} for different objects`,
     first: `${both} as the first use of an object`,
-    early: `the ${other} ran before the response of ${one}`,
-    workers: `two workers did the ${one} at once`,
-    jobs: `two workers did the ${one} for two calls at once`,
+    work: `${one} ${runs} during the background work of ${step}`,
+    early: `the background ${other} ${runs} before the response of ${one}`,
+    workers: `two workers ${does} the ${one} at once`,
+    jobs: `two workers ${does} the ${one} for two calls at once`,
   };
   return (scenario && clauses[scenario]) ?? both;
+}
+
+/** What happened in a trial: its fault or its race. */
+export function describeCause(trial: Trial, exploration: Exploration): string {
+  const pair = exploration.plan.pairs.find(({ name }) => name === trial.pair) as PlannedPair;
+  const fault = exploration.faultOf(trial);
+  return fault ? describeFault(fault, pair) : describePair(pair);
 }
 
 export function describeOrder({ calls }: Trial, pair: PlannedPair): string {
@@ -75,7 +99,7 @@ export function describeOrder({ calls }: Trial, pair: PlannedPair): string {
 }
 
 /** Such as "the response to COMMIT 91bc (api → db) was lost during pay". */
-export function describeFault(fault: PlannedFault, { operations: [f] }: PlannedPair): string {
+function describeFault(fault: PlannedFault, { operations: [f] }: PlannedPair): string {
   const { caller, callee, occurrence, how } = fault;
   const call = `${fault.call} (${caller} → ${callee}${occurrence > 1 ? `, occurrence ${occurrence}` : ""})`;
   const clauses: Record<FaultMethod, string> = {

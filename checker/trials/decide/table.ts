@@ -175,7 +175,8 @@ export const table: Readonly<Record<Code, Rule>> = {
     meaning:
       "The client got an error, and the operation is half done: each field has its old value, its new value, or a number in between",
     example: "An import has stored two of five rows.",
-    advice: "Use one transaction. The line below accepts every partial write of this operation",
+    advice:
+      "Use one transaction. The line for a baseline accepts every partial write of this operation",
     applies: (_, { partial }) => partial,
   },
 };

@@ -6,6 +6,9 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import t from "tap";
+import { trialResults } from "../../../reports/explanation/by-checker/trial-view.ts";
+import { readResult } from "../../../reports/store/run-folder.ts";
+import { findingCommands } from "../../../reports/wording/finding-commands.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { startCli } from "../../testing/cli.ts";
 import { callCliIn } from "../testing/call-cli.ts";
@@ -69,6 +72,20 @@ t.test("the stored run is checked and reported offline, and has no secret", asyn
   t.match(read(run, "junit.xml"), /<failure.*retitle and tag ran at once/);
   t.match(read(run, "history.jsonl"), /"session":"\*{3}#\w{16}","mailer":"\*{3}#\w{16}"/);
   t.notOk(read(run, "history.jsonl").includes(secret));
+});
+
+t.test("a finding that is not the first is replayed from another folder", async (t) => {
+  const runDir = join(folder, run);
+  const [, second] = trialResults(await readResult(runDir))[0]?.[1] ?? [];
+  const [replay] = findingCommands(
+    { ...second },
+    { launcher: [], runDir, hasImage: false, done: {} },
+  );
+  const words = execFileSync("sh", ["-c", `printf '%s\\n' ${replay?.command}`], {
+    encoding: "utf8",
+  });
+  const { stdout, stderr } = await callCliIn(t.testdir(), ...words.trim().split("\n"));
+  t.match(stdout + stderr, /1\. Wrong number.*Save: .* save \S+ 1\n.*1 of 1 pair tested/s);
 });
 
 t.test("the printed line accepts its result", async (t) => {

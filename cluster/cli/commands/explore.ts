@@ -23,7 +23,10 @@ type ExploreFlags = RunFlags &
 
 export function declareExplore(command: Command): void {
   command
-    .argument("<system>", "the system file of an application or a store")
+    .argument(
+      "<system>",
+      "the system file of an application or a store, or the folder of an exploration",
+    )
     .option(
       "--budget <time>",
       "the time for the trials, not counting the system's start (default: 10m, or longer if the first tier of all pairs needs it)",

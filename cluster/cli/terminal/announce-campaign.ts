@@ -181,7 +181,7 @@ function exampleOf({ name, last, runsNow }: CampaignFinding, invalid: readonly C
 
 function diagnosisRows(finding: CampaignFinding, place: CampaignPlace): Row[] {
   const { shrunk, error } = finding.shrink ?? {};
-  const path = shrunkPath(finding, place.folder);
+  const path = shrunkPath(finding, place.runDir);
   return [
     ...(error === undefined ? [] : [{ label: "Not shrunk", text: error }]),
     ...(shrunk === undefined ? [] : [{ label: "Shrunk", text: shrunk.summary }]),

@@ -78,6 +78,8 @@ export async function announceRun(
   if (focus !== undefined) printAnomaly(output, focus, checks);
   else if (result.verdict === "invalid") output.paragraph(`\n${result.sentence}`, "  ");
   for (const text of focus ? describeEmptied(result) : []) output.paragraph(`\n${text}`, "  ");
+  const diagnosis = await readDiagnosis(runDir, result);
+  printTrialResults(output, result, diagnosis);
   printTrials(output, runDir, result);
   for (const { node, lines } of lastWords(checks).slice(0, 1)) {
     output.say([`\n  Last log lines of ${node}`, ...lines].join("\n    "));
@@ -110,7 +112,6 @@ export async function announceRun(
     ...(page === null ? [] : [verbatimRow("Report", visiblePath(page))]),
     verbatimRow("Reproduce", printable(result.repeat)),
   ]);
-  const diagnosis = await readDiagnosis(runDir, result);
   if (diagnosis === null) return;
   const found = [diagnosis.rate, diagnosis.shrunk].filter((sentence) => sentence !== null);
   if (found.length > 0) output.paragraph(`\n${found.join("\n")}`, "  ");
@@ -186,15 +187,16 @@ function printAnomaly(output: Output, focus: Focus, checks: readonly CheckerResu
   if (focus.suspect !== undefined) printSuspect(output, focus.suspect);
 }
 
-function printCalls(output: Output, { calls, pattern, schedule }: TrialDiff): void {
+function printCalls(output: Output, { calls, pattern, schedule, fix }: TrialDiff): void {
   if (calls[0]) output.say(["", ...callLines(calls)].join("\n    "));
-  if (pattern) output.say(`\n    ${pattern.title}. Remedies: ${join(projectRoot(), pattern.page)}`);
+  if (fix[0]) output.say("");
+  for (const { label, text } of fix) output.paragraph(`${label}: ${text}`, "    ");
+  if (pattern) output.say(`    Remedies: ${join(projectRoot(), pattern.page)}`);
   if (schedule) output.say(`\n    In a schedule: ${schedule}`);
 }
 
-/** The lines above have the details of an exploration's worst finding. */
+/** What follows the results of an exploration. */
 function printTrials(output: Output, runDir: string, result: RunResult): void {
-  printTrialResults(output, result);
   const { length } = undecidedLines(result);
   const file = shellWord(visiblePath(join(runDir, undecidedFile)));
   if (length > 1)

@@ -142,7 +142,7 @@ class ForcedOrder {
     const { blockedAt } = other;
     const call = blockedAt === "unknown" ? undefined : blockedAt;
     const end = call ? `was blocked at ${labelOf(call)}` : "made no more progress";
-    traced.note = `${isAfter ? "had its response" : "was"} held until ${other.label} ${blockedAt ? end : "had finished"} (${heldMs} ms)`;
+    traced.note = `Whitewater delayed ${isAfter ? "the response" : "this call"} until ${other.label} ${blockedAt ? end : "had finished"} (${heldMs} ms)`;
     if (!isAfter) this.#trace.push(traced);
     held.calls.push(hit);
     if (call === undefined) return yield* watch.setAim(this.#aim, false);

@@ -13,15 +13,24 @@ import { nodeNames } from "../../interfaces/topology.ts";
 import { pairsOf } from "./pairs.ts";
 import { withoutStarts } from "./plan-starts.ts";
 
-/** The workload that explores a system file. `text` is the file's default workload. */
+/** The workload that explores a system file. `text` is the file's default workload, or the workload of a stored exploration. */
 export function explorationOf(
   { file, text }: { readonly file: string; readonly text: string },
   { systemFiles }: { readonly systemFiles?: ReadonlyMap<string, string> },
   trials: ExploreSpec,
 ): Mapping {
+  const workload = mappingIn(parseYamlSource(file, text).value);
+  if (workload["trials"]) {
+    // These settings decide how a trial runs. The others only chose the trials of that run.
+    const { serial, calls } = mappingIn(workload["trials"]);
+    return {
+      ...workload,
+      trials: { ...(serial === true && { serial }), ...(calls === false && { calls }), ...trials },
+    };
+  }
   if (!systemFiles?.has(resolve(file)))
     throw new InputError(`${file} is no system file. To write one, run \`whitewater init system\``);
-  const { name, system, model, operations } = mappingIn(parseYamlSource(file, text).value);
+  const { name, system, model, operations } = workload;
   return {
     name: `explore-${name}`,
     system,

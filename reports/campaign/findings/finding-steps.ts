@@ -4,8 +4,8 @@ import { storedRunCommand } from "../../wording/reproduce.ts";
 import type { CampaignFinding } from "./campaign-findings.ts";
 import { shrunkDir } from "./shrinks.ts";
 
-/** Where commands find a campaign. `folder` is a path. */
-export type CampaignPlace = Pick<NextTarget, "launcher"> & { readonly folder: string };
+/** Where commands find a campaign. `runDir` is the campaign's folder. */
+export type CampaignPlace = Pick<NextTarget, "launcher" | "runDir">;
 
 /** The path of the finding's shrunk run, or null if it has none. */
 export function shrunkPath({ shrink }: CampaignFinding, folder: string): string | null {
@@ -19,14 +19,14 @@ export function reproduceCommand(
   runDir: string | null,
   access: NextTarget["access"],
 ): string | null {
-  const path = place && pathOf(place.folder, base, runDir);
+  const path = place && pathOf(place.runDir, base, runDir);
   return path ? storedRunCommand({ ...place, runDir: path, access }) : null;
 }
 
 /** The commands that diagnose a finding. They use its shrunk run if it has one, because that is the fastest to repeat. */
 export function findingSteps(
   finding: CampaignFinding,
-  { launcher, folder }: CampaignPlace,
+  { launcher, runDir: folder }: CampaignPlace,
 ): NextStep[] {
   const { base, run } = finding.last;
   const shrunk = shrunkPath(finding, folder);

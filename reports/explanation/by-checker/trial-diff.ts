@@ -1,4 +1,4 @@
-import { asSentence, firstFew, plural, printable, truncated } from "../../wording/describe.ts";
+import { asSentence, plural, printable, truncated } from "../../wording/describe.ts";
 import type { TrialDetail } from "./trial-view.ts";
 
 /** `remark` has the call's part in the race, and what Whitewater did to it. `code` has the lines that make it. */
@@ -6,15 +6,17 @@ type ShownCall = {
   readonly who: string;
   readonly text: string;
   readonly remark: string;
-  readonly isHit: boolean;
+  readonly isCulprit: boolean;
   readonly code: readonly string[];
 };
 
-/** The fields in which a trial differs from the nearest legal state, and the calls that led there. */
+/** The fields in which a trial differs from the closest control, and the calls that led there. */
 export type TrialDiff = {
   readonly caption: string;
-  /** `page` is the path of its remedies in the package. */
-  readonly pattern?: { readonly title: string; readonly remedy: string; readonly page: string };
+  /** `page` is the path of its remedies in the package. Only an HTML report has their text. */
+  readonly pattern?: { readonly title: string; readonly page: string; readonly remedies?: string };
+  /** The statement to change, if the calls show one, and how. */
+  readonly fix: { readonly label: string; readonly text: string }[];
   readonly calls: readonly ShownCall[];
   /** The entry of a schedule that repeats the fault. */
   readonly schedule: string | undefined;
@@ -30,18 +32,35 @@ export type TrialDiff = {
 /** A request with a long body, such as a GraphQL query, must not push the values out of view. */
 const readCharsMax = 70;
 
+export const remediesFile = "cluster/docs/explore/race-remedies.md";
+
 export function trialDiff(detail: TrialDetail): TrialDiff {
-  const { differences, calls = [], fault, pattern } = detail;
+  const { differences, calls = [], fault, pattern, remedy = pattern?.remedy } = detail;
+  const culprit = calls.find(({ isCulprit }) => isCulprit);
+  const label = pattern
+    ? "Statement to change"
+    : fault
+      ? "Call whose failure to handle"
+      : "Likeliest statement";
+  const place = culprit?.location ?? culprit?.frames?.[0];
+  const fix = {
+    Cause: pattern?.title,
+    [label]: culprit && `${culprit.text} (in ${culprit.who}${place ? `, at ${place}` : ""})`,
+    Remedy: remedy && asSentence(remedy),
+  };
   return {
     caption: printable(captionOf(detail)),
     ...(pattern && {
-      pattern: { ...pattern, page: `cluster/docs/explore/race-remedies.md#${pattern.name}` },
+      pattern: { title: pattern.title, page: `${remediesFile}#${pattern.name}` },
     }),
-    calls: calls.map(({ who, text, part, note, location, frames = [] }) => ({
+    fix: Object.entries(fix).flatMap(([label, text]) =>
+      text ? { label, text: printable(text) } : [],
+    ),
+    calls: calls.map(({ who, text, part, note, location, frames = [], isCulprit = false }) => ({
       who: printable(who),
       text: printable(text),
-      remark: printable([part, note].filter(Boolean).join(", ")),
-      isHit: note !== undefined,
+      remark: printable([part, note].filter(Boolean).join("; ")),
+      isCulprit,
       code: codeOf(location, frames).map(printable),
     })),
     schedule: fault && printable(scheduleEntry(fault)),
@@ -64,22 +83,20 @@ function codeOf(location: string | undefined, frames: readonly string[]): string
 function captionOf(detail: TrialDetail): string {
   const { failure, accept, nearest, differences, more, lateCall, calls = [] } = detail;
   const [{ field = "", read = "" } = {}] = differences;
-  const [, ...others] = detail.pairs;
-  const hasCause = calls.some(({ part }) => part === "stale read") || detail.pattern;
+  const hasCause = calls.some(({ isCulprit }) => isCulprit) || detail.pattern;
   const sentences = [
     failure && asSentence(failure),
     accept && "The call got an error, and only a part of it took effect.",
     !field.includes(read.slice(0, readCharsMax)) &&
       `The difference is in ${truncated(read, readCharsMax)}.`,
-    nearest && `The nearest legal state is that of ${nearest}.`,
+    nearest &&
+      `The expected values are from the closest run without a race or a fault: ${nearest}.`,
     more > 0 && `It differs in ${plural(more, "more field")}.`,
     lateCall &&
       !hasCause &&
       `The likely cause is ${lateCall}, which came after the other request's write.`,
-    others.length > 0 &&
-      (lateCall
-        ? `The call ${lateCall} also does damage in ${firstFew(others)}.`
-        : `${accept ? "Such" : "The same"} damage also follows ${firstFew(others)}.`),
+    /‹.+›/.test(JSON.stringify(differences)) &&
+      "A name in ‹ › stands for a value that Whitewater generated for this trial.",
   ];
   return sentences.filter(Boolean).join(" ");
 }
@@ -94,11 +111,11 @@ function scheduleEntry(fault: NonNullable<TrialDetail["fault"]>): string {
 
 const columnChars = 52;
 
-/** The calls as plain text, with a column for each actor or edge. The one that Whitewater hit has a mark. */
+/** The calls as plain text, with a column for each actor or edge. The one to change has a mark. */
 export function callLines(calls: TrialDiff["calls"]): string[] {
   const columns = [...new Set(calls.map(({ who }) => who))];
   const width = columns.length > 1 ? columnChars : 2 * columnChars;
-  const lines = calls.flatMap(({ who, text, remark, isHit, code }) => {
+  const lines = calls.flatMap(({ who, text, remark, isCulprit, code }) => {
     const indent = " ".repeat(columns.indexOf(who) * (columnChars + 3));
     const remarks = remark.match(new RegExp(`\\S.{0,${width - 3}}(?= |$)`, "g")) ?? [];
     const below = [
@@ -106,7 +123,7 @@ export function callLines(calls: TrialDiff["calls"]): string[] {
       ...code.map((one) => `  ${one}`),
     ];
     return [
-      `${indent}${isHit ? "✗" : " "} ${truncated(text, width)}`,
+      `${indent}${isCulprit ? "✗" : " "} ${truncated(text, width)}`,
       ...below.map((one) => `${indent}  ${one}`),
     ];
   });

@@ -7,7 +7,9 @@ import {
   wideExploration,
 } from "../../testing/explored-run.ts";
 import { viewModel } from "../../view-model.ts";
-import { trialFindings, trialResults } from "./trial-view.ts";
+import { pairMatrix } from "./pair-matrix.ts";
+import { trialDiff } from "./trial-diff.ts";
+import { explorationIn, trialFindings, trialResults } from "./trial-view.ts";
 
 t.test("all outputs have the findings in one order, with repeated effects first", async (t) => {
   const files = exploredRun([
@@ -26,7 +28,7 @@ t.test("all outputs have the findings in one order, with repeated effects first"
   t.match(result.sentence, "when pay and renew ran at once");
   t.match(trialResults(result)[0], [
     "Findings",
-    order.map((only, at) => ({ number: at + 1, replay: only, text: `Seen in ${only}.` })),
+    order.map((only, at) => ({ number: at + 1, replay: only })),
   ]);
   t.match(
     viewModel(files).focuses,
@@ -102,17 +104,60 @@ t.test("a server error gets the name of its conflict", async (t) => {
     t.equal(patternOf("fails", [[0, "UPDATE posts", { failure }]]), name, failure);
 });
 
+function fixOf(fate: ExploredPair["fate"], calls: Parameters<typeof forcedOrder>[1]) {
+  const { result } = exploredRun([{ operations, fate, race: forcedOrder(operations, calls) }]);
+  const [diff] = trialFindings(result.checks).map(trialDiff);
+  t.equal(diff?.calls.filter(({ isCulprit }) => isCulprit).length, 1);
+  return diff?.fix.map(({ label, text }) => `${label}: ${text}`).join("\n");
+}
+
+t.test("each finding has one statement to change, and a remedy that fits", async (t) => {
+  const paying = crossed("SELECT orders", "POST /charges", "UPDATE orders SET state = ?");
+  t.match(fixOf("charges twice", paying), "Statement to change: SELECT orders (in edit)");
+  t.match(fixOf("miscounts", paying), /^Likeliest statement: .*\nRemedy: \w/);
+  t.match(
+    fixOf("fails", [
+      [0, "SELECT users", { isEmpty: true }],
+      [1, "INSERT users"],
+      [0, "INSERT users", { failure: "unique violation (23505)" }],
+    ]),
+    "INSERT users (in edit)\nRemedy: The unique index has rejected the duplicate.",
+  );
+});
+
+t.test("a finding has the values of its trial, and the read that showed it", async (t) => {
+  const { checks } = exploredRun([{ operations, fate: "loses" }]).result;
+  t.match(trialFindings(checks)[0]?.headline, /was missing instead of "text of edit"/);
+  t.match(checks[0]?.anomalies[0]?.story?.rows.at(-1), {
+    at: "afterwards",
+    cells: [{ text: /^POST \/api .* → 200$/ }],
+  });
+});
+
+t.test("a cell of the matrix has a tick only if all of it was tested", async (t) => {
+  const stats = explorationIn(exploredRun([{ operations, fate: "passes" }]).result.checks);
+  const statusWith = (...changes: object[]) => {
+    const pairs = changes.flatMap(
+      (change) => stats?.pairs.map((one) => ({ ...one, ...change })) ?? [],
+    );
+    return pairMatrix({ pairs, operations: {} }, []).rows[0]?.[1][0]?.status;
+  };
+  t.equal(statusWith({}, { scenario: "twice" }), "held");
+  t.equal(statusWith({}, { scenario: "twice", status: "untested" }), "partial");
+  t.equal(statusWith({ isPartial: true }), "partial");
+});
+
 t.test("report.md has the details of each of twenty findings", async (t) => {
   const files = wideExploration();
   const markdown = formatRunMarkdown(files.result, viewModel(files));
   const sections = markdown.split(/^## /m).filter((one) => one.startsWith("Finding "));
 
-  t.match(markdown, /## Findings\n.*\| 1 \| `repeated-effect` .*## Finding 1: /s);
+  t.match(markdown, /## Findings\n.*\| 1 \| Extra data .*## Finding 1: /s);
   t.same(
     sections.map((one) => Number(/\d+/.exec(one))),
     Array.from({ length: 20 }, (_, at) => at + 1),
   );
   for (const needed of ["| Observed |", "stale read", "race-remedies.md#", "--only ", ": accepted"])
     t.equal(sections.filter((one) => one.includes(needed)).length, 20, needed);
-  t.notMatch(markdown.replaceAll("was held until", ""), /\bheld\b/);
+  t.notMatch(markdown, /\bheld\b/);
 });

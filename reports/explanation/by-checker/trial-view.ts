@@ -3,17 +3,28 @@ import { groupBy } from "../../group-by.ts";
 import type { CheckerResult, RunResult } from "../../result.ts";
 import { asSentence, plural, printable, truncated } from "../../wording/describe.ts";
 import { shellWord } from "../../wording/pasteable.ts";
+import { classNamed } from "../anomaly-classes.ts";
 
 type TrialResult = NonNullable<ExplorationStats["results"]>[number];
 export type TrialDetail = Extract<Anomaly["detail"], { readonly kind: "trial" }>;
 
-/** In the text of an exploration, "held" is only for a hold. */
+/** The worst comes first. In the text of an exploration, "held" is only for a hold. */
 export const statusWords = {
   broken: "broken",
   undecided: "undecided",
-  held: "passed",
   untested: "not tested",
+  partial: "partly tested",
+  held: "passed",
 } as const;
+
+export type ShownStatus = keyof typeof statusWords;
+
+type Standing = Pick<Fault, "status"> & { readonly isPartial?: boolean };
+
+/** Only what was tested in full has passed. */
+export function shownStatus({ status, isPartial }: Standing): ShownStatus {
+  return status === "held" && isPartial ? "partial" : status;
+}
 
 export function isOfTrials({ checker }: { readonly checker: string }): boolean {
   return checker === "trials" || checker === "starts";
@@ -56,16 +67,23 @@ export function repeatedBy({ only, pairs: [first = ""] }: TrialDetail): string {
 export type ResultView = {
   /** For a finding: its position in `trialFindings`, from 1. */
   readonly number?: number;
-  readonly code: string;
+  /** A finding has the title of its damage, as in a campaign. Any other result has its code. */
+  readonly name: string;
   readonly text: string;
   /** The entry of a baseline that accepts it. */
   readonly line?: string;
+  /** For a finding: its pairs and faults, the other scenarios in which it occurs, and its name for `--only`. */
+  readonly pairs?: readonly string[];
+  readonly elsewhere?: string;
+  readonly only?: string;
   /** For a finding: the flags that repeat it. */
   readonly replay?: string;
   /** For a finding: what happened, without the advice, and the title of its pattern. */
   readonly headline?: string;
   readonly pattern?: string;
 };
+
+const scenariosMax = 2;
 
 const outcomeTitles = {
   finding: "Findings",
@@ -109,7 +127,10 @@ function numbered(views: readonly ResultView[], { checks, seed }: Explored): Res
       detail?.kind === "trial" ? { code, detail } : [],
     )
     .map(({ code, detail }, at) => ({
-      ...(views[at] ?? { code, text: printable(asSentence(detail.headline)) }),
+      ...(views[at] ?? { text: printable(asSentence(detail.headline)) }),
+      name: classNamed(code).title,
+      pairs: detail.pairs,
+      only: repeatedBy(detail),
       number: at + 1,
       headline: printable(asSentence(detail.headline)),
       ...(detail.pattern && { pattern: detail.pattern.title }),
@@ -118,19 +139,24 @@ function numbered(views: readonly ResultView[], { checks, seed }: Explored): Res
 }
 
 function viewOf(
-  { code, name, text, advice, causes, outcome }: TrialResult,
+  { code, name, text, advice, causes, scenarios = causes, outcome }: TrialResult,
   subject: string,
 ): ResultView {
-  const [first, ...others] = causes;
-  const sentences = [
-    asSentence(text),
-    first && `Seen in ${first}${others[0] ? ` and ${others.length} more` : ""}`,
-    outcome !== "accepted" && advice,
-  ];
+  // The text of a finding has its first scenario.
+  const from = outcome === "finding" ? 1 : 0;
+  const listed = scenarios.slice(from, from + scenariosMax);
+  const more = causes.length - from - listed.length;
+  const lead = `${from ? "It also occurred" : "It occurred"} ${scenarios === causes ? "in" : "when"}`;
+  const where =
+    listed[0] && `${lead} ${listed.join("; ")}${more > 0 ? `; and in ${more} more` : ""}`;
+  const only =
+    !from && causes[0] && scenarios !== causes ? ` (\`--only ${shellWord(causes[0])}\`)` : "";
+  const sentences = [asSentence(text), where && where + only, outcome !== "accepted" && advice];
   const key = `${subject}, ${name}`;
   const isPlain = /^\w((?!: | #).)*[^:]$/.test(key) && printable(key) === key;
   return {
-    code,
+    name: code,
+    ...(where && { elsewhere: printable(`${where}.`) }),
     text: printable(`${sentences.filter(Boolean).join(". ")}.`),
     line: `${isPlain ? key : printable(JSON.stringify(key))}: accepted`,
   };
@@ -174,10 +200,10 @@ export function untestedTrials(checks: readonly CheckerResult[]): string[] {
 export type Fault = NonNullable<ExplorationStats["faults"]>[number];
 
 /** Such as "2 broken, 30 passed". */
-export function tallyOf(all: readonly Pick<Fault, "status">[]): string {
+export function tallyOf(all: readonly Standing[]): string {
   return Object.entries(statusWords)
     .flatMap(([wanted, word]) => {
-      const count = all.filter(({ status }) => status === wanted).length;
+      const count = all.filter((one) => shownStatus(one) === wanted).length;
       return count > 0 ? `${count} ${word}` : [];
     })
     .join(", ");

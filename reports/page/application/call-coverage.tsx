@@ -3,7 +3,7 @@ import type { VNode } from "preact";
 import { type Fault, tallyOf } from "../../explanation/by-checker/trial-view.ts";
 import { groupBy } from "../../group-by.ts";
 import { prose } from "../shared/prose.tsx";
-import { Section, Table } from "../shared/table.tsx";
+import { DataTable, Section } from "../shared/table.tsx";
 import { FoldedList } from "./exploration.tsx";
 import { Status } from "./status.tsx";
 
@@ -56,35 +56,23 @@ function OperationCalls({ faults }: { readonly faults: readonly Fault[] }): VNod
 
 function CallTable({ faults }: { readonly faults: readonly Fault[] }): VNode {
   const methods = [...new Set(faults.map(({ how }) => how))];
-  const calls = groupBy(faults, callOf);
+  const rows = groupBy(faults, callOf).map((own) => {
+    const { caller, callee, call, occurrence, text } = own[0];
+    return [
+      <span class="nowrap">{`${caller} → ${callee}`}</span>,
+      [<code title={text}>{call}</code>, occurrence > 1 && ` (occurrence ${occurrence})`],
+      ...methods.map((method) => {
+        const { status, reason } = own.find(({ how }) => how === method) ?? {};
+        return <span title={reason}>{status && <Status status={status} />}</span>;
+      }),
+    ];
+  });
   const reasons = [
     ...new Set(faults.flatMap(({ status, reason }) => (reason ? `${status}: ${reason}` : []))),
   ];
   return (
     <>
-      <Table head={["Edge", "Call", ...methods]}>
-        {calls.map((own, key) => {
-          const { caller, callee, call, occurrence, text } = own[0];
-          return (
-            <tr key={key}>
-              <td class="nowrap">
-                {caller} → {callee}
-              </td>
-              <td title={text}>
-                <code>{call}</code> {occurrence > 1 && `(occurrence ${occurrence})`}
-              </td>
-              {methods.map((method) => {
-                const { status, reason } = own.find(({ how }) => how === method) ?? {};
-                return (
-                  <td key={method} title={reason}>
-                    {status && <Status status={status} />}
-                  </td>
-                );
-              })}
-            </tr>
-          );
-        })}
-      </Table>
+      <DataTable head={["Edge", "Call", ...methods]} rows={rows} />
       <ul>
         {reasons.map((reason) => (
           <li key={reason}>{prose(reason)}</li>

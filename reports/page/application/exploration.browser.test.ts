@@ -1,11 +1,20 @@
-import { readFile } from "node:fs/promises";
 import t from "tap";
 import { findings } from "../../testing/axe.ts";
 import { launchBrowser, skip, type TestBrowser } from "../../testing/browser.ts";
 import { exploredRun, wideExploration } from "../../testing/explored-run.ts";
 
 /** The page also quotes the JSON of each check, whose values stay. */
-const heldAsStatus = /held(?! until|")/;
+const heldAsStatus = /held(?!")/;
+
+const diagnosis = {
+  launcher: ["ww"],
+  runDir: "run",
+  hasImage: false,
+  canSave: true,
+  done: {},
+  rate: null,
+  shrunk: null,
+};
 
 let browser: TestBrowser;
 
@@ -15,21 +24,21 @@ t.before(async () => {
 t.teardown(() => browser?.close());
 
 t.test("the report of 30 operations and 20 findings", { skip }, async (t) => {
-  const { page, troubles } = await browser.openRun(wideExploration());
+  const { page, troubles } = await browser.openRun(wideExploration(), { view: { diagnosis } });
   const rows = page.locator("#findings tbody tr");
   const cells = page.locator(".pair-matrix tbody td");
 
   t.equal(await page.locator("main > section").first().getAttribute("id"), "findings");
-  t.same(await rows.locator("code").allTextContents(), [
-    "repeated-effect",
-    ...Array(18).fill("lost-data"),
-    "illegal-state",
+  t.same(await rows.locator("td:nth-child(2)").allTextContents(), [
+    "Extra data",
+    ...Array(18).fill("Lost effect"),
+    "Wrong number",
   ]);
 
   const marks = (await cells.allTextContents()).map((text) => text.replace(/\d+/, ""));
   t.same(
     ["✕", "?", "✓", "○", ""].map((mark) => marks.filter((one) => one === mark).length),
-    [20, 1, 13, 401, 30],
+    [20, 1, 13, 401, 406],
     "each status has a mark of its own",
   );
   const matrix = await page.locator(".pair-matrix").boundingBox();
@@ -50,11 +59,21 @@ t.test("the report of 30 operations and 20 findings", { skip }, async (t) => {
   t.ok(read && missed && write && read.y < missed.y && missed.y < write.y, "in their order");
   t.ok(read?.x === write?.x && read?.x !== missed?.x, "in two columns");
 
-  const link = new URL(
-    `${await page.getByRole("link", { name: "race-remedies.md" }).getAttribute("href")}`,
-  );
-  t.equal(link.hash, "#read-modify-write");
-  t.match(await readFile(link, "utf8"), "\n## Read-modify-write\n");
+  t.same(await page.locator(".calls mark").allTextContents(), [
+    "UPDATE orders SET texts = ?, count = ?",
+  ]);
+  await page.getByText("More about this cause").click();
+  await page.getByText("Add a version to the row").waitFor();
+  t.match(await page.locator(".command code").allTextContents(), {
+    length: 4,
+    0: /^ww explore \.\/run --only \S+$/,
+    1: "ww save ./run 2",
+  });
+
+  await page.getByLabel("Filter the pairs").fill("undecided");
+  await page.getByText("List of pairs: 1 undecided").waitFor();
+  t.equal(await cells.count(), 1);
+  t.match(await page.locator("#pairs details td:nth-child(2)").textContent(), "run at once");
 
   t.notMatch(await page.locator("main").textContent(), heldAsStatus);
   t.same(await findings(page), []);

@@ -1,12 +1,24 @@
 import type { ExplorationStats } from "porcupine-ts";
 import type { VNode } from "preact";
-import { howToAccept, type ResultView, tallyOf } from "../../explanation/by-checker/trial-view.ts";
+import { useState } from "preact/hooks";
+import { pairInWords, pairMatrix } from "../../explanation/by-checker/pair-matrix.ts";
+import {
+  howToAccept,
+  type ResultView,
+  shownStatus,
+  statusWords,
+  tallyOf,
+} from "../../explanation/by-checker/trial-view.ts";
 import type { ViewModel } from "../../view-model.ts";
 import { plural } from "../../wording/describe.ts";
+import { findingCommands } from "../../wording/finding-commands.ts";
+import type { NextStep, NextTarget } from "../../wording/next-steps.ts";
+import { shellWord } from "../../wording/pasteable.ts";
+import { Steps } from "../sections/next-steps.tsx";
 import { prose } from "../shared/prose.tsx";
-import { numeric, Section, Table } from "../shared/table.tsx";
+import { DataTable, numeric, Section, Table } from "../shared/table.tsx";
 import { Matrix } from "./pair-matrix.tsx";
-import { Status, tones } from "./status.tsx";
+import { Status } from "./status.tsx";
 
 type Explored = NonNullable<ViewModel["explored"]>;
 type OnFinding = (number: number) => void;
@@ -22,22 +34,30 @@ const whyIgnored = [
 export function Exploration(props: {
   readonly explored: Explored;
   readonly stats: ExplorationStats | undefined;
+  readonly place: NextTarget | undefined;
   readonly position: number;
   readonly onPosition: (position: number) => void;
   readonly details: VNode | false;
 }): VNode {
   const { explored, stats, position, details } = props;
-  const [[, first = []] = []] = explored.results;
+  const findings = explored.results[0]?.[1].filter(({ number }) => number) ?? [];
+  const shown = findings[position];
   const onFinding = (number: number) => {
     props.onPosition(number - 1);
     document.querySelector("#anomaly")?.scrollIntoView();
   };
   return (
     <>
-      {first[0]?.number && <Findings all={first} position={position} onFinding={onFinding} />}
+      {findings[0] && <Findings all={findings} position={position} onFinding={onFinding} />}
       {details}
-      {stats && <Pairs stats={stats} matrix={explored.matrix} onFinding={onFinding} />}
-      <TrialResults results={explored.results} />
+      {shown && (
+        <Section id="commands" title={`Commands for finding ${shown.number}`}>
+          {shown.elsewhere && <p>{shown.elsewhere}</p>}
+          <Steps steps={stepsOf(shown, props.place)} />
+        </Section>
+      )}
+      {stats && <Pairs stats={stats} findings={findings} onFinding={onFinding} />}
+      <OtherResults results={explored.results.filter(([, [first]]) => !first?.number)} />
     </>
   );
 }
@@ -50,8 +70,8 @@ function Findings(props: {
 }): VNode {
   return (
     <Section id="findings" title="Findings" note={`${props.all.length}, the worst first`}>
-      <Table class="findings" head={["No.", "Code", "What happened", "Pattern"]}>
-        {props.all.map(({ code, headline, pattern }, at) => (
+      <Table class="findings" head={["No.", "Finding", "What happened", "Cause"]}>
+        {props.all.map(({ name, headline, pattern }, at) => (
           <tr key={at} aria-current={at === props.position}>
             <td>
               <button
@@ -62,9 +82,7 @@ function Findings(props: {
                 {at + 1}
               </button>
             </td>
-            <td>
-              <code class="nowrap">{code}</code>
-            </td>
+            <td class="nowrap">{name}</td>
             <td>{headline}</td>
             <td class="nowrap">{pattern}</td>
           </tr>
@@ -74,32 +92,35 @@ function Findings(props: {
   );
 }
 
-/** The findings, the undecided results and the warnings, each with the line that accepts it. */
-function TrialResults({ results: sections }: Pick<Explored, "results">): VNode | null {
+function stepsOf(finding: ResultView, place: NextTarget | undefined): NextStep[] {
+  const texts = {
+    "After a fix, pass these flags to `explore`": finding.replay,
+    "If it is intended, add this line to the file of `--baseline`": finding.line,
+  };
+  return [
+    ...(place ? findingCommands(finding, place) : []),
+    ...Object.entries(texts).flatMap(([label, command]) => (command ? { label, command } : [])),
+  ];
+}
+
+/** The undecided results and the warnings, each with the line that accepts it. */
+function OtherResults({ results: sections }: Pick<Explored, "results">): VNode | null {
   if (sections.length === 0) return null;
   const counts = sections.map(([title, { length }]) => `${title}: ${length}`);
   return (
-    <Section id="results" title="Results" note={counts.join(" · ")}>
+    <Section id="results" title="Other results" note={counts.join(" · ")}>
       {sections.map(([title, all]) => (
-        <Table
+        <DataTable
           key={title}
           class="records"
           caption={title}
           head={["Code", "What happened", "Line for a baseline"]}
-        >
-          {all.map(({ number, code, text, line, replay }, at) => (
-            <tr key={at}>
-              <td class="nowrap">
-                {number && `${number}. `}
-                <code>{code}</code>
-              </td>
-              <td>{prose(replay ? `${text} To repeat it: \`${replay}\`` : text)}</td>
-              <td>
-                <code>{line}</code>
-              </td>
-            </tr>
-          ))}
-        </Table>
+          rows={all.map(({ name, text, line }) => [
+            <code class="nowrap">{name}</code>,
+            prose(text),
+            <code>{line}</code>,
+          ])}
+        />
       ))}
       <p>{prose(howToAccept)}</p>
     </Section>
@@ -108,39 +129,53 @@ function TrialResults({ results: sections }: Pick<Explored, "results">): VNode |
 
 /** What an exploration tested, and what it left out of its comparisons. */
 function Pairs({
-  stats: { pairs, trials, controls, ignored, guesses = [] },
-  matrix,
+  stats: { pairs: all, operations = {}, trials, controls, ignored, guesses = [] },
+  findings,
   onFinding,
-}: Pick<Explored, "matrix"> & {
+}: {
   readonly stats: ExplorationStats;
+  readonly findings: readonly ResultView[];
   readonly onFinding: OnFinding;
 }): VNode {
-  const rows = Object.keys(tones).flatMap((status) => pairs.filter((one) => one.status === status));
+  const [search, setSearch] = useState("");
+  const pairs = all.filter((pair) => {
+    const text = [statusWords[shownStatus(pair)], pair.name, pair.text].join(" ").toLowerCase();
+    return text.includes(search.trim().toLowerCase());
+  });
+  const rows = Object.keys(statusWords).flatMap((status) =>
+    pairs.filter((one) => shownStatus(one) === status),
+  );
   return (
     <Section
       id="pairs"
       title="Pairs"
       note={`${plural(trials, "trial")} and ${plural(controls, "control")}`}
     >
-      {rows[0] && <Matrix matrix={matrix} onFinding={onFinding} />}
+      {all[0] && (
+        <input
+          type="search"
+          placeholder="Operation or status"
+          aria-label="Filter the pairs"
+          value={search}
+          onInput={(event) => setSearch(event.currentTarget.value)}
+        />
+      )}
       {rows[0] && (
-        <details class="response">
-          <summary>All pairs: {tallyOf(pairs)}</summary>
-          <Table head={["Status", "Pair", numeric("Trials"), numeric("Differing"), "Notes"]}>
-            {rows.map(({ status, name, trials, differing, reason, notes }) => (
-              <tr key={name}>
-                <td>
-                  <Status status={status} />
-                </td>
-                <td>
-                  <code class="nowrap">{name}</code>
-                </td>
-                <td class="number">{trials}</td>
-                <td class="number">{differing}</td>
-                <td>{prose([reason ?? [], notes].flat().join("; "))}</td>
-              </tr>
-            ))}
-          </Table>
+        <Matrix matrix={pairMatrix({ pairs, operations }, findings)} onFinding={onFinding} />
+      )}
+      {rows[0] && (
+        <details class="response" open={search !== ""}>
+          <summary>List of pairs: {tallyOf(pairs)}</summary>
+          <DataTable
+            head={["Status", "Scenario", numeric("Trials"), numeric("Differing"), "Notes"]}
+            rows={rows.map((pair) => [
+              <Status status={shownStatus(pair)} />,
+              [pairInWords(pair), <br />, <code>--only {shellWord(pair.name)}</code>],
+              pair.trials,
+              pair.differing,
+              prose([pair.reason ?? [], pair.notes].flat().join("; ")),
+            ])}
+          />
         </details>
       )}
       {whyIgnored.map(([kind, title]) => (

@@ -4,18 +4,18 @@ import { statusWords } from "../../explanation/by-checker/trial-view.ts";
 import { Table } from "../shared/table.tsx";
 import { tones } from "./status.tsx";
 
-const marks = { broken: "✕", undecided: "?", held: "✓", untested: "○" };
+const marks = { broken: "✕", undecided: "?", held: "✓", partial: "◐", untested: "○" };
 
 /** Each two operations, with a mark for what their races showed. The number of a finding opens it. */
 export function Matrix(props: {
   readonly matrix: PairMatrix;
   readonly onFinding: (number: number) => void;
 }): VNode {
-  const { actors, rows } = props.matrix;
+  const { columns, rows } = props.matrix;
   const legend = Object.entries(marks).map(
     ([status, mark]) => `${mark} ${statusWords[status as keyof typeof marks]}`,
   );
-  const head = actors.map((name) => (
+  const head = columns.map((name) => (
     <th key={name} title={name}>
       <span>{name}</span>
     </th>
@@ -23,13 +23,13 @@ export function Matrix(props: {
   return (
     <Table
       class="pair-matrix"
-      caption={`${legend.join(" · ")} · empty: not paired. A number is that of the finding.`}
+      caption={`${legend.join(" · ")} · empty: not paired. A number is that of the finding. A cell covers all scenarios. {step} is the result of that step.`}
       head={[<td key="" />, ...head]}
     >
-      {rows.map((cells, row) => (
+      {rows.map(([row, cells]) => (
         <tr key={row}>
-          <th scope="row" title={actors[row]}>
-            {actors[row]}
+          <th scope="row" title={row}>
+            {row}
           </th>
           {cells.map((cell, column) => (
             <td key={column} class={cell ? tones[cell.status] : ""} title={cell?.title}>

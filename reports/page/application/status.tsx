@@ -1,11 +1,11 @@
 import type { VNode } from "preact";
 import { statusWords } from "../../explanation/by-checker/trial-view.ts";
 
-/** The worst comes first. */
 export const tones = {
   broken: "invalid",
   undecided: "unknown",
   untested: "vacuous",
+  partial: "vacuous",
   held: "valid",
 } as const;
 

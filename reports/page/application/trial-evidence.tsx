@@ -1,43 +1,38 @@
 import type { VNode } from "preact";
 import type { TrialDiff } from "../../explanation/by-checker/trial-diff.ts";
-import { Table } from "../shared/table.tsx";
+import { prose } from "../shared/prose.tsx";
+import { DataTable } from "../shared/table.tsx";
 
-/** The wrong values come first, because the calls can fill a screen. `manual` is the URL of the package's folder. */
-export function TrialEvidence(props: {
-  readonly diff: TrialDiff;
-  readonly manual: string | undefined;
-}): VNode {
-  const { calls, schedule, rows, head, caption, pattern } = props.diff;
+/** The wrong values and the remedy come first, because the calls can fill a screen. */
+export function TrialEvidence({ diff }: { readonly diff: TrialDiff }): VNode {
+  const { calls, schedule, rows, head, caption, pattern, fix } = diff;
   return (
     <>
       {rows[0] && (
-        <Table class="records differences" head={head}>
-          {rows.map(([field, observed, expected, read], at) => (
-            <tr key={at}>
-              <td>{field}</td>
-              <td>
-                <mark>{observed}</mark>
-              </td>
-              <td>{expected}</td>
-              <td>
-                <code>{read}</code>
-              </td>
-            </tr>
-          ))}
-        </Table>
+        <DataTable
+          class="records differences"
+          head={head}
+          rows={rows.map(([field, observed, expected, read]) => [
+            field,
+            <mark>{observed}</mark>,
+            expected,
+            <code>{read}</code>,
+          ])}
+        />
       )}
       {caption && <p class="hint">{caption}</p>}
-      {pattern && (
-        <p class="rule">
-          <b>{pattern.title}.</b>
-          {pattern.remedy}. The usual remedies are in{" "}
-          {props.manual ? (
-            <a href={`${props.manual}/${pattern.page}`}>{pattern.page}</a>
-          ) : (
-            pattern.page
-          )}
-          .
+      {fix.map(({ label, text }) => (
+        <p key={label} class="fix">
+          <b>{label}:</b> {label === "Remedy" ? prose(text) : text}
         </p>
+      ))}
+      {pattern?.remedies && (
+        <details class="response remedies">
+          <summary>More about this cause and its remedies</summary>
+          {pattern.remedies.split(/\n+/).map((line) => (
+            <p key={line}>{prose(line.replace(/^-/, "•"))}</p>
+          ))}
+        </details>
       )}
       {calls[0] && <Calls calls={calls} />}
       {schedule && (
@@ -51,22 +46,14 @@ export function TrialEvidence(props: {
 
 function Calls({ calls }: Pick<TrialDiff, "calls">): VNode {
   const columns = [...new Set(calls.map(({ who }) => who))];
-  return (
-    <Table class="records calls" caption="The calls that matter, in their order" head={columns}>
-      {calls.map(({ who, text, remark, code }, at) => (
-        <tr key={at}>
-          {columns.map((column) => (
-            <td key={column}>
-              {column === who && (
-                <>
-                  <code>{text}</code> {remark && <mark>{remark}</mark>}
-                  {code[0] && <pre>{code.join("\n")}</pre>}
-                </>
-              )}
-            </td>
-          ))}
-        </tr>
-      ))}
-    </Table>
-  );
+  const rows = calls.map(({ who, text, remark, code, isCulprit }) => {
+    const cell = [
+      <code>{isCulprit ? <mark>{text}</mark> : text}</code>,
+      <small> {remark}</small>,
+      code[0] && <pre>{code.join("\n")}</pre>,
+    ];
+    return columns.map((column) => column === who && cell);
+  });
+  const caption = "The calls that matter, in their order";
+  return <DataTable class="records calls" caption={caption} head={columns} rows={rows} />;
 }

@@ -29,7 +29,8 @@ async function openCampaign(options: { hash?: string; dark?: boolean; text?: str
   const page = await renderCampaignPage({
     result: text === undefined ? result : syntheticCampaign({ ...result, seeds: 2, text }),
     earlier: [summaryOf(before, "../before/")],
-    place: { launcher: ["npx", "whitewater"], folder: "written/elsewhere" },
+    place: { launcher: ["npx", "whitewater"], runDir: "elsewhere" },
+    home: { launcher: ["node", "/ww.mjs"], runDir: folder },
     server: null,
     now: null,
   });
@@ -123,7 +124,7 @@ t.test(
     await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
     await page.locator(".finding > .repeat").getByRole("button", { name: "Copy" }).click();
     await page.getByText("Copied").waitFor();
-    t.equal(await page.evaluate(() => navigator.clipboard.readText()), `npx whitewater run ${run}`);
+    t.equal(await page.evaluate(() => navigator.clipboard.readText()), `node /ww.mjs run ${run}`);
 
     mkdirSync(run, { recursive: true });
     writeFileSync(join(run, "report.html"), "<h1>The run</h1>");

@@ -12,13 +12,14 @@ import {
   subjectName,
 } from "../../campaign/cells.ts";
 import { type CampaignPlace, reproduceCommand } from "../../campaign/findings/finding-steps.ts";
+import type { ListedRun } from "../../campaign/page-data.ts";
 import {
   type AnomalyClass,
   classNamed,
   withAnomalyName,
 } from "../../explanation/anomaly-classes.ts";
 import { fileHref, formatRunDuration } from "../../wording/campaign-format.ts";
-import { formatCount, plural } from "../../wording/describe.ts";
+import { formatCount } from "../../wording/describe.ts";
 import type { NextStep } from "../../wording/next-steps.ts";
 import { withVariantName } from "../../wording/variant.ts";
 import { CopyButton } from "../shared/copy-button.tsx";
@@ -26,31 +27,27 @@ import { prose } from "../shared/prose.tsx";
 import { matches, NameFilters, OutcomeFilter, SearchBox } from "./filters.tsx";
 import type { HashProps, HashState } from "./hash-state.ts";
 import { OutcomeChip } from "./marks.tsx";
-import { type Column, SortedTable, sortRows } from "./sorted-table.tsx";
+import { type Column, SortedTable } from "./sorted-table.tsx";
 
-/** A run with its position in the campaign. */
-type PlacedRun = { readonly run: CampaignRun; readonly at: number };
+/** `id` is the run's position in its campaign, or its path on the home page. */
+type RunRow = Pick<ListedRun, "outcome" | "workload" | "seed" | "durationMs"> & {
+  readonly id: string;
+  readonly label: string;
+  readonly href: string | null;
+  readonly driver?: string;
+};
+
+type PlacedRun = RunRow & { readonly run: CampaignRun };
 
 type RunsProps = HashProps & {
   readonly runs: readonly CampaignRun[];
   readonly place: CampaignPlace | undefined;
 };
 
-const shownFirst = 25;
-
 /** All runs of the campaign: filtered, searched, sorted, and two of them chosen for comparison. */
 export function RunsSection(props: RunsProps): VNode {
-  const { runs, state, onChange } = props;
-  const shownMax = Number(state["rows"]) || shownFirst;
-  const compared = comparedRuns(state);
-  const columns = columnsOf({
-    compared,
-    place: props.place,
-    onCompare: (at) => onChange({ compare: toggled(compared, at).join(",") }),
-  });
+  const { runs, state, place } = props;
   const found = findRuns(runs, state);
-  const order = state["sort"] ?? "outcome";
-  const sorted = sortRows(found, columns, order);
   return (
     <section id="runs" aria-labelledby="runs-title">
       <div class="bar">
@@ -62,36 +59,74 @@ export function RunsSection(props: RunsProps): VNode {
       {found.length === 0 ? (
         <p class="hint">No run matches.</p>
       ) : (
-        <SortedTable
-          rows={sorted.slice(0, shownMax)}
-          columns={columns}
-          order={order}
-          onOrder={(sort) => onChange({ sort })}
-          keyOf={({ at }) => String(at)}
-          classOf={({ at }) => (compared.includes(at) ? "compared" : "")}
+        <RunTable
+          {...props}
+          rows={found}
+          columns={columnsOf(place)}
+          usualOrder="outcome"
+          usualCount={25}
         />
-      )}
-      {sorted.length > shownMax && (
-        <p class="hint">
-          and {plural(sorted.length - shownMax, "more run")}{" "}
-          <button type="button" class="more" onClick={() => onChange({ rows: `${shownMax * 8}` })}>
-            Show more
-          </button>
-        </p>
       )}
     </section>
   );
 }
 
-/** The positions of the two most recently selected runs. */
-export function comparedRuns(state: HashState): number[] {
-  const places = (state["compare"] ?? "").split(",").filter((text) => /^\d+$/.test(text));
-  return places.map(Number).slice(-2);
+/** A table of runs, two of which can be selected for comparison. `columns` follow the workload. */
+export function RunTable<Row extends RunRow>(
+  props: Omit<Parameters<typeof SortedTable<Row>>[0], "keyOf">,
+): VNode {
+  const compared = comparedRuns(props.state);
+  const toggle = (id: string) => {
+    const others = compared.filter((one) => one !== id);
+    const next = others.length < compared.length ? others : [...others, id];
+    props.onChange({
+      compare: next
+        .slice(-2)
+        .map((one) => one.replaceAll(",", "%2C"))
+        .join(","),
+    });
+  };
+  const columns: Column<Row>[] = [
+    {
+      id: "compare",
+      title: "Compare",
+      show: ({ id, label }) => (
+        <input
+          type="checkbox"
+          aria-label={`compare ${label}`}
+          checked={compared.includes(id)}
+          onChange={() => toggle(id)}
+        />
+      ),
+    },
+    {
+      id: "outcome",
+      title: "Outcome",
+      by: ({ outcome }) => outcomes.indexOf(outcome),
+      show: ({ outcome }) => <OutcomeChip outcome={outcome} />,
+    },
+    {
+      id: "workload",
+      title: "Workload",
+      isHead: true,
+      by: ({ workload }) => workload,
+      show: ({ workload, href }) => (href === null ? workload : <a href={href}>{workload}</a>),
+    },
+    ...props.columns,
+    {
+      id: "duration",
+      title: "Duration",
+      isNumber: true,
+      by: ({ durationMs }) => durationMs,
+      show: formatRunDuration,
+    },
+  ];
+  return <SortedTable {...props} columns={columns} keyOf={({ id }) => id} compared={compared} />;
 }
 
-/** Selects or deselects an item. At most two stay selected. */
-export function toggled<Item>(chosen: readonly Item[], item: Item): Item[] {
-  return chosen.includes(item) ? chosen.filter((one) => one !== item) : [...chosen, item].slice(-2);
+/** The ids of the two most recently selected runs. */
+export function comparedRuns(state: HashState): string[] {
+  return (state["compare"]?.split(",") ?? []).slice(-2).map((id) => id.replaceAll("%2C", ","));
 }
 
 export function countOf(found: number, all: number): string {
@@ -101,7 +136,10 @@ export function countOf(found: number, all: number): string {
 function findRuns(runs: readonly CampaignRun[], state: HashState): PlacedRun[] {
   const { cell, finding } = state as Partial<Record<string, string>>;
   return runs
-    .map((run, at) => ({ run, at }))
+    .map((run, at) => {
+      const href = run.runDir === null ? null : fileHref("", run.runDir, "report.html");
+      return { ...run, run, id: `${at}`, label: runInWords(run), outcome: outcomeOf(run), href };
+    })
     .filter(({ run }) => cell === undefined || cellKey(cellName(run)) === cell)
     .filter(({ run }) => finding === undefined || showsFinding(run, finding))
     .filter(({ run }) => matches(state, [outcomeOf(run)], namesOf(run), textOf(run)));
@@ -163,44 +201,15 @@ function describeCell(key: string): string {
   }
 }
 
-function columnsOf(options: {
-  readonly compared: readonly number[];
-  readonly place: CampaignPlace | undefined;
-  readonly onCompare: (at: number) => void;
-}): Column<PlacedRun>[] {
+function columnsOf(place: CampaignPlace | undefined): Column<PlacedRun>[] {
   return [
-    {
-      id: "compare",
-      title: "Compare",
-      show: ({ at, run }) => (
-        <input
-          type="checkbox"
-          aria-label={`compare ${runInWords(run)}`}
-          checked={options.compared.includes(at)}
-          onChange={() => options.onCompare(at)}
-        />
-      ),
-    },
-    {
-      id: "outcome",
-      title: "Outcome",
-      by: ({ run }) => outcomes.indexOf(outcomeOf(run)),
-      show: ({ run }) => <OutcomeChip outcome={outcomeOf(run)} />,
-    },
-    {
-      id: "workload",
-      title: "Workload",
-      isHead: true,
-      by: ({ run }) => run.workload,
-      show: ({ run }) => runLink(run),
-    },
     { id: "subject", title: "System", by: ({ run }) => subjectOf(run) },
     { id: "schedule", title: "Schedule", by: ({ run }) => scheduleName(run.schedule) },
     { id: "seed", title: "Seed", isNumber: true, by: ({ run }) => run.seed },
     {
       id: "sentence",
       title: "What happened",
-      show: ({ run }) => <WhatHappened run={run} place={options.place} />,
+      show: ({ run }) => <WhatHappened run={run} place={place} />,
     },
     {
       id: "operations",
@@ -215,13 +224,6 @@ function columnsOf(options: {
       isNumber: true,
       by: ({ run }) => run.digest?.latencyMs?.p99 ?? -1,
       show: ({ run }) => run.digest?.latencyMs?.p99 ?? "–",
-    },
-    {
-      id: "duration",
-      title: "Duration",
-      isNumber: true,
-      by: ({ run }) => run.durationMs,
-      show: ({ run }) => formatRunDuration(run),
     },
   ];
 }
@@ -277,11 +279,6 @@ export function Summary(props: { anomaly: AnomalyClass | null; sentence: string 
       {prose(text.slice(title.length))}
     </span>
   );
-}
-
-function runLink(run: CampaignRun): VNode | string {
-  if (run.runDir === null) return run.workload;
-  return <a href={fileHref("", run.runDir, "report.html")}>{run.workload}</a>;
 }
 
 function operationCount({ operations: { ok, fail, info } }: CampaignRun): number {

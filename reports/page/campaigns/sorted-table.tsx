@@ -1,5 +1,7 @@
 import type { ComponentChildren, VNode } from "preact";
+import { plural } from "../../wording/describe.ts";
 import { Table } from "../shared/table.tsx";
+import type { HashProps } from "./hash-state.ts";
 
 /** A column that can be sorted by. */
 export type Column<Row> = {
@@ -15,9 +17,9 @@ export type Column<Row> = {
 };
 
 /** `column` for ascending order, or `-column` for descending. */
-export type SortOrder = string;
+type SortOrder = string;
 
-export function sortRows<Row>(
+function sortRows<Row>(
   rows: readonly Row[],
   columns: readonly Column<Row>[],
   order: SortOrder,
@@ -32,38 +34,64 @@ export function sortRows<Row>(
   });
 }
 
-export function SortedTable<Row>(props: {
-  readonly rows: readonly Row[];
-  readonly columns: readonly Column<Row>[];
-  readonly order: SortOrder;
-  readonly onOrder: (order: SortOrder) => void;
-  readonly keyOf: (row: Row) => string;
-  readonly classOf?: (row: Row) => string;
-}): VNode {
-  const { rows, columns, order } = props;
+/** The URL keeps the order in the field `sortField`, and how many rows are shown. */
+export function SortedTable<Row>(
+  props: HashProps & {
+    readonly rows: readonly Row[];
+    readonly columns: readonly Column<Row>[];
+    readonly sortField?: string;
+    readonly usualOrder: SortOrder;
+    readonly usualCount: number;
+    readonly keyOf: (row: Row) => string;
+    readonly compared?: readonly string[];
+  },
+): VNode {
+  const { columns, state, onChange, sortField = "sort" } = props;
+  const order = state[sortField] ?? props.usualOrder;
+  const count = Math.max(Number(state["rows"]) || 0, props.usualCount);
+  const rows = sortRows(props.rows, columns, order).slice(0, count);
+  const more = props.rows.length - count;
   return (
-    <Table
-      class="sorted"
-      head={columns.map((column) => (
-        <Head key={column.id} column={column} order={order} onOrder={props.onOrder} />
-      ))}
-    >
-      {rows.map((row) => (
-        <tr key={props.keyOf(row)} class={props.classOf?.(row)}>
-          {columns.map((column) => {
-            const style = column.isNumber === true ? "number" : undefined;
-            // On a phone, a row becomes a card whose cells show their column titles.
-            const names = { "data-column": column.id, "data-title": column.title };
-            const Cell = column.isHead === true ? "th" : "td";
-            return (
-              <Cell key={column.id} scope={column.isHead && "row"} class={style} {...names}>
-                {(column.show ?? column.by)?.(row)}
-              </Cell>
-            );
-          })}
-        </tr>
-      ))}
-    </Table>
+    <>
+      <Table
+        class="sorted"
+        head={columns.map((column) => (
+          <Head
+            key={column.id}
+            column={column}
+            order={order}
+            onOrder={(next) => onChange({ [sortField]: next })}
+          />
+        ))}
+      >
+        {rows.map((row) => (
+          <tr
+            key={props.keyOf(row)}
+            class={props.compared?.includes(props.keyOf(row)) ? "compared" : ""}
+          >
+            {columns.map((column) => {
+              const style = column.isNumber === true ? "number" : undefined;
+              // On a phone, a row becomes a card whose cells show their column titles.
+              const names = { "data-column": column.id, "data-title": column.title };
+              const Cell = column.isHead === true ? "th" : "td";
+              return (
+                <Cell key={column.id} scope={column.isHead && "row"} class={style} {...names}>
+                  {(column.show ?? column.by)?.(row)}
+                </Cell>
+              );
+            })}
+          </tr>
+        ))}
+      </Table>
+      {more > 0 && (
+        <p class="hint">
+          and {plural(more, "more row")}{" "}
+          <button type="button" class="more" onClick={() => onChange({ rows: `${count * 8}` })}>
+            Show more
+          </button>
+        </p>
+      )}
+    </>
   );
 }
 

@@ -27,7 +27,6 @@ type Props = {
   readonly bands: readonly FaultBand[];
   readonly nodes: readonly NodeLane[];
   readonly selected: number | null;
-  readonly manual?: string | undefined;
   readonly onPosition: (position: number) => void;
   readonly onSelect: (index: number) => void;
 };
@@ -70,7 +69,7 @@ export function AnomalySection(props: Props): VNode | null {
         </p>
       )}
       {!isDescribedByRule(focus) && <Against focus={focus} />}
-      {focus.diff && <TrialEvidence diff={focus.diff} manual={props.manual} />}
+      {focus.diff && <TrialEvidence diff={focus.diff} />}
       {focus.suspect && (
         <Suspect suspect={focus.suspect} fault={bands.find(({ id }) => id === focus.fault)} />
       )}

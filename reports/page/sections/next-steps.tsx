@@ -1,8 +1,9 @@
 import type { VNode } from "preact";
 import type { ViewModel } from "../../view-model.ts";
-import { type Diagnosis, nextSteps } from "../../wording/next-steps.ts";
+import { type Diagnosis, type NextStep, nextSteps } from "../../wording/next-steps.ts";
 import { reproduceCommands } from "../../wording/reproduce.ts";
-import { whereabouts } from "../shared/page-folder.ts";
+import { commandPlace, whereabouts } from "../shared/page-folder.ts";
+import { prose } from "../shared/prose.tsx";
 import { Section } from "../shared/table.tsx";
 import { Command } from "./sections.tsx";
 
@@ -40,16 +41,23 @@ export function Repeat({ view }: { view: ViewModel }): VNode {
 export function NextSteps({ view }: { view: ViewModel }): VNode | null {
   const { diagnosis } = view;
   if (diagnosis === undefined) return null;
-  const { here, folder } = whereabouts(view);
-  const steps = nextSteps({ ...diagnosis, runDir: folder ?? diagnosis.runDir, ...here });
+  const steps = nextSteps(commandPlace(diagnosis, view));
   return (
     <Section id="next" title="Next steps">
+      <Steps steps={steps} />
+    </Section>
+  );
+}
+
+export function Steps({ steps }: { readonly steps: readonly NextStep[] }): VNode {
+  return (
+    <>
       {steps.map(({ label, command }) => (
         <div key={label}>
-          <p class="hint">{label}</p>
+          <p class="hint">{prose(label)}</p>
           <Command command={command} />
         </div>
       ))}
-    </Section>
+    </>
   );
 }

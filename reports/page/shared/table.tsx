@@ -40,6 +40,28 @@ export function Table(props: {
   );
 }
 
+/** A table of plain cells. The column `rowHead` names the rows, and that of a `numeric` heading is aligned as numbers. */
+export function DataTable(
+  props: Omit<Parameters<typeof Table>[0], "children"> & {
+    readonly rows: readonly (readonly ComponentChildren[])[];
+    readonly rowHead?: number;
+  },
+): VNode {
+  const cellOf = (content: ComponentChildren, at: number) =>
+    at === props.rowHead ? (
+      <th scope="row">{content}</th>
+    ) : (
+      <td class={Object(props.head[at]).props?.class}>{content}</td>
+    );
+  return (
+    <Table {...props}>
+      {props.rows.map((row, at) => (
+        <tr key={at}>{row.map(cellOf)}</tr>
+      ))}
+    </Table>
+  );
+}
+
 /** The heading of a column of numbers. */
 export function numeric(title: string, note?: string): VNode {
   return (

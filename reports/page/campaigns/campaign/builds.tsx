@@ -11,7 +11,7 @@ import {
   formatShareOf,
 } from "../../../campaign/builds/comparison-in-words.ts";
 import { plural } from "../../../wording/describe.ts";
-import { numeric, Section, Table } from "../../shared/table.tsx";
+import { DataTable, numeric, Section } from "../../shared/table.tsx";
 
 /** Compares a system's images, or a subject with and without a planted bug. Renders nothing for a single build. */
 export function BuildsSection(props: {
@@ -37,32 +37,25 @@ export function BuildsSection(props: {
 
 function ComparisonTable({ comparison }: { comparison: BuildComparison }): VNode {
   const { old, next, figures, findings } = comparison;
-  return (
-    <Table class="builds" head={["", numeric(old), numeric(next), "Significance"]}>
-      {findings.map((finding) => (
-        <tr key={finding.name}>
-          <th scope="row">{finding.name}</th>
-          <td class="number">{formatShareOf(finding.old)}</td>
-          <td class="number">{formatShareOf(finding.next)}</td>
-          <td>
-            <FindingMark finding={finding} comparison={comparison} />
-          </td>
-        </tr>
-      ))}
-      {figures.map((figure) => (
-        <tr key={figure.name}>
-          <th scope="row">
-            {figure.label} <small>median across {plural(figure.pairs, "run")}</small>
-          </th>
-          <FigureCell figure={figure} side="old" />
-          <FigureCell figure={figure} side="next" />
-          <td>
-            <SignificanceMark worth={figure.worth} />: <small>{directionOf(figure)}</small>
-          </td>
-        </tr>
-      ))}
-    </Table>
-  );
+  const rows = [
+    ...findings.map((finding) => [
+      finding.name,
+      formatShareOf(finding.old),
+      formatShareOf(finding.next),
+      <FindingMark finding={finding} comparison={comparison} />,
+    ]),
+    ...figures.map((figure) => [
+      [figure.label, " ", <small>median across {plural(figure.pairs, "run")}</small>],
+      ...(["old", "next"] as const).map((side) => [
+        formatFigure(figure[side], figure.unit),
+        <br />,
+        <small>worst run {formatFigure(figure.worst[side], figure.unit)}</small>,
+      ]),
+      [<SignificanceMark worth={figure.worth} />, ": ", <small>{directionOf(figure)}</small>],
+    ]),
+  ];
+  const head = ["", numeric(old), numeric(next), "Significance"];
+  return <DataTable class="builds" head={head} rowHead={0} rows={rows} />;
 }
 
 const worths: Readonly<Record<Significance, { readonly words: string; readonly tone: string }>> = {
@@ -75,16 +68,6 @@ const worths: Readonly<Record<Significance, { readonly words: string; readonly t
 
 function SignificanceMark({ worth }: { worth: Significance }): VNode {
   return <span class={worths[worth].tone}>{worths[worth].words}</span>;
-}
-
-function FigureCell({ figure, side }: { figure: ComparedFigure; side: "old" | "next" }): VNode {
-  return (
-    <td class="number">
-      {formatFigure(figure[side], figure.unit)}
-      <br />
-      <small>worst run {formatFigure(figure.worst[side], figure.unit)}</small>
-    </td>
-  );
 }
 
 function FindingMark(props: { finding: ComparedFinding; comparison: BuildComparison }): VNode {

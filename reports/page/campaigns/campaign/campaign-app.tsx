@@ -5,7 +5,7 @@ import { compareBuilds } from "../../../campaign/builds/compare-builds.ts";
 import type { CampaignResult } from "../../../campaign/campaign.ts";
 import { cellsOverCampaigns, summaryOf } from "../../../campaign/campaign-summary.ts";
 import { cellsOf, gridOf } from "../../../campaign/cells.ts";
-import { claimRows, claimsInWords } from "../../../campaign/claims-in-words.ts";
+import { claimColumns, claimRows, claimsInWords } from "../../../campaign/claims-in-words.ts";
 import { coverageGrid } from "../../../campaign/coverage-grid.ts";
 import type { CampaignStatus } from "../../../campaign/files/status-file.ts";
 import { findingsByCampaign } from "../../../campaign/findings/findings-over.ts";
@@ -18,8 +18,9 @@ import { untestedRuns } from "../../../campaign/untested-runs.ts";
 import { variantValues } from "../../../campaign/variants.ts";
 import { campaignHead } from "../../../html/campaign-header.ts";
 import { formatDuration } from "../../../wording/campaign-format.ts";
-import { pageFolder } from "../../shared/page-folder.ts";
-import { Section } from "../../shared/table.tsx";
+import { commandPlace } from "../../shared/page-folder.ts";
+import { prose } from "../../shared/prose.tsx";
+import { DataTable, Section } from "../../shared/table.tsx";
 import { ComparisonSection } from "../comparison.tsx";
 import { type HashState, useHashState } from "../hash-state.ts";
 import { ConnectionMark, StatusPanel } from "../live.tsx";
@@ -28,7 +29,6 @@ import { comparedRuns, RunsSection } from "../runs.tsx";
 import { TrendSection } from "../trend.tsx";
 import { BuildsSection } from "./builds.tsx";
 import { FlakySection, SlowSection } from "./cells.tsx";
-import { ClaimsFold } from "./claims.tsx";
 import { CoverageSection, EventsSection } from "./coverage.tsx";
 import { FindingsSection } from "./findings.tsx";
 import { GridSection } from "./grid.tsx";
@@ -65,8 +65,8 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
     head.innerHTML = header;
     document.title = title;
   }, [result, elapsed]);
-  const place = data.place && { ...data.place, folder: pageFolder() ?? data.place.folder };
-  const [left, right] = comparedRuns(state).map((at) => runs[at]);
+  const place = data.place && commandPlace(data.place, data);
+  const [left, right] = comparedRuns(state).map((at) => runs[Number(at)]);
   return (
     <main>
       {data.server !== null && (
@@ -95,7 +95,12 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
           <p>The time went to {parts}.</p>
         </Section>
       ))}
-      {analysis.tally && <ClaimsFold tally={analysis.tally} rows={analysis.claims} />}
+      {analysis.tally && (
+        <details class="fold" id="claims">
+          <summary>{analysis.tally}</summary>
+          <DataTable head={claimColumns} rows={analysis.claims} />
+        </details>
+      )}
       <details class="fold" id="all-runs" ref={runsFold}>
         <summary>List of runs</summary>
         <RunsSection runs={runs} place={place} state={state} onChange={change} />
@@ -135,7 +140,7 @@ function analyse(result: CampaignResult, earlier: CampaignData["earlier"]) {
     events: eventsBySystem(result),
     states: tallyStates(result),
     tally: claimsInWords(result, nights),
-    claims: claimRows(result, nights),
+    claims: claimRows(result, nights).map((row) => row.map((cell) => prose(cell))),
     variants: variantValues(result),
     builds: compareBuilds(result),
   };

@@ -5,7 +5,7 @@ import { type Flakiness, flakinessOf } from "../../../campaign/flakiness.ts";
 import { driverTraits } from "../../../drivers.ts";
 import { formatDuration, formatShare } from "../../../wording/campaign-format.ts";
 import { plural } from "../../../wording/describe.ts";
-import { numeric, Section, Table } from "../../shared/table.tsx";
+import { DataTable, numeric, Section } from "../../shared/table.tsx";
 import { Counts } from "../marks.tsx";
 
 const rowsMax = 12;
@@ -24,18 +24,21 @@ export function FlakySection(props: {
         <p class="hint">In every cell, all runs had the same verdict.</p>
       ) : (
         <>
-          <Table
+          <DataTable
             head={[
               "Cell",
               numeric("Invalid"),
               <th class="wide-column">Rate (95% confidence interval)</th>,
               "Inconclusive",
             ]}
-          >
-            {shown.map((cell) => (
-              <FlakyRow key={cell.key} cell={cell} onChoose={props.onChoose} />
-            ))}
-          </Table>
+            rowHead={0}
+            rows={shown.map((cell) => [
+              <CellLink cell={cell} onChoose={props.onChoose} />,
+              `${cell.invalid} of ${plural(cell.decided, "run")}`,
+              <Rate {...cell} />,
+              <Counts counts={cell.undecided} />,
+            ])}
+          />
           <p class="hint">
             {steady > 0 && `${plural(steady, "cell")} always had the same verdict. `}
             The rate covers all seeds and campaigns, and excludes inconclusive runs.
@@ -46,35 +49,19 @@ export function FlakySection(props: {
   );
 }
 
-function FlakyRow(props: {
-  readonly cell: Flakiness;
-  readonly onChoose: (key: string) => void;
-}): VNode {
-  const { cell, onChoose } = props;
-  const [low, high] = cell.interval;
-  const share = cell.decided === 0 ? 0 : cell.invalid / cell.decided;
+function Rate({ interval: [low, high], invalid, decided }: Flakiness): VNode {
+  const share = decided === 0 ? 0 : invalid / decided;
   const percent = (value: number) => `${value * 100}%`;
   return (
-    <tr>
-      <th scope="row">
-        <CellLink cell={cell} onChoose={onChoose} />
-      </th>
-      <td class="number">
-        {cell.invalid} of {plural(cell.decided, "run")}
-      </td>
-      <td>
-        <span class="interval" aria-hidden="true">
-          <span class="range" style={{ left: percent(low), width: percent(high - low) }} />
-          <span class="point" style={{ left: percent(share) }} />
-        </span>
-        <small>
-          {formatShare(share)} ({formatShare(low)} to {formatShare(high)})
-        </small>
-      </td>
-      <td>
-        <Counts counts={cell.undecided} />
-      </td>
-    </tr>
+    <>
+      <span class="interval" aria-hidden="true">
+        <span class="range" style={{ left: percent(low), width: percent(high - low) }} />
+        <span class="point" style={{ left: percent(share) }} />
+      </span>
+      <small>
+        {formatShare(share)} ({formatShare(low)} to {formatShare(high)})
+      </small>
+    </>
   );
 }
 
@@ -90,20 +77,16 @@ export function SlowSection(props: {
     .slice(0, rowsMax);
   return (
     <Section id="slow" title="Slowest cells" note={isSimulated ? "in simulated time" : ""}>
-      <Table
+      <DataTable
         head={["Cell", numeric("Runs"), numeric("Median duration"), numeric("Longest duration")]}
-      >
-        {shown.map((cell) => (
-          <tr key={cell.key}>
-            <th scope="row">
-              <CellLink cell={cell} onChoose={props.onChoose} />
-            </th>
-            <td class="number">{cell.ran}</td>
-            <td class="number">{formatDuration(cell.medianMs ?? 0)}</td>
-            <td class="number">{formatDuration(cell.maxMs ?? 0)}</td>
-          </tr>
-        ))}
-      </Table>
+        rowHead={0}
+        rows={shown.map((cell) => [
+          <CellLink cell={cell} onChoose={props.onChoose} />,
+          cell.ran,
+          formatDuration(cell.medianMs ?? 0),
+          formatDuration(cell.maxMs ?? 0),
+        ])}
+      />
     </Section>
   );
 }

@@ -4,7 +4,7 @@ import type { CoverageCell, CoverageGrid } from "../../../campaign/coverage-grid
 import { marginMs } from "../../../campaign/event-coverage.ts";
 import { reachedInWords, type SystemEvents } from "../../../campaign/unreached-events.ts";
 import { formatCount, plural } from "../../../wording/describe.ts";
-import { Section, Table } from "../../shared/table.tsx";
+import { DataTable, Section } from "../../shared/table.tsx";
 
 const phaseTitles = { steady: "steady", election: "election", overlap: "other fault" } as const;
 
@@ -103,14 +103,11 @@ function Unreached({ system, isOpen }: { system: SystemEvents; isOpen: boolean }
   return (
     <details open={isOpen}>
       <summary>{counts}</summary>
-      <Table head={["Fault", "Events never reached"]}>
-        {rows.map(([fault, events]) => (
-          <tr key={fault}>
-            <th scope="row">{fault}</th>
-            <td>{events.join(", ")}</td>
-          </tr>
-        ))}
-      </Table>
+      <DataTable
+        head={["Fault", "Events never reached"]}
+        rowHead={0}
+        rows={rows.map(([fault, events]) => [fault, events.join(", ")])}
+      />
     </details>
   );
 }

@@ -1,7 +1,7 @@
 import type { VNode } from "preact";
 import type { VariantValue } from "../../../campaign/variants.ts";
 import { formatCount } from "../../../wording/describe.ts";
-import { numeric, Section, Table } from "../../shared/table.tsx";
+import { DataTable, numeric, Section } from "../../shared/table.tsx";
 
 /** How often each value in the systems' `variants` ran, and how often it led to a finding. */
 export function VariantsSection({ values }: { values: readonly VariantValue[] }): VNode | null {
@@ -10,19 +10,17 @@ export function VariantsSection({ values }: { values: readonly VariantValue[] })
   const counts = ["Runs", "Conclusive", "Invalid"].map((title) => numeric(title));
   return (
     <Section id="variants" title="Variants" note={`${tested} of ${values.length} values tested`}>
-      <Table head={["System", "Value", ...counts]}>
-        {values.map(({ subject, dimension, value, runs, conclusive }) => (
-          <tr key={`${subject} ${dimension} ${value}`}>
-            <td>{subject}</td>
-            <th scope="row">{`${dimension}=${value}`}</th>
-            <td class="number">{runs.length === 0 ? "never ran" : formatCount(runs.length)}</td>
-            <td class="number">{formatCount(conclusive.length)}</td>
-            <td class="number">
-              {formatCount(runs.filter(({ verdict }) => verdict === "invalid").length)}
-            </td>
-          </tr>
-        ))}
-      </Table>
+      <DataTable
+        head={["System", "Value", ...counts]}
+        rowHead={1}
+        rows={values.map(({ subject, dimension, value, runs, conclusive }) => [
+          subject,
+          `${dimension}=${value}`,
+          runs.length === 0 ? "never ran" : formatCount(runs.length),
+          formatCount(conclusive.length),
+          formatCount(runs.filter(({ verdict }) => verdict === "invalid").length),
+        ])}
+      />
     </Section>
   );
 }

@@ -9,29 +9,9 @@ import { formatCount } from "../../../wording/describe.ts";
 import { prose } from "../../shared/prose.tsx";
 import { Section } from "../../shared/table.tsx";
 import { CampaignBar, Counts, countsInWords, ShareBar, total } from "../marks.tsx";
-import { type Column, SortedTable, sortRows } from "../sorted-table.tsx";
+import type { Column } from "../sorted-table.tsx";
 
-/** Every campaign of a store. */
-export function CampaignList(props: {
-  readonly campaigns: readonly ListedCampaign[];
-  readonly count: string;
-  readonly order: string;
-  readonly onOrder: (order: string) => void;
-}): VNode {
-  return (
-    <Section id="campaigns" title="All campaigns" note={props.count}>
-      <SortedTable
-        rows={sortRows(props.campaigns, columns, props.order)}
-        columns={columns}
-        order={props.order}
-        onOrder={props.onOrder}
-        keyOf={({ path }) => path}
-      />
-    </Section>
-  );
-}
-
-const columns: readonly Column<ListedCampaign>[] = [
+export const campaignColumns: readonly Column<ListedCampaign>[] = [
   {
     id: "name",
     title: "Campaign",
@@ -49,7 +29,7 @@ const columns: readonly Column<ListedCampaign>[] = [
     id: "began",
     title: "Started",
     by: ({ startedAt }) => startedAt,
-    show: ({ startedAt }) => formatDay(startedAt),
+    show: ({ startedAt }) => <span class="nowrap">{formatDay(startedAt)}</span>,
   },
   {
     id: "sentence",

@@ -1,22 +1,22 @@
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
-import { outcomes } from "../../../campaign/campaign.ts";
 import { namesIn, subjectName } from "../../../campaign/cells.ts";
 import type { HomeData, ListedCampaign, ListedRun } from "../../../campaign/page-data.ts";
 import { trendsOf } from "../../../campaign/trend.ts";
 import { classNamed } from "../../../explanation/anomaly-classes.ts";
-import { formatDay, formatRunDuration } from "../../../wording/campaign-format.ts";
+import { formatDay } from "../../../wording/campaign-format.ts";
 import { plural } from "../../../wording/describe.ts";
+import { Section } from "../../shared/table.tsx";
 import { matches, NameFilters, OutcomeFilter, SearchBox } from "../filters.tsx";
 import { type HashProps, useHashState } from "../hash-state.ts";
 import { ConnectionMark, StatusPanel } from "../live.tsx";
-import { OutcomeChip } from "../marks.tsx";
 import { useNews } from "../news.ts";
-import { countOf, Summary, toggled } from "../runs.tsx";
-import { type Column, SortedTable, sortRows } from "../sorted-table.tsx";
-import { CampaignList, LatestCampaigns } from "./campaign-list.tsx";
+import { comparedRuns, countOf, RunTable, Summary } from "../runs.tsx";
+import { type Column, SortedTable } from "../sorted-table.tsx";
+import { campaignColumns, LatestCampaigns } from "./campaign-list.tsx";
 
 const unreadableMax = 5;
+const rowsMax = 500;
 
 /** The contents of a store: campaigns, single runs, and work in progress. */
 export function HomeApp({ data }: { data: HomeData }): VNode {
@@ -56,29 +56,34 @@ export function HomeApp({ data }: { data: HomeData }): VNode {
         </p>
       )}
       {listing.campaigns.length > 0 && (
-        <CampaignList
-          campaigns={campaigns}
-          count={countOf(campaigns.length, listing.campaigns.length)}
-          order={state["order"] ?? "-began"}
-          onOrder={(order) => change({ order })}
-        />
+        <Section
+          id="campaigns"
+          title="All campaigns"
+          note={countOf(campaigns.length, listing.campaigns.length)}
+        >
+          <SortedTable
+            {...hash}
+            rows={campaigns}
+            columns={campaignColumns}
+            sortField="order"
+            usualOrder="-began"
+            usualCount={rowsMax}
+            keyOf={({ path }) => path}
+          />
+        </Section>
       )}
       <RunList runs={runs} all={listing.runs.length} {...hash} />
     </main>
   );
 }
 
-const runsMax = 500;
-
 function RunList(
   props: HashProps & { readonly runs: readonly ListedRun[]; readonly all: number },
 ): VNode | null {
-  const { runs, state, onChange } = props;
-  const [chosen, setChosen] = useState<readonly string[]>([]);
+  const { runs, state } = props;
   if (props.all === 0) return null;
-  const columns = runColumns(chosen, (path) => setChosen((before) => toggled(before, path)));
-  const order = state["sort"] ?? "-started";
-  const [a, b] = chosen;
+  const rows = runs.map((run) => ({ ...run, id: run.path, label: run.path }));
+  const [a, b] = comparedRuns(state);
   return (
     <section id="single-runs" aria-labelledby="single-title">
       <div class="bar">
@@ -91,70 +96,29 @@ function RunList(
           </a>
         )}
       </div>
-      <SortedTable
-        rows={sortRows(runs, columns, order).slice(0, runsMax)}
-        columns={columns}
-        order={order}
-        onOrder={(sort) => onChange({ sort })}
-        keyOf={({ path }) => path}
-        classOf={({ path }) => (chosen.includes(path) ? "compared" : "")}
+      <RunTable<(typeof rows)[number]>
+        {...props}
+        rows={rows}
+        columns={runColumns}
+        usualOrder="-started"
+        usualCount={rowsMax}
       />
-      {runs.length > runsMax && (
-        <p class="hint">Showing the first {runsMax} runs. Search or filter to find the others.</p>
-      )}
     </section>
   );
 }
 
-function runColumns(
-  chosen: readonly string[],
-  onChoose: (path: string) => void,
-): Column<ListedRun>[] {
-  return [
-    {
-      id: "compare",
-      title: "Compare",
-      show: ({ path }) => (
-        <input
-          type="checkbox"
-          aria-label={`compare ${path}`}
-          checked={chosen.includes(path)}
-          onChange={() => onChoose(path)}
-        />
-      ),
-    },
-    {
-      id: "outcome",
-      title: "Outcome",
-      by: ({ outcome }) => outcomes.indexOf(outcome),
-      show: ({ outcome }) => <OutcomeChip outcome={outcome} />,
-    },
-    {
-      id: "workload",
-      title: "Workload",
-      isHead: true,
-      by: ({ workload }) => workload,
-      show: ({ workload, href }) => <a href={href}>{workload}</a>,
-    },
-    { id: "subject", title: "System", by: subjectName },
-    { id: "driver", title: "Driver", by: ({ driver }) => driver },
-    { id: "seed", title: "Seed", isNumber: true, by: ({ seed }) => seed },
-    { id: "sentence", title: "What happened", show: Summary },
-    {
-      id: "started",
-      title: "Started",
-      by: ({ startedAt }) => startedAt,
-      show: ({ startedAt }) => formatDay(startedAt),
-    },
-    {
-      id: "duration",
-      title: "Duration",
-      isNumber: true,
-      by: ({ durationMs }) => durationMs,
-      show: formatRunDuration,
-    },
-  ];
-}
+const runColumns: readonly Column<ListedRun>[] = [
+  { id: "subject", title: "System", by: subjectName },
+  { id: "driver", title: "Driver", by: ({ driver }) => driver },
+  { id: "seed", title: "Seed", isNumber: true, by: ({ seed }) => seed },
+  { id: "sentence", title: "What happened", show: Summary },
+  {
+    id: "started",
+    title: "Started",
+    by: ({ startedAt }) => startedAt,
+    show: ({ startedAt }) => formatDay(startedAt),
+  },
+];
 
 /** What the filters and the search look at. */
 function factsOf(
