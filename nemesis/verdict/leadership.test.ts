@@ -63,6 +63,13 @@ t.test("two nodes that accept writes side by side are one failover", async (t) =
   t.same(failovers(follow(...inferred, ...both)), ["n1>n2"]);
 });
 
+t.test("a deposed leader that acknowledges a write has not taken over", async (t) => {
+  const replaced = [...inferred, "wait", "write n2", "write n2", "write n1"];
+
+  t.same(failovers(follow(...replaced, ...new Array(12).fill("write n2"))), ["n1>n2"]);
+  t.same(failovers(follow(...replaced, ...new Array(12).fill("write n1"))), ["n1>n2", "n2>n1"]);
+});
+
 t.test("the time before the first fault shows how the leader is known", async (t) => {
   t.equal(follow(...reported).source, "reported");
   t.equal(follow(...inferred).source, "inferred");

@@ -280,8 +280,11 @@ export class Leadership {
       at - (this.#writes.get(one)?.at ?? Number.NEGATIVE_INFINITY) >= silentNs;
     if (!this.#hasFaults) this.#hasSeveralWriters = true;
     else if (isSilent(node)) this.#takeOver(node, at);
-    // Both accepted writes for a while, and this one is left.
-    else if (isSilent(leader.node)) this.#leader = { node, since: at };
+    else if (isSilent(leader.node)) {
+      // Both accepted writes for a while, and this one is left. So the other one was a deposed leader, and never took over.
+      if (this.#inferredFailovers.at(-1)?.from === node) this.#inferredFailovers.pop();
+      this.#leader = { node, since: at };
+    }
   }
 
   #takeOver(node: NodeName, at: number): void {
