@@ -1,5 +1,6 @@
 // `porcupine-ts/internal`: what only Whitewater needs. Any release may change or remove these exports.
 export { isSameJson } from "./base/json.ts";
+export { lagNsMax } from "./linearizability/count-lost-writes.ts";
 export { diagnose } from "./reasons/diagnose.ts";
 export { countsOf } from "./reasons/elements.ts";
 export { suspectsIn } from "./trials/conclude/findings.ts";

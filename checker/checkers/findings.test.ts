@@ -179,7 +179,7 @@ t.test("convergence finds what every replica lost on a key that also diverged", 
   const set = check("convergence", replicated(adds, { k: [[0], [1], [1]] }), { model: "set" });
   t.same(countsOf(set), { diverged: 1, "lost-write": 60 }, "0 and 1 are still on some replica");
   t.same(totalsOf(set), {
-    keys: { count: 1, isExact: true },
+    keys: { count: 1, isExact: true, names: ["k"] },
     lostWrites: { count: 60, keys: 1, isExact: true },
   });
   t.match(set.summary, /^data was still missing.*: 60 lost.*; the replicas of 1 of 1 key/);

@@ -29,9 +29,13 @@ t.test("lost elements are counted beyond the cap on anomalies", async (t) => {
       { f: "read", key: "c", type: "fail", error: "ErrNoKey" },
       { f: "read", key: "d", value: [...range(30), 77] },
     ];
+    const { keys, lostWrites } = totals(checker, model, turns);
     t.same(
-      totals(checker, model, turns),
-      { keys: { count: 3, isExact: true }, lostWrites: { count: 55, keys: 2, isExact: true } },
+      { keys: { ...keys, names: keys.names?.toSorted() }, lostWrites },
+      {
+        keys: { count: 3, isExact: true, names: ["a", "c", "d"] },
+        lostWrites: { count: 55, keys: 2, isExact: true },
+      },
       `${checker} ${model}`,
     );
   }
@@ -109,7 +113,11 @@ t.test("checkers of other anomalies count the keys", async (t) => {
   ] as const) {
     const ops = inTurn(...turns).map((op) => ({ ...op, process: 0 }));
     const result = checkers[checker]?.check(ops, { model: "register" }, unlimited);
-    t.same(result?.stats?.["totals"], { keys: { count: 25, isExact: true } }, checker);
+    t.match(
+      result?.stats?.["totals"],
+      { keys: { count: 25, isExact: true, names: { length: 25 } }, lostWrites: undefined },
+      checker,
+    );
   }
 });
 
@@ -118,7 +126,7 @@ t.test("a stopped check gives a lower bound", async (t) => {
   const budget = { ...unlimited, shouldStop: () => isInvalid, onInvalid: () => (isInvalid = true) };
   const ops = inTurn(...["a", "b"].map((key) => ({ f: "read", key, value: 7 })));
   const result = checkers["linearizable"]?.check(ops, { model: "register" }, budget);
-  t.same(result?.stats?.["totals"], { keys: { count: 1, isExact: false } });
+  t.same(result?.stats?.["totals"], { keys: { count: 1, isExact: false, names: ["a"] } });
 });
 
 t.test(
@@ -140,3 +148,24 @@ t.test(
     }
   },
 );
+
+t.test("a write is not lost while another replica may still have it", async (t) => {
+  const add = (given: number): Turn => ({ f: "add", given, node: "n1" });
+  const read = (node: string, ...value: number[]): Turn => ({ f: "read", value, node });
+  const soon = (...turns: Turn[]) => {
+    const ops = inTurn(...turns).map((op) => ({ ...op, time: op.index * 14e6 }));
+    const result = checkers["linearizable"]?.check(ops, { model: "set" }, unlimited);
+    return (result?.stats?.["totals"] as Totals | undefined)?.lostWrites?.count;
+  };
+
+  t.equal(soon(add(1), read("n2")), undefined, "n1 was not asked");
+  t.equal(soon(add(1), read("n1")), 1);
+  t.equal(lost("set", add(1), read("n2"))?.count, 1, "n2 had a second");
+  t.equal(lost("set", add(1), add(2), read("n1", 1), read("n2", 2)), undefined);
+  t.equal(lost("set", add(1), add(2), read("n1", 1), read("n2"))?.count, 1);
+  const put: Turn = { f: "put", given: { value: "a", version: 0 }, node: "n1" };
+  const get = (node: string, value: unknown, version: number): Turn => {
+    return { f: "get", node, value: { value, version } };
+  };
+  t.equal(lost("versioned-kv", put, get("n1", "a", 1), get("n2", null, 0)), undefined);
+});

@@ -228,6 +228,8 @@ export type AnomalyDetail =
       readonly reason: string;
       /** Names the crash independently of its run. */
       readonly signature?: string;
+      /** How often the node crashed in this way. */
+      readonly count?: number;
       /** The lines of the node's log that show the crash. */
       readonly lines?: readonly string[];
       /** The node could not read its own files. */

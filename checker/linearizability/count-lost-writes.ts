@@ -23,13 +23,16 @@ const counters: Readonly<Record<string, Counter>> = {
       : revertedWrites(writes, state === "" ? null : state, ""),
 };
 
+/** A replica that lacks a write for less than this long may merely lag. */
+export const lagNsMax = 1e9;
+
 const noneProven: Lost = { count: 0, isExact: false };
 
 /**
  * Counts the acknowledged writes of one key that its final read proves lost. `rows` are in call order.
  *
  * Only a read after the last write of the whole history counts as final. An earlier read that lacks a write may just
- * be stale.
+ * be stale. So may a final read, if another replica can still have the write.
  */
 export function countLostWrites(
   model: string,
@@ -37,9 +40,12 @@ export function countLostWrites(
   rows: Int32Array,
   isFinal: (row: number) => boolean,
 ): Total & { readonly example?: Anomaly } {
-  const reads = toList(operations, rows.filter(isFinal)).filter(
-    ({ outcome, error }) => outcome === "ok" || error === "ErrNoKey",
+  const { node, callTime, returnTime } = operations;
+  const all = toList(operations, rows).map((one, place) => ({ one, row: rows[place] ?? 0 }));
+  const finals = all.filter(
+    ({ one, row }) => isFinal(row) && (one.outcome === "ok" || one.error === "ErrNoKey"),
   );
+  const reads = finals.map(({ one }) => one);
   const last = reads.at(-1);
   if (last === undefined) return noneProven;
   const state = last.output ?? null;
@@ -47,10 +53,20 @@ export function countLostWrites(
     (read) => read.return > last.call && !isSameJson(read.output ?? null, state),
   );
   if (isDisputed) return noneProven;
-  const writes = toList(operations, rows).filter(
-    (one) => !isRead(one) && one.outcome !== "refused",
+  const replicas = new Map(finals.map(({ one, row }) => [node[row], one.output ?? null]));
+  const readAt = callTime[finals.at(-1)?.row ?? 0] ?? NaN;
+  // The node that acknowledged the write was not read, and the others had little time to get it.
+  const mayLag = (row: number): boolean =>
+    node[row] !== -1 &&
+    !replicas.has(node[row]) &&
+    !replicas.has(-1) &&
+    readAt - (returnTime[row] ?? NaN) < lagNsMax;
+  const written = all.filter(({ one }) => !isRead(one) && one.outcome !== "refused");
+  const writes = written.map(({ one, row }) =>
+    mayLag(row) ? { ...one, outcome: "open" as const } : one,
   );
-  const { write, ...total } = counters[model]?.(writes, state) ?? noneProven;
+  const { write, count, isExact } = lostOnAll(counters[model], writes, [...replicas.values()]);
+  const total = { count, isExact: isExact && !written.some(({ row }) => mayLag(row)) };
   if (write === undefined || total.count === 0) return total;
   const reason = `client ${write.process}'s ${write.f} of ${JSON.stringify(write.input)} was acknowledged, but the final read by client ${last.process} lacks it`;
   const example: Anomaly = {
@@ -62,6 +78,20 @@ export function countLostWrites(
     reason,
   };
   return { ...total, example };
+}
+
+/** A write is lost only if the last read of every replica lacks it. */
+function lostOnAll(
+  counter: Counter | undefined,
+  writes: readonly Operation[],
+  states: readonly unknown[],
+): Lost {
+  if (counter === undefined) return noneProven;
+  const distinct = [...new Map(states.map((state) => [canonicalJson(state), state])).values()];
+  const merged = counter === missingElements ? [distinct.flat()] : distinct;
+  return merged
+    .map((state) => counter(writes, state))
+    .reduce((a, b) => (b.count < a.count ? b : a));
 }
 
 function isRead({ f }: Operation): boolean {

@@ -1,7 +1,7 @@
 import type { Anomaly } from "../contracts/anomaly.ts";
 import type { Budget } from "../contracts/checker.ts";
 import type { Model } from "../contracts/model.ts";
-import type { Totals } from "../contracts/totals.ts";
+import { type Totals, totalOfKeys } from "../contracts/totals.ts";
 import { asOnePart, never, type Operations, splitByKey } from "../history/operations.ts";
 import { countLostWrites } from "./count-lost-writes.ts";
 import type { Refuted } from "./explain-invalid.ts";
@@ -27,7 +27,9 @@ export function countTotals(
 ): { totals: Totals; earlier: Refuted | null; losses: Anomaly[] } {
   const { from, rows } = model.partitionByKey ? splitByKey(operations) : asOnePart(operations);
   const decideKey = keyDecider(model, operations, budget);
-  const keys = { count: 1, isExact: true };
+  const keyOf = (own: Int32Array) => operations.keys[operations.key[own[0] ?? 0] ?? -1];
+  const affected = [model.partitionByKey ? keyOf(refuted.rows) : undefined];
+  let isExact = true;
   const lostWrites = { count: 0, keys: 0, isExact: true };
   const losses: Anomaly[] = [];
   let earlier: Refuted | null = null;
@@ -38,7 +40,7 @@ export function countTotals(
     const isRefuted = own[0] === refuted.rows[0];
     rowsLeft -= own.length;
     if (rowsLeft < 0 || budget.shouldStop()) {
-      keys.isExact = from.length === 2;
+      isExact = from.length === 2;
       lostWrites.isExact = false;
       break;
     }
@@ -54,9 +56,10 @@ export function countTotals(
     lostWrites.isExact &&= lost.isExact;
     if (lost.count > 0) lostWrites.keys++;
     if (lost.example !== undefined) losses.push(lost.example);
-    if (verdict === "unknown" && lost.count === 0) keys.isExact = false;
-    else if (!isRefuted) keys.count++;
+    if (verdict === "unknown" && lost.count === 0) isExact = false;
+    else if (!isRefuted) affected.push(keyOf(own));
   }
+  const keys = totalOfKeys(affected, isExact);
   return { totals: lostWrites.count === 0 ? { keys } : { keys, lostWrites }, earlier, losses };
 }
 

@@ -83,7 +83,12 @@ t.test("a node that fails at every start is reported once, with its first exit",
   t.equal(verdict, "invalid");
   t.match(anomalies, [{ kind: "gave-up", time: 5e9, nodes: ["n3"] }]);
   t.equal(anomalies.length, 1);
-  t.match(anomalies[0]?.detail, { kind: "exit", reason: /^the log has a hole/, isCorrupt: false });
+  t.match(anomalies[0]?.detail, {
+    kind: "exit",
+    reason: /^the log has a hole/,
+    isCorrupt: false,
+    count: 2,
+  });
   t.match(anomalies[0]?.observed, /^n3 crashed: the log has a hole/);
   t.same(stats, { lastLines: { n3: ["5.0 fatal: the log has a hole"] } });
 });

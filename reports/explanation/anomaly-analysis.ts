@@ -39,8 +39,12 @@ export type AnomalyAnalysis = {
   readonly source?: PairedOperation;
   /** The text is the checker's reason, and the part of each operation is unknown. */
   readonly isByChecker?: true;
-  /** For a lost write: the two operations alone show only a stale read. */
-  readonly looksStale?: boolean;
+  /** For a lost write: the first read that lacks it. */
+  readonly firstMiss?: PairedOperation | undefined;
+  /** For a lost write: no read has it any more, but a replica that lags would explain that too. */
+  readonly mayLag?: boolean;
+  /** The class that a result stores, if baselines know the anomaly by another class than `class`. */
+  readonly storedAs?: AnomalyClass | undefined;
   /** Set for a lock if its clients' requests prove a mistake. */
   readonly mistake?: LockMistake;
 };

@@ -29,6 +29,11 @@ export const classes: Readonly<Record<AnomalyClass, AnomalyClassText>> = {
     title: "Lost write",
     meaning: "A key went back to an older value, and the newer writes were never seen again.",
   },
+  // Baselines may know this stale read as a lost write.
+  "lagging-read": {
+    title: "Stale read",
+    meaning: "The last read of a key lacked a write that another replica may still have had.",
+  },
   "stale-write": {
     title: "Stale write",
     meaning:

@@ -19,7 +19,7 @@ import {
 } from "../wording/describe.ts";
 import { caveatOf } from "../wording/model-caveat.ts";
 import { type SuspectView, suspectView } from "../wording/suspect.ts";
-import { endOf, type Lookup, seenBy } from "./anomaly-analysis.ts";
+import { endOf, isBefore, type Lookup, seenBy } from "./anomaly-analysis.ts";
 import type { AnomalyClass } from "./anomaly-classes.ts";
 import { inWords } from "./anomaly-detail.ts";
 import { describeAnomaly, keyOf } from "./anomaly-sentence.ts";
@@ -99,7 +99,7 @@ export type Focus = {
   readonly writer: { readonly index: number; readonly text: string } | null;
   /** The possible orders of the core, each ruled out. Letters are assigned in call order. */
   readonly orders: StruckOrders | null;
-  /** Operations on the same key at that time that did not fit on the page. */
+  /** Concurrent operations on the same key that did not fit on the page. */
   readonly omitted: number;
   /** The trace records that led up to an invariant violation, and the violating record. First violation only. */
   readonly records: readonly ContextRecord[];
@@ -275,12 +275,13 @@ function answerOf(
  * explains the anomaly, the core is left out.
  */
 function namedBy(anomaly: Anomaly, explained: Explained, lookup: Lookup): PairedOperation[] {
-  const { culprit, rival, source, mistake } = explained;
+  const { culprit, rival, source, firstMiss, mistake } = explained;
   const core =
     mistake === undefined
       ? (anomaly.core?.map(({ index }) => index) ?? anomaly.related)
       : [culprit?.index ?? -1];
-  const indexes = [...core, anomaly.operation ?? -1, rival?.index ?? -1, source?.index ?? -1];
+  const roles = [rival, source, firstMiss].map((one) => one?.index ?? -1);
+  const indexes = [...core, anomaly.operation ?? -1, ...roles];
   return [...new Set(indexes)].flatMap((index) => lookup.at(index) ?? []);
 }
 
@@ -315,22 +316,18 @@ function writerOf(
   };
 }
 
-/** Other operations on the key that overlap the named operations, closest in time first. */
+/** The other operations on the key that were in flight together with a named operation, in call order. */
 function contextOf(
   key: string | null,
   named: readonly PairedOperation[],
   lookup: Lookup,
 ): PairedOperation[] {
-  if (key === null || named.length === 0) return [];
-  const { from, to } = windowOf(named);
   const isNamed = new Set(named.map(({ index }) => index));
-  const middle = (from + to) / 2;
-  const distance = (operation: PairedOperation) => Math.abs(operation.call - middle);
-  return lookup
-    .onKey(key)
-    .filter((operation) => !isNamed.has(operation.index))
-    .filter((operation) => operation.call <= to && (operation.return ?? Infinity) >= from)
-    .sort((a, b) => distance(a) - distance(b));
+  return (key === null ? [] : lookup.onKey(key)).filter(
+    (other) =>
+      !isNamed.has(other.index) &&
+      named.some((one) => !isBefore(one, other) && !isBefore(other, one)),
+  );
 }
 
 /** From the first call to the last known return, with a margin. */

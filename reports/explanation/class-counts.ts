@@ -2,7 +2,7 @@ import { type Anomaly, severities, severityOf, worstFirst } from "porcupine-ts";
 import type { CheckerResult } from "../result.ts";
 import { formatCount } from "../wording/describe.ts";
 import { classNamed } from "./anomaly-classes.ts";
-import { classByChecker } from "./by-checker/explain-by-checker.ts";
+import { classByChecker, isDescribedByChecker } from "./by-checker/explain-by-checker.ts";
 import { worstAnomaly } from "./ranking.ts";
 import { lostWritesClause } from "./totals.ts";
 
@@ -10,7 +10,7 @@ type Counted = Pick<CheckerResult, "verdict" | "stats" | "anomalies" | "class">;
 
 /**
  * How much a check found. `extent` belongs in the headline: the lost writes of all `checks`, or else `72 cases` of the check's
- * worst class. `others` counts the remaining classes: `also found: half-done call (1)`. Either may be empty.
+ * worst class. `others` has the remaining classes of all checks: `also found: half-done call (1)`. Either may be empty.
  */
 export function describeCounts(
   check: Counted | undefined,
@@ -24,10 +24,34 @@ export function describeCounts(
   const others = counted
     .filter((one) => (lost === "" ? one !== worst : severityOf(one) !== severities.lost))
     .map((one) => `${nameOf(one)} (${formatCount(one.count ?? 1)})`);
+  const named = (check?.anomalies ?? []).map(nameOf);
+  if (check) named.push(titleOf(check.class), ...(lost === "" ? [] : [titleOf("lost-write")]));
+  // The example's own sentence describes the violation behind it.
+  if (shown?.operation !== undefined && !isDescribedByChecker(shown))
+    named.push(titleOf("broken-invariant"));
+  others.push(...ofOtherChecks(check, checks).filter((name) => !named.includes(name)));
   return {
     extent: lost || (check && worst ? casesOf(worst, check) : ""),
     others: others.length === 0 ? "" : `also found: ${others.join(", ")}`,
   };
+}
+
+/** The classes that the other checks found. They may be examples, so they have no count. Crashes have their own clause. */
+function ofOtherChecks(leading: Counted | undefined, checks: readonly Counted[]): string[] {
+  const names = checks
+    .filter((check) => check !== leading && check.verdict === "invalid")
+    .flatMap(({ anomalies, class: first }) =>
+      anomalies.flatMap((one) => {
+        if (one.kind === "gave-up" || one.kind === "too-little") return [];
+        const isLikeFirst = first !== undefined && nameOf(one) === nameOf(anomalies[0] ?? one);
+        return isLikeFirst && one.isolation === undefined ? titleOf(first) : nameOf(one);
+      }),
+    );
+  return [...new Set(names)];
+}
+
+function titleOf(name = ""): string {
+  return classNamed(name).title.toLowerCase();
 }
 
 /** A report may find that its example of a stale read is a lost write, but the other stale reads need not be. */
@@ -40,5 +64,5 @@ function casesOf(anomaly: Anomaly, { anomalies: [first], class: shownAs }: Count
 }
 
 function nameOf(anomaly: Anomaly): string {
-  return anomaly.isolation?.name ?? classNamed(classByChecker(anomaly)).title.toLowerCase();
+  return anomaly.isolation?.name ?? titleOf(classByChecker(anomaly));
 }

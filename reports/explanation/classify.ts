@@ -23,7 +23,7 @@ export function classified(
     if (anomaly === null) return check;
     const finding = explainAnomaly(check, anomaly, lookup, copies);
     const found = withLoss(finding, { ...faults, lookup, traces }, check);
-    return { ...check, class: found.looksStale ? "rollback" : found.class };
+    return { ...check, class: found.storedAs ?? found.class };
   });
 }
 

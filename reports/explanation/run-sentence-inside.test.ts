@@ -52,7 +52,10 @@ t.test("client anomalies come first, then invariant violations, then stalls", as
     sentenceFor({ ...pieces, checks: [stuck, ...pieces.checks] }),
     /^Stale read on k3: client 7 read/,
   );
-  t.equal(sentenceFor({ ...pieces, checks: [stuck, exits] }), "n1 ended.");
+  t.equal(
+    sentenceFor({ ...pieces, checks: [stuck, exits] }),
+    "n1 ended; also found: liveness failure.",
+  );
 });
 
 t.test("the summary stays short by dropping its least important clauses", async (t) => {

@@ -192,11 +192,11 @@ function exampleOf(check: CheckerResult, extent: string, facts: () => RunFacts):
   return `${headline}${totalsAside(extent, shards)}: ${explained.sentence}`;
 }
 
-/** The crashes that the summary's example does not describe. */
+/** The crashes that the summary's example does not describe or count. */
 export function otherCrashes(checks: readonly CheckerResult[]): Crash[] {
   const leading = worstCheck(checks);
   const isExample = leading?.anomalies[0]?.kind === "gave-up" && !isOfRestarts(leading);
-  return crashesOf(checks).slice(isExample ? 1 : 0);
+  return crashesOf(checks).filter(({ count }, place) => !isExample || place > 0 || count > 1);
 }
 
 /** A node that fails at every start is reported once. */

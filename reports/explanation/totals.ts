@@ -24,6 +24,14 @@ export function keysClause(checks: readonly Counted[]): string {
   return `anomalies were found on ${keys.isExact ? "" : "at least "}${plural(keys.count, "key")}`;
 }
 
+/** The keys that the checks found anomalies on, in natural order. Results of earlier releases only count them. */
+export function affectedKeys(checks: readonly Counted[]): string[] {
+  const names = checks.flatMap((check) => largest([check], "keys")?.names ?? []);
+  return [...new Set(names)].sort(naturally);
+}
+
+const naturally = new Intl.Collator("en", { numeric: true }).compare;
+
 /** Several checks may count the same writes or keys, so their totals cannot be added. */
 function largest<Name extends keyof Totals>(
   checks: readonly Counted[],

@@ -6,6 +6,7 @@ import type { CheckerResult } from "../result.ts";
 import { check, pieces, second } from "../testing/sentence-pieces.ts";
 import { syntheticRun } from "../testing/synthetic-run.ts";
 import { viewModel } from "../view-model.ts";
+import { findOrders } from "./orders/find-orders.ts";
 import { sentenceFor } from "./run-sentence.ts";
 
 const stale: Anomaly = { kind: "stale-read", key: "k3", operation: 2, related: [0] };
@@ -65,6 +66,41 @@ t.test("the summary names every node that crashed", async (t) => {
     sentenceFor({ ...pieces, faults: [], checks: [exits] }),
     /^Node crash: at 13\.00 s, n3 ended by itself: <panic 0>; n1 crashed at 15\.00 s\.$/,
   );
+});
+
+t.test("the summary counts the crashes of a node", async (t) => {
+  const detail = { kind: "exit", reason: "panic", isCorrupt: false, count: 2 } as const;
+  const repeated = { ...exits, anomalies: exits.anomalies.map((one) => ({ ...one, detail })) };
+  t.match(
+    sentenceFor({ ...pieces, faults: [], checks: [repeated] }),
+    "; n3 crashed 4 times, first at 13.00 s, n1 crashed 2 times, first at 15.00 s.",
+  );
+});
+
+t.test("the summary names what the other checks found", async (t) => {
+  const anomalies = ["two-leaders", "backward-term", "backward-term"].map(
+    (name): Anomaly => ({ kind: "custom", class: name, related: [] }),
+  );
+  const terms = { ...check(stale), checker: "terms", anomalies };
+  t.equal(
+    sentenceFor({ ...pieces, checks: [terms, check(stale), check(stale)] }),
+    `${example}; also found: two leaders in one term, term went back.`,
+  );
+});
+
+t.test("the report lists every key with an anomaly, and has their linearizations", async (t) => {
+  const run = syntheticRun({ verdict: "invalid", operations: 5000 });
+  const names = ["<b>", ...run.table.words(run.table.key)];
+  const totals = { keys: { ...keys(names.length), names } };
+  const checks = run.result.checks.map((one) => ({ ...one, stats: { ...one.stats, totals } }));
+  const files = { ...run, result: { ...run.result, checks } };
+  const view = viewModel(files);
+
+  const [header = ""] = /<header.*<\/header>/s.exec(await renderReport(files, view)) ?? [];
+  t.equal(header.match(/<a href="#key=/g)?.length, names.length);
+  t.notMatch(header, "<b>");
+  t.match(formatRunMarkdown(files.result, view), "Keys with anomalies: ");
+  t.equal(findOrders(files.result, files.table)?.length, names.length - 1);
 });
 
 t.test("many other anomalies do not hide a crash", async (t) => {

@@ -3,11 +3,19 @@ import { claimMarks, type WordedClaims } from "../claims/word-claims.ts";
 import type { Focus } from "../explanation/anomaly-view.ts";
 import type { Evidence } from "../explanation/missing-evidence.ts";
 import { type LastWords, lastWords } from "../explanation/nodes/last-output.ts";
+import { affectedKeys } from "../explanation/totals.ts";
 import { groupBy } from "../group-by.ts";
 import type { FaultResult, RunResult } from "../result.ts";
 import type { ViewModel } from "../view-model.ts";
 import { checkName } from "../wording/check-name.ts";
-import { formatCount, formatMoment, plural, withClients } from "../wording/describe.ts";
+import {
+  firstFew,
+  formatCount,
+  formatKey,
+  formatMoment,
+  plural,
+  withClients,
+} from "../wording/describe.ts";
 import { exercisedLines } from "../wording/exercised.ts";
 import { faultEvidence } from "../wording/fault-evidence.ts";
 import { describeLoad } from "../wording/load.ts";
@@ -73,6 +81,7 @@ export function runBlocks(
   const groups = alike(focuses.filter(({ diff }) => !diff));
   const left = groups.slice(anomaliesMax).flat().length;
   const more = `${plural(left, "more anomaly", "more anomalies")}: see report.html.`;
+  const keys = affectedKeys(result.checks);
   const context = { bands, headline: result.sentence };
   return {
     verdict: verdict(result, claims),
@@ -97,6 +106,9 @@ export function runBlocks(
         .map(([focus, ...others]) =>
           anomalyBlocks(focus, { ...context, again: againText(others) }),
         ),
+      ...(keys.length > 1
+        ? [[paragraph(text(`Keys with anomalies: ${firstFew(keys.map(formatKey), 100)}.`))]]
+        : []),
       ...(left > 0 ? [[paragraph(text(more))]] : []),
     ],
     details: [

@@ -1,12 +1,13 @@
 import { promisify } from "node:util";
 import { deflateRaw } from "node:zlib";
 import type { KeyOrder } from "../explanation/orders/find-orders.ts";
+import { affectedKeys } from "../explanation/totals.ts";
 import { insideOf, packInside } from "../nodes/recordings.ts";
 import { packTable } from "../operations/packed-table.ts";
 import type { RunResult } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";
 import type { ViewModel } from "../view-model.ts";
-import { asSentence, printable } from "../wording/describe.ts";
+import { asSentence, formatKey, plural, printable } from "../wording/describe.ts";
 import { embedJson, escapeHtml, withCode } from "../wording/escape-html.ts";
 import { splitHeadline } from "../wording/split-headline.ts";
 import { uncheckedAside } from "../wording/unchecked.ts";
@@ -67,7 +68,7 @@ export function verdictHeader(
   const mark = `<span class="mark" aria-hidden="true">${verdictMarks[result.verdict]}</span>`;
   return `<header class="verdict ${result.verdict}">
 <p class="badge">${mark} ${result.verdict}${uncheckedAside(result)}</p>
-${headline(result)}${above}
+${headline(result)}${keyLinks(result)}${above}
 <ul class="facts">${facts.map((fact) => `<li>${escapeHtml(fact)}</li>`).join("")}</ul>${below}
 </header>`;
 }
@@ -76,4 +77,15 @@ function headline({ verdict, sentence }: Headline): string {
   const [first, rest] = splitHeadline(printable(sentence), verdict === "invalid");
   const below = rest === "" ? "" : `\n<p class="rest">${withCode(asSentence(rest))}</p>`;
   return `<h1>${withCode(first)}</h1>${below}`;
+}
+
+/** The headline names one key. Each link filters the timeline. */
+function keyLinks({ checks = [] }: Headline): string {
+  const keys = affectedKeys(checks);
+  if (keys.length < 2) return "";
+  const links = keys.map(
+    (key) =>
+      `<a href="#${new URLSearchParams({ key })}">${escapeHtml(printable(formatKey(key)))}</a>`,
+  );
+  return `\n<details class="keys"><summary>List ${plural(keys.length, "key")} with anomalies</summary>${links.join(", ")}</details>`;
 }

@@ -11,6 +11,14 @@ t.test("a headline ends at the last boundary that fits two lines", async (t) => 
   t.same(splitHeadline(`Lost (whole run: 3): ${json}`, true), ["Lost (whole run: 3)", json]);
 });
 
+t.test("a headline does not end inside the error of a crash", async (t) => {
+  const [crash, error] = [
+    "Node crash: at 3.00 s, n1 crashed",
+    `panic: runtime error: ${words(40)}.`,
+  ];
+  t.same(splitHeadline(`${crash}: ${error}`, true), [crash, error]);
+});
+
 t.test("without a boundary, the text continues below", async (t) => {
   t.same(splitHeadline(words(40), false), [`${words(32)}…`, `…${words(8)}`]);
   t.same(splitHeadline("x".repeat(170), false), [`${"x".repeat(159)}…`, `…${"x".repeat(11)}`]);

@@ -13,7 +13,10 @@ export function splitHeadline(text: string, isAnomaly: boolean): [headline: stri
   if (fits(clause)) return [clause, text.slice(clause.length + 2)];
   const prefixes = (ending: RegExp): string[] =>
     [...clause.slice(0, 200).matchAll(ending)].map(({ index }) => text.slice(0, index));
-  const whole = prefixes(/(?<=\.) |[;:] /g).findLast((one) => fits(one) && isBalanced(one));
+  const ends = prefixes(/(?<=\.) |[;:] /g).filter(isBalanced);
+  // The first colon ends an anomaly's title, and the second starts a quotation, such as the error of a crash.
+  const [, quoteAt = text] = isAnomaly ? ends.filter((one) => text[one.length] === ":") : [];
+  const whole = ends.findLast((one) => fits(one) && one.length <= quoteAt.length);
   if (whole !== undefined) return [whole, text.slice(whole.length + 1).trimStart()];
   const start = [...prefixes(/./gu), ...prefixes(/ /g)].findLast((one) => fits(`${one}…`)) ?? "";
   return [`${start}…`, `…${text.slice(start.length).trimStart()}`];

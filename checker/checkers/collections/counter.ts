@@ -52,7 +52,7 @@ export function checkCounter(
   const rules = { isFresh, follows: settledAfter(operations, settledMs), allowance };
   const { findings, counts, unread, isRounded } = examine(operations, rules, mayLag);
   const { anomalies } = findings;
-  const stats = { ...counts, wrong: findings.count, ...findings.totals() };
+  const stats = { ...counts, wrong: findings.count, ...findings.totals(operations) };
   const accounting = accountFor(operations, (row) =>
     unread.has(row) ? "never-read" : whyUnused(operations, row),
   );
@@ -63,7 +63,7 @@ export function checkCounter(
     // The other keys may be wrong too, unless their search was completed.
     const count = stats.totals?.keys.count ?? 1;
     const isExact = (mayLag && !allowance.isSpent && !isRounded) || count >= operations.keys.length;
-    const totals = { keys: { count, isExact } };
+    const totals = { keys: { ...stats.totals?.keys, count, isExact } };
     return { ...common, verdict: "invalid", summary, stats: { ...stats, totals } };
   }
   const order = mayLag ? null : checkLinearizable(model, operations, { ...budget, stepsMax });

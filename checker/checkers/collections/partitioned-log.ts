@@ -3,7 +3,7 @@ import { accountFor, whyNoResult } from "../../contracts/accounting.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { part, type ShownResult } from "../../contracts/parts.ts";
 import { columnChecker, transactionFunction } from "../../contracts/refuse-foreign.ts";
-import type { Totals } from "../../contracts/totals.ts";
+import { type Totals, totalOfKeys } from "../../contracts/totals.ts";
 import { jepsenDebugFunction } from "../../formats/log-lines.ts";
 import type { Operations } from "../../history/operations.ts";
 import { checkCycles } from "../../partitioned-log/check-cycles.ts";
@@ -198,12 +198,14 @@ function invalid(log: Log, found: Violations, stats: object): CheckResult {
   const lost = [...log.partitions.values()]
     .flatMap((partition) => [...partition.lost].map((id) => new Message(partition, id)))
     .filter(({ send }) => send?.type === "ok");
-  const keysOf = (list: readonly { readonly partition: unknown }[]): number =>
-    new Set(list.map(({ partition }) => partition)).size;
+  const keysOf = (list: readonly Pick<Message, "partition">[]) =>
+    [...new Set(list.map(({ partition }) => partition))].map(({ key }) => key);
   const isExact = found.doubts.size === 0;
   const totals: Totals = {
-    keys: { count: keysOf(all), isExact },
-    ...(lost.length > 0 && { lostWrites: { count: lost.length, keys: keysOf(lost), isExact } }),
+    keys: totalOfKeys(keysOf(all), isExact),
+    ...(lost.length > 0 && {
+      lostWrites: { count: lost.length, keys: keysOf(lost).length, isExact },
+    }),
   };
   return {
     verdict: "invalid",

@@ -68,7 +68,10 @@ function checkOperations(
   }
   const { counts, forbidden, permitted } = findings;
   const { lost, duplicated, phantom, hidden, overtaken, taken, unaccounted, remaining } = counts;
-  const stats = { ...counts, ...forbidden.totals(unaccounted === 0 && remaining === 0) };
+  const stats = {
+    ...counts,
+    ...forbidden.totals(operations, unaccounted === 0 && remaining === 0),
+  };
   const accounting = accountFor(operations, (row) =>
     outcome[row] === outcomes.refused && !isEmptyAt(operations, row) ? "failed" : null,
   );

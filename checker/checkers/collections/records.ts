@@ -58,7 +58,7 @@ function checkOperations(operations: Operations, _: CheckOptions, budget: Budget
   for (const { kind, describe, key } of flaws.sort((a, b) => a.at - b.at))
     findings.add(kind, describe, key);
   const { count, anomalies } = findings;
-  const stats = { mutations, duplicates: duplicates.size, ...findings.totals() };
+  const stats = { mutations, duplicates: duplicates.size, ...findings.totals(operations) };
   const accounting = accountingOf(operations);
   if (count > 0) {
     const summary = `${plural(count, "damaged file")}: ${worstFirst(anomalies)[0]?.reason}`;

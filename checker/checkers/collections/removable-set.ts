@@ -109,7 +109,7 @@ export function checkRemovableSet(
     ...conclude(findings, stats, doubt),
     anomalies,
     accounting,
-    stats: { ...stats, ...findings.totals() },
+    stats: { ...stats, ...findings.totals(operations) },
   };
 }
 

@@ -73,7 +73,12 @@ function checkOperations(operations: Operations): CheckResult {
   const whySkipped = (row: number) => (outcome[row] === outcomes.refused ? "failed" : null);
   const common = {
     anomalies: findings.anomalies,
-    stats: { keys: creators.filter(isWon).length, contested, surplus, ...findings.totals() },
+    stats: {
+      keys: creators.filter(isWon).length,
+      contested,
+      surplus,
+      ...findings.totals(operations),
+    },
     accounting: accountFor(operations, whySkipped, rejections),
   };
   if (findings.count > 0) {

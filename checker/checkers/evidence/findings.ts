@@ -1,7 +1,7 @@
 import { isSameJson } from "../../base/json.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import { countedAs } from "../../contracts/ranking.ts";
-import type { Totals } from "../../contracts/totals.ts";
+import { type Totals, totalOfKeys } from "../../contracts/totals.ts";
 import { type Operations, operationAt } from "../../history/operations.ts";
 import { isReadFunction } from "./reads.ts";
 
@@ -91,9 +91,10 @@ export class Findings {
   }
 
   /** Fields to spread into `stats`; empty without an anomaly. `isLossExact`: every acknowledged write was verified. */
-  totals(isLossExact = false): { readonly totals?: Totals } {
+  totals(operations: Operations, isLossExact = false): { readonly totals?: Totals } {
     if (this.count === 0) return {};
-    const keys = { count: this.#keys.size, isExact: true };
+    const nameOf = (key: Key) => (typeof key === "number" ? operations.keys[key] : key);
+    const keys = totalOfKeys([...this.#keys].map(nameOf), true);
     const count = this.#lostWrites;
     const lostWrites = { count, keys: this.#keysWithLoss.size, isExact: isLossExact };
     return { totals: count === 0 ? { keys } : { keys, lostWrites } };

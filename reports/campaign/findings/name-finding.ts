@@ -50,6 +50,7 @@ const shapes: { readonly [name in AnomalyClass]?: string } = {
   "empty-read": "old answers",
   "non-monotonic-read": "old answers",
   rollback: "old answers",
+  "lagging-read": "old answers",
   duplicate: "done twice",
   "broken-lock": "broken lock",
   "wrong-count": "wrong count",
@@ -92,6 +93,7 @@ const listedApart: readonly AnomalyClass[] = ["empty-read", "dirty-read", "incom
 const plainAnomalies: readonly AnomalyClass[] = [
   ...listedApart,
   "stale-read",
+  "lagging-read",
   "lost-write",
   "duplicate",
   "phantom",
@@ -143,6 +145,8 @@ export function covers(entry: string, name: string): boolean {
   const [tested, anomaly] = name.split(", ");
   const isCrash = shapeId(name).startsWith(`${tested}, exits, `);
   if (isCrash && shapeId(entry) === shapeId(`${tested}, ${anomaly}`)) return true;
+  // Earlier releases called this a lost write.
+  if (anomaly === titleOf("lagging-read") && covers(entry, `${tested}, lost write`)) return true;
   return mayBe(shapeId(name), shapeId(entry));
 }
 
@@ -216,9 +220,10 @@ function describe(symptom: Symptom): string {
   return withDetail(kind === "broken invariant" ? title : `${title} (${kind})`, symptom.rule ?? "");
 }
 
-/** The anomaly's name in the run report. A rollback shares its title with a different finding. */
+/** The anomaly's name in the run report. Two classes share their title with another class. */
 function titleOf(found: AnomalyClass): string {
-  return found === "rollback" ? found : classNamed(found).title.toLowerCase();
+  const isShared = found === "rollback" || found === "lagging-read";
+  return isShared ? found.replace("-", " ") : classNamed(found).title.toLowerCase();
 }
 
 function withDetail(name: string, detail: string): string {

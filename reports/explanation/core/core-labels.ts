@@ -26,6 +26,7 @@ export function coreLabel(
   if (part === "culprit" && mistake !== undefined) return mistakes[mistake.kind];
   if (part === "culprit") return culpritLabel(operation, finding, copies);
   if (operation.index === rival?.index) return rivalLabel(operation, finding, copies);
+  if (operation.index === finding.firstMiss?.index) return "first read that lacks it";
   if (finding.class === "stuck") return "success next to the outage";
   const seen = asVersioned(culprit?.output)?.version;
   const isSource =

@@ -3,6 +3,7 @@ import type { OperationTable } from "../../operations/operation-table.ts";
 import type { RunResult } from "../../result.ts";
 import { keysOf, lookupOf, noKey } from "../anomaly-analysis.ts";
 import { anomalyKeys } from "../anomaly-sentence.ts";
+import { affectedKeys } from "../totals.ts";
 import { findOrder, type Order } from "./find-order.ts";
 
 /** Limits on the total operations in a page's orders: for keys with anomalies, and when other keys are included. */
@@ -28,7 +29,7 @@ export function findOrders(
   const lookup = lookupOf(table);
   const sizes = new Map<number, number>();
   for (const code of table.key) sizes.set(code, (sizes.get(code) ?? 0) + 1);
-  const withAnomalies = anomalyKeys(result.checks);
+  const withAnomalies = new Set([...anomalyKeys(result.checks), ...affectedKeys(result.checks)]);
   let questions = 0;
   const shouldStop = () => ++questions > questionsMax;
   let ordered = 0;

@@ -1,6 +1,7 @@
-import { countsOf, isSameJson } from "porcupine-ts/internal";
+import { countsOf, isSameJson, lagNsMax } from "porcupine-ts/internal";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { formatKey, formatValue, isRead, plural } from "../../wording/describe.ts";
+import { isByPosition } from "../../wording/notation.ts";
 import {
   type Diagnosed,
   endOf,
@@ -77,9 +78,11 @@ export function unwrittenElement(one: Diagnosed): Said {
 export function missingElement(one: Diagnosed, known: PairedOperation): Said {
   const { culprit, source } = one;
   const element = JSON.parse(one.element);
-  const isLost = !onKeyOf(one).some(
-    (read) => read.call > culprit.call && listOf(read).some((each) => isSameJson(each, element)),
+  const has = (read: PairedOperation) => listOf(read).some((each) => isSameJson(each, element));
+  const reads = onKeyOf(one).filter(
+    (read) => isRead(read) && (read.outcome === "ok" || read.error === "ErrNoKey"),
   );
+  const isLost = !reads.some((read) => read.call > culprit.call && has(read));
   // The acknowledgement of a write matters more to a store's operator than later reads of it.
   const isAcknowledged = isLost && source?.outcome === "ok" && isBefore(source, culprit);
   const rival = isAcknowledged && isRead(known) ? source : known;
@@ -90,7 +93,21 @@ export function missingElement(one: Diagnosed, known: PairedOperation): Said {
     ? `${isOwn ? "the same client" : who(rival)} had already read it${fromNode(rival)} at ${at}${aside}`
     : `its ${rival.f} had been acknowledged to ${who(rival)} at ${at}`;
   const text = `${readOf(culprit, rival)} lacks ${formatValue(element)}, but ${why}`;
-  return { text, rival, ...(isLost && !isOwn && { class: "lost-write" }) };
+  if (!isLost || isOwn) return { text, rival };
+  const misses = reads.filter((read) => isBefore(rival, read) && !has(read));
+  const lagging = mayLag([rival, ...reads.filter(has)], misses);
+  return { class: "lost-write", text, rival, firstMiss: misses[0], mayLag: lagging };
+}
+
+/** Whether a node showed the element shortly before the last read that lacks it, and never lacked it afterwards. */
+function mayLag(signs: readonly PairedOperation[], misses: readonly PairedOperation[]): boolean {
+  const last = misses.at(-1);
+  if (last === undefined || isByPosition()) return false;
+  return signs.some(
+    (sign) =>
+      last.call - endOf(sign) < lagNsMax &&
+      misses.every((miss) => areApart(sign, miss) || isBefore(miss, sign)),
+  );
 }
 
 export function twoOrders({ culprit, class: kind }: Diagnosed, rival: PairedOperation): Said {

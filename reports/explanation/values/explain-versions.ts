@@ -96,7 +96,11 @@ export function olderVersion(one: Diagnosed, rival: PairedOperation): Said {
     ? readClaim(culprit, rival)
     : `${named(culprit)} ${outcomeOf(culprit, rival)}`;
   const text = `${claim}, but ${knownOf(rival, culprit)}`;
-  return isRead(culprit) && isLost(rival, one) ? { class: "lost-write", text } : { text };
+  if (!isRead(culprit) || !isLost(rival, one)) return { text };
+  const lacksIt = (read: PairedOperation): boolean =>
+    isRead(read) && read.outcome === "ok" && versionKnown(read) < versionKnown(rival);
+  const firstMiss = onKeyOf(one).find((read) => isBefore(rival, read) && lacksIt(read));
+  return { class: "lost-write", text, firstMiss };
 }
 
 /** Whether an acknowledged put's version was created again with another value, or no later read of the key saw the put. */

@@ -33,8 +33,11 @@ export function withLoss(
       then.node !== now.node &&
       then.term === now.term);
   const hasLosses = check !== undefined && lostWritesIn([check]) !== undefined;
+  if (finding.mayLag && !hasLosses)
+    return { ...finding, class: "stale-read", storedAs: "lagging-read" };
   if (hasTwoLeaders || !isRollback(byRoles, { ...facts, hasLosses })) return byRoles;
-  return { ...finding, class: "lost-write", looksStale: finding.class !== "split-brain" };
+  const storedAs = finding.class === "split-brain" ? undefined : "rollback";
+  return { ...finding, class: "lost-write", storedAs };
 }
 
 function servingsOf({ rival, culprit }: AnomalyAnalysis, traces: Traces): (Serving | null)[] {

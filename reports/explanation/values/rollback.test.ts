@@ -97,6 +97,27 @@ t.test("a write that only the final read misses is lost, and keeps its baseline"
   }
 });
 
+t.test("a final read from a replica that lags is stale, and keeps its baseline", async (t) => {
+  const budget = { stepsMax: 1e6, configurationsMax: 1e6, shouldStop: () => false };
+  const appends = "1 n1 append a, 2 n1 append b, 8 n1 append c";
+  for (const [reads, name, title] of [
+    ["8.014 n2 read a+b", "kv, lagging read", /^Stale read on k: /],
+    ["20 n1 read a+b+c, 20.1 n2 read a+b", "kv, lagging read", /^Stale read on k: /],
+    ["8.014 n1 read a+b", "kv, lost write", /^Lost write on k \(1 ack/],
+    ["8.014 n2 read a+b, 20 n2 read a+b", "kv, lost write", /^Lost write on k \(1 ack/],
+  ] as const) {
+    const ops = history(`${appends}, ${reads}`);
+    const result = checkers["linearizable"]?.check(ops, { model: "append-list" }, budget);
+    const found = classified([{ ...check(anomaly), ...result }], lookupOf(tableOf(ops)));
+    t.same(nameFinding("kv", symptomsOf({ checks: found })), [name], reads);
+    t.match(sentenceFor({ ...pieces, checks: found, ops }), title);
+    t.ok(isKnown(name, { "kv, lost write": "" }));
+    t.equal(isKnown(name, { "kv, stale read": "" }), name === "kv, lagging read");
+  }
+  t.notOk(isKnown("kv, lost write", { "kv, lagging read": "" }));
+  t.notOk(isKnown("kv, stale read", { "kv, lost write": "" }));
+});
+
 t.test("`check` has the same headline", async (t) => {
   const file = join(t.testdir(), "history.jsonl");
   const header = formatHeader({

@@ -1,3 +1,4 @@
+import { lagNsMax } from "porcupine-ts/internal";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { asVersioned, isRead } from "../../wording/describe.ts";
 import { isByPosition } from "../../wording/notation.ts";
@@ -16,9 +17,8 @@ type Facts = Pick<RunFacts, "lookup" | "bands" | "nodes"> & {
 };
 type Pair = { readonly earlier: PairedOperation; readonly later: PairedOperation };
 
-/** Fewer reads, or a shorter time, may be ordinary replication lag. */
+/** Fewer reads may be ordinary replication lag. */
 const readsMin = 2;
-const lagNsMax = 1e9;
 
 /** Whether an apparent stale read or split brain is a loss of writes. False if the history does not show it. */
 export function isRollback(

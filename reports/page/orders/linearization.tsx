@@ -79,7 +79,7 @@ function Order(props: {
     return (
       <p class="hint">
         This report has no linearization of these {plural(operations.length, "operation")}. A report
-        includes a few thousand ordered operations, starting with the keys that have anomalies.{" "}
+        includes a few thousand ordered operations, starting with the keys whose anomalies it lists.{" "}
         <code>whitewater check</code> checks every key.
       </p>
     );

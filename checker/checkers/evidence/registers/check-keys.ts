@@ -101,7 +101,7 @@ export class CheckedKeys<Evaluation> {
       ...clean,
       anomalies,
       accounting,
-      stats: { ...clean.stats, ...this.findings.totals() },
+      stats: { ...clean.stats, ...this.findings.totals(operations) },
     };
     const [first] = worstFirst(anomalies);
     if (first !== undefined) {

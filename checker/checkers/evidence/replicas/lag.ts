@@ -1,7 +1,7 @@
 import { groupBy } from "../../../base/group-by.ts";
 import type { Anomaly } from "../../../contracts/anomaly.ts";
 import type { CheckResult } from "../../../contracts/checker.ts";
-import type { Totals } from "../../../contracts/totals.ts";
+import { type Totals, totalOfKeys } from "../../../contracts/totals.ts";
 import type { Op } from "../../../history/history.ts";
 import type { Operations } from "../../../history/operations.ts";
 import { toColumns } from "../../../history/operations-of.ts";
@@ -50,12 +50,15 @@ export function describeLag(replicas: Replicas, keys: readonly (readonly Side[])
       .map((one) => (one.kind === "stale-read" ? { ...one, kind: "lost-write" } : one)),
   );
   const totals = loss.stats?.["totals"] as Totals | undefined;
-  const { count, isExact } = totals?.keys ?? { count: 0, isExact: true };
-  const others = diverged.filter((sides) => checkKey(sides).verdict !== "invalid").length;
+  const { count = 0, isExact = true, names = [] } = totals?.keys ?? {};
+  const others = diverged
+    .filter((sides) => checkKey(sides).verdict !== "invalid")
+    .map((sides) => operations.keys[operations.key[sides[0]?.reads[0]?.row ?? 0] ?? -1]);
+  const affected = { ...totalOfKeys([...names, ...others], isExact), count: count + others.length };
   return {
     loss,
     anomalies: findings.anomalies,
-    totals: { ...totals, keys: { count: count + others, isExact } },
+    totals: { ...totals, keys: affected },
   };
 }
 

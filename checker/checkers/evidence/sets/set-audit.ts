@@ -110,7 +110,11 @@ export class SetAudit {
     const findings = this.#impossible;
     findings.append(this.#missing);
     const { anomalies } = findings;
-    const stats = { ...this.counts, ...figures, ...findings.totals(judged === acknowledged) };
+    const stats = {
+      ...this.counts,
+      ...figures,
+      ...findings.totals(this.#operations, judged === acknowledged),
+    };
     const accounting = accountFor(this.#operations, (row) =>
       this.#unreadAdds.has(row) ? "never-read" : whyUnused(this.#operations, row),
     );

@@ -30,20 +30,20 @@ export function crashDetail(exit: Crash): AnomalyDetail {
   return { ...exitDetail(firstLine(exit.reason)), signature: signatureOfExit(exit), ...lines };
 }
 
-/** Reports node crashes. A node that fails the same way on every start is reported once, at the first. */
+/** Reports node crashes. A node that fails the same way on every start is reported once, at the first, with a count. */
 export function exitsResult(
   exits: readonly Crash[],
   { isUp }: { readonly isUp: boolean } = { isUp: true },
 ): CheckerResult {
   const anomalies: Anomaly[] = [];
   const lastLines: Record<NodeName, readonly string[]> = {};
-  for (const [exit] of groupBy(exits, (one) => `${one.node} ${signatureOfExit(one)}`)) {
+  for (const [exit, ...repeats] of groupBy(exits, (one) => `${one.node} ${signatureOfExit(one)}`)) {
     const { node, reason, atNs, isFatal, lastLines: lines } = exit;
     const when = isUp ? "" : " during startup";
     const observed = `${node} crashed${when}: ${firstLine(reason)}`;
     const expected = isFatal ? (isUp ? goesOn : comesUp) : "a node does not crash";
     const where = { time: atNs, nodes: [node] };
-    const detail = crashDetail(exit);
+    const detail = { ...crashDetail(exit), count: 1 + repeats.length };
     anomalies.push({ kind: "gave-up", related: [], ...where, expected, observed, detail });
     if (lines !== undefined) lastLines[node] ??= lines;
   }
