@@ -56,6 +56,7 @@ t.test("a completion that repeats its argument has no result", async (t) => {
   const input = { value: "v1", version: 17 };
   const put = { ...tableOf(ops).at(0), f: "put", input, output: { ...input } };
   t.strictSame([describeResult(put), resultOf(put)], ["ok: version 18", undefined]);
+  t.equal(describeResult({ ...put, f: "append", input: "v1", output: "v1" }), "ok");
   t.equal(resultOf({ ...put, f: "add", input: 1, output: 1 }), 1, "a counter's value stays");
   t.equal(
     resultOf({ ...put, f: "read", input: null, output: null }),

@@ -86,7 +86,7 @@ function Sections(props: { timeline: TimelineModel; moves: Moves; links: Links }
     const isDrawn = view.laneCount > 0;
     return (
       <main>
-        <Inconclusive result={result} onSelect={links.toOperation} />
+        <Inconclusive result={result} />
         {anomaly}
         {!isDrawn && <UndrawnCore check={result.checks[0]} />}
         <Levels check={result.checks[0]} />
@@ -113,7 +113,7 @@ function Sections(props: { timeline: TimelineModel; moves: Moves; links: Links }
         />
       )}
       {hasLoad && anomaly}
-      <AffectedCalls data={data} onSelect={links.toOperation} />
+      <AffectedCalls data={data} />
       {view.diagnosis && <DiagnosisResults diagnosis={view.diagnosis} />}
       <Claims view={view} />
       {view.hasTraffic && <TrafficSection view={view} focus={view.focuses[position]} />}

@@ -26,5 +26,8 @@ t.test("30 nodes and 200 shards fit on a phone", { skip }, async (t) => {
   const y = (layOut(viewModel(files), false).electorateRows.at(-1)?.top ?? 0) + 5;
   await page.hover("#timeline-canvas", { position: { x: 200, y } });
   t.match(await page.textContent(".tooltip"), `shard ${busyShard}n1: follower, term 1`);
+  await page.click("#timeline-canvas", { position: { x: 200, y } });
+  await page.getByRole("button", { name: /^Logs at / }).click();
+  await page.waitForSelector("#logs:focus");
   t.same(troubles, []);
 });

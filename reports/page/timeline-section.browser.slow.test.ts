@@ -118,7 +118,7 @@ t.test(
     t.equal(await textOf(page, ".matches output"), `${refused} of 1,000`);
 
     await search.press("Enter");
-    await operationTells(page, /outcome\s*fail/i);
+    await operationTells(page, /outcome\s*rejected/i);
     const first = await textOf(page, "#operation .op-line");
     await search.press("Enter");
     t.not(await textOf(page, "#operation .op-line"), first, "on to the next");

@@ -168,9 +168,8 @@ export function describeResult(operation: PairedOperation, isRejected = false): 
   if (operation.f === "release") return "released";
   const version = writtenVersion(operation);
   if (version !== null) return `ok: version ${version}`;
-  return operation.output === undefined || operation.output === null
-    ? "ok"
-    : `ok: ${formatValue(operation.output)}`;
+  const result = resultOf(operation) ?? null;
+  return result === null ? "ok" : `ok: ${formatValue(result)}`;
 }
 
 /** Each step of a transaction, with what it read. Empty for any other operation. */

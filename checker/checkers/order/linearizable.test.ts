@@ -180,9 +180,9 @@ t.test("a stopped search reports the open operations, or only the first few of m
   );
 });
 
-t.test("the summary uses the singular for one operation on one key", async (t) => {
+t.test("the summary uses the singular, and counts only what was examined", async (t) => {
   const { summary } = checker.check(
-    history(call(0, "read"), answer(0, "read", null)),
+    history(call(0, "read"), answer(0, "read", null), call(1, "read")),
     register,
     unbounded,
   );

@@ -105,7 +105,7 @@ export function checkLinearizable(
     const limited = { ...stats, limit: decision.reason };
     return { verdict: "unknown", summary, anomalies: [], accounting, progress, stats: limited };
   }
-  const summary = linearizableSummary(count, partitions);
+  const summary = linearizableSummary(accounting.examined, partitions);
   return { verdict: "valid", summary, anomalies: [], accounting, stats };
 }
 

@@ -52,19 +52,24 @@ export function Link(props: {
   );
 }
 
-/** A link to the log of a node at a moment, or to all logs. */
+export function OperationLink(props: { index: number; children: ComponentChildren }): VNode {
+  return <Link to={({ toOperation }) => toOperation(props.index)}>{props.children}</Link>;
+}
+
+/** A link to the log of a node at a moment, or to all logs. Its children stay as plain text in a page without logs. */
 export function LogLink(props: {
   readonly at: number;
   readonly node?: string | null;
+  readonly label?: string;
   readonly children?: ComponentChildren;
-}): VNode | null {
+}): VNode {
   const toLog = useContext(PageLinks)?.toLog;
-  const { at, node = null, children = node === null ? "logs" : `log of ${node}` } = props;
-  if (!toLog) return null;
+  const { at, node = null, label = node === null ? "logs" : `log of ${node}`, children } = props;
+  if (!toLog) return <>{children}</>;
   const title = `Show the ${node === null ? "logs" : `log of ${node}`} at ${formatMoment(at, 3)}`;
   return (
     <Link title={title} to={() => toLog(at, node)}>
-      {children}
+      {children ?? label}
     </Link>
   );
 }

@@ -4,10 +4,11 @@ import { classNamed } from "../../explanation/anomaly-classes.ts";
 import { suspectedFault } from "../../explanation/nodes/suspected-fault.ts";
 import type { CheckerResult } from "../../result.ts";
 import { describeCall, describeResult, formatMoment, plural } from "../../wording/describe.ts";
+import { OperationLink } from "../address/links.tsx";
 import type { PageData } from "../shared/page-data.ts";
 import { numeric, Section, Table } from "../shared/table.tsx";
 
-type Props = { readonly data: PageData; readonly onSelect: (index: number) => void };
+type Props = { readonly data: PageData };
 type OfClass = {
   readonly check: CheckerResult;
   readonly name: string;
@@ -32,7 +33,7 @@ export function AffectedCalls(props: Props): VNode | null {
 }
 
 /** A class can have thousands of calls, so its rows are drawn only when it is open. */
-function CallsOfClass({ check, name, indexes, data, onSelect }: OfClass & Props): VNode {
+function CallsOfClass({ check, name, indexes, data }: OfClass & Props): VNode {
   const [isOpen, setOpen] = useState(false);
   const calls = isOpen ? indexes.flatMap((index) => data.table.find(index) ?? []) : [];
   return (
@@ -46,13 +47,7 @@ function CallsOfClass({ check, name, indexes, data, onSelect }: OfClass & Props)
           .map((one) => (
             <tr key={one.index}>
               <td class="number">
-                <button
-                  type="button"
-                  title="Show on the timeline"
-                  onClick={() => onSelect(one.index)}
-                >
-                  {formatMoment(one.call)}
-                </button>
+                <OperationLink index={one.index}>{formatMoment(one.call)}</OperationLink>
               </td>
               <td>{describeCall(one)}</td>
               <td>{describeResult(one)}</td>

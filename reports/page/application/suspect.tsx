@@ -2,6 +2,7 @@ import type { VNode } from "preact";
 import type { Focus } from "../../explanation/anomaly-view.ts";
 import { type FaultBand, formatTimes } from "../../nodes/fault-bands.ts";
 import type { SuspectView } from "../../wording/suspect.ts";
+import { Link, OperationLink } from "../address/links.tsx";
 import { prose } from "../shared/prose.tsx";
 
 type Props = { readonly suspect: SuspectView; readonly fault: FaultBand | undefined };
@@ -15,7 +16,8 @@ export function Suspect({ suspect: { title, reason, errors, next }, fault }: Pro
         <small>{prose(reason)}</small>
         {fault && (
           <small>
-            The fault in this case: {fault.label}, {formatTimes(fault)} ({fault.id}).
+            The fault in this case: {fault.label}, {formatTimes(fault)} (
+            <Link to={({ toFault }) => toFault(fault)}>{fault.id}</Link>).
           </small>
         )}
         {next && (
@@ -34,10 +36,8 @@ export function Suspect({ suspect: { title, reason, errors, next }, fault }: Pro
   );
 }
 
-type CallsProps = { readonly focus: Focus; readonly onSelect: (index: number) => void };
-
 /** Examples of the failed calls with their faults and log lines. Only the anomaly's own call is open. */
-export function FailedCalls({ focus: { suspect, operation }, onSelect }: CallsProps): VNode {
+export function FailedCalls({ focus: { suspect, operation } }: { focus: Focus }): VNode {
   const own = operation ?? suspect?.calls[0]?.index;
   return (
     <>
@@ -47,9 +47,7 @@ export function FailedCalls({ focus: { suspect, operation }, onSelect }: CallsPr
             {text} <small>{fault}</small>
           </summary>
           <pre>{logs.join("\n") || "No log line mentions a unique value of this call."}</pre>
-          <button type="button" onClick={() => onSelect(index)}>
-            Show on the timeline
-          </button>
+          <OperationLink index={index}>Show on the timeline</OperationLink>
         </details>
       ))}
     </>

@@ -53,7 +53,7 @@ export function AnomalySection(props: Props): VNode | null {
             </>
           )}
         </h2>
-        {!focus.diff && <LogLink at={momentOf(focus)}>Show in the logs</LogLink>}
+        {!focus.diff && <LogLink at={momentOf(focus)} label="Show in the logs" />}
         {focuses.length > 1 && (
           <Pager focuses={focuses} position={position} onPosition={onPosition} />
         )}
@@ -87,11 +87,11 @@ export function AnomalySection(props: Props): VNode | null {
           onSelect={onSelect}
         />
       )}
-      <Argument key={position} steps={focus} onSelect={onSelect} />
+      <Argument key={position} steps={focus} />
       <Writer focus={focus} onSelect={onSelect} />
       {focus.orders !== null && <Struck orders={focus.orders} />}
       <Exchanges {...focus.wire} />
-      <FailedCalls focus={focus} onSelect={onSelect} />
+      <FailedCalls focus={focus} />
       <Sidecar focus={focus} onSelect={onSelect} />
       {focus.records.length > 0 && <Records focus={focus} />}
     </section>

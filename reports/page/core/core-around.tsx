@@ -73,9 +73,7 @@ export function NodeRow({ lane, at, bands, scale }: NodeProps): VNode {
     <div class="core-node">
       <span class="name">
         <Link to={({ toRange }) => toRange(shown)}>{nodeTitle(lane)}</Link>
-        <LogLink at={at} node={lane.node}>
-          log
-        </LogLink>
+        <LogLink at={at} node={lane.node} label="log" />
       </span>
       <span class="track" style={{ height: `${roleHeight + stateHeight * lanes}px` }}>
         {spans.map(({ from, to, role, term, ...span }) => (

@@ -44,9 +44,7 @@ export function CoreRow({ row, letter, scale, bands, isSelected, onSelect }: Pro
           <Answer row={row} />
         </span>
       </button>
-      <LogLink at={operation.call} node={operation.node}>
-        log
-      </LogLink>
+      <LogLink at={operation.call} node={operation.node} label="log" />
     </li>
   );
 }

@@ -1,6 +1,8 @@
 import type { Story } from "porcupine-ts";
 import type { VNode } from "preact";
 import { formatPlace, printable } from "../../wording/describe.ts";
+import { LogLink } from "../address/links.tsx";
+import { numeric, Table } from "../shared/table.tsx";
 
 /** Each participant's actions in its own column. A column is shaded while its participant waits. */
 export function StoryTable({ story }: { readonly story: Story }): VNode {
@@ -11,32 +13,32 @@ export function StoryTable({ story }: { readonly story: Story }): VNode {
     return row > 0 && markOf(row - 1, column) === "waits" ? "waits" : "";
   };
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: on a narrow screen the keyboard has to scroll it
-    <div class="scroll" tabIndex={0}>
-      <table class="records story">
-        <caption>{printable(title)}</caption>
-        <thead>
-          <tr>
-            <th class="number">{printable(axis)}</th>
-            {columns.map((column) => (
-              <th key={column}>{printable(column)}</th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map(({ at, cells }, row) => (
-            <tr key={row}>
-              <td class="number">{formatPlace(at)}</td>
-              {cells.map((cell, column) => (
-                <td key={column} class={markOf(row, column)}>
-                  {cell?.mark === "wrong" && "◆ "}
-                  {printable(cell?.text ?? "")}
-                </td>
-              ))}
-            </tr>
+    <Table
+      class="records story"
+      caption={printable(title)}
+      head={[numeric(printable(axis)), ...columns.map(printable)]}
+    >
+      {rows.map(({ at, cells }, row) => (
+        <tr key={row}>
+          <td class="number">
+            {typeof at === "number" ? (
+              <LogLink at={at}>{formatPlace(at)}</LogLink>
+            ) : (
+              formatPlace(at)
+            )}
+          </td>
+          {cells.map((cell, column) => (
+            <td
+              key={column}
+              class={markOf(row, column)}
+              data-label={printable(columns[column] ?? "")}
+            >
+              {cell?.mark === "wrong" && "◆ "}
+              {cell && printable(cell.text)}
+            </td>
           ))}
-        </tbody>
-      </table>
-    </div>
+        </tr>
+      ))}
+    </Table>
   );
 }

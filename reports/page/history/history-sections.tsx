@@ -3,6 +3,7 @@ import type { HistorySource } from "../../history/history-source.ts";
 import type { CheckerResult, RunResult } from "../../result.ts";
 import { asSentence, withClients } from "../../wording/describe.ts";
 import { describeOutcomes, operationCount } from "../../wording/load.ts";
+import { OperationLink } from "../address/links.tsx";
 import { Section } from "../shared/table.tsx";
 
 // The sections that only the page of a plain history has.
@@ -17,10 +18,7 @@ const meanings: Readonly<Record<string, string>> = {
 };
 
 /** Explains a verdict that is neither a pass nor a failure, and lists the operations at which a search stopped. */
-export function Inconclusive(props: {
-  readonly result: RunResult;
-  readonly onSelect: (index: number) => void;
-}): VNode | null {
+export function Inconclusive(props: { readonly result: RunResult }): VNode | null {
   const meaning = meanings[props.result.verdict];
   if (meaning === undefined) return null;
   const { due = null, open = [] } = props.result.checks[0]?.progress ?? {};
@@ -32,10 +30,7 @@ export function Inconclusive(props: {
           {[due, ...open].map(({ index, text }, place) => (
             <li key={index}>
               {place === 0 ? "The search stopped at " : "In flight: "}
-              <button type="button" class="link" onClick={() => props.onSelect(index)}>
-                #{index}
-              </button>{" "}
-              {withClients(text)}
+              <OperationLink index={index}>#{index}</OperationLink> {withClients(text)}
             </li>
           ))}
         </ul>

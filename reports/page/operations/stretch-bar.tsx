@@ -39,9 +39,11 @@ export function StretchBar({ timeline, moves }: { timeline: Timeline; moves: Mov
         </span>
         {log.at !== null && (
           <span class="tools">
-            <LogLink at={log.at} node={node}>
-              {node === null ? "Logs" : `Log of ${node}`} at {formatMoment(log.at, 3)}
-            </LogLink>
+            <LogLink
+              at={log.at}
+              node={node}
+              label={`${node === null ? "Logs" : `Log of ${node}`} at ${formatMoment(log.at, 3)}`}
+            />
           </span>
         )}
       </p>

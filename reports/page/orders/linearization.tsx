@@ -64,7 +64,7 @@ export function LinearizationSection(props: {
       ) : (
         <Order found={found} operations={operations} onSelect={onSelect} />
       )}
-      {key !== null && partial !== null && <PartialOrderList found={partial} onSelect={onSelect} />}
+      {key !== null && partial !== null && <PartialOrderList found={partial} />}
     </section>
   );
 }

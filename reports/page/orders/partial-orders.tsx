@@ -2,16 +2,14 @@ import type { VNode } from "preact";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { describeCall, describeResult, formatCount, plural } from "../../wording/describe.ts";
 import { clientName } from "../../wording/notation.ts";
+import { OperationLink } from "../address/links.tsx";
 import type { PartialOrder, PartialOrders } from "./order-prefixes.ts";
 
 /** One line for each of a core's longest partial orders, with the point at which it fails. */
-export function PartialOrderList(props: {
-  readonly found: PartialOrders;
-  readonly onSelect: (index: number) => void;
-}): VNode {
+export function PartialOrderList(props: { readonly found: PartialOrders }): VNode {
   const { partial, of, unlisted, all } = props.found;
   const [alone] = partial;
-  if (of === 1 && alone !== undefined) return <Alone one={alone} onSelect={props.onSelect} />;
+  if (of === 1 && alone !== undefined) return <Alone one={alone} />;
   return (
     <>
       <h3>No valid linearization: {formatCount(of)} operations contradict each other</h3>
@@ -24,7 +22,7 @@ export function PartialOrderList(props: {
       <ol class="partial-orders">
         {partial.map((one) => (
           <li key={[...one.held, one.dies].map(({ index }) => index).join()}>
-            <Line one={one} of={of} onSelect={props.onSelect} />
+            <Line one={one} of={of} />
           </li>
         ))}
       </ol>
@@ -33,39 +31,20 @@ export function PartialOrderList(props: {
 }
 
 /** An operation that is impossible by itself, so there are no orders to show. */
-function Alone(props: {
-  readonly one: PartialOrder;
-  readonly onSelect: (index: number) => void;
-}): VNode {
-  const { dies } = props.one;
+function Alone({ one: { dies } }: { readonly one: PartialOrder }): VNode {
   return (
     <>
       <h3>No valid linearization: one operation is impossible by itself</h3>
       <p class="hint">No combination or order of the key's writes can produce this result:</p>
       <p class="partial-orders">
-        <span class="dies">
-          ✕{" "}
-          <button type="button" class="link" onClick={() => props.onSelect(dies.index)}>
-            client {clientName(dies.process)}: {wordsOf(dies)}
-          </button>
-        </span>
+        <span class="dies">✕ {link(dies)}</span>
       </p>
     </>
   );
 }
 
-function Line(props: {
-  readonly one: PartialOrder;
-  readonly of: number;
-  readonly onSelect: (index: number) => void;
-}): VNode {
-  const { one, of, onSelect } = props;
+function Line({ one, of }: { readonly one: PartialOrder; readonly of: number }): VNode {
   const { held, dies, isTwice, states, moreStates, orders } = one;
-  const link = (operation: PairedOperation, text: string) => (
-    <button type="button" class="link" onClick={() => onSelect(operation.index)}>
-      {text}
-    </button>
-  );
   const others = moreStates === 0 ? "" : ` or ${formatCount(moreStates)} more`;
   return (
     <>
@@ -73,14 +52,9 @@ function Line(props: {
         {formatCount(held.length)} of {formatCount(of)}
       </b>
       {orders > 1 ? ` (${plural(orders, "order")})` : ""}:{" "}
-      {held.map((operation) => (
-        <>
-          {link(operation, `client ${clientName(operation.process)}: ${wordsOf(operation)}`)}
-          {" › "}
-        </>
-      ))}
+      {held.flatMap((operation) => [link(operation), " › "])}
       <span class="dies">
-        ✕ {link(dies, `client ${clientName(dies.process)}: ${wordsOf(dies)}`)}
+        ✕ {link(dies)}
         {isTwice ? ", unless a write took effect twice; the state is " : ", in the state "}
         {states.join(" or ")}
         {others}
@@ -89,6 +63,11 @@ function Line(props: {
   );
 }
 
-function wordsOf(operation: PairedOperation): string {
-  return `${describeCall(operation)} → ${describeResult(operation)}`;
+function link(operation: PairedOperation): VNode {
+  return (
+    <OperationLink index={operation.index}>
+      client {clientName(operation.process)}: {describeCall(operation)} →{" "}
+      {describeResult(operation)}
+    </OperationLink>
+  );
 }

@@ -5,7 +5,7 @@ import { nodeTitle } from "../../nodes/group-nodes.ts";
 import { alignments } from "../../nodes/log-lines.ts";
 import type { ViewModel } from "../../view-model.ts";
 import { formatCount, formatMoment, plural } from "../../wording/describe.ts";
-import { Link, type Links } from "../address/links.tsx";
+import { Link, OperationLink } from "../address/links.tsx";
 import { useObserved } from "../shared/observable.ts";
 import { part } from "../shared/parts.ts";
 import { Section } from "../shared/table.tsx";
@@ -164,9 +164,7 @@ const marks = { trace: "·", log: "›", fault: "▲", operation: "■", gap: "�
 
 function Row({ entry, isAnchor }: { entry: LogEntry; isAnchor: boolean }): VNode {
   const { at, source, node, kind, text, operation, band } = entry;
-  const toTimeline = ({ toOperation, toFault }: Links) =>
-    band === undefined ? toOperation(operation ?? 0) : toFault(band);
-  const isLink = operation !== null || band !== undefined;
+  const ofFault = band && <Link to={({ toFault }) => toFault(band)}>{text}</Link>;
   return (
     <tr class={isAnchor ? `${source} anchor` : source}>
       <td class="number">{formatMoment(at, 4)}</td>
@@ -174,7 +172,13 @@ function Row({ entry, isAnchor }: { entry: LogEntry; isAnchor: boolean }): VNode
       <td class="log-kind">
         <span aria-hidden="true">{marks[source]}</span> {kind}
       </td>
-      <td class="log-text">{isLink ? <Link to={toTimeline}>{text}</Link> : text}</td>
+      <td class="log-text">
+        {operation === null ? (
+          (ofFault ?? text)
+        ) : (
+          <OperationLink index={operation}>{text}</OperationLink>
+        )}
+      </td>
     </tr>
   );
 }

@@ -29,7 +29,8 @@ export type Pointed = {
   /** The table row, or -1 if the target is not an operation. */
   readonly row: number;
   readonly band?: FaultBand;
-  readonly node?: string;
+  /** Whose log a click chooses. Null for a lane that stands for several nodes. */
+  readonly node?: string | null;
 };
 
 const reachPx = 3;
@@ -83,11 +84,12 @@ export function pointAt(
     const members = electorate.members.flatMap((one) =>
       roleLines(one, at).map((role) => `${one.node}: ${role}`),
     );
-    return lines([electorate.name, ...members, formatMoment(at, 3)]);
+    return { ...lines([electorate.name, ...members, formatMoment(at, 3)]), node: null };
   }
   const row = layout.kubernetesRows.find(isIn);
   const said = row && kubernetesLines(row, at, toTime(point.x + markReachPx, viewport, width) - at);
-  if (said !== undefined) return said.length === 0 ? null : lines(said);
+  const node = view.result.nodes.find((name) => name === row?.name) ?? null;
+  if (said !== undefined) return said.length === 0 ? null : { ...lines(said), node };
   const message = messageAt(point, where);
   if (message !== null) return lines(message);
   const lane = view.nodes[layout.nodeRows.findIndex(isIn)];

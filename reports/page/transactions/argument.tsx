@@ -6,14 +6,13 @@ type Props = {
   readonly steps: Steps;
   /** The number of the enclosing case, such as `1.2`. */
   readonly within?: string;
-  readonly onSelect: (index: number) => void;
 };
 
 /** With more forced orders than this, their cycles start collapsed. */
 const expandedMax = 3;
 
 /** Why some transactions have no valid order: the write orders that are forced, and then a cycle or two cases that both fail. */
-export function Argument({ steps, within, onSelect }: Props): VNode {
+export function Argument({ steps, within }: Props): VNode {
   const { forced = [], cycle, cases = [] } = steps;
   return (
     <>
@@ -23,7 +22,7 @@ export function Argument({ steps, within, onSelect }: Props): VNode {
           <ol>
             {forced.map(({ order, otherwise }, place) => (
               <li key={place}>
-                <Edge edge={order} onSelect={onSelect} />
+                <Edge edge={order} />
                 <details open={forced.length <= expandedMax}>
                   <summary>
                     T{order.to} before T{order.from} would close this cycle
@@ -31,7 +30,7 @@ export function Argument({ steps, within, onSelect }: Props): VNode {
                   <ol>
                     {otherwise.map((edge, at) => (
                       <li key={at}>
-                        <Edge edge={edge} onSelect={onSelect} />
+                        <Edge edge={edge} />
                       </li>
                     ))}
                   </ol>
@@ -41,16 +40,16 @@ export function Argument({ steps, within, onSelect }: Props): VNode {
           </ol>
         </div>
       )}
-      {cycle.length > 0 && <Cycle cycle={cycle} onSelect={onSelect} />}
+      {cycle.length > 0 && <Cycle cycle={cycle} />}
       {cases.length > 0 && <h3>Two writes can be in either order, and both cases fail</h3>}
       {cases.map((one, place) => {
         const number = within === undefined ? `${place + 1}` : `${within}.${place + 1}`;
         return (
           <div key={number} class="case">
             <div>
-              <b>Case {number}:</b> <Edge edge={one.assumed} onSelect={onSelect} />
+              <b>Case {number}:</b> <Edge edge={one.assumed} />
             </div>
-            <Argument steps={one} within={number} onSelect={onSelect} />
+            <Argument steps={one} within={number} />
           </div>
         );
       })}

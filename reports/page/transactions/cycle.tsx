@@ -2,8 +2,9 @@ import type { Dependency } from "porcupine-ts";
 import type { VNode } from "preact";
 import { useId } from "preact/hooks";
 import { asSentence, plural, printable, withClients } from "../../wording/describe.ts";
+import { OperationLink } from "../address/links.tsx";
 
-type Props = { readonly cycle: readonly Dependency[]; readonly onSelect: (index: number) => void };
+type Props = { readonly cycle: readonly Dependency[] };
 
 /** In the units of the drawing, whose middle is 0, 0. */
 const ringRadius = 84;
@@ -20,12 +21,12 @@ const meanings: Readonly<Record<string, string>> = {
 };
 
 /** Transactions that must each precede the next, shown as a ring of arrows with the reason for each. */
-export function Cycle({ cycle, onSelect }: Props): VNode {
+export function Cycle({ cycle }: Props): VNode {
   const isLong = cycle.length > drawnMax;
   const edges = isLong ? fromClosingEdge(cycle) : cycle;
   const reasons = edges.map((edge, place) => (
     <li key={place}>
-      <Edge edge={edge} onSelect={onSelect} />
+      <Edge edge={edge} />
     </li>
   ));
   return (
@@ -46,13 +47,9 @@ export function Cycle({ cycle, onSelect }: Props): VNode {
 }
 
 /** One dependency with its reason. The names of its transactions select them on the timeline. */
-export function Edge({ edge, onSelect }: { edge: Dependency } & Pick<Props, "onSelect">): VNode {
+export function Edge({ edge }: { edge: Dependency }): VNode {
   const { from, to, kind, reason } = edge;
-  const link = (index: number) => (
-    <button type="button" title="Show on the timeline" onClick={() => onSelect(index)}>
-      T{index}
-    </button>
-  );
+  const link = (index: number) => <OperationLink index={index}>T{index}</OperationLink>;
   return (
     <>
       {link(from)} before {link(to)}{" "}

@@ -66,6 +66,14 @@ t.test(
     t.same(await page.locator(".story .waits").allTextContents(), ["in doubt", ""]);
     t.same(await page.locator(".story .wrong").allTextContents(), ["◆ aborted"]);
     t.same([...troubles, ...(await findings(page))], []);
+
+    await page.setViewportSize({ width: 400, height: 800 });
+    const aborted = await page.locator(".story .wrong").boundingBox();
+    t.ok(aborted && aborted.x + aborted.width <= 400, "a phone shows every column");
+    await page.locator(".story .link").last().click();
+    await page.waitForSelector("#logs:focus");
+    await page.locator(".cycle").getByRole("button", { name: "T1" }).first().click();
+    await page.waitForSelector("#timeline:focus #operation:has-text('#1')");
   },
 );
 

@@ -22,7 +22,7 @@ export type Moves = {
   readonly reveal: (index: number | null) => void;
   readonly zoomToFault: (band: FaultBand) => void;
   /** Moves the merged log to a node's lines at a moment. */
-  readonly pointLog: (at: number, node: string) => void;
+  readonly pointLog: (at: number, node: string | null) => void;
   readonly filterLog: (change: Partial<LogView>) => void;
   /** Selects the next or previous operation in the same lane. */
   readonly step: (by: 1 | -1) => void;

@@ -1,3 +1,4 @@
+import { stacked } from "../../../nodes/fault-bands.ts";
 import { channels, readSummary, type Summary } from "../lanes/lane-summary.ts";
 import { coreStretch } from "../model/opening-view.ts";
 import type { Timeline } from "../model/timeline-model.ts";
@@ -24,6 +25,8 @@ export function drawOverview(
   const { view, table } = timeline.data;
   context.clearRect(0, 0, width, overviewHeight);
   const scale = { width, endNs: view.endNs };
+  const rows = stacked(view.bands);
+  const height = faultHeight / Math.min(2, rows.length);
   for (const band of view.bands) {
     const x = toX(band.from, scale);
     const span = Math.max(2, toX(band.to, scale) - x);
@@ -31,7 +34,12 @@ export function drawOverview(
     context.globalAlpha = 0.1;
     context.fillRect(x, markHeight, span, overviewHeight);
     context.globalAlpha = 0.9;
-    context.fillRect(x, markHeight, span, faultHeight);
+    context.fillRect(
+      x,
+      markHeight + height * rows.findIndex((row) => row.includes(band)),
+      span,
+      height,
+    );
     context.globalAlpha = 1;
   }
   drawDensity(context, timeline.summary, { width, palette, endNs: view.endNs });
