@@ -27,4 +27,8 @@ t.test("the Reproduce command works from another folder", { skip }, async (t) =>
   t.equal(again.code, first.code, command, again);
   const compared = await desk.sh("cmp run/history.jsonl ../elsewhere/run/history.jsonl");
   t.equal(compared.code, 0, "it has the same history", compared);
+
+  await desk.sh("mv run download");
+  await page.goto(pathToFileURL(join(desk.folder, "download", "report.html")).href);
+  t.match(await page.locator("#repeat code").first().innerText(), /^npx whitewater .*download'$/);
 });

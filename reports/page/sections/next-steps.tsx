@@ -21,9 +21,10 @@ export function DiagnosisResults({ diagnosis }: { diagnosis: Diagnosis }): VNode
 }
 
 export function Repeat({ view }: { view: ViewModel }): VNode {
-  const { result, diagnosis } = view;
+  const { result, diagnosis, home } = view;
   const { here, folder } = whereabouts(view);
-  const place = here ? { ...here, access: result.access } : diagnosis;
+  const known = here ?? diagnosis ?? (home && { ...home, launcher: ["npx", "whitewater"] });
+  const place = known && { ...known, access: result.access };
   // The command that works from any folder comes first.
   const commands = reproduceCommands(result.repeat, place, folder).toReversed();
   return (

@@ -11,14 +11,14 @@ function pageFolder(): string | null {
   }
 }
 
-/** The run's folder, and its absolute paths unless the page was moved away from them. */
+/** The run's folder, and its absolute paths if the reader has them. A reader of a CI server's page does not. */
 export function whereabouts({ home }: Pick<ViewModel, "home">): {
   readonly folder: string | null;
   readonly here: ViewModel["home"];
 } {
   const folder = pageFolder();
-  const isMoved = folder !== null && folder !== home?.runDir;
-  return { folder, here: isMoved ? undefined : home };
+  const isServedHere = ["localhost", "127.0.0.1", "[::1]"].includes(location.hostname);
+  return { folder, here: isServedHere || folder === home?.runDir ? home : undefined };
 }
 
 /** Where the commands that a page copies find Whitewater and the page's folder. `place` is relative to where the page was written. */
