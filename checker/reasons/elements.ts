@@ -6,10 +6,15 @@ import type { Diagnose, Evidence, Finding } from "./finding.ts";
 import { at, isBefore, isDone, isSameClientsRead, orderOf, whom } from "./wording.ts";
 
 export const diagnoseList: Diagnose = (evidence) =>
-  excess(evidence, "append") ?? missing(evidence, "append") ?? twoOrders(evidence);
+  diagnoseElements(evidence, "append") ?? twoOrders(evidence);
 
-export const diagnoseSet: Diagnose = (evidence) =>
-  excess(evidence, "add") ?? missing(evidence, "add");
+export const diagnoseSet: Diagnose = (evidence) => diagnoseElements(evidence, "add");
+
+/** A read can have several flaws. An anomaly that names the write of a missing element is not about an unwritten one. */
+function diagnoseElements(evidence: Evidence, add: Add): Finding | undefined {
+  const found = excess(evidence, add);
+  return found?.kind === "duplicate" ? found : (missing(evidence, add) ?? found);
+}
 
 /** The function that adds an element: `append` for a list, and `add` for a set. */
 type Add = "append" | "add";

@@ -233,6 +233,7 @@ t.test("anomalies of lists are classified", async (t) => {
       [a, b, read(2, 3, ["a", "b", "a", "b"])],
       /contains a twice \(positions 1, 3\) and 1 other duplicate, but client 0 appended a only once: /,
     ],
+    ["lost-write", [a, read(2, 3, ["z"])], /lacks a/],
     ["phantom", [a, read(2, 3, ["a", "z"])], /contains z, but no client had appended it by then$/],
     [
       "dirty-read",

@@ -138,9 +138,11 @@ export function symptomsOf({ checks }: Pick<RunResult, "checks">): Symptom[] {
     const all = check.anomalies.map((one): Symptom => {
       const own = classByChecker(one);
       const isLikeFirst = one.isolation === undefined && own === classByChecker(anomaly);
+      // That a replica may lag says nothing about the other losses.
+      const isShared = isLikeFirst && found !== "lagging-read";
       return {
         checker,
-        class: one === anomaly || isLikeFirst ? found : own,
+        class: one === anomaly || isShared ? found : own,
         rule: invariantOf(one)?.name ?? inPhase,
       };
     });

@@ -114,6 +114,9 @@ t.test("a final read from a replica that lags is stale, and keeps its baseline",
     t.ok(isKnown(name, { "kv, lost write": "" }));
     t.equal(isKnown(name, { "kv, stale read": "" }), name === "kv, lagging read");
   }
+  const loss = { ...anomaly, kind: "lost-write" } as const;
+  const both = { ...check(loss), class: "lagging-read", anomalies: [loss, { ...loss }] };
+  t.same(nameFinding("kv", symptomsOf({ checks: [both] })), ["kv, lagging read", "kv, lost write"]);
   t.notOk(isKnown("kv, lost write", { "kv, lagging read": "" }));
   t.notOk(isKnown("kv, stale read", { "kv, lost write": "" }));
 });
