@@ -87,5 +87,5 @@ function keyLinks({ checks = [] }: Headline): string {
     (key) =>
       `<a href="#${new URLSearchParams({ key })}">${escapeHtml(printable(formatKey(key)))}</a>`,
   );
-  return `\n<details class="keys"><summary>List ${plural(keys.length, "key")} with anomalies</summary>${links.join(", ")}</details>`;
+  return `\n<details class="affected-keys"><summary>List ${plural(keys.length, "key")} with anomalies</summary>${links.join(", ")}</details>`;
 }
