@@ -70,6 +70,13 @@ t.test("the anomaly leads to the timeline and the log, and Back returns", { skip
   await page.waitForFunction((top) => scrollY === top, top);
   await page.waitForSelector(".core .culprit .row:focus");
 
+  const titles = (selector: string) =>
+    page.$$eval(selector, (all) => all.map((one) => one.getAttribute("title")).sort());
+  const ofOperations = await titles(".core-operations .link");
+  for (const title of await titles(".core-node .link + .link")) {
+    const own = ofOperations.filter((one) => one?.startsWith(title?.split(" at ")[0] ?? ""));
+    if (own.length > 0) t.ok(own.includes(title), "a node's log opens at its own operation");
+  }
   await page.click(".core .culprit > .link");
   await arrivesAt(page, "logs");
   t.match(await page.textContent(".log-rows .anchor"), `client ${culprit?.process}: get`);

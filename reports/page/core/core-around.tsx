@@ -54,7 +54,7 @@ export function BandRow({ band, scale, isBlamed }: BandProps): VNode {
 
 type NodeProps = {
   readonly lane: NodeLane;
-  /** The moment of the anomaly. */
+  /** When the node took part in the anomaly. */
   readonly at: number;
   readonly bands: readonly FaultBand[];
   readonly scale: readonly Stretch[];

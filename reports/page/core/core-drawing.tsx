@@ -33,6 +33,10 @@ export function CoreDrawing(props: CoreProps): VNode | null {
   const bands = bandsNear(props.bands, scale, names, focus.fault);
   const blamed = bands.filter(({ id }) => id === focus.fault);
   const lanes = props.nodes.filter(({ node, roles }) => names.includes(node) && roles.length > 0);
+  // A lost write can be noticed a minute after the node that lost it had its part.
+  const momentOn = (name: string) =>
+    core.findLast(({ node, copies }) => node === name || copies.some(({ to }) => to === name))
+      ?.call ?? momentOf(focus);
   const hasRequests = core.some(({ copies }) => copies[0]?.request !== undefined);
   return (
     <div class={hasRequests ? "core wordy" : "core"}>
@@ -60,7 +64,7 @@ export function CoreDrawing(props: CoreProps): VNode | null {
         <NodeRow
           key={lane.node}
           lane={lane}
-          at={momentOf(focus)}
+          at={momentOn(lane.node)}
           bands={props.bands}
           scale={scale}
         />
