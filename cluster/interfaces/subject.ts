@@ -56,6 +56,8 @@ export type Completion = CustomFields & {
   readonly error?: string;
   readonly malformed?: true;
   readonly command?: true;
+  /** The client's own read decided this rejection, so it does not show that the system serves writes. */
+  readonly isUnsent?: true;
   /** For `onlyLogsIn`: those named values of the login that are ids. */
   readonly ids?: Readonly<Record<string, string>> | undefined;
   /** The node that responded, or the last node that was tried. */

@@ -377,3 +377,17 @@ t.test(
     t.ok(isWritten);
   },
 );
+
+t.test("a rejection that the client decided itself is no served write", async (t) => {
+  const hasServed = (more: Partial<Completion>): boolean => {
+    const rejected: Completion = { type: "fail", error: "ErrVersion", ...more };
+    const { clock, interpreter } = rig(() => ({ afterMs: 10, completion: rejected }), {
+      operations: [{ f: "write", weight: 1 }],
+    });
+    interpreter.start(() => undefined);
+    clock.run(100);
+    return interpreter.servedNs() > 0;
+  };
+
+  t.same([hasServed({}), hasServed({ isUnsent: true })], [true, false]);
+});

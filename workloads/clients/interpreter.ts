@@ -223,8 +223,8 @@ function followService({ generator, clock }: InterpreterOptions) {
   const observe: typeof generator.observe = (caller, invocation, completion) => {
     const isWrite = !isReadOnly(invocation);
     hasWrites ||= isWrite;
-    if (isWrite === hasWrites && isServed(completion) && !completion.command)
-      servedNs = clock.now();
+    const isOwn = completion.command || completion.isUnsent;
+    if (isWrite === hasWrites && isServed(completion) && !isOwn) servedNs = clock.now();
     generator.observe(caller, invocation, completion);
   };
   return { observe, servedNs: () => servedNs };

@@ -50,7 +50,12 @@ async function putByToken(
     if (read.type !== "ok") return { ...read, type: "fail", error: `not sent: ${read.error}` };
     if ((read.value as Versioned).version !== put.version) {
       const { node } = read;
-      return { type: "fail", error: "ErrVersion", ...(node !== undefined && { node }) };
+      return {
+        type: "fail",
+        error: "ErrVersion",
+        isUnsent: true,
+        ...(node !== undefined && { node }),
+      };
     }
   }
   versions.willPut(key, String(put.value), put.version);
