@@ -220,6 +220,18 @@ t.test("linearizable adds an example of a loss on another key", async (t) => {
   t.match(anomalies, [{ key: "a" }, { kind: "lost-write", key: "b", operation: 4, related: [2] }]);
 });
 
+t.test("a loss on the first anomaly's key hides no loss on another key", async (t) => {
+  const ops = inTurn(
+    { f: "write", key: "a", given: 1 },
+    { f: "read", key: "a", value: null },
+    { f: "write", key: "b", given: 1 },
+    { f: "read", key: "a", value: null },
+    { f: "read", key: "b", value: null },
+  );
+  const { anomalies } = check("linearizable", ops, { model: "register" });
+  t.match(anomalies, [{ key: "a" }, { kind: "lost-write", key: "b" }]);
+});
+
 t.test("eventually suggests a longer wait only if work may be pending", async (t) => {
   const advice = (drained: object[]) => check("eventually", wrongOrders(0, { drained })).summary;
   t.notMatch(advice([{ expect: "0", output: "0" }]), "timeouts.drain");

@@ -94,9 +94,11 @@ export function checkLinearizable(
     // An explanation that was cut short is worse than a late one.
     const anomaly = better === null || budget.shouldStop() ? first : better;
     const result = invalid(anomaly, { accounting, stats: { ...stats, totals } });
-    // Without its own example, a loss on another key would hide behind a lesser anomaly.
-    const isShown = anomaly.kind === "lost-write" || losses.some(({ key }) => key === anomaly.key);
-    return isShown ? result : { ...result, anomalies: [anomaly, ...losses.slice(0, 1)] };
+    // Without its own example, a loss would hide behind a lesser anomaly, which a baseline may accept.
+    // On its own key, an explained anomaly is the start of that loss.
+    const loss = losses.find(({ key }) => key !== anomaly.key || anomaly.kind === "unordered");
+    if (loss === undefined || anomaly.kind === "lost-write") return result;
+    return { ...result, anomalies: [anomaly, loss] };
   }
   if (decision.verdict === "unknown") {
     const progress = progressOf(model, operations, decision);

@@ -147,6 +147,8 @@ export function covers(entry: string, name: string): boolean {
   if (isCrash && shapeId(entry) === shapeId(`${tested}, ${anomaly}`)) return true;
   // Earlier releases called this a lost write.
   if (anomaly === titleOf("lagging-read") && covers(entry, `${tested}, lost write`)) return true;
+  // A rollback is a loss, although its id is that of a stale read.
+  if (entry === `${tested}, rollback` && anomaly === titleOf("lost-write")) return true;
   return mayBe(shapeId(name), shapeId(entry));
 }
 
