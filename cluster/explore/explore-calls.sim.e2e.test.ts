@@ -240,7 +240,7 @@ t.test("a hold shows how two operations interleave", async (t) => {
       {
         who: "buy",
         text: "INSERT orders",
-        note: "Whitewater delayed this call until buy#2 had finished",
+        note: "was delayed by Whitewater until buy#2 had finished",
       },
       { who: "buy", text: "UPDATE wallets" },
     ],

@@ -56,7 +56,7 @@ t.test("a blocked call gets its response after the first request has ended", asy
       {
         who: "comment",
         text: /COMMIT/,
-        note: "Whitewater delayed this call until comment#2 was blocked at UPDATE posts",
+        note: "was delayed by Whitewater until comment#2 was blocked at UPDATE posts",
       },
       { who: "comment#2", text: /COMMIT/ },
     ],

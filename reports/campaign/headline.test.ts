@@ -53,6 +53,8 @@ const cases: [string, Partial<CampaignResult>, typeof yesterday?][] = [
   ["Action needed: the canary M1 was missed", { runs: [found], baseline, canaries }],
   ["Action needed: the campaign stopped early.", { runs: [valid], stopped: "it was interrupted" }],
   ["Action needed: 1 shard is missing or unfinished.", { runs: [valid], merged }],
+  ["Action needed: 1 of 2 runs proved nothing.", { runs: [valid, unknown, skipped] }],
+  ["Action needed: the environment failed in 1 of 2 runs.", { runs: [valid, broken, skipped] }],
   ["Action needed: 2 of 3 runs proved nothing.", { runs: [valid, vacuous, unknown] }],
   ["proved nothing (the machine was overloaded in 1 run).", { runs: [valid, starved] }],
   ["Action needed: nothing was tested.", { runs: [skipped] }],

@@ -31,7 +31,7 @@ export function forcedOrder(operations: readonly [string, string], calls: readon
     const [verb = "", ...targets] = text.split(" ", 2);
     const kind = /^(SELECT|FIND|GET)/.test(verb) ? "read" : "write";
     const id = { caller: "api", callee: "db", call: `${verb} ${targets}`, occurrence: 1 };
-    const note = at === calls.length - 1 && { note: "Whitewater delayed this call" };
+    const note = at === calls.length - 1 && { note: "was delayed by Whitewater" };
     return {
       who: operations[slot],
       text,

@@ -119,7 +119,7 @@ t.test("`repro` and a bundle repeat only the worst pair, and `shrink` refuses", 
     "shrink",
   );
   const name = "blog-lost-effect-retitle-tag";
-  t.match(read("empty", `${name}.md`), "Send the last two at once");
+  t.match(read("empty", `${name}.md`), "Send the two marked requests at once");
   execFileSync("tar", ["-xzf", `${name}.tar.gz`], { cwd: join(folder, "empty") });
   // From here on, only the bundle has the bugs.
   writeFileSync(join(folder, "blog.mjs"), blogFiles(false)["blog.mjs"]);

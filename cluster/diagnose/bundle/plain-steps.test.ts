@@ -28,5 +28,8 @@ t.test("the steps of a race follow its recorded actors, whatever their names", a
   };
 
   t.match(stepOf("send", { roles: ["write", "work"] }), "Where the list has a worker");
-  t.equal(stepOf("GET /work of art", { roles: ["write", "read"] }), "Send the last two at once.");
+  t.equal(
+    stepOf("GET /work of art", { roles: ["write", "read"] }),
+    "Send the two marked requests at once.",
+  );
 });

@@ -62,11 +62,11 @@ function trialSteps({ checks }: RunFiles["result"]): string[] {
       : [
           pair?.roles?.includes("work")
             ? "Where the list has a worker, let it run during the other entry."
-            : `Send the last two ${how}.`,
+            : `Send the two marked requests ${how}.`,
         ]),
     ...(hit
       ? [
-          `Use a proxy to interrupt the marked call below (${hit.who}). In the trial, it ${hit.note}.`,
+          `Use a proxy to interrupt the call \`${hit.text}\` (${hit.who}). In the trial, it ${hit.note}.`,
         ]
       : []),
     `Wait for any background work, and ${read ? `check \`${read}\`` : "check that the application still works"}.`,

@@ -142,7 +142,7 @@ class ForcedOrder {
     const { blockedAt } = other;
     const call = blockedAt === "unknown" ? undefined : blockedAt;
     const end = call ? `was blocked at ${labelOf(call)}` : "made no more progress";
-    traced.note = `Whitewater delayed ${isAfter ? "the response" : "this call"} until ${other.label} ${blockedAt ? end : "had finished"} (${heldMs} ms)`;
+    traced.note = `${isAfter ? "had its response" : "was"} delayed by Whitewater until ${other.label} ${blockedAt ? end : "had finished"} (${heldMs} ms)`;
     if (!isAfter) this.#trace.push(traced);
     held.calls.push(hit);
     if (call === undefined) return yield* watch.setAim(this.#aim, false);

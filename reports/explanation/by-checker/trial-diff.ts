@@ -60,7 +60,8 @@ export function trialDiff(detail: TrialDetail): TrialDiff {
       who: printable(who),
       text: printable(text),
       remark: printable([part, note].filter(Boolean).join("; ")),
-      isCulprit,
+      // An interrupted start, like a run of an earlier version, only says which call Whitewater hit.
+      isCulprit: culprit ? isCulprit : note !== undefined,
       code: codeOf(location, frames).map(printable),
     })),
     schedule: fault && printable(scheduleEntry(fault)),
