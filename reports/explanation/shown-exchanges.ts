@@ -6,7 +6,7 @@ import { formatResponse } from "../wording/format-response.ts";
 import { shellCommand } from "../wording/pasteable.ts";
 
 /** A request as it went over the wire, and its response. Older results and commands have only the response. */
-export type ShownExchange = {
+type ShownExchange = {
   readonly title: string;
   readonly request?: string;
   readonly curl?: string;
