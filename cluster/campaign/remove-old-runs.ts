@@ -14,7 +14,7 @@ import { readStatusFile } from "../../reports/campaign/files/read-status-file.ts
 import { rewriteRunLog, runLogFile } from "../../reports/campaign/files/run-log.ts";
 import { statusFile } from "../../reports/campaign/files/status-file.ts";
 import { campaignWriter, removeCampaignReports } from "../../reports/store/campaign-folder.ts";
-import { findingsFolder } from "../../reports/store/diagnosis.ts";
+import { hasShrunkRun } from "../../reports/store/diagnosis.ts";
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
 import { oldRuns, type RetainedCampaign, type RetainedRun } from "./old-runs.ts";
 import { searchFile } from "./search/stored-search.ts";
@@ -118,9 +118,7 @@ async function measured(folder: string, result: CampaignResult): Promise<Retaine
     // Never remove a path that comes from a damaged file.
     if (runDir === null || !/^runs\/\w[\w.-]*$/.test(runDir)) continue;
     // The finding links to its shrunk run, even in later campaigns.
-    const isShrunk = ["shrunk", findingsFolder].some((name) =>
-      existsSync(join(folder, runDir, name)),
-    );
+    const isShrunk = hasShrunkRun(join(folder, runDir));
     isNeeded ||= isShrunk;
     const bytes = isShrunk ? 0 : await bytesIn(join(folder, runDir));
     if (bytes > 0) kept.push({ run, bytes, isCanary: ofCanaries.includes(run) });

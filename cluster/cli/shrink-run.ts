@@ -33,7 +33,6 @@ export async function shrinkRun(
     );
   const { drainSignal: signal, abortSignal } = watcher;
   const folder = join(failure.resultsDir, "shrunk");
-  await mkdir(failure.resultsDir, { recursive: true });
   // A process that was killed while it replaced the earlier result has left that result here.
   if (existsSync(`${folder}.previous`)) {
     await rm(folder, { recursive: true, force: true });
@@ -62,6 +61,7 @@ export async function shrinkRun(
     drainSignal: isSimulated ? abortSignal : signal,
   });
   const rate = await readRate((earlier?.run ?? failure).resultsDir);
+  await mkdir(failure.resultsDir, { recursive: true });
   const journal = join(failure.resultsDir, "shrinking");
   // The search's runs chose the result, so they must never count towards its rate.
   const search = journaled(trial, join(journal, "search"));

@@ -6,7 +6,12 @@ import { repeatedBy, trialFindings } from "../../reports/explanation/by-checker/
 import { readNemesisLines } from "../../reports/nodes/read-recordings.ts";
 import { readTable } from "../../reports/operations/read-table.ts";
 import type { RunResult } from "../../reports/result.ts";
-import { findingsFolder, originalOf, readShrunkKind } from "../../reports/store/diagnosis.ts";
+import {
+  findingsFolder,
+  originalOf,
+  readKind,
+  readShrunkKind,
+} from "../../reports/store/diagnosis.ts";
 import { readResult } from "../../reports/store/run-folder.ts";
 import { storedHistory } from "../../reports/store/shown-history.ts";
 import { durationIn } from "../../workloads/yaml/units.ts";
@@ -60,6 +65,9 @@ export async function openFailure(run: string, name?: string): Promise<Failure> 
   }
   const id = findingId(named.kind);
   const finding = id === findingId(usual.kind) ? usual : named;
+  // Earlier releases had another default, so the run's own folder may belong to another finding.
+  const first = findingIn(result, (await readKind(runDir)) ?? usual.kind) ?? usual;
+  const isFirst = id === findingId(first.kind);
   const workload = await readMapping(join(runDir, "workload.yaml"));
   if (workload === null) throw new InputError(`${run} has no workload.yaml, so it cannot be run`);
   const { seed, driver, bug, provenance } = result;
@@ -74,7 +82,7 @@ export async function openFailure(run: string, name?: string): Promise<Failure> 
     driver,
     bug,
     ...finding,
-    resultsDir: finding === usual ? runDir : join(runDir, findingsFolder, sha256(id).slice(0, 8)),
+    resultsDir: isFirst ? runDir : join(runDir, findingsFolder, sha256(id).slice(0, 8)),
     ...(hasPhases && {
       phasesMs: phases.reduce((sum, { from, to }) => sum + (to - from) / 1e6, 0),
     }),
@@ -121,11 +129,7 @@ export async function openOriginal(run: string, name?: string): Promise<Failure>
   const given = await openFailure(run, name);
   const original = originalOf(given.runDir);
   if (original === given.runDir) return given;
-  const isDefault = dirname(given.runDir) === original;
-  return openFailure(
-    original,
-    name ?? (isDefault ? undefined : await readShrunkKind(given.runDir)),
-  );
+  return openFailure(original, name ?? (await readShrunkKind(given.runDir)));
 }
 
 export async function readMapping(file: string): Promise<Mapping | null> {

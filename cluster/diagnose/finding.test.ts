@@ -33,6 +33,16 @@ t.test("a run with only the milder anomaly is a different failure", async (t) =>
   t.equal(outcomeOf(original, runOf([{ ...stale, stats: lostWrites }])), "other");
 });
 
+t.test("a rollback is a lost write, and a lagging read is not", async (t) => {
+  const rollback = runOf([{ ...stale, class: "rollback", stats: lostWrites }]);
+  const lagging = runOf([{ ...lost, class: "lagging-read", stats: {} }]);
+
+  t.equal(outcomeOf(rollback, runOf([stale])), "other");
+  t.equal(outcomeOf(rollback, runOf([lost])), "same");
+  t.equal(outcomeOf(runOf([lost]), rollback), "same");
+  t.equal(outcomeOf(runOf([lost]), lagging), "other");
+});
+
 t.test("a cause counts only together with its harm", async (t) => {
   const original = runOf([lost, invariant], "M1");
 

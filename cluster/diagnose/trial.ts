@@ -1,5 +1,10 @@
 import { symptomsOf } from "../../reports/campaign/files/digest.ts";
-import { covers, mayBe, nameFinding } from "../../reports/campaign/findings/name-finding.ts";
+import {
+  asLoss,
+  covers,
+  mayBe,
+  nameFinding,
+} from "../../reports/campaign/findings/name-finding.ts";
 import { lostWritesIn } from "../../reports/explanation/totals.ts";
 import type { RunResult } from "../../reports/result.ts";
 import type { Mapping } from "../../workloads/yaml/yaml-source.ts";
@@ -58,7 +63,11 @@ export function classifyTrial(
     const [tested = ""] = kind.split(", ");
     const names = nameFinding(tested, symptomsOf(result));
     const shown = (wanted: string) =>
-      names.find((one) => covers(wanted, one) || mayBe(wanted, one));
+      names.find((one) =>
+        [one, asLoss(one)].some(
+          (name) => covers(asLoss(wanted), name) || mayBe(asLoss(wanted), name),
+        ),
+      );
     const hasLoss = (run?: RunResult) => lostWritesIn(run?.checks ?? []) !== undefined;
     const isLoss = mayBe(`${tested}, stale read`, kind) && hasLoss(original) && hasLoss(result);
     const same = shown(kind) ?? (isLoss ? shown(`${tested}, lost write`) : undefined);

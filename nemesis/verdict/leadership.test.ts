@@ -70,6 +70,15 @@ t.test("a deposed leader that acknowledges a write has not taken over", async (t
   t.same(failovers(follow(...replaced, ...new Array(12).fill("write n1"))), ["n1>n2", "n2>n1"]);
 });
 
+t.test("a failover still counts if the old leader soon leads again", async (t) => {
+  const replaced = [...inferred, "wait", "write n2", "write n2"];
+
+  t.match(failovers(follow(...replaced, ...new Array(12).fill("write n1"))), ["n1>n2"]);
+  const both = new Array(8).fill(["write n1", "write n2"]).flat();
+  const alone = new Array(12).fill("write n1");
+  t.match(failovers(follow(...inferred, ...both, ...alone)), ["n1>n2"]);
+});
+
 t.test("the time before the first fault shows how the leader is known", async (t) => {
   t.equal(follow(...reported).source, "reported");
   t.equal(follow(...inferred).source, "inferred");

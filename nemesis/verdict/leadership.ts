@@ -281,8 +281,10 @@ export class Leadership {
     if (!this.#hasFaults) this.#hasSeveralWriters = true;
     else if (isSilent(node)) this.#takeOver(node, at);
     else if (isSilent(leader.node)) {
-      // Both accepted writes for a while, and this one is left. So the other one was a deposed leader, and never took over.
-      if (this.#inferredFailovers.at(-1)?.from === node) this.#inferredFailovers.pop();
+      // Both accepted writes for a while, and this one is left. If it had replaced the other, that one never took over again.
+      const [first, back] = this.#inferredFailovers.slice(-2);
+      if (first?.from === leader.node && first.to === node && back?.from === node)
+        this.#inferredFailovers.pop();
       this.#leader = { node, since: at };
     }
   }

@@ -166,7 +166,7 @@ t.test("the claims of cells that did not run stay in the total", async (t) => {
     { ...runOf("a", held("pause")), workload: "b" },
   ];
   const short = (day: number) =>
-    night(day, first, { ...usual, subject: "a", workload: "b", skipped: "no time" });
+    night(day, first, { ...usual, subject: "a", workload: "b", skipped: "the budget was spent" });
   const nights = [
     night(1, runOf("a", held("removed"))),
     night(2, first, second),

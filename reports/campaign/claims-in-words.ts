@@ -1,8 +1,9 @@
 import { groupBy } from "../group-by.ts";
 import { formatDay } from "../wording/campaign-format.ts";
 import { firstFew, formatCount, plural, printable } from "../wording/describe.ts";
+import { skipReasons } from "./campaign.ts";
 import type { CampaignSummary } from "./campaign-summary.ts";
-import { cellInWords, cellsOf } from "./cells.ts";
+import { cellInWords, cellKey, cellsOf } from "./cells.ts";
 import {
   type ClaimTally,
   isCounted,
@@ -80,10 +81,16 @@ function idleCells(cells: CampaignSummary["cells"]): CampaignSummary["cells"] {
   return cells.filter(({ counts }) => Object.keys(counts).join() === "skipped");
 }
 
-/** Only a run lists its claims. So those of the cells that did not run come from the campaigns since all cells last ran. */
+/** Only a run lists its claims. So those of the cells that did not run come from the campaigns since those cells last ran. */
 function droppedClaims(result: WithRuns, nights: readonly CampaignSummary[]): ClaimTally[] {
-  const whole = nights.findLastIndex(({ cells }) => idleCells(cells).length === 0);
-  const subjects = new Set(idleCells(cellsOf(result.runs)).map(({ name }) => name.subject));
+  // A cell that the driver does not support never runs, so it has no claims to miss.
+  const possible: readonly unknown[] = [undefined, ...Object.values(skipReasons)];
+  const stopped = idleCells(cellsOf(result.runs.filter((run) => possible.includes(run.skipped))));
+  const keys = new Set(stopped.map(({ name }) => cellKey(name)));
+  const whole = nights.findLastIndex(
+    ({ cells }) => !idleCells(cells).some(({ name }) => keys.has(cellKey(name))),
+  );
+  const subjects = new Set(stopped.map(({ name }) => name.subject));
   const listed = tallyClaims(result);
   return [...subjects].flatMap((subject) =>
     [...new Set(nights.slice(Math.max(0, whole)).flatMap(({ held }) => held?.[subject] ?? []))]

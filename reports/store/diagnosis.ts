@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { basename, join, relative, resolve } from "node:path";
 import { driverTraits } from "../drivers.ts";
@@ -70,10 +70,23 @@ export function originalOf(runDir: string): string {
   return resolve(folder, isFurther ? "../../.." : "..");
 }
 
+/** Whether any finding of this run has a shrunk run. */
+export function hasShrunkRun(runDir: string): boolean {
+  const further = join(runDir, findingsFolder);
+  const names = existsSync(further) ? readdirSync(further) : [];
+  return [runDir, ...names.map((name) => join(further, name))].some((one) =>
+    existsSync(join(one, "shrunk")),
+  );
+}
+
 /** The name of the finding that this run was shrunk for. Undefined unless it is a shrunk run. */
 export async function readShrunkKind(runDir: string): Promise<string | undefined> {
-  if (originalOf(runDir) === resolve(runDir)) return undefined;
-  const { kind } = await readFields(join(runDir, "..", shrinkFile));
+  return originalOf(runDir) === resolve(runDir) ? undefined : readKind(join(runDir, ".."));
+}
+
+/** The name of the finding whose shrunk test is in this folder, if it has one. */
+export async function readKind(folder: string): Promise<string | undefined> {
+  const { kind } = await readFields(join(folder, shrinkFile));
   return typeof kind === "string" ? kind : undefined;
 }
 

@@ -54,6 +54,8 @@ export type Seen = Pick<TrialResult, "code" | "name" | "text" | "only"> & {
 
 const pathsMax = 8;
 const scenariosMax = 4;
+/** No race or fault led to these. */
+const ofControls: readonly string[] = ["unstable-field", "outdated-setting"];
 const order = ["finding", "undecided", "warning", "accepted"];
 /** An application can have dozens of these, which must not bury a crash. */
 const minor = ["unstable-field", "missing-entry", "odd-response"];
@@ -104,9 +106,11 @@ export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
         text: text + share + further,
         advice: first.advice ?? rows[code].advice,
         causes,
-        scenarios: causes.slice(0, scenariosMax).map((cause) => {
-          const trial = trials.get(cause)?.[0];
-          return trial ? describeCause(trial, exploration) : `${cause} was tried`;
+        ...(!ofControls.includes(code) && {
+          scenarios: causes.slice(0, scenariosMax).map((cause) => {
+            const trial = trials.get(cause)?.[0];
+            return trial ? describeCause(trial, exploration) : `${cause} was tried`;
+          }),
         }),
         ...(only && { only }),
       };

@@ -3,6 +3,7 @@ import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { systemDriverFlag } from "../choose-driver.ts";
 import { addAccessFlags } from "../kubernetes-access.ts";
 import { readTrials } from "../read-notes.ts";
+import { trustFlag } from "../review-run.ts";
 import type { RunFlags } from "../single-run.ts";
 import { variantFlag } from "../terminal/inputs.ts";
 import { addOutputFlags, type OutputFlags } from "../terminal/output.ts";
@@ -63,6 +64,7 @@ export function declareExplore(command: Command): void {
     )
     .option(...systemDriverFlag, "auto")
     .option(...variantFlag)
+    .option(...trustFlag)
     .option("--image <name>", "overrides the image of the system file")
     .option("--out <folder>", `the output folder (default: ${runsFolder()}/RUN)`)
     .option("--keep", "leave the application running; `whitewater clean RUN` removes it")

@@ -60,7 +60,13 @@ t.test("the fault that coincides with an application's failed calls is tried fir
     },
   ];
   const result = { nodes: ["api"], faults, checks };
-  const run = { workload: {}, result, anomalyNs: 9e9, loadMs: 8000 } as unknown as FailingRun;
+  const run = {
+    workload: {},
+    result,
+    kind: "",
+    anomalyNs: 9e9,
+    loadMs: 8000,
+  } as unknown as FailingRun;
 
   t.equal(systematicFaults(run)[1]?.change, "only kill-1");
 });

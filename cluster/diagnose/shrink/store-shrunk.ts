@@ -128,7 +128,7 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
     report: verified ? "shrunk/report.html" : null,
     command,
   };
-  if (verified || !earlier)
+  if (verified || !existsSync(folder))
     await writeWhole(join(resultsDir, shrinkFile), `${JSON.stringify(record, null, 2)}\n`);
   return record;
 }

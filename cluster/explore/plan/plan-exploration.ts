@@ -22,11 +22,10 @@ export function explorationOf(
   const workload = mappingIn(parseYamlSource(file, text).value);
   if (workload["trials"]) {
     // These settings decide how a trial runs. The others only chose the trials of that run.
-    const { serial, calls } = mappingIn(workload["trials"]);
-    return {
-      ...workload,
-      trials: { ...(serial === true && { serial }), ...(calls === false && { calls }), ...trials },
-    };
+    const kept = Object.entries(mappingIn(workload["trials"])).filter(([name]) =>
+      ["serial", "calls", "saved", "fields"].includes(name),
+    );
+    return { ...workload, trials: { ...Object.fromEntries(kept), ...trials } };
   }
   if (!systemFiles?.has(resolve(file)))
     throw new InputError(`${file} is no system file. To write one, run \`whitewater init system\``);

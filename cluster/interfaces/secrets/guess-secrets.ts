@@ -125,7 +125,7 @@ export function isDistinct(secret: string): boolean {
 /** Each known secret slows all masking down, and a system may return a new token in each response. */
 const formsMax = 2000;
 const surplus = new Set<string>();
-/** The guesses beyond `formsMax`. They are recognized only by their names, or as whole values. */
+/** The guesses beyond `formsMax`. They are recognized only by their names, or as whole words. */
 export const surplusGuesses: ReadonlySet<string> = surplus;
 
 /** From now on, masks the secrets of this value wherever they occur, also without their names. Returns whether it has any. */

@@ -128,6 +128,9 @@ function mapLeaves(
 export function maskText(text: string, field = "", mask: Mask = stars): string {
   if (surplusGuesses.has(text)) return mask(text);
   let rest = hideInField(field, text, mask);
+  // These are too many to search for, so only whole words are looked up. A path has slashes between its words.
+  for (const word of surplusGuesses.size > 0 ? [/[\w.~+/=-]{8,}/g, /[\w-]{8,}/g] : [])
+    rest = rest.replace(word, (one) => (surplusGuesses.has(one) ? mask(one) : one));
   for (const form of formsNear(rest)) {
     const ends = [form.slice(0, abridgedLengthMin), form.slice(-partLengthMin)];
     if (!ends.some((end) => rest.includes(end))) continue;

@@ -76,7 +76,7 @@ t.test("shrink tries no candidate of a run that lacks its secrets", async (t) =>
   rmSync(own, { recursive: true });
   const { signal } = new AbortController();
   const watcher = { drainSignal: signal, abortSignal: signal, onNote() {}, onProgress() {} };
-  const failure = { runDir: run, driver: "docker", workload: {} } as Parameters<
+  const failure = { runDir: run, resultsDir: run, driver: "docker", workload: {} } as Parameters<
     typeof shrinkRun
   >[0];
   await t.rejects(shrinkRun(failure, watcher, { onProgress: () => t.fail("a run") }), refusal);

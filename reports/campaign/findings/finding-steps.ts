@@ -33,11 +33,13 @@ export function findingSteps(
   const runDir = shrunk ?? pathOf(folder, base, run.runDir);
   const isMinimal = finding.shrink?.shrunk?.isMinimal === true;
   const isTrial = run.symptoms.some(isOfTrials);
-  // The commands would take the exploration's first finding, and a bug report describes a run's worst one.
+  // The commands would take the exploration's first finding.
   const isFurther = run.symptoms[0]?.further !== undefined || finding.runs === 0;
   if (isTrial && isFurther) return [];
+  // A bug report describes a run's worst finding, which is the one without a sentence of its own.
+  const isWorst = !isFurther && run.symptoms.some(({ sentence }) => sentence === undefined);
   const done =
-    shrunk === null ? { shrink: isTrial, bundle: isFurther } : { repro: true, shrink: isMinimal };
+    shrunk === null ? { shrink: isTrial, bundle: !isWorst } : { repro: true, shrink: isMinimal };
   // A shrunk run knows its finding.
   const name = shrunk === null && !isTrial ? finding.name : undefined;
   const hasImage = run.hasImage === true;

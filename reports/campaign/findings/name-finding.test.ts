@@ -112,11 +112,7 @@ t.test(
       }
       if (isKnown(name, { [`kv with M1, ${run.old}`]: "" })) wrong.push(`${name} / another build`);
     }
-    t.same(
-      wrong,
-      ["kv, lost write / rollback"],
-      "a rollback's run now also lists its other losses",
-    );
+    t.same(wrong, []);
   },
 );
 

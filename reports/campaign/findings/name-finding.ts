@@ -145,11 +145,22 @@ export function covers(entry: string, name: string): boolean {
   const [tested, anomaly] = name.split(", ");
   const isCrash = shapeId(name).startsWith(`${tested}, exits, `);
   if (isCrash && shapeId(entry) === shapeId(`${tested}, ${anomaly}`)) return true;
-  // Earlier releases called this a lost write.
-  if (anomaly === titleOf("lagging-read") && covers(entry, `${tested}, lost write`)) return true;
-  // A rollback is a loss, although its id is that of a stale read.
-  if (entry === `${tested}, rollback` && anomaly === titleOf("lost-write")) return true;
   return mayBe(shapeId(name), shapeId(entry));
+}
+
+/** `lost write` for a finding that earlier releases called so, although it is none. Any other name stays. */
+export function formerName(name: string): string {
+  return renamed(name, "lagging-read");
+}
+
+/** A rollback is a lost write, although its id is that of a stale read. */
+export function asLoss(name: string): string {
+  return renamed(name, "rollback");
+}
+
+function renamed(name: string, from: AnomalyClass): string {
+  const [tested, anomaly] = name.split(", ");
+  return anomaly === titleOf(from) ? `${tested}, ${titleOf("lost-write")}` : name;
 }
 
 /** Whether a symptom may have another cause than the leading one of its run. */

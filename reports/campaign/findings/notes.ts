@@ -1,7 +1,7 @@
 import type { CampaignRun, Notes } from "../campaign.ts";
 import { cellName, findingsIn, namesIn } from "../cells.ts";
 import type { Finding } from "./findings-over.ts";
-import { covers, findingId, independentSymptoms } from "./name-finding.ts";
+import { covers, findingId, formerName, independentSymptoms } from "./name-finding.ts";
 
 export type NotedFinding = Finding & {
   /** Null if the finding has no note. */
@@ -21,7 +21,7 @@ export function knownNames(notes: Notes): string[] {
 /** Whether the notes mark this finding as known. */
 export function isKnown(name: string | undefined, notes: Notes = {}): boolean {
   if (name === undefined) return false;
-  return knownNames(notes).some((noted) => covers(noted, name));
+  return knownNames(notes).some((noted) => covers(noted, name) || covers(noted, formerName(name)));
 }
 
 export function isKnownRun(run: CampaignRun, notes?: Notes): boolean {

@@ -142,6 +142,10 @@ function Pairs({
     const text = [statusWords[shownStatus(pair)], pair.name, pair.text].join(" ").toLowerCase();
     return text.includes(search.trim().toLowerCase());
   });
+  // A cell stands for all its scenarios, including those that the filter leaves out of the list.
+  const cellOf = (pair: (typeof all)[number]): string => pair.operations.toSorted().join();
+  const cells = new Set(pairs.map(cellOf));
+  const inCells = all.filter((pair) => cells.has(cellOf(pair)));
   const rows = Object.keys(statusWords).flatMap((status) =>
     pairs.filter((one) => shownStatus(one) === status),
   );
@@ -161,7 +165,10 @@ function Pairs({
         />
       )}
       {rows[0] && (
-        <Matrix matrix={pairMatrix({ pairs, operations }, findings)} onFinding={onFinding} />
+        <Matrix
+          matrix={pairMatrix({ pairs: inCells, operations }, findings)}
+          onFinding={onFinding}
+        />
       )}
       {rows[0] && (
         <details class="response" open={search !== ""}>

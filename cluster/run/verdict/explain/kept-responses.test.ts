@@ -21,7 +21,7 @@ t.test("a check keeps only the responses to its anomalies' operations, masked", 
     method: "POST",
     path: "/a?stale&api_key=undeclared2",
     headers: { "x-store-token": "undeclared3", cookie: "s=undeclared4", accept: "text/plain" },
-    body: "n=kept-response-secret&password=undeclared5",
+    body: "n=kept-response-secret&password=undeclared5&title=a",
   };
 
   const [found] = withResponses([check], load.ops, [
@@ -39,7 +39,7 @@ t.test("a check keeps only the responses to its anomalies' operations, masked", 
         method: "POST",
         url: "http://n1:80/a?stale&api_key=***",
         headers: { "x-store-token": "***", cookie: "***", accept: "text/plain" },
-        body: "n=***&password=***",
+        body: "n=***&password=***&title=a",
       },
     },
   ]);

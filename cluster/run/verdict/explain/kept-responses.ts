@@ -3,7 +3,9 @@ import { shownAnomalies } from "../../../../reports/explanation/ranking.ts";
 import type { CheckerResult, KeptResponse, SentRequest } from "../../../../reports/result.ts";
 import { truncated } from "../../../../reports/wording/describe.ts";
 import type { RawRequest, RawResponse } from "../../../interfaces/node-env.ts";
+import { redactText } from "../../../interfaces/secrets/guess-secrets.ts";
 import { mayBeSecretName } from "../../../interfaces/secrets/secret-names.ts";
+import { hideSecrets } from "../../../interfaces/secrets/secrets.ts";
 import { mapValues } from "../../../interfaces/utilities/callbacks.ts";
 import { quotable, unlessBinary } from "../../../interfaces/utilities/plain-text.ts";
 import { redactFile } from "../../../system-files/archive/redact.ts";
@@ -101,7 +103,7 @@ function maskedRequest({ origin, ...request }: RawRequest): SentRequest {
     return { address: origin, line: truncated(masked(request.line), shownCharsMax) };
   const { method, path, headers, body } = request;
   // The body must stay as it was sent, so that it can be sent again.
-  const shown = body && truncated(redactFile("", body), shownCharsMax);
+  const shown = body && truncated(redactFile("", redactText(hideSecrets(body))), shownCharsMax);
   return {
     method,
     url: masked(origin + path),
