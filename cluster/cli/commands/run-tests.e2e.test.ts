@@ -72,7 +72,11 @@ t.test("a local application on an existing store", { skip: withoutRedis }, async
     const before = JSON.parse((await command(1, "test", "--json", "--out", "before")).stdout);
     t.match(before.tests, [
       { name: "like-like", verdict: "invalid", summary: /^body.likes was 1 instead of 2/ },
-      { name: "pay-calls", verdict: "invalid", summary: /charge effects .* was 2 instead of 1/ },
+      {
+        name: "pay-calls",
+        verdict: "invalid",
+        summary: /number of charge requests .* was 2 instead of 1/,
+      },
     ]);
     t.equal(before.runs.length, 1);
 
