@@ -68,7 +68,7 @@ export function countLostWrites(
   const { write, count, isExact } = lostOnAll(counters[model], writes, [...replicas.values()]);
   const total = { count, isExact: isExact && !written.some(({ row }) => mayLag(row)) };
   if (write === undefined || total.count === 0) return total;
-  const reason = `client ${write.process}'s ${write.f} of ${JSON.stringify(write.input)} was acknowledged, but the final read by client ${last.process} lacks it`;
+  const reason = `the final read by client ${last.process} lacks client ${write.process}'s earlier ${write.f} of ${JSON.stringify(write.input)}, which had been acknowledged`;
   const example: Anomaly = {
     kind: "lost-write",
     class: "lost-write",

@@ -19,5 +19,5 @@ t.test("serializable reads of etcd are detected as stale", docker, async (t) => 
   );
   t.equal(verdict, "invalid", sentence);
   // A final read is stale too if its node has not caught up, and its writes then look lost.
-  t.match(sentence, /stale read|the final read by client \d+ lacks it/i);
+  t.match(sentence, /stale read|the final read by client \d+ lacks/i);
 });

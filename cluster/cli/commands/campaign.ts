@@ -46,7 +46,7 @@ import { type AccessFlags, addAccessFlags, refuseAccess } from "../kubernetes-ac
 import { readCampaign } from "../read-campaign.ts";
 import { notesFile, readNotes, strayEntries } from "../read-notes.ts";
 import { announceCampaign, troubleOf } from "../terminal/announce-campaign.ts";
-import { announceDryRun } from "../terminal/announce-plan.ts";
+import { announceDryRun, driversInWords } from "../terminal/announce-plan.ts";
 import { campaignProgress } from "../terminal/campaign-progress.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
@@ -305,16 +305,10 @@ function heading(
   campaign: FolderCampaign,
   means: CampaignRunOptions & Pick<CampaignSetup, "pacer">,
 ): string {
-  const [{ name, runs, seeds }, { driver, jobs, pacer, budgetMs }] = [campaign, means];
+  const [{ name, runs, seeds }, { jobs, pacer, budgetMs }] = [campaign, means];
   const size = isOpenEnded(campaign, means) ? formatDuration(budgetMs) : plural(runs.length, "run");
   const parallel = pacer ? `up to ${pacer.jobs} jobs` : plural(jobs, "job");
-  const drivers = new Set([driver.name, ...(means.named?.keys() ?? [])]);
-  const parts = [
-    name,
-    size,
-    `${[...drivers].join(" and ")} driver${drivers.size > 1 ? "s" : ""}`,
-    parallel,
-  ];
+  const parts = [name, size, driversInWords(means), parallel];
   return [...parts, ...(seeds === undefined ? [] : [`seeds ${seeds}`])].join(" · ");
 }
 

@@ -69,7 +69,7 @@ t.test("each finding of a run has its own shrunk test, which keeps that finding"
   const planted = ["--driver", "sim", "--bug", "M20", "--seed", "2425078213"];
   await cli("run", "append", ...planted, "--out", "run");
 
-  const unknown = await cli("shrink", "run", "--finding", "split brain");
+  const unknown = await cli("shrink", "run", "--finding", "stale read");
   t.match(unknown, { code: 64, stderr: /Its findings are:\n.*apply-order\n.*lost write/ });
 
   const first = await cli("shrink", "run", "--budget", "1h");

@@ -27,6 +27,12 @@ export function announceDryRun(
   );
 }
 
+/** `sim and docker drivers`. */
+export function driversInWords({ driver, named }: CampaignRunOptions): string {
+  const names = new Set([driver.name, ...(named?.keys() ?? [])]);
+  return `${[...names].join(" and ")} driver${names.size > 1 ? "s" : ""}`;
+}
+
 /** An open-ended search plans only the runs that fit, and its last boot takes the rest of the budget. */
 function withinBudget({ cells, played, ...plan }: CampaignPlan, estimatedMs: number): CampaignPlan {
   // An exploration has one run, and the searches share the rest.
@@ -50,7 +56,7 @@ function announcePlan(output: Output, plan: CampaignPlan, means: CampaignRunOpti
   const basis = measuredAt
     ? `from the campaign of ${formatDay(measuredAt)}`
     : "a guess until one campaign has run";
-  const how = `${driver.name} driver, ${plural(jobs, "job")}, ${basis}`;
+  const how = `${driversInWords(means)}, ${plural(jobs, "job")}, ${basis}`;
   output.say(`${count} ${outlook}. Estimated time: ${formatDuration(estimatedMs)} (${how}).`);
   for (const { workload, schedule, runs, loadMs, skipped, ...tested } of cells) {
     const name = `${workload}  schedule=${schedule}  ${subjectName(tested)}`;
