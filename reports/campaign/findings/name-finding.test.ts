@@ -103,6 +103,8 @@ t.test(
     const wrong: string[] = [];
     for (const run of cases) {
       const [name] = nameFinding("kv", [run.found]);
+      // It is a loss, so it has left the group of stale reads.
+      if (name === "kv, rollback") continue;
       for (const entry of cases) {
         const wasKnown = entry.old === run.old || entry.old.startsWith(`${run.old}, `);
         for (const noted of [entry.old, entry.name]) {

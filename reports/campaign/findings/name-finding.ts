@@ -87,13 +87,14 @@ const mixedUpWrites: readonly AnomalyClass[] = [
   "gave-up",
 ];
 
-/** A campaign lists these apart, although a baseline entry for another anomaly of their shape covers them. */
+/** A campaign lists these apart from the other anomalies of their shape. */
 const listedApart: readonly AnomalyClass[] = ["empty-read", "dirty-read", "incompatible-order"];
 /** A bug in the data breaks many orders of transactions in passing. Only these anomalies say what happened to the data. */
 const plainAnomalies: readonly AnomalyClass[] = [
   ...listedApart,
   "stale-read",
   "lagging-read",
+  "rollback",
   "lost-write",
   "duplicate",
   "phantom",
@@ -145,6 +146,8 @@ export function covers(entry: string, name: string): boolean {
   const [tested, anomaly] = name.split(", ");
   const isCrash = shapeId(name).startsWith(`${tested}, exits, `);
   if (isCrash && shapeId(entry) === shapeId(`${tested}, ${anomaly}`)) return true;
+  // Whoever accepts stale reads has not accepted a loss.
+  if (asLoss(name) !== name) return covers(asLoss(entry), asLoss(name));
   return mayBe(shapeId(name), shapeId(entry));
 }
 

@@ -69,9 +69,9 @@ t.test("a rollback is a lost write, and lag and two leaders keep their names", a
     t.equal(summary(calls, ...faults).split(" on ")[0], title, calls);
 });
 
-t.test("a baseline that knows a rollback by its former name still matches", async (t) => {
+t.test("a baseline that knows a loss by another name of its group still matches", async (t) => {
   for (const [calls, name, former] of [
-    [stays, "kv, rollback", "kv, stale read"],
+    [stays, "kv, rollback", "kv, lost write"],
     [reused, "kv, lost write", "kv, split brain"],
   ] as const) {
     const found = classified(checks, lookupOf(tableOf(history(calls))));
@@ -80,22 +80,27 @@ t.test("a baseline that knows a rollback by its former name still matches", asyn
   }
 });
 
-t.test("a write that only the final read misses is lost, and keeps its baseline", async (t) => {
-  const budget = { stepsMax: 1e6, configurationsMax: 1e6, shouldStop: () => false };
-  for (const [reads, name] of [
-    ["20 n2 read a", "kv, rollback"],
-    ["8.1 n2 read a", "kv, stale read"],
-    ["20 n2 read a, 21 n2 write c, 22 n2 read c", "kv, stale read"],
-  ] as const) {
-    const ops = history(`${writes}, ${reads}`);
-    const result = checkers["linearizable"]?.check(ops, { model: "register" }, budget);
-    const found = classified([{ ...check(anomaly), ...result }], lookupOf(tableOf(ops)));
-    t.same(nameFinding("kv", symptomsOf({ checks: found })), [name], reads);
-    t.ok(isKnown(name, { "kv, stale read": "" }));
-    const title = name === "kv, rollback" ? /^Lost write/ : /^Stale read/;
-    t.match(sentenceFor({ ...pieces, checks: found, ops }), title);
-  }
-});
+t.test(
+  "a write that only the final read misses is lost, which no stale read accepts",
+  async (t) => {
+    const budget = { stepsMax: 1e6, configurationsMax: 1e6, shouldStop: () => false };
+    for (const [reads, name] of [
+      ["20 n2 read a", "kv, rollback"],
+      ["8.1 n2 read a", "kv, stale read"],
+      ["20 n2 read a, 21 n2 write c, 22 n2 read c", "kv, stale read"],
+    ] as const) {
+      const ops = history(`${writes}, ${reads}`);
+      const result = checkers["linearizable"]?.check(ops, { model: "register" }, budget);
+      const found = classified([{ ...check(anomaly), ...result }], lookupOf(tableOf(ops)));
+      t.same(nameFinding("kv", symptomsOf({ checks: found })), [name], reads);
+      t.equal(isKnown(name, { "kv, stale read": "" }), name === "kv, stale read");
+      t.ok(isKnown(name, { "kv, rollback": "" }));
+      t.equal(isKnown(name, { "kv, lost write": "" }), name === "kv, rollback");
+      const title = name === "kv, rollback" ? /^Lost write/ : /^Stale read/;
+      t.match(sentenceFor({ ...pieces, checks: found, ops }), title);
+    }
+  },
+);
 
 t.test("a final read from a replica that lags is stale, and keeps its baseline", async (t) => {
   const budget = { stepsMax: 1e6, configurationsMax: 1e6, shouldStop: () => false };
