@@ -46,6 +46,16 @@ t.test("terms are compared only within one shard", async (t) => {
   t.same(found([high, left, low]), [], "it left the shard, and came back empty");
 });
 
+t.test("a new leader whose term lags is no second leader of the old term", async (t) => {
+  const role = (...args: Parameters<typeof said>) => ({ ...said(...args), f: "role" });
+  const [first, second] = twice as [object, object];
+
+  t.same(found([first, role(4.5, "n1", "follower", 5), second]), []);
+  t.same(found([first, second, role(5.6, "n2", "leader", 5)]), []);
+  t.same(found([first, second, role(5.6, "n2", "follower", 5)]), ["two-leaders"]);
+  t.same(found([first, role(4.5, "n3", "candidate", 9), second]), ["two-leaders"]);
+});
+
 t.test("without a term, the check proves nothing", async (t) => {
   t.equal(checkTerms([], []).verdict, "vacuous");
   t.equal(checkTerms(twice.slice(1) as never, []).verdict, "valid");

@@ -11,19 +11,36 @@ import { damagedNodes } from "./failed-restarts.ts";
 
 type Report = RunValues["term"] & { readonly time: number };
 
+const lagNsMax = 5e9;
+
 const noTerms =
   "no ready node reported a term twice in a row. Check `term` in the `leader` request, or remove `durableTerms`";
 
 export function checkTerms(ops: readonly Op[], records: readonly FaultRecord[]): CheckerResult {
   const reports = runLines.named(ops, "term").map(({ time, value }) => ({ ...value, time }));
-  const departures = faultLines.named(ops, "role").filter(({ value }) => value.role === "none");
+  const roles = faultLines.named(ops, "role");
+  const departures = roles.filter(({ value }) => value.role === "none");
+  // A store may publish a new leader's term late. A follower then has a later term already, or the leader soon corrects its own.
+  const mayLag = (leader: Report): boolean => {
+    const near = roles.filter(
+      ({ time, value }) =>
+        Math.abs(time - leader.time) < lagNsMax && electorateName(value) === electorateName(leader),
+    );
+    const next = near.find(({ time, value }) => time > leader.time && value.node === leader.node);
+    return near.some(
+      (line) =>
+        Number(line.value.term) > leader.term &&
+        line.value.role === (line === next ? "leader" : "follower") &&
+        (line === next || line.time < leader.time),
+    );
+  };
   const hasLeftShard = (first: Report, { time: untilNs }: Report): boolean =>
     departures.some(
       ({ time, value }) =>
         memberOf(value) === memberOf(first) && first.time < time && time < untilNs,
     );
   const rivals = pairsIn(
-    reports.filter(({ role }) => role === "leader"),
+    reports.filter((one) => one.role === "leader" && !mayLag(one)),
     (one) => `${electorateName(one)} ${one.term}`,
     (first, next) => first.node !== next.node && keptVotes(next, reports, records),
   );
