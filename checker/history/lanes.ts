@@ -46,7 +46,7 @@ export class Lanes {
   readonly phases: Op[] = [];
   readonly changes: Op[] = [];
   readonly #isReadOnly: ((op: Op) => boolean) | undefined;
-  readonly #ignoredNs: number;
+  #ignoredNs: number;
   readonly #ended: Unserved[] = [];
   readonly #inFlight = new Map<Op["process"], Op>();
   /** The requests in flight that have `lateAfter`. */
@@ -63,6 +63,11 @@ export class Lanes {
   constructor(isReadOnly?: (op: Op) => boolean, ignoredNs: number = latencyNsMax) {
     this.#isReadOnly = isReadOnly;
     this.#ignoredNs = ignoredNs;
+  }
+
+  /** Raises `ignoredNs` for the lines that follow. */
+  ignoreUpTo(ns: number): void {
+    this.#ignoredNs = Math.max(this.#ignoredNs, ns);
   }
 
   get unserved(): Unserved[] {

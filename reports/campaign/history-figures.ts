@@ -36,7 +36,7 @@ export function createFigureReader(): FigureReader {
   const open = new Map<number, number>();
   const tookMs: number[] = [];
   const perSecond: number[] = [];
-  const unserved = unservedTimes();
+  const unserved = unservedTimes("longest");
   let hasStalled = false;
   return {
     push(op) {

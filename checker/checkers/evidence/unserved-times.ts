@@ -12,8 +12,11 @@ export type UnservedTimes = {
   end(): readonly Time[];
 };
 
-/** Finds the outages of all requests together, however short, in time order. Time in which no service was owed is excluded. */
-export function unservedTimes(): UnservedTimes {
+/**
+ * Finds the outages of all requests together, however short, in time order. Time in which no service was owed is excluded.
+ * With `longest`, it may leave out those that are shorter than an earlier one, which is much faster.
+ */
+export function unservedTimes(wanted: "all" | "longest" = "all"): UnservedTimes {
   const lanes = new Lanes(undefined, 0);
   const times: Time[] = [];
   const owed = [{ fromNs: 0, toNs: Infinity }];
@@ -26,13 +29,10 @@ export function unservedTimes(): UnservedTimes {
         const first = outage.waits.find(({ endNs }) => endNs >= within.fromNs);
         const fromNs = Math.max(outage.fromNs, within.fromNs, first?.request.time ?? Infinity);
         const toNs = Math.min(outage.toNs, within.toNs);
-        if (fromNs <= toNs)
-          times.push({
-            fromNs,
-            toNs,
-            quiet: outage.quiet,
-            askedNs: askedNs(outage, { fromNs, toNs }),
-          });
+        if (fromNs > toNs) continue;
+        const asked = askedNs(outage, { fromNs, toNs });
+        times.push({ fromNs, toNs, quiet: outage.quiet, askedNs: asked });
+        if (wanted === "longest") lanes.ignoreUpTo(asked);
       }
     }
   }
