@@ -35,7 +35,7 @@ function read(file) {
 
 export function stripOptions(sourcefile) {
   const loader = sourcefile.endsWith("x") ? "tsx" : "ts";
-  return { loader, target: "node20", jsx: "automatic", jsxImportSource: "preact", sourcefile };
+  return { loader, target: "node26", jsx: "automatic", jsxImportSource: "preact", sourcefile };
 }
 
 function strip(url, text, file) {

@@ -72,7 +72,6 @@ export type {
 /** @internal */
 export { messageOf } from "./base/errors.ts";
 /** @internal */
-export { groupBy } from "./base/group-by.ts";
 /** @internal */
 export { parseJsonOr } from "./base/json.ts";
 /** @internal */

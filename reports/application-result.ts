@@ -2,8 +2,7 @@
 
 /** An edge of the call graph, or a service. Whitewater's own clients are the caller `test clients`. */
 export type Place =
-  | { readonly caller: string; readonly callee: string }
-  | { readonly service: string };
+  { readonly caller: string; readonly callee: string } | { readonly service: string };
 
 /** The number of effective faults of each kind. A kill with the stop signal counts as `restart`. */
 export type FaultTally = Readonly<Record<string, number>>;

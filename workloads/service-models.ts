@@ -7,11 +7,7 @@ import { partitionedLog } from "./log-model.ts";
 import { fails, loadOf, type ModelEntry, ok, onlyLinearizable, returns } from "./model-entry.ts";
 
 export type ServiceModelName =
-  | "znodes"
-  | "records"
-  | "partitioned-log"
-  | "change-feed"
-  | "removable-set";
+  "znodes" | "records" | "partitioned-log" | "change-feed" | "removable-set";
 
 const noKey = { ErrNoKey: "the znode does not exist" };
 const conditional = { ErrVersion: "the znode has a different version", ...noKey };

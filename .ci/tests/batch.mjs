@@ -1,7 +1,7 @@
 // Runs the test files in the arguments one after another in this process, each as a subtest.
+import { registerHooks } from "node:module";
 import { pathToFileURL } from "node:url";
 import { transformSync } from "esbuild";
-import { addHooks } from "../add-hooks.mjs";
 
 // The hooks start esbuild at the first uncached source, when a test may have changed the directory or faked the platform.
 transformSync("");
@@ -9,7 +9,7 @@ transformSync("");
 // tap puts the arguments into the names of test folders, so remove them before it loads.
 const files = process.argv.splice(2);
 const { runFile } = await import("./file-test.mjs");
-await addHooks(new URL("./file-test-hooks.mjs", import.meta.url));
+registerHooks(await import("./file-test-hooks.mjs"));
 
 const env = { ...process.env };
 const cwd = process.cwd();

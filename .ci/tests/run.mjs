@@ -48,8 +48,6 @@ const v8Flags = [
   "--initial-old-space-size=512",
   "--single-threaded-gc",
   "--no-flush-bytecode",
-  // Delays the optimizer. Later versions lack this flag.
-  ...(process.version.startsWith("v20.") ? ["--interrupt-budget=700000"] : []),
 ];
 
 function findTests(folder) {

@@ -18,7 +18,6 @@ export function loadTap() {
   const core = createRequire(require.resolve("tap")).resolve("@tapjs/core");
   const id = createRequire(core).resolve("async-hook-domain");
   require.cache[id] = { id, loaded: true, exports: { Domain } };
-  // On Node.js 20, an import would send each of tap's modules through the thread of the hooks.
   const root = require("tap").t;
   for (const event of ["uncaughtException", "unhandledRejection"]) {
     process.on(event, (error) => {

@@ -9,14 +9,10 @@ permissions:
 jobs:
   check:
     runs-on: ubuntu-latest
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 22, 24, 26]
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
       - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
-        with: { node-version: "${{ matrix.node }}", cache: npm }
+        with: { node-version: 26, cache: npm }
       - run: npm ci
       - run: npm run check
         env: { WHITEWATER_REQUIRE_DOCKER: "1", CHROMIUM: /usr/bin/google-chrome }
@@ -26,7 +22,7 @@ jobs:
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
       - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
-        with: { node-version: 22, cache: npm }
+        with: { node-version: 26, cache: npm }
       - run: npm ci
       - run: .ci/install
       - run: exec node cluster/cli/whitewater.mjs run workloads/kv-contended.yaml --driver docker --out run

@@ -15,7 +15,7 @@ jobs:
         # The test also installs from this repository, which must not be shallow.
         with: { fetch-depth: 0, persist-credentials: false }
       - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
-        with: { node-version: 22 }
+        with: { node-version: 26 }
       - name: Check that both packages have the tag's version
         run: |
           for file in package.json checker/package.json; do

@@ -66,7 +66,7 @@ async function main(): Promise<void> {
 
 /** Bundles a module for the child processes into one file, so that a cold start does not include compilation. */
 async function bundle(entry: string, outfile: string): Promise<string> {
-  const common = { bundle: true, platform: "node", format: "esm", target: "node20" } as const;
+  const common = { bundle: true, platform: "node", format: "esm", target: "node26" } as const;
   await build({ ...common, entryPoints: [entry], outfile, logLevel: "warning" });
   return outfile;
 }

@@ -1,4 +1,3 @@
-import { groupBy } from "../base/group-by.ts";
 import { countWhile } from "../base/numbers.ts";
 import { plural } from "../base/plural.ts";
 import {
@@ -83,7 +82,7 @@ export class EventRules implements Rule {
   }
 
   finish(): Violation[] {
-    const gaps = groupBy(this.skipped, ([, entry]) => entry);
+    const gaps = Map.groupBy(this.skipped, ([, entry]) => entry);
     const skips = [...gaps].map(([entry, all]) =>
       gapBefore(
         entry,
@@ -158,7 +157,7 @@ function startOf(order: Order, entry: Entry | undefined): number {
 function lanesOf({ end }: Order, all: readonly Change[]): Map<number, Lane> {
   const lanes = new Map<number, Lane>();
   const ending = all.filter((change) => end(change) < Infinity);
-  for (const [number, changes] of groupBy(ending, ({ key }) => key.lane)) {
+  for (const [number, changes] of Map.groupBy(ending, ({ key }) => key.lane)) {
     changes.sort((a, b) => end(a) - end(b));
     const [ends, calls, revisions] = [0, 0, 0].map(() => new Float64Array(changes.length));
     const lane = { changes, ends, calls, revisions } as Lane;

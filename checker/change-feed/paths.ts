@@ -57,7 +57,7 @@ export function walkPaths({ watches, changes, keys }: Feed, rules: readonly Rule
   for (let frame = frames.at(-1); frame !== undefined; frame = frames.at(-1)) {
     const { watch, children } = frame;
     const child = children.pop();
-    for (const end = (child?.parent?.at ?? watch.entries.length - 1) + 1; frame.visited < end; ) {
+    for (const end = (child?.parent?.at ?? watch.entries.length - 1) + 1; frame.visited < end;) {
       const entry = watch.entries[frame.visited++] as Entry;
       for (const rule of rules) rule.visit?.(entry, path);
       if (entry.change === undefined || receipts[entry.change.id] !== undefined) continue;

@@ -1,5 +1,4 @@
 import { HistoryError } from "../base/errors.ts";
-import { groupBy } from "../base/group-by.ts";
 import { fieldsOf, isObject } from "../base/json.ts";
 import type { Op } from "../history/history.ts";
 import {
@@ -169,7 +168,7 @@ class WatchReader {
 
   /** A deletion has no value, so only its revision or the lack of an alternative identifies it. */
   #deletionOf(key: Key, revision: number, { end }: Poll): Change | undefined {
-    const known = this.#deletions.get(key) ?? groupBy(key.deletions, (one) => one.revision);
+    const known = this.#deletions.get(key) ?? Map.groupBy(key.deletions, (one) => one.revision);
     this.#deletions.set(key, known);
     const [one, other] = Number.isNaN(revision)
       ? key.deletions

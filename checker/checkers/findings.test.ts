@@ -1,5 +1,4 @@
 import t from "tap";
-import { groupBy } from "../base/group-by.ts";
 import { checkers } from "../checkers.ts";
 import type { CheckOptions, CheckResult } from "../contracts/checker.ts";
 import { countedAs, worstFirst } from "../contracts/ranking.ts";
@@ -20,7 +19,7 @@ const totalsOf = ({ stats }: CheckResult) => stats?.["totals"] as Totals | undef
 
 /** The size of each class, as the result states it. */
 function countsOf({ anomalies }: CheckResult): Counts {
-  const classes = [...groupBy(anomalies, countedAs)];
+  const classes = [...Map.groupBy(anomalies, countedAs)];
   return Object.fromEntries(
     classes.map(([name, all]) => [name, all.find(({ count }) => count)?.count ?? 1]),
   );
@@ -33,7 +32,7 @@ function breaches(result: CheckResult): string[] {
   const lost = totalsOf(result)?.lostWrites?.count ?? 0;
   const examined = accounting?.examined ?? Infinity;
   const promises = {
-    "counts at least what it lists": [...groupBy(anomalies, countedAs)].every(
+    "counts at least what it lists": [...Map.groupBy(anomalies, countedAs)].every(
       ([name, { length }]) => length <= Math.min(20, counts[name] ?? 0),
     ),
     "leads with a loss":

@@ -1,4 +1,3 @@
-import { groupBy } from "../base/group-by.ts";
 import type { Anomaly } from "./anomaly.ts";
 
 /** The name under which a check counts an anomaly and limits its examples. */
@@ -28,6 +27,6 @@ export function severityOf(anomaly: Anomaly): number {
  */
 export function worstFirst(anomalies: readonly Anomaly[]): Anomaly[] {
   const ranked = anomalies.toSorted((a, b) => severityOf(a) - severityOf(b));
-  const firsts = [...groupBy(ranked, countedAs).values()].flatMap((all) => all.slice(0, 1));
+  const firsts = [...Map.groupBy(ranked, countedAs).values()].flatMap((all) => all.slice(0, 1));
   return [...new Set([...firsts, ...ranked])];
 }

@@ -49,7 +49,7 @@ export class Lines {
 
   /** Counts each of these lines, and passes its bytes without the line end to `take`. */
   split(bytes: Uint8Array, from: number, to: number, take: (text: Uint8Array) => void): void {
-    for (let at = from; at < to; ) {
+    for (let at = from; at < to;) {
       this.line++;
       const next = nextLine(bytes, at);
       take(bytes.subarray(at, textEnd(bytes, at, next)));

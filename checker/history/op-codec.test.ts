@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { codePoint } from "../testing/code-point.ts";
 import type { Op } from "./history.ts";
@@ -24,7 +24,7 @@ t.test("every op survives a round trip, unknown fields included", async (t) => {
     const line = formatOp(original as Op);
     return !line.includes("\n") && formatOp(parseOp(line, 2)) === line;
   });
-  fc.assert(property);
+  await fc.assert(property);
   t.same(parseOp(`{"index":0,"time":1,"process":0,"type":"ok","f":"get","new":[1]}`, 2), {
     index: 0,
     time: 1,

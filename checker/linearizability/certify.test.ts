@@ -87,7 +87,7 @@ t.test("a certain invalid verdict survives wherever its explanation is cut off",
   for (const [name, model] of Object.entries(models)) {
     const random = createRandom(4);
     let cut = 0;
-    for (let found = 0; found < sweepSize(5); ) {
+    for (let found = 0; found < sweepSize(5);) {
       const valid = generateHistory({ ...shape, model: name, values: ["a", "b"] }, random);
       const operations = operationsOf(corrupt(valid, random));
       if (isMalformed(model, operations)) continue;

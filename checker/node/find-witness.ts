@@ -1,4 +1,3 @@
-import { groupBy } from "../base/group-by.ts";
 import type { Budget } from "../contracts/checker.ts";
 import type { Model } from "../contracts/model.ts";
 import { type Operations, operationAt } from "../history/operations.ts";
@@ -30,7 +29,7 @@ export function findWitness(
   const certificate = certify(model, operations, budget);
   if (certificate.verdict !== "valid") return null;
   const ordered = certificate.orders.flatMap((order) => [...order]);
-  const rowsByKey = groupBy(ordered, (row) =>
+  const rowsByKey = Map.groupBy(ordered, (row) =>
     model.partitionByKey ? operations.keys[operations.key[row] ?? -1] : undefined,
   );
   const steps: WitnessStep[] = [];

@@ -93,7 +93,7 @@ export function feed(
   shouldStop: (bytes: number) => boolean,
 ): boolean {
   const buffer = new Uint8Array(chunkBytes);
-  for (let bytes = 0; ; ) {
+  for (let bytes = 0; ;) {
     const chunk = readChunk(fd, buffer, bytes);
     if (chunk.length === 0) return true;
     reader.push(chunk);

@@ -1,4 +1,3 @@
-import { groupBy } from "../base/group-by.ts";
 import { countWhile } from "../base/numbers.ts";
 import { never } from "../history/operations.ts";
 import type { Call } from "./calls.ts";
@@ -44,14 +43,14 @@ export class Compaction {
       if (!unplacedAt.has(key) && (entry === null || !guarantees.isExactlyOnce))
         unplacedAt.set(key, send?.call ?? never);
     });
-    const placed = groupBy(partition.entries.toArray(), ({ message }) => keys[message.id]);
+    const placed = Map.groupBy(partition.entries.toArray(), ({ message }) => keys[message.id]);
     const byKey = new Map<string | undefined, Successors>();
     for (const key of new Set(keys)) {
       if (key !== undefined)
         byKey.set(key, successorsOf(placed.get(key) ?? [], unplacedAt.get(key) ?? never));
     }
     this.#successors = keys.map((key) => byKey.get(key));
-    this.copies = groupBy(partition.entries.toArray(), ({ message }) => message.id);
+    this.copies = Map.groupBy(partition.entries.toArray(), ({ message }) => message.id);
     this.seenAt = partition.ofEntry.offset.map((_, id) => new Entry(partition, id).by.return);
     for (const batch of partition.batches)
       for (const { id } of partition.entriesOf(batch))

@@ -1,4 +1,3 @@
-import { groupBy } from "../base/group-by.ts";
 import { canonicalJson } from "../base/json.ts";
 import { times } from "../base/plural.ts";
 import type { Operation } from "../history/operation.ts";
@@ -38,7 +37,7 @@ export function elementOf({ input }: Operation): string {
 
 /** A read that has an element more often than the calls so far allow. */
 function excess({ culprit, history }: Evidence, add: Add): Finding | undefined {
-  const adds = groupBy(
+  const adds = Map.groupBy(
     history.filter((one) => one.f === add && one.outcome !== "refused" && !isBefore(culprit, one)),
     elementOf,
   );

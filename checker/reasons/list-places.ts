@@ -1,4 +1,3 @@
-import { groupBy } from "../base/group-by.ts";
 import { plural, times } from "../base/plural.ts";
 import type { Operation } from "../history/operation.ts";
 import { countsOf, elementOf, seenBy } from "./elements.ts";
@@ -29,8 +28,8 @@ class Appends {
 
   constructor(core: OperationList, relaxed: OperationList) {
     const byReturn = core.filter(isAppend).sort((a, b) => a.return - b.return);
-    this.own = groupBy(byReturn, elementOf);
-    this.#all = groupBy(relaxed.filter(isAppend), elementOf);
+    this.own = Map.groupBy(byReturn, elementOf);
+    this.#all = Map.groupBy(relaxed.filter(isAppend), elementOf);
   }
 
   /** How many appends of an element had been called by then. */

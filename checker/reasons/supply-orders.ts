@@ -1,4 +1,3 @@
-import { groupBy } from "../base/group-by.ts";
 import { canonicalJson } from "../base/json.ts";
 import type { RegisterWords } from "../contracts/explain-register.ts";
 import type { Operation } from "../history/operation.ts";
@@ -63,7 +62,10 @@ export class SupplyOrders {
       kinds.set(name, kind);
     }
     this.#setters = [...kinds.values()];
-    this.#kindsByValue = groupBy([...this.#setters.keys()], (kind) => this.#setters[kind]?.value);
+    this.#kindsByValue = Map.groupBy(
+      [...this.#setters.keys()],
+      (kind) => this.#setters[kind]?.value,
+    );
   }
 
   /** At least one lack per order; null if some order lacks nothing, or if there are too many. */

@@ -1,4 +1,3 @@
-import { groupBy } from "../base/group-by.ts";
 import type { Damage } from "./damage.ts";
 import { covers, type FileHistory, type Mutation, padding, type Region, textAt } from "./files.ts";
 
@@ -21,7 +20,7 @@ const shownMax = 24;
  * `duplicates` with the records that also appear at another offset.
  */
 export function* checkAppends(file: FileHistory, duplicates: Set<Mutation>): Generator<Damage> {
-  const records = groupBy(file.appends, ({ text }) => text);
+  const records = Map.groupBy(file.appends, ({ text }) => text);
   const lengths = [...new Set(file.appends.map(({ text }) => text.length))];
   const prefixes = new Map<number, Verified>();
   for (const read of file.reads) {

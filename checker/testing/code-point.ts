@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** Any Unicode character. fast-check's own units first build a table of all of them, which takes a second. */
 export const codePoint: fc.Arbitrary<string> = fc

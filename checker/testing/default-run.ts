@@ -56,7 +56,7 @@ function* defaultRun({ model, operations, unknown, keepsKeys }: RunShape): Gener
   };
 
   const pending = new Map<number, Pending>();
-  for (let started = 0; started < operations || pending.size > 0; ) {
+  for (let started = 0; started < operations || pending.size > 0;) {
     const client = random.below(clients);
     const own = pending.get(client);
     if (own === undefined) {
@@ -82,7 +82,7 @@ function* defaultRun({ model, operations, unknown, keepsKeys }: RunShape): Gener
   if (load.final === null) return;
   for (const key of keys) {
     const call = { key, request: { f: load.final } };
-    for (let client = 0; client < nodes.length; ) {
+    for (let client = 0; client < nodes.length;) {
       const answer = key.answer(call.request);
       yield* [line(client, call), line(client, call, answer)];
       if (load.final !== "dequeue" || answer.type !== "ok") client++;

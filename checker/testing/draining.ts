@@ -28,7 +28,7 @@ export function drainingHistory(operations: number, random: Random): Op[] {
     const index = ops.length;
     ops.push({ index, time: index * 1000, process, f: f ?? "", key: "q", ...rest });
   };
-  for (let called = 0; called < operations; ) {
+  for (let called = 0; called < operations;) {
     const place = random.below(clientsCount);
     const client = clients[place] ?? fresh();
     if (client.f === null) {

@@ -24,7 +24,7 @@ export class Output {
 
   #flush(): void {
     const bytes = Buffer.from(this.#text);
-    for (let at = 0; at < bytes.length; ) at += writeSync(this.#file, bytes, at);
+    for (let at = 0; at < bytes.length;) at += writeSync(this.#file, bytes, at);
     this.#text = "";
   }
 }

@@ -42,16 +42,7 @@ export type PlannedPair = {
 };
 
 export type ScenarioName =
-  | "twice"
-  | "shared"
-  | "last"
-  | "read"
-  | "apart"
-  | "first"
-  | "work"
-  | "early"
-  | "workers"
-  | "jobs";
+  "twice" | "shared" | "last" | "read" | "apart" | "first" | "work" | "early" | "workers" | "jobs";
 
 export type Role = "write" | "sign-up" | "read" | "work";
 

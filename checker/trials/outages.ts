@@ -3,7 +3,6 @@
 // It is a finding if it follows the same fault or pair in two boots, once with no other suspect. Some boot must also have worked for
 // twice as many trials. That is the control: a quota of 20 requests would end every boot at the same point.
 // A later outage of that kind after a similar fault has the same cause, and needs no boots of its own.
-import { groupBy } from "../base/group-by.ts";
 import { causeOf, type OutageLine, type RestartLine, type Trial } from "./lines.ts";
 
 /** One suspect of an outage. `length` is the number of trials in its boot. */
@@ -38,7 +37,7 @@ export class Outages {
 
   /** For each cause and kind that recurred, the shortest boot that had no other suspect. */
   recurring(): Recurrence[] {
-    const alike = groupBy(this.#suspicions, ({ kind, trial }) => `${kind} ${causeOf(trial)}`);
+    const alike = Map.groupBy(this.#suspicions, ({ kind, trial }) => `${kind} ${causeOf(trial)}`);
     return [...alike.values()].flatMap((all) => {
       const [alone] = all
         .filter((one) => one.suspects.length === 1)
@@ -68,7 +67,7 @@ export class Outages {
   /** The families of faults that have brought a service down more than once. */
   fatalFamilies(): string[] {
     const restarted = this.restarts.flatMap(({ after = -1 }) => this.#trials.get(after) ?? []);
-    const twice = [...groupBy(restarted, this.#familyOf)].filter(([, all]) => all.length > 1);
+    const twice = [...Map.groupBy(restarted, this.#familyOf)].filter(([, all]) => all.length > 1);
     const recurring = this.recurring().map(({ trial }) => this.#familyOf(trial));
     return [...recurring, ...twice.map(([family]) => family)];
   }

@@ -1,4 +1,3 @@
-import { groupBy } from "../base/group-by.ts";
 import { isObject } from "../base/json.ts";
 import { countWhile } from "../base/numbers.ts";
 import type { Exchange } from "../history/exchanges.ts";
@@ -77,7 +76,7 @@ export function readAnswers(exchanges: readonly Exchange[]): ZnodeHistory {
     if (isAnswered && answer === null) incomplete += 1;
   }
   const written = answers.filter(({ kind }) => kind === "write").sort((a, b) => a.zxid - b.zxid);
-  return { answers, written, unplaced: groupBy(unplaced, ({ key = "" }) => key), incomplete };
+  return { answers, written, unplaced: Map.groupBy(unplaced, ({ key = "" }) => key), incomplete };
 }
 
 function answerOf(call: Op, end: Op): Answer | null {

@@ -1,4 +1,3 @@
-import { groupBy } from "../base/group-by.ts";
 import { type Answer, epochOf, lastUpTo, reads, type ZnodeHistory } from "./answers.ts";
 import { type Contradiction, describe } from "./contradiction.ts";
 
@@ -74,7 +73,7 @@ export function* checkFresh(
 function missedWrites(
   written: readonly Answer[],
 ): (read: Answer, zxid: number) => Answer | undefined {
-  const byKey = groupBy(
+  const byKey = Map.groupBy(
     written.filter(({ call }) => call.f !== "create-sequential"),
     ({ key }) => key,
   );
@@ -94,7 +93,7 @@ export function* checkSessions(
   onOverlap: () => void,
 ): Generator<Contradiction> {
   const missedBy = missedWrites(written);
-  for (const own of groupBy(answers, ({ session }) => session).values()) {
+  for (const own of Map.groupBy(answers, ({ session }) => session).values()) {
     const before = newestBefore(own);
     for (const [at, answer] of own.entries()) {
       const [seen, sent] = [before(answer), own[at - 1]];

@@ -1,4 +1,3 @@
-import { groupBy } from "../base/group-by.ts";
 import { isSameJson } from "../base/json.ts";
 import type { Op } from "../history/history.ts";
 import { type Answer, givenBy, isAbsent, writes, type ZnodeHistory } from "./answers.ts";
@@ -22,7 +21,7 @@ export function* checkStates(history: ZnodeHistory): Generator<Contradiction> {
   const { answers, written, unplaced } = history;
   const lastWrites = new Map(written.map((write) => [write.session, write]));
   const onKeys = answers.filter(({ call }) => call.f !== "create-sequential");
-  for (const [key, own] of groupBy(onKeys, ({ key }) => key)) {
+  for (const [key, own] of Map.groupBy(onKeys, ({ key }) => key)) {
     own.sort((a, b) => a.zxid - b.zxid || Number(b.kind === "write") - Number(a.kind === "write"));
     const unknown = (unplaced.get(key) ?? []).filter(({ f }) => writes.includes(f));
     yield* checkKey(own, unknown, lastWrites);

@@ -76,7 +76,7 @@ async function writeUntil(endMs: number, store: Store, leader: NodeName): Promis
   let node = leader;
   let acknowledged = 0;
   let key = `bench-${fresh++}`;
-  for (let version = 0; performance.now() < endMs; ) {
+  for (let version = 0; performance.now() < endMs;) {
     if (await isAcknowledged(store, node, put, { node, key, value: "v".repeat(16), version })) {
       acknowledged += 1;
       version += 1;

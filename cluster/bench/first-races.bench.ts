@@ -35,7 +35,7 @@ async function measure(checkout: string, args: readonly string[], count: number)
   const flags = ["--seed", "1", "--budget", "1h", "--out", join(folder, "run")];
   const run = execa("node", [launcher, "explore", ...args, ...flags], { reject: false });
   try {
-    while (run.exitCode === null) {
+    while (run.nodeChildProcess.exitCode === null) {
       await sleep(10_000);
       const seconds = secondsIn(join(folder, "run/history.jsonl"), count);
       if (seconds !== undefined) return seconds;

@@ -21,7 +21,7 @@ export function bundleOptions(dist, outdir, plugins = []) {
     bundle: true,
     format: "esm",
     platform: "node",
-    target: "node20",
+    target: "node26",
     external,
     // CommonJS packages load Node's own modules with `require`.
     banner: {

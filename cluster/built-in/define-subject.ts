@@ -13,13 +13,7 @@ type Families = {
 };
 
 type Optional =
-  | "guarantees"
-  | "topology"
-  | "checkTraces"
-  | "options"
-  | "findOptionProblem"
-  | "status"
-  | "order";
+  "guarantees" | "topology" | "checkTraces" | "options" | "findOptionProblem" | "status" | "order";
 type Derived = "deployment" | "source" | "leaderFrom" | "customOperations" | "schedules" | "bugs";
 type Definition = Omit<Subject, Optional | Derived> &
   Partial<Pick<Subject, Optional>> &

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { checkers, type Op } from "porcupine-ts";
 import t from "tap";
 import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
@@ -141,12 +141,10 @@ function playHistory(fateOf: () => Fate, pauses: () => number, rules?: ClientRul
 t.test("fencing holds under any message faults with tokens, and breaks without them", async (t) => {
   const budget = { stepsMax: 1e7, configurationsMax: 1e6, shouldStop: () => false };
   const counts = { ok: 0, fenced: 0, broken: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(
-      fc.infiniteStream(
-        fc.record({ kind: fc.constant("sent" as const), requestMs: way, replyMs: way }),
-      ),
-      fc.infiniteStream(fc.integer({ min: 0, max: 400 })),
+      fc.iterator(fc.record({ kind: fc.constant("sent" as const), requestMs: way, replyMs: way })),
+      fc.iterator(fc.integer({ min: 0, max: 400 })),
       (fates, pauses) => {
         const play = (rules?: ClientRules): Op[] =>
           playHistory(

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { knownProtocols } from "./known-protocols.ts";
 import { type Exchange, Replay, type TestAim } from "./testing/replay.ts";
@@ -144,8 +144,8 @@ for (const protocol of knownProtocols)
             assert(/^[^,]{1,80}$/.test(name) && text.length <= 200, name);
         },
       );
-      t.doesNotThrow(
-        () => fc.assert(passesGarbage, { seed: 1, numRuns: 60 }),
+      await t.resolves(
+        fc.assert(passesGarbage, { seed: 1, numRuns: 60 }),
         "garbage passes unchanged",
       );
     }

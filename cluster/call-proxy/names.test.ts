@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { nameRequest } from "./names/http-request.ts";
 import { nameCommand } from "./names/redis-command.ts";
@@ -45,7 +45,7 @@ t.test("no string reaches a template, however it is quoted", async () => {
     [mysql, (text) => `_utf8mb4'${escaped(text)}'`],
     [mysql, (text) => `"${escaped(text)}"`],
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(
       value,
       value,
@@ -117,7 +117,7 @@ t.test("a path or a key keeps only its words", async (t) => {
     fc.nat(),
     fc.constantFrom("v7310001", "user10001x3fa2bc", "a@example.com", "ch_3Fa2", "fabcde"),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       id,
       (id) => shapeOf(`/v1/payment_intents/${id}/markPaid`) === "/v1/payment_intents/{id}/markPaid",

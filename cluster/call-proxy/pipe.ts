@@ -146,7 +146,7 @@ export class Pipe {
   *take(count: number, keptMax: number = keptBytesMax): Reading<Buffer> {
     if (!(count >= 0)) throw new RangeError("invalid length");
     const pieces: Buffer[] = [];
-    for (let taken = 0; taken < count; ) {
+    for (let taken = 0; taken < count;) {
       while (!this.#hasInput()) {
         if (this.hasEnded && count === Infinity) return Buffer.concat(pieces);
         yield;

@@ -100,7 +100,7 @@ function startClient(t: Test, library: string, port: number): Client {
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
   return async (...words) => {
     child.stdin.write(`${JSON.stringify(words)}\n`);
-    return JSON.parse((await lines.next()).value);
+    return JSON.parse(String((await lines.next()).value));
   };
 }
 

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
-import { groupBy, messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts";
 import type { Notes, ShrunkTest } from "../../reports/campaign/campaign.ts";
 import { summaryOf } from "../../reports/campaign/campaign-summary.ts";
 import { cellKey, cellName } from "../../reports/campaign/cells.ts";
@@ -95,7 +95,7 @@ export function shrinkPauses(request: Request, record: CampaignRecord): ShrinkPa
 function areVariantsTried({ campaign }: Request, record: CampaignRecord): boolean {
   const varied = campaign.runs.filter(({ variant }) => variant !== undefined);
   const done = new Set(varied.length > 0 ? record.result().runs.map(runKey) : []);
-  const alike = groupBy(varied, (cell) => JSON.stringify([cellNameOf(cell), cell.variant]));
+  const alike = Map.groupBy(varied, (cell) => JSON.stringify([cellNameOf(cell), cell.variant]));
   return [...alike.values()].every((cells) => cells.some((cell) => done.has(runKey(cell))));
 }
 

@@ -2,11 +2,10 @@
 // Runs the built CLI. In a checkout, it builds first if a source is newer, so an edit is never silently ignored. An installed
 // package contains the build and no builder.
 import { existsSync } from "node:fs";
-import * as util from "node:util";
 
-if (util.styleText === undefined) {
+if (Number.parseInt(process.versions.node, 10) < 26) {
   process.stderr.write(
-    `error: Whitewater needs Node 20.12, 21.7 or newer, but this is ${process.version}\n`,
+    `error: Whitewater needs Node.js 26 or later, but this is ${process.version}\n`,
   );
   process.exit(69);
 }

@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import modules from "node:module";
+import { registerHooks } from "node:module";
 import { pathToFileURL } from "node:url";
 import { resolve } from "./resolve-hook.ts";
 
@@ -19,10 +19,7 @@ export async function serveModule<Module>(
   process.on("uncaughtExceptionMonitor", (error) =>
     reply({ error: String(error), place: placeOf(error) }),
   );
-  // Node.js 20 lacks `registerHooks`, and Node.js 26 warns about `register`.
-  const { registerHooks } = modules as { registerHooks?: (hooks: object) => void };
-  if (registerHooks) registerHooks({ resolve });
-  else modules.register("./resolve-hook.js", import.meta.url);
+  registerHooks({ resolve });
   reply({ result: await use(await import(pathToFileURL(file).href)) });
   // Timers and sockets that the user's code left open must not delay the result.
   process.stdout.write("", () => exit(0));

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
+import { globSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import t from "tap";
@@ -42,4 +42,18 @@ t.test("a bundle is one CommonJS file that declares what it needs", async (t) =>
 t.test("a file that is missing is an error", async (t) => {
   await t.rejects(bundleProgram({ programFile: "/nowhere/program.ts" }), /nowhere/);
   await t.rejects(bundleModule("./nowhere/main"), /nowhere/);
+});
+
+t.test("the programs inside nodes call nothing that Node.js 18 lacks", async (t) => {
+  const folder = fileURLToPath(new URL(".", import.meta.url));
+  const programs = globSync(["**/*-main.ts", "../built-in/**/program.ts"], { cwd: folder });
+  // esbuild lowers syntax, but not the standard library.
+  const newer =
+    /\b(Map|Object)\.groupBy\b|\bPromise\.(withResolvers|try)\b|\bRegExp\.escape\b|\bArray\.fromAsync\b|\.(toSorted|toReversed|toSpliced|toArray|isSubsetOf|isDisjointFrom)\(/;
+
+  t.ok(programs.length > 10);
+  for (const program of programs) {
+    const { code } = await bundleModule(`./${program.replace(/\.ts$/, "")}`);
+    t.equal(newer.exec(Buffer.from(code).toString())?.[0], undefined, program);
+  }
 });

@@ -1,5 +1,4 @@
 import { availableParallelism, freemem, release, totalmem } from "node:os";
-import { cpuQuota } from "../interfaces/utilities/machine-usage.ts";
 
 /** The cores and memory that the nodes of a run can use. */
 export type Capacity = {
@@ -31,7 +30,7 @@ export async function machineCapacity(driver: {
   const host = {
     platform: process.platform,
     kernel: release(),
-    cores: Math.min(availableParallelism(), Math.ceil(cpuQuota())),
+    cores: availableParallelism(),
     freeBytes: freemem(),
     totalBytes: totalmem(),
   };

@@ -5,11 +5,7 @@ export const assertionVariable = "ANTITHESIS_SDK_LOCAL_OUTPUT";
 export const assertionFolder = "assertions";
 
 export type AssertionKind =
-  | "always"
-  | "always-or-unreachable"
-  | "sometimes"
-  | "reachable"
-  | "unreachable";
+  "always" | "always-or-unreachable" | "sometimes" | "reachable" | "unreachable";
 
 /** What a line of an SDK says about an assertion. `declared`: the line is from a catalog, and nothing was evaluated. */
 export type AssertionEvent = {

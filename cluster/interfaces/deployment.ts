@@ -6,11 +6,7 @@ import type { RunningCluster } from "./running.ts";
 
 /** What runs on the nodes of a subject. Each driver states which deployments it supports. */
 export type Deployment =
-  | Program
-  | ContainerPlan
-  | RunningCluster
-  | KubernetesPlan
-  | LocalApplication;
+  Program | ContainerPlan | RunningCluster | KubernetesPlan | LocalApplication;
 
 /** A program that is written against `NodeEnv`, so that it runs both on real nodes and in the simulator. */
 export type Program = {

@@ -1,7 +1,7 @@
 import type { ContainerPlan, NodeContainer } from "./container.ts";
 import type { NodeName } from "./node-env.ts";
 
-export const defaultAgentImage = "node:22-bookworm-slim";
+export const defaultAgentImage = "node:26-bookworm-slim";
 
 export type Labels = Readonly<Record<string, string>>;
 

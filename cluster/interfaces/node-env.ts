@@ -20,12 +20,7 @@ export type Address = {
 
 /** A JSON value. Frames and bodies are never mutated after they are passed to a port. */
 export type Json =
-  | null
-  | boolean
-  | number
-  | string
-  | readonly Json[]
-  | { readonly [key: string]: Json | undefined };
+  null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json | undefined };
 
 export type Timer = { cancel(): void };
 

@@ -23,8 +23,7 @@ export type SuiteRequest = {
 
 /** The status, or why there is none. `isCancelled`: the suite stopped waiting, as a browser does when it leaves a page. */
 export type SuiteResponse =
-  | { readonly status: number }
-  | { readonly error: string; readonly isCancelled?: true };
+  { readonly status: number } | { readonly error: string; readonly isCancelled?: true };
 
 /** One execution of the suite's command. */
 export type SuiteRound = {

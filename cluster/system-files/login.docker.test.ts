@@ -86,7 +86,7 @@ t.test(
     const out = join(folder, "out");
     const files = readdirSync(out, { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile())
-      .map((entry) => join(entry.parentPath ?? entry.path, entry.name));
+      .map((entry) => join(entry.parentPath, entry.name));
     const texts = [stdout, stderr, ...files.flatMap(textsIn)];
     const page = textsIn(join(out, "report.html"));
     const hasLog = page.some((text) => text.includes("the password is ***"));

@@ -1,4 +1,3 @@
-import { groupBy } from "porcupine-ts";
 import {
   type Control,
   type Done,
@@ -224,7 +223,7 @@ function shareLinks(control: Control, inTurn: Turns): Share {
       inTurn("links", done, (next) => {
         // Group the links by shape. The links that only one instance shapes all share the same object.
         for (const link of links) shapes.want(linkKey(link), id, shape);
-        const alike = groupBy(links, (link) => heaviest(shapes.of(linkKey(link))));
+        const alike = Map.groupBy(links, (link) => heaviest(shapes.of(linkKey(link))));
         forEach([...alike], ([merged, some], on) => control.shapeLinks(some, merged, on), next);
       }),
     resetLinks: (links, done) => inTurn("links", done, (next) => control.resetLinks(links, next)),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import { FaultIds } from "./fault-ids.ts";
@@ -41,7 +41,7 @@ t.test("no window overlaps the quiet periods, and the windows are sorted", async
         fromMs >= (windows[at - 1]?.fromMs ?? 0),
     );
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 t.test("without overlap, no two windows intersect", async () => {
@@ -49,7 +49,7 @@ t.test("without overlap, no two windows intersect", async () => {
     const windows = plan({ ...spec, overlap: false }, seed);
     return windows.every(({ fromMs }, at) => fromMs >= (windows[at - 1]?.untilMs ?? 0));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 t.test(
@@ -71,7 +71,7 @@ t.test(
         );
       });
     });
-    fc.assert(property);
+    await fc.assert(property);
   },
 );
 

@@ -67,7 +67,7 @@ function draftEntry(entry: FaultSpec, firstMs: number, endMs: number, rng: Rng):
 function alternate(entry: FaultSpec, spec: NemesisSpec, endMs: number, rng: Rng): Draft[] {
   const drafts: Draft[] = [];
   const ofAnyLength = { ...entry, forMs: { ...entry.forMs, from: 0 } };
-  for (let fromMs = spec.quiet.firstMs; fromMs < endMs; ) {
+  for (let fromMs = spec.quiet.firstMs; fromMs < endMs;) {
     const untilMs = fromMs + Math.max(1, drawMs(entry.forMs, rng));
     drafts.push(...fitted({ entry: ofAnyLength, fromMs, untilMs }, endMs));
     fromMs = untilMs + drawMs(spec.gapMs, rng);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { type Link, linkKey } from "../../cluster/interfaces/control.ts";
 import { majoritySize, oneGroup } from "../../cluster/interfaces/topology.ts";
@@ -37,7 +37,7 @@ t.test("every shape names links between different nodes of the cluster, each onc
         links.every(({ from, to }) => from !== to && nodes.includes(from) && nodes.includes(to)),
     );
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 t.test(
@@ -51,7 +51,7 @@ t.test(
         return node === victim ? heard.length === 1 : heard.length === nodes.length - 1;
       });
     });
-    fc.assert(property);
+    await fc.assert(property);
   },
 );
 
@@ -66,7 +66,7 @@ t.test("halves: two separate groups whose sizes differ by at most one node", asy
       sizes.reduce((sum, size) => sum + size, 0) === nodes.length
     );
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 t.test(
@@ -85,7 +85,7 @@ t.test(
         one.filter((node) => last.includes(node)).length === 1
       );
     });
-    fc.assert(property);
+    await fc.assert(property);
   },
 );
 
@@ -99,7 +99,7 @@ t.test("majorities ring: every node receives from a different majority", async (
       new Set(heard.map((group) => group.join())).size === nodes.length
     );
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 t.test(
@@ -117,7 +117,7 @@ t.test("majorities ring: no majority is fully connected", async () => {
     nodesFrom(3),
     (nodes) => !hasQuorums(oneGroup(nodes), [{ cut: majoritiesRing(nodes) }]),
   );
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 t.test("one way: every link of the victim is cut in one direction, no other is", async () => {
@@ -135,5 +135,5 @@ t.test("one way: every link of the victim is cut in one direction, no other is",
       );
     },
   );
-  fc.assert(property);
+  await fc.assert(property);
 });

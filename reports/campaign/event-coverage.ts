@@ -1,4 +1,3 @@
-import { groupBy } from "porcupine-ts";
 import { faultBands, nodesHit } from "../nodes/fault-bands.ts";
 import type { FaultResult } from "../result.ts";
 import { fieldsOf, isRecord, isText } from "../schema/shapes.ts";
@@ -31,7 +30,7 @@ export function eventCoverageOf(
   bursts: readonly Burst[],
   faults: readonly FaultResult[],
 ): EventCoverage {
-  const seen = groupBy(bursts, ({ kind }) => kind);
+  const seen = Map.groupBy(bursts, ({ kind }) => kind);
   const reached = kinds.filter((kind) => seen.has(kind));
   const met = new Map<string, Set<string>>();
   for (const band of faultBands(faults, Number.POSITIVE_INFINITY)) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { renderScorecardPage, scorecardMarkdown } from "../html/scorecard-page.ts";
 import {
@@ -29,7 +29,7 @@ t.test("the interval agrees with published values, and holds at both ends", asyn
     t.ok(Math.abs(from - low) < 1e-4 && Math.abs(to - high) < 1e-4, `${hits} of ${runs}`);
   }
   t.same(wilsonInterval(0, 0), [0, 1], "nothing is known of no runs");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(500), fc.nat(500), (hits, misses) => {
       const [from, to] = wilsonInterval(hits, hits + misses);
       const share = hits + misses === 0 ? 0.5 : hits / (hits + misses);

@@ -12,7 +12,7 @@ export type LineScan<T> = { readonly take: TakeLine; readonly result: () => T };
 /** Scans each line of a string, including a last line without LF. */
 export function scanText<T>(text: string, scan: LineScan<T>): T {
   const bytes = Buffer.from(text);
-  for (let from = 0; from < bytes.length; ) {
+  for (let from = 0; from < bytes.length;) {
     const next = bytes.indexOf(newline, from);
     const end = next < 0 ? bytes.length : next;
     scan.take(bytes, from, end);

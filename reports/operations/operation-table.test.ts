@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { forms, type Op } from "porcupine-ts";
 import t from "tap";
 import { codePoint } from "../../checker/testing/code-point.ts";
@@ -74,7 +74,7 @@ t.test("arbitrary values, times and names survive packing", async (t) => {
     fc.tuple(fc.nat(), fc.string()),
   );
   const operation = fc.record({ time, value, key: fc.string({ unit: codePoint }), answer: value });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 20 }), (list) => {
       const ops: Op[] = list.flatMap(({ time, value, key, answer }, place) => {
         const common = { time, process: place, f: "put", key };

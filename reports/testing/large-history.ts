@@ -43,7 +43,7 @@ export class LargeHistory {
   }
 
   *lines(): Generator<Op> {
-    for (let called = 0; called < this.#operations || this.#isAnyOpen(); ) {
+    for (let called = 0; called < this.#operations || this.#isAnyOpen();) {
       const isLast = called === this.#operations;
       const client = this.#next(isLast);
       this.endNs = client.at;

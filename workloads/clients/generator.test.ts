@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
 import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
@@ -82,7 +82,7 @@ function answer(type: Completion["type"], { f }: Invocation): Completion {
 }
 
 t.test("the same seed and responses give the same operations", async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(setting, (setting) => {
       t.same(play(setting, 60), play(setting, 60));
     }),
@@ -99,7 +99,7 @@ t.test("another seed gives other operations", async (t) => {
 });
 
 t.test("no value is ever written twice", async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(setting, (setting) => {
       if (setting.model === "counter") return true; // It adds amounts.
       const written = play(setting, 120).steps.flatMap(({ invocation: { value } }) => {
@@ -113,7 +113,7 @@ t.test("no value is ever written twice", async () => {
 });
 
 t.test("a key is used for rotateAfterOps operations, then never again", async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(setting, (setting) => {
       const { model, keys } = setting;
       if (model === "mutex") return true; // Owed releases are not drawn.
@@ -138,7 +138,7 @@ t.test("a key is used for rotateAfterOps operations, then never again", async ()
 });
 
 t.test("a process releases exactly the lock it acquired, and only then", async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(setting, (setting) => {
       const generator = create({ ...setting, model: "mutex" });
       const rng = createRng(setting.seed);
@@ -313,7 +313,7 @@ t.test("sequential keys are used in rotation", async (t) => {
 });
 
 t.test("final reads cover each used key once, and a lock has none", async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(setting, (setting) => {
       const { steps, generator } = play(setting, 120);
       const touched = [...new Set(steps.map(({ invocation }) => invocation.key))];

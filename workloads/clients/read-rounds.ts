@@ -169,7 +169,7 @@ export class ReadRounds implements Loop {
     round: Round & { startNs: number },
   ): void {
     const { clock, withinMs, heal, record, onProgress, onEnd } = this.#options;
-    for (let lines = 0; lines < linesPerTurn && unsorted.length > 0; ) {
+    for (let lines = 0; lines < linesPerTurn && unsorted.length > 0;) {
       const key = unsorted.pop() as Pending;
       lines += key.from + 1;
       const need = this.#needOf(key, round);

@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Op } from "porcupine-ts";
 import t from "tap";
 import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
@@ -202,7 +202,7 @@ t.test("key distributions", async (t) => {
   near(shareBelow(1, { count: 3, choose: "hotspot" }), 0.9);
   t.equal(shareBelow(1, { count: 1, choose: "hotspot" }), 1);
   const exponents = fc.double({ min: 0, max: 10, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 100_000 }),
       exponents,

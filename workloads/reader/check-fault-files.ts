@@ -37,8 +37,8 @@ function problemOf(file: string): string | null {
   const isCommonJs =
     !/^(import|export)\s/m.test(code) && /\bmodule\.exports\b|\bexports\.\w/.test(code);
   try {
-    // The parser knows neither TypeScript nor the import assertions of Node.js 20.
-    if (file.endsWith("js") && !/\bassert\s*\{/.test(code))
+    // The parser does not know TypeScript.
+    if (file.endsWith("js"))
       parse(code, { ecmaVersion: "latest", sourceType: isCommonJs ? "commonjs" : "module" });
   } catch (error) {
     return `${basename(file)} has a syntax error: ${messageOf(error)}`;

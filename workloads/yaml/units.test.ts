@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import {
   formatDuration,
@@ -17,8 +17,8 @@ t.test("durations are milliseconds, whatever their unit", async (t) => {
 
 t.test("a formatted duration or range parses back to the same value", async () => {
   const ms = fc.nat(10_000_000);
-  fc.assert(fc.property(ms, (ms) => parseDurationMs(formatDuration(ms)) === ms));
-  fc.assert(
+  await fc.assert(fc.property(ms, (ms) => parseDurationMs(formatDuration(ms)) === ms));
+  await fc.assert(
     fc.property(ms, ms, (from, to) => {
       const range = parseDurationRange(formatDurationRange({ from, to }));
       return range.from === from && range.to === to;

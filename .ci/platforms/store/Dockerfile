@@ -1,2 +1,2 @@
-FROM node:22-bookworm-slim
+FROM node:26-bookworm-slim
 COPY store.mjs /

@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/group-by.ts";
 import { formatLimit, plural } from "../../base/plural.ts";
 import type { Accounting } from "../../contracts/accounting.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
@@ -185,7 +184,7 @@ function uncheckedIn({ skips, undecided, rules }: Evidence): { count: number; re
   const open = [...skips.values()].flatMap((skip) => (skip?.advice ? skip : []));
   // These quote their object, so one example stands for all.
   const quoting = new Set(undecided.map(({ code }) => code));
-  const groups = groupBy(open, ({ code, advice }) => (quoting.has(code) ? code : advice));
+  const groups = Map.groupBy(open, ({ code, advice }) => (quoting.has(code) ? code : advice));
   const reasons = [...groups.values()].map(
     (same) => `skipped ${plural(same.length, "call")}, because ${same[0]?.advice}`,
   );
@@ -217,13 +216,13 @@ function judge(evidence: Evidence, line: LineOf<CheckedValues, "drain">): CheckR
       : isIdle
         ? "`drained` showed no pending work"
         : `If a missing effect may still be queued, raise ${limit} above the queue's redelivery timeout`;
-    const journeys = groupBy(skips.keys(), ({ invocation }) => invocation.journey?.id);
+    const journeys = Map.groupBy(skips.keys(), ({ invocation }) => invocation.journey?.id);
     const found = wrong.flatMap((one) => anomaliesOf(one, { time: line.time, advice, journeys }));
     const anomalies = examplesOf(found.map(({ anomaly }) => anomaly));
     const indexesIn = (some: typeof found) => [
       ...new Set(some.flatMap(({ calls }) => calls.map(indexOf))),
     ];
-    const byClass = [...groupBy(found, ({ anomaly }) => anomaly.class)];
+    const byClass = [...Map.groupBy(found, ({ anomaly }) => anomaly.class)];
     const callsByClass = Object.fromEntries(byClass.map(([name, some]) => [name, indexesIn(some)]));
     const text = `${plural(wrong.length, "object")} did not settle: ${worstFirst(anomalies)[0]?.reason}`;
     return {
@@ -254,7 +253,7 @@ function judge(evidence: Evidence, line: LineOf<CheckedValues, "drain">): CheckR
 /** The first objects may all stem from one fault, so the examples are taken at even steps. */
 function examplesOf(all: readonly Anomaly[]): Anomaly[] {
   const step = Math.ceil(all.length / 20);
-  const passes = groupBy(all.entries(), ([at]) => at % step);
+  const passes = Map.groupBy(all.entries(), ([at]) => at % step);
   const findings = new Findings();
   findings.include([...passes.values()].flat().map(([, anomaly]) => anomaly));
   return findings.anomalies;

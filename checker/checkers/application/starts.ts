@@ -2,7 +2,6 @@
 //
 // For example, a migration creates a table and then records its version. A kill between the two makes every later start fail,
 // because the table exists.
-import { groupBy } from "../../base/group-by.ts";
 import { plural } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Checker } from "../../contracts/checker.ts";
@@ -42,7 +41,7 @@ function check(ops: readonly Op[]): ShownResult {
     .map(({ value, time }) => ({ ...value, time }));
   const faults = writes.map((write) => ({ ...write, ...standingOfStart(write.name, boots) }));
   const having = (wanted: string) => faults.filter(({ status }) => status === wanted);
-  const byService = groupBy(having("broken"), ({ caller }) => caller);
+  const byService = Map.groupBy(having("broken"), ({ caller }) => caller);
   const anomalies = [...byService.values()].map((same) => anomalyOf(same, boots));
   const control = boots.find(({ write, problem }) => write === undefined && problem !== undefined);
   const [undecided] = having("undecided");

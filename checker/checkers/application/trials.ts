@@ -3,7 +3,6 @@
 //
 // For example, `star, unstar` leaves 0 stars and `unstar, star` leaves 1. Both at once may leave 0 or 1, but not -1.
 // The same holds for one operation with a fault at one of its calls, with the allowances in `trials/decide/table.ts`.
-import { groupBy } from "../../base/group-by.ts";
 import { plural } from "../../base/plural.ts";
 import type { Checker } from "../../contracts/checker.ts";
 import { part, type ShownResult, withParts } from "../../contracts/parts.ts";
@@ -160,7 +159,7 @@ function witnessesIn(stats: ExplorationStats, unfinished: readonly string[]) {
 
 function whatIsUntested(all: readonly Standing[], noun: string): string | undefined {
   const untested = all.filter(({ status }) => status === "untested");
-  const [[usual] = []] = [...groupBy(untested, ({ reason }) => reason).values()].sort(
+  const [[usual] = []] = [...Map.groupBy(untested, ({ reason }) => reason).values()].sort(
     (a, b) => b.length - a.length,
   );
   return (

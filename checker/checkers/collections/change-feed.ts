@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/group-by.ts";
 import { countWhile } from "../../base/numbers.ts";
 import { plural } from "../../base/plural.ts";
 import { CatchUp, type FaultSpan, faultsIn, timeLimitOf } from "../../change-feed/check-end.ts";
@@ -152,7 +151,7 @@ function invalid(
   ofReads: readonly CheckResult[],
   feed: Feed,
 ): Pick<CheckResult, "verdict" | "summary" | "anomalies"> {
-  const byClass = groupBy(
+  const byClass = Map.groupBy(
     violations.toSorted((a, b) => a.blamed.index - b.blamed.index),
     (one) => one.name,
   );

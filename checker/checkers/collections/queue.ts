@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/group-by.ts";
 import { formatCount, listCounts, plural } from "../../base/plural.ts";
 import { accountFor } from "../../contracts/accounting.ts";
 import type { Budget, Checker, CheckOptions } from "../../contracts/checker.ts";
@@ -55,7 +54,7 @@ function checkOperations(
   const guarantee = { isExact, isFifo: options["order"] !== "any" };
   const allowance = new Allowance(budget, 2_000_000 + 5 * operations.count);
   const { failed, keys, outcome } = operations;
-  const failedRows = groupBy(failed?.key.keys() ?? [], (row) => keys[failed?.key[row] ?? -1]);
+  const failedRows = Map.groupBy(failed?.key.keys() ?? [], (row) => keys[failed?.key[row] ?? -1]);
   const findings = new QueueFindings(operations, isExact);
   for (const timeline of timelines(operations)) {
     const queue = new QueueTimeline(

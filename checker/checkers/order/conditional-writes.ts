@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/group-by.ts";
 import { formatCount, plural, times } from "../../base/plural.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
@@ -80,8 +79,8 @@ function onRegister(register: Register): Evaluation {
 /** Finds values that were replaced more often than they can have been written. The search would try every pairing first. */
 function findShortages({ initial, accesses }: Register, writes: readonly Access[]): Violation[] {
   const sources = [initial, ...accesses.filter(({ kind }) => kind === "write")];
-  const writers = groupBy(sources, ({ value }): unknown => value);
-  return [...groupBy(writes, ({ condition }) => condition)].flatMap(([value, takers]) => {
+  const writers = Map.groupBy(sources, ({ value }): unknown => value);
+  return [...Map.groupBy(writes, ({ condition }) => condition)].flatMap(([value, takers]) => {
     takers.sort((a, b) => a.doneBy - b.doneBy);
     const count = takers.findIndex(
       (one, at) => (writers.get(value)?.[at]?.call ?? Infinity) > one.doneBy,

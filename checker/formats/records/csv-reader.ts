@@ -16,7 +16,7 @@ const titleLinesMax = 50;
 /** Splits a row as in RFC 4180, and trims the cells. Returns null if a quote is still open. */
 function cellsOf(text: string, delimiter: string): string[] | null {
   const cells: string[] = [];
-  for (let at = 0; at <= text.length; ) {
+  for (let at = 0; at <= text.length;) {
     while (text[at] === " ") at++;
     let quoted = "";
     for (let isFirst = true; text[at] === '"'; isFirst = false) {

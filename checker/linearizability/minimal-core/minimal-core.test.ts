@@ -61,7 +61,7 @@ for (const name of ["set", "fenced-lock", "versioned-kv", "mutex"]) {
     const model = models[name] as Model;
     const random = createRandom(17);
     const large: string[] = [];
-    for (let found = 0; found < 10; ) {
+    for (let found = 0; found < 10;) {
       const shape = { model: name, operations: 400, clients: 8, keys: 1, rotateAfter: Infinity };
       const valid = generateHistory({ ...shape, lost: 0.05, maybe: 0, values: null }, random);
       const operations = operationsOf(corrupt(valid, random));

@@ -27,7 +27,7 @@ export function smallerCore(
     untested.delete(place);
     return probe.ask(universe.filter((other) => other !== place)).order === null ? null : [place];
   };
-  for (let size = 1; size < core.length && !isSpent(); ) {
+  for (let size = 1; size < core.length && !isSpent();) {
     const hitting = hittingSet(complements, size);
     if (hitting === "too hard") return null;
     if (hitting === null) {

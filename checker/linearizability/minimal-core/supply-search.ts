@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/group-by.ts";
 import { effects, emptyRule } from "../../contracts/rule-form.ts";
 import type { Operations } from "../../history/operations.ts";
 import type { RuleOf } from "../search/machines/rule-machine.ts";
@@ -63,7 +62,9 @@ export class SupplySearch {
       });
     }
     const setters = this.#byPlace.filter(({ sets }) => sets !== 0);
-    this.#kinds = [...groupBy(setters, ({ accepts, sets }) => accepts * 2 ** 16 + sets).values()];
+    this.#kinds = [
+      ...Map.groupBy(setters, ({ accepts, sets }) => accepts * 2 ** 16 + sets).values(),
+    ];
     this.#byReturn = this.#byPlace.toSorted((a, b) => a.end - b.end);
     this.#key = new Int32Array(2 + (count >> 5));
   }

@@ -54,7 +54,7 @@ export function interleave(
   const ops: Op[] = [];
   const processes = Array.from({ length: clients }, (_, client) => client);
   const pending = new Map<number, Planned>();
-  for (let started = 0; started < count || pending.size > 0; ) {
+  for (let started = 0; started < count || pending.size > 0;) {
     const client = random.below(clients);
     const process = processes[client] ?? 0;
     const [index, time] = [ops.length, ops.length * 1e6];

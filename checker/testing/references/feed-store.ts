@@ -221,7 +221,7 @@ class FeedStore {
     });
     const owed = () => Object.keys(cursor).filter((one) => this.#laneOf(one)[Number(cursor[one])]);
     this.#isFrozen ||= this.#strikes("freezes");
-    for (let last = 0; owed().length > 0 && !this.#isFrozen; ) {
+    for (let last = 0; owed().length > 0 && !this.#isFrozen;) {
       const lane = random.pick(owed());
       const [all, at] = [this.#laneOf(lane), Number(cursor[lane])];
       const { key, value, revision } = all[at] as Logged;

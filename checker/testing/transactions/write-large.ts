@@ -48,7 +48,7 @@ function writeContended(
   const store = new Map<number, number | null>();
   const open = new Map<number, { accesses: Step[]; hasRun: boolean }>();
   let written = 0;
-  for (let begun = 0; begun < transactions || open.size > 0; ) {
+  for (let begun = 0; begun < transactions || open.size > 0;) {
     const process = random.below(contendedClients);
     const own = open.get(process);
     if (own === undefined && begun++ < transactions) {

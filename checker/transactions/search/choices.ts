@@ -93,7 +93,7 @@ export class Choices {
     const seen = new Set<number>();
     let clause = conflict;
     let open = 0;
-    for (let at = this.trail.length; ; ) {
+    for (let at = this.trail.length; ;) {
       for (const literal of clause) {
         const depth = this.#depth[literal >> 1];
         if (depth === 0 || seen.has(literal >> 1)) continue;

@@ -106,7 +106,7 @@ export class EventOrder {
     };
     seenBy[start] = search;
     let resumed = 0;
-    for (let at = 0; seenBy[goal] !== search; ) {
+    for (let at = 0; seenBy[goal] !== search;) {
       if (at === reached.length) {
         if (resumed === postponed.length) break;
         visit(

@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/group-by.ts";
 import { elementAt } from "../findings/find-internal.ts";
 import type { IsolationFinding } from "../findings/finding.ts";
 import type { Roles } from "../history/roles.ts";
@@ -66,7 +65,7 @@ export function emitReadFrom(
 ): void {
   for (const [reader, own] of reads.entries()) {
     if (own.length < 2) continue;
-    const byKey = groupBy(own, ({ key }) => key);
+    const byKey = Map.groupBy(own, ({ key }) => key);
     const seen = new Set([-1]);
     for (const { writer, access: since } of own) {
       if (seen.has(writer)) continue;

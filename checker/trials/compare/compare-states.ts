@@ -1,5 +1,4 @@
 // The differences between a trial and one legal state.
-import { groupBy } from "../../base/group-by.ts";
 import { fieldOf, type Location, parentOf, placesIn, valuesAt } from "../normalize/places.ts";
 import { idText } from "../normalize/states.ts";
 import { phrase, textOf } from "../normalize/values.ts";
@@ -94,7 +93,7 @@ function unlikeVarying(
     }))
     .filter(({ all }) => new Set(all).size > 1 && all.every((one) => one && !noValue.test(one)));
   const ownerOf = (place: Location) => JSON.stringify(parentOf(place));
-  return [...groupBy(fields, ({ all }) => all.join()).values()].flatMap((equal) => {
+  return [...Map.groupBy(fields, ({ all }) => all.join()).values()].flatMap((equal) => {
     const ids = equal.filter((one) => one.path.at(-1) === ".id");
     return equal.flatMap(({ read, path, all }) => {
       const seen = textAt(trial, { read, path });

@@ -1,5 +1,4 @@
 // The controls of a pair say which states are legal, and which fields cannot be compared.
-import { groupBy } from "../../base/group-by.ts";
 import { plural } from "../../base/plural.ts";
 import type { ExplorationLine, PlannedPair, Trial } from "../lines.ts";
 import {
@@ -57,10 +56,10 @@ export function orderOf({ calls }: Trial): Order {
 
 export function learn(all: readonly Observed[]): Learned {
   const orders = new Map<Order, Equals>();
-  const byOrder = groupBy(all, orderOf);
+  const byOrder = Map.groupBy(all, orderOf);
   for (const [order, same] of byOrder) {
     // A control in which a call failed by chance would make the loss of that call legal.
-    const alike = groupBy(same, ({ calls }) => calls.map(({ outcome }) => outcome).join());
+    const alike = Map.groupBy(same, ({ calls }) => calls.map(({ outcome }) => outcome).join());
     const [usual = []] = [...alike.values()].sort((a, b) => b.length - a.length);
     const [first, ...others] = usual.toSorted((a, b) => b.state.size - a.state.size);
     if (first && others[0]) orders.set(order, [first, ...others]);
@@ -70,7 +69,7 @@ export function learn(all: readonly Observed[]): Learned {
     const found = equals.slice(1).flatMap(({ state }) => differences(equals[0].state, state));
     for (const one of found)
       varying.set(fieldOf(one), new Set([...(varying.get(fieldOf(one)) ?? []), ...aspectsOf(one)]));
-    return [...groupBy(found, fieldOf).values()].flatMap(([one]) =>
+    return [...Map.groupBy(found, fieldOf).values()].flatMap(([one]) =>
       unstableAt(one as Location, equals, orders.get("")),
     );
   });

@@ -1,5 +1,4 @@
 // The comparison ignores a whole text if a part of it varies. This rule looks at what that hides.
-import { groupBy } from "../../base/group-by.ts";
 import { type Located, valuesAt } from "../normalize/places.ts";
 import { lacking, phrase, textOf, type Values } from "../normalize/values.ts";
 import type { IsIgnored } from "./compare-states.ts";
@@ -28,7 +27,7 @@ type Change = Pick<Difference, "expected" | "observed">;
 /** In `<a href="/posts/17">2 likes`, the id varies, but the count must stay. */
 function changedNumber(observed: Values, usual: readonly Values[]): Change[] {
   const columnsOf = (values: Values) =>
-    groupBy(
+    Map.groupBy(
       values.flatMap((value) => (value.type === "text" ? numbersIn(value.text) : [])),
       ({ column }) => column,
     );

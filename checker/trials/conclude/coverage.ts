@@ -1,5 +1,4 @@
 // What an exploration has tested. A pair or a fault counts only if its damage could have shown.
-import { groupBy } from "../../base/group-by.ts";
 import { plural } from "../../base/plural.ts";
 import { comparedFields, type Observed, usualControls } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
@@ -183,7 +182,7 @@ function ordersOf(comparison: Comparison, run: Run): Standing[] {
   const tried = [...run.exploration.trials.values()].filter(
     (one) => one.pair === pair.name && one.schedule?.hold,
   );
-  return [...groupBy(tried, nameOf)].map(([name, same]): Standing => {
+  return [...Map.groupBy(tried, nameOf)].map(([name, same]): Standing => {
     const countIn = (some: readonly Trial[]) => some.filter((one) => nameOf(one) === name).length;
     if (countIn(recurring.flat().map(({ trial }) => trial)) > 0) return { name, status: "broken" };
     if (countIn(tests) === 0)
@@ -231,7 +230,7 @@ function faultsOf(comparison: Comparison, run: Run, results: readonly TrialResul
   const [operation] = pair.operations;
   const { exploration } = run;
   const effect = [...exploration.effectsIn(comparison)].flatMap(([, changed]) => changed);
-  const armed = groupBy([...exploration.trials.values()], ({ fault }) => fault);
+  const armed = Map.groupBy([...exploration.trials.values()], ({ fault }) => fault);
   // After an error, an effect at a stand-in may be there or not.
   const shows = ({ state, reads, calls }: Observed) =>
     effect.some(
@@ -304,7 +303,7 @@ function notesOn({ pair, learned, tests }: Comparison): string[] {
     pair.kind === "race"
       ? !usual.includes(responsesOf(trial))
       : trial.calls.some(({ outcome }) => outcome === "error");
-  return [...groupBy(tests.filter(isOdd), responsesOf)].map(
+  return [...Map.groupBy(tests.filter(isOdd), responsesOf)].map(
     ([text, some]) => `${text} in ${some.length} of ${plural(tests.length, "trial")}`,
   );
 }

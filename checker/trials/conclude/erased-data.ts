@@ -1,5 +1,4 @@
 // A restart that erases data also erases that of the controls. They then agree with any trial, or seem to vary.
-import { groupBy } from "../../base/group-by.ts";
 import { isComplete, marksIn, type Observed, usualControls } from "../compare/controls.ts";
 import type { Comparison } from "../decide/compare-trials.ts";
 import type { PlannedPair, Trial } from "../lines.ts";
@@ -12,7 +11,7 @@ export function erasuresIn(comparisons: readonly Comparison[]): Erasure[] {
   const all = comparisons
     .flatMap(({ pair, learned }) => usualControls(learned).map((one) => ({ ...one, of: pair })))
     .sort((a, b) => a.id - b.id);
-  return [...groupBy(all, (one) => keyOf(one, one.of)).values()].flatMap((equals) => {
+  return [...Map.groupBy(all, (one) => keyOf(one, one.of)).values()].flatMap((equals) => {
     const spared = equals.filter(({ laterKill }) => laterKill === undefined);
     return equals.flatMap((control) => {
       const kill = control.laterKill;

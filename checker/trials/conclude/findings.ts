@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/group-by.ts";
 import { plural } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import { type Story, type StoryEvent, storyOf } from "../../contracts/story.ts";
@@ -81,7 +80,7 @@ export function suspectsIn(exploration: Exploration): (Suspect & { readonly pair
 
 function byName(found: readonly Found[]): Found[][] {
   const open = found.filter(({ isAccepted, code }) => !isAccepted && code !== "unconfirmed");
-  return [...groupBy(open, ({ name }) => name).values()];
+  return [...Map.groupBy(open, ({ name }) => name).values()];
 }
 
 /** A repeated outside effect is the worst, because nobody can take back a charge or an email. */

@@ -1,5 +1,4 @@
 // All that an exploration saw, grouped by cause. The verdict and the status of each pair and fault follow from this list.
-import { groupBy } from "../../base/group-by.ts";
 import { plural } from "../../base/plural.ts";
 import { problemOf } from "../decide/accept-rules.ts";
 import type { Comparison } from "../decide/compare-trials.ts";
@@ -81,12 +80,14 @@ export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
     .filter(
       ({ code, name }) => code !== "unconfirmed" || !findings.some((one) => one.name === name),
     );
-  const tests = groupBy(
+  const tests = Map.groupBy(
     comparisons.flatMap((one) => one.tests),
     causeOf,
   );
-  const trials = groupBy([...exploration.trials.values()], causeOf);
-  return [...groupBy([...findings, ...others], (one) => `${outcomeOf(one)} ${one.name}`).values()]
+  const trials = Map.groupBy([...exploration.trials.values()], causeOf);
+  return [
+    ...Map.groupBy([...findings, ...others], (one) => `${outcomeOf(one)} ${one.name}`).values(),
+  ]
     .map((same): TrialResult => {
       const first = same[0] as Seen;
       const { code, name, text, only } = first;
@@ -200,7 +201,7 @@ function erasedData({ exploration, comparisons }: Run): Seen[] {
 
 function unstableIn({ pair, learned }: Comparison, { exploration: { plan } }: Run): Seen[] {
   return learned.unstable.map((place): Seen => {
-    const values = [...groupBy(place.texts, (text) => text)].map(
+    const values = [...Map.groupBy(place.texts, (text) => text)].map(
       ([text, { length }]) => `${text.slice(0, 60)} in ${length}`,
     );
     return {
@@ -240,7 +241,7 @@ function restartsIn(exploration: Exploration): Seen[] {
       family: trial ? exploration.familyOf(trial) : "idle",
     };
   });
-  return [...groupBy(all, ({ family }) => family)].flatMap(([family, same]) =>
+  return [...Map.groupBy(all, ({ family }) => family)].flatMap(([family, same]) =>
     same.map(
       ({ reason, cause }): Seen => ({
         code: "restarted-service",

@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/group-by.ts";
 import { guessesAbout } from "../normalize/names.ts";
 import { isItem, listNameOf, nameOf } from "../normalize/places.ts";
 import { anyTime } from "../normalize/states.ts";
@@ -57,7 +56,7 @@ function guessesIn({ comparisons }: Run): string[] {
     const name = value?.type === "list" ? listNameOf(place) : nameOf(place);
     return (value ? guessesAbout(name, value) : []).map((meaning) => ({ name, meaning }));
   });
-  return [...groupBy(all, ({ meaning }) => meaning)].map(
+  return [...Map.groupBy(all, ({ meaning }) => meaning)].map(
     ([meaning, same]) =>
       `Each of these ${meaning}: ${listed(same.map(({ name }) => name)).join(", ")}`,
   );

@@ -1,5 +1,4 @@
 // Judges each trial of a pair, and confirms a finding by its recurrence.
-import { groupBy } from "../../base/group-by.ts";
 import {
   acknowledgesAll,
   type Learned,
@@ -67,7 +66,7 @@ export function compareTrials(tests: readonly Observed[], given: Ground): Compar
   const lacking = new Set(all.flatMap((one) => one.lacking ?? []));
   // An order always does the same damage, so another field has another cause.
   const isForced = tests.some(({ schedule }) => schedule?.hold);
-  const alike = groupBy(
+  const alike = Map.groupBy(
     deviations.filter(({ doubt }) => doubt === undefined),
     ({ differences: [lead], trial }) =>
       `${damageOf(lead)} ${causeOf(trial)} ${isForced && fieldOf(lead)}`,

@@ -1,5 +1,4 @@
 // Each difference from a legal state gets one label.
-import { groupBy } from "../../base/group-by.ts";
 import { type Difference, damageOf, growthOf } from "../compare/differences.ts";
 import { resultRead } from "../lines.ts";
 import { fieldOf, isItem, isWithin, valuesAt } from "../normalize/places.ts";
@@ -44,7 +43,10 @@ function isRepeated(difference: Difference, scene: Scene): boolean {
     const notes = signs.filter((sign) =>
       sign.observed.some((one) => one.type === "text" || reverses(one, scene.known(sign))),
     );
-    const noted = Math.max(0, ...[...groupBy(notes, fieldOf).values()].map(({ length }) => length));
+    const noted = Math.max(
+      0,
+      ...[...Map.groupBy(notes, fieldOf).values()].map(({ length }) => length),
+    );
     const most = mostAt(difference, scene);
     return most > 0 && difference.observed.length - noted > most;
   }

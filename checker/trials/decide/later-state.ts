@@ -1,6 +1,5 @@
 // Two atomic calls can still leave a state that no control has. For example, each edit starts a job that indexes the current
 // title. After two quick edits, both jobs index the second title.
-import { groupBy } from "../../base/group-by.ts";
 import type { Observed } from "../compare/controls.ts";
 import { type Difference, growthOf } from "../compare/differences.ts";
 import { placeholdersIn } from "../lines.ts";
@@ -48,7 +47,7 @@ export function showsLaterState(all: readonly Difference[], { trial, learned }: 
     return growth <= 0 && added.length > 0 && added.every((datum) => current.has(datum));
   }
 
-  return [...groupBy(all, fieldOf).values()].every((same) => {
+  return [...Map.groupBy(all, fieldOf).values()].every((same) => {
     const growth = same.reduce((sum, one) => sum + growthOf(one), 0);
     return same.every((one) => isLater(one, growth));
   });

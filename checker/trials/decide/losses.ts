@@ -1,5 +1,4 @@
 // Work that stops halfway may mix the legal states, but it must not lose what all of them have.
-import { groupBy } from "../../base/group-by.ts";
 import { isRefused, type Observed } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
 import {
@@ -89,7 +88,7 @@ function dataByField(one: Observed, ground: Ground): Map<string, string[]> {
       ground.learned.controls.some(
         (control) => !isRefused(control, place.read) && valuesAt(control.state, place)[0],
       ));
-  const fields = [...groupBy(placesIn(one.state).filter(isData), fieldOf)];
+  const fields = [...Map.groupBy(placesIn(one.state).filter(isData), fieldOf)];
   return new Map(fields.map(([field, all]) => [field, all.flatMap((one) => dataIn(one, ground))]));
 }
 
@@ -99,7 +98,7 @@ function absentFrom(
 ): Map<string, string[]> {
   return new Map(
     [...due].map(([field, data]) => {
-      const left = groupBy(seen.get(field) ?? [], (datum) => datum);
+      const left = Map.groupBy(seen.get(field) ?? [], (datum) => datum);
       return [field, data.filter((datum) => left.get(datum)?.pop() === undefined)];
     }),
   );

@@ -1,5 +1,4 @@
 // What the rules may look at.
-import { groupBy } from "../../base/group-by.ts";
 import type { IsIgnored } from "../compare/compare-states.ts";
 import type { Controlled, Observed } from "../compare/controls.ts";
 import { type Difference, differences } from "../compare/differences.ts";
@@ -50,7 +49,7 @@ export function groundOf(given: Pick<Ground, "pair" | "plan" | "learned" | "isIg
   const stateOf = (order: string): State => orders.get(order)?.[0].state ?? new Map();
   const [before, after] = [stateOf(""), stateOf("0")];
   const fields = once(() =>
-    groupBy(
+    Map.groupBy(
       controls.flatMap(({ state }) => placesIn(state)),
       fieldOf,
     ),

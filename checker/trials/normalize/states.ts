@@ -1,5 +1,4 @@
 // A state is a snapshot in a form that does not depend on the time, on generated ids or on the order of lists.
-import { groupBy } from "../../base/group-by.ts";
 import { isObject } from "../../base/json.ts";
 import { plural } from "../../base/plural.ts";
 import { type ExplorationLine, type Observation, placeholdersIn, type Trial } from "../lines.ts";
@@ -48,7 +47,7 @@ export function stateOf(
   }
 
   function itemsOf(lists: readonly unknown[][]): [string, Place][] {
-    return [...groupBy(lists.flat().map(withColumns), keyOf)].flatMap(([key, items]) => [
+    return [...Map.groupBy(lists.flat().map(withColumns), keyOf)].flatMap(([key, items]) => [
       [`[${key}]`, placeOf(items)],
       ...(key === "" ? Object.entries(ids) : []).flatMap(([name, id]): [string, Place][] => {
         const own = withId(items, id, highestOf(name));
@@ -61,7 +60,7 @@ export function stateOf(
     const values = all.map((one) => typedOf(one, field)).sort((a, b) => (a.text < b.text ? -1 : 1));
     if (!all.some((one) => typeof one === "object")) return { values, parts: noParts };
     const objects = all.filter(isObject);
-    const fields = [...groupBy(objects.flatMap(Object.entries), ([name]) => name)].map(
+    const fields = [...Map.groupBy(objects.flatMap(Object.entries), ([name]) => name)].map(
       ([name, same]): [string, Place] => [
         `.${name}`,
         placeOf(

@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/group-by.ts";
 import { placeholdersIn } from "../lines.ts";
 
 /** One value of a response. An object or a list stands only for itself, and its parts have their own values. */
@@ -62,7 +61,7 @@ export function countOf(values: Values, { text }: Value): number {
 
 /** The values of one list that another does not have as often. */
 export function lacking(one: Values, other: Values): Value[] {
-  const left = groupBy(other, ({ text }) => text);
+  const left = Map.groupBy(other, ({ text }) => text);
   return one.filter(({ text }) => left.get(text)?.pop() === undefined);
 }
 

@@ -96,7 +96,7 @@ export async function openSearch(checkout: string): Promise<Search> {
 /** Replaces one compiled module, which then writes `proof` when a simulator thread loads it. Returns the undo. */
 function plant(copy: string, bug: UnseenBug, proof: string): () => void {
   const compile = (text: string): string =>
-    transformSync(text, { loader: "ts", target: "node20" }).code.replaceAll('.ts";', '.js";');
+    transformSync(text, { loader: "ts", target: "node26" }).code.replaceAll('.ts";', '.js";');
   const file = join(copy, bug.file);
   const source = existsSync(file) ? readFileSync(file, "utf8") : "";
   const edited = withBug(source, bug);

@@ -19,7 +19,7 @@ export function runStageIn(root: string, start: typeof startCli = startCli): Run
     const startedMs = performance.now();
     const { child, ended } = start(args);
     const seen = new Set<string>();
-    for (let isOver = false; !isOver; ) {
+    for (let isOver = false; !isOver;) {
       isOver = (await Promise.race([ended, sleep(1000)])) !== undefined;
       for (const file of await resultFiles(out)) {
         const result = seen.has(file) ? null : await readResultFile(file);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createVirtualClock, type VirtualClock } from "../../../nemesis/testing/virtual-clock.ts";
 import type { Request, Response } from "../../interfaces/node-env.ts";
@@ -132,7 +132,7 @@ t.test("the reported outcome of a put is never contradicted, even later", async 
   );
 
   endings.clear();
-  fc.assert(property, { numRuns: 5000 });
+  await fc.assert(property, { numRuns: 5000 });
   for (const ending of [
     "ok",
     "fail ErrVersion",
@@ -146,7 +146,7 @@ t.test("the reported outcome of a put is never contradicted, even later", async 
 });
 
 /** One client appends twice, while the sessions of other clients evict its session. */
-function appendProperty(rules: MachineRules): fc.IPropertyWithHooks<[CopyFate[], number[]]> {
+function appendProperty(rules: MachineRules): fc.Property<[CopyFate[], number[]]> {
   const otherAtMs = fc.integer({ min: 1, max: 2000 });
   return fc.property(
     fc.array(copyFate, { maxLength: 8 }),
@@ -208,13 +208,13 @@ t.test(
   "the reported outcome of an append is never contradicted, and it takes effect at most once",
   async (t) => {
     endings.clear();
-    fc.assert(appendProperty(machineRules), { numRuns: 3000 });
+    await fc.assert(appendProperty(machineRules), { numRuns: 3000 });
     for (const ending of ["ok", "info timeout", "info outcome-unknown"]) {
       t.ok((endings.get(ending) ?? 0) > 20, `${ending}: ${endings.get(ending)} times`);
     }
     for (const broken of [{ mayBegin: () => true }, { earlierReply: () => null }]) {
       const property = appendProperty({ ...machineRules, ...broken });
-      t.ok(fc.check(property, { numRuns: 3000 }).failed, Object.keys(broken).join());
+      await t.rejects(fc.assert(property, { numRuns: 3000 }), Object.keys(broken).join());
     }
   },
 );

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createVirtualClock } from "../../../nemesis/testing/virtual-clock.ts";
 import type { Client, ClientContext, Completion, Invocation } from "../../interfaces/subject.ts";
@@ -160,9 +160,7 @@ const way = fc.oneof(
 t.test("mutual exclusion holds and outcomes are true under any message faults", async (t) => {
   const endings = new Map<string, number>();
   const property = fc.property(
-    fc.infiniteStream(
-      fc.record({ kind: fc.constant("sent" as const), requestMs: way, replyMs: way }),
-    ),
+    fc.iterator(fc.record({ kind: fc.constant("sent" as const), requestMs: way, replyMs: way })),
     fc.nat(),
     (fates, seed) => {
       const { clock, open, holder } = createWorld(() => fates.next().value ?? onTime);
@@ -209,7 +207,7 @@ t.test("mutual exclusion holds and outcomes are true under any message faults", 
     endings.set(name, (endings.get(name) ?? 0) + 1);
   };
 
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
   for (const ending of [
     "acquire ok ",
     "acquire fail held",

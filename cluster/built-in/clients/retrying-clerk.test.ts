@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createVirtualClock } from "../../../nemesis/testing/virtual-clock.ts";
 import type { Json, NodeName, Outcome, Request, Requester } from "../../interfaces/node-env.ts";
@@ -276,7 +276,7 @@ t.test("an expired session restarts immediately at the same node", async (t) => 
 });
 
 t.test("a closed clerk sends no more requests and calls no callbacks", async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 1200 }), (closeAtMs) => {
       const { clock, clerk, asked } = scripted([]);
       let callsAfterClose = 0;

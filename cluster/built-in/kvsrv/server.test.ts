@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { codePoint } from "../../../checker/testing/code-point.ts";
 import type { Json, Request } from "../../interfaces/node-env.ts";
@@ -85,7 +85,7 @@ t.test("every request gets a response", async (t) => {
     fc.string().map((text) => `/kv/${text}`),
   );
   const method = fc.constantFrom("GET" as const, "PUT" as const, "POST" as const);
-  fc.assert(
+  await fc.assert(
     fc.property(method, path, fc.jsonValue(), (method, path, body) => {
       const { status } = answer({ method, path, body: body as Json });
       return [200, 400, 404, 409].includes(status);

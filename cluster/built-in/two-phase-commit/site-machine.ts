@@ -123,7 +123,7 @@ export class SiteMachine implements StateMachine<ToCoordinator[]> {
       this.#ended.add(id);
     }
     // Only later transactions wait for it. A rejected transaction is removed, so the next one moves to its index.
-    for (let at = place; at < this.open.length; ) {
+    for (let at = place; at < this.open.length;) {
       const part = this.open[at] as Part;
       if (part.waitsFor === id) replies.push(...this.#tryLocks(part));
       if (this.open[at] === part) at += 1;

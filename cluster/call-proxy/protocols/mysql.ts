@@ -201,7 +201,7 @@ class MysqlReader {
   }
 
   *#readResults(outcome: Outcome): Reading {
-    for (let flags = status.moreResults; flags & status.moreResults; ) {
+    for (let flags = status.moreResults; flags & status.moreResults;) {
       const body = yield* this.#readBody();
       if (body[0] === header.upload) {
         this.#isUploading = true;

@@ -243,7 +243,7 @@ function message(type: string, body: string): Buffer {
 
 /** Replaces one Query or Execute. The Parse and Bind stay, because the client may cache the statement. */
 function poisoned(request: Buffer, index: number): Buffer {
-  for (let at = 0, seen = 0; ; ) {
+  for (let at = 0, seen = 0; ;) {
     const type = request.toString("latin1", at, at + 1);
     const end = at + 1 + request.readInt32BE(at + 1);
     if (type === "Q" || (type === "E" && seen++ === index)) {

@@ -38,9 +38,7 @@ export type SentSystem = {
 
 /** A progress message from a worker. */
 export type ProgressMessage =
-  | { readonly begun: string }
-  | { readonly progress: string }
-  | { readonly violation: string };
+  { readonly begun: string } | { readonly progress: string } | { readonly violation: string };
 
 /** The outcome of a run, as JSON. It is sent together with the run's folder, which is named `run`. */
 export type Returned = {

@@ -14,7 +14,7 @@ export const program: NodeProgram<null> = {
       // These paths use enough of a resource to meet a limit on it.
       if (path === "/memory" && held.length === 0) held = Buffer.alloc(hungryBytes, 1);
       if (path === "/cpu")
-        for (const untilNs = env.clock.now() + busyNs; env.clock.now() < untilNs; );
+        for (const untilNs = env.clock.now() + busyNs; env.clock.now() < untilNs;);
       if (method === "GET") return respond({ status: 200, body: env.clock.wallMs() });
       env.disk.append("log", env.clock.wallMs(), (error) =>
         respond({ status: 200, body: error === null }),

@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { type Argument, Command, type Option } from "commander";
 import { differenceRows, otherRows } from "porcupine-ts/internal";
-import { groupBy } from "../../../checker/base/group-by.ts";
 import { nodesSchema } from "../../../nemesis/targets/select-nodes.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { campaignSchema } from "../../../workloads/reader/campaign-schema.ts";
@@ -161,7 +160,7 @@ async function faultRegions({ faults }: FullRegistries): Promise<Regions> {
     for (const row of parameters) if (!own.includes(row)) common.set(row.name, row);
     regions[`fault ${name}`] = paragraphs(fenced("yaml", `- ${examples[0]}`), faultParameters(own));
   }
-  const bySupport = groupBy(described, ({ drivers }) => JSON.stringify(drivers));
+  const bySupport = Map.groupBy(described, ({ drivers }) => JSON.stringify(drivers));
   return {
     ...regions,
     "fault-common": keyTable([...common.values()]),

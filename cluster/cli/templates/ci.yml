@@ -21,7 +21,7 @@ jobs:
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
       - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
-        with: { node-version: 22, cache: npm }
+        with: { node-version: 26, cache: npm }
       - run: npm ci && echo "$PWD/node_modules/.bin" >> "$GITHUB_PATH"
       # The job fails if the run finds an anomaly or proves nothing.
       # With exec and without npx, Whitewater receives the signal when the job is cancelled.

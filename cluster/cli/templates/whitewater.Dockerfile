@@ -6,7 +6,7 @@
 #
 # Access to that socket is equivalent to root on the host. With --pid host, the next run can detect a killed run and remove its nodes.
 # --stop-timeout gives Whitewater time to write the report and remove the nodes after `docker stop`.
-ARG BASE=node:22-bookworm-slim
+ARG BASE=node:26-bookworm-slim
 FROM ${BASE}
 # python3 runs the clients of the examples, and npm needs git for Git URLs. Add what your own client programs need.
 RUN apt-get update \

@@ -16,7 +16,7 @@ export async function openInBrowser(address: string, note: (line: string) => voi
     detached: true,
     cleanup: false,
   });
-  started.unref();
+  started.nodeChildProcess.unref();
   // Some openers exit immediately, and others only when the browser does.
   const controller = new AbortController();
   const ended = await Promise.race([

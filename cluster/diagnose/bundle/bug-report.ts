@@ -183,7 +183,7 @@ function howToRun({ name, view: { result }, shared, images }: BugFacts): Block[]
   const image = ({ tag, isLocal }: ImageNeed) =>
     `The image \`${tag}\`. ${isLocal ? "It is a local tag, and" : "If no registry has it, it"} is missing from the archive. Ask the reporter for its Dockerfile, or for the output of \`docker save\`.`;
   const needs = [
-    `Node.js 20.12 or later and Whitewater ${version}, which is not on npm. Run \`npm pack\` in its repository, then \`npm install --global whitewater-${version}.tgz\`.`,
+    `Node.js 26 or later and Whitewater ${version}, which is not on npm. Run \`npm pack\` in its repository, then \`npm install --global whitewater-${version}.tgz\`.`,
     ...(requirement === "" ? [] : [requirement]),
     ...localNeeds(provenance),
     ...(access?.allow.includes("agent")

@@ -69,7 +69,7 @@ export async function exploreStore<Run extends Ran>(
 
   const runs: Run[] = learned.result.verdict === "unknown" ? [learned] : [];
   const endMs = nowMs() + budgetMs;
-  for (let at = 0; at < all.length && (at === 0 || nowMs() < endMs); ) {
+  for (let at = 0; at < all.length && (at === 0 || nowMs() < endMs);) {
     const isOfLog = at < ofLog.length;
     const batch = (isOfLog ? ofLog : all).slice(at, at + pointsPerRun);
     onNote(`trying crash points ${at + 1} to ${at + batch.length} of ${all.length}`);

@@ -117,7 +117,7 @@ function attributeOf(type: number, value: Uint8Array | readonly number[]): Buffe
 function readPacket(message: Buffer, copiedBytes: number): Packet {
   let id = 0;
   const head = Buffer.alloc(copiedBytes);
-  for (let at = headerBytes; at + 4 <= message.length; ) {
+  for (let at = headerBytes; at + 4 <= message.length;) {
     const size = message.readUInt16LE(at);
     const type = message.readUInt16LE(at + 2);
     if (type === 1) id = message.readUInt32BE(at + 4);

@@ -1,4 +1,4 @@
-// A machine without a registry runs all other tests on Debian's Node.js, but most users get `node:22-bookworm-slim`.
+// A machine without a registry runs all other tests on Debian's Node.js, but most users get `node:26-bookworm-slim`.
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -23,7 +23,7 @@ const cases = {
   "etcd.yaml": "kill, nodes: random",
 };
 
-t.test("on a slim base with Node.js 22 and an entrypoint", needs, async (t) => {
+t.test("on a slim base with Node.js 26 and an entrypoint", needs, async (t) => {
   const base = await ensureSlimBase(t.testdir());
 
   for (const [name, fault] of Object.entries(cases)) {

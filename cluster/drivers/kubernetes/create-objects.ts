@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { groupBy } from "porcupine-ts";
 import type { KubernetesObject } from "../../interfaces/kubernetes.ts";
 import { isCustom } from "./admit-objects.ts";
 import { type Kubectl, openKubectl } from "./api/kubectl.ts";
@@ -34,7 +33,7 @@ export async function createObjects(
   const namespaceOf = ({ metadata }: KubernetesObject): string =>
     metadata.namespace || kubectl.namespace;
   const create = async (some: readonly KubernetesObject[]): Promise<void> => {
-    for (const [namespace, within] of groupBy(some, namespaceOf))
+    for (const [namespace, within] of Map.groupBy(some, namespaceOf))
       await openKubectl(kubectl.context, namespace).create(within, { signal });
   };
   // The webhook of an operator rejects its resources until the operator has started.

@@ -4,7 +4,7 @@ import { standInObjects } from "./stand-in-objects.ts";
 
 t.test("a stand-in fits into a ConfigMap, and has a Service for each name", async (t) => {
   const standIns = planStandIns({ pay: { hosts: ["billing"], routes: {} } }, []);
-  const objects = await standInObjects({ standIns }, "node:22");
+  const objects = await standInObjects({ standIns }, "node:26");
 
   t.same(
     objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`),

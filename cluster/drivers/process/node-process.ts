@@ -57,10 +57,10 @@ export function createNodeProcess({
       const message = `cannot start the process of ${node}: ${String(cause)}`;
       throw new ClusterError("E_NODE_EXITED", message, { node }, { cause });
     }
-    const ended = new Promise((resolve) => child.once("exit", resolve));
+    const ended = new Promise((resolve) => child.nodeChildProcess.once("exit", resolve));
     const incarnation: Incarnation = { child, pid, ended, isPaused: false, isKilled: false };
     current = incarnation;
-    child.on("exit", async (code, signal) => {
+    child.nodeChildProcess.on("exit", async (code, signal) => {
       current = null;
       unfollow?.();
       onChange();
@@ -125,7 +125,7 @@ export function createNodeProcess({
     leave(socket) {
       const line = `${JSON.stringify({ stayWith: socket } satisfies NodeCommand)}\n`;
       current?.child.stdin.end(line);
-      current?.child.unref();
+      current?.child.nodeChildProcess.unref();
     },
     read: (file, bytesMax) => readTail(files[file], bytesMax),
   };

@@ -167,7 +167,7 @@ class ForcedOrder {
     const stallMs = actor.isWorker || (blocked && blocked[turn] !== "unknown") ? Infinity : slowMs;
     const mayBlock = (call: NumberedCall) =>
       !isOnConnection(call, waiting.blockedAt) && (!blocked || blocked[turn] === nameOf(call));
-    for (let activeMs = 0; !actor.sent && !actor.blockedAt && !watch.mustStop(); ) {
+    for (let activeMs = 0; !actor.sent && !actor.blockedAt && !watch.mustStop();) {
       yield* sleep(pollMs);
       if (yield* this.#collect(actor)) activeMs = sinceMs();
       const isStalled = sinceMs() > Math.min(waitMaxMs, activeMs + stallMs);

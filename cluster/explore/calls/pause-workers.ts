@@ -111,7 +111,7 @@ export class Pause implements Staging {
     const deadline = new Deadline(clock, workMaxMs);
     // The other actor starts only once this one is held, so the first hold is its own.
     let hold: SeenCall | undefined;
-    for (let activeNs = clock.now(); !deadline.isDue() && !watch.mustStop(); ) {
+    for (let activeNs = clock.now(); !deadline.isDue() && !watch.mustStop();) {
       yield* sleep(stepMs);
       yield* watch.refresh();
       hold ??= watch.held.find((call) => !before.includes(call));

@@ -104,7 +104,7 @@ export class TrialRunner {
   *prepare(group: Group, orders: readonly string[]): Routine<boolean> {
     yield* this.#bootIfDamaged();
     if (group.scenario || this.mustStop()) return !this.mustStop();
-    for (let isLast = false; ; ) {
+    for (let isLast = false; ;) {
       const problem = yield* this.#open(group, orders);
       if (problem === undefined || this.mustStop()) return !this.mustStop();
       if (isLast) {

@@ -24,7 +24,7 @@ export async function bundle(file: string, runtime: "simulator" | "node"): Promi
     absWorkingDir: folder,
     bundle: true,
     platform: "node",
-    target: "node20",
+    target: "node26",
     // Only this format allows top-level `await`.
     format: "esm",
     // The first line is completed below, which does not disturb the source map.

@@ -26,8 +26,8 @@ export function loadJavaScript(file: string): StartGuest {
     const { timers, promises } = createTimers(turns, clock);
     const runtime = { host, turns, clock, timers, rng };
     const require = createModules(runtime, promises);
-    // Since Node.js 20.18, a context can have an ordinary global object, which is much faster.
-    const context = vm.createContext(Reflect.get(vm.constants, "DONT_CONTEXTIFY"));
+    // A context with an ordinary global object is much faster.
+    const context = vm.createContext(vm.constants.DONT_CONTEXTIFY);
     const [global, main] = script.runInContext(context);
     installGlobals(global, runtime, require);
     global.Error.prepareStackTrace = formatStack;

@@ -44,10 +44,8 @@ export function createModules(runtime: Runtime, timerPromises: object): Require 
     "timers/promises": () => timerPromises,
     tty: () => ({ isatty: () => false }),
     util: () => {
-      // `log` prints the real time to the real terminal.
-      const { log: _, ...rest } = util;
       const parseArgs = (config: object) => util.parseArgs({ args: [...host.args], ...config });
-      return { ...rest, parseArgs };
+      return { ...util, parseArgs };
     },
     v8: (real) => pick(real, "serialize deserialize"),
     worker_threads: () => ({ isMainThread: true, threadId: 0, parentPort: null, workerData: null }),

@@ -63,7 +63,7 @@ export class ProcessThread {
   }
 
   #await(kind: "ready" | "closed"): void {
-    for (const endMs = performance.now() + answerMs; performance.now() < endMs; ) {
+    for (const endMs = performance.now() + answerMs; performance.now() < endMs;) {
       this.wait(100);
       for (const report of this.receive()) {
         if (report.kind === kind) return;

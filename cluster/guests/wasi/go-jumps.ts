@@ -15,7 +15,7 @@ export function editJumps(reader: Reader, onLoop: (position: number) => number[]
   const targets: number[] = [];
   for (let left = reader.number(); left >= 0; left--) targets.push(reader.number());
   const edits: Edit[] = [];
-  for (let ended = 0, nested = 0; ended <= blocks; ) {
+  for (let ended = 0, nested = 0; ended <= blocks;) {
     const code = reader.byte();
     if (code === op.end) {
       if (nested > 0) nested--;

@@ -25,7 +25,7 @@ export function patchGo(bytes: Buffer, module: WebAssembly.Module): Buffer<Array
   const find = (wanted: string): number => names.indexOf(wanted);
   if (find("wasm_pc_f_loop") === -1) return null;
   const sections: [id: number, content: Buffer][] = [];
-  for (const reader = new Reader(bytes.subarray(headerBytes)); reader.rest.length > 0; ) {
+  for (const reader = new Reader(bytes.subarray(headerBytes)); reader.rest.length > 0;) {
     sections.push([reader.number(), reader.sized()]);
   }
   const imports = WebAssembly.Module.imports(module);
@@ -61,7 +61,7 @@ export function patchGo(bytes: Buffer, module: WebAssembly.Module): Buffer<Array
 function functionNames(module: WebAssembly.Module): string[] {
   const names: string[] = [];
   const [section = new ArrayBuffer(0)] = WebAssembly.Module.customSections(module, "name");
-  for (const reader = new Reader(Buffer.from(section)); reader.rest.length > 0; ) {
+  for (const reader = new Reader(Buffer.from(section)); reader.rest.length > 0;) {
     const [id, list] = [reader.number(), new Reader(reader.sized())];
     if (id !== functionNamesId) continue;
     for (let left = list.number(); left > 0; left--) {

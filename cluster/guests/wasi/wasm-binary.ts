@@ -92,7 +92,7 @@ export class Reader {
       return true;
     }
     const count = (code === op.extended ? extendedCounts[this.byte()] : operandCounts[code]) ?? -1;
-    for (let left = count; left > 0; ) if (this.byte() < 0x80) left--;
+    for (let left = count; left > 0;) if (this.byte() < 0x80) left--;
     return count >= 0;
   }
 }

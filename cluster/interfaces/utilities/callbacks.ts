@@ -80,14 +80,3 @@ export function mapValues<Value, Result>(
 ): Record<string, Result> {
   return Object.fromEntries(Object.entries(record).map(([name, one]) => [name, change(one, name)]));
 }
-
-/**
- * The same as `{ ...base, ...added }`, for hot paths. In Node 20, each object that adds a key after a leading spread gets its
- * own hidden class. That takes ten times as long, and slows all code that reads the object.
- */
-export function extended<Base extends object, const Added extends object>(
-  base: Base,
-  added: Added,
-): Omit<Base, keyof Added> & Added {
-  return Object.assign({}, base, added);
-}

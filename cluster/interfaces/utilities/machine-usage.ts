@@ -16,7 +16,7 @@ function numbersIn(file: string): number[] {
   return existsSync(file) ? readFileSync(file, "utf8").trim().split(/\s/).map(Number) : [];
 }
 
-/** The cores that a cgroup of version 2 or 1 allows. Node 20 ignores that limit. */
+/** The cores that a cgroup of version 2 or 1 allows. It can be a fraction. */
 export function cpuQuota(folder: string = cgroup): number {
   const [quota = 0, period = 1] = [
     "cpu.max",

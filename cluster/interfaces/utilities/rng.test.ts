@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { createRng } from "./rng.ts";
 
@@ -18,7 +18,7 @@ t.test("a fork depends only on the seed and the label, not on earlier values", a
 });
 
 t.test("values stay within their inclusive range", async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.maxSafeInteger(), fc.integer(), fc.nat(2 ** 31), (seed, from, span) => {
       const value = createRng(seed).int(from, from + span);
       return Number.isInteger(value) && value >= from && value <= from + span;

@@ -55,7 +55,7 @@ export function expand(token: string): string {
   const start = `_${number}_${bytes}_`;
   const rng = createRng(token);
   const filler = new Uint8Array(Number(bytes) - 2 * start.length);
-  for (let at = 0; at < filler.length; ) {
+  for (let at = 0; at < filler.length;) {
     for (let bits = rng.uint32(), left = 5; left > 0 && at < filler.length; left--, bits >>>= 6) {
       filler[at++] = alphabet[bits & 63] as number;
     }

@@ -86,8 +86,6 @@ function startWorker(isForLongRun: boolean): Worker {
   // Compile to baseline machine code at the first call. The optimizer needs tens of runs to warm up, and the interpreter
   // simulates an eighth fewer virtual seconds in the first sixty.
   setFlagsFromString("--always-sparkplug");
-  // The optimizer of Node 20 starts so early that it takes half of a short run's CPU time. Later versions lack this flag.
-  if (process.version.startsWith("v20.")) setFlagsFromString("--interrupt-budget=700000");
   if (!import.meta.url.endsWith(".ts")) {
     // The bundle does not need the loaders of the program that calls `run()`.
     const options = { env: SHARE_ENV, execArgv: [] } satisfies WorkerOptions;

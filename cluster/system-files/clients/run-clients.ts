@@ -138,7 +138,7 @@ export class RunClients {
     const noteErrors = watchMistakes();
     const reported = new Set<string>();
     let servedMs = performance.now();
-    for (let [user, failures] = [0, 0]; user < count && !this.#isEnded; ) {
+    for (let [user, failures] = [0, 0]; user < count && !this.#isEnded;) {
       const node = nodes[(user + failures) % nodes.length] ?? "";
       const channel = { ...way, untilMs: performance.now() + Math.max(loginLimitMs, operationMs) };
       try {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve, sep } from "node:path";
-import { groupBy, messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts";
 import type { Path } from "../../../workloads/yaml/diagnostic.ts";
 import type { Problem } from "../../../workloads/yaml/workload-error.ts";
 import { type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
@@ -273,7 +273,7 @@ export function pairsOf(written: unknown): Pairs {
 /** Many services repeat the same key. Its message is reported at the first line, and lists the other lines. */
 function oncePerMessage(all: readonly Problem[]): Problem[] {
   const sorted = all.toSorted((a, b) => a.file.localeCompare(b.file) || a.line - b.line);
-  const byMessage = groupBy(sorted, ({ file, message }) => `${file} ${message}`);
+  const byMessage = Map.groupBy(sorted, ({ file, message }) => `${file} ${message}`);
   return [...byMessage.values()].flatMap((same) => {
     const [, ...lines] = new Set(same.map(({ line }) => line));
     const also =

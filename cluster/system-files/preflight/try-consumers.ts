@@ -25,7 +25,7 @@ export async function tryConsumers(options: FirstCheck, round: number): Promise<
   const ops: Op[] = [];
   const { hasWatchers } = models[system.model as ModelName];
   const steps = hasWatchers ? feedScript(round, system) : script(round, consumers, system);
-  for (let step = steps.next(); !step.done; ) {
+  for (let step = steps.next(); !step.done;) {
     const { awaits, ...invocation }: Invocation & { readonly awaits?: string } = step.value;
     const answered = await ask(node, invocation);
     signal.throwIfAborted();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { coreScale, placeOn } from "./core-scale.ts";
 
@@ -31,7 +31,7 @@ t.test("property: the segments fill the axis, and a later time is never further 
   const interval = fc.tuple(moment, moment).map(([a, b]) => {
     return { from: Math.min(a, b), to: Math.max(a, b) };
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(interval, { minLength: 1, maxLength: 8 }), (intervals) => {
       const stretches = coreScale(intervals);
       const width = stretches.reduce((sum, one) => sum + one.width, 0);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import t from "tap";
 import { isSortColumn, type OrderSource, sortRows } from "./row-order.ts";
 
@@ -38,7 +38,7 @@ for (const { by, up, down } of cases) {
 }
 
 t.test("arbitrary numbers are sorted", async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 2 ** 52 })), (numbers) => {
       const rows = Int32Array.from(numbers, (_, row) => row);
       sortRows(rows, { ...table, took: Float64Array.from(numbers) }, "took", false);

@@ -3,14 +3,7 @@
 //
 // For example, calls 4 and 9 both rename show k1, and `GET /shows/k1` returns the title of call 4. The history gets
 // `{ request: "GET /shows/k1", calls: [4, 9], holds: [4] }`. That is wrong if call 9 was acknowledged, and began after call 4 ended.
-import {
-  failedCalls,
-  groupBy,
-  type Lookup,
-  type LookupRule,
-  type Op,
-  standingOf,
-} from "porcupine-ts";
+import { failedCalls, type Lookup, type LookupRule, type Op, standingOf } from "porcupine-ts";
 import type { RunCheck } from "../../../cluster/interfaces/command-checks.ts";
 import type {
   CustomOperations,
@@ -267,7 +260,7 @@ export class Lookups {
   *withdrawBlind(works: (session: number, write: number) => Routine<boolean>): Routine {
     const error =
       "it found nothing, but the system may not know the user's new login: it accepted no write in it either";
-    for (const [session, misses] of groupBy(
+    for (const [session, misses] of Map.groupBy(
       [...this.#scopes.unvouched],
       ([, { fresh }]) => fresh,
     )) {

@@ -1,4 +1,4 @@
-import { groupBy, isReadOnly, type Op } from "porcupine-ts";
+import { isReadOnly, type Op } from "porcupine-ts";
 import type {
   Client,
   Completion,
@@ -89,7 +89,7 @@ export class LostSessions {
     const placeOf = ({ f, session, node }: Write) => `${f} ${session} ${node}`;
     const aliveUntil = new Map(writesOf("applied").map((one) => [placeOf(one), one.index]));
     const undecided = new Set<number>();
-    for (const missing of groupBy(writesOf("missing"), ({ f }) => f).values()) {
+    for (const missing of Map.groupBy(writesOf("missing"), ({ f }) => f).values()) {
       const latest = missing.at(-1) as Write;
       const forged = yield* this.#repeat(latest, "expired", inquiry);
       if (forged === "needless") break;
@@ -101,14 +101,14 @@ export class LostSessions {
       const left = mayIgnoreAny
         ? missing
         : yield* this.#probeEach(
-            [...groupBy(open, placeOf).values()],
+            [...Map.groupBy(open, placeOf).values()],
             open.length < missing.length,
             inquiry,
           );
       for (const { index } of left) undecided.add(index);
     }
     // One copy in a live session is enough for the call to be owed.
-    for (const copies of groupBy(writesOf("missing"), (one) => one.callId ?? one).values())
+    for (const copies of Map.groupBy(writesOf("missing"), (one) => one.callId ?? one).values())
       if (copies.some(({ index }) => !undecided.has(index)))
         for (const { index } of copies) undecided.delete(index);
     return undecided;

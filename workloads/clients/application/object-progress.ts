@@ -1,4 +1,4 @@
-import { groupBy, type Lookup, type LookupRule, namedFields } from "porcupine-ts";
+import { type Lookup, type LookupRule, namedFields } from "porcupine-ts";
 import type { LookupResponse } from "../../../cluster/interfaces/custom-operations.ts";
 import type { CalledObject } from "./called-objects.ts";
 
@@ -41,7 +41,7 @@ export class ObjectProgress {
 /** An object also looks settled while it shows an earlier call with the same value as the last one. */
 export function mayBeMidway({ calls }: CalledObject, { holds, parts = {} }: Lookup): boolean {
   const held = new Set(holds);
-  const byPart = groupBy(calls, ({ invocation }) => parts[invocation.index]);
+  const byPart = Map.groupBy(calls, ({ invocation }) => parts[invocation.index]);
   return [...byPart.values()].some((own) => {
     const lastMissing = own.findLastIndex(({ invocation }) => !held.has(invocation.index));
     return own.some(

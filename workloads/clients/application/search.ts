@@ -3,7 +3,7 @@
 // For example, `publish {"title":"v7"}` times out, and the list has `{"id":31,"title":"v7"}`. The call then counts as if it had
 // returned 31. The acknowledged calls are the control: they show which field has the value, and a list that lacks one of their
 // objects proves no absence.
-import { groupBy, type Lookup, type LookupRule, objectExists } from "porcupine-ts";
+import { type Lookup, type LookupRule, objectExists } from "porcupine-ts";
 import type { Find } from "../../../cluster/interfaces/custom-operations.ts";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import {
@@ -62,9 +62,9 @@ export class Search {
       hasResult(call) ? 0 : call.completion?.type === "fail" ? 2 : 1;
     const ranked = calls.toSorted((a, b) => rank(a) - rank(b));
     const sent = [
-      ...groupBy(ranked, (call) => call.invocation.callId ?? call).values(),
+      ...Map.groupBy(ranked, (call) => call.invocation.callId ?? call).values(),
     ] as Copies[];
-    const groups = [...groupBy(sent, ([call]) => this.#listOf(call)).values()] as [
+    const groups = [...Map.groupBy(sent, ([call]) => this.#listOf(call)).values()] as [
       Copies,
       ...Copies[],
     ][];
@@ -165,7 +165,7 @@ export class Search {
     // A result may have more fields than its item, or another type. The request has only the id.
     const idOf = (result: unknown) => requestOf(viewer.eventually, { ...viewer, result });
     const byId = new Map(list.items.map((item) => [idOf(this.#find.resultOf(viewer, item)), item]));
-    const byValue = groupBy(list.items.flatMap(mentionsIn), ({ value }) => value);
+    const byValue = Map.groupBy(list.items.flatMap(mentionsIn), ({ value }) => value);
     const itemOf = (call: MadeCall) => {
       // Ids may count separately under each parent, so the call's own value comes first.
       const mentions = call.uniques.flatMap((value) => byValue.get(value) ?? []);

@@ -1,4 +1,3 @@
-import { groupBy } from "porcupine-ts";
 import type { CustomOperations } from "../../../cluster/interfaces/custom-operations.ts";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import type { CalledObject, CalledObjects, MadeCall } from "./called-objects.ts";
@@ -37,7 +36,9 @@ export function watchNewCalls(
     const final = all.filter(([call]) => isLastChecked(call?.f ?? ""));
     if (final.length === 0 && ++idleCount < idleChecksMax) return false;
     // If no journey gets that far, each earlier step must hold. A load that only revisits older objects cannot show progress.
-    for (const objects of final.length > 0 ? [final] : groupBy(all, ([call]) => call?.f).values())
+    for (const objects of final.length > 0
+      ? [final]
+      : Map.groupBy(all, ([call]) => call?.f).values())
       if (!(yield* anyHolds(objects.slice(0, objectsMax), ask))) return false;
     return true;
   };

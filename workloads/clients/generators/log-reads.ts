@@ -75,7 +75,7 @@ function* scan(
   const messages: Offset[] = [];
   // Retention may have removed every message.
   if (!isOffset(last) || (isOffset(first) && !reaches(last, first))) return { last, messages };
-  for (let isAtEnd = false; !isAtEnd; ) {
+  for (let isAtEnd = false; !isAtEnd;) {
     for (const [offset, value] of entriesIn(yield { f: "poll" }, key)) {
       onOffset(offset);
       if (value !== undefined) messages.push(offset);
@@ -106,11 +106,11 @@ function replicaReads(
       isPerNode: true,
       progress: () => seen.size,
       *steps(_, node) {
-        for (const end = ends.get(key); ; ) {
+        for (const end = ends.get(key); ;) {
           const { last, messages } = yield* scan(key, (offset) => seen.add(`${node} ${offset}`));
           stored.set(key, messages);
           if (end === undefined || reaches(last, end)) return;
-          for (let now = last; now === last; ) now = mappingIn(yield { f: "offsets", key })["last"];
+          for (let now = last; now === last;) now = mappingIn(yield { f: "offsets", key })["last"];
         }
       },
     };

@@ -1,5 +1,5 @@
 # Images for the tests of npm libraries. NODE_IMAGE is any Debian 12 image with Node.js 22.18 or later, and npm.
-ARG NODE_IMAGE=node:22-bookworm-slim
+ARG NODE_IMAGE=node:26-bookworm-slim
 
 FROM ${NODE_IMAGE} AS stores
 RUN apt-get update \

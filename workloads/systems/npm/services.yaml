@@ -1,7 +1,7 @@
 # The Compose services that the tests of npm libraries extend.
 x-build: &build
   context: .
-  args: { NODE_IMAGE: "${NODE_IMAGE:-node:22-bookworm-slim}" }
+  args: { NODE_IMAGE: "${NODE_IMAGE:-node:26-bookworm-slim}" }
 
 services:
   # Needs the build argument PACKAGES, and the file /app/app.cjs.

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../checker/base/group-by.ts";
 import type { ModelName } from "../../models.ts";
 import { changeFeed } from "./change-feed.ts";
 import { partitionedLog } from "./partitioned-log.ts";
@@ -43,7 +42,7 @@ const removableSet: Rules<SetWrite> = {
   remove: (observed, element, { defect }) =>
     defect === "ignores-removes" ? returns() : changes({ f: "remove", element, observed }),
   read: (log, _, { show, switches }) => {
-    const present = [...groupBy(log, ({ element }) => element)].filter(([, writes]) => {
+    const present = [...Map.groupBy(log, ({ element }) => element)].filter(([, writes]) => {
       const last = writes.filter((one) => !writes.some(({ observed }) => observed.includes(one)));
       return (last.find(({ f }) => f === switches["wins"]) ?? last.at(-1))?.f === "add";
     });

@@ -1,5 +1,4 @@
 import { readFileSync } from "node:fs";
-import { groupBy } from "../../../checker/base/group-by.ts";
 import { type ModelName, models } from "../../models.ts";
 import {
   type Behavior,
@@ -41,17 +40,16 @@ export function generateDetectionPage(): string {
 /** Behaviors with the same models and results share a row. */
 function table(columns: readonly string[], rows: readonly string[][]): string {
   const head = ["The store", "Models", ...columns];
-  const merged = [...groupBy(rows, (row) => row.slice(1).join(" | "))].map(([results, alike]) => [
-    alike.map(([does]) => does).join(";<br>"),
-    results,
-  ]);
+  const merged = [...Map.groupBy(rows, (row) => row.slice(1).join(" | "))].map(
+    ([results, alike]) => [alike.map(([does]) => does).join(";<br>"), results],
+  );
   return [head, head.map(() => "---"), ...merged].map((row) => `| ${row.join(" | ")} |`).join("\n");
 }
 
 function levelRows(behavior: Behavior): string[][] {
   const { does, declares = {}, keeps, missedBy } = behavior;
   const options = Object.entries(declares).map(([name, value]) => ` (\`${name}: ${value}\`)`);
-  const groups = groupBy(
+  const groups = Map.groupBy(
     plain.filter((model) => behavior.models.includes(model)),
     (model) => `${missedBy?.includes(model)} ${typeof keeps === "object" && keeps[model]}`,
   );

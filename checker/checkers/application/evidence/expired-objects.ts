@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/group-by.ts";
 import type { Op } from "../../../history/history.ts";
 import { checkedLines } from "../../../history/nemesis-lines.ts";
 import {
@@ -39,7 +38,7 @@ export function findExpiring(
   const alike = effects.filter(({ isLost, isAction }) => isLost && kinds.has(isAction));
   const seen = shownIn(ops.slice(checkedLines.named(ops, "healed").at(-1)?.index ?? ops.length));
   const restarts = lastRestartsIn(ops);
-  const cuts = [...groupBy(effects, ({ call }) => call.invocation.f)].flatMap(([f, same]) => {
+  const cuts = [...Map.groupBy(effects, ({ call }) => call.invocation.f)].flatMap(([f, same]) => {
     const { lastLost, firstKept } = cutIn(same);
     if (lastLost < 0 || lastLost > firstKept) return [];
     // No fault explains the loss of what a lookup still saw after the last one.

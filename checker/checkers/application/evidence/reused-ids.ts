@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/group-by.ts";
 import { describe } from "./call-text.ts";
 import { guessPaths, leavesOf, namedFields, type Paths } from "./call-values.ts";
 import {
@@ -66,7 +65,7 @@ function findReusedId({ lookup, calls, others, rules }: LookedUp): Reuse[] {
  * earlier one was lost.
  */
 function findReusedAcrossFaults(objects: readonly LookedUp[], faults: readonly number[]): Reuse[] {
-  const merged = [...groupBy(objects, ({ lookup }) => lookup.sharedRequest)].flatMap(
+  const merged = [...Map.groupBy(objects, ({ lookup }) => lookup.sharedRequest)].flatMap(
     ([request, all]) => {
       if (request === undefined || all[0] === undefined) return [];
       const calls = all
@@ -107,7 +106,7 @@ function findReusedItems(
       idOf(call).every((value) => leavesOf(call.invocation.value).includes(value));
     // Random arguments repeat by chance.
     if (adds.every(isEcho)) return [];
-    const byId = groupBy(adds, (call) => idOf(call).join(", "));
+    const byId = Map.groupBy(adds, (call) => idOf(call).join(", "));
     return [...byId].map(([id, same]) => ({
       ...object,
       lookup: { ...lookup, request: `item ${id} of ${lookup.request}` },

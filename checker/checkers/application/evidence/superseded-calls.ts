@@ -1,5 +1,4 @@
 // Finds the calls that may rightly have undone, blocked or hidden another call.
-import { groupBy } from "../../../base/group-by.ts";
 import { leavesOf, placedLeaves } from "./call-values.ts";
 import { canBeLast, failedCalls } from "./decide.ts";
 import {
@@ -67,7 +66,7 @@ export function removalByResult(object: LookedUp): string | undefined {
   const [first] = failed;
   if (first === undefined || partOf(first, object) === undefined) return undefined;
   const { f } = first.invocation;
-  const byOperation = groupBy(calls, ({ invocation }) => invocation.f);
+  const byOperation = Map.groupBy(calls, ({ invocation }) => invocation.f);
   const own = byOperation.get(f) ?? [];
   const ownParts = new Set([undefined, ...own.map((call) => partOf(call, object))]);
   const strangers = [...byOperation]
@@ -85,7 +84,10 @@ export function removalByResult(object: LookedUp): string | undefined {
   // A value that several items got in the same field, such as a version, is no id.
   const results = calls.flatMap((call) => chosenBySystem(call).map((one) => ({ ...one, call })));
   const ids = [
-    ...groupBy(results, ({ call, path, leaf }) => `${call.invocation.f}${path} ${leaf}`).values(),
+    ...Map.groupBy(
+      results,
+      ({ call, path, leaf }) => `${call.invocation.f}${path} ${leaf}`,
+    ).values(),
   ]
     .filter((same) => new Set(same.map(({ call }) => partOf(call, object))).size === 1)
     .flat();

@@ -63,12 +63,7 @@ function raise(row: Doubt, object: LookedUp, run: RunFacts): Raised | undefined 
 
 /** Any but the first two names the doubt for which the check skips the object. */
 export type Standing =
-  | "holds"
-  | "unsettled"
-  | "no-control"
-  | "no-result"
-  | "no-session"
-  | "no-proof";
+  "holds" | "unsettled" | "no-control" | "no-result" | "no-session" | "no-proof";
 
 const standings: Readonly<Record<string, Standing>> = {
   "unknown-and-never-absent": "no-control",

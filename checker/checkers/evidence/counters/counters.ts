@@ -1,5 +1,4 @@
 import { HistoryError } from "../../../base/errors.ts";
-import { groupBy } from "../../../base/group-by.ts";
 import { commonDivisor, countWhile, haveExactSums } from "../../../base/numbers.ts";
 import { type Operations, outcomes, valueAt } from "../../../history/operations.ts";
 import type { Allowance } from "../allowance.ts";
@@ -39,7 +38,7 @@ export class CounterTimeline {
       if (whyUnused(operations, row) === null) (f[row] === add ? this.adds : this.reads).push(row);
     }
     this.acknowledged = Array.from(returns).filter(isCertain);
-    const byAmount = groupBy(this.adds, (row) => this.amountOf(row));
+    const byAmount = Map.groupBy(this.adds, (row) => this.amountOf(row));
     byAmount.delete(0);
     this.amounts = [...byAmount.keys()].sort((a, b) => Math.abs(b) - Math.abs(a));
     this.isExact = haveExactSums([...byAmount].map(([amount, rows]) => amount * rows.length));

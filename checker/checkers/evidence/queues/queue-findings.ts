@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/group-by.ts";
 import type { Anomaly } from "../../../contracts/anomaly.ts";
 import type { Operations } from "../../../history/operations.ts";
 import { anomalyAt, describeRow, Findings } from "../findings.ts";
@@ -101,7 +100,7 @@ export class QueueFindings {
           `no client had enqueued ${elements.text(element)} by then`,
       }));
     }
-    for (const [element, surplus] of groupBy(duplicates, (delivery) => delivery.element)) {
+    for (const [element, surplus] of Map.groupBy(duplicates, (delivery) => delivery.element)) {
       this.counts.duplicated++;
       if (!this.#isExact) continue;
       this.#permit(redelivery, surplus.at(-1)?.row ?? -1, "duplicate", () => ({

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/group-by.ts";
 import type { Allowance } from "../allowance.ts";
 import { type Guarantee, QueueRules } from "./queue-rules.ts";
 import type { Delivery, Message, QueueTimeline } from "./queues.ts";
@@ -14,7 +13,7 @@ export function matchDeliveries(
   allowance: Allowance,
 ): QueueRules {
   const doubtful = queue.deliveries.filter(({ message }) => message === null);
-  const byElement = groupBy(doubtful, ({ element }) => element);
+  const byElement = Map.groupBy(doubtful, ({ element }) => element);
   const steps = queue.messages.length + queue.deliveries.length + queue.empties.length;
   const apply = (): QueueRules => new QueueRules(queue, guarantee);
 
@@ -28,7 +27,7 @@ export function matchDeliveries(
   };
 
   const guess = (open: readonly Delivery[]): QueueRules => {
-    for (const [element, own] of groupBy(open, (delivery) => delivery.element)) {
+    for (const [element, own] of Map.groupBy(open, (delivery) => delivery.element)) {
       const free = freeOf(element);
       for (const delivery of own) {
         const place = free.findLastIndex(({ call }) => call < delivery.return);

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/group-by.ts";
 import { countWhile } from "../../../base/numbers.ts";
 import { never } from "../../../history/operations.ts";
 import type { Delivery, Interrupted, Message, QueueTimeline, Span } from "./queues.ts";
@@ -100,7 +99,7 @@ export class QueueRules {
   /** Lets the deliveries without a message take the most urgent messages, at the earliest time. */
   #placeDoubtful(isExact: boolean): void {
     const { deliveries, messagesOf, unknown } = this.#queue;
-    const doubtful = groupBy(
+    const doubtful = Map.groupBy(
       deliveries.filter(({ message }) => message === null),
       ({ element }) => element,
     );
@@ -123,7 +122,7 @@ export class QueueRules {
     const firstStaying = firstAbove(messages, leftAt);
     return this.#queue.empties.flatMap((empty) => {
       const chain: Message[] = [];
-      for (let at = this.#filledAt.get(empty.row) ?? empty.call; at < empty.return; ) {
+      for (let at = this.#filledAt.get(empty.row) ?? empty.call; at < empty.return;) {
         const throughout = firstStaying(empty.return);
         const message = (throughout?.return ?? never) < at ? throughout : firstStaying(at);
         if (message === undefined || message.return > at) return [];

@@ -152,7 +152,7 @@ function checkDependencies(
   /** Elements are numbered in the order of their first adds, so one pass is enough unless values repeat. */
   function placeInAnyOrder(copies: number[], end: number): number | undefined {
     let left = copies.sort((a, b) => a - b);
-    for (let before = Infinity; left.length < before; ) {
+    for (let before = Infinity; left.length < before;) {
       before = left.length;
       left = left.filter((copy) => !place(copy, end));
     }

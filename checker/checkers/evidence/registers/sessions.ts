@@ -6,10 +6,7 @@ import { linkWrites, someNewer } from "./precedence.ts";
 import type { Access, Register } from "./register.ts";
 
 export type Guarantee =
-  | "monotonic-reads"
-  | "read-your-writes"
-  | "monotonic-writes"
-  | "writes-follow-reads";
+  "monotonic-reads" | "read-your-writes" | "monotonic-writes" | "writes-follow-reads";
 
 export type Breach = Violation & { readonly guarantee: Guarantee };
 

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/group-by.ts";
 import { countWhile } from "../../../base/numbers.ts";
 import type { Access, Register } from "./register.ts";
 
@@ -13,7 +12,7 @@ export function findSources(register: Register, spend: (steps: number) => void):
   if (register.type === "string") return findPieces(register, spend);
   const { type, initial, accesses, operations } = register;
   const writes = [initial, ...accesses.filter(({ kind }) => kind !== "read")];
-  const writers = groupBy(writes, (one): unknown =>
+  const writers = Map.groupBy(writes, (one): unknown =>
     type === "versioned" ? one.version : one.value,
   );
   // In the model `kv`, an absent key reads as the empty string.
@@ -74,7 +73,7 @@ function findPieces({ initial, accesses }: Register, spend: (steps: number) => v
     read: reads = [],
     write = [],
     append = [],
-  } = Object.fromEntries(groupBy(accesses, ({ kind }) => kind));
+  } = Object.fromEntries(Map.groupBy(accesses, ({ kind }) => kind));
   const [putsAt, appendsAt] = [matcherOf([initial, ...write]), matcherOf(append.reverse())];
 
   function* split({ value: text, end }: Access): Generator<Access[]> {
@@ -113,7 +112,7 @@ function findPieces({ initial, accesses }: Register, spend: (steps: number) => v
 
 /** Returns a function that lists the writes whose value occurs at a position of a string. */
 function matcherOf(writes: readonly Access[]): (text: string, at: number) => Access[] {
-  const byValue = groupBy(writes, ({ value }) => value ?? "");
+  const byValue = Map.groupBy(writes, ({ value }) => value ?? "");
   const lengths = new Set([...byValue.keys()].map(({ length }) => length).sort((a, b) => a - b));
   return (text, at) => {
     const matches: Access[] = [];

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/group-by.ts";
 import type { Anomaly } from "../../../contracts/anomaly.ts";
 import type { CheckResult } from "../../../contracts/checker.ts";
 import { type Totals, totalOfKeys } from "../../../contracts/totals.ts";
@@ -67,7 +66,7 @@ type CheckKey = (sides: readonly Side[]) => CheckResult;
 /** Checks only the operations on the key of some sides, so that checking every key takes linear time. */
 function keyChecker({ ops, checkLoss, witnesses }: Replicas): CheckKey {
   const all = pairOperations(ops);
-  const byKey = groupBy(all, ({ key }) => key);
+  const byKey = Map.groupBy(all, ({ key }) => key);
   return (sides) => {
     const ofKey = byKey.get(all[sides[0]?.reads[0]?.row ?? -1]?.key) ?? [];
     const reads = new Set(witnesses(sides).map(({ row }) => all[row]));

@@ -35,7 +35,7 @@ export class ElementTable extends TextTable {
     if (json[0] !== openList)
       return (valueAt(this.#values, column, row) ?? null) === null ? [] : null;
     const ids: number[] = [];
-    for (let from = 1, id = -1; from < json.length - 1; ) {
+    for (let from = 1, id = -1; from < json.length - 1;) {
       const place = id + 1;
       while (this.#successors.length <= place) this.#successors.push(-1);
       id = this.#successors[place] ?? -1;

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/group-by.ts";
 import { countWhile } from "../../../base/numbers.ts";
 import { listCounts, plural } from "../../../base/plural.ts";
 import { accountFor } from "../../../contracts/accounting.ts";
@@ -151,7 +150,7 @@ export class SetAudit {
     this.counts.duplicated += found.duplicated;
     this.counts.phantom += found.phantom;
     if (copies.every((own) => own.length < 2)) return;
-    const adds = groupBy(set.elementByAdd.keys(), (row) => set.elementByAdd.get(row));
+    const adds = Map.groupBy(set.elementByAdd.keys(), (row) => set.elementByAdd.get(row));
     for (const [element, own] of copies.entries())
       matchAcknowledged(operations, own, adds.get(element) ?? []);
   }

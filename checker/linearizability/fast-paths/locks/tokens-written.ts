@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/group-by.ts";
 import { canonicalJson, fieldsOf } from "../../../base/json.ts";
 import { countWhile } from "../../../base/numbers.ts";
 import { never, type Operations, outcomes, valueAt } from "../../../history/operations.ts";
@@ -128,7 +127,7 @@ export class TokensWritten {
       const named = rows.filter((row, place) => place < 2 || isBound(row));
       return named.filter((row) => end[row] !== never);
     };
-    const byToken = groupBy(clusters.keys(), (id) => (clusters[id] as Cluster).token);
+    const byToken = Map.groupBy(clusters.keys(), (id) => (clusters[id] as Cluster).token);
     this.#order = [];
     for (const token of [...byToken.keys()].sort((a, b) => a - b)) {
       const ids = Int32Array.from(byToken.get(token) ?? []);

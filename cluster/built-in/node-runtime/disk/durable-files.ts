@@ -35,7 +35,7 @@ export function openDurableFiles(folder: string): DurableFiles {
       withHandle(join(folder, file), "r+", async (handle) => {
         const bytes = await handle.readFile();
         // After a failed fsync, Linux keeps the data in its cache but marks it as written. Only a new write gets it to the disk.
-        for (let at = 0; at < bytes.length; ) at += writeSync(handle.fd, bytes, at, undefined, at);
+        for (let at = 0; at < bytes.length;) at += writeSync(handle.fd, bytes, at, undefined, at);
         await handle.datasync();
         // An earlier incarnation may have been killed just after a rename.
         await syncFolder(folder);
@@ -45,7 +45,7 @@ export function openDurableFiles(folder: string): DurableFiles {
       try {
         const handle = handles.get(file) ?? (await openForAppend(file));
         // A synchronous write to the page cache takes microseconds, which is less than a round trip to the thread pool.
-        for (let at = 0; at < bytes.length; ) at += writeSync(handle.fd, bytes, at);
+        for (let at = 0; at < bytes.length;) at += writeSync(handle.fd, bytes, at);
         if (!skipsSync) await handle.datasync();
       } catch (error) {
         await close(file).catch(() => undefined); // report the first error

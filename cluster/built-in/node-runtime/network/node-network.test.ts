@@ -45,7 +45,7 @@ function say(t: Test, address: Address, bytes: Uint8Array): Promise<Buffer> {
   t.teardown(() => socket.destroy());
   const chunks: Buffer[] = [];
   socket.write(bytes);
-  socket.on("data", (chunk) => chunks.push(chunk));
+  socket.on("data", (chunk: Buffer) => chunks.push(chunk));
   return new Promise((resolve) => {
     socket.on("error", () => undefined);
     socket.on("close", () => resolve(Buffer.concat(chunks)));
@@ -136,7 +136,7 @@ t.test("reconnects to a receiver that never acknowledges", async (t) => {
     dials.push(socket);
     const reader = createFrameReader();
     socket.on("error", () => undefined);
-    socket.on("data", (chunk) => hellos.push(...reader.push(chunk).slice(0, 1)));
+    socket.on("data", (chunk: Buffer) => hellos.push(...reader.push(chunk).slice(0, 1)));
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   t.teardown(() => server.close());

@@ -80,7 +80,7 @@ function receive(
   }
 
   socket.on("error", () => socket.destroy());
-  socket.on("data", (chunk) => {
+  socket.on("data", (chunk: Buffer) => {
     let frames: readonly Json[];
     try {
       frames = reader.push(chunk);

@@ -32,9 +32,7 @@ export function createNode(start: Partial<RaftStart> = {}): Raft {
 
 /** The outputs of a step, in order. */
 export type Todo =
-  | ({ readonly kind: "persist" } & Persist)
-  | Effect
-  | ({ readonly kind: "send" } & Send);
+  ({ readonly kind: "persist" } & Persist) | Effect | ({ readonly kind: "send" } & Send);
 
 function todoAfter(raft: Raft, input: Input): readonly Todo[] {
   const persist = step(raft, input);

@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { Readable } from "node:stream";
 import { pack } from "tar-fs";
 import { pack as packEntries } from "tar-stream";
 import type { ImageBuild } from "../../../interfaces/image-build.ts";
@@ -158,5 +159,5 @@ function packBuildFolder(
   const archive = packEntries();
   if (dockerfileText !== undefined) archive.entry({ name: dockerfile }, dockerfileText);
   // Not strict: sockets and pipes are left out.
-  return pack(folder, { pack: archive, entries, ignore: () => true, strict: false });
+  return Readable.from(pack(folder, { pack: archive, entries, ignore: () => true, strict: false }));
 }

@@ -1,6 +1,7 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { pack } from "tar-fs";
 import { plainText } from "../../../interfaces/utilities/plain-text.ts";
 import type { Engine } from "./engine.ts";
@@ -51,7 +52,10 @@ ENV PATH=${prefix}/bin:$PATH
       );
     await writeFile(join(folder, "Dockerfile"), dockerfile);
     const ignore = (path: string) => path === join(folder, "env/include") || path.endsWith(".a");
-    return { id: await buildImage(engine, pack(folder, { ignore }), { name, signal }), name };
+    return {
+      id: await buildImage(engine, Readable.from(pack(folder, { ignore })), { name, signal }),
+      name,
+    };
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

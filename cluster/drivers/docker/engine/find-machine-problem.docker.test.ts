@@ -1,5 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import t from "tap";
 import { pack } from "tar-stream";
 import { dockerDriver } from "../docker-driver.ts";
@@ -46,7 +47,7 @@ t.test(
     const archive = pack();
     archive.entry({ name: "Dockerfile" }, `FROM ${id}\nRUN rm $(command -v perl)\n`);
     archive.finalize();
-    await buildImage(engine, archive, { name, signal });
+    await buildImage(engine, Readable.from(archive), { name, signal });
     t.teardown(() => engine.getImage(name).remove());
 
     const driver = await dockerDriver({ image: name }).onThisMachine?.(needs, quietly);

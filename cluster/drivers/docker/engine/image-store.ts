@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { Readable } from "node:stream";
 import { stripVTControlCharacters } from "node:util";
 import type { ImageInspectInfo, RegistryConfig } from "dockerode";
 import { pack } from "tar-stream";
@@ -125,7 +126,7 @@ export function packDockerfile(text: string): NodeJS.ReadableStream {
   const context = pack();
   context.entry({ name: "Dockerfile" }, text);
   context.finalize();
-  return context;
+  return Readable.from(context);
 }
 
 /** A short, stable name for whatever `text` describes. */

@@ -95,7 +95,7 @@ async function chooseBase(
   suite: string | undefined,
   progress: Progress,
 ): Promise<{ readonly name: string; readonly why: string }> {
-  const publicBase = `node:22-${suite ?? publicSuite}-slim`;
+  const publicBase = `node:26-${suite ?? publicSuite}-slim`;
   if ((await findImage(engine, publicBase)) !== null) return { name: publicBase, why: "default" };
   const recipe = await findRecipe(suite);
   if (recipe !== null && (await findImage(engine, recipe.tag)) !== null) {

@@ -223,13 +223,13 @@ t.test("a base that is assembled from another release is reported", async (t) =>
 });
 
 t.test("`suite` installs the packages on the base image of that release", async (t) => {
-  const { get, progress } = await mockEngine(t, { images: { "node:22-trixie-slim": ["arm64"] } });
+  const { get, progress } = await mockEngine(t, { images: { "node:26-trixie-slim": ["arm64"] } });
 
   const plain = await get({ packages: ["etcd"] });
   t.same(progress, []);
   const newer = await get({ packages: ["etcd"], suite: "trixie" });
 
-  t.match(progress, [/based on node:22-trixie-slim/]);
+  t.match(progress, [/based on node:26-trixie-slim/]);
   t.not(newer.name, plain.name);
 });
 

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import { basename, dirname } from "node:path";
+import { Readable } from "node:stream";
 import type Docker from "dockerode";
 import { type Headers, pack as packFiles } from "tar-fs";
 import { type Pack, pack } from "tar-stream";
@@ -94,7 +95,7 @@ export async function createDescribed(
 /** The engine would wait for ever for the rest of an archive that cannot be read. */
 async function send(container: Container, archive: Pack): Promise<void> {
   const failed = new Promise<never>((_, reject) => archive.once("error", reject));
-  await Promise.race([container.putArchive(archive, { path: "/" }), failed]);
+  await Promise.race([container.putArchive(Readable.from(archive), { path: "/" }), failed]);
 }
 
 function optionsOf({

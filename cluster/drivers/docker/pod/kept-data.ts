@@ -1,6 +1,6 @@
 import { posix } from "node:path";
-import type { Readable } from "node:stream";
-import { extract, type Headers, pack } from "tar-stream";
+import { Readable } from "node:stream";
+import { extract, type Header, pack } from "tar-stream";
 import type { NodeContainer } from "../../../interfaces/container.ts";
 import { mapValues } from "../../../interfaces/utilities/callbacks.ts";
 import { statusOf } from "../engine/engine-error.ts";
@@ -71,7 +71,7 @@ async function putOpenDirectory(container: Container, path: string): Promise<voi
   const archive = pack();
   archive.entry({ name: path.replace(/^\/+/, ""), type: "directory", mode: 0o777 });
   archive.finalize();
-  await container.putArchive(archive, { path: "/" });
+  await container.putArchive(Readable.from(archive), { path: "/" });
 }
 
 export async function isEmptyDirectory(container: Container, path: string): Promise<boolean> {
@@ -79,11 +79,11 @@ export async function isEmptyDirectory(container: Container, path: string): Prom
 }
 
 /** The directory itself, and one of its entries. */
-async function readFirstEntries(container: Container, path: string): Promise<Headers[]> {
+async function readFirstEntries(container: Container, path: string): Promise<Header[]> {
   const stream = await container.getArchive({ path });
   const archive = extract();
-  const headers: Headers[] = [];
-  return new Promise<Headers[]>((resolve, reject) => {
+  const headers: Header[] = [];
+  return new Promise<Header[]>((resolve, reject) => {
     archive.on("entry", (header, content, next) => {
       if (headers.push(header) === 2) resolve(headers);
       else content.on("end", next).resume();

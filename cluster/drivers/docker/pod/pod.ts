@@ -1,3 +1,4 @@
+import { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type Docker from "dockerode";
 import { type Pack, pack } from "tar-stream";
@@ -124,7 +125,7 @@ export async function startHolder(engine: Engine, plan: PodPlan, node: string): 
     }
     const holder = await createHolder(engine, plan, node);
     if (plan.nodeCode !== null) {
-      await holder.putArchive(packVolume(plan.nodeCode), { path: "/whitewater" });
+      await holder.putArchive(Readable.from(packVolume(plan.nodeCode)), { path: "/whitewater" });
     }
     const stream = await holder.attach(allStreams);
     agent = openAgent(engine, { node, stream });

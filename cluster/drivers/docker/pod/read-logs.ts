@@ -77,13 +77,14 @@ async function copyFiles(container: Container, pattern: string): Promise<Files> 
   const matcher = globToRegExp(absolute);
   const parts: Buffer[] = [];
   let isClipped = false;
-  const archive = extract().on("entry", ({ name, type, size = 0 }, content, next) => {
+  const archive = extract().on("entry", ({ name, type, size }, content, next) => {
     const file = posix.join(posix.dirname(path), name);
     if (type === "file" && matcher.test(file)) {
       isClipped ||= size > fileBytesMax;
       let skip = Math.max(size - fileBytesMax, 0);
       parts.push(Buffer.from(`==> ${file}\n`));
-      content.on("data", (chunk: Buffer) => {
+      content.on("data", (data) => {
+        const chunk = data as Buffer;
         if (skip < chunk.length) parts.push(chunk.subarray(skip));
         skip = Math.max(skip - chunk.length, 0);
       });

@@ -26,8 +26,8 @@ const options = [
 const changes = ['ENTRYPOINT ["docker-entrypoint.sh"]', 'CMD ["node"]'].join("\n");
 
 /**
- * The name of an image that resembles `node:22-bookworm-slim`: a minimal Debian 12 without manuals, `procps` or `iproute2`,
- * with conda-forge's Node.js 22 and an entrypoint. It is built in `folder` on first use, and kept.
+ * The name of an image that resembles `node:26-bookworm-slim`: a minimal Debian 12 without manuals, `procps` or `iproute2`,
+ * with conda-forge's Node.js 26 and an entrypoint. It is built in `folder` on first use, and kept.
  */
 export async function ensureSlimBase(folder: string): Promise<string> {
   const engine = await requireEngine();
@@ -35,7 +35,7 @@ export async function ensureSlimBase(folder: string): Promise<string> {
   if ((await findImage(engine, `${repo}:${tag}`)) === null) {
     const run = execa({ cwd: folder });
     await writeFile(join(folder, "docker-entrypoint.sh"), entrypoint, { mode: 0o755 });
-    await run`micromamba create --yes --prefix ${join(folder, "node")} --override-channels --channel conda-forge nodejs=22`;
+    await run`micromamba create --yes --prefix ${join(folder, "node")} --override-channels --channel conda-forge nodejs=26`;
     await run`mmdebstrap ${options} bookworm base.tar`;
     const archive = createReadStream(join(folder, "base.tar"));
     await untilFinished(engine, await engine.importImage(archive, { repo, tag, changes }));

@@ -25,7 +25,7 @@ export async function watch<Item extends Stored>(
   options: WatchOptions<Item>,
 ): Promise<void> {
   const { signal } = options;
-  for (let failingSinceMs: number | null = null; !signal.aborted; ) {
+  for (let failingSinceMs: number | null = null; !signal.aborted;) {
     try {
       const version = await list(kubectl, path, options);
       failingSinceMs = null;

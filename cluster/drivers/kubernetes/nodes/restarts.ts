@@ -126,7 +126,7 @@ export class Restarts {
         withoutGate(status.initContainerStatuses)[0]?.containerID !== undefined
       );
     };
-    for (const endMs = performance.now() + this.delayMaxMs; performance.now() < endMs; ) {
+    for (const endMs = performance.now() + this.delayMaxMs; performance.now() < endMs;) {
       const wasWaiting = waitsForSystem();
       if ((await view.until(isOver, initMs)) || (wasWaiting && waitsForSystem())) return;
       // A heal that succeeded without a container would count as the system's failed restart.

@@ -6,7 +6,6 @@ import type {
   Completion,
   OpenClient,
 } from "../../../interfaces/subject.ts";
-import { extended } from "../../../interfaces/utilities/callbacks.ts";
 
 /** Models whose operations consist of several requests: reads of a key, and puts that depend on them. */
 const locks: ReadonlySet<string> = new Set(["mutex", "fenced-lock"]);
@@ -19,15 +18,12 @@ const locks: ReadonlySet<string> = new Set(["mutex", "fenced-lock"]);
  */
 export function openObserved(open: OpenClient, model: string, context: ClientContext): Client {
   const wire = new Wire(context.env, locks.has(model));
-  const client = open(
-    model,
-    extended(context, { env: extended(context.env, { requester: wire }) }),
-  );
+  const client = open(model, { ...context, env: { ...context.env, requester: wire } });
   let done: (completion: Completion) => void = () => undefined;
 
   function onCompletion(completion: Completion): void {
     const copies = wire.copies();
-    done(copies === null ? completion : extended(completion, { wire: copies }));
+    done(copies === null ? completion : { ...completion, wire: copies });
   }
 
   return {

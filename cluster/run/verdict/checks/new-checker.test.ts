@@ -2,6 +2,7 @@
 
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
+import { registerHooks } from "node:module";
 import { join } from "node:path";
 import t from "tap";
 import { oneGroup } from "../../../interfaces/topology.ts";
@@ -10,14 +11,13 @@ import { type Step, sequentialHistory } from "../../testing/sequential-history.t
 // This is the only edit that the sample needs.
 const sample = new URL("../../testing/topic-checker.ts", import.meta.url);
 const entry = `import { checker as topic } from "${sample}"; const list = [topic,`;
-const hook = `export function load(url, context, next) {
-  const loaded = next(url, context);
-  if (!url.endsWith("/checker/checkers.ts")) return loaded;
-  const edit = (module) => ({ ...module, source: String(module.source).replace("const list = [", ${JSON.stringify(entry)}) });
-  return loaded instanceof Promise ? loaded.then(edit) : edit(loaded);
-}`;
-const { addHooks } = await import(new URL("../../../../.ci/add-hooks.mjs", import.meta.url).href);
-await addHooks(`data:text/javascript,${encodeURIComponent(hook)}`);
+registerHooks({
+  load(url, context, next) {
+    const loaded = next(url, context);
+    if (!url.endsWith("/checker/checkers.ts")) return loaded;
+    return { ...loaded, source: String(loaded.source).replace("const list = [", entry) };
+  },
+});
 
 const { checkers, formatOp } = await import("porcupine-ts");
 const { readResult, writeReport, writeResult } = await import(

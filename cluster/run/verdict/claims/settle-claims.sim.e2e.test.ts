@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isReadOnly, type Op } from "porcupine-ts";
 import t from "tap";
 import type { SettledClaim } from "../../../../reports/claims/claim.ts";
@@ -98,9 +98,7 @@ t.test("without its evidence, a claim becomes untested and never disappears", as
   };
   const examples = removals.map((one): [Removal[]] => [[one]]);
   const property = fc.property(fc.subarray(removals, { minLength: 1 }), check);
-  t.doesNotThrow(() =>
-    fc.assert(property, { seed: 74, numRuns: 25, examples, includeErrorInReport: true }),
-  );
+  await t.resolves(fc.assert(property, { seed: 74, numRuns: 25, examples }));
 });
 
 t.test("every guarantee of a system file has a claim", async (t) => {

@@ -133,13 +133,6 @@ export class RecordingProxy {
   }
 
   #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
-    // Node.js 20 ignores the callback. Without the offer, the server parses such a request as usual.
-    if (!shouldUpgradeCallback(request)) {
-      const start = headOf(`${request.method} ${request.url} HTTP/1.1`, request, /^upgrade$/i);
-      socket.unshift(Buffer.concat([start, head]));
-      this.#server.emit("connection", socket);
-      return;
-    }
     const relay = (received: IncomingMessage, from: NodeJS.ReadableStream): void => {
       const line = `HTTP/1.1 ${received.statusCode} ${received.statusMessage}`;
       socket.write(headOf(line, received, /^transfer-encoding$/i));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** What kind of application it is, and how its system file describes it. A repeated choice is more likely. */
 const shapeChoices = {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Test } from "tap";
 import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import { Connections } from "../../clients/connections.ts";
@@ -26,13 +26,15 @@ export async function* casesOf(
   const { exchange } = Connections.prototype;
   try {
     for (const seed of seeds) {
-      const [drawn] = fc.sample(shapes, { seed, numRuns: 1, unbiased: true }) as [Shape];
+      const [drawn] = (await fc.sample(shapes, { seed, numRuns: 1, plugins: [fc.unbiased()] })) as [
+        Shape,
+      ];
       const shape = { ...drawn, ...fixed };
       const system = readKeys(t, systemKeys(shape));
-      for (const script of fc.sample(scripts, {
+      for (const script of await fc.sample<readonly Step[]>(scripts, {
         seed: -seed,
         numRuns: scriptsPerShape,
-        unbiased: true,
+        plugins: [fc.unbiased()],
       })) {
         const application = new GeneratedApplication(shape);
         Connections.prototype.exchange = async (_node, _address, request) =>

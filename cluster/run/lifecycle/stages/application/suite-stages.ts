@@ -22,7 +22,7 @@ export function probeSuite(suite: SuiteLoad, options: StagesOptions): ServicePro
     stop: () => suite.untilIdle(options.isOver),
     *recover() {
       const deadline = new Deadline(options.clock, options.actors.recoveryMs);
-      for (let left = suite.turns; left > 0; ) {
+      for (let left = suite.turns; left > 0;) {
         const isLast = deadline.isDue() || isEntryGone(options);
         if (yield* passes(suite, "end", options)) left -= 1;
         else if (isLast || options.isOver()) return false;
