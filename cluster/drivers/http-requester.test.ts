@@ -229,21 +229,15 @@ t.test("a request is lost if its reused connection is reset before the response"
   t.equal(arrived.length, 2, "and not sent again");
 });
 
-t.test("a request on a connection that the server is closing is lost", async (t) => {
-  const { server, arrived } = await startPeer(t, (socket) => {
-    socket.write(answer("1"));
-    socket.resetAndDestroy();
+t.test("a request on a reused connection that the server resets is lost", async (t) => {
+  const { ask, arrived } = await startPeer(t, (socket, index) => {
+    if (index === 0) socket.write(answer("1"));
+    else socket.resetAndDestroy();
   });
-  const requester = createHttpRequester({ n1: addressOf(server) });
-  t.teardown(() => requester.close());
+  await ask();
 
-  // Send from the first request's callback, before the client sees the reset that follows the response.
-  const outcome = await new Promise<Outcome>((resolve) =>
-    requester.request("n1", get, 5000, () => requester.request("n1", get, 5000, resolve)),
-  );
-
-  t.equal(outcome.kind, "lost", JSON.stringify(outcome));
-  t.equal(arrived.length, 1);
+  t.equal((await ask()).kind, "lost");
+  t.equal(arrived.length, 2, "it is not sent again");
 });
 
 t.test("a connection that closed while idle is not reused", async (t) => {

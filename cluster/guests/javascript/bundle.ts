@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { builtinModules, isBuiltin } from "node:module";
 import { basename, dirname } from "node:path";
+import { compileFunction } from "node:vm";
 import type { BuildFailure, Message, Metafile, Plugin } from "esbuild";
 import { InputError } from "../../interfaces/errors.ts";
 
@@ -55,7 +56,9 @@ export async function bundle(file: string, runtime: "simulator" | "node"): Promi
   });
   const script = outputFiles[0]?.text ?? "";
   refuseOtherDialects(file, script, warnings);
-  return `${opening(file, runtime, metafile)} ${script}`;
+  // Node.js evaluates a program with top-level `await` in a microtask, so its promises run before its ticks.
+  const delay = hasTopLevelAwait(script) ? "await 0;" : "";
+  return `${opening(file, runtime, metafile)} ${delay} ${script}`;
 }
 
 /** These programs would crash here although they work with their own tools. */
@@ -82,7 +85,6 @@ function opening(file: string, runtime: "simulator" | "node", { inputs }: Metafi
   const optional = Object.values(inputs)
     .flatMap(({ imports }) => imports)
     .filter(({ external, path }) => external && !isBuiltin(path) && !path.endsWith(".node"));
-  const isModule = inputs[basename(file)]?.format === "esm";
   // The mode applies to the whole bundle, and CommonJS files may rely on sloppy mode.
   const isStrict = Object.entries(inputs).every(
     ([name, { format }]) => format === "esm" || name.startsWith("builtin:"),
@@ -95,9 +97,17 @@ function opening(file: string, runtime: "simulator" | "node", { inputs }: Metafi
         'require = require("node:module").createRequire(__filename);',
     'const __meta = (filename, main) => ({ url: require("node:url").pathToFileURL(filename).href, filename, dirname: __dirname, main });',
     'const __mainMeta_ = __meta(__filename, true), __moduleMeta = __meta(__dirname + "/module.js", false);',
-    // Node.js evaluates an ES module in a microtask, so its promises run before its ticks.
-    `module.exports = (async () => { ${isModule ? "await 0;" : ""}`,
+    "module.exports = (async () => {",
   ].join(" ");
+}
+
+function hasTopLevelAwait(script: string): boolean {
+  try {
+    compileFunction(`(() => { ${script}`);
+    return false;
+  } catch {
+    return true;
+  }
 }
 
 /** Turns imports of Node's modules into calls of `require`. */

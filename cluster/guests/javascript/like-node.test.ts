@@ -25,6 +25,7 @@ const order = `
 const programs: Record<string, string> = {
   "order.cjs": order,
   "order.mjs": order,
+  "awaiting-order.mjs": `${order} await 0;`,
   "timers.mjs": `
     import { setTimeout as sleep, setInterval as every } from "node:timers/promises";
     import { promisify } from "util";
