@@ -118,6 +118,16 @@ t.test(
   },
 );
 
+t.test("a rollback is a finding of its own next to a stale read", async (t) => {
+  const found = (["stale-read", "rollback"] as const).map((one) => ({
+    checker: "linearizable",
+    class: one,
+    rule: null,
+  }));
+
+  t.same(nameFinding("kv", found), ["kv, stale read", "kv, rollback"]);
+});
+
 t.test("a finding keeps its name and its note when its symptom varies", async (t) => {
   const first = syntheticCampaign({ startedAt: "2026-11-01T01:00:00.000Z", seeds: 2 });
   const symptoms = [symptom("session-guarantees", "non-monotonic-read")];

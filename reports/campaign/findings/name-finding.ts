@@ -88,13 +88,17 @@ const mixedUpWrites: readonly AnomalyClass[] = [
 ];
 
 /** A campaign lists these apart from the other anomalies of their shape. */
-const listedApart: readonly AnomalyClass[] = ["empty-read", "dirty-read", "incompatible-order"];
+const listedApart: readonly AnomalyClass[] = [
+  "empty-read",
+  "rollback",
+  "dirty-read",
+  "incompatible-order",
+];
 /** A bug in the data breaks many orders of transactions in passing. Only these anomalies say what happened to the data. */
 const plainAnomalies: readonly AnomalyClass[] = [
   ...listedApart,
   "stale-read",
   "lagging-read",
-  "rollback",
   "lost-write",
   "duplicate",
   "phantom",
@@ -156,7 +160,7 @@ export function formerName(name: string): string {
   return renamed(name, "lagging-read");
 }
 
-/** A rollback is a lost write, although its id is that of a stale read. */
+/** A rollback is a lost write, although it has the shape of a stale read. */
 export function asLoss(name: string): string {
   return renamed(name, "rollback");
 }
