@@ -51,6 +51,9 @@ t.test("a new leader whose term lags is no second leader of the old term", async
   const [first, second] = twice as [object, object];
 
   t.same(found([first, role(4.5, "n1", "follower", 5), second]), []);
+  const long = [first, role(4.5, "n1", "follower", 5), said(15, "n2", "leader", 4)];
+  t.same(found(long), [], "the follower's report still holds");
+  t.match(checkTerms(long as never, []).summary, /In 1 term, a second leader did not count/);
   t.same(found([first, second, role(5.6, "n2", "leader", 5)]), []);
   t.same(found([first, second, role(5.6, "n2", "follower", 5)]), ["two-leaders"]);
   t.same(found([first, role(4.5, "n3", "candidate", 9), second]), ["two-leaders"]);

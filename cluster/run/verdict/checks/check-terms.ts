@@ -11,7 +11,8 @@ import { damagedNodes } from "./failed-restarts.ts";
 
 type Report = RunValues["term"] & { readonly time: number };
 
-const lagNsMax = 5e9;
+/** How soon a leader must correct its term. */
+const correctionNsMax = 5e9;
 
 const noTerms =
   "no ready node reported a term twice in a row. Check `term` in the `leader` request, or remove `durableTerms`";
@@ -20,30 +21,19 @@ export function checkTerms(ops: readonly Op[], records: readonly FaultRecord[]):
   const reports = runLines.named(ops, "term").map(({ time, value }) => ({ ...value, time }));
   const roles = faultLines.named(ops, "role");
   const departures = roles.filter(({ value }) => value.role === "none");
-  // A store may publish a new leader's term late. A follower then has a later term already, or the leader soon corrects its own.
-  const mayLag = (leader: Report): boolean => {
-    const near = roles.filter(
-      ({ time, value }) =>
-        Math.abs(time - leader.time) < lagNsMax && electorateName(value) === electorateName(leader),
-    );
-    const next = near.find(({ time, value }) => time > leader.time && value.node === leader.node);
-    return near.some(
-      (line) =>
-        Number(line.value.term) > leader.term &&
-        line.value.role === (line === next ? "leader" : "follower") &&
-        (line === next || line.time < leader.time),
-    );
-  };
   const hasLeftShard = (first: Report, { time: untilNs }: Report): boolean =>
     departures.some(
       ({ time, value }) =>
         memberOf(value) === memberOf(first) && first.time < time && time < untilNs,
     );
-  const rivals = pairsIn(
-    reports.filter((one) => one.role === "leader" && !mayLag(one)),
-    (one) => `${electorateName(one)} ${one.term}`,
-    (first, next) => first.node !== next.node && keptVotes(next, reports, records),
-  );
+  const rivalsIn = (leaders: readonly Report[]): [Report, Report][] =>
+    pairsIn(
+      leaders,
+      (one) => `${electorateName(one)} ${one.term}`,
+      (first, next) => first.node !== next.node && keptVotes(next, reports, records),
+    );
+  const leaders = reports.filter((one) => one.role === "leader");
+  const rivals = rivalsIn(leaders.filter((one) => !mayLag(one, roles)));
   const setbacks = pairsIn(
     reports,
     memberOf,
@@ -55,8 +45,26 @@ export function checkTerms(ops: readonly Op[], records: readonly FaultRecord[]):
   if (anomalies[0]) return { ...result, verdict: "invalid", summary: String(anomalies[0].reason) };
   if (reports.length === 0) return { ...result, verdict: "vacuous", summary: noTerms };
   const terms = new Set(reports.map((one) => `${electorateName(one)} ${one.term}`));
-  const summary = `${plural(terms.size, "term")}: none had two leaders, and none went back`;
+  const lagging = rivalsIn(leaders).length;
+  const excused = lagging
+    ? `. In ${plural(lagging, "term")}, a second leader did not count, because it may have reported its term late`
+    : "";
+  const summary = `${plural(terms.size, "term")}: none had two leaders, and none went back${excused}`;
   return { ...result, verdict: "valid", summary };
+}
+
+/** A store may publish a new leader's term late. A follower then has a later term already, or the leader soon corrects its own. */
+function mayLag(leader: Report, roles: ReturnType<typeof faultLines.named<"role">>): boolean {
+  const own = roles.filter(({ value }) => electorateName(value) === electorateName(leader));
+  const before = own.filter(({ time }) => time < leader.time);
+  // A role is recorded only when it changes, so each node's last line still holds.
+  const standing = new Map(before.map(({ value }) => [value.node, value]));
+  const next = own.find(({ time, value }) => time > leader.time && value.node === leader.node);
+  const correction = next && next.time - leader.time < correctionNsMax ? [next.value] : [];
+  return [
+    ...standing.values().filter(({ role }) => role === "follower"),
+    ...correction.filter(({ role }) => role === "leader"),
+  ].some(({ term }) => Number(term) > leader.term);
 }
 
 function memberOf(report: Omit<Report, "time" | "term">): string {
