@@ -72,6 +72,7 @@ export type {
 /** @internal */
 export { messageOf } from "./base/errors.ts";
 /** @internal */
+export const groupBy: MapConstructor["groupBy"] = (items, keyOf) => Map.groupBy(items, keyOf);
 /** @internal */
 export { parseJsonOr } from "./base/json.ts";
 /** @internal */

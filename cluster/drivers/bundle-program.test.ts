@@ -46,7 +46,15 @@ t.test("a file that is missing is an error", async (t) => {
 
 t.test("the programs inside nodes call nothing that Node.js 18 lacks", async (t) => {
   const folder = fileURLToPath(new URL(".", import.meta.url));
-  const programs = globSync(["**/*-main.ts", "../built-in/**/program.ts"], { cwd: folder });
+  const programs = globSync(
+    [
+      "**/*-main.ts",
+      "../system-files/**/*-main.ts",
+      "../built-in/**/program.ts",
+      "../cli/doctor/clock-program.ts",
+    ],
+    { cwd: folder },
+  );
   // esbuild lowers syntax, but not the standard library.
   const newer =
     /\b(Map|Object)\.groupBy\b|\bPromise\.(withResolvers|try)\b|\bRegExp\.escape\b|\bArray\.fromAsync\b|\.(toSorted|toReversed|toSpliced|toArray|isSubsetOf|isDisjointFrom)\(/;
