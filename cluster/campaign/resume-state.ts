@@ -3,8 +3,8 @@ import {
   type CampaignResult,
   type CampaignRun,
   type CanaryResult,
+  isPostponed,
   outcomeOf,
-  skipReasons,
 } from "../../reports/campaign/campaign.ts";
 import { cellKey, cellName } from "../../reports/campaign/cells.ts";
 import { inspectCampaign } from "../../reports/campaign/files/read-campaign.ts";
@@ -156,9 +156,8 @@ export function hasRunsLeft(
   means: CampaignRunOptions & { readonly retryRejected: boolean },
 ): boolean {
   if (spentMs >= means.budgetMs) return false;
-  const temporary: readonly string[] = Object.values(skipReasons);
-  const isRejected = ({ skipped }: CampaignRun): boolean =>
-    !means.retryRejected && skipped !== undefined && !temporary.includes(skipped);
+  const isRejected = (run: CampaignRun): boolean =>
+    !means.retryRejected && run.skipped !== undefined && !isPostponed(run);
   const done = new Set(
     result.runs.filter((run) => wasExecuted(run) || isRejected(run)).map(runKey),
   );

@@ -4,6 +4,7 @@ import {
   type CampaignResult,
   type CampaignRun,
   type CanaryResult,
+  isPostponed,
   type Notes,
   skipReasons,
 } from "../../reports/campaign/campaign.ts";
@@ -164,7 +165,7 @@ async function runJobs(
   const keep = async ({ run, error }: JobResult, isSpare: boolean): Promise<void> => {
     if (error !== undefined) runErrors.push(error);
     keptCount++;
-    if (isSpare && Object.values<unknown>(skipReasons).includes(run.skipped)) return;
+    if (isSpare && isPostponed(run)) return;
     await record.add(compact(run));
     request.onRun?.(run);
   };

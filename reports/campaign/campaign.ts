@@ -147,6 +147,11 @@ export type SpentMs = Readonly<Partial<Record<(typeof runStages)[number], number
 /** Reasons for skipping a run that are not about the run itself. Stored in run logs, so they must not change. */
 export const skipReasons = { interrupted: "interrupted", budget: "the budget was spent" } as const;
 
+/** Whether a skipped run could be made with more time, unlike one that the driver does not support. */
+export function isPostponed({ skipped }: Pick<CampaignRun, "skipped">): boolean {
+  return skipped === skipReasons.interrupted || skipped === skipReasons.budget;
+}
+
 /** A planted bug or weak system that a campaign must detect, with the runs that it took. */
 export type CanaryResult = {
   /** The name in the campaign's `expect`. */

@@ -1,7 +1,7 @@
 import { groupBy } from "../group-by.ts";
 import { formatDay } from "../wording/campaign-format.ts";
 import { firstFew, formatCount, plural, printable } from "../wording/describe.ts";
-import { skipReasons } from "./campaign.ts";
+import { isPostponed } from "./campaign.ts";
 import type { CampaignSummary } from "./campaign-summary.ts";
 import { cellInWords, cellKey, cellsOf } from "./cells.ts";
 import {
@@ -84,8 +84,8 @@ function idleCells(cells: CampaignSummary["cells"]): CampaignSummary["cells"] {
 /** Only a run lists its claims. So those of the cells that did not run come from the campaigns since those cells last ran. */
 function droppedClaims(result: WithRuns, nights: readonly CampaignSummary[]): ClaimTally[] {
   // A cell that the driver does not support never runs, so it has no claims to miss.
-  const possible: readonly unknown[] = [undefined, ...Object.values(skipReasons)];
-  const stopped = idleCells(cellsOf(result.runs.filter((run) => possible.includes(run.skipped))));
+  const possible = result.runs.filter((run) => run.skipped === undefined || isPostponed(run));
+  const stopped = idleCells(cellsOf(possible));
   const keys = new Set(stopped.map(({ name }) => cellKey(name)));
   const whole = nights.findLastIndex(
     ({ cells }) => !idleCells(cells).some(({ name }) => keys.has(cellKey(name))),

@@ -20,6 +20,7 @@ import {
 } from "../../explanation/anomaly-classes.ts";
 import { fileHref, formatRunDuration } from "../../wording/campaign-format.ts";
 import { formatCount } from "../../wording/describe.ts";
+import { operationCount } from "../../wording/load.ts";
 import type { NextStep } from "../../wording/next-steps.ts";
 import { withVariantName } from "../../wording/variant.ts";
 import { CopyButton } from "../shared/copy-button.tsx";
@@ -215,8 +216,8 @@ function columnsOf(place: CampaignPlace | undefined): Column<PlacedRun>[] {
       id: "operations",
       title: "Operations",
       isNumber: true,
-      by: ({ run }) => operationCount(run),
-      show: ({ run }) => formatCount(operationCount(run)),
+      by: ({ run }) => operationCount(run.operations),
+      show: ({ run }) => formatCount(operationCount(run.operations)),
     },
     {
       id: "p99",
@@ -279,8 +280,4 @@ export function Summary(props: { anomaly: AnomalyClass | null; sentence: string 
       {prose(text.slice(title.length))}
     </span>
   );
-}
-
-function operationCount({ operations: { ok, fail, info } }: CampaignRun): number {
-  return ok + fail + info;
 }
