@@ -239,6 +239,8 @@ export function outcomeOf(
       ? `saw ${seenBy(operation)}${fromNode(operation)} at ${at}`
       : `${was}acknowledged${by} at ${at}`;
   }
+  if (operation.isUnsent)
+    return `${was}not sent, because Whitewater read another version${fromNode(operation)} at ${at}`;
   if (operation.outcome === "fail") {
     return `${was}rejected (${operation.error ?? "no reason given"})${by} at ${at}`;
   }

@@ -1,5 +1,6 @@
 import type { Anomaly } from "porcupine-ts";
 import t from "tap";
+import { locator } from "../operations/locate.ts";
 import type { PairedOperation } from "../operations/operation.ts";
 import { lookupIn } from "../testing/lookup.ts";
 import { classes } from "./anomaly-classes.ts";
@@ -59,6 +60,16 @@ function explain(operations: readonly PairedOperation[], anomaly: Partial<Anomal
     lookupIn(operations),
   );
 }
+
+t.test("a put that Whitewater did not send is not said to be rejected by a node", async (t) => {
+  const refused = put(1, 2, "b", 1, { outcome: "fail", error: "ErrVersion" });
+  const responses = [{ operation: 1, text: "200", isOwnRead: true }];
+  const locate = locator({ checks: [{ responses }] } as never);
+
+  const { text } = explain([put(0, 1, "a", 0), refused, get(2, 3, "a", 1)].map(locate));
+
+  t.match(text, "put at version 1 was not sent, because Whitewater read another version from n1");
+});
 
 t.test("anomalies of versioned values are classified", async (t) => {
   const first = put(0, 1, "a", 0);
@@ -192,7 +203,7 @@ t.test("anomalies of versioned values are classified", async (t) => {
       "a version that a refusal had found gone",
       "stale-read",
       [first, put(1, 2, "b", 1, { outcome: "fail", error: "ErrVersion" }), get(2, 3, "a", 1)],
-      /client 1's put at version 1 had been rejected by n1 \(ErrVersion\) at 2\.01 s, so the key already had a newer version$/,
+      /client 1's put at version 1 was rejected \(ErrVersion\) by n1 at 2\.01 s, so the key already had a newer version$/,
     ],
   ];
   for (const [name, kind, operations, text] of cases) {

@@ -1,4 +1,5 @@
 import type { Anomaly } from "porcupine-ts";
+import { unsentIn } from "../operations/locate.ts";
 import type { PairedOperation } from "../operations/operation.ts";
 import type { CheckerResult, KeptResponse, SentRequest } from "../result.ts";
 import { asVersioned, describeCall, formatMoment, printable } from "../wording/describe.ts";
@@ -21,10 +22,12 @@ export type ShownExchanges = {
 
 /** The response to an anomaly's lookup, and what the run kept of its operations. */
 export function exchangesOf(
-  { responses = [] }: CheckerResult,
+  check: CheckerResult,
   { detail }: Anomaly,
   operations: readonly PairedOperation[],
 ): ShownExchanges {
+  const { responses = [] } = check;
+  const unsent = unsentIn([check]);
   const kept = operations
     .map((one) => ({ one, own: responses.filter(({ operation }) => operation === one.index) }))
     .filter(({ own }) => own.length > 0);
@@ -34,7 +37,7 @@ export function exchangesOf(
     exchanges.unshift({ title, response: formatResponse(detail.response) });
   }
   const notes = kept
-    .filter(({ own }) => own.every(({ isOwnRead }) => isOwnRead))
+    .filter(({ one }) => unsent.has(one.index))
     .map(
       ({ one }) =>
         `${callAt(one)} was never sent. Whitewater first read the key to learn the store's version, and the outcome in the history comes from that read.`,

@@ -1,5 +1,6 @@
 import { electorateName, type Op, ShardMap } from "porcupine-ts";
 import { type ReportedRoles, reportAt, reportedRoles } from "../nodes/reported-roles.ts";
+import type { CheckerResult } from "../result.ts";
 import type { ClusterShape } from "../wording/node-list.ts";
 import type { PairedOperation } from "./operation.ts";
 
@@ -24,6 +25,18 @@ export class KeyShards {
   }
 }
 
+type Place = ClusterShape & { readonly checks?: readonly CheckerResult[] };
+
+/** The operations for which only Whitewater's own reads went over the wire. */
+export function unsentIn(checks: readonly CheckerResult[]): Set<number> {
+  const byOperation = Map.groupBy(
+    checks.flatMap(({ responses = [] }) => responses),
+    ({ operation }) => operation,
+  );
+  const unsent = [...byOperation].filter(([, own]) => own.every(({ isOwnRead }) => isOwnRead));
+  return new Set(unsent.map(([operation]) => operation));
+}
+
 export type Locate = (operation: PairedOperation) => PairedOperation;
 
 /**
@@ -31,12 +44,15 @@ export type Locate = (operation: PairedOperation) => PairedOperation;
  * the shard, or takes part in no election of a system with roles. A Kubernetes Service, which is no node, is a gateway too.
  */
 export function locator(
-  { roles, nodes = [] }: ClusterShape,
+  { roles, nodes = [], checks = [] }: Place,
   reports: ReportedRoles = new Map(),
   shards?: KeyShards,
 ): Locate {
   const known = new Set([...reports.values()].flat().map(({ electorate }) => electorate));
-  return (operation) => {
+  const unsent = unsentIn(checks);
+  return (recorded) => {
+    const isUnsent = unsent.has(recorded.index) && recorded.error === "ErrVersion";
+    const operation = isUnsent ? { ...recorded, isUnsent } : recorded;
     const { key, node, call } = operation;
     const shard = shards?.shardAt(key, operation.return ?? call);
     const located = shard === undefined ? operation : { ...operation, shard };
@@ -54,7 +70,7 @@ export function locator(
 }
 
 /** The locator for a history in memory. */
-export function locatorFor(ops: readonly Op[], cluster: ClusterShape): Locate {
+export function locatorFor(ops: readonly Op[], cluster: Place): Locate {
   const shards = new KeyShards();
   for (const op of ops) shards.push(op);
   return locator(cluster, reportedRoles(ops), shards);

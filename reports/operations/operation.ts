@@ -17,6 +17,8 @@ export type PairedOperation = {
   readonly node: string | null;
   /** For explanations: the node that responded, if it only passed the request on. `node` is then null. */
   readonly gateway?: string;
+  /** For explanations: a put that Whitewater did not send, because its own read returned another version. */
+  readonly isUnsent?: true;
   /** For explanations: the shard of the key at that time. */
   readonly shard?: string;
   /** Nanoseconds since the run began. */

@@ -84,7 +84,11 @@ function check(ops: readonly Op[]): ShownResult {
   }
   if (end === undefined)
     return { ...result, verdict: "unknown", summary: "the run ended before its last snapshots" };
-  const summary = `${stats.isSample ? "in a sample, " : ""}${shareOf("held", { pair: pairs, fault: faults })} passed in ${plural(stats.trials, "trial")} with ${plural(stats.controls, "control")}${exceptionsIn(stats)}`;
+  const partial = pairs.filter((pair) => pair.status === "held" && pair.isPartial).length;
+  const partly = partial
+    ? `; ${plural(partial, "of those pairs was", "of those pairs were")} only partly tested`
+    : "";
+  const summary = `${stats.isSample ? "in a sample, " : ""}${shareOf("held", { pair: pairs, fault: faults })} passed in ${plural(stats.trials, "trial")} with ${plural(stats.controls, "control")}${exceptionsIn(stats)}${partly}`;
   return { ...result, verdict: "valid", summary, shown: witnessesIn(stats, end.unfinished ?? []) };
 }
 

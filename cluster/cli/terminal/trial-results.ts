@@ -21,8 +21,8 @@ export function printTrialResults(
         number ? `${number}. ${name}${cause}: ${text}` : `[${name}] ${text}`,
         "    ",
       );
-      const [, save] = number && place ? findingCommands(one, place) : [];
-      if (replay) output.say(`      Replay:   ${replay}`);
+      const [again, save] = number && place ? findingCommands(one, place) : [];
+      if (replay) output.say(`      Replay:   ${again?.command ?? replay}`);
       if (save) output.say(`      Save:     ${save.command}`);
       if (line && title !== "Accepted") output.say(`      Baseline: ${line}`);
     }

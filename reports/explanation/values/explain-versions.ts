@@ -122,14 +122,11 @@ function isLost(rival: PairedOperation, one: Diagnosed): boolean {
 const responsesMin = 3;
 
 export function leftVersion({ culprit }: Diagnosed, rival: PairedOperation): Said {
-  const end =
-    rival.error === "ErrVersion"
-      ? `been rejected by ${nodeOf(rival)} (ErrVersion)`
-      : "returned ErrMaybe";
+  const end = outcomeOf(rival, culprit);
   return {
     text:
       `${readClaim(culprit, rival)}, but ${who(rival)}'s put at version ${asVersioned(rival.input)?.version} ` +
-      `had ${end} at ${momentOf(rival, culprit)}, so the key already had a newer version`,
+      `${end}, so the key already had a newer version`,
   };
 }
 
