@@ -3,6 +3,7 @@ import { runsFolder } from "../../reports/store/runs-folder.ts";
 import { hasCustomCode } from "../../workloads/fault-files.ts";
 import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
+import { systemOfFile } from "../../workloads/reader/named-system.ts";
 import { sendFolder } from "../campaign/queue/folders-in-redis.ts";
 import type { Redis } from "../campaign/queue/open-redis.ts";
 import type { QueuedRun, SentSystem } from "../campaign/queue/queued-run.ts";
@@ -22,8 +23,9 @@ const systemMiBMax = 64;
 export async function sendSystems(
   { client }: Redis,
   { runs, canaries }: Campaign,
-  { systemFiles = new Map(), models }: WithSystems,
+  registries: WithSystems,
 ): Promise<(cell: Cell) => QueuedRun["system"]> {
+  const { systemFiles = new Map(), models } = registries;
   const cells = [...runs, ...canaries.flatMap((canary) => canary.runs)];
   const built = cells.find(({ image }) => image?.source.startsWith('{"build"') === true)?.image;
   if (built !== undefined) {
@@ -61,7 +63,7 @@ export async function sendSystems(
   }
   return ({ workload, source }) => {
     const system = sent.get(workload.subject);
-    return system && { ...system, isWorkload: systemFiles.has(resolve(source)) };
+    return system && { ...system, isWorkload: systemOfFile(source, registries) !== undefined };
   };
 }
 

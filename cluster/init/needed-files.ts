@@ -8,7 +8,7 @@ import { withEnvironment } from "../interfaces/utilities/environment.ts";
 import { plannedImages } from "../interfaces/utilities/planned-images.ts";
 import { readText } from "../interfaces/utilities/read-text.ts";
 import { allModels } from "../registry/registry.ts";
-import { isProgramFile, isSystemFile } from "../run/prepare/with-system.ts";
+import { hasOwnSystem, isProgramFile, isSystemFile } from "../run/prepare/with-system.ts";
 import { pipPackages } from "../system-files/archive/dependencies.ts";
 import { programFiles } from "../system-files/archive/program-files.ts";
 import { filesInGit } from "../system-files/compose/mounts.ts";
@@ -38,11 +38,13 @@ export function findNeeds(executed: readonly string[]): Needs {
   for (const file of files) {
     if (!/\.ya?ml$/.test(file) || !existsSync(file)) continue;
     const text = readText(file);
-    if (isSystemFile({ file, text }) && !isProgramFile(file)) {
+    const isSystem = isSystemFile({ file, text }) && !isProgramFile(file);
+    if (isSystem || hasOwnSystem({ file, text })) {
       const variants = tryRead(file);
       if (variants === null) unreadable.push(file);
       else systems.push(...variants);
-    } else for (const named of filesNamedIn(file, text)) files.add(named);
+    }
+    if (!isSystem) for (const named of filesNamedIn(file, text)) files.add(named);
   }
   const clientFiles = systems.flatMap(({ client, deployment }) =>
     client.kind === "program" && !(deployment.kind === "containers" && deployment.client)

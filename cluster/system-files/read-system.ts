@@ -36,6 +36,7 @@ import type { Context } from "./converter.ts";
 import { checkCustomOperations, checkOperationNames } from "./custom-operations.ts";
 import { checkData, type DataConfig, dataOf } from "./data-directory.ts";
 import { isIsolationLevel } from "./guarantees.ts";
+import { systemInWorkload, withoutFormerModel } from "./in-workload.ts";
 import { checkKubernetesKeys, withoutContainers } from "./kubernetes/kubernetes-keys.ts";
 import { type Kubernetes, readKubernetes } from "./kubernetes/read-kubernetes.ts";
 import { checkLocalKeys, isLocalApplication } from "./local/local-keys.ts";
@@ -308,7 +309,8 @@ export function readExtended(
   path: string,
   depth: number = extendsMax,
 ): YamlSource & { files: readonly string[] } {
-  const parsed = { ...parseYamlSource(path, readText(path)), files: [path] };
+  const whole = { ...parseYamlSource(path, readText(path)), files: [path] };
+  const parsed = systemInWorkload(whole) ?? whole;
   const { extends: name } = mappingIn(parsed.value);
   if (parsed.problems.length > 0 || typeof name !== "string") return withCurrentKeys(parsed);
   if (depth === 0) {
@@ -318,9 +320,16 @@ export function readExtended(
   const base = readExtended(resolve(dirname(path), name), depth - 1);
   const source = withCurrentKeys(parsed, mappingIn(base.value)["consistency"]);
   const { extends: _, ...part } = mappingIn(source.value);
-  const own = { system: basename(path, extname(path)), ...part };
+  const [inherited, stem] = [mappingIn(base.value), basename(path, extname(path))];
+  const value =
+    parsed === whole
+      ? inherit(inherited, { system: stem, ...part })
+      : inherit(withoutFormerModel(inherited, part), {
+          system: [inherited["system"] ?? [], stem].flat().join("-"),
+          ...part,
+        });
   return {
-    value: isMapping(base.value) ? inherit(base.value, own) : own,
+    value,
     problems: [...source.problems, ...base.problems],
     files: [path, ...base.files],
     locate: (finding) => (has(part, finding.path) ? source : base).locate(finding),

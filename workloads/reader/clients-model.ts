@@ -5,8 +5,8 @@ import { operationsIn } from "./operation-lists.ts";
 import type { Registries } from "./registries.ts";
 
 /**
- * Separates a model file from the clients' model. A file at the top becomes a `linearizable` check. If the workload has
- * custom checks and names no built-in model, the clients get the subject's first model that has all of their operations.
+ * Separates a model file from the clients' model. A file at the top becomes a `linearizable` check. If the workload names
+ * no built-in model, the clients get the subject's only model or, with custom checks, its first that has all of their operations.
  */
 export function withClientsModel(source: YamlSource, { subjects }: Registries): YamlSource {
   const { model, check: listed = [], ...others } = mappingIn(source.value);
@@ -14,9 +14,10 @@ export function withClientsModel(source: YamlSource, { subjects }: Registries): 
   if (model !== undefined && !isPath(model)) return source;
   const isImplied = isPath(model) && !listed.some((one) => mappingIn(one)["model"] === model);
   const check = isImplied ? [...listed, { checker: "linearizable", model }] : listed;
-  if (!check.some(isCustom)) return source;
-  const used = operationsIn(source.value).map(({ operation }) => operation["f"] as string);
   const supported = Object.entries(subjects.get(others["system"] as string)?.models ?? {});
+  const isOnlyModel = supported.length === 1 && "check" in mappingIn(source.value);
+  if (!check.some(isCustom) && !isOnlyModel) return source;
+  const used = operationsIn(source.value).map(({ operation }) => operation["f"] as string);
   const fitting = supported.find(([, functions]) => used.every((f) => functions.includes(f)));
   const [name = customModel] = fitting ?? supported[0] ?? [];
   const isNeeded = name !== customModel && findModel(check) < 0;

@@ -1,4 +1,4 @@
-import { dirname, isAbsolute, join, resolve } from "node:path";
+import { dirname, isAbsolute, join } from "node:path";
 import { aliases } from "../../cluster/interfaces/aliases.ts";
 import type { Dimensions, Variant } from "../../cluster/interfaces/variants.ts";
 import { acceptAliases } from "../yaml/aliases.ts";
@@ -23,7 +23,7 @@ import { findOtherKind } from "./file-kind.ts";
 import { type ImageConfig, imageName } from "./image.ts";
 import { convertKeep, type Keep } from "./keep.ts";
 import { loadWorkload, withOverrides } from "./load-workload.ts";
-import { unknownSystem } from "./named-system.ts";
+import { systemOfFile, unknownSystem } from "./named-system.ts";
 import type { RegisteredSubject, Registries } from "./registries.ts";
 import { sampleVariants, type VariantSampler } from "./sample-variants.ts";
 import { type Canary, takeCanaries } from "./take-canaries.ts";
@@ -213,7 +213,7 @@ function resolveEntry(
   if (isDefault && own === undefined) return null;
   const path = own?.file ?? workloadFiles?.get(entry);
   // A system file is a workload, too.
-  const systemName = registries.systemFiles?.get(resolve(path ?? ""));
+  const systemName = systemOfFile(path ?? "", registries);
   const shown = { entry, name: systemName ?? entry, source: path ?? entry };
   const replaced = own === undefined ? overrides : { ...overrides, subject: undefined };
   return {

@@ -73,7 +73,7 @@ export function loadWorkload(options: LoadOptions): Workload {
   throwIfAny(findOtherKind(written.value, "workload").map(written.locate));
   throwIfAny(checkCounts(written.value).map(written.locate));
   const schema = workloadSchema(registries);
-  const own = resolveAliases(withSystemName(written, dirname(file), registries), schema);
+  const own = resolveAliases(withSystemName(written, file, registries), schema);
   const flagged = withFlags(own, overrides, registries);
   const isSearch = mappingIn(written.value)["search"] === true;
   const schemaProblems = ({ value, locate }: YamlSource) =>

@@ -1,9 +1,9 @@
 import { statSync } from "node:fs";
-import { resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { aliases } from "../../cluster/interfaces/aliases.ts";
 import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
 import type { Schema } from "../yaml/schema.ts";
-import { mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
+import { isMapping, mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
 import type { Registries } from "./registries.ts";
 
 /** The third-party systems that `whitewater init system --from` has a template for. */
@@ -28,16 +28,25 @@ export function isSystemPath(
   return !subjects.has(name) && entry?.isFile() === true;
 }
 
-/** Replaces the path of a workload's system file, which is relative to `folder`, with the name of that system. */
+/** Replaces the path or the keys of a workload's system with the name of that system. */
 export function withSystemName(
   source: YamlSource,
-  folder: string,
+  file: string,
   { systemFiles }: Registries,
 ): YamlSource {
   // A run's `workload.yaml` has both keys: the system's name under the former key, and its path.
   const { [aliases.keys.system]: former, system = former, ...others } = mappingIn(source.value);
-  const name = typeof system === "string" ? systemFiles?.get(resolve(folder, system)) : undefined;
+  const path = typeof system === "string" ? resolve(dirname(file), system) : resolve(file);
+  const name = typeof system === "string" || isMapping(system) ? systemFiles?.get(path) : undefined;
   return name === undefined ? source : { ...source, value: { ...others, system: name } };
+}
+
+/** The name of the system whose file this is. Such a file stands for its default workload, unless it is a workload itself. */
+export function systemOfFile(
+  file: string,
+  { systemFiles, workloadSystems }: Pick<Registries, "systemFiles" | "workloadSystems">,
+): string | undefined {
+  return workloadSystems?.has(resolve(file)) ? undefined : systemFiles?.get(resolve(file));
 }
 
 /** Reports a system that is neither built in nor in a file. For a name such as `etcd`, it suggests the template. */
@@ -55,6 +64,10 @@ export function unknownSystem(path: Path, name: string, { subjects }: Registries
 /** Checks the `system` of a workload, after `withSystemName`. */
 export function checkSystem(workload: unknown, registries: Registries): Diagnostic[] {
   const { system } = mappingIn(workload);
+  if (isMapping(system)) {
+    const message = "system: this command runs only built-in systems. Use `whitewater run`";
+    return [{ path: ["system"], message, at: "key" }];
+  }
   if (typeof system !== "string" || registries.subjects.has(system)) return [];
   if (!/[./]/.test(system)) return [unknownSystem(["system"], system, registries)];
   const message = `system: this command runs only built-in systems. To test ${system}, use \`whitewater run\``;

@@ -47,6 +47,8 @@ export type Registries = {
   readonly schedules: ReadonlyMap<string, string>;
   /** The subjects that system files describe, keyed by absolute path, because a workload names the file. */
   readonly systemFiles?: ReadonlyMap<string, string>;
+  /** Those of these paths that are workloads, with the keys of their system in `system`. */
+  readonly workloadSystems?: ReadonlySet<string>;
 };
 
 /** The largest cluster. A system file may use any size up to this; built-in subjects list their own sizes. */

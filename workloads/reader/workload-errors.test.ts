@@ -91,7 +91,7 @@ const mistakes: readonly { name: string; from: string; to: string; says: string 
     name: "subject that is a mapping",
     from: "raft-kv",
     to: "{ toString: 7 }",
-    says: "w.yaml:2:10: subject: expected the name of a built-in system, or the path of a system file, got a mapping",
+    says: "w.yaml:2:1: subject: this command runs only built-in systems",
   },
   {
     name: "more nodes than memory",

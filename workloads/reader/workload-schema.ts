@@ -125,10 +125,7 @@ export function workloadSchema(registries: Registries): Schema {
   const keys = {
     name: key(kebabCase, "The name of the workload, in kebab-case. Use the name of the file."),
     summary: key(sentence, "A one-sentence description of the workload."),
-    system: key(
-      withMergedAlias(aliases.keys.system, systemNameSchema(registries)),
-      "The system to test: a name from `whitewater list systems`, or the path of a system file, relative to this file.",
-    ),
+    system: systemKey(registries),
     search: key(
       boolean,
       "Whether the seed chooses the settings that this file omits: the cluster size, options, load, faults and checks. On a real cluster, the seed chooses short sequences of faults (episodes), and `duration` is their total time. Default: `false`.",
@@ -153,7 +150,7 @@ export function workloadSchema(registries: Registries): Schema {
     ...loadKeys,
     model: key(
       when({ type: "string", pattern: pathPattern.source }, {}, oneOf(models.keys())),
-      "The built-in model whose operations the clients run, or the path of a custom model, which adds a `linearizable` check. Default: the first built-in model that an entry of `check` names. If only custom checks apply, the first of the system's models that has all of the workload's operations.",
+      "The built-in model whose operations the clients run, or the path of a custom model, which adds a `linearizable` check. Default: the first built-in model that an entry of `check` names, or the system's only model. If only custom checks apply, the first of the system's models that has all of the workload's operations.",
     ),
     keys: keysSchema,
     operations: key(
@@ -196,6 +193,16 @@ export function workloadSchema(registries: Registries): Schema {
     ],
     definitions: { nemesis: nemesisSchema(registries) },
   };
+}
+
+function systemKey(registries: Registries): Schema {
+  return key(
+    withMergedAlias(aliases.keys.system, {
+      ...systemNameSchema(registries),
+      type: ["string", "object"],
+    }),
+    "The system to test: a name from `whitewater list systems`, or the path of a system file, relative to this file. It can also be a mapping that `extends` a system file, such as one with another `model` and its `operations`.",
+  );
 }
 
 /** The available options depend on the subject. */

@@ -1,7 +1,7 @@
-import { resolve } from "node:path";
 import type { Fault } from "../../../nemesis/fault.ts";
 import { driverTraits } from "../../../reports/drivers.ts";
 import { workloadOfSeed } from "../../../workloads/reader/load-workload.ts";
+import { systemOfFile } from "../../../workloads/reader/named-system.ts";
 import type { Registries as ReaderRegistries } from "../../../workloads/reader/registries.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { modelOf } from "../../../workloads/workload-model.ts";
@@ -25,7 +25,7 @@ import { withImage } from "./with-image.ts";
 export { whyNot } from "./supported-faults.ts";
 
 /** The items that flags and workloads can refer to by name. */
-export type Registries = {
+export type Registries = Pick<ReaderRegistries, "workloadSystems"> & {
   readonly subjects: ReadonlyMap<string, Subject>;
   readonly faults: ReadonlyMap<string, Fault>;
   /** Maps the absolute path of each system file to the name of its store. */
@@ -93,7 +93,7 @@ export function planRun(options: {
     for (const need of ["calls", ...ofTrials] as const) needs.add(need);
   }
   // The default faults of a system file and the episodes of a search were not requested by the user.
-  const isChosen = registries.systemFiles?.has(resolve(file)) || workload.episodeCount;
+  const isChosen = systemOfFile(file, registries) || workload.episodeCount;
   const isRequested = flags.nemesis !== undefined || !isChosen;
   if (unsupported.size > 0 && isRequested && flags.skipUnsupported !== true) {
     throw new InputError(whyUnsupported(unsupported, { source, subject }));

@@ -19,7 +19,13 @@ import type { AnyDriver, RunRequest } from "../run-request.ts";
 import { tooShortForFailover } from "../verdict/evidence/exercised.ts";
 import { readNamed } from "./named-file.ts";
 import { isStoredRun, readStoredRun } from "./read-stored-run.ts";
-import { addSystem, isSystemFile, type WithSystems, withSystem } from "./with-system.ts";
+import {
+  addSystem,
+  hasOwnSystem,
+  isSystemFile,
+  type WithSystems,
+  withSystem,
+} from "./with-system.ts";
 import { withVariant } from "./with-variant.ts";
 
 /** What a caller can choose about a run. */
@@ -124,7 +130,7 @@ async function readWorkload(
   const named = flags.inline
     ? { file: name, text: JSON.stringify(flags.inline) }
     : await readNamed(name, "workloads");
-  if (flags.inline && isSystemFile(named))
+  if (flags.inline && (isSystemFile(named) || hasOwnSystem(named)))
     throw new InputError(
       `${name}: expected a workload, got a system. Write the system to a file, and set \`system\` to its path`,
     );

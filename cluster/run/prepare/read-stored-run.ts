@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { isAbsolute, join, resolve, sep } from "node:path";
 import { driverTraits } from "../../../reports/drivers.ts";
 import { readResult } from "../../../reports/store/run-folder.ts";
-import { mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
+import { isMapping, mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { containersOf } from "../../interfaces/deployment.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Subject } from "../../interfaces/subject.ts";
@@ -19,7 +19,7 @@ import {
 } from "../../system-files/archive/original-system.ts";
 import { checksFolder } from "../../system-files/archive/stored-checks.ts";
 import { requireFiles } from "../../system-files/archive/stored-files.ts";
-import { readSystem } from "../../system-files/read-system.ts";
+import { readExtended, readSystem } from "../../system-files/read-system.ts";
 import { systemSubject } from "../../system-files/system-subject.ts";
 import { withImage } from "../planning/with-image.ts";
 import { findBuiltIn, type NamedFile, readNamed } from "./named-file.ts";
@@ -129,7 +129,9 @@ export function findOwnSystem(recorded: string, name: string, runDir: string): s
     if (file.startsWith(resolve(runDir) + sep)) return false;
     try {
       const text = statSync(file).isFile() && readFileSync(file, "utf8");
-      return text && (mappingIn(parseYamlSource(file, text).value)["system"] ?? name) === name;
+      if (!text) return false;
+      const { system = name } = mappingIn(parseYamlSource(file, text).value);
+      return (isMapping(system) ? mappingIn(readExtended(file).value)["system"] : system) === name;
     } catch {
       return false;
     }

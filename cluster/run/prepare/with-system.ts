@@ -4,7 +4,7 @@ import { stringify } from "yaml";
 import { isSystemPath } from "../../../workloads/reader/named-system.ts";
 import type { Registries as ReaderRegistries } from "../../../workloads/reader/registries.ts";
 import type { OnWarning } from "../../../workloads/yaml/workload-error.ts";
-import { mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
+import { isMapping, mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { aliases } from "../../interfaces/aliases.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Subject } from "../../interfaces/subject.ts";
@@ -39,6 +39,10 @@ export function withSystem(
   if (isSystemFile({ file, text })) return addSystem(file, registries, onWarning);
   const written = mappingIn(parseYamlSource(file, text).value);
   const named = written["system"] ?? written[aliases.keys.system];
+  if (isMapping(written["system"])) {
+    const workloadSystems = new Set(registries.workloadSystems).add(resolve(file));
+    return { ...addSystem(file, { ...registries, workloadSystems }, onWarning), text };
+  }
   if (!isSystemPath(named, dirname(file), registries)) return { text, registries };
   return { ...addSystem(resolve(dirname(file), named), registries, onWarning), text };
 }
@@ -57,6 +61,11 @@ export function isSystemFile({ file, text }: NamedFile): boolean {
     "roles",
   ].some((key) => key in written);
   return hasOwnKey || Array.isArray(written["nodes"]);
+}
+
+/** Whether a workload's `system` has the keys of a system file, instead of a name or a path. */
+export function hasOwnSystem({ file, text }: NamedFile): boolean {
+  return isMapping(mappingIn(parseYamlSource(file, text).value)["system"]);
 }
 
 /** Adds this file's system to the subjects, and returns the text of its default workload. */

@@ -1,0 +1,29 @@
+import { type ModelName, models } from "../../workloads/models.ts";
+import {
+  isMapping,
+  type Mapping,
+  mappingIn,
+  type YamlSource,
+} from "../../workloads/yaml/yaml-source.ts";
+import { isIsolationLevel, optionKeys } from "./guarantees.ts";
+
+/** A workload's `system` may have the keys of a system file. The workload's file is then read as that system file. */
+export function systemInWorkload<Source extends YamlSource>(workload: Source): Source | undefined {
+  const { system } = mappingIn(workload.value);
+  if (!isMapping(system)) return undefined;
+  const locate: YamlSource["locate"] = (finding) =>
+    workload.locate({ ...finding, path: ["system", ...finding.path] });
+  return { ...workload, value: system, locate };
+}
+
+/** A workload that sets both `model` and `operations` inherits nothing that describes the former ones. */
+export function withoutFormerModel(base: Mapping, own: Mapping): Mapping {
+  if (!("model" in own && "operations" in own)) return base;
+  const hasTransactions = models[[own["model"]].flat()[0] as ModelName]?.read === "txn";
+  const dropped = [
+    ...["operations", "journeys", "check"],
+    ...(own["model"] === base["model"] ? [] : optionKeys),
+    ...(isIsolationLevel(base["consistency"]) && !hasTransactions ? ["consistency"] : []),
+  ];
+  return Object.fromEntries(Object.entries(base).filter(([key]) => !dropped.includes(key)));
+}
