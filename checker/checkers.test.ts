@@ -20,7 +20,7 @@ const unbounded: Budget = {
   configurationsMax: Infinity,
   shouldStop: () => false,
 };
-const required: CheckOptions = { model: "versioned-kv" };
+const required: CheckOptions = { model: "versioned-kv", permits: 1 };
 const transactional: DatabaseShape = {
   kind: "list-append",
   isolation: "strict-serializable",
@@ -59,7 +59,11 @@ for (const [name, checker] of Object.entries(checkers)) {
       values: null,
     };
     // There is no model for ids.
-    const rename = (op: Op): Op => ({ ...op, f: known?.[0] ?? op.f });
+    const rename = (op: Op): Op => ({
+      ...op,
+      f: known?.[0] ?? op.f,
+      ...(name === "monotonic" && { value: op.index }),
+    });
     // A log returns the offset of each appended record.
     const asLog = (op: Op): Op =>
       op.type !== "ok"

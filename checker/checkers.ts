@@ -13,11 +13,13 @@ import { checker as setFull } from "./checkers/collections/set-full.ts";
 import { checker as uniqueIds } from "./checkers/collections/unique-ids.ts";
 import { checker as bank } from "./checkers/constraints/bank.ts";
 import { checker as predicate } from "./checkers/constraints/predicate.ts";
+import { checker as semaphore } from "./checkers/constraints/semaphore.ts";
 import { checker as logs } from "./checkers/logs.ts";
 import { checker as causal } from "./checkers/order/causal.ts";
 import { checker as conditionalWrites } from "./checkers/order/conditional-writes.ts";
 import { checker as convergence } from "./checkers/order/convergence.ts";
 import { checker as linearizable } from "./checkers/order/linearizable.ts";
+import { checker as monotonic } from "./checkers/order/monotonic.ts";
 import { checker as sessionGuarantees } from "./checkers/order/session-guarantees.ts";
 import { checker as staleness } from "./checkers/order/staleness.ts";
 import { checker as transactions } from "./checkers/order/transactions.ts";
@@ -43,12 +45,14 @@ const list: readonly Checker[] = [
   linearizable,
   liveness,
   logs,
+  monotonic,
   partitionedLog,
   predicate,
   queue,
   records,
   createRecovery(isReadOnly),
   removableSet,
+  semaphore,
   service,
   sessionGuarantees,
   set,

@@ -85,8 +85,13 @@ export type ModelEntry = {
   /**
    * The steps that test a system file on an unused key before the load: reads of the missing key, writes and rejections. They
    * end with the read that every node must serve. A step is skipped if the system lacks its operation. `v` makes unique values.
+   * For `amount`, see `Subject.amount`.
    */
-  readonly preflight: (v: (number: number) => string, key: string) => readonly PreflightStep[];
+  readonly preflight: (
+    v: (number: number) => string,
+    key: string,
+    amount?: number,
+  ) => readonly PreflightStep[];
   /** Whether a preflight step returned the expected value. Default: deep equality. */
   readonly matches?: (got: unknown, expected: unknown) => boolean;
   /** The checks for each consistency level, or the reason why the level cannot be checked. */

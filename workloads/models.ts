@@ -201,7 +201,15 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     absent: 0,
     load: loadOf({ add: 3, read: 1 }, { keys: 4, rotateAfterOps: 200 }),
     generator: createCounter,
-    preflight: () => [returns("read", 0), ok("add", 2), ok("add", 3), returns("read", 5)],
+    preflight: (_v, _key, amount) => {
+      const [first, second] = [amount ?? 2, amount ?? 3];
+      return [
+        returns("read", 0),
+        ok("add", first),
+        ok("add", second),
+        returns("read", first + second),
+      ];
+    },
     promises: {
       linearizable: linearizable("counter"),
       causal: onlyASum,

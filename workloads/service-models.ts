@@ -1,4 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
+import { createMonotonic } from "./clients/generators/monotonic.ts";
+import { createSemaphore } from "./clients/generators/mutex.ts";
 import { createRecords } from "./clients/generators/records.ts";
 import { createRemovableSet } from "./clients/generators/removable-set.ts";
 import { createZnodes } from "./clients/generators/znodes.ts";
@@ -7,7 +9,13 @@ import { partitionedLog } from "./log-model.ts";
 import { fails, loadOf, type ModelEntry, ok, onlyLinearizable, returns } from "./model-entry.ts";
 
 export type ServiceModelName =
-  "znodes" | "records" | "partitioned-log" | "change-feed" | "removable-set";
+  | "znodes"
+  | "records"
+  | "partitioned-log"
+  | "change-feed"
+  | "removable-set"
+  | "monotonic"
+  | "semaphore";
 
 const noKey = { ErrNoKey: "the znode does not exist" };
 const conditional = { ErrVersion: "the znode has a different version", ...noKey };
@@ -137,4 +145,64 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
       eventual: [{ checker: "convergence", options: { model: "removable-set" } }],
     },
   },
+  monotonic: {
+    summary: "values that only rise, and reads of several at once",
+    chooseWhen:
+      "the system has sequences, timestamps or revisions that must never go back; each key has the values a, b and c",
+    operations: {
+      increment: { given: "`value`, the name of a value", answers: "its new value", refusals: {} },
+      read: {
+        given: "",
+        answers: "`{name: value}` for every value that exists",
+        refusals: { ErrNoKey: "the key does not exist" },
+      },
+    },
+    read: "read",
+    absent: {},
+    load: loadOf({ increment: 1, read: 1 }, { keys: 2, rotateAfterOps: 300 }),
+    generator: createMonotonic,
+    preflight: () => [
+      returns("read", {}),
+      ...["a", "b", "a"].map((value) => ({ ...returns("increment", 1), value })),
+      returns("read", { a: 2, b: 1 }),
+    ],
+    // A value may rise by any amount.
+    matches: (got, expected) => isDeepStrictEqual(shapeOf(got), shapeOf(expected)),
+    promises: onlyLinearizable(
+      [{ checker: "monotonic", options: {} }],
+      "set `order: client` instead if reads may be stale",
+    ),
+  },
+  semaphore: {
+    summary: "a lock with a fixed number of permits",
+    chooseWhen: "up to `permits` clients may hold a lock at once",
+    operations: {
+      acquire: { ...plain, given: "`value`, a name", refusals: { held: "no permit is free" } },
+      release: {
+        ...plain,
+        given: "`value`, the same name",
+        refusals: { "not-held": "the client does not hold the permit" },
+      },
+    },
+    required: ["acquire", "release"],
+    // As for a mutex, only an open loop lets clients keep their permits for a while.
+    load: { ...loadOf({ acquire: 1 }, { keys: 1, rotateAfterOps: 40 }), ratePerSecond: 300 },
+    generator: createSemaphore,
+    blocksKeys: true,
+    hasHolders: true,
+    preflight: (v) => [1, 2].flatMap((n) => [ok("acquire", v(n)), ok("release", v(n))]),
+    promises: onlyLinearizable(
+      [{ checker: "semaphore", options: {} }],
+      "a semaphore must never have more holders than permits",
+    ),
+  },
 };
+
+/** A result of the model `monotonic`, with 0 for each number. Null is the same as a missing value. */
+function shapeOf(result: unknown): unknown {
+  if (typeof result === "number" || (typeof result === "string" && /^-?\d+$/.test(result)))
+    return 0;
+  if (typeof result !== "object" || Array.isArray(result)) return result;
+  const named = Object.entries(result ?? {}).filter(([, value]) => value !== null);
+  return Object.fromEntries(named.map(([name, value]) => [name, shapeOf(value)]));
+}

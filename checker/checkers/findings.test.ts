@@ -74,7 +74,7 @@ function joined(cases: readonly Case[]): Op[] {
 
 /** These check each key alone, so the counts of joined histories add up. */
 const byKey = [
-  "removable-set",
+  ...["monotonic", "removable-set", "semaphore"],
   ...["bank", "conditional-writes", "counter", "predicate", "queue", "records"],
   ...["session-guarantees", "set", "set-full", "staleness", "unique-ids"],
 ];

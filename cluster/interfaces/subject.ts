@@ -307,6 +307,8 @@ export type Subject = NamedNodes & {
   /** The size of the largest value that the system accepts. Absent if it accepts every `size`. */
   readonly states?: States | undefined;
   readonly valueBytesMax?: number | undefined;
+  /** Set if a counter's `add` can add only this number. */
+  readonly amount?: number | undefined;
   readonly bugs: readonly BugInfo[];
   /** The options that a workload's `options` may set, by name. */
   readonly options: Readonly<Record<string, OptionSchema>>;

@@ -9,6 +9,8 @@ import type { SystemConfig } from "./system-config.ts";
 export function* checkGuarantees(written: SystemConfig): Generator<Diagnostic> {
   const { promise, checkOptions } = parseGuarantees(written);
   const [model] = builtInModels(written);
+  if (written.amount !== undefined && !builtInModels(written).includes("counter"))
+    yield { path: ["amount"], message: "amount: applies only to the model counter", at: "key" };
   if (model === undefined) {
     for (const name of ["consistency", ...optionKeys].filter((key) => key in written)) {
       yield { path: [name], message: `${name}: applies only to a built-in model`, at: "key" };
@@ -29,6 +31,8 @@ export function* checkGuarantees(written: SystemConfig): Generator<Diagnostic> {
     const message = `${name}: applies only to the model ${fitting.join(" or ")}, but the model is ${model}`;
     yield { path: [name], message, at: "key" };
   }
+  if (model === "semaphore" && written.permits === undefined)
+    yield { path: ["model"], message: "model: a semaphore needs `permits`, such as permits: 2" };
   const why = promises[promise];
   if (typeof why !== "string") return;
   const known = Object.keys(promises).filter(

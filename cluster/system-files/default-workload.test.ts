@@ -27,6 +27,7 @@ t.test("every model and guarantee has a valid workload with its own checks", asy
   for (const [model, { operations, promises }] of Object.entries<ModelEntry>(models)) {
     for (const [promise, checks] of Object.entries(promises)) {
       if (typeof checks === "string") continue;
+      const checkOptions = model === "semaphore" ? { permits: 2 } : {};
       const system = {
         name: "Own 2.4",
         summary: "",
@@ -39,6 +40,7 @@ t.test("every model and guarantee has a valid workload with its own checks", asy
         models: [model],
         timeouts: parseTimeouts(),
         checks: [],
+        checkOptions,
         customOperations: new Map(),
         client: {
           kind: "program",
@@ -60,10 +62,11 @@ t.test("every model and guarantee has a valid workload with its own checks", asy
       });
 
       t.equal(modelOf(workload), model);
-      t.same(workload.check.slice(0, checks.length), checks, `${model}, ${promise}`);
+      const due = checks.map((one) => ({ ...one, options: { ...one.options, ...checkOptions } }));
+      t.same(workload.check.slice(0, checks.length), due, `${model}, ${promise}`);
       t.equal(
         workload.after.readEveryKey,
-        !["mutex", "predicate"].includes(model),
+        !["mutex", "predicate", "semaphore"].includes(model),
         `what ${model} lost shows at the end`,
       );
     }

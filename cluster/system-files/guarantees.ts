@@ -2,7 +2,7 @@ import { isolationLevels } from "porcupine-ts";
 import { type ConsistencyLevel, models } from "../../workloads/models.ts";
 import { sizeSchema } from "../../workloads/reader/operation-schema.ts";
 import { withAlias } from "../../workloads/yaml/aliases.ts";
-import { boolean, type KeySchemas, key, oneOf } from "../../workloads/yaml/schema.ts";
+import { boolean, integer, type KeySchemas, key, oneOf } from "../../workloads/yaml/schema.ts";
 import { aliases } from "../interfaces/aliases.ts";
 import { readBytes } from "../interfaces/utilities/sizes.ts";
 import { builtInModels } from "./custom-operations.ts";
@@ -25,8 +25,8 @@ export const guaranteeKeys: KeySchemas = {
     "For a queue: whether a message may be delivered more than once. For a partitioned log: whether it may be stored at two offsets. For a change feed: whether a watcher may receive an event again. Default: `exactly-once`, or `at-least-once` for a queue or a log with `consistency: eventual`.",
   ),
   order: key(
-    oneOf(["fifo", "any", "total", "per-key"]),
-    "For a queue: whether messages are delivered in the order in which they were sent (`fifo`) or in `any` order. For a change feed: whether events are in order across all keys (`total`) or only `per-key`. Default: `total` for a change feed. For a queue `fifo`, or `any` if it has `consistency: eventual`.",
+    oneOf(["fifo", "any", "total", "per-key", "real-time", "client"]),
+    "For a queue: whether messages are delivered in the order in which they were sent (`fifo`) or in `any` order. For a change feed: whether events are in order across all keys (`total`) or only `per-key`. For `monotonic`: whether an operation must see what any client saw before (`real-time`), or only what its own `client` saw. Default: `real-time` for `monotonic`, and `total` for a change feed. For a queue `fifo`, or `any` if it has `consistency: eventual`.",
   ),
   changes: key(
     oneOf(["all", "latest"]),
@@ -59,6 +59,11 @@ export const guaranteeKeys: KeySchemas = {
   conflicts: key(
     oneOf(["add-wins", "remove-wins", "either"]),
     "For a `removable-set`: whether an add or a remove of one element wins if neither observed the other. Default: `either`.",
+  ),
+  permits: key(integer(1, 1000), "For a `semaphore`: the number of permits of each key."),
+  amount: key(
+    integer(1, 1_000_000),
+    "For a `counter` whose `add` always adds the same number, as `INCR` does: that number. Default: clients add 1 to 5.",
   ),
   survives: key(
     {
@@ -101,6 +106,7 @@ export const optionKeys = [
   "processing",
   "compareReplicas",
   "conflicts",
+  "permits",
 ] as const;
 
 export function isIsolationLevel(value: unknown): boolean {
@@ -119,6 +125,7 @@ export function parseGuarantees(
   | "hasDurableTerms"
   | "allowsRestartAll"
   | "valueBytesMax"
+  | "amount"
 > {
   const { consistency = "linearizable" } = written;
   const stated = optionKeys.filter((name) => name in written).map((name) => [name, written[name]]);
@@ -132,6 +139,7 @@ export function parseGuarantees(
     survives: written.survives ?? null,
     maintenance: written.maintenance,
     valueBytesMax: readBytes(written.maxValueSize) ?? undefined,
+    amount: written.amount,
     hasFailover: written.failover ?? true,
     hasDurableTerms: written.durableTerms === true,
     // Stopping all nodes of a cluster that other people use requires an explicit opt-in.

@@ -205,7 +205,7 @@ export type SystemConfig = MembershipConfig & {
   /** A consistency model, or an isolation level. */
   readonly consistency?: string;
   readonly delivery?: "exactly-once" | "at-least-once";
-  readonly order?: "fifo" | "any" | "total" | "per-key";
+  readonly order?: "fifo" | "any" | "total" | "per-key" | "real-time" | "client";
   readonly changes?: "all" | "latest";
   readonly isolation?: "read-committed" | "read-uncommitted";
   readonly groups?: "exclusive" | "shared";
@@ -214,6 +214,8 @@ export type SystemConfig = MembershipConfig & {
   readonly processing?: "at-least-once" | "exactly-once";
   readonly compareReplicas?: boolean;
   readonly conflicts?: "add-wins" | "remove-wins" | "either";
+  readonly permits?: number;
+  readonly amount?: number;
   readonly survives?: readonly string[];
   readonly maxValueSize?: number | string;
   readonly failover?: boolean;

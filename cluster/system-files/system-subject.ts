@@ -48,6 +48,7 @@ export function systemSubject(
     effectRoutes: system.effectRoutes,
     states: system.states,
     valueBytesMax: system.valueBytesMax,
+    amount: system.amount,
     name: system.name,
     summary: system.summary,
     nodeNames: system.nodeNames,

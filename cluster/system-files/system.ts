@@ -193,7 +193,7 @@ export type System = NamedNodes & {
   /** The checks that the file adds to its default run. */
   readonly checks: readonly CheckSpec[];
   /** Checker options that the file states, such as `consistency` for transactions and `delivery` for a queue. */
-  readonly checkOptions: Readonly<Record<string, string | boolean>>;
+  readonly checkOptions: Readonly<Record<string, string | number | boolean>>;
   readonly promise: ConsistencyLevel;
   /** What the store promises to survive. Null: the default faults, which do not include `power-loss` and `data-loss`. */
   readonly survives: readonly string[] | null;
@@ -205,6 +205,7 @@ export type System = NamedNodes & {
   readonly maintenance?: Maintenance | undefined;
   readonly states?: States;
   readonly valueBytesMax: number | undefined;
+  readonly amount?: number | undefined;
   /** The rate of the default run, such as `10/s`. */
   readonly rate?: string | undefined;
   readonly timeouts: Timeouts;

@@ -65,20 +65,20 @@ export type Generator = {
 };
 
 export function createGenerator(
-  load: KeySlotsOptions & Partial<Pick<Workload, "check">>,
+  load: KeySlotsOptions & Partial<Pick<Workload, "check">> & Pick<Draws, "amount">,
   model: string,
   rng: Rng,
   custom: CustomOperations = new Map(),
 ): Generator {
   assert(model in models || model === customModel, `model ${model} exists`);
-  const { operations, check } = load;
+  const { operations, check, amount } = load;
   const createModel = models[model as ModelName]?.generator ?? createUniqueValues;
   const { uniqueValue, withSizes } = createValues(operations, rng.fork("sizes"));
   const functions = operations.map(({ f }) => f);
   const slots = new KeySlots(load, rng.fork("keys"), (key) => modelGenerator.forgetKey?.(key));
   const { draw: drawKey, touched } = slots;
   const guarantees = check?.find(({ checker }) => checker === model)?.options;
-  const draws = { rng: rng.fork("arguments"), uniqueValue, drawKey, functions, guarantees };
+  const draws = { rng: rng.fork("arguments"), uniqueValue, drawKey, functions, guarantees, amount };
   const own = createModel(draws);
   const withCustom = withCustomOperations(own, custom, draws);
   const { nextStep } = withCustom;

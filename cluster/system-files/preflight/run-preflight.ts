@@ -214,7 +214,7 @@ function* planSteps({ system, nodes }: FirstCheck, round: number): Generator<Pla
   const isUnordered = (system.checkOptions["order"] ?? (isWeak ? "any" : "fifo")) === "any";
   const scripts = ["a", "b"].map((name) => {
     const key = `first-${name}${round}`;
-    const steps = preflight((number) => `${name}${round}-${number}`, key);
+    const steps = preflight((number) => `${name}${round}-${number}`, key, system.amount);
     const supported = steps.filter(({ f }) => operations.includes(f));
     return { key, steps: supported, before: "nothing was written" };
   });

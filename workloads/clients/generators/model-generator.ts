@@ -21,6 +21,8 @@ export type Draws = {
   readonly drawKey: (operation: OperationSpec) => string;
   /** The names of the workload's operations. */
   readonly functions: readonly string[];
+  /** See `Subject.amount`. */
+  readonly amount?: number | undefined;
   /** The options of the checker that is named after the model. */
   readonly guarantees?: Readonly<Record<string, unknown>> | undefined;
 };

@@ -1,4 +1,5 @@
-import type { ModelGenerator } from "./model-generator.ts";
+import type { Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Draws, ModelGenerator } from "./model-generator.ts";
 
 /**
  * A process runs `acquire` and, after an `ok`, `release` on the same key.
@@ -7,17 +8,20 @@ import type { ModelGenerator } from "./model-generator.ts";
  * keys.
  */
 export function createMutex(): ModelGenerator {
-  const held = new Map<number, string>();
+  const held = new Map<number, Invocation>();
   return {
-    owed: ({ process }) => {
-      const key = held.get(process);
-      return key === undefined ? undefined : { f: "release", key };
-    },
+    owed: ({ process }) => held.get(process),
     build: (_operation, key) => ({ f: "acquire", key }),
-    observe: ({ process }, { f, key = "" }, { type, error }) => {
+    observe: ({ process }, { f, key = "", value }, { type, error }) => {
       if (type === "info") held.delete(process);
-      else if (f === "acquire" && type === "ok") held.set(process, key);
+      else if (f === "acquire" && type === "ok")
+        held.set(process, { f: "release", key, ...(value !== undefined && { value }) });
       else if (f === "release" && (type === "ok" || error === "not-held")) held.delete(process);
     },
   };
+}
+
+/** Like a mutex, but each permit has a unique name, with which its holder releases it. */
+export function createSemaphore({ uniqueValue }: Draws): ModelGenerator {
+  return { ...createMutex(), build: (_, key) => ({ f: "acquire", key, value: uniqueValue() }) };
 }

@@ -350,6 +350,7 @@ export const behaviors: Readonly<Record<string, Behavior>> = {
       "mutex",
       "fenced-lock",
       "predicate",
+      "semaphore",
       "znodes",
       "records",
     ],

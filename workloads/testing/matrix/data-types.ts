@@ -74,6 +74,21 @@ const mutex: Rules<number | null> = {
     rejects(log.at(-1) !== process) ? refuses("not-held") : changes(null),
 };
 
+/** Has two permits. A change is +1 or -1. */
+const semaphore: Rules<number> = {
+  acquire: (log, _, { rejects }) =>
+    rejects(log.reduce((held, change) => held + change, 0) >= 2) ? refuses("held") : changes(1),
+  release: () => changes(-1),
+};
+
+const monotonic: Rules<string> = {
+  increment: (log, name: string) => changes(name, log.filter((one) => one === name).length + 1),
+  read: (log, _, { show }) => {
+    const values = [...Map.groupBy(log, String)].map(([name, all]) => [name, show(all.length)]);
+    return returns(Object.fromEntries(values));
+  },
+};
+
 const freeLock = { isHeld: false, granted: 0, value: null, token: 0 };
 type Lock = typeof freeLock;
 const lockOf = (log: readonly Partial<Lock>[]): Lock => Object.assign({ ...freeLock }, ...log);
@@ -210,6 +225,8 @@ export const dataTypes: Readonly<Record<ModelName, Rules<never>>> = {
   counter,
   queue,
   mutex,
+  semaphore,
+  monotonic,
   "fenced-lock": fencedLock,
   "list-append": transactions(true),
   "rw-register": transactions(false),

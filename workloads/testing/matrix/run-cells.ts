@@ -47,6 +47,7 @@ function compare(trial: Trial): string[] {
       options: {
         ...check.options,
         ...(checkers[check.checker]?.waitsForRecovery && { withinMs: recoveryMs }),
+        ...(model === "semaphore" && { permits: 2 }),
         ...behavior.declares,
       },
     }));

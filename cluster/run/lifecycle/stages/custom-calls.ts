@@ -40,6 +40,7 @@ export function createCustomCalls(
   // A built-in system must repeat the run of a seed. With shards, the next keys may be available.
   const load = {
     ...workload,
+    amount: subject.amount,
     keepsKeysInOutages: subject.source !== null && !context.terms.topology.shards,
   };
   const generator = createGenerator(load, model, rng.fork("workload"), operations);
