@@ -31,7 +31,7 @@ export type ClientGroup = Contention & {
   readonly clients: number;
   readonly clientsMax: number;
   readonly route: Route;
-  /** The node at which every operation starts: a node's name, `leader` or `follower`. */
+  /** The node at which every operation starts: a node's name, or one of `groupRoles`. */
   readonly node?: string;
   readonly ratePerSecond?: number;
   /** Empty if every phase of the group has its own operations. */
@@ -55,8 +55,10 @@ export type LoadPhase = Contention & {
 /** What one group does during a phase. Without a rate, it runs a closed loop. */
 export type GroupLoad = { readonly operations: readonly OperationSpec[]; readonly rate?: Range };
 
-export function followsRole({ node }: Pick<ClientGroup, "node">): boolean {
-  return node === "leader" || node === "follower";
+export const groupRoles: readonly string[] = ["leader", "follower", "old-leader", "new-leader"];
+
+export function followsRole({ node = "" }: Pick<ClientGroup, "node">): boolean {
+  return groupRoles.includes(node);
 }
 
 /** Returns null if the group is idle in this phase. The groups share a phase's rate in proportion to their clients. */

@@ -14,10 +14,18 @@ export type OperationSpec = {
   readonly version?: "last-seen" | "latest" | "random";
   /** For a transaction: the number of keys, as a number or a range such as `1..4`. */
   readonly length?: number | string;
-  /** For a transaction: how many keys to choose from. Overrides `keys.count`. */
+  /** How many keys to choose from. Overrides `keys.count`. */
   readonly keys?: number;
   /** For a transaction: what it does with its keys. */
   readonly shape?: "mixed" | "read" | "write" | "read-then-write";
+  /** Makes this operation the first step of a journey. */
+  readonly then?: readonly StepSpec[];
+};
+
+/** A later step of a journey. It has the key of the first step, and goes where its client's route leads, unless it says otherwise. */
+export type StepSpec = Omit<OperationSpec, "weight" | "then"> & {
+  readonly key?: "same" | "any";
+  readonly node?: "other";
 };
 
 export type KeysSpec = {
@@ -35,5 +43,13 @@ export type KeysSpec = {
 };
 
 export function isRead(operation: OperationSpec): boolean {
-  return operation.shape === "read" || isReadOnly(operation);
+  return everyStep([operation]).every((step) => step.shape === "read" || isReadOnly(step));
+}
+
+/** The operations, with each step of a journey as an operation of its own. */
+export function everyStep(operations: readonly OperationSpec[]): readonly OperationSpec[] {
+  return operations.flatMap(({ then = [], ...first }) => [
+    first,
+    ...then.map((step) => ({ ...step, weight: first.weight })),
+  ]);
 }

@@ -1,5 +1,5 @@
 import { readBytes } from "../cluster/interfaces/utilities/sizes.ts";
-import type { OperationSpec } from "./operation-spec.ts";
+import { everyStep, type OperationSpec } from "./operation-spec.ts";
 
 /** The operations that write unique strings, by model. Records are left out, because their offsets depend on their lengths. */
 export const sizedOperations: Readonly<Record<string, readonly string[]>> = {
@@ -30,5 +30,5 @@ export function sizeOf({ size }: Pick<OperationSpec, "size">): SizeRange | undef
 }
 
 export function hasSizes(operations: readonly OperationSpec[]): boolean {
-  return operations.some(({ size }) => size !== undefined);
+  return everyStep(operations).some(({ size }) => size !== undefined);
 }

@@ -63,7 +63,9 @@ type Journey = {
   readonly client: number;
   /** The key of all steps that have one. */
   readonly key: string;
-  /** The results of the earlier steps, by name. */
+  /** In a journey of a workload, where an operation may recur: the position of this step, from 0. */
+  readonly step?: number;
+  /** The results of the earlier steps, by name. Empty in a journey of a workload. */
   readonly results: Readonly<Record<string, unknown>>;
 };
 

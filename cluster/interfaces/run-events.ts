@@ -10,6 +10,8 @@ export type Trigger =
   | { readonly kind: "ready" }
   /** The system has acknowledged this many more writes. */
   | { readonly kind: "writes"; readonly count: number }
+  /** The same for operations of any kind. */
+  | { readonly kind: "operations"; readonly count: number }
   /** A node logged a line that matches this regular expression. */
   | { readonly kind: "log"; readonly pattern: string }
   | ProtocolTrigger;

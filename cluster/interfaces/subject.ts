@@ -21,6 +21,8 @@ export type Invocation = Omit<CustomFields, "rejected"> & {
   readonly patientMs?: number;
   /** Asks a client program to wait this long after each step of a transaction. */
   readonly pauseMs?: number;
+  /** For a step with `node: other`: the node that served the previous step, or null if its response named none. Clients ignore it. */
+  readonly awayFrom?: NodeName | null;
   /** Keeps an HTTP client from trying the next node. */
   readonly isDirect?: boolean;
   readonly f: string;

@@ -33,7 +33,7 @@ export function triggerText(trigger: Trigger | "new leader"): string {
   if (typeof trigger === "string") return trigger;
   if (trigger.kind === "log") return `log /${trigger.pattern}/`;
   if (trigger.kind === "event") return `event ${trigger.events?.join(", ") ?? "any"}`;
-  return trigger.kind === "writes" ? `${trigger.count} writes` : trigger.kind;
+  return "count" in trigger ? `${trigger.count} ${trigger.kind}` : trigger.kind;
 }
 
 export function neverFired(trigger: Trigger | "new leader"): string {

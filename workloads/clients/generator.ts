@@ -4,10 +4,10 @@ import type { CustomOperations } from "../../cluster/interfaces/custom-operation
 import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
 import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import { type ModelName, models } from "../models.ts";
-import type { OperationSpec } from "../operation-spec.ts";
+import { everyStep, type OperationSpec } from "../operation-spec.ts";
 import type { Workload } from "../workload.ts";
 import { customModel, finalFunctionOf, plainReadOf } from "../workload-model.ts";
-import { isLaterStep } from "./application/journeys.ts";
+import { isLaterStep, Journeys, type Step } from "./application/journeys.ts";
 import { objectsOf } from "./application/objects.ts";
 import { withCustomOperations } from "./generators/custom.ts";
 import type {
@@ -71,16 +71,20 @@ export function createGenerator(
   custom: CustomOperations = new Map(),
 ): Generator {
   assert(model in models || model === customModel, `model ${model} exists`);
-  const { operations, check, amount } = load;
+  const { check, amount } = load;
+  const operations = everyStep(load.operations);
   const createModel = models[model as ModelName]?.generator ?? createUniqueValues;
   const { uniqueValue, withSizes } = createValues(operations, rng.fork("sizes"));
   const functions = operations.map(({ f }) => f);
-  const slots = new KeySlots(load, rng.fork("keys"), (key) => modelGenerator.forgetKey?.(key));
+  const slots = new KeySlots({ ...load, operations }, rng.fork("keys"), (key) =>
+    modelGenerator.forgetKey?.(key),
+  );
   const { draw: drawKey, touched } = slots;
   const guarantees = check?.find(({ checker }) => checker === model)?.options;
   const draws = { rng: rng.fork("arguments"), uniqueValue, drawKey, functions, guarantees, amount };
   const own = createModel(draws);
-  const withCustom = withCustomOperations(own, custom, draws);
+  const journeys = new Journeys(custom);
+  const withCustom = withCustomOperations(own, custom, draws, journeys);
   const { nextStep } = withCustom;
   const modelGenerator = withSizes(withCustom);
   const chooseOperation = createOperationChooser(rng.fork("operations"), custom);
@@ -109,18 +113,20 @@ export function createGenerator(
   }
 
   return {
-    next: (caller, mix = operations) => {
+    next: (caller, mix = load.operations) => {
       const owed = modelGenerator.owed?.(caller);
       if (owed !== undefined) return owed;
-      const f = nextStep(caller);
-      if (f !== undefined)
-        return modelGenerator.build(mix.find((one) => one.f === f) ?? { f, weight: 1 }, "", caller);
+      const step = nextStep(caller);
+      if (step !== undefined) return buildStep(step, caller, mix, modelGenerator, drawKey);
       const operation = chooseOperation(mix);
       slots.beginOperation();
-      return modelGenerator.build(operation, revisitedKey(operation) ?? drawKey(operation), caller);
+      const key = revisitedKey(operation) ?? drawKey(operation);
+      const call = modelGenerator.build(operation, key, caller);
+      const { f, then } = operation;
+      return then ? { ...call, journey: journeys.beginWith(f, then, key, caller) } : call;
     },
     writeTo: (target, caller, mix) => modelGenerator.owed?.(caller) ?? writeTo(target, caller, mix),
-    nextStep,
+    nextStep: (caller) => nextStep(caller)?.f,
     readLatest: latest.read,
     ...(models[model as ModelName]?.hasWatchers && { feed: { ...own, guarantees } }),
     objectsOf: (call) => (slots.isReserved(call.key) ? [] : objectsOf(call, custom)),
@@ -144,6 +150,21 @@ export function createGenerator(
       ...withCustom.customFinalReads(touched),
     ],
   };
+}
+
+function buildStep(
+  { f, spec, journey, awayFrom }: Step,
+  caller: Caller,
+  mix: readonly OperationSpec[],
+  { build }: ModelGenerator,
+  drawKey: Draws["drawKey"],
+): Invocation {
+  // A custom step finds its journey itself.
+  if (spec === undefined)
+    return build(mix.find((one) => one.f === f) ?? { f, weight: 1 }, "", caller);
+  const operation = { ...spec, weight: 1 };
+  const call = build(operation, spec.key === "any" ? drawKey(operation) : journey.key, caller);
+  return { ...call, journey, ...(awayFrom !== undefined && { awayFrom }) };
 }
 
 /** A new leader or a restarted node is most likely to lack the write that was acknowledged last. */

@@ -11,6 +11,7 @@ import { type ClosedLoopOptions, type Loop, runClosedLoop } from "./closed-loop.
 import { finalTurns } from "./final-turns.ts";
 import { type LastWritesPlan, runLastWrites } from "./last-writes.ts";
 import { Load, type LoadOptions } from "./load.ts";
+import { withOtherNodes } from "./other-nodes.ts";
 import { createReadBack, type ReadBackContext } from "./read-back.ts";
 import type { Members, Readers } from "./readers.ts";
 import { withTwins } from "./repeated-calls.ts";
@@ -113,7 +114,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
     if (finalCounts === undefined) record(line);
   };
   const single = createWorkers({ ...options, generator: observed, timeoutMs, record: journal });
-  const workers = withTwins(single, rng.fork("twins"));
+  const workers = withTwins(withOtherNodes(single, { ...options, observe }), rng.fork("twins"));
   const load = new Load({ ...options, nodes, workers });
   const { feed } = generator;
   const watchers = feed && new Watchers({ workers, feed, clock, nodes, rng: rng.fork("watchers") });

@@ -1,7 +1,7 @@
 import { isServed } from "porcupine-ts";
 import type { Invocation } from "../../cluster/interfaces/subject.ts";
 import { type Routine, resultOf, sleep } from "../../nemesis/actor/interpreter.ts";
-import type { OperationSpec } from "../operation-spec.ts";
+import { everyStep, type OperationSpec } from "../operation-spec.ts";
 import { type ClosedLoopOptions, runClosedLoop } from "./closed-loop.ts";
 import type { Generator } from "./generator.ts";
 import type { Target } from "./generators/model-generator.ts";
@@ -71,7 +71,8 @@ function writeToEach(
   { targets, isOver }: LastWritesPlan,
   onOutcome: (target: Target, failure: { f: string; error: string } | "lost" | null) => void,
 ): Routine {
-  const { generator, operations } = clients;
+  const { generator } = clients;
+  const operations = everyStep(clients.operations);
   const queue = [...targets];
   const sent = new Map<Invocation, Target>();
 

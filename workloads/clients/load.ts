@@ -53,6 +53,7 @@ export class Load {
   #ratePerSecond: number | undefined;
   #current: { readonly phase: LoadPhase | undefined; readonly startNs: number } | null = null;
   #episode: Episode | undefined;
+  #leader: NodeName | undefined;
   #onEnd: (() => void) | null = null;
   #deadline: Timer | null = null;
   #isStopped = false;
@@ -167,11 +168,15 @@ export class Load {
   setLeader(leader: NodeName): void {
     const { nodes } = this.#options;
     // Clients cannot move to the leader of a role that they do not connect to.
-    if (!nodes.includes(leader)) return;
+    if (!nodes.includes(leader) || leader === this.#leader) return;
+    const oldLeader = this.#leader;
+    this.#leader = leader;
     const followers = nodes.filter((node) => node !== leader);
     for (const team of this.#runners.keys()) {
       const wasHomeless = isHomeless(team);
       if (team.group.node === "leader") team.home = leader;
+      else if (team.group.node === "old-leader") team.home = oldLeader;
+      else if (team.group.node === "new-leader") team.home = oldLeader && leader;
       else if (team.group.node === "follower" && (wasHomeless || team.home === leader)) {
         team.home = this.#followerRng.pick(followers);
       }
@@ -239,7 +244,7 @@ export class Load {
   };
 }
 
-/** Whether the group follows a role, and no leader is known yet. */
+/** Whether the group follows a role, which no node has yet. */
 function isHomeless({ group, home }: Team): boolean {
   return group.node !== undefined && home === undefined;
 }

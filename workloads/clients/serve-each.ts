@@ -1,7 +1,7 @@
 import { isServed } from "porcupine-ts";
 import type { Clock, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
-import type { OperationSpec } from "../operation-spec.ts";
+import { everyStep, type OperationSpec } from "../operation-spec.ts";
 import type { Generator } from "./generator.ts";
 import type { Demand } from "./run-lines.ts";
 import type { Worker, Workers } from "./workers.ts";
@@ -32,7 +32,8 @@ const rejectionsMax = 20;
  * node. The last round starts after the limit, so that one operation's timeouts cannot use up the time of another.
  */
 export function serveEach(clients: Clients, { isDue, isOwed, onEnd }: ServeEachPlan): void {
-  const { workers, pinned, generator, clock, nodes, operations } = clients;
+  const { workers, pinned, generator, clock, nodes } = clients;
+  const operations = everyStep(clients.operations);
   const names = [...new Set(operations.map(({ f }) => f))];
   const all: Demand[] = nodes.flatMap((node) => names.map((f) => ({ f, node, isServed: false })));
   const sent = new Set<Demand>();

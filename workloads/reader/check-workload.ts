@@ -177,8 +177,8 @@ function* checkOperation(
 ): Generator<Diagnostic> {
   const { f, length } = operation;
   if (f !== "txn") {
-    for (const key of ["length", "keys", "shape"].filter((name) => name in operation)) {
-      const message = `operations[${path.at(-1)}]: ${key} applies only to txn, but the operation is ${f}`;
+    for (const key of ["length", "shape"].filter((name) => name in operation)) {
+      const message = `${path.at(-2)}[${path.at(-1)}]: ${key} applies only to txn, but the operation is ${f}`;
       yield { path: [...path, key], message, at: "key" };
     }
   } else if (typeof length === "number" || typeof length === "string") {

@@ -8,7 +8,7 @@ export type FileKind = "workload" | "campaign" | "schedule" | "system";
 /** `keys` are those that no other kind has, except that a workload and a system both have `check`, `rate` and `groups`. */
 const kinds = {
   workload: {
-    keys: "subject search trials randomStreams options clients clientsMax groups phases route rate fitRate arrivals collisions timeout patientClients heldLocks readers pauses keys nemesis after check",
+    keys: "subject search trials randomStreams options clients clientsMax groups phases repeat route rate fitRate arrivals collisions timeout patientClients heldLocks readers pauses keys nemesis after check",
     needs: "name, system, operations and check",
     command: "whitewater run FILE",
   },

@@ -16,6 +16,7 @@ import {
 } from "../yaml/yaml-source.ts";
 import { checkCustomFiles, withAbsolutePaths } from "./check-entries.ts";
 import { besideSchedule, checkFaultFiles } from "./check-fault-files.ts";
+import { checkJourneys } from "./check-journeys.ts";
 import { checkCounts, checkLoadLimits } from "./check-limits.ts";
 import { checkNemesis } from "./check-nemesis.ts";
 import { checkValues } from "./check-values.ts";
@@ -26,6 +27,7 @@ import { parseWorkload, type WorkloadConfig } from "./convert-workload.ts";
 import { findOtherKind } from "./file-kind.ts";
 import { checkGroupsAndPhases } from "./load/check.ts";
 import { scaledPhases } from "./load/convert.ts";
+import { withRepeatedPhases } from "./load/repeat-phases.ts";
 import { scheduleAt } from "./load-schedule.ts";
 import { checkSystem, withSystemName } from "./named-system.ts";
 import { nemesisContext } from "./nemesis-context.ts";
@@ -74,7 +76,7 @@ export function loadWorkload(options: LoadOptions): Workload {
   throwIfAny(checkCounts(written.value).map(written.locate));
   const schema = workloadSchema(registries);
   const own = resolveAliases(withSystemName(written, file, registries), schema);
-  const flagged = withFlags(own, overrides, registries);
+  const flagged = withFlags(withRepeatedPhases(own), overrides, registries);
   const isSearch = mappingIn(written.value)["search"] === true;
   const schemaProblems = ({ value, locate }: YamlSource) =>
     options.matchesSchema === true
@@ -117,7 +119,11 @@ export function loadWorkload(options: LoadOptions): Workload {
     }),
   };
   const workload = parseWorkload(source.value as WorkloadConfig, spec, registries);
-  throwIfAny([...checkValues(workload, source.value, registries)].map(source.locate));
+  const found = [
+    ...checkValues(workload, source.value, registries),
+    ...checkJourneys(workload, source.value),
+  ];
+  throwIfAny(found.map(source.locate));
   const search = isSearch ? { search: { file, text, overrides } } : {};
   return {
     ...withAbsolutePaths(workload, dirname(file)),

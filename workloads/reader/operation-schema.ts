@@ -69,11 +69,23 @@ export const operationKeys: KeySchemas = {
   ),
   keys: key(
     integer(1, 100_000),
-    "For a transaction: the number of keys to choose from. Fewer keys cause more conflicts. Default: `keys.count`.",
+    "The number of keys to choose from. Fewer keys cause more conflicts. Default: `keys.count`.",
   ),
   shape: key(
     oneOf(["mixed", "read", "write", "read-then-write"]),
     "What a transaction does with the keys that it has picked. `mixed` reads or writes each at random. `read` reads each, and `write` writes each. `read-then-write` reads each, and then writes one of them. Default: `mixed`.",
+  ),
+};
+
+/** The keys that only a step of `then` has. */
+const stepKeys: KeySchemas = {
+  key: key(
+    oneOf(["same", "any"]),
+    "`same`: the key of the journey's first operation. `any`: a key that is chosen as usual. Default: `same`.",
+  ),
+  node: key(
+    oneOf(["other"]),
+    "`other`: another node than the one that served the previous step. Default: the node that the client's `route` gives.",
   ),
 };
 
@@ -89,5 +101,11 @@ export function operationSchema({ models }: Registries): Schema {
     { title: "the name of an operation", type: "string", examples: [...functions] },
     "The operation: one that the model defines and the system's client supports, or a custom operation of the system file.",
   );
-  return mapping("a mapping with f", { f, ...operationKeys }, "f");
+  const { weight: _, ...shared } = operationKeys;
+  const step = mapping("a mapping with f", { f, ...shared, ...stepKeys }, "f");
+  const then = key(
+    { title: "a list of steps", type: "array", minItems: 1, items: step },
+    "Makes the operation a journey: once it is acknowledged, the same client runs these steps in order. A step has the keys of an operation, except `weight` and `then`. Default: no steps.",
+  );
+  return mapping("a mapping with f", { f, ...operationKeys, then }, "f");
 }

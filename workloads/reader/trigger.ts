@@ -12,17 +12,18 @@ export type WrittenTrigger =
   | "restart"
   | "ready"
   | { readonly writes: number }
+  | { readonly operations: number }
   | { readonly log: string }
   | { readonly event: string | readonly string[]; readonly oncePer?: string };
 
 const eventKind = { title: "a kind of event", type: "string", minLength: 1 };
 
 export const triggerSchema: Schema = {
-  title: "new leader, restart, ready, or a mapping with log, writes or event",
+  title: "new leader, restart, ready, or a mapping with log, writes, operations or event",
   ...when(
     { type: "object" },
     {
-      ...mapping("a mapping with one of log, writes and event", {
+      ...mapping("a mapping with one of log, writes, operations and event", {
         log: key(
           { title: "a regular expression", type: "string", minLength: 1 },
           "Triggers when a node logs a line that matches this regular expression.",
@@ -30,6 +31,10 @@ export const triggerSchema: Schema = {
         writes: key(
           integer(1, 1_000_000_000),
           "Triggers after this many more acknowledged writes.",
+        ),
+        operations: key(
+          integer(1, 1_000_000_000),
+          "Triggers after this many more acknowledged operations, including reads.",
         ),
         event: key(
           orListOf("any, a kind of event, or a list of kinds", eventKind) as Schema,
@@ -49,11 +54,11 @@ export const triggerSchema: Schema = {
 
 /** Takes the unvalidated value. */
 export function* checkTrigger(written: unknown, path: Path): Generator<Diagnostic> {
-  const { log, writes, event, oncePer } = mappingIn(written);
+  const { log, writes, operations, event, oncePer } = mappingIn(written);
   if (event === undefined && oncePer !== undefined)
     yield { path: [...path, "oncePer"], message: "oncePer: needs event", at: "key" };
-  if (event !== undefined && (log ?? writes) !== undefined)
-    yield { path, message: "expected one of log, writes and event, got several" };
+  if (event !== undefined && (log ?? writes ?? operations) !== undefined)
+    yield { path, message: "expected one of log, writes, operations and event, got several" };
   if (typeof log !== "string") return;
   try {
     new RegExp(log);
@@ -93,6 +98,7 @@ export function parseTrigger(written: WrittenTrigger): Trigger {
     const period = oncePer !== undefined && { oncePerMs: parseDurationMs(oncePer) };
     return { kind: "event", events: event === "any" ? null : [event].flat(), ...period };
   }
+  if ("operations" in written) return { kind: "operations", count: written.operations };
   return "log" in written
     ? { kind: "log", pattern: written.log }
     : { kind: "writes", count: written.writes };
@@ -105,5 +111,6 @@ export function formatTrigger(trigger: Trigger): WrittenTrigger {
     const period = oncePerMs !== undefined && { oncePer: formatDuration(oncePerMs) };
     return { event: events ?? "any", ...period };
   }
+  if (trigger.kind === "operations") return { operations: trigger.count };
   return trigger.kind === "writes" ? { writes: trigger.count } : trigger.kind;
 }

@@ -17,7 +17,7 @@ import {
   whenTagIs,
 } from "../yaml/schema.ts";
 import { checkEntrySchema } from "./check-entries.ts";
-import { groupsSchema, loadKeys, phasesSchema } from "./load/schema.ts";
+import { countsMax, groupsSchema, loadKeys, phasesSchema } from "./load/schema.ts";
 import { systemNameSchema } from "./named-system.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { keysSchema, operationSchema } from "./operation-schema.ts";
@@ -159,6 +159,10 @@ export function workloadSchema(registries: Registries): Schema {
     ),
     groups: groupsSchema(operations),
     phases: phasesSchema(operations, phaseFaultKeys(registries)),
+    repeat: key(
+      integer(1, countsMax.phases),
+      "How many times the list of `phases` runs. Default: once.",
+    ),
     nemesis: {
       description:
         "The fault schedule: a mapping, or the name of a built-in schedule. Default: no faults.",

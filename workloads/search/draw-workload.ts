@@ -29,7 +29,7 @@ const restingOneIn = 5;
 /** The keys that a hand-written workload can take from the user without contradicting itself. */
 const keysOfAnyWorkload = ["name", "summary", "system", "nemesis", "duration", "randomStreams"];
 /** The phases of a resting run would override these keys, or its limits depend on them. */
-const keysOfRests = ["duration", "rate", "operations", "timeout", "clientsMax"];
+const keysOfRests = ["duration", "rate", "operations", "timeout", "clientsMax", "groups"];
 const attemptsMax = 10_000;
 const randomStreams = "separate";
 

@@ -100,7 +100,7 @@ function fileRegions(registries: FullRegistries): Regions {
   const schedule = without(steps, nemesisSchema(registries));
   // Groups and phases repeat the keys of triggers and of the load. The page names those once.
   const repeated =
-    /^check\[|\.until\.|\]\.(operations|arrivals|collisions|route|clientsMax)|^groups\[\]\.rate/;
+    /^check\[|\.until\.|\]\.(operations|arrivals|collisions|route|clientsMax)|^groups\[\]\.rate|\.then\[\]\.(?!key$|node)/;
   return {
     workload: keyTable(without(repeated, workloadSchema(registries)).map(linkValues)),
     schedule: keyTable(schedule.filter(({ name }) => !name.includes("["))),

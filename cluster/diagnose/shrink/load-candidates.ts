@@ -121,7 +121,7 @@ function plainer({ workload }: FailingRun): Variation[] {
     ...inside("after", "readEveryKey", "lastWrite"),
     ...(operations.length > 2 ? operations.toReversed() : []).map((one) => ({
       workload: { ...workload, operations: operations.filter((other) => other !== one) },
-      change: `without the operation ${Object.values(without(mappingIn(one), "weight")).join(" ")}`,
+      change: `without the operation ${Object.values(without(without(mappingIn(one), "weight"), "then")).join(" ")}`,
     })),
   ];
 }

@@ -47,7 +47,7 @@ export function checkTriggers(
   const group = workload.groups?.find(followsRole);
   if (group !== undefined) {
     throw new InputError(
-      `${source} pins the group ${group.name} to a ${group.node}, but ${subject.name} does not report its leader. Add a \`leader\` request to its system file, or name a node.`,
+      `${source} pins the group ${group.name} to ${group.node === "old-leader" ? "an" : "a"} ${group.node}, but ${subject.name} does not report its leader. Add a \`leader\` request to its system file, or name a node.`,
     );
   }
   if (kinds.includes("new leader")) {

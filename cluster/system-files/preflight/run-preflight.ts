@@ -186,7 +186,7 @@ function customSteps(options: FirstCheck, numbering: Numbering) {
   /** Null if every operation that could be sent was served. Otherwise one line for each that was not. */
   async function run(): Promise<string | null> {
     // An operation that came between two steps could change or delete the journey's objects.
-    const step = generator.nextStep(caller);
+    const step = generator.nextStep(caller)?.f;
     const invocation = (step && unsent.has(step) ? [step] : [...unsent])
       .map((f) => [f, generator.build({ f, weight: 1 }, `first-c${round}`, caller)] as const)
       .find(([f, built]) => built.f === f)?.[1];

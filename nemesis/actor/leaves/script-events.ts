@@ -16,7 +16,7 @@ export class ScriptEvents {
   constructor(scope: Scope, triggers: readonly Trigger[], rng: Rng) {
     this.#scope = scope;
     for (const trigger of triggers) {
-      if (trigger.kind === "writes" || this.#kept.has(JSON.stringify(trigger))) continue;
+      if ("count" in trigger || this.#kept.has(JSON.stringify(trigger))) continue;
       const kept: RunEvent[] = [];
       this.#kept.set(JSON.stringify(trigger), kept);
       const keep = (event: RunEvent): void => {

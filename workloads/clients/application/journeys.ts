@@ -1,12 +1,15 @@
 import type { CustomOperations } from "../../../cluster/interfaces/custom-operations.ts";
 import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { StepSpec } from "../../operation-spec.ts";
 import type { Caller } from "../generators/model-generator.ts";
 
 type Journey = NonNullable<Invocation["journey"]>;
 
 /** A step that one pass of a journey has reached. */
-export type Step = Pick<Invocation, "f" | "user" | "session"> & {
+export type Step = Pick<Invocation, "f" | "user" | "session" | "awayFrom"> & {
   readonly journey: Journey;
+  /** Set in a journey of the workload, whose steps are operations of the model. */
+  readonly spec?: StepSpec;
   /** The session in which each user has sent the earlier steps, by the name in `as`. */
   readonly sessions: ReadonlyMap<string | undefined, Invocation["session"]>;
   /** Whether no call of it can have had an effect. */
@@ -21,6 +24,8 @@ export class Journeys {
   readonly #operations: CustomOperations;
   readonly #positions = new Map<number, Position>();
   readonly #reached = new Map<string, Map<number, Step>>();
+  /** The later steps of each client's latest journey of the workload. */
+  readonly #written = new Map<number, readonly StepSpec[]>();
   #count = 0;
 
   constructor(operations: CustomOperations) {
@@ -29,6 +34,13 @@ export class Journeys {
 
   begin(name: string, key: string, { thread }: Caller): Journey {
     return { name, id: ++this.#count, client: thread, key, results: {} };
+  }
+
+  /** Begins the journey of an operation that has `then`. */
+  beginWith(f: string, then: readonly StepSpec[], key: string, caller: Caller): Journey {
+    const name = [f, ...then.map((step) => step.f)].join("-");
+    this.#written.set(caller.thread, then);
+    return { ...this.begin(name, key, caller), step: 0 };
   }
 
   /** The step that the client must send before it starts anything else. */
@@ -43,6 +55,10 @@ export class Journeys {
 
   observe({ f, value, user, journey }: Invocation, completion: Completion): void {
     if (journey === undefined) return;
+    if (journey.step !== undefined) {
+      this.#advance(journey, journey.step + 1, completion);
+      return;
+    }
     const { type, rejected, session, value: result = value } = completion;
     const { id, client } = journey;
     const own = this.#reached.get(f)?.get(id);
@@ -70,6 +86,19 @@ export class Journeys {
     };
     this.#positions.set(client, { id, at: at + 1, next });
     this.#reached.set(following, (this.#reached.get(following) ?? new Map()).set(id, next));
+  }
+
+  #advance(journey: Journey, at: number, { type, node }: Completion): void {
+    const spec = type === "ok" ? this.#written.get(journey.client)?.[at - 1] : undefined;
+    const next = spec && {
+      f: spec.f,
+      spec,
+      journey: { ...journey, step: at },
+      ...(spec.node === "other" && { awayFrom: node ?? null }),
+      sessions: new Map(),
+      isUntouched: true,
+    };
+    this.#positions.set(journey.client, { id: journey.id, at, ...(next && { next }) });
   }
 }
 

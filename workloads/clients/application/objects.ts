@@ -4,6 +4,7 @@ import type {
   CustomOperations,
 } from "../../../cluster/interfaces/custom-operations.ts";
 import type { Invocation } from "../../../cluster/interfaces/subject.ts";
+import { everyStep } from "../../operation-spec.ts";
 import type { Workload } from "../../workload.ts";
 import { customModel, modelOf } from "../../workload-model.ts";
 import { mappingIn } from "../../yaml/yaml-source.ts";
@@ -38,7 +39,7 @@ function isRepeatableStep(f: string, custom?: CustomOperations): boolean {
 /** Whether some operation of the workload writes to an object. */
 export function writesObjects(workload: Workload, custom?: CustomOperations): boolean {
   const hasModel = modelOf(workload) !== customModel;
-  return workload.operations.some(({ f, shape }) => {
+  return everyStep(workload.operations).some(({ f, shape }) => {
     const operation = custom?.get(f);
     if (operation === undefined)
       return hasModel ? shape !== "read" && !isReadOnly({ f }) : writesToAll.includes(f);

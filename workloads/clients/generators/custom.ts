@@ -27,8 +27,8 @@ export type CustomGenerator = ModelGenerator & {
   customFinalReads(keys: readonly string[]): Invocation[];
   /** Keeps later writes from taking the `from` values of this write, or its key. */
   retire(write: Invocation): void;
-  /** The operation that continues the caller's journey. Undefined between journeys. */
-  nextStep(caller: Caller): string | undefined;
+  /** The step that continues the caller's journey. Undefined between journeys. */
+  nextStep(caller: Caller): Step | undefined;
   /** A call of `f` that is not going to be made, but whose prerequisites are real. Undefined if they are missing. */
   draft(f: string, key: string): Invocation | undefined;
 };
@@ -38,20 +38,32 @@ export function withCustomOperations(
   model: ModelGenerator,
   operations: CustomOperations,
   draws: Pick<Draws, "rng" | "uniqueValue">,
+  journeys: Journeys = new Journeys(operations),
 ): CustomGenerator {
+  const observe: ModelGenerator["observe"] = (caller, invocation, completion) => {
+    if (!operations.has(invocation.f)) model.observe?.(caller, invocation, completion);
+    journeys.observe(invocation, completion);
+  };
   const none = (): undefined => undefined;
   if (operations.size === 0)
-    return { ...model, customFinalReads: () => [], retire: none, nextStep: none, draft: none };
-  const calls = new CustomCalls(model, operations, draws);
+    return {
+      ...model,
+      observe,
+      customFinalReads: () => [],
+      retire: none,
+      nextStep: (caller) => journeys.nextOf(caller),
+      draft: none,
+    };
+  const calls = new CustomCalls(model, operations, draws, journeys);
   return {
     ...model,
     build: calls.build,
     retire: (write) => retire(write, calls.sources, operations),
     observe(caller, invocation, completion) {
-      if (!operations.has(invocation.f)) model.observe?.(caller, invocation, completion);
+      observe(caller, invocation, completion);
       calls.observe(invocation, completion);
     },
-    nextStep: (caller) => calls.nextStep(caller)?.f,
+    nextStep: (caller) => calls.nextStep(caller),
     draft: (f, key) => calls.draft(f, key),
     customFinalReads: (keys) =>
       [...operations].flatMap(([f, { isFinal }]) => (isFinal ? calls.finalReads(f, keys) : [])),
@@ -72,12 +84,13 @@ class CustomCalls {
     model: ModelGenerator,
     operations: CustomOperations,
     draws: Pick<Draws, "rng" | "uniqueValue">,
+    journeys: Journeys,
   ) {
     this.sources = [...operations].flatMap(([f, operation]) => sourcesOf(f, operation));
     this.#model = model;
     this.#operations = operations;
     this.#draws = draws;
-    this.#journeys = new Journeys(operations);
+    this.#journeys = journeys;
   }
 
   /** For any step, this continues the caller's journey, or else begins the step's own. */
@@ -97,7 +110,6 @@ class CustomCalls {
   }
 
   observe(invocation: Invocation, completion: Completion): void {
-    this.#journeys.observe(invocation, completion);
     if (invocation.user !== undefined && completion.type !== "fail")
       this.#users.add(invocation.user);
     if (completion.type !== "ok") return;

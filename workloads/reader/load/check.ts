@@ -1,4 +1,5 @@
 import { isReadOnly } from "porcupine-ts";
+import { groupRoles } from "../../groups-and-phases.ts";
 import { type Diagnostic, type Path, unexpected } from "../../yaml/diagnostic.ts";
 import { listIn, type Mapping, mappingIn } from "../../yaml/yaml-source.ts";
 import { checkTrigger } from "../trigger.ts";
@@ -90,7 +91,7 @@ function* checkGroup(
     };
   }
   if (nodes === undefined) return;
-  const known = [...nodes, "leader", ...(nodes.length > 1 ? ["follower"] : [])];
+  const known = [...nodes, ...(nodes.length > 1 ? groupRoles : ["leader"])];
   if (!known.includes(node))
     yield unexpected([...path, "node"], `one of ${known.join(", ")}`, node, known);
 }
@@ -169,8 +170,9 @@ function* checkPhase(
 }
 
 function isRead(operation: unknown): boolean {
-  const { f, shape } = mappingIn(operation);
-  return f === "txn" ? shape === "read" : isReadOnly({ f: String(f) });
+  const { f, shape, then } = mappingIn(operation);
+  const isOwnRead = f === "txn" ? shape === "read" : isReadOnly({ f: String(f) });
+  return isOwnRead && listIn(then).every(isRead);
 }
 
 /** Checks a value that must name an entry of the workload's `list`. */

@@ -75,3 +75,44 @@ t.test("mistakes are reported with their line and column", async (t) => {
     t.match(problemsOf(head + text).join("\n"), problem, problem);
   }
 });
+
+t.test("each round of `repeat` has its own phases, faults and checks", async (t) => {
+  const text = `name: w
+system: raft-kv
+model: versioned-kv
+operations: [{ f: put, then: [{ f: get, node: other }] }]
+phases:
+  - { name: calm, duration: 1s }
+  - { name: storm, duration: 3s, faults: [{ fault: kill, for: 1s }] }
+repeat: 2
+check: [{ checker: service, phase: calm, errorsBelow: 1% }, { checker: stats }]`;
+  const workload = load(text);
+  t.equal(workload.durationMs, 8000);
+  t.match(workload.nemesis.phases, [{ name: "storm-1" }, { name: "storm-2" }]);
+  t.same(
+    workload.check.map(({ options }) => options["phase"]),
+    ["calm-1", "calm-2", undefined],
+  );
+  t.strictSame(load(formatWorkload(workload, registries)), workload);
+  t.equal(load(text, { duration: "16s" }).durationMs, 16_000);
+  t.same(problemsOf(text.replace(", duration: 1s", "")), [
+    "w.yaml:6:5: phase calm cannot end; add duration or until",
+  ]);
+  t.match(problemsOf(text.replace("stats", "stat")), [/^w.yaml:9:72: .*did you mean stats/]);
+});
+
+t.test("mistakes in journeys and in `repeat` are reported at their line", async (t) => {
+  const cases = {
+    [`${gets}repeat: 2`]: "5:9: repeat: expected a workload with phases",
+    [`${both}${phases}repeat: 501`]: "8:9: repeat: expected an integer from 1 to 500",
+    "operations: [{ f: put, then: [{ f: gett }] }]": "did you mean get?",
+    "operations: [{ f: put, node: other }]": "4:24: unknown key node",
+    "operations: [{ f: put, then: [{ f: get, node: other }] }]\nnodes: 1":
+      "4:47: node: the system has no other node",
+    "operations: [{ f: acquire, then: [{ f: release }] }]\nmodel: mutex":
+      "4:28: then: the clients of the model mutex choose",
+  };
+  for (const [text, problem] of Object.entries(cases)) {
+    t.match(problemsOf(head + text).join("\n"), problem, problem);
+  }
+});

@@ -118,8 +118,8 @@ export function groupsSchema(operations: Schema): Schema {
     ...contentionKeys("the workload's"),
     route: like("route", "The node that a client contacts first. Default: the workload's `route`."),
     node: key(
-      { title: "a node such as n3, leader or follower", type: "string" },
-      "Pins the group to one node: a name such as `n3`, `leader` or `follower`. Use it instead of `route`.",
+      { title: "a node such as n3, or a role such as leader", type: "string" },
+      "Pins the group to one node: a name such as `n3`, `leader`, `follower`, `old-leader` or `new-leader`. Use it instead of `route`.",
     ),
   };
   return {

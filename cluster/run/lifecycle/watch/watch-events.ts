@@ -117,6 +117,8 @@ class Events implements EventSource {
   readonly push = (op: Op): void => {
     if (op.type === "ok" && this.#isWatched("writes") && !isReadOnly(op))
       this.#emit("writes", op.node ?? null);
+    if (op.type === "ok" && this.#isWatched("operations"))
+      this.#emit("operations", op.node ?? null);
   };
 
   readonly stop = (): void => {
@@ -230,7 +232,7 @@ const all: Select = (events) => events;
 
 function selectorOf(trigger: Trigger): Select {
   if (trigger.kind === "log") return logSelector(new RegExp(trigger.pattern));
-  if (trigger.kind !== "writes") return all;
+  if (!("count" in trigger)) return all;
   let count = 0;
   return (events) => events.filter(() => ++count % trigger.count === 0);
 }

@@ -1,7 +1,7 @@
 import { type Anomaly, type Exchange, type Op, type StoryEvent, storyOf } from "porcupine-ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
-import type { OperationSpec } from "../../../../workloads/operation-spec.ts";
+import { everyStep, type OperationSpec } from "../../../../workloads/operation-spec.ts";
 import { sizeOf } from "../../../../workloads/value-size.ts";
 import { formatCount } from "../../../interfaces/utilities/format-count.ts";
 import {
@@ -16,7 +16,7 @@ const anomaliesMax = 20;
 
 /** Whether the history holds tokens instead of values. */
 export function hasTokens(operations: readonly OperationSpec[]): boolean {
-  return operations.some((operation) => (sizeOf(operation)?.[1] ?? 0) >= tokenBytesMin);
+  return everyStep(operations).some((operation) => (sizeOf(operation)?.[1] ?? 0) >= tokenBytesMin);
 }
 
 /** Checks that each value behind a token came back intact. */

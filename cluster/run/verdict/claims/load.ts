@@ -162,13 +162,18 @@ function ofGroup(group: ClientGroup, run: ClaimRun): Evidence {
   for (const op of ops) {
     if (op.time > endNs) break;
     const line = runLines.read(op);
-    if (line?.f === "group" && line.value.name === name) members.add(line.value.process);
-    else if (line?.f === "phase" && line.value.name === null) endNs = op.time;
+    if (line?.f === "group" && line.value.name === name) {
+      // A group whose role no node has had still sends final reads, to any node.
+      if (node === undefined || line.value.node !== undefined) members.add(line.value.process);
+    } else if (line?.f === "phase" && line.value.name === null) endNs = op.time;
     else if (members.has(op.process) && isServed(op)) witnesses += 1;
     else if (members.has(op.process) && op.type !== "invoke") error = op.error;
   }
+  const why = node?.endsWith("-leader")
+    ? "The leader did not change in time"
+    : "No node that clients use reported that it leads";
   const idle = followsRole(group)
-    ? `No node that clients use reported that it leads, so no ${node} was known`
+    ? `${why}, so no ${node} was known`
     : "Set a longer `duration` or a higher `rate`";
   const advice = error === undefined ? idle : `The last one ended with "${error.slice(0, 100)}"`;
   const text = `no request of group ${name} was served. ${advice}`;

@@ -2,6 +2,7 @@ import { type Exchange, isReadOnly, isServed } from "porcupine-ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import { firstFew, formatCount, plural, printable } from "../../../../reports/wording/describe.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
+import { everyStep } from "../../../../workloads/operation-spec.ts";
 import { whileCalm } from "../evidence/outage-excuses.ts";
 import { isOk } from "../evidence/timeline.ts";
 import { attemptsMin, keysEntry } from "./dead-keys.ts";
@@ -32,7 +33,9 @@ export const operationClaims: Family = {
     };
     if (hasOwnChecks || hasSuite) return [load];
     const custom = customFunctions(workload);
-    const ofEach = workload.operations.map(({ f }) => operationEntry(f, custom.includes(f)));
+    const ofEach = everyStep(workload.operations).map(({ f }) =>
+      operationEntry(f, custom.includes(f)),
+    );
     return [load, ...ofEach, ...(isRealCluster ? [keysEntry(!mayExceedLimits)] : [])];
   },
   // A generator adds operations of its own, such as the release of a lock.
