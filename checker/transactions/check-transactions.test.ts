@@ -218,7 +218,7 @@ t.test("each edge of a cycle has its reason, with the values that prove it", asy
       key: "y",
       before: [],
       after: 1,
-      reason: 'T1 read key "y" = [], before T0 appended 1',
+      reason: 'T1 read key "y" = [], without seeing that T0 appended 1',
     },
   ]);
 });

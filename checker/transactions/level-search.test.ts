@@ -43,7 +43,7 @@ t.test("a stale read of a register is explained by a forced order and a cycle", 
   t.equal(
     anomalies[0]?.reason,
     'T2 wrote key "x" = 31, before T6 wrote 32 (the opposite order would close a cycle: T6 wrote key "x" = 32, before T2 wrote 31; T2 completed before T6 started). ' +
-      'This closes a cycle: T10 read key "x" = 31, before T6 wrote 32; T6 completed before T10 started',
+      'This closes a cycle: T10 read key "x" = 31, without seeing that T6 wrote 32; T6 completed before T10 started',
   );
   t.same(stats?.["strongest"], ["strong-session-serializable", "strong-read-committed"]);
 });
@@ -259,7 +259,7 @@ t.test("registers can start with a value", async (t) => {
   t.equal(check(ops, { initial: 7 }).verdict, "valid");
   t.match(
     check(sequential("w x1", "r x7"), { initial: 7 }).anomalies[0]?.reason,
-    /read key "x" = 7, before/,
+    /read key "x" = 7, without seeing/,
   );
   t.match(
     check(sequential("r x0"), { initial: 7 }).anomalies[0]?.reason,

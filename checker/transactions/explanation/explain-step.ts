@@ -70,7 +70,12 @@ export function explainMeeting(
     kind === "ww" ? wrote(transactions, place, before) : `read ${place} = ${shorten(before)}`;
   const verb = transactions.keyKind === "list-append" ? "appended" : "wrote";
   const shown = shownBy === null ? "" : ` (T${shownBy} read both in this order)`;
-  const reason = `${first} ${did}, before ${second} ${verb} ${shorten(after)}${kind === "ww" ? shown : ""}`;
+  const next = `${second} ${verb} ${shorten(after)}`;
+  // A read can miss a write that came earlier in real time, so "before" could be false.
+  const reason =
+    kind === "ww"
+      ? `${first} ${did}, before ${next}${shown}`
+      : `${first} ${did}, without seeing that ${next}`;
   return { ...ends, key: own, before, after, ...(shownBy !== null && { shownBy }), reason };
 }
 

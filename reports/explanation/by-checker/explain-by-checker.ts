@@ -1,10 +1,11 @@
 import type { Anomaly, IsolationAnomaly } from "porcupine-ts";
+import type { FaultBand } from "../../nodes/fault-bands.ts";
 import { capitalized, formatMoment, withClients } from "../../wording/describe.ts";
 import { isByPosition } from "../../wording/notation.ts";
 import { type AnomalyAnalysis, endOf, type Lookup } from "../anomaly-analysis.ts";
 import { type AnomalyClass, classNamed, classOfKind } from "../anomaly-classes.ts";
 import { joinClauses } from "../join-clauses.ts";
-import { faultNear } from "../nodes/nearest-fault.ts";
+import { faultNear, type NearFault } from "../nodes/nearest-fault.ts";
 import type { Explained, RunFacts } from "../run-facts.ts";
 import { activeClause } from "../values/lost-at-order.ts";
 import { abridged } from "./isolation-argument.ts";
@@ -32,18 +33,46 @@ export function explainByChecker(anomaly: Anomaly, lookup: Lookup): AnomalyAnaly
   const { isolation, operation = -1, related, reason = "", detail } = anomaly;
   const found = classByChecker(anomaly);
   const [culprit = null, rival = null] = [lookup.at(operation), lookup.at(related[0] ?? -1)];
-  const when = culprit === null || isByPosition() ? "" : `at ${formatMoment(endOf(culprit))}, `;
+  const last = isolation ? spanOf(anomaly, lookup).last : culprit;
+  const when =
+    last === null || isByPosition()
+      ? ""
+      : `${isolation ? "by" : "at"} ${formatMoment(endOf(last))}, `;
   const why = (isolation && abridged(isolation)) ?? withClients(reason).replaceAll("; ", ", and ");
   const text = detail && "headline" in detail ? detail.headline : when + why;
   return { class: found, text, culprit, rival, isByChecker: true };
 }
 
-export function describeByChecker(anomaly: Anomaly, { lookup, bands }: RunFacts): Explained {
-  const finding = explainByChecker(anomaly, lookup);
+/** The first and the last of an anomaly's operations. */
+function spanOf({ operation = -1, related }: Anomaly, lookup: Lookup) {
+  const all = [operation, ...related]
+    .flatMap((index) => lookup.at(index) ?? [])
+    .sort((a, b) => a.call - b.call);
+  return { first: all[0] ?? null, last: all.at(-1) ?? null };
+}
+
+export function describeByChecker(anomaly: Anomaly, facts: RunFacts): Explained {
+  const finding = explainByChecker(anomaly, facts.lookup);
   const { culprit, text } = finding;
-  const fault = culprit === null ? null : faultNear([], culprit.call, endOf(culprit), bands);
+  const fault =
+    (culprit && faultNear([], culprit.call, endOf(culprit), facts.bands)) ??
+    earlierFault(anomaly, facts);
   const active = fault === null ? "" : activeClause(fault.band);
   return { ...finding, sentence: joinClauses([text, active]), rule: null, serving: null, fault };
+}
+
+/** Damage outlasts its fault. This is the last fault between the anomaly's operations, or on a replica that diverged. */
+function earlierFault(anomaly: Anomaly, { lookup, bands }: RunFacts): NearFault | null {
+  const { first, last } = spanOf(anomaly, lookup);
+  if (first === null || last === null) return null;
+  const isRelated = ({ from, targets }: FaultBand): boolean =>
+    anomaly.kind === "diverged"
+      ? targets.some((node) => anomaly.nodes?.includes(node))
+      : from >= first.call;
+  const band = bands.findLast(
+    (one) => one.effective !== false && one.from <= endOf(last) && isRelated(one),
+  );
+  return band === undefined ? null : { band, effect: null };
 }
 
 /** An anomaly's name and definition. An isolation anomaly adds the checker's name for it, its effect and the violated levels. */

@@ -61,7 +61,7 @@ t.test(
     t.same(await page.locator(".cycle svg text").allTextContents(), ["rw", "T0", "rw", "T1"]);
     t.match(
       await page.locator(".cycle li").first().textContent(),
-      `T0 read key "${hostile}" = null, before T1 wrote 1`,
+      `T0 read key "${hostile}" = null, without seeing that T1 wrote 1`,
     );
     t.same(await page.locator(".story .waits").allTextContents(), ["in doubt", ""]);
     t.same(await page.locator(".story .wrong").allTextContents(), ["◆ aborted"]);
