@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { relative, sep } from "node:path";
 
 /** These packages have native parts, or are optional. */
-const external = ["bullmq", "dockerode", "esbuild", "ioredis"];
+const external = ["bullmq", "dockerode", "esbuild", "ioredis", "mysql2", "pg"];
 
 /** A bundled `import()` of a CommonJS package would lose its named exports. */
 const lazyPackagesPlugin = {

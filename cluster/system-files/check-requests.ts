@@ -1,10 +1,13 @@
-import type { Diagnostic, Path } from "../../workloads/yaml/diagnostic.ts";
+import { type Diagnostic, type Path, unexpected } from "../../workloads/yaml/diagnostic.ts";
 import { checkLookupKind } from "./application/program-lookups.ts";
+import { canBeVariable } from "./compile-template.ts";
 import { customKeys, parseCustomOperations, writtenOperations } from "./custom-operations.ts";
 import { runningPlaces } from "./running-nodes.ts";
-import type { SystemConfig } from "./system-config.ts";
+import type { OperationConfig, RequestConfig, SystemConfig } from "./system-config.ts";
+import { isBuiltInName, responseNames } from "./template-names.ts";
+import { requestsIn, writtenStatements } from "./written-requests.ts";
 
-/** Each request uses either HTTP or TCP. Only HTTP has headers, a body, and a status that gives the outcome. */
+/** Each request uses one protocol. Only HTTP has headers, a body, and a status that gives the outcome. */
 export function* checkRequests(written: SystemConfig): Generator<Diagnostic> {
   const { operations, client, leader, tls, auth } = written;
   const all = Array.isArray(operations) ? [] : writtenOperations(written);
@@ -21,13 +24,8 @@ export function* checkRequests(written: SystemConfig): Generator<Diagnostic> {
       "client: expected either requests or a client program, got both. With `client`, `operations` has only names, arguments and checks";
     yield { path: ["client"], message, at: "key" };
   }
-  for (const [f, request] of requests) {
-    const path = ["operations", f];
-    if (request.run === undefined) yield* checkRequest(request, path);
-    if (request.tcp === undefined || request.ok !== undefined) continue;
-    const message = `${f}: a tcp request needs \`ok\`, because its response has no status code. Example: ok: "\${body === 'OK'}"`;
-    yield { path, message, at: "key" };
-  }
+  for (const [f, operation] of requests) yield* checkOperation(f, operation, written);
+  yield* checkProtocol(written);
   if (auth !== undefined && client !== undefined) {
     const message =
       "auth: applies only to requests in `operations`. A client program must log in itself";
@@ -48,6 +46,55 @@ export function* checkRequests(written: SystemConfig): Generator<Diagnostic> {
     if (client === undefined) yield* checkRequest(eventually, path);
     const problem = whyNoLookup(written, f);
     if (problem !== null) yield { path, message: `eventually: ${problem}`, at: "key" };
+  }
+}
+
+function* checkOperation(
+  f: string,
+  operation: OperationConfig,
+  written: SystemConfig,
+): Generator<Diagnostic> {
+  const own = ["operations", f];
+  const all = requestsIn(operation, own);
+  for (const [request, path] of all) {
+    if (operation.run === undefined) yield* checkRequest(request, path);
+    const { tcp, ok, name } = request;
+    if (tcp !== undefined && ok === undefined) {
+      const message = `${f}: a tcp request needs \`ok\`, because its response has no status code. Example: ok: "\${body === 'OK'}"`;
+      yield { path, message, at: "key" };
+    }
+    if (name === undefined) continue;
+    if (!canBeVariable(name) || isBuiltInName(name) || responseNames({ sql: "-" }).includes(name))
+      yield unexpected([...path, "name"], "a new name that a variable can have", name);
+  }
+  const { requests, steps, transaction } = operation;
+  const problem = (key: string, text: string): Diagnostic => {
+    return { path: [...own, key], message: `${key}: ${text}`, at: "key" };
+  };
+  if (requests ?? steps)
+    for (const key of [...ofOneRequest, ...(steps ? ["requests"] : [])])
+      if (key in operation)
+        yield problem(key, `cannot be combined with \`${steps ? "steps" : "requests"}\``);
+  if (steps && f !== "txn") yield problem("steps", "applies only to txn. Write `requests`");
+  if (transaction && all.some(([{ sql, redis }]) => (sql ?? redis) === undefined))
+    yield problem("transaction", "applies only to requests in `sql` and `redis`");
+  else if (typeof transaction === "string" && (written.connection?.protocol ?? "redis") === "redis")
+    yield problem("transaction", "Redis has no isolation levels. Write `true`");
+}
+
+const kinds = ["http", "tcp", "sql", "redis"] as const;
+const ofOneRequest = [...kinds, "headers", "body", "form", "rejected", "impossible", "ok", "value"];
+
+/** A system has one port, and so one protocol. */
+function* checkProtocol(written: SystemConfig): Generator<Diagnostic> {
+  const { protocol = "redis" } = written.connection ?? {};
+  for (const [{ sql }, path] of writtenStatements(written)) {
+    if ((sql === undefined) === (protocol === "redis")) continue;
+    const message =
+      sql === undefined
+        ? `redis: the protocol of \`connection\` is ${protocol}`
+        : "sql: needs `connection: { protocol: postgres }` or `connection: { protocol: mysql }`";
+    yield { path: [...path, sql === undefined ? "redis" : "sql"], message, at: "key" };
   }
 }
 
@@ -76,15 +123,13 @@ function* checkLeader(
     };
 }
 
-function* checkRequest(
-  request: Readonly<Partial<Record<"http" | "tcp" | "headers" | "body" | "form", unknown>>>,
-  path: Path,
-): Generator<Diagnostic> {
-  const name = path.at(-1);
-  const { http, tcp } = request;
-  if ((http === undefined) === (tcp === undefined)) {
-    const got = http === undefined ? "neither" : "both";
-    const message = `${name}: expected either http (such as GET /keys/\${key}) or tcp (such as GET \${key}), got ${got}`;
+function* checkRequest(request: RequestConfig, path: Path): Generator<Diagnostic> {
+  const name = path.findLast((step) => typeof step === "string");
+  const { tcp } = request;
+  const given = kinds.filter((kind) => request[kind] !== undefined);
+  const [kind = "http"] = given;
+  if (given.length !== 1) {
+    const message = `${name}: expected one of http (such as GET /keys/\${key}), tcp, sql and redis, got ${given.join(" and ") || "none"}`;
     yield { path, message, at: "key" };
   }
   const literal = typeof tcp === "string" ? tcp.replaceAll(/\$\{[\s\S]*?\}/g, "") : "";
@@ -93,8 +138,8 @@ function* checkRequest(
     yield { path: [...path, "tcp"], message };
   }
   for (const key of ["headers", "body", "form"] as const) {
-    if (tcp === undefined || request[key] === undefined) continue;
-    const message = `${name}: \`${key}\` applies only to http requests. Put the whole request in \`tcp\``;
+    if (kind === "http" || request[key] === undefined) continue;
+    const message = `${name}: \`${key}\` applies only to http requests. Put the whole request in \`${kind}\``;
     yield { path: [...path, key], message, at: "key" };
   }
 }

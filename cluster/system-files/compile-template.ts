@@ -142,6 +142,19 @@ export function expressionsIn(source: unknown, from = 0): Expression[] {
   }
 }
 
+/** The `${...}` parts of a template, and the texts before, between and after them. */
+export function splitTemplate(text: string): Record<"literals" | "expressions", string[]> {
+  const [literals, expressions]: [string[], string[]] = [[], []];
+  let at = 0;
+  for (const { start, end } of expressionsIn(text)) {
+    const open = text.lastIndexOf("${", start);
+    literals.push(text.slice(at, open));
+    at = text.indexOf("}", end) + 1 || text.length;
+    expressions.push(text.slice(open, at));
+  }
+  return { literals: [...literals, text.slice(at)], expressions };
+}
+
 export function childrenOf(node: AnyNode): AnyNode[] {
   return Object.values(node).flat().filter(isNode) as AnyNode[];
 }

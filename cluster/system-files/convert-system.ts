@@ -25,6 +25,7 @@ import { convertRoles } from "./roles/convert-roles.ts";
 import { convertTopology } from "./roles/convert-topology.ts";
 import { roleFiles } from "./roles/role-files.ts";
 import { runningPlaces } from "./running-nodes.ts";
+import { convertConnection } from "./statements/connection.ts";
 import { statesIn } from "./states.ts";
 import type { System } from "./system.ts";
 import type { SystemConfig } from "./system-config.ts";
@@ -48,7 +49,8 @@ export function convertSystem(
 > {
   const shape = convertTopology(written);
   const namesAt = (path: Path) => declaredNames(written, path);
-  const context = { ...given, namesAt, topology: shape.topology(nodeNames(nodesMax)) };
+  const protocol = written.connection?.protocol;
+  const context = { ...given, namesAt, protocol, topology: shape.topology(nodeNames(nodesMax)) };
   const convert = new Converter(context);
   const { fail = [], tryNextNode = [], errorIf, leader } = written;
   const places = runningPlaces(written);
@@ -62,6 +64,11 @@ export function convertSystem(
       : convert.running(places, written);
   const tls = convert.tls(written, compose);
   const effectRoutes = convertStandIns(written, context);
+  const patterns = {
+    fail: convert.patterns(fail, "fail"),
+    tryNextNode: convert.patterns(tryNextNode, "tryNextNode"),
+  };
+  const connection = convertConnection(written, convert, Object.values(patterns).flat());
   const system = {
     name: written.system,
     summary: written.summary ?? "",
@@ -85,11 +92,11 @@ export function convertSystem(
       ...parseTimeouts(written.timeouts, kubernetes ? { healthyWithinMs: podsStartMs } : compose),
       ...allowForCaches(written),
     },
-    ready: convertReady(written, { ...context, deployment, tls, compile: convert }),
+    ready: convertReady(written, { ...context, deployment, tls, connection, compile: convert }),
     client: withCommands(withSenders(convert.client(written), written), written, context),
     tls,
-    fail: convert.patterns(fail, "fail"),
-    tryNextNode: convert.patterns(tryNextNode, "tryNextNode"),
+    connection,
+    ...patterns,
     errorIf: errorIf
       ? convert.text(errorIf.trim(), ["status", "headers", "body"], ["errorIf"])
       : null,

@@ -27,6 +27,7 @@ import {
   variablesIn,
 } from "./compile-template.ts";
 import type { Compose } from "./compose/read-compose.ts";
+import { convertOperation } from "./convert-operation.ts";
 import { writtenOperations, writtenReads } from "./custom-operations.ts";
 import { dataOf, placeOfDataPath } from "./data-directory.ts";
 import { convertMembership } from "./membership.ts";
@@ -39,6 +40,8 @@ import {
   withoutOutside,
 } from "./place-values.ts";
 import { addressesOf, runningPlaces } from "./running-nodes.ts";
+import { compileStatement } from "./statements/compile-statement.ts";
+import type { ProtocolName } from "./statements/protocol.ts";
 import type {
   LeaderRequest,
   RequestOperation,
@@ -55,14 +58,7 @@ import type {
   VersionConfig,
 } from "./system-config.ts";
 import { secretProblems } from "./system-secrets.ts";
-import {
-  answerNames,
-  askNames,
-  listNames,
-  lookupNames,
-  placeNames,
-  readNames,
-} from "./template-names.ts";
+import { askNames, placeNames, readNames, responseNames } from "./template-names.ts";
 import { parseTimeouts } from "./timeouts.ts";
 
 export type Context = {
@@ -77,22 +73,27 @@ export type Context = {
   readonly namesAt?: (path: Path) => readonly string[];
   /** Describes the largest possible cluster. The role and zone of a node do not depend on the size. */
   readonly topology: Topology;
+  readonly protocol?: ProtocolName | undefined;
 };
 
 /** Compiles the parts of a system file, and reports their mistakes. */
 export class Converter {
   readonly #context: Context;
+  readonly protocol: ProtocolName;
+  readonly placeOf: Context["placeOf"];
 
   constructor(context: Context) {
+    this.protocol = context.protocol ?? "redis";
+    this.placeOf = context.placeOf;
     this.#context = context;
   }
 
-  #report(path: Path, problem: string, name: Path[number] = path.join(".")): void {
+  report(path: Path, problem: string, name: Path[number] = path.join(".")): void {
     this.#context.report({ path, message: `${name}: ${problem}` });
   }
 
   text(source: string | number | boolean, names: readonly string[], path: Path): Template {
-    for (const problem of secretProblems(String(source))) this.#report(path, problem);
+    for (const problem of secretProblems(String(source))) this.report(path, problem);
     const { variant, topology, namesAt } = this.#context;
     const { roles, zones } = topology;
     const labels = [...(roles ? ["role"] : []), ...(zones ? ["zone"] : [])];
@@ -108,7 +109,7 @@ export class Converter {
       };
     } catch (error) {
       if (!(error instanceof TemplateError)) throw error;
-      this.#report(path, error.message);
+      this.report(path, error.message);
       return () => null;
     }
   }
@@ -153,7 +154,7 @@ export class Converter {
       ...(dataBytes !== null && { dataBytes }),
       setup: (place) =>
         steps.map((text, at) => ({
-          place: this.#context.placeOf(Array.isArray(written.setup) ? ["setup", at] : ["setup"]),
+          place: this.placeOf(Array.isArray(written.setup) ? ["setup", at] : ["setup"]),
           script: String(text(commandValues(place, written))),
           withinMs: parseTimeouts(written.timeouts).setupMs,
         })),
@@ -162,7 +163,7 @@ export class Converter {
       membership: convertMembership(written, (key, source) => {
         const text = this.text(source, placeNames, [key]);
         const script = (place: NodePlace): string => String(text(placeValues(place, port)));
-        return { place: this.#context.placeOf([key]), script };
+        return { place: this.placeOf([key]), script };
       }),
       logs: written.logs ?? [],
       ...(written.assertions === true && { hasAssertions: true }),
@@ -229,7 +230,7 @@ export class Converter {
     return mapValues(sources ?? {}, (source, name) => {
       const text = this.text(source, placeNames, [key, name]);
       const script = (target: Target): string => String(text(values(target)));
-      return { place: this.#context.placeOf([key, name]), script };
+      return { place: this.placeOf([key, name]), script };
     });
   }
 
@@ -302,9 +303,9 @@ export class Converter {
     try {
       const end = findExpiry(pem);
       if (end === null) return pem;
-      this.#report(path, `${file} expired on ${end.toUTCString()}`);
+      this.report(path, `${file} expired on ${end.toUTCString()}`);
     } catch (error) {
-      this.#report(path, `${file} is not a PEM certificate: ${messageOf(error)}`);
+      this.report(path, `${file} is not a PEM certificate: ${messageOf(error)}`);
     }
     return pem;
   }
@@ -314,7 +315,7 @@ export class Converter {
     try {
       return readFileSync(resolve(this.#context.folderOf(path), from));
     } catch (error) {
-      this.#report(path, `cannot read ${from}: ${messageOf(error)}`, path[0]);
+      this.report(path, `cannot read ${from}: ${messageOf(error)}`, path[0]);
       return Buffer.alloc(0);
     }
   }
@@ -342,31 +343,20 @@ export class Converter {
   }
 
   operation(written: OperationConfig, path: Path): RequestOperation {
-    const { eventually } = written;
-    const { find } = eventually || {};
-    const reading = (key: "rejected" | "ok" | "value" | "shard"): Template | null => {
-      const { [key]: source } = written;
-      return source === undefined ? null : this.text(source, answerNames, [...path, key]);
-    };
-    return {
-      ...this.request(written, path),
-      refused: reading("rejected"),
-      ok: reading("ok"),
-      value: reading("value"),
-      shard: reading("shard"),
-      ...(eventually && { lookup: this.request(eventually, [...path, "eventually"], lookupNames) }),
-      ...(find?.http && { list: this.request(find, [...path, "eventually", "find"], listNames) }),
-    };
+    return convertOperation(written, path, this);
   }
 
   request(
-    { http = "", tcp, headers, body, form }: RequestConfig,
+    { http = "", tcp, sql, redis, headers, body, form }: RequestConfig,
     path: Path,
     names: readonly string[] = askNames,
   ): RequestText {
+    const source = sql ?? redis;
+    if (source !== undefined)
+      return { statement: compileStatement(source, names, [...path, sql ? "sql" : "redis"], this) };
     if (tcp !== undefined) return { line: this.text(tcp, names, [...path, "tcp"]) };
     if (form !== undefined && body !== undefined)
-      this.#report([...path, "form"], "expected either `body` or `form`, got both");
+      this.report([...path, "form"], "expected either `body` or `form`, got both");
     const space = http.indexOf(" ");
     return {
       method: http.slice(0, space),
@@ -378,12 +368,13 @@ export class Converter {
   }
 
   leader(written: NonNullable<SystemConfig["leader"]>): LeaderRequest {
+    const names = [...askNames, ...responseNames(written)];
     const [isLeader = null, term = null, shards = null] = (
       ["isLeader", "term", "shards"] as const
     ).map((key) =>
-      written[key] === undefined ? null : this.text(written[key], answerNames, ["leader", key]),
+      written[key] === undefined ? null : this.text(written[key], names, ["leader", key]),
     );
-    const place = this.#context.placeOf(["leader"]);
+    const place = this.placeOf(["leader"]);
     return { ...this.request(written, ["leader"]), place, isLeader, term, shards };
   }
 
@@ -392,7 +383,7 @@ export class Converter {
       try {
         return [new RegExp(source)];
       } catch (error) {
-        this.#report([key, at], `expected a regular expression: ${messageOf(error)}`, key);
+        this.report([key, at], `expected a regular expression: ${messageOf(error)}`, key);
         return [];
       }
     });

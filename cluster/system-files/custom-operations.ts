@@ -86,7 +86,10 @@ export function builtInModels({ model = [] }: SystemConfig): ModelName[] {
 /** The operations of a system file by name, whichever form `operations` has. */
 export function writtenOperations({ operations }: SystemConfig): [string, OperationConfig][] {
   if (Array.isArray(operations)) return operations.map((f) => [f, {}]);
-  return Object.entries(operations).map(([f, written]) => [f, written ?? {}]);
+  return Object.entries(operations).map(([f, written]) => [
+    f,
+    Array.isArray(written) ? { requests: written, isList: true } : (written ?? {}),
+  ]);
 }
 
 export function writtenReads({ explore }: SystemConfig): ReadConfig[] {

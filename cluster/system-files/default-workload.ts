@@ -202,11 +202,13 @@ function acrossFaults(system: System, entry: readonly string[], isApplication: b
   if (hasHolders(system))
     return { heldLocks: Math.max(heldLocks.min, Math.min(entry.length, heldLocks.max)) };
   const { model, client } = system;
+  const canPause =
+    client.kind === "program" ? client.getsPause : client.operations["txn"]?.several?.hasSteps;
   return {
     patientClients,
     ...(!isApplication &&
       operationsOf(system).includes(plainReadOf(model) ?? "") && { readers: true }),
-    ...(client.kind === "program" && client.getsPause && { pauses: "30%" }),
+    ...(canPause && { pauses: "30%" }),
   };
 }
 

@@ -15,9 +15,12 @@ function read(t: Test, text: string, inherited = ""): System {
 t.test("a probe that cannot work is rejected with its place and a remedy", async (t) => {
   const running = "\nnodes: [127.0.0.1:1]";
   const mistakes = [
-    ["ready: {}", /:2:1: ready: expected exactly one of command, http and log, got none/],
+    [
+      "ready: {}",
+      /:2:1: ready: expected exactly one of command, http, sql, redis and log, got none/,
+    ],
     ["ready: { log: up, command: 'true' }", /got command and log/],
-    ["ready: up", /:2:8: .*a mapping with command, http or log/],
+    ["ready: up", /:2:8: .*a mapping with command, http, sql, redis or log/],
     ["ready: { comand: 'true' }", /comand.*command/],
     ["ready: { http: /health }", /a method and a path/],
     ["ready: { log: '(' }", /:2:15: .*a regular expression/],

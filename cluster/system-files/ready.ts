@@ -16,7 +16,7 @@ import { checkLimit } from "./timeouts.ts";
 
 export const readyTimeoutDefault = "10s";
 
-const kinds = ["command", "http", "log"] as const;
+const kinds = ["command", "http", "sql", "redis", "log"] as const;
 
 /** The rules for `ready` that its schema cannot express. */
 export function* checkReady(written: SystemConfig): Generator<Diagnostic> {
@@ -28,13 +28,14 @@ export function* checkReady(written: SystemConfig): Generator<Diagnostic> {
   const given = kinds.filter((kind) => ready[kind] !== undefined);
   const [kind] = given;
   if (kind === undefined || given.length > 1) {
-    const message = `ready: expected exactly one of command, http and log, got ${given.join(" and ") || "none"}`;
+    const message = `ready: expected exactly one of command, http, sql, redis and log, got ${given.join(" and ") || "none"}`;
     yield { path: ["ready"], message, at: "key" };
     return;
   }
-  if (ready[kind]?.trim() === "") yield problem(kind, "must not be empty");
+  if (String(ready[kind]).trim() === "") yield problem(kind, "must not be empty");
+  const isRequest = kind !== "command" && kind !== "log";
   for (const key of ["port", "headers", "body", "form", "ok"] as const) {
-    if (kind !== "http" && ready[key] !== undefined)
+    if (kind !== "http" && ready[key] !== undefined && !(isRequest && key === "ok"))
       yield problem(key, "applies only to ready.http");
   }
   if (ready.timeout !== undefined) {
@@ -42,7 +43,7 @@ export function* checkReady(written: SystemConfig): Generator<Diagnostic> {
     else yield* checkLimit(["ready", "timeout"], ready.timeout);
   }
   if (runningPlaces(written) !== null) {
-    if (kind === "http") return;
+    if (isRequest) return;
     const why =
       "Whitewater cannot run commands in the nodes of an existing cluster or read their logs";
     yield problem(kind, `${why}; use ready.http, or write ready: false to drop an inherited probe`);
@@ -66,7 +67,7 @@ type Compiler = {
   ): Readonly<Record<string, CommandConfig<NodePlace>>>;
 };
 
-type Context = Pick<System, "deployment" | "tls" | "placeOf"> & {
+type Context = Pick<System, "deployment" | "tls" | "connection" | "placeOf"> & {
   readonly compile: Compiler;
   readonly report: (finding: Diagnostic) => void;
 };
@@ -100,14 +101,14 @@ export function convertReady(written: SystemConfig, context: Context): ReadyProb
 function httpCheck(
   request: RequestOperation,
   withinMs: number,
-  system: Pick<System, "deployment" | "tls">,
+  system: Pick<System, "deployment" | "tls" | "connection">,
 ): Extract<ReadyProbe, { kind: "http" }>["check"] {
   return async (node, addresses, signal) => {
     const address = addresses[node];
     if (address === undefined) throw new RangeError(`no node ${node}`);
     const values = requestValues(system, addresses)[node] ?? {};
     // A new connection each time: one that was opened before a restart would fail once.
-    const connections = new Connections(system.tls);
+    const connections = new Connections(system.tls, system.connection);
     const close = (): void => connections.close();
     signal.addEventListener("abort", close);
     try {
@@ -133,7 +134,8 @@ function readinessOf(
       : `the request failed: ${outcome.error}`;
     return { isReady: false, reason };
   }
-  const response = `the response was ${outcome.status} ${outcome.text}`.trim();
+  const response =
+    `the response was ${[outcome.status ?? [], outcome.text].flat().join(" ")}`.trim();
   try {
     if (isSuccess(request, responseValues(values, outcome))) return { isReady: true };
     const why = request.ok === null ? "" : "ready.ok was not true; ";

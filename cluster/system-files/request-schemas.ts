@@ -53,6 +53,17 @@ const asked: KeySchemas = {
   ),
 };
 
+const statements: KeySchemas = {
+  sql: key(text, "One SQL statement, instead of `http`. Each expression is bound as a parameter."),
+  redis: key(
+    {
+      title: "a command such as GET ${key}, or a list of its words",
+      anyOf: [text, { type: "array", minItems: 1, items: { type: ["string", "number"] } }],
+    },
+    "One command in Redis's protocol, instead of `http`. An expression that returns a list gives several arguments.",
+  ),
+};
+
 const condition: Schema = {
   title: 'one expression such as "${status === 200}"',
   type: "string",
@@ -135,8 +146,9 @@ const eventually = mapping(
   "expect",
 );
 
-const operationKeys: KeySchemas = {
+const requestKeys: KeySchemas = {
   ...asked,
+  ...statements,
   rejected: withAlias(
     aliases.keys.rejected,
     key(
@@ -146,13 +158,50 @@ const operationKeys: KeySchemas = {
   ),
   ok: key(
     text,
-    "An expression that is true if the operation succeeded. Required with `tcp`. Default: any status from 200 to 299.",
+    "An expression that is true if the operation succeeded. Required with `tcp`. Default: any status from 200 to 299, or any reply but an error.",
   ),
   value: key(
     text,
     "An expression that extracts the result from the response, such as the value of a read.",
   ),
   shard: key(text, "An expression for the shard that served a successful operation."),
+  impossible: key(
+    condition,
+    "An expression that is true if no correct system can give this response. That is a finding.",
+  ),
+};
+
+const part = mapping("a request: a mapping with http, tcp, sql or redis", {
+  ...requestKeys,
+  name: key(
+    text,
+    "The variable in which later requests get this one's `value`, or else its `body`.",
+  ),
+  if: key(condition, "An expression that is true if the request is to be sent. Default: always."),
+  readOnly: key(
+    boolean,
+    "Whether the request writes nothing. Default: `true` for GET, HEAD, a plain SELECT and a read of Redis.",
+  ),
+});
+const parts: Schema = { title: "a list of requests", type: "array", minItems: 1, items: part };
+const levels = ["serializable", "repeatable-read", "read-committed", "read-uncommitted"];
+
+const operationKeys: KeySchemas = {
+  ...requestKeys,
+  requests: key(parts, "Several requests, which go to one node in this order, instead of one."),
+  steps: key(
+    {
+      title: "a mapping from kinds of steps, such as r and append, to requests",
+      type: "object",
+      minProperties: 1,
+      additionalProperties: when({ type: "array" }, parts, part),
+    },
+    "For `txn`: the request, or the list of requests, for each kind of step. They see the step's `key` and `value`.",
+  ),
+  transaction: key(
+    { title: `true, false, ${levels.join(", ")}`, enum: [true, false, ...levels] },
+    "For `sql` and `redis`: whether the requests form a transaction, or its isolation level. Default: `true` with `steps`.",
+  ),
   ...customKeys,
   effects: key(
     texts,
@@ -164,10 +213,10 @@ const operationKeys: KeySchemas = {
   ),
 };
 
-export const operation: Schema = mapping(
-  "a mapping with a request or with arguments",
-  operationKeys,
-);
+export const operation: Schema = when({ type: "array" }, parts, {
+  ...mapping("a mapping with a request or with arguments", operationKeys),
+  type: ["object", "null"],
+});
 
 const step = mapping(
   "a step: a mapping with name and the keys of a custom operation",
@@ -278,9 +327,10 @@ export const users: Schema = mapping("a mapping with keys such as signUp and log
 });
 
 export const leader: Schema = mapping(
-  "a request that identifies the leader: a mapping with http or tcp, and isLeader or shards",
+  "a request that identifies the leader: a mapping with http, tcp, sql or redis, and isLeader or shards",
   {
     ...asked,
+    ...statements,
     isLeader: withAlias(
       aliases.keys.isLeader,
       key(text, "An expression that is true if the responding node is the leader."),
@@ -307,10 +357,11 @@ export const auth: Schema = mapping(
   "token",
 );
 
-const probe = mapping("a mapping with command, http or log", {
+const probe = mapping("a mapping with command, http, sql, redis or log", {
   command: key(text, "A command for `sh` in each node, which must exit with code 0. Needs Docker."),
   log: key(text, "A regular expression for a line of output since the node's latest start."),
   ...http,
+  ...statements,
   port: key(
     integer(1, 65_535),
     "The port for `http`. Not available with `local`. Default: the client port.",

@@ -7,6 +7,7 @@ import type { StandIns } from "../interfaces/stand-ins.ts";
 import type { State } from "../interfaces/states.ts";
 import type { Topology } from "../interfaces/topology.ts";
 import type { DataConfig } from "./data-directory.ts";
+import type { ProtocolName, StatementSource } from "./statements/protocol.ts";
 import type { TimeoutsConfig } from "./timeouts.ts";
 
 export type CommandCheckConfig = {
@@ -18,25 +19,32 @@ export type CommandCheckConfig = {
 
 export type TemplatesConfig = Readonly<Record<string, string | number | boolean>>;
 export type RequestConfig = {
-  /** Exactly one of `http` and `tcp` is set. */
+  /** Exactly one of these four is set. */
   readonly http?: string;
   readonly tcp?: string;
+  readonly sql?: string;
+  readonly redis?: StatementSource;
   readonly headers?: TemplatesConfig;
   readonly body?: unknown;
   readonly form?: unknown;
 };
-export type OperationConfig = RequestConfig & {
+/** A request, and how to read its response. Only one in a list has `name` and `if`. */
+export type PartConfig = RequestConfig &
+  Readonly<
+    Partial<Record<"rejected" | "impossible" | "shard" | "ok" | "value" | "name" | "if", string>>
+  > & { readonly readOnly?: boolean };
+export type OperationConfig = PartConfig & {
+  readonly requests?: readonly PartConfig[];
+  /** Not a key: the operation was written as the list of its `requests`. */
+  readonly isList?: true;
+  readonly steps?: Readonly<Record<string, PartConfig | readonly PartConfig[]>>;
+  readonly transaction?: boolean | string;
   /** Only a step has these four. */
   readonly as?: string;
   readonly in?: string;
   readonly run?: CommandCheckConfig["run"];
   readonly env?: TemplatesConfig;
-  readonly rejected?: string;
-  readonly shard?: string;
-  readonly ok?: string;
-  readonly value?: string;
   readonly args?: Readonly<Record<string, unknown>>;
-  readonly readOnly?: boolean;
   readonly final?: boolean;
   readonly key?: boolean;
   readonly weight?: number;
@@ -87,7 +95,7 @@ export type ProgramConfig = {
   readonly sendPause?: boolean;
 };
 
-/** Has exactly one of `command`, `http` and `log`. */
+/** Has exactly one of `command`, `http`, `sql`, `redis` and `log`. */
 type ReadyConfig = Omit<RequestConfig, "tcp"> & {
   readonly command?: string;
   readonly log?: string;
@@ -232,7 +240,13 @@ export type SystemConfig = MembershipConfig & {
     Record<string, readonly (OperationConfig & { readonly name: string })[]>
   >;
   readonly tls?: boolean | Readonly<Partial<Record<"ca" | "cert" | "key" | "name", string>>>;
-  readonly operations: Readonly<Record<string, OperationConfig | null>> | readonly string[];
+  readonly connection?: Readonly<Partial<Record<"user" | "password" | "database", string>>> & {
+    readonly protocol?: ProtocolName;
+    readonly init?: readonly string[];
+  };
+  readonly operations:
+    | Readonly<Record<string, OperationConfig | PartConfig[] | null>>
+    | readonly string[];
   readonly client?: string | ProgramConfig;
   readonly fail?: readonly string[];
   readonly errorIf?: string;

@@ -38,6 +38,7 @@ import {
   users,
 } from "./request-schemas.ts";
 import { topologyKeys } from "./roles/topology-schema.ts";
+import { connectionSchema } from "./statements/connection.ts";
 import { statesSchema } from "./states.ts";
 import { timeoutsSchema } from "./timeouts.ts";
 import { variantsSchema } from "./variants.ts";
@@ -161,6 +162,7 @@ const clientKeys: KeySchemas = {
   headers: key(texts, "HTTP headers to send with every operation."),
   auth: key(auth, "A login request that returns a token."),
   users: key(users, "Gives each client its own account, login and cookies, instead of `auth`."),
+  connection: key(connectionSchema, "How clients connect for requests in `sql` and `redis`."),
   tls: key(
     { title: "true, or a mapping with ca, cert, key or name", anyOf: [{ type: "boolean" }, tls] },
     "Whether clients use TLS. Nodes with an `https://` address always use TLS.",
@@ -171,7 +173,7 @@ const clientKeys: KeySchemas = {
     description:
       "A request for each operation. With `client`, the program's operations, as a list or a mapping.",
     anyOf: [
-      { type: "object", additionalProperties: { ...operation, type: ["object", "null"] } },
+      { type: "object", additionalProperties: operation },
       { type: "array", minItems: 1, items: text },
     ],
   },
@@ -181,7 +183,7 @@ const clientKeys: KeySchemas = {
   ),
   client: key(
     { title: "a command, or { command: ... }", anyOf: [text, program] },
-    "A program that performs the operations, for protocols such as gRPC or SQL.",
+    "A program that performs the operations, for protocols such as gRPC.",
   ),
   fail: key(
     patterns,
@@ -296,7 +298,7 @@ export function systemSchema(
     ),
     ready: key(
       ready,
-      "A readiness probe with exactly one of `command`, `http` and `log`. Default: a node is ready when it responds.",
+      "A readiness probe with exactly one of `command`, `http`, `sql`, `redis` and `log`. Default: a node is ready when it responds.",
     ),
     restart: key(
       oneOf(["always"]),

@@ -107,7 +107,7 @@ export function textToKeep(written: unknown): string {
   );
 }
 
-/** Hides secrets that are recognized by name, in `env`, `headers` accounts and the requests of a login. */
+/** Hides secrets that are recognized by name, in `env`, `headers`, `connection`, accounts and the requests of a login. */
 function hideNamed(key: unknown, value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (key === "helm") return JSON.parse(JSON.stringify(value, hideInChart));
@@ -115,7 +115,7 @@ function hideNamed(key: unknown, value: unknown): unknown {
     return value.map((one) => (isMapping(one) ? hideTexts(one) : one));
   if (key === "auth" || key === "login" || key === "signUp")
     return Array.isArray(value) ? value.map(hideInRequest) : hideInRequest(value);
-  if (key !== "env" && key !== "headers") return value;
+  if (key !== "env" && key !== "headers" && key !== "connection") return value;
   return hideTexts(value);
 }
 

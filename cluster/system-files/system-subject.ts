@@ -218,6 +218,7 @@ export async function checkSystem(options: {
   const ask: FirstCheck["ask"] = (home, invocation) =>
     new Promise<Answered>((resolve, reject) => {
       let last: Pick<Answered, "said" | "outcome"> = { said: "" };
+      let mistake: string | undefined;
       const user = kept.get(home) ?? userAt(home);
       const model = models[system.model as ModelName];
       if (model?.hasConsumers || model?.hasHolders) kept.set(home, user);
@@ -226,6 +227,7 @@ export async function checkSystem(options: {
         ...user,
         route: "pinned",
         timeoutMs: Math.max(operationLimitMs(system), startMs),
+        onMistake: (sentence) => (mistake = redactText(quotable(sentence))),
         onAnswer: (outcome) => {
           // The operation's value may be a secret of the response, without its name.
           if (outcome.kind === "answer") learnGuesses(parseBody(outcome.text));
@@ -240,7 +242,7 @@ export async function checkSystem(options: {
         const { problem } = clients;
         const isTimeout = error?.startsWith("timeout") === true;
         if (rest.session === "refused") reject(new InputError(String(completion.error)));
-        else if (problem === null) resolve({ completion, ...last, isTimeout });
+        else if (problem === null) resolve({ completion, ...last, isTimeout, mistake });
         else reject(new InputError(`${system.placeOf(["client"])}: client: ${plainText(problem)}`));
       });
     });

@@ -20,9 +20,14 @@ import type { NamedNodes, Topology } from "../interfaces/topology.ts";
 import type { Dimensions, Variant } from "../interfaces/variants.ts";
 import type { Tls } from "./clients/tls.ts";
 import type { Template } from "./compile-template.ts";
+import type { ConnectionSettings, StatementText } from "./statements/protocol.ts";
 
-/** An HTTP request or a TCP line, as templates that are filled in for each operation. */
-export type RequestText = (HttpRequestText | { readonly line: Template }) & {
+/** An HTTP request, a TCP line or a statement, as templates that are filled in for each operation. */
+export type RequestText = (
+  | HttpRequestText
+  | { readonly line: Template }
+  | { readonly statement: StatementText }
+) & {
   /** The named user who sends it. */
   readonly as?: string | undefined;
   /** The variables of its templates. The named users among them must exist before it is sent. */
@@ -47,6 +52,14 @@ type HttpRequestText = {
 export type RequestOperation = RequestText & {
   /** Returns a rejection code such as `ErrVersion`, or null if the response is not a rejection. */
   readonly refused: Template | null;
+  /** Whether `refused` also applies to the errors of SQL and Redis. */
+  readonly rejectsErrors?: boolean;
+  /** Whether no correct system can give the response. */
+  readonly impossible?: Template | null;
+  /** The location, such as `system.yaml:16:3`. */
+  readonly place?: string;
+  /** Replaces the request. */
+  readonly several?: Several;
   /** Whether the response confirms success. Null: any status from 200 to 299 does. Never null for a line. */
   readonly ok: Template | null;
   /** Extracts the value that was read. Null: the operation returns its own argument. */
@@ -58,6 +71,23 @@ export type RequestOperation = RequestText & {
   readonly list?: RequestText;
   /** Replaces the request. */
   readonly command?: CommandStep;
+};
+
+/** The requests of an operation that has several, or that is a transaction. */
+export type Several = {
+  /** With `hasSteps`, by the kind of step. Otherwise the only list has the name "". */
+  readonly parts: ReadonlyMap<string, readonly Part[]>;
+  readonly hasSteps: boolean;
+  /** `level` is in SQL. Null: the server's default. */
+  readonly transaction: { readonly level: string | null } | null;
+};
+
+export type Part = RequestOperation & {
+  /** The variable that holds its value, or else its body. */
+  readonly name: string | undefined;
+  readonly condition: Template | null;
+  readonly isRead: boolean;
+  readonly givesResult: boolean;
 };
 
 export type CommandStep = {
@@ -223,6 +253,8 @@ export type System = NamedNodes & {
   };
   /** Null: requests are not encrypted. */
   readonly tls: Tls | null;
+  /** Present if some request is in SQL or Redis's protocol. */
+  readonly connection?: ConnectionSettings | undefined;
   /** Patterns on `STATUS BODY` that mean that the operation had no effect and never will. */
   readonly fail: readonly RegExp[];
   /** Like `fail`, but another node may accept the operation, so the client tries that node next. */

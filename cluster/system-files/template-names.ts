@@ -1,6 +1,6 @@
 import type { Path } from "../../workloads/yaml/diagnostic.ts";
 import { canBeVariable, globalNames } from "./compile-template.ts";
-import type { SystemConfig } from "./system-config.ts";
+import type { RequestConfig, SystemConfig } from "./system-config.ts";
 
 /** The names that templates can use when a node is created. */
 export const placeNames: readonly string[] = [
@@ -22,6 +22,11 @@ export const listNames: readonly string[] = [...askNames, ...pageNames];
 export const readNames: readonly string[] = [...placeNames, "key", "token", "page", "offset"];
 /** The names available when a response is read. */
 export const answerNames: readonly string[] = [...askNames, "status", "headers", "body"];
+
+/** What the response to this request adds. Only statements have the last three, so steps may have these names. */
+export function responseNames({ sql, redis }: RequestConfig): string[] {
+  return ["status", "headers", "body", ...((sql ?? redis) ? ["rows", "count", "error"] : [])];
+}
 
 /** Whether some template gives this name a meaning of its own. */
 export function isBuiltInName(name: string): boolean {

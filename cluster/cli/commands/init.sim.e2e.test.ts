@@ -69,7 +69,7 @@ t.test("init system writes a valid file for each store", async (t) => {
   t.match(readFileSync(join(folder, "own.yaml"), "utf8"), /whitewater try own\.yaml/);
 
   t.match(await init(["system", "own/system.yaml", "http"]), /Next:\n {2}# First edit .*\n.* try /);
-  t.match(await init(["system", "db/system.yaml", "postgres"]), /and \S*client\.py\. Next:\n/);
+  t.match(await init(["system", "db/system.yaml", "redis"]), /and \S*client\.py\. Next:\n/);
   t.match(readSystem(join(folder, "db/system.yaml"), known).client, { kind: "program" });
 
   await init(["system", "ha/system.yaml", "patroni"]);

@@ -70,13 +70,10 @@ const systems: ReadonlyMap<string, Template> = new Map([
   ["redis", systemTemplate("redis", "client.py")],
   ["redis-cluster", systemTemplate("redis-cluster", "client.py", "reshard.yaml")],
   ["redis-streams", systemTemplate("redis-streams", "client.py")],
-  ["postgres", systemTemplate("postgres", "client.py")],
-  ["postgres-isolation", systemTemplate("postgres-isolation", "client.py")],
-  ["patroni", systemTemplate("patroni", "../postgres/client.py")],
-  [
-    "patroni-haproxy",
-    systemTemplate("patroni-haproxy", "../postgres/client.py", "kill-proxy.yaml"),
-  ],
+  ["postgres", systemTemplate("postgres")],
+  ["postgres-isolation", systemTemplate("postgres-isolation")],
+  ["patroni", systemTemplate("patroni", "client.py")],
+  ["patroni-haproxy", systemTemplate("patroni-haproxy", "../patroni/client.py", "kill-proxy.yaml")],
   [
     "etcd-helm",
     podsTemplate(
@@ -91,7 +88,7 @@ const systems: ReadonlyMap<string, Template> = new Map([
     "patroni-kubernetes",
     podsTemplate(
       "patroni-kubernetes",
-      "../postgres/client.py",
+      "../patroni/client.py",
       "Dockerfile",
       "asynchronous.yaml",
       "overrides/asynchronous.yaml",
@@ -102,7 +99,7 @@ const systems: ReadonlyMap<string, Template> = new Map([
   ["nats", systemTemplate("nats", "client.py")],
   ["jetstream", systemTemplate("jetstream", "client.py", "synced.yaml", "power-loss.yaml")],
   ["mariadb", systemTemplate("mariadb", "client.py")],
-  ["mysql", systemTemplate("mysql", "client.py", "repeatable-read.yaml")],
+  ["mysql", systemTemplate("mysql", "repeatable-read.yaml")],
   ["mongodb", systemTemplate("mongodb", "client.py")],
   ["mongodb-changes", systemTemplate("mongodb-changes", "client.py")],
   ["rabbitmq", systemTemplate("rabbitmq", "client.py")],

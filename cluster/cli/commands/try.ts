@@ -27,6 +27,7 @@ import { commandErrors } from "../../run/verdict/checks/check-commands.ts";
 import type { RunClients } from "../../system-files/clients/run-clients.ts";
 import { operationLimitMs } from "../../system-files/preflight/run-preflight.ts";
 import { readSystem } from "../../system-files/read-system.ts";
+import { requireLibrary } from "../../system-files/statements/connection.ts";
 import type { System } from "../../system-files/system.ts";
 import { checkSystem, systemSubject } from "../../system-files/system-subject.ts";
 import { parseVariant } from "../../system-files/variants.ts";
@@ -92,6 +93,7 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
 
   function read(): System {
     const system = readSystem(file, models, output.note, undefined, asked);
+    requireLibrary(system);
     const variant = formatVariant(system.variants?.chosen);
     if (variant !== "") output.note(`trying variant ${variant}`);
     return system;

@@ -12,6 +12,7 @@ import { readText } from "../../interfaces/utilities/read-text.ts";
 import type { Variant } from "../../interfaces/variants.ts";
 import { defaultWorkload } from "../../system-files/default-workload.ts";
 import { readSystem } from "../../system-files/read-system.ts";
+import { requireLibrary } from "../../system-files/statements/connection.ts";
 import { systemSubject } from "../../system-files/system-subject.ts";
 import type { Registries } from "../planning/plan-run.ts";
 import type { NamedFile } from "./named-file.ts";
@@ -78,6 +79,7 @@ export function addSystem(
   const read = (): ReadSystem => {
     if (isProgramFile(path) && variant === undefined) return registries.readProgram(path);
     const system = readSystem(path, registries.models, onWarning, undefined, variant);
+    requireLibrary(system);
     return { subject: systemSubject(system), text: stringify(defaultWorkload(system)) };
   };
   const { subject, text } = read();

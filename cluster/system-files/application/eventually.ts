@@ -39,10 +39,11 @@ export function convertCustomOperations(written: SystemConfig, context: Context)
   const isProgram = written.client !== undefined;
   const hide = createNumberingMask();
   for (const [f, config] of writtenOperations(written)) {
-    const { eventually, http, tcp, headers, body, form, env, value } = config;
+    const { eventually, http, tcp, sql, redis, requests, headers, body, form, env } = config;
     const parsed = operations.get(f);
     if (parsed === undefined) continue;
-    const hasResult = isProgram || value !== undefined;
+    const hasResult =
+      isProgram || [config, ...(requests ?? [])].some(({ value }) => value !== undefined);
     const path = ["operations", f, "eventually"];
     const steps = parsed.journey?.steps ?? [];
     const results = parsed.journey && hasResult ? ["result", f] : ["result"];
@@ -72,7 +73,8 @@ export function convertCustomOperations(written: SystemConfig, context: Context)
       context.report({ path: [...path, "ignoredAfter"], message, at: "key" });
     }
     const ignoresKey =
-      !isProgram && !uses(["key"], [http, tcp, headers, body, form, env, written.headers]);
+      !isProgram &&
+      !uses(["key"], [http, tcp, sql, redis, requests, headers, body, form, env, written.headers]);
     const hasKey = parsed.hasKey && (!ignoresKey || mayNeedKey(f, written));
     const needed = neededResults(f, written, operations);
     const lacks = (call: Call) => firstMissing(needed, callValues(call));

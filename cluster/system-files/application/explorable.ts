@@ -5,6 +5,7 @@ import type { Context } from "../converter.ts";
 import { parseCustomOperations, writtenOperations, writtenReads } from "../custom-operations.ts";
 import type { RequestConfig, SystemConfig } from "../system-config.ts";
 import { userNames } from "../template-names.ts";
+import { listsIn } from "../written-requests.ts";
 import { viewerName } from "./named-users.ts";
 import { repeatedSteps } from "./repeated-steps.ts";
 
@@ -40,7 +41,8 @@ export function convertExplorable(
     if (!isProgram)
       sources.set(f, sentBy(config.as, [args, ...partsOf(config), config.in, config.run]).source);
     if (isProgram || config.value !== undefined) withResult.add(f);
-    if (isReadOnly)
+    // A snapshot sends one request for each read.
+    if (isReadOnly && listsIn(config, []) === null)
       reads.push({
         f,
         needs: own,
@@ -112,12 +114,15 @@ function isPageName(name: string, operations: ReadonlyMap<string, unknown>): boo
 function partsOf({
   http,
   tcp,
+  sql,
+  redis,
+  requests,
   headers,
   body,
   form,
   env,
-}: RequestConfig & { env?: unknown }): unknown[] {
-  return [http, tcp, headers, body, form, env];
+}: RequestConfig & { env?: unknown; requests?: unknown }): unknown[] {
+  return [http, tcp, sql, redis, requests, headers, body, form, env];
 }
 
 function sentBy(

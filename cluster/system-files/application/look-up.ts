@@ -65,7 +65,9 @@ export async function lookUp(
   if (outcome.kind !== "answer") return { type: "fail", error: outcome.error };
   const leavesSystem = scope !== undefined && String(outcome.status).startsWith("3");
   // Such a response says nothing about the object either, even if it makes `expect` true.
-  const isFailure = isTransient(outcome) && (observes === undefined || statusOf(sent) < 500);
+  const isFailure =
+    outcome.reply?.error !== undefined ||
+    (isTransient(outcome) && (observes === undefined || statusOf(sent) < 500));
   const values = responseValues(session ? sessionValues(session) : {}, outcome);
   const isError = reportsError(errorIf, values);
   if (

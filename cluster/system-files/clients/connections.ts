@@ -1,21 +1,28 @@
 import { Agent, request as httpRequest, type RequestOptions } from "node:http";
 import { request as httpsRequest } from "node:https";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
+import { type Lease, Links } from "../statements/links.ts";
+import type { ConnectionSettings, FilledStatement } from "../statements/protocol.ts";
 import { exchangeText, type TextOutcome, type TextRequest } from "./exchange-text.ts";
 import { LineConnections } from "./line-connections.ts";
 import { createTlsAgent, optionsFor, type Tls } from "./tls.ts";
 
-/** An HTTP request, or a line to send over TCP. */
-export type ClientRequest = TextRequest | { readonly line: string };
+/** An HTTP request, a line to send over TCP, or a statement in SQL or Redis's protocol. */
+export type ClientRequest =
+  | TextRequest
+  | { readonly line: string }
+  | (FilledStatement & { readonly lease?: Lease | undefined });
 
 /** The connections that a client keeps open between requests. */
 export class Connections {
   readonly #agent: Agent;
   readonly #lines = new LineConnections();
+  readonly #links: Links | undefined;
   readonly #tls: Tls | null;
 
   /** `tls` is null for unencrypted requests. */
-  constructor(tls: Tls | null = null) {
+  constructor(tls: Tls | null = null, settings?: ConnectionSettings) {
+    this.#links = settings && new Links(settings, tls);
     this.#tls = tls;
     this.#agent = tls === null ? new Agent({ keepAlive: true }) : createTlsAgent(tls);
   }
@@ -27,6 +34,8 @@ export class Connections {
     question: ClientRequest,
     timeoutMs: number,
   ): Promise<TextOutcome> {
+    if (this.#links && "statement" in question)
+      return this.#links.exchange(node, address, question, timeoutMs);
     if ("line" in question) return this.#lines.exchange(address, question.line, timeoutMs);
     const { method, path, headers, body } = question;
     const open = () => this.open(node, { ...address, method, path, headers });
@@ -43,5 +52,6 @@ export class Connections {
   close(): void {
     this.#agent.destroy();
     this.#lines.close();
+    this.#links?.close();
   }
 }

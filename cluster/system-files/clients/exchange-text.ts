@@ -4,6 +4,7 @@ import {
   type HttpEnd,
   type HttpFailure,
 } from "../../interfaces/utilities/http-exchange.ts";
+import type { Reply } from "../statements/protocol.ts";
 
 /** One request as it goes over the wire. */
 export type TextRequest = {
@@ -21,6 +22,8 @@ export type TextOutcome =
       readonly status: number | null;
       readonly headers: IncomingHttpHeaders;
       readonly text: string;
+      /** For SQL and Redis's protocol. */
+      readonly reply?: Reply;
     }
   | {
       readonly kind: "not-sent" | "lost";
@@ -29,6 +32,8 @@ export type TextOutcome =
       readonly hasBegun?: true;
       /** The system has no route for the login that had to come first. */
       readonly isMisrouted?: boolean;
+      /** The server refused the login or the `init` of `connection`. */
+      readonly isMistake?: boolean;
     };
 
 /** Clients stop reading a longer response, so its outcome is unknown. */

@@ -18,6 +18,7 @@ export function fillRequest(
   always: Readonly<Record<string, Template>>,
   values: Values,
 ): ClientRequest {
+  if ("statement" in request) return request.statement.fill(values);
   if ("line" in request) return { line: oneLine(String(request.line(values))) };
   const { method, path, headers, body, form } = request;
   const content = form ? encodeForm(form(values)) : body === null ? null : body(values);
@@ -59,12 +60,16 @@ function oneLine(text: string): string {
 }
 
 /** The values for the expressions that read a response. */
-export function responseValues(values: Values, { status, headers, text }: Answer): Values {
-  return { ...values, status, headers, body: parseBody(text) };
+export function responseValues(values: Values, { status, headers, text, reply }: Answer): Values {
+  if (reply === undefined) return { ...values, status, headers, body: parseBody(text) };
+  const { body, count = null, error = null } = reply;
+  return { ...values, status, headers, body, rows: body, count, error };
 }
 
-/** Whether a response confirms success. Without an `ok` expression, any status from 200 to 299 does. */
+/** Whether a response confirms success. Without an `ok` expression, any status from 200 to 299 does, or any reply but an error. */
 export function isSuccess({ ok }: Pick<RequestOperation, "ok">, seen: Values): boolean {
+  if (seen["status"] === null && "rows" in seen)
+    return !seen["error"] && (ok === null || ok(seen) === true);
   const status = Number(seen["status"]);
   return ok === null ? status >= 200 && status < 300 : ok(seen) === true;
 }

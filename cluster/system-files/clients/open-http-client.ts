@@ -1,4 +1,3 @@
-import { isReadOnly, messageOf } from "porcupine-ts";
 import type { RunCheck } from "../../interfaces/command-checks.ts";
 import type { Call } from "../../interfaces/custom-operations.ts";
 import type { Address, NodeName, RawRequest } from "../../interfaces/node-env.ts";
@@ -19,26 +18,18 @@ import type { RequestOperation, System, SystemClient } from "../system.ts";
 import { hideTokens } from "../system-secrets.ts";
 import { Connections } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
+import { type Answer, callValues, isTransient, parseBody, type Values } from "./http-messages.ts";
 import {
-  type Answer,
-  callValues,
-  isSuccess,
-  isTransient,
-  parseBody,
-  reportsError,
-  responseValues,
-  summaryOf,
-  type Values,
-} from "./http-messages.ts";
-import { readShard } from "./read-shards.ts";
-import type { OnExchange, Visit } from "./redirects.ts";
-import {
-  mayBeLoggedOut,
-  type Sender,
-  type Sent,
-  sendInSession,
-  valuesIn,
-} from "./send-in-session.ts";
+  type Attempt,
+  blame,
+  lacksResult,
+  notSent,
+  readInSession,
+  readOutcome,
+} from "./read-outcome.ts";
+import { nodeAt, type OnExchange, redirectsMax, type Visit } from "./redirects.ts";
+import { type Sender, type Sent, sendInSession, valuesIn } from "./send-in-session.ts";
+import { SeveralRequests } from "./send-several.ts";
 import { mustGuessLoss, type Sessions } from "./sessions.ts";
 import type { VersionNumbers } from "./version-numbers.ts";
 import { perform } from "./versioned-operations.ts";
@@ -61,6 +52,8 @@ export type HttpPlace = {
   readonly runCheck?: RunCheck | undefined;
   /** Called with each raw response, or with the failure to get one. */
   readonly onAnswer?: (outcome: TextOutcome) => void;
+  /** Called with a sentence about a failure for which the system file is probably to blame. */
+  readonly onMistake?: (sentence: string) => void;
   /** Called for each request of the operation `f`. A command has no request. */
   readonly onExchange?: (
     f: string,
@@ -72,19 +65,12 @@ export type HttpPlace = {
 
 type HttpClient = Extract<SystemClient, { readonly kind: "http" }>;
 
-/** What one node's response, or lack of one, means for the operation. */
-type Reading =
-  | { readonly type: "ok"; readonly value: unknown; readonly shard?: string }
-  | { readonly type: "fail" | "info"; readonly error: string; readonly rejected?: true }
-  /** The request had no effect here, but another node may accept it. */
-  | { readonly type: "tryNextNode"; readonly error: string };
-
 /**
- * Sends the operations of a system file as HTTP requests or TCP lines. Each goes to one node, and to the next node only if it
+ * Sends the operations of a system file as HTTP requests, TCP lines, SQL or Redis commands. Each goes to one node, and to the next node only if it
  * had no effect.
  */
 export function openHttpClient(system: System, spec: HttpClient, place: HttpPlace): Client {
-  const connections = new Connections(system.tls);
+  const connections = new Connections(system.tls, system.connection);
   let isClosed = false;
   const { nodes, addresses, route, timeoutMs, versions, sessions = null } = place;
   const places = requestValues(system, addresses);
@@ -116,21 +102,19 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
         ...place,
         onAnswer,
       });
+    const senderAt = (node: NodeName) => ({ ...senderOf(call, node, given, untilMs), onExchange });
     let last: Completion = { type: "fail", error: "no node was tried" };
     for (const at of nodes.keys()) {
       const first = nodes[(nodes.indexOf(home) + at) % nodes.length] ?? home;
-      const sender = senderOf(call, first, given, untilMs);
-      const sent = await sendInSession(operation, { ...sender, onExchange });
-      const { outcome, node } = sent;
-      sessions?.noteOperation(sent.session);
-      const reading = {
-        ...readInSession(f, operation, sender, sent),
-        ...(call.isQuoted && quote(sent)),
-      };
+      const attempt = await sendThrough(first, call, operation, senderAt);
+      const { outcome, node } = attempt.sent;
+      const { movedTo: _, mistakeAt, ...read } = attempt.reading;
+      const reading = { ...read, ...(call.isQuoted && quote(attempt.sent)) };
+      if (mistakeAt) place.onMistake?.(`${mistakeAt}: ${f}: ${Object(read).error}`);
       if (reading.type === "ok" && outcome.kind === "answer") {
         sessions?.acknowledgements.add(kindOf(f, outcome));
         if (call.journey)
-          hideStepTokens(spec, f, { ...sender.values, [f]: reading.value }, outcome);
+          hideStepTokens(spec, f, { ...places[first], ...given, [f]: reading.value }, outcome);
       }
       place.onAnswer?.(outcome);
       if (reading.type === "ok") {
@@ -141,7 +125,8 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
       // The next node would get the call in a new session, and the history would not show the loss.
       if (reading.session === "lost" || reading.session === "refused") return last;
       const mayGoOn =
-        reading.type === "tryNextNode" || (outcome.kind === "not-sent" && route !== "pinned");
+        reading.type === "tryNextNode" ||
+        (reading.type === "fail" && outcome.kind === "not-sent" && route !== "pinned");
       if (!mayGoOn || call.isDirect || isClosed || performance.now() >= untilMs) return last;
     }
     return last;
@@ -162,7 +147,7 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
           if (!isClosed) done(completion);
         },
         // A template threw before anything was sent. The preflight check reports this mistake.
-        (error: Error) => done({ type: "fail", error: `not sent: ${hideSecrets(error.message)}` }),
+        (error) => done({ type: "fail", error: notSent(error).error }),
       );
     },
     close() {
@@ -170,6 +155,45 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
       connections.close();
     },
   };
+}
+
+/** Sends the operation through one node, and again wherever Redis redirects it. */
+async function sendThrough(
+  first: NodeName,
+  { f, pauseMs }: Invocation,
+  operation: RequestOperation,
+  senderAt: (node: NodeName) => Sender,
+): Promise<Attempt> {
+  const { several, as, uses = [] } = operation;
+  const sendPart = (part: RequestOperation, sender: Sender) =>
+    sendOne(f, sender.sessions ? { ...part, as, uses } : part, sender);
+  for (let [node, left] = [first, redirectsMax.toNodes]; ; left--) {
+    const sender = senderAt(node);
+    const attempt = await (several
+      ? new SeveralRequests(f, several, sender, sendPart).send(pauseMs)
+      : sendOne(f, operation, sender));
+    const url = attempt.reading.movedTo && URL.parse(`redis://${attempt.reading.movedTo}`);
+    const target = url && nodeAt(url, sender.channel);
+    if (!target || left === 0) return attempt;
+    node = target;
+  }
+}
+
+async function sendOne(f: string, request: RequestOperation, sender: Sender): Promise<Attempt> {
+  let sent: Sent;
+  try {
+    sent = await sendInSession(request, sender);
+  } catch (error) {
+    const { mistakeAt } = blame(request);
+    if (mistakeAt === undefined) throw error;
+    const reading = notSent(error, mistakeAt);
+    return {
+      reading,
+      sent: { node: sender.node, outcome: { kind: "not-sent", error: reading.error } },
+    };
+  }
+  sender.sessions?.noteOperation(sent.session);
+  return { reading: readInSession(f, request, sender, sent), sent };
 }
 
 /** Passes on what the operation `f` sends and receives: the output of its command, or each of its requests. */
@@ -187,7 +211,8 @@ function listenersOf(
     onExchange(node, request, outcome, tookMs) {
       const scheme = "line" in request ? "" : tls === null ? "http://" : "https://";
       const origin = `${scheme}${places[node]?.["address"]}`;
-      place.onExchange?.(f, outcome, tookMs, { origin, ...request });
+      const shown = "line" in request ? { line: request.line } : request;
+      place.onExchange?.(f, outcome, tookMs, { origin, ...shown });
     },
   };
 }
@@ -248,7 +273,7 @@ async function signUp({ isQuoted }: Invocation, sender: Sender): Promise<Complet
 /** A token shows by its name, or by the header in which another step sends it. `values` has the result of the step `f`. */
 function hideStepTokens(spec: HttpClient, f: string, values: Values, { text }: Answer): void {
   const credentials = Object.values(spec.operations)
-    .flatMap((one) => [one, one.lookup])
+    .flatMap((one) => [one, one.lookup, ...(one.several?.parts.values() ?? [])].flat())
     .flatMap((one) => (one && "headers" in one ? Object.entries(one.headers) : []))
     .flatMap(([name, template]) => {
       try {
@@ -284,7 +309,7 @@ async function probe(
 ): Promise<Completion> {
   const { system } = sender.channel;
   const ends = (value: ProbeResponse): Completion => ({ type: "ok", value });
-  if (operation === undefined || (within === "expired" && !mustGuessLoss(system.logIn)))
+  if (!operation || operation.several || (within === "expired" && !mustGuessLoss(system.logIn)))
     return ends("needless");
   const { outcome, session, problem, endsLoggedOut } = await sendInSession(operation, {
     ...sender,
@@ -299,100 +324,4 @@ async function probe(
     lacksResult(system, f, reading.value) === lacksResult(system, f, lookup?.result) &&
     sender.sessions?.acknowledgements.has(kindOf(f, outcome));
   return ends(isKnown ? "acknowledged" : "different");
-}
-
-/** One 404 or unexpected page is ordinary, and a new login costs time and the state of the session. */
-const missesMax = 3;
-
-function lacksResult({ customOperations }: System, f: string, result: unknown): boolean {
-  const { lacks } = customOperations.get(f)?.eventually || {};
-  return lacks?.({ result }) !== undefined;
-}
-
-/** Reads the outcome, and adds what the history needs to know about the session. */
-function readInSession(
-  f: string,
-  operation: RequestOperation,
-  sender: Sender,
-  sent: Sent,
-): Reading & Pick<Completion, "session"> {
-  const { system } = sender.channel;
-  const { outcome, session, problem } = sent;
-  const hasUsers = system.logIn?.hasUsers;
-  const status = outcome.kind === "answer" ? Number(outcome.status) : Number.NaN;
-  let reading = readOutcome(system, f, operation, valuesIn(session, sender), outcome);
-  // This status promises no object yet.
-  if (status === 202 && reading.type === "ok" && lacksResult(system, f, reading.value))
-    reading = { type: "info", error: "202 without a result" };
-  // All clients share the token of `auth`, and must keep reading while an outage prevents a login.
-  const mayBeToken =
-    outcome.kind === "answer" &&
-    reading.type !== "tryNextNode" &&
-    (!isTransient(outcome) || (hasUsers && status === 500));
-  const mayBeLost = mustGuessLoss(system.logIn) && (status === 404 || status < 400);
-  if (session && (reading.type === "ok" || "rejected" in reading)) {
-    session.misses.delete(operation);
-    session.hasWorked ||= !(system.customOperations.get(f)?.isReadOnly ?? isReadOnly({ f }));
-  } else if (hasUsers && mayBeLoggedOut(sent)) session?.retire();
-  else if (session && (mayBeLost || (!session.hasWorked && mayBeToken))) {
-    const count = (session.misses.get(operation) ?? 0) + 1;
-    session.misses.set(operation, count);
-    if (count >= missesMax) session.retire();
-  }
-  if (hasUsers) return { ...reading, session: problem ?? session?.number };
-  return problem === "refused" ? { ...reading, session: problem } : reading;
-}
-
-function readOutcome(
-  system: System,
-  f: string,
-  operation: RequestOperation,
-  values: Values,
-  outcome: TextOutcome,
-): Reading {
-  if (outcome.kind !== "answer") {
-    if (outcome.kind === "lost") return { type: "info", error: outcome.error };
-    const { error } = outcome;
-    return { type: "fail", error: error === "timeout" ? "not connected in time" : error };
-  }
-  try {
-    return readAnswer(system, operation, values, outcome, lacksResult(system, f, null));
-  } catch (error) {
-    const reason = hideSecrets(messageOf(error));
-    return { type: "info", error: `cannot parse the response ${summaryOf(outcome)}: ${reason}` };
-  }
-}
-
-function readAnswer(
-  { fail, tryNextNode, errorIf }: System,
-  operation: RequestOperation,
-  values: Values,
-  answer: Answer,
-  returnsId: boolean,
-): Reading {
-  const { status, text } = answer;
-  const seen = responseValues(values, answer);
-  // An expression such as `body.error` also matches a server error, after which the call may be half done.
-  const mayBeHalfDone = operation.lookup !== undefined && (status ?? 0) >= 500;
-  const word = mayBeHalfDone ? null : (operation.refused?.(seen) ?? null);
-  if (word !== null) return { type: "fail", error: String(word), rejected: true };
-  const whole = status === null ? text : `${status} ${text}`;
-  const means = (type: "fail" | "tryNextNode" | "info") => ({ type, error: summaryOf(answer) });
-  if (fail.some((pattern) => pattern.test(whole))) return means("fail");
-  if (tryNextNode.some((pattern) => pattern.test(whole))) return means("tryNextNode");
-  if (reportsError(errorIf, seen) || !isSuccess(operation, seen)) return means("info");
-  // If the template yields nothing, the value read is null. Without a template, no value was read.
-  const value =
-    operation.value === null ? undefined : (readValue(operation, seen, returnsId) ?? null);
-  return { type: "ok", value, ...readShard(operation.shard?.(seen)) };
-}
-
-/** An acknowledgement without an id is a finding, even if `body.data.id` throws on it. */
-function readValue({ value }: RequestOperation, seen: Values, returnsId: boolean): unknown {
-  try {
-    return value?.(seen);
-  } catch (error) {
-    if (returnsId) return null;
-    throw error;
-  }
 }

@@ -38,7 +38,7 @@ export async function queryLeader(
     // A response of any length counts.
     if (leader === null && outcome.hasBegun === true) return { kind: "answers", status: {} };
     const { error } = outcome;
-    const why = system.tls === null || error === "timeout" ? {} : { error };
+    const why = (system.tls === null && !outcome.isMistake) || error === "timeout" ? {} : { error };
     // A frozen node accepts a connection but never completes the TLS handshake.
     const isSilent = outcome.kind === "lost" || error === "timeout";
     if (isSilent) return { kind: "silent", ...why };
@@ -49,6 +49,7 @@ export async function queryLeader(
   const { status, text } = outcome;
   const seen = responseValues(values, outcome);
   try {
+    if (outcome.reply?.error) throw new Error(text);
     if (leader.shards !== null)
       return { kind: "answers", status: { shards: readShards(leader.shards(seen)) } };
     const role = leader.isLeader?.(seen) === true ? "leader" : "follower";
@@ -70,5 +71,5 @@ function readOf({ client, logIn, customOperations }: System): RequestText | null
   if (logIn?.hasUsers || ["get", "read"].some((f) => customOperations.get(f)?.journey)) return null;
   const operations = client.kind === "http" ? client.operations : {};
   const read = operations["get"] ?? operations["read"];
-  return read === undefined || "line" in read ? null : read;
+  return read && "path" in read && !read.several ? read : null;
 }

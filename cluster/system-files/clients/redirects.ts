@@ -41,7 +41,7 @@ type Visitor = {
   readonly stopsAt: (redirect: Answer, next: URL) => boolean;
 };
 
-const redirectsMax = { toNodes: 3, ofUsers: 10 };
+export const redirectsMax = { toNodes: 3, ofUsers: 10 };
 
 /** Sends a request. Users follow redirects within the system as a browser does. Other clients only repeat the request at another node. */
 export async function visit(
@@ -114,7 +114,10 @@ function portOf({ port, protocol }: URL): number {
   return Number(port || (protocol === "https:" ? 443 : 80));
 }
 
-function nodeAt(next: URL, { nodes, system: { deployment } }: Channel): NodeName | undefined {
+/** Users stay with the entry of an application. Other clients can reach every node, including the spares. */
+export function nodeAt(next: URL, channel: Channel): NodeName | undefined {
+  const { deployment, logIn } = channel.system;
+  const nodes = logIn?.hasUsers ? channel.nodes : Object.keys(channel.addresses);
   const { hostname } = next;
   if (deployment.kind === "containers") {
     const places = deployment.topology?.places ?? {};

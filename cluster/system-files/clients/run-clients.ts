@@ -5,6 +5,7 @@ import type { Address, ClientEnv, NodeName } from "../../interfaces/node-env.ts"
 import type { Client, StatusProbe } from "../../interfaces/subject.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { type PlaceValues, requestValues } from "../place-values.ts";
+import { requireLibrary } from "../statements/connection.ts";
 import type { System } from "../system.ts";
 import { ClientPrograms, type ProgramUser } from "./client-programs.ts";
 import { Connections } from "./connections.ts";
@@ -20,7 +21,10 @@ import { Sessions } from "./sessions.ts";
 import { VersionNumbers } from "./version-numbers.ts";
 
 export type ClientPlace = ProgramUser &
-  Pick<HttpPlace, "route" | "seed" | "timeoutMs" | "onAnswer" | "onExchange" | "user"> &
+  Pick<
+    HttpPlace,
+    "route" | "seed" | "timeoutMs" | "onAnswer" | "onMistake" | "onExchange" | "user"
+  > &
   Partial<Pick<HttpPlace, "nodes">>;
 
 /** A login hashes a password, so it may take much longer than an operation. */
@@ -42,7 +46,7 @@ export class RunClients {
   readonly #connections: Connections;
   readonly #sessions: Sessions | null;
   #isEnded = false;
-  /** Null if the system uses HTTP or TCP requests instead of a program. */
+  /** Null if the system has requests instead of a program. */
   readonly programs: ClientPrograms | null;
   readonly #status: ProgramStatus | null;
   /** An existing cluster holds keys of other users and of earlier runs. */
@@ -53,7 +57,8 @@ export class RunClients {
     if (addresses === undefined) throw new RangeError("a system needs nodes that have addresses");
     const { client } = system;
     this.#system = system;
-    this.#connections = new Connections(system.tls);
+    requireLibrary(system);
+    this.#connections = new Connections(system.tls, system.connection);
     this.#sessions = system.logIn && new Sessions(system.logIn);
     this.#addresses = addresses;
     const nodes = Object.keys(addresses);

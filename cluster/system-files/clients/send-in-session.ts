@@ -1,5 +1,6 @@
 import type { Op } from "porcupine-ts";
 import type { Template } from "../compile-template.ts";
+import type { Lease } from "../statements/links.ts";
 import type { RequestOperation, RequestText } from "../system.ts";
 import type { ClientRequest } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
@@ -16,7 +17,8 @@ export type Sender = LoginPlace & {
   readonly user: number;
   readonly namedUsers: Readonly<Record<string, number>>;
   /** Does not see the requests of a login. */
-  readonly onExchange?: OnExchange;
+  readonly onExchange?: OnExchange | undefined;
+  readonly lease?: Lease;
   /** The session that the request must use. Default: the user's current one. */
   readonly within: Op["session"] | "new" | "newest" | "expired" | Session;
 };
@@ -35,7 +37,7 @@ export async function sendInSession(
   request: RequestText & Partial<Pick<RequestOperation, "ok">>,
   sender: Sender,
 ): Promise<Sent> {
-  const { channel, node, sessions, within } = sender;
+  const { channel, node, sessions, within, lease } = sender;
   const user = userOf(request.as, sender);
   let session: Session | undefined;
   try {
@@ -58,7 +60,7 @@ export async function sendInSession(
   const values = valuesIn(session, sender);
   const { logIn } = channel.system;
   const filled = fillRequest(request, sender.headers, values);
-  const end = await visit(channel, node, filled, {
+  const end = await visit(channel, node, lease ? { ...filled, lease } : filled, {
     onExchange: sender.onExchange,
     cookies: logIn?.hasUsers ? session?.cookies : undefined,
     stopsAt: (redirect, next) =>

@@ -12,6 +12,8 @@ export type Answered = {
   readonly said: string;
   /** The same response as data. Absent for a client program, and if no request could be built. */
   readonly outcome?: TextOutcome | undefined;
+  /** A sentence with a location, if the system file is probably to blame for a failure. */
+  readonly mistake?: string | undefined;
   /** No response came within the limit of one operation. */
   readonly isTimeout?: boolean;
 };

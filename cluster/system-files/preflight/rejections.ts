@@ -68,3 +68,21 @@ export class Rejections {
     return this.#hasStarted || this.#servesWrites || malformed.includes(status);
   }
 }
+
+/** Reports a wrong statement, expression or password. It waits a little, because a replica may still lack a new table or user. */
+export class Mistakes {
+  #ofRound: string | undefined;
+  #sinceMs = Infinity;
+
+  note({ mistake }: Answered): void {
+    this.#ofRound ??= mistake;
+  }
+
+  /** For a round that failed. Throws an `InputError`. */
+  endRound(): void {
+    const mistake = this.#ofRound;
+    this.#ofRound = undefined;
+    this.#sinceMs = mistake ? Math.min(this.#sinceMs, performance.now()) : Infinity;
+    if (mistake && performance.now() - this.#sinceMs >= graceMs) throw new InputError(mistake);
+  }
+}

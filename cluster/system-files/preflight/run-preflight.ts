@@ -15,7 +15,7 @@ import { createRng } from "../../interfaces/utilities/rng.ts";
 import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import { operationsOf, type System } from "../system.ts";
 import type { Answered, FirstCheck, Numbering, SendOperation } from "./first-check.ts";
-import { Rejections } from "./rejections.ts";
+import { Mistakes, Rejections } from "./rejections.ts";
 import { tryConsumers } from "./try-consumers.ts";
 
 /** How long a store may take to show a write on every node, unless `timeouts.operation` is longer. */
@@ -44,11 +44,13 @@ export async function runPreflight(options: FirstCheck): Promise<void> {
   const unserved = new Map<string, number>();
   const rejections = options.sendsCustomWrites ? new Rejections(options) : undefined;
   const seen = { hasTimeouts: false, hasErrorStatus: false };
+  const mistakes = new Mistakes();
   let isInDoubt = false;
   let excuses = 0;
   const ask: SendOperation = async (node, invocation) => {
     const answered = await options.ask(node, invocation);
     rejections?.note(invocation, answered);
+    mistakes.note(answered);
     const { completion, outcome, isTimeout = false } = answered;
     seen.hasTimeouts ||= isTimeout;
     if (outcome?.kind === "answer" && !isServed(completion))
@@ -82,6 +84,7 @@ export async function runPreflight(options: FirstCheck): Promise<void> {
     );
     if (reason === null) return;
     if (reason === excused) continue;
+    mistakes.endRound();
     rejections?.endRound(reason);
     for (const one of reason.split("\n")) unserved.set(one, (unserved.get(one) ?? 0) + 1);
     if (performance.now() > untilMs) throw notServed(system, unserved, seen);

@@ -11,7 +11,7 @@ import { byNode, type RoleFile, roleFiles } from "./role-files.ts";
 /** Converts each role as a file of its own. `whole` is the result for the top-level keys. */
 export function convertRoles(
   written: SystemConfig,
-  whole: Pick<System, "tls" | "leader"> & { readonly deployment: ContainerPlan },
+  whole: Pick<System, "tls" | "connection" | "leader"> & { readonly deployment: ContainerPlan },
   compose: Compose | null,
   outer: Context,
 ): Pick<System, "ready" | "leaders"> & { readonly deployment: ContainerPlan } {
@@ -34,7 +34,13 @@ export function convertRoles(
   const ownImages = written.application && compose?.run.ownImages;
   const deployment = combinePlans({ ...whole.deployment, ...(ownImages && { ownImages }) }, roles);
   const probes = byNode(roles, ({ merged, context, compile }) =>
-    convertReady(merged, { ...context, deployment, tls: whole.tls, compile }),
+    convertReady(merged, {
+      ...context,
+      deployment,
+      tls: whole.tls,
+      connection: whole.connection,
+      compile,
+    }),
   );
   // The driver adds the health checks of an application's services, and the readiness of pods.
   const checkedBy = written.kubernetes ? "kubernetes" : written.application && "compose";

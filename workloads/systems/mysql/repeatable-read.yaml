@@ -4,5 +4,5 @@
 # https://jepsen.io/analyses/mysql-8.0.34
 extends: ./system.yaml
 summary: MySQL with repeatable read
-env: { ISOLATION: REPEATABLE-READ }
+operations: { txn: { transaction: repeatable-read } }
 consistency: repeatable-read

@@ -1,4 +1,4 @@
-# Transactions on MySQL at its strictest isolation level, in one container. client.py runs the transactions.
+# Transactions on MySQL at its strictest isolation level, in one container.
 #   whitewater try system.yaml     starts it once and shows each request and response
 #   whitewater run system.yaml     runs load and faults that suit the model, and prints a verdict
 #
@@ -9,13 +9,12 @@ summary: MySQL with serializable transactions
 image: [mysql:8.0.33, { conda: [mysql-server=8.0.33, mysql-client=8.0.33] }]
 nodes: 1
 port: 3306
-env: { ISOLATION: SERIALIZABLE }
 command: |
   set -- --no-defaults --user=root --datadir=/data/db
   mkdir -p /data
   test -d /data/db/mysql || mysqld "$@" --initialize-insecure
   rm -f /tmp/mysql.sock.lock
-  exec mysqld "$@" --socket=/tmp/mysql.sock --mysqlx=OFF --skip-name-resolve --performance-schema=OFF --transaction-isolation=$ISOLATION
+  exec mysqld "$@" --socket=/tmp/mysql.sock --mysqlx=OFF --skip-name-resolve --performance-schema=OFF
 setup: |
   mysql --no-defaults -u root -S /tmp/mysql.sock -e "
     CREATE DATABASE IF NOT EXISTS own;
@@ -29,10 +28,15 @@ data: /data
 # The faults of the default run. MySQL syncs its logs before it acknowledges a commit, so `power-loss` is included.
 survives: [kill, pause, partition, lose-messages, slow-links, power-loss]
 model: list-append
-operations: [txn]
 # The isolation level that the default run checks.
 consistency: serializable
-client:
-  command: python3 client.py
-  sendPause: true
-  image: { packages: [python3, python3-pymysql] }
+connection: { protocol: mysql, user: own, database: own }
+operations:
+  txn:
+    transaction: serializable
+    steps:
+      r:
+        sql: SELECT items FROM lists WHERE name = ${key}
+        value: ${rows[0]?.items}
+      append:
+        sql: INSERT INTO lists VALUES (${key}, ${[value]}) ON DUPLICATE KEY UPDATE items = JSON_MERGE_PRESERVE(items, VALUES(items))

@@ -17,4 +17,4 @@ timeouts: { start: 3m, setup: 3m, restart: 2m, failover: 60s, recovery: 90s, ope
 model: append-list
 operations: [append, read]
 # The client runs on this machine, and needs psycopg2. With `confirmed`, reads wait for the synchronous standby.
-client: python3 ../postgres/client.py confirmed
+client: python3 ../patroni/client.py confirmed

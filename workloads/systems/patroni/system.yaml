@@ -77,5 +77,5 @@ model: append-list
 operations: [append, read]
 # With `confirmed`, reads wait for the synchronous standby. Plain reads are not linearizable.
 client:
-  command: python3 ../postgres/client.py confirmed
+  command: python3 client.py confirmed
   image: { packages: [python3, python3-psycopg2] }

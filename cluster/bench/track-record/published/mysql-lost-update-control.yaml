@@ -1,4 +1,4 @@
 extends: ./mysql-lost-update.yaml
 summary: MySQL with serializable transactions
-env: { ISOLATION: SERIALIZABLE }
+operations: { txn: { transaction: serializable } }
 consistency: serializable

@@ -1,0 +1,80 @@
+import type { Path } from "../../workloads/yaml/diagnostic.ts";
+import { type Template, variablesIn } from "./compile-template.ts";
+import type { Part, RequestOperation, RequestText, Several } from "./system.ts";
+import type { OperationConfig, PartConfig, RequestConfig } from "./system-config.ts";
+import { askNames, listNames, lookupNames, responseNames } from "./template-names.ts";
+import { listsIn, type PlacedRequest } from "./written-requests.ts";
+
+/** Compiles parts of a system file, and reports their mistakes. */
+type Compiler = {
+  text(source: string, names: readonly string[], path: Path): Template;
+  request(written: RequestConfig, path: Path, names: readonly string[]): RequestText;
+  placeOf(path: Path): string;
+};
+
+export function convertOperation(
+  written: OperationConfig,
+  path: Path,
+  convert: Compiler,
+): RequestOperation {
+  const { eventually, steps } = written;
+  const { find } = eventually || {};
+  const lists = listsIn(written, path);
+  const at = [...path, "eventually"];
+  return {
+    ...convertRequest(lists === null ? written : {}, path, askNames, convert),
+    ...(lists && { several: convertSeveral(written, lists, steps !== undefined, convert) }),
+    ...(eventually && { lookup: convert.request(eventually, at, lookupNames) }),
+    ...(find?.http && { list: convert.request(find, [...at, "find"], listNames) }),
+  };
+}
+
+function convertRequest(
+  written: PartConfig,
+  path: Path,
+  names: readonly string[],
+  convert: Compiler,
+): RequestOperation {
+  const seen = [...names, ...responseNames(written)];
+  const reading = (key: "rejected" | "impossible" | "ok" | "value" | "shard") =>
+    written[key] === undefined ? null : convert.text(written[key], seen, [...path, key]);
+  return {
+    ...convert.request(written, path, names),
+    refused: reading("rejected"),
+    rejectsErrors: variablesIn(written.rejected).includes("error"),
+    impossible: reading("impossible"),
+    ok: reading("ok"),
+    value: reading("value"),
+    shard: reading("shard"),
+    place: convert.placeOf(path),
+  };
+}
+
+function convertSeveral(
+  written: OperationConfig,
+  lists: ReadonlyMap<string, readonly PlacedRequest[]>,
+  hasSteps: boolean,
+  convert: Compiler,
+): Several {
+  const parts = new Map([...lists].map(([f, list]) => [f, convertList(list, convert)]));
+  const isStatements = [...parts.values()].flat().every((part) => "statement" in part);
+  const { transaction = hasSteps && isStatements } = written;
+  const level = transaction === true ? null : String(transaction).replace("-", " ").toUpperCase();
+  return { parts, hasSteps, transaction: transaction === false ? null : { level } };
+}
+
+function convertList(list: readonly PlacedRequest[], convert: Compiler): Part[] {
+  return list.map(([written, path], at) => {
+    const names = [...askNames, ...list.slice(0, at).flatMap(([{ name }]) => name ?? [])];
+    const request = convertRequest(written, path, names, convert);
+    const { name, if: condition, readOnly, http = "" } = written;
+    const isRead = "statement" in request ? request.statement.isRead : /^(GET|HEAD) /.test(http);
+    return {
+      ...request,
+      name,
+      condition: condition === undefined ? null : convert.text(condition, names, [...path, "if"]),
+      isRead: readOnly ?? isRead,
+      givesResult: written.value !== undefined && (name === undefined || at === list.length - 1),
+    };
+  });
+}
