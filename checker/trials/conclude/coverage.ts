@@ -60,8 +60,15 @@ export type Coverage = {
 export function whyIncomplete(run: Run): string | undefined {
   const { isSample, lacking, skipped = {} } = run.end ?? {};
   if (isSample || lacking === undefined) return undefined;
+  // The faults at the calls of a write are planned like a pair, but users do not know them as one.
+  const hasSweep = run.comparisons.some(
+    ({ pair }) => pair.kind === "sweep" && lacking.includes(pair.name),
+  );
+  const count = hasSweep
+    ? plural(lacking.length, "write", "pairs and writes")
+    : plural(lacking.length, "pair");
   if (lacking[0])
-    return `the budget ended before the first tier of ${plural(lacking.length, "pair")}, such as ${lacking[0]}. Leave out \`--budget\` to test them all, or pass \`--sample\` if a sample is enough`;
+    return `the budget ended before the first tier of ${count}, such as ${lacking[0]}. Leave out \`--budget\` to test them all, or pass \`--sample\` if a sample is enough`;
   const planned = run.comparisons.flatMap(({ pair }) => (pair.scenario ? [] : pair));
   const tried = planned.filter(({ name }) => !(name in skipped)).flatMap(writesOf);
   // Two writes may exclude each other, but each must work in some pair.
