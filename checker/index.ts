@@ -139,6 +139,8 @@ export { checkWithoutCustom, skipCustom } from "./history/custom.ts";
 /** @internal */
 export { type Exchange, exchangesIn } from "./history/exchanges.ts";
 /** @internal */
+export { checkForGroups, groupsOfCheck, hideOtherGroups } from "./history/groups.ts";
+/** @internal */
 export { clientNotReady } from "./history/lanes.ts";
 /** @internal */
 export { Names } from "./history/names.ts";

@@ -33,6 +33,8 @@ export type ClientGroup = Contention & {
   readonly route: Route;
   /** The node at which every operation starts: a node's name, or one of `groupRoles`. */
   readonly node?: string;
+  /** See `Invocation.mode`. */
+  readonly mode?: string;
   readonly ratePerSecond?: number;
   /** Empty if every phase of the group has its own operations. */
   readonly operations: readonly OperationSpec[];

@@ -120,6 +120,8 @@ type CheckerTraits = {
   readonly needsWholeLoad?: true;
   /** Set if no later operation can undo a finding. Other checkers may mistake the missing end of a history for lost data. */
   readonly soundOnPrefix?: true;
+  /** Set if it stays sound without the reads of some clients, so that a workload can limit it to `groups`. */
+  readonly separatesReads?: true;
   /** Set if it only counts responses, so that it cannot be a run's only check of custom operations. */
   readonly onlyCounts?: true;
   /** Set if it reads only nemesis lines, so that a history without operations can have a verdict. */

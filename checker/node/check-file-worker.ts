@@ -12,6 +12,7 @@ import type { Model } from "../contracts/model.ts";
 import { nothingToCheck } from "../contracts/nothing-to-check.ts";
 import { refuseForeign } from "../contracts/refuse-foreign.ts";
 import { type ClientNames, withClientNames } from "../formats/processes.ts";
+import { checkForGroups, groupsOfCheck } from "../history/groups.ts";
 import type { Op } from "../history/history.ts";
 import { countIgnored, mapOps } from "../history/mapped-sink.ts";
 import { failedOf, type Operations, operationAt } from "../history/operations.ts";
@@ -114,7 +115,10 @@ async function run(): Promise<void> {
   const highestBefore = highestRssBytes();
   send({ kind: "begin", rssBytes });
   const start = performance.now();
-  const { check, operations, ...loaded } = loadLarge(checker) ?? (await load(checker));
+  // Only the lines say which group a client belongs to.
+  const { check, operations, ...loaded } = groupsOfCheck(input.options)
+    ? await loadJournal(checker)
+    : (loadLarge(checker) ?? (await load(checker)));
   const parseMs = performance.now() - start;
   readFormat = loaded.format;
   clientNames = loaded.clientNames ?? {};
@@ -278,7 +282,7 @@ async function loadJournal(checker: Checker): Promise<Loaded> {
     check: (options, budget) =>
       !checker.ignoresOperations && ops.every(({ process }) => process === "nemesis")
         ? nothingToCheck
-        : checker.check(ops, options, budget),
+        : checkForGroups(ops, options, (own) => checker.check(own, options, budget)),
   };
 }
 

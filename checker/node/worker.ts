@@ -2,6 +2,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import { checkers } from "../checkers.ts";
 import type { CheckResult } from "../contracts/checker.ts";
 import { checkWithoutCustom } from "../history/custom.ts";
+import { checkForGroups } from "../history/groups.ts";
 import { models } from "../models.ts";
 import { checkSafely } from "./check-safely.ts";
 import type { WorkerInput, WorkerMessage } from "./run-checks.ts";
@@ -20,7 +21,9 @@ for (const { checker: name, options } of checks) {
         throw new RangeError(`unknown checker "${name}", expected one of: ${known}`);
       }
       const known = models[String(options["model"])]?.functions ?? checker.functions ?? [];
-      return checkWithoutCustom(ops, known, (own) => checker.check(own, options, budget));
+      return checkForGroups(ops, options, (some) =>
+        checkWithoutCustom(some, known, (own) => checker.check(own, options, budget)),
+      );
     },
     { ...limits, onInvalid },
   );

@@ -11,7 +11,9 @@ import { trustRun } from "../system-files/archive/trusted-runs.ts";
 
 /** Copies the files of the custom checks into a run's folder. Returns the workload with the paths of the copies. */
 export async function keepChecks(workload: Workload, runDir: string): Promise<Workload> {
-  const custom = workload.check.flatMap((check) => customCheckOf(check) ?? []);
+  const custom = workload.check
+    .flatMap((check) => customCheckOf(check) ?? [])
+    .filter((one) => one.kind !== "rule");
   if (custom.length === 0) return workload;
   const programs = custom.flatMap((one) =>
     one.kind === "program" ? { command: one.command, folder: one.cwd } : [],

@@ -17,7 +17,9 @@ import { serveModule } from "./serve-module.ts";
 
 // The process that executes a custom model or checker.
 
-export type ModuleJob = Exclude<CustomCheck, { kind: "program" }> & { readonly onlyLoad: boolean };
+export type ModuleJob = Exclude<CustomCheck, { kind: "program" | "rule" }> & {
+  readonly onlyLoad: boolean;
+};
 
 async function run({
   default: exported,

@@ -1,5 +1,5 @@
 import { dirname, join } from "node:path";
-import { type CheckResult, formatOp, messageOf, type Op } from "porcupine-ts";
+import { type CheckResult, formatOp, hideOtherGroups, messageOf, type Op } from "porcupine-ts";
 import type { CheckedResult } from "porcupine-ts/node";
 import { type CustomCheck, customCheckOf } from "../../workloads/custom-check.ts";
 import { faultFilesIn } from "../../workloads/fault-files.ts";
@@ -28,9 +28,10 @@ export function builtFile(name: string): string {
 /** Runs a check in its own process. If that fails in any way, the verdict is `unknown`. `stats.output` is the end of what it printed. */
 export async function runCustomCheck(
   check: CustomCheck,
-  ops: readonly Op[],
+  history: readonly Op[],
   signal?: AbortSignal,
 ): Promise<CheckedResult> {
+  const ops = history.map(hideOtherGroups(check.groups));
   if (ops.every(({ process }) => process === "nemesis")) {
     const summary = "no operations to check";
     return { verdict: "vacuous", summary, anomalies: [], checker: check.name, tookMs: 0 };
@@ -49,7 +50,7 @@ export async function loadCustomCode(
 ): Promise<void> {
   const loaders = new Map<string, [file: string, load: () => Promise<ProcessEnd>]>();
   for (const check of workloads.flatMap(({ check }) => check.map(customCheckOf))) {
-    if (check !== null && check.kind !== "program")
+    if (check !== null && "file" in check)
       loaders.set(`${check.kind} ${check.file}`, [check.file, () => execute(check, null, signal)]);
   }
   for (const { file } of faultFilesIn(workloads)) {
@@ -79,7 +80,11 @@ function execute(check: CustomCheck, ops: readonly Op[] | null, signal?: AbortSi
   if (check.kind === "program") {
     return runProcess({ ...common, words: splitWords(check.command), cwd: check.cwd, replyOn: 1 });
   }
-  const job: ModuleJob = { ...check, onlyLoad: ops === null };
+  const module =
+    check.kind === "rule"
+      ? ({ ...check, kind: "checker", file: builtFile("rule-checker"), options: check } as const)
+      : check;
+  const job: ModuleJob = { ...module, onlyLoad: ops === null };
   return runProcess({ ...common, ...moduleCommand("module-process", job) });
 }
 
@@ -104,7 +109,10 @@ function resultOf(check: CustomCheck, end: ProcessEnd, ops: readonly Op[]): Chec
     return { verdict: "vacuous", summary: "no operation succeeded", anomalies: [] };
   } catch (error) {
     const summary = `the ${check.kind} gave no verdict: ${messageOf(error)}`;
-    const advice = notStoredAdvice(check.kind === "program" ? check.cwd : check.file, summary);
+    const advice =
+      check.kind === "rule"
+        ? ""
+        : notStoredAdvice("file" in check ? check.file : check.cwd, summary);
     return { verdict: "unknown", summary: summary + advice, anomalies: [] };
   }
 }

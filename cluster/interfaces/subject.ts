@@ -23,6 +23,8 @@ export type Invocation = Omit<CustomFields, "rejected"> & {
   readonly pauseMs?: number;
   /** For a step with `node: other`: the node that served the previous step, or null if its response named none. Clients ignore it. */
   readonly awayFrom?: NodeName | null;
+  /** The `mode` of the client's group, with which a request can choose its consistency. */
+  readonly mode?: string | undefined;
   /** Keeps an HTTP client from trying the next node. */
   readonly isDirect?: boolean;
   readonly f: string;
@@ -311,6 +313,8 @@ export type Subject = NamedNodes & {
   readonly valueBytesMax?: number | undefined;
   /** Set if a counter's `add` can add only this number. */
   readonly amount?: number | undefined;
+  /** Whether its clients use `Invocation.mode`. */
+  readonly takesMode?: boolean | undefined;
   readonly bugs: readonly BugInfo[];
   /** The options that a workload's `options` may set, by name. */
   readonly options: Readonly<Record<string, OptionSchema>>;

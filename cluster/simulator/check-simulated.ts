@@ -1,4 +1,11 @@
-import { type CheckResult, checkers, checkWithoutCustom, models, type Op } from "porcupine-ts";
+import {
+  type CheckResult,
+  checkers,
+  checkForGroups,
+  checkWithoutCustom,
+  models,
+  type Op,
+} from "porcupine-ts";
 import { matchLines } from "porcupine-ts/node";
 import type { CheckerResult } from "../../reports/result.ts";
 import { customCheckOf } from "../../workloads/custom-check.ts";
@@ -99,7 +106,9 @@ function checkSafely(name: string, options: CheckSpec["options"], ops: readonly 
     const known = models[String(options["model"])]?.functions ?? checker.functions ?? [];
     // The steps of a regular expression cannot be counted.
     const limits = { ...budget, matchLines };
-    return checkWithoutCustom(ops, known, (own) => checker.check(own, options, limits));
+    return checkForGroups(ops, options, (some) =>
+      checkWithoutCustom(some, known, (own) => checker.check(own, options, limits)),
+    );
   } catch (error) {
     const summary = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     return { verdict: "unknown", summary, anomalies: [] };

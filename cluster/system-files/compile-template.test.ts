@@ -1,5 +1,6 @@
 import t from "tap";
-import { compileTemplate, TemplateError, variablesIn } from "./compile-template.ts";
+import { TemplateError } from "../../workloads/yaml/expressions.ts";
+import { compileTemplate, variablesIn } from "./compile-template.ts";
 
 const values = { node: "n2", nodes: ["n1", "n2", "n3"], body: { kvs: [{ value: "djE=" }] } };
 const fill = (text: string): unknown => compileTemplate(text, Object.keys(values))(values);

@@ -1,7 +1,14 @@
 import { compileFunction, createContext } from "node:vm";
-import { type AnyNode, type Expression, type Node, parseExpressionAt } from "acorn";
-import { messageOf } from "porcupine-ts";
+import type { Expression } from "acorn";
 import type { Path } from "../../workloads/yaml/diagnostic.ts";
+import {
+  freeNames,
+  globalNames,
+  type helperNames,
+  parseExpression,
+  readExpression,
+  TemplateError,
+} from "../../workloads/yaml/expressions.ts";
 import { isFormSecret } from "../interfaces/secrets/secret-names.ts";
 import { addSecret, containsSecret } from "../interfaces/secrets/secrets.ts";
 import { findField } from "./html-forms.ts";
@@ -11,17 +18,6 @@ import { findField } from "./html-forms.ts";
  * value; any other returns a string. Errors from expressions propagate.
  */
 export type Template = (values: Readonly<Record<string, unknown>>) => unknown;
-
-/** A mistake in an expression; `offset` counts characters from the text's beginning. */
-export class TemplateError extends Error {
-  override readonly name = "TemplateError";
-  readonly offset: number;
-
-  constructor(message: string, offset: number) {
-    super(message);
-    this.offset = offset;
-  }
-}
 
 /** Functions that every expression can call, in addition to its values. */
 const helpers = {
@@ -40,17 +36,7 @@ const helpers = {
     if (value !== null && isFormSecret(name)) addSecret(value);
     return value;
   },
-};
-const builtIns =
-  "undefined NaN Infinity JSON Math Number String Boolean Array Object RegExp BigInt parseInt parseFloat encodeURIComponent decodeURIComponent";
-export const globalNames: ReadonlySet<string> = new Set([
-  ...builtIns.split(" "),
-  ...Object.keys(helpers),
-]);
-
-/** Without `preserveParens`, an expression in parentheses would end before the closing one. */
-const syntax = { ecmaVersion: 2022, preserveParens: true } as const;
-const levelsMax = 200;
+} satisfies Record<(typeof helperNames)[number], unknown>;
 
 /** Only JavaScript built-ins, so that a name means the same on every machine. Not a security boundary: the file is the user's. */
 const sandbox = createContext(Object.freeze({ ...helpers }));
@@ -155,10 +141,6 @@ export function splitTemplate(text: string): Record<"literals" | "expressions", 
   return { literals: [...literals, text.slice(at)], expressions };
 }
 
-export function childrenOf(node: AnyNode): AnyNode[] {
-  return Object.values(node).flat().filter(isNode) as AnyNode[];
-}
-
 /** A misspelled dimension or role would silently become `undefined`. */
 function checkMembers(expression: string, offset: number, constants: object): void {
   for (const [owner, members] of Object.entries(constants)) {
@@ -174,79 +156,14 @@ function checkMembers(expression: string, offset: number, constants: object): vo
   }
 }
 
-function parseExpression(text: string, start: number): Expression {
-  // `a + b + c` is a deep tree, but no nesting.
-  const fits = (node: AnyNode, level: number): boolean =>
-    level <= levelsMax &&
-    childrenOf(node).every((child) =>
-      fits(child, "left" in node && node.left === child ? level : level + 1),
-    );
-  try {
-    const tree = parseExpressionAt(text, start, syntax);
-    if (fits(tree, 0)) return tree;
-  } catch (error) {
-    if (!/stack (space|size)/.test(messageOf(error)))
-      throw new TemplateError(`expected JavaScript between \${ and }: ${messageOf(error)}`, start);
-  }
-  throw new TemplateError(`expected at most ${levelsMax} levels of nesting, got more`, start);
-}
-
 /** Compiles the expression at `start`, and returns the position after its `}`. */
 function compileExpression(
   text: string,
   start: number,
   names: readonly string[],
 ): { readonly value: Template; readonly end: number } {
-  const tree = parseExpression(text, start);
-  const rest = /^\s*\}/.exec(text.slice(tree.end))?.[0];
-  if (rest === undefined) {
-    throw new TemplateError("expected } to close the expression that starts with ${", tree.end);
-  }
-  for (const { name, offset } of freeNames(tree, new Set([...names, ...globalNames]))) {
-    const known = names.join(", ");
-    throw new TemplateError(
-      `unknown variable \`${name}\`; expected one of ${known}. If it is a shell variable, write $${name}`,
-      offset,
-    );
-  }
-  const code = `"use strict"; return ({ ${names.join(", ")} }) => (${text.slice(start, tree.end)});`;
+  const { source, end } = readExpression(text, start, names);
+  const code = `"use strict"; return ({ ${names.join(", ")} }) => (${source});`;
   const value = compileFunction(code, [], { parsingContext: sandbox })() as Template;
-  return { value, end: tree.end + rest.length };
-}
-
-/** The undefined names that an expression uses. */
-function* freeNames(
-  node: Node,
-  known: ReadonlySet<string>,
-): Generator<{ readonly name: string; readonly offset: number }> {
-  const parts = node as Node & Readonly<Record<string, unknown>>;
-  if (node.type === "Identifier") {
-    const name = String(parts["name"]);
-    if (!known.has(name)) yield { name, offset: node.start };
-    return;
-  }
-  const isFunction = node.type.endsWith("FunctionExpression");
-  const inner = isFunction ? new Set([...known, ...definedBy(parts["params"])]) : known;
-  const hasPlainName =
-    (node.type === "MemberExpression" || node.type === "Property") && parts["computed"] !== true;
-  for (const [key, part] of Object.entries(parts)) {
-    if (hasPlainName && key === (node.type === "Property" ? "key" : "property")) continue;
-    for (const child of Array.isArray(part) ? part : [part]) {
-      if (isNode(child)) yield* freeNames(child, inner);
-    }
-  }
-}
-
-/** Every name in a function's parameters. Names in default values are included too, which is harmless. */
-function* definedBy(part: unknown): Generator<string> {
-  if (Array.isArray(part)) for (const one of part) yield* definedBy(one);
-  else if (isNode(part)) {
-    const parts = part as Node & Readonly<Record<string, unknown>>;
-    if (part.type === "Identifier") yield String(parts["name"]);
-    else for (const child of Object.values(parts)) yield* definedBy(child);
-  }
-}
-
-function isNode(value: unknown): value is Node {
-  return typeof value === "object" && value !== null && "type" in value && "start" in value;
+  return { value, end };
 }

@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { messageOf } from "porcupine-ts";
 import { type ImageConfig, imageSource } from "../../workloads/reader/image.ts";
 import type { Diagnostic, Path } from "../../workloads/yaml/diagnostic.ts";
+import { TemplateError } from "../../workloads/yaml/expressions.ts";
 import type {
   CommandConfig,
   ContainerPlan,
@@ -19,13 +20,7 @@ import { readBytes } from "../interfaces/utilities/sizes.ts";
 import { splitWords } from "../interfaces/utilities/split-words.ts";
 import { filesOutside } from "./clients/files-outside.ts";
 import { findExpiry, type Tls } from "./clients/tls.ts";
-import {
-  compileNested,
-  compileTemplate,
-  type Template,
-  TemplateError,
-  variablesIn,
-} from "./compile-template.ts";
+import { compileNested, compileTemplate, type Template, variablesIn } from "./compile-template.ts";
 import type { Compose } from "./compose/read-compose.ts";
 import { convertOperation } from "./convert-operation.ts";
 import { writtenOperations, writtenReads } from "./custom-operations.ts";

@@ -5,6 +5,7 @@ import { withAlias } from "../../workloads/yaml/aliases.ts";
 import { boolean, integer, type KeySchemas, key, oneOf } from "../../workloads/yaml/schema.ts";
 import { aliases } from "../interfaces/aliases.ts";
 import { readBytes } from "../interfaces/utilities/sizes.ts";
+import { variablesIn } from "./compile-template.ts";
 import { builtInModels } from "./custom-operations.ts";
 import { defaultFaults, optionalFaults } from "./default-workload.ts";
 import { runningPlaces } from "./running-nodes.ts";
@@ -126,6 +127,7 @@ export function parseGuarantees(
   | "allowsRestartAll"
   | "valueBytesMax"
   | "amount"
+  | "takesMode"
 > {
   const { consistency = "linearizable" } = written;
   const stated = optionKeys.filter((name) => name in written).map((name) => [name, written[name]]);
@@ -140,6 +142,9 @@ export function parseGuarantees(
     maintenance: written.maintenance,
     valueBytesMax: readBytes(written.maxValueSize) ?? undefined,
     amount: written.amount,
+    takesMode:
+      written.client !== undefined ||
+      variablesIn([written.operations, written.headers]).includes("mode"),
     hasFailover: written.failover ?? true,
     hasDurableTerms: written.durableTerms === true,
     // Stopping all nodes of a cluster that other people use requires an explicit opt-in.

@@ -6,12 +6,15 @@ import {
   checkEntrySchema,
   parseCheck,
 } from "../../workloads/reader/check-entries.ts";
+import { checkRules } from "../../workloads/reader/check-rules.ts";
 import type { Registries } from "../../workloads/reader/registries.ts";
 import type { CheckSpec } from "../../workloads/workload.ts";
 import type { Diagnostic, Path } from "../../workloads/yaml/diagnostic.ts";
 import { when } from "../../workloads/yaml/schema.ts";
 import { findSchemaProblems } from "../../workloads/yaml/schema-problems.ts";
+import { mappingIn } from "../../workloads/yaml/yaml-source.ts";
 import { isCommandCheck } from "./command-checks.ts";
+import { writtenOperations } from "./custom-operations.ts";
 import type { SystemPart } from "./system.ts";
 import type { SystemConfig } from "./system-config.ts";
 
@@ -19,15 +22,24 @@ type FolderOf = (path: Path) => string;
 
 /** Validates `check` and a model file as in a workload, so that an error names its line in the system file. */
 export function* checkSystemChecks(
-  { model, check = [] }: SystemConfig,
+  written: SystemConfig,
   folderOf: FolderOf,
 ): Generator<Diagnostic> {
+  const { model, check = [] } = written;
   if (check.length > 0) {
     const known = { checkers: mapOf(checkers), models: mapOf(models) } as Partial<Registries>;
     const items = when({ required: ["run"] }, {}, checkEntrySchema(known as Registries));
     const schema = { properties: { check: { items } } };
     yield* findSchemaProblems({ check }, schema);
     yield* checkCustomFiles({ check }, folderOf(["check"]));
+    yield* checkRules(
+      check,
+      writtenOperations(written).map(([f]) => f),
+    );
+    for (const [at, { groups }] of check.map(mappingIn).entries()) {
+      const message = "groups: only a workload has client groups, so move this check there";
+      if (Array.isArray(groups)) yield { path: ["check", at, "groups"], message, at: "key" };
+    }
   }
   for (const { message } of checkCustomFiles({ check: impliedBy(model) }, folderOf(["model"]))) {
     yield { path: ["model"], message };
@@ -53,7 +65,8 @@ export function readSystemChecks(
   const checks = [...parse(isListed ? [] : impliedBy(model), "model"), ...parse(check, "check")];
   const parts = checks.flatMap((one): SystemPart[] => {
     const custom = customCheckOf(one);
-    if (custom?.kind !== "program") return custom === null ? [] : [{ path: custom.file }];
+    if (custom === null) return [];
+    if (custom.kind !== "program") return requiredFiles(custom).map((path) => ({ path }));
     // An absolute path in a command is installed software.
     const own = requiredFiles(custom).filter((path) => !custom.command.includes(path));
     return [{ path: custom.cwd, files: [] }, ...own.map((path) => ({ path }))];

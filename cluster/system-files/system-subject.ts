@@ -49,6 +49,7 @@ export function systemSubject(
     states: system.states,
     valueBytesMax: system.valueBytesMax,
     amount: system.amount,
+    takesMode: system.takesMode,
     name: system.name,
     summary: system.summary,
     nodeNames: system.nodeNames,

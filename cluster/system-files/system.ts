@@ -236,6 +236,7 @@ export type System = NamedNodes & {
   readonly states?: States;
   readonly valueBytesMax: number | undefined;
   readonly amount?: number | undefined;
+  readonly takesMode?: boolean;
   /** The rate of the default run, such as `10/s`. */
   readonly rate?: string | undefined;
   readonly timeouts: Timeouts;

@@ -1,5 +1,6 @@
 import type { Path } from "../../workloads/yaml/diagnostic.ts";
-import { canBeVariable, globalNames } from "./compile-template.ts";
+import { globalNames } from "../../workloads/yaml/expressions.ts";
+import { canBeVariable } from "./compile-template.ts";
 import type { RequestConfig, SystemConfig } from "./system-config.ts";
 
 /** The names that templates can use when a node is created. */
@@ -64,5 +65,6 @@ export function declaredNames(written: SystemConfig, [key, f]: Path): string[] {
     ...sessionNames(written),
     ...users,
     ...steps.map(({ name }) => name).filter(canBeVariable),
+    "mode",
   ];
 }

@@ -1,4 +1,4 @@
-import type { CheckResult } from "porcupine-ts";
+import { type CheckResult, groupsOfCheck } from "porcupine-ts";
 import { printable } from "./describe.ts";
 
 /** The phase to which a check was limited, or null. */
@@ -6,10 +6,14 @@ export function phaseOf({ stats }: Pick<CheckResult, "stats">): string | null {
   return typeof stats?.["phase"] === "string" ? printable(stats["phase"]) : null;
 }
 
-/** `service (read)`. A workload can use one checker once for each phase. */
+/** `service (read)`. A workload can use one checker once for each phase or client group. */
 export function checkName(
   check: Pick<CheckResult, "stats"> & { readonly checker: string },
 ): string {
-  const phase = phaseOf(check);
-  return phase === null ? check.checker : `${check.checker} (${phase})`;
+  const scope =
+    phaseOf(check) ??
+    groupsOfCheck(check.stats ?? {})
+      ?.map(printable)
+      .join(", ");
+  return scope === undefined ? check.checker : `${check.checker} (${scope})`;
 }

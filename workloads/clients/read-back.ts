@@ -1,3 +1,4 @@
+import { groupsOfCheck } from "porcupine-ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { CheckSpec } from "../workload.ts";
 import type { Loop } from "./closed-loop.ts";
@@ -26,9 +27,11 @@ export function createReadBack(
 ): ReadBack {
   const awaited = awaitedBy(checks);
   const nodesOf = ({ isRetired }: ReadBackContext) => allNodes.filter((node) => !isRetired?.(node));
+  const limits = checks.flatMap(({ options }) => groupsOfCheck(options)?.join() ?? []);
+  const groupings = [...new Set(limits)].map((names) => names.split(","));
   const readOnce: ReadBack["start"] = (options, scripts) =>
     scripts === undefined
-      ? runFinalReads(options)
+      ? readInGroups(options, groupings)
       : runReadScripts(scripts, options, nodesOf(options));
   if (awaited.length === 0) return { record, start: readOnce };
   const lines = new Map<string | undefined, JournalLine[]>();
@@ -74,6 +77,35 @@ export function createReadBack(
           running.stop();
         },
       };
+    },
+  };
+}
+
+/** A check that sees only some groups' reads would miss a loss on the other keys, so those groups read every key again. */
+function readInGroups(options: FinalReadsOptions, groupings: readonly string[][]): Loop {
+  const left = [...groupings];
+  const loops: Loop[] = [];
+  let isStopped = false;
+
+  function next(outcome: FinalReadsOutcome): void {
+    const names = outcome.failed === 0 ? left.shift() : undefined;
+    if (names === undefined) {
+      options.onEnd(outcome);
+      return;
+    }
+    const threads = options.threads.filter(({ team }) => names.includes(team.group.name));
+    // The system has served these reads, so the group's `mode` or `node` may be at fault.
+    const onEnd = ({ failed }: FinalReadsOutcome): void =>
+      next(failed === 0 ? outcome : { ...outcome, unreadBy: names });
+    if (isStopped) options.onEnd({ ...outcome, unreadBy: names });
+    else loops.push(runFinalReads({ ...options, threads, onEnd }));
+  }
+
+  loops.push(runFinalReads({ ...options, onEnd: next }));
+  return {
+    stop: () => {
+      isStopped = true;
+      for (const loop of loops) loop.stop();
     },
   };
 }

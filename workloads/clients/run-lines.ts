@@ -134,6 +134,8 @@ export type FinalReadsOutcome = {
   readonly wait?: Stretch;
   /** How many reads of a queue, a partition or a watch were given up before its end. Absent if there were none. */
   readonly undrained?: number;
+  /** Client groups that have a check of their own, and could not repeat the final reads for it. */
+  readonly unreadBy?: readonly string[];
 };
 
 /** One operation at one node. `error` is from the latest attempt. */

@@ -144,7 +144,9 @@ export function createWorkers(options: WorkersOptions): Workers {
       const line = newLine(process, "invoke", f, key, invocation, intended);
       const isPatient = waitMs > timeoutMs;
       record(isPatient ? { ...line, lateAfter: timeoutMs * 1e6 } : line);
-      worker.client.invoke(isPatient ? { ...invocation, patientMs } : invocation, finish);
+      const { mode } = worker.team.group;
+      const call = mode === undefined ? invocation : { ...invocation, mode };
+      worker.client.invoke(isPatient ? { ...call, patientMs } : call, finish);
     },
     waitAtLeast: (ms) => {
       if (ms <= timeoutMs) return;

@@ -9,6 +9,7 @@ import { withAlias } from "../yaml/aliases.ts";
 import { type Diagnostic, unexpected } from "../yaml/diagnostic.ts";
 import {
   duration,
+  kebabCase,
   key,
   mapping,
   oneOf,
@@ -21,7 +22,7 @@ import { durationIn, formatDuration, parseDurationMs, parseRate } from "../yaml/
 import { listIn, mappingIn } from "../yaml/yaml-source.ts";
 import type { Registries } from "./registries.ts";
 
-/** An entry of `check` after the schema accepted it. A program has no `checker`. */
+/** An entry of `check` after the schema accepted it. A program or a rule has no `checker`. */
 export type WrittenCheck = { readonly checker?: string } & CheckSpec["options"];
 
 export const anyPath: Schema = { type: "string", pattern: pathPattern.source };
@@ -30,12 +31,17 @@ const modulePath: Schema = {
   type: "string",
   pattern: "\\.[cm]?[jt]s$",
 };
-const timeout = key(duration, "The time limit of a custom model, checker or program.", "60s");
+const timeout = key(duration, "The time limit of a custom model, checker, program or rule.", "60s");
+const groups = key(
+  { title: "a list of group names", type: "array", minItems: 1, items: kebabCase },
+  "The client groups whose reads it examines. It still sees all writes. Default: all.",
+);
 
 const checkerKeys = {
   checker: key(modulePath, "The path of a custom checker, relative to this file."),
   options: key({ title: "a mapping", type: "object" }, "Passed to the checker as `options`."),
   timeout,
+  groups,
 };
 const programKeys = {
   program: key(
@@ -47,11 +53,30 @@ const programKeys = {
     "The program's working directory, relative to this file. Default: the folder of this file.",
   ),
   timeout,
+  groups,
+};
+const ruleKeys = {
+  name: key(kebabCase, "The name of a rule, as findings use it."),
+  f: key(
+    {
+      title: "an operation, or a list of them",
+      type: ["string", "array"],
+      minItems: 1,
+      items: { type: "string" },
+    },
+    "The operations to whose responses the rule applies.",
+  ),
+  rule: key(
+    { title: "an expression", type: "string" },
+    "An expression that must be true for each successful response.",
+  ),
+  timeout,
+  groups,
 };
 
-/** One entry of `check`: a program, a custom checker or a built-in checker. */
+/** One entry of `check`: a rule, a program, a custom checker or a built-in checker. */
 export function checkEntrySchema(registries: Registries): Schema {
-  return when(
+  const others = when(
     { type: "object", required: ["program"] },
     mapping("a mapping with program", programKeys),
     when(
@@ -60,19 +85,22 @@ export function checkEntrySchema(registries: Registries): Schema {
       checkSchema(registries),
     ),
   );
+  const rule = mapping("a mapping with name, f and rule", ruleKeys, "name", "f", "rule");
+  return when({ type: "object", required: ["rule"] }, rule, others);
 }
 
 /** An entry of `check` that names a built-in checker. */
 export function checkSchema({ checkers, models }: Registries): Schema {
   const sequential = [...models.keys()].filter((name) => !hasOwnChecker(name));
-  const branches = [...checkers.values()].map(({ name, options, required, linearizes }) => {
+  const branches = [...checkers.values()].map((one) => {
+    const { name, options, required, linearizes, separatesReads } = one;
     const keys = Object.entries(options).map(([option, schema]) => [
       writtenOption(option),
       optionSchema(option, schema as Schema, linearizes ? sequential : null),
     ]);
     const checker = key({ const: name }, "The checker to run.");
-    const limit = linearizes && { timeout };
-    const properties = { checker, ...Object.fromEntries(keys), ...limit };
+    const shared = { ...(linearizes && { timeout }), ...(separatesReads && { groups }) };
+    const properties = { checker, ...Object.fromEntries(keys), ...shared };
     return { additionalProperties: false, required: required.map(writtenOption), properties };
   });
   return taggedUnion("checker", branches);
@@ -123,7 +151,10 @@ export function formatCheck({ checker, options }: CheckSpec): object {
     if (name.endsWith("Ms")) return [writtenOption(name), formatDuration(Number(value))];
     return [writtenOption(name), name.endsWith("PerSecond") ? `${value}/s` : value];
   });
-  return { ...(!("program" in options) && { checker }), ...Object.fromEntries(written) };
+  return {
+    ...(!("program" in options || "rule" in options) && { checker }),
+    ...Object.fromEntries(written),
+  };
 }
 
 /** Checks that the files of custom checks exist, without executing them. Paths are relative to `folder`. */

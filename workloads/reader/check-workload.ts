@@ -8,6 +8,7 @@ import { durationIn, rateIn } from "../yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 import { writtenOption } from "./check-entries.ts";
 import { checkLogPatterns } from "./check-log-patterns.ts";
+import { checkRules } from "./check-rules.ts";
 import { findModel, isCustom } from "./clients-model.ts";
 import { checkClientsMax } from "./load/check.ts";
 import { loadKeys } from "./load/schema.ts";
@@ -28,6 +29,7 @@ export function* checkWorkload(written: unknown, registries: Registries): Genera
   yield* checkModel(load, subject, registries);
   yield* checkService(load, registries);
   yield* checkLogPatterns(load);
+  yield* checkRules(load["check"], [...new Set(Object.values(subject?.models ?? {}).flat())]);
   if (subject !== undefined) yield* checkSubject(load, subject);
   for (const [at, { until }] of listIn(load["phases"]).map(mappingIn).entries())
     yield* checkEventKinds(until, ["phases", at, "until"], subject?.events);
@@ -124,9 +126,14 @@ function* checkService({ check }: Mapping, { checkers }: Registries): Generator<
 }
 
 function* checkSubject(
-  { options: given, nodes }: Mapping,
-  { name, nodeCounts, options: schemas, findOptionProblem }: RegisteredSubject,
+  { options: given, nodes, groups }: Mapping,
+  { name, nodeCounts, options: schemas, findOptionProblem, takesMode }: RegisteredSubject,
 ): Generator<Diagnostic> {
+  for (const [at, { mode }] of listIn(groups).map(mappingIn).entries()) {
+    const message = `mode: no request of the system ${name} uses the variable \`mode\``;
+    if (mode !== undefined && !takesMode)
+      yield { path: ["groups", at, "mode"], message, at: "key" };
+  }
   const options = withDefaults(mappingIn(given) as NodeOptions, schemas);
   const isWellFormed = Object.entries(options).every(
     ([name, value]) => typeof value === typeof schemas[name]?.default,

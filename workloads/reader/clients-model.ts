@@ -41,6 +41,6 @@ export function findModel(check: unknown): number {
 }
 
 export function isCustom(check: unknown): boolean {
-  const { checker, model, program } = mappingIn(check);
-  return isPath(checker) || isPath(model) || program !== undefined;
+  const { checker, model, program, rule } = mappingIn(check);
+  return isPath(checker) || isPath(model) || (program ?? rule) !== undefined;
 }

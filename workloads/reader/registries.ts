@@ -20,6 +20,7 @@ export type RegisteredSubject = Pick<
   | "protocol"
   | "transactionKeysMax"
   | "valueBytesMax"
+  | "takesMode"
 > &
   Partial<
     Pick<
@@ -40,7 +41,16 @@ export type Registries = {
   readonly faults: ReadonlyMap<string, Fault>;
   readonly checkers: ReadonlyMap<
     string,
-    Pick<Checker, "name" | "options" | "required" | "functions" | "linearizes" | "waitsForRecovery">
+    Pick<
+      Checker,
+      | "name"
+      | "options"
+      | "required"
+      | "functions"
+      | "linearizes"
+      | "separatesReads"
+      | "waitsForRecovery"
+    >
   >;
   readonly models: ReadonlyMap<string, Pick<Model, "name" | "functions">>;
   /** YAML text of the named schedules in `nemesis/schedules`. */

@@ -33,6 +33,7 @@ export const checker: Checker = columnChecker({
     "each read of a counter is the sum of the acknowledged adds and some of the possible adds",
   options: { settledMs: settledOption },
   required: [],
+  separatesReads: true,
   functions: ["add", "read"],
   parts: settledParts,
   checkOperations: withSettling(checkCounter),

@@ -26,6 +26,7 @@ export const checker: Checker = columnChecker({
     },
   },
   required: [],
+  separatesReads: true,
   functions: ["add", "append", "read"],
   parts: () => [elementsRead],
   checkOperations,

@@ -24,6 +24,7 @@ export const checker: Checker = columnChecker({
   summary: "the final reads of a set have no lost, duplicated or phantom elements",
   options: { settledMs: settledOption },
   required: [],
+  separatesReads: true,
   functions: ["add", "append", "read"],
   parts: (options) => [elementsRead, ...settledParts(options)],
   checkOperations: withSettling(checkSet),

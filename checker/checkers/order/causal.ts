@@ -33,6 +33,7 @@ export const checker: Checker = columnChecker({
     },
   },
   required: [],
+  separatesReads: true,
   needsClients: true,
   anomalyClasses: {
     "causality-violation": {

@@ -35,6 +35,7 @@ export const checker: Checker = {
     },
   },
   required: ["model"],
+  separatesReads: true,
   soundOnPrefix: true,
   linearizes: true,
   advice: "Add a read to `operations`, or set `after: { readEveryKey: true }`",

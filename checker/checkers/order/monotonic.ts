@@ -31,6 +31,7 @@ export const checker: Checker = columnChecker({
     },
   },
   required: [],
+  separatesReads: true,
   functions: ["increment", "read"],
   soundOnPrefix: true,
   anomalyClasses: {

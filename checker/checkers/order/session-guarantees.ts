@@ -23,6 +23,7 @@ export const checker: Checker = columnChecker({
   summary: "no client reads or writes anything older than what it has already read or written",
   options: { order: orderOption, initial: initialOption },
   required: [],
+  separatesReads: true,
   needsClients: true,
   functions: versionedFunctions,
   checkOperations,

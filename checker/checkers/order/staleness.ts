@@ -50,6 +50,7 @@ export const checker: Checker = columnChecker({
     initial: initialOption,
   },
   required: [],
+  separatesReads: true,
   functions: versionedFunctions,
   parts: settledParts,
   checkOperations: withSettling(checkStaleness),

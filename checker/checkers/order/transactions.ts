@@ -49,6 +49,7 @@ export const checker: Checker = {
     },
   },
   required: [],
+  separatesReads: true,
   soundOnPrefix: true,
   functions: [transactionFunction],
   parts: () => transactionParts,

@@ -3,12 +3,13 @@
 
 import type { AnyNode } from "acorn";
 import type { Mismatch } from "porcupine-ts";
+import { childrenOf } from "../../../workloads/yaml/expressions.ts";
 import type { FalsePart } from "../../interfaces/custom-operations.ts";
 import { isSecretName } from "../../interfaces/secrets/secret-names.ts";
 import { clipped } from "../../interfaces/utilities/output-summary.ts";
 import { plainText } from "../../interfaces/utilities/plain-text.ts";
 import type { Values } from "../clients/http-messages.ts";
-import { childrenOf, expressionsIn, type Template } from "../compile-template.ts";
+import { expressionsIn, type Template } from "../compile-template.ts";
 import { pathsOf } from "./expression-paths.ts";
 
 const responseNames = ["status", "headers", "body"];

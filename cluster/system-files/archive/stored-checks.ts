@@ -40,7 +40,8 @@ export function executesCode(entry: Mapping): boolean {
 }
 
 /** The entry's command or file, for a user who decides whether to execute it. */
-export function describeCode({ program, model, checker, fault }: Mapping): string {
+export function describeCode({ program, model, checker, fault, rule }: Mapping): string {
+  if (typeof rule === "string") return `rule: ${rule}`;
   if (typeof program === "string") return `program: ${program}`;
   if (checker === undefined) return `fault: ${fault}`;
   return isPath(checker) ? `checker: ${checker}` : `model: ${model}`;

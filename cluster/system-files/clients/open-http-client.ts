@@ -134,11 +134,11 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
 
   return {
     invoke: (invocation, done) => {
-      const { key, journey } = invocation;
+      const { key, mode, journey } = invocation;
       const untilMs = performance.now() + (invocation.patientMs ?? timeoutMs);
       if (route === "random") home = rng.pick(nodes);
       const askWith = (f: string, values: Values) =>
-        ask({ ...invocation, f }, { ...journey?.results, key, ...values }, untilMs);
+        ask({ ...invocation, f }, { mode, ...journey?.results, key, ...values }, untilMs);
       const completed =
         sendAside(spec, invocation, (call, values) => senderOf(call, home, values, untilMs)) ??
         perform(invocation, { model: system.model, versions, ask: askWith });

@@ -53,7 +53,8 @@ export function openProgramClient(options: {
     const ask = (name: string, values: Readonly<Record<string, unknown>>): Promise<Completion> =>
       new Promise((resolve) => {
         // JSON omits an undefined key or value.
-        const call = { f: name, key: invocation.key, pauseMs: invocation.pauseMs, ...values };
+        const { key, mode, pauseMs } = invocation;
+        const call = { f: name, key, mode, pauseMs, ...values };
         programs.ask(user, call, Math.max(untilMs - performance.now(), 0), resolve);
       });
     isPatient = invocation.patientMs !== undefined;

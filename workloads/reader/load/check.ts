@@ -42,9 +42,12 @@ export function* checkGroupsAndPhases(
       phases.filter((phase) => listIn(phase["groups"] ?? [group["name"]]).includes(group["name"])),
     );
   }
-  for (const [at, { phase }] of listIn(workload["check"]).map(mappingIn).entries())
+  for (const [at, { phase, groups }] of listIn(workload["check"]).map(mappingIn).entries()) {
     if (typeof phase === "string")
       yield* checkReference(phase, ["check", at, "phase"], workload, "phases");
+    for (const [place, name] of listIn(groups).entries())
+      yield* checkReference(name, ["check", at, "groups", place], workload, "groups");
+  }
 }
 
 function namesOf(entries: readonly Mapping[]): string[] {

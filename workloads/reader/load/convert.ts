@@ -22,7 +22,7 @@ type WrittenOperations = { readonly operations?: readonly Partial<OperationSpec>
 
 type WrittenGroup = WrittenOperations &
   Contention &
-  Pick<ClientGroup, "name" | "node"> & {
+  Pick<ClientGroup, "name" | "node" | "mode"> & {
     readonly clients?: number;
     readonly clientsMax?: number;
     readonly route?: Route;
@@ -87,6 +87,7 @@ function parseGroup(
     clients,
     clientsMax,
     ...(node === undefined ? { route: written.route ?? route } : { route: "pinned", node }),
+    ...(written.mode !== undefined && { mode: written.mode }),
     ...(rate !== undefined && { ratePerSecond: parseRate(rate) }),
     ...contentionOf(written),
     operations: parseOperations(written) ?? operations,

@@ -117,6 +117,10 @@ export function groupsSchema(operations: Schema): Schema {
     rate: like("rate", "The group's operations start at this rate. Default: a closed loop."),
     ...contentionKeys("the workload's"),
     route: like("route", "The node that a client contacts first. Default: the workload's `route`."),
+    mode: key(
+      { title: "a word such as stale", type: "string" },
+      "The value of the variable `mode` in the group's requests. Default: none.",
+    ),
     node: key(
       { title: "a node such as n3, or a role such as leader", type: "string" },
       "Pins the group to one node: a name such as `n3`, `leader`, `follower`, `old-leader` or `new-leader`. Use it instead of `route`.",

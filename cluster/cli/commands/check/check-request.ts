@@ -35,5 +35,6 @@ export type StoredRun = {
   readonly usual: string;
   /** The results of the run's custom checks. */
   readonly own: readonly NamedCheck[];
-  readonly builtIn: (checker: string) => Promise<NamedCheck>;
+  /** `place` selects one of the run's entries with this checker. Default: the first. */
+  readonly builtIn: (checker: string, place?: number) => Promise<NamedCheck>;
 };

@@ -110,8 +110,8 @@ async function checkAll(
 ): Promise<NamedCheck[]> {
   const { file, folder } = history;
   const check = checkerFor(file, request.chosen);
-  const builtIn = (checker: string) =>
-    checkBuiltIn(history, { checker, options: check.options }, request, output);
+  const builtIn = (checker: string, place = 0) =>
+    checkBuiltIn(history, { checker, place, options: check.options }, request, output);
   if (folder === undefined && !isCustomCheck(check)) return [await builtIn(check.checker)];
   // Loaded lazily, so that checking a plain history starts quickly.
   const { checkCustom, customChecksFor } = await import("./check-custom.ts");
@@ -127,7 +127,7 @@ async function checkAll(
 
 async function checkBuiltIn(
   { file, folder, prefix }: History,
-  { checker, options }: ChosenChecker,
+  { checker, place, options }: ChosenChecker & { readonly place: number },
   request: CheckRequest,
   output: Output,
 ): Promise<NamedCheck> {
@@ -137,7 +137,7 @@ async function checkBuiltIn(
     file,
     checker,
     options: {
-      ...(folder !== undefined && (await optionsOfRun(folder, checker, given["phase"]))),
+      ...(folder !== undefined && (await optionsOfRun(folder, checker, given["phase"], place))),
       ...given,
       ...options,
     },

@@ -10,10 +10,11 @@ export async function optionsOfRun(
   folder: string,
   checker: string,
   phase?: unknown,
+  place = 0,
 ): Promise<CheckOptions> {
   // Tolerate truncated or foreign files: the history also names a model, and everything else has defaults.
   const model = await modelOfResult(folder).catch(() => ({}));
-  const written = await optionsOfWorkload(folder, checker, phase).catch(() => ({}));
+  const written = await optionsOfWorkload(folder, checker, phase, place).catch(() => ({}));
   if (!checkers[checker]?.needsLogs) return { ...model, ...written };
   const { readLogsOfRun } = await import("../../../run/lifecycle/saved/saved-logs.ts");
   return { ...written, logs: readLogsOfRun(folder) };
@@ -30,6 +31,7 @@ async function optionsOfWorkload(
   folder: string,
   checker: string,
   phase: unknown,
+  place: number,
 ): Promise<CheckOptions> {
   const text = readFileSync(join(folder, "workload.yaml"), "utf8");
   // Loaded lazily, so that checking a plain history starts quickly.
@@ -38,7 +40,7 @@ async function optionsOfWorkload(
   const { parseDurationMs } = await import("../../../../workloads/yaml/units.ts");
   const { check, duration } = parse(text);
   const named = check.filter((one: Named) => one.checker === checker && !isPath(one.model));
-  const written = named.find((one: Named) => one.phase === phase) ?? named[0];
+  const written = named.filter((one: Named) => one.phase === phase)[place] ?? named[0];
   if (written === undefined) return {};
   const known = checkers[checker]?.options ?? {};
   // A load with phases, or one that ends with its schedule, has no fixed duration.

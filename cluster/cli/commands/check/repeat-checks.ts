@@ -39,7 +39,10 @@ export async function repeatChecks(
     return [await builtIn(usual), ...own];
   const maelstrom = await checkMaelstrom(run, request, output);
   const all = maelstrom ?? [];
-  for (const name of names.filter(checksData)) all.push(await builtIn(name));
+  for (const name of names.filter(checksData)) {
+    const count = listed.filter((one) => one === name).length || 1;
+    for (let place = 0; place < count; place++) all.push(await builtIn(name, place));
+  }
   if (["operations", "warm-up", "preflight", "responses"].some((name) => ran.includes(name)))
     all.push(...(await checkApplication(file)));
   all.push(...own);

@@ -27,7 +27,7 @@ export function storedVerdict(folder: string, repeated: readonly string[]): Stor
   const { verdict, subject, seed, sentence = "", checks = [] } = storedResult(folder);
   if (typeof verdict !== "string") return null;
   const notRepeated = checks.map((one) => ({ checker: checkName(one), verdict: one.verdict }));
-  // A workload may list a checker twice, and only the first entry is repeated.
+  // A workload may list a checker twice, and `--checker` repeats only the first entry.
   for (const name of repeated) {
     const at = notRepeated.findIndex(({ checker }) => checker === name);
     if (at >= 0) notRepeated.splice(at, 1);

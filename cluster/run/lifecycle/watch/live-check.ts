@@ -1,4 +1,12 @@
-import { type Anomaly, checkers, HistoryStream, type Model, models, OpFeed } from "porcupine-ts";
+import {
+  type Anomaly,
+  checkers,
+  groupsOfCheck,
+  HistoryStream,
+  hideOtherGroups,
+  models,
+  OpFeed,
+} from "porcupine-ts";
 import type { Nemesis } from "../../../../nemesis/actor/nemesis.ts";
 import {
   classNamed,
@@ -46,9 +54,12 @@ const prefixesAtMs = [20_000, 40_000, 80_000];
  */
 export function watchJournal(options: LiveCheckOptions): LiveCheck {
   const { workload, journal, onAnomaly } = options;
-  const model = modelOf(workload);
+  const { options: asked = {} } =
+    workload.check.find((one) => checkers[one.checker]?.linearizes && !isCustomCheck(one)) ?? {};
+  const model = models[String(asked["model"])];
   if (model === undefined) return { journal, stop: watchPrefixes(options) };
   const stream = new HistoryStream(model, { onAnomaly, configurationsMax });
+  const hide = hideOtherGroups(groupsOfCheck(asked));
   let feed: OpFeed | null = new OpFeed(stream);
   const attempt = (step: (feed: OpFeed) => void): void => {
     if (feed === null) return;
@@ -66,7 +77,7 @@ export function watchJournal(options: LiveCheckOptions): LiveCheck {
       append: (op) => {
         journal.append(op);
         const isKnown = op.custom === undefined || model.functions.includes(op.f);
-        attempt((open) => open.push(isKnown ? op : { ...op, process: "nemesis" }));
+        attempt((open) => open.push(isKnown ? hide(op) : { ...op, process: "nemesis" }));
       },
     },
     stop: () => clearInterval(timer),
@@ -120,11 +131,6 @@ export function stopOnAnomaly(
       isFirst = false;
     },
   };
-}
-
-function modelOf({ check }: Workload): Model | undefined {
-  const asked = check.find((one) => checkers[one.checker]?.linearizes && !isCustomCheck(one));
-  return models[String(asked?.options["model"])];
 }
 
 /** A one-line description for the live output. */

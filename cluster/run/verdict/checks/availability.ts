@@ -44,6 +44,10 @@ export function checkAvailability(workload: Workload, load: Load): CheckerResult
     const summary = `the final reads are incomplete, because ${end.reads.undrained} of them never reached the end of their queue, partition or watch`;
     return [{ ...result("unknown", summary), stats }];
   }
+  if (problem === null && end.reads?.unreadBy !== undefined) {
+    const summary = `the final reads succeeded, but the clients of ${end.reads.unreadBy.join(", ")} could not repeat them for their own check. Check the group's \`mode\` and \`node\``;
+    return [{ ...result("unknown", summary), stats }];
+  }
   if (problem === null && end.heldWrites) {
     const summary = `the wait for the replicas to agree left too little of the ${formatDuration(end.withinMs)} of \`timeouts.recovery\` to test writes`;
     return [{ ...result("unknown", summary), stats }];

@@ -1,6 +1,7 @@
-import { checkers } from "porcupine-ts";
-import { isCustomCheck } from "../../../../workloads/custom-check.ts";
+import { checkers, groupsOfCheck } from "porcupine-ts";
+import { customCheckOf, isCustomCheck } from "../../../../workloads/custom-check.ts";
 import { models } from "../../../../workloads/models.ts";
+import { isRead } from "../../../../workloads/operation-spec.ts";
 import type { CheckSpec, Workload } from "../../../../workloads/workload.ts";
 import { customModel, modelOf } from "../../../../workloads/workload-model.ts";
 import type { ClaimPlan, Entry } from "./family.ts";
@@ -61,16 +62,33 @@ export function uncheckedResults(
   // Such a checker counts the operations that it skips itself.
   if (check.some(({ checker }) => checkers[checker]?.examinesCustom)) return null;
   if (!check.some(examinesResults)) return "no check examined consistency";
-  if (check.some(isCustomCheck)) return null;
+  const ignored = workload.groups?.filter(
+    ({ name, operations }) =>
+      operations.some(isRead) && !check.some((one) => examinesReadsOf(name, one)),
+  );
+  if (ignored?.[0])
+    return `no check examined the reads of ${ignored.map(({ name }) => name).join(", ")}`;
+  const custom = check.flatMap((one) => customCheckOf(one) ?? []);
+  if (custom.some(({ kind }) => kind !== "rule")) return null;
+  const ruled = custom.flatMap((one) => (one.kind === "rule" ? one.functions : []));
   const examined = check.flatMap(({ checker }) => checkers[checker]?.functions ?? []);
   const isBuiltIn = modelOf(workload) !== customModel;
-  const others = customFunctions(workload).filter((f) => isBuiltIn || !examined.includes(f));
+  const others = customFunctions(workload).filter(
+    (f) => !ruled.includes(f) && (isBuiltIn || !examined.includes(f)),
+  );
   return others.length === 0 ? null : `no check examined the results of ${others.join(", ")}`;
 }
 
 function examinesResults(check: CheckSpec): boolean {
   const hasModel = "model" in check.options || checkers[check.checker]?.functions !== undefined;
   return hasModel || isCustomCheck(check);
+}
+
+function examinesReadsOf(group: string, check: CheckSpec): boolean {
+  return (
+    groupsOfCheck(check.options)?.includes(group) ??
+    (examinesResults(check) || checkers[check.checker]?.separatesReads === true)
+  );
 }
 
 /** The operations that no built-in model defines. */
