@@ -9,6 +9,8 @@ type Serve = (path: string[], isOfLoad: boolean) => unknown;
 
 const load =
   "name: test\nsystem: ./system.yaml\nduration: 1s\ncollisions: 50%\nafter: { settle: 0s }\n";
+/** One second on a busy machine may have few writes. */
+const stats = "{ checker: stats, okAtLeast: 5 }";
 const paced = `${load}clients: 6\nrate: 200/s\nkeys: { count: 1 }\n`;
 
 /** A store that gets `/OPERATION/KEY/...`, and responds with JSON. `run` writes a workload's run to the folder of that name. */
@@ -52,7 +54,7 @@ operations:
 
 t.test("a rule is a finding only if it is false", async (t) => {
   const withRule = (rule: string, f = "read") =>
-    `${paced}operations: [{ f: write }, { f: read }]\ncheck:\n  - name: mine\n    f: ${f}\n    rule: "${rule}"\n`;
+    `${paced}operations: [{ f: write }, { f: read }]\ncheck:\n  - name: mine\n    f: ${f}\n    rule: "${rule}"\n  - ${stats}\n`;
   const { folder, cli, run } = await start(t, laggingStore(), register, {
     holds: withRule("${result !== null || !earlier.some((op) => op.f === 'write')}"),
     broken: withRule("${result !== 'v3' && !earlier.some((op) => op.value === 'v3')}"),
@@ -88,6 +90,7 @@ check:
   - { checker: linearizable, model: register, groups: [${strong}] }
   - { checker: staleness, versionsMax: 0, groups: [strong] }
   - { checker: staleness, versionsMax: 1, groups: [weak] }
+  - ${stats}
 `;
   const { folder, cli, run } = await start(t, laggingStore(), register, {
     stale: withGroups("stale"),
@@ -137,7 +140,7 @@ operations:
   add: { http: "POST /add/\${key}" }
   read: { http: "GET /read/\${key}", value: "\${body}" }
 `;
-  const counts = `${paced}operations: [{ f: add }, { f: read }]\ncheck: [{ checker: linearizable, model: counter }]`;
+  const counts = `${paced}operations: [{ f: add }, { f: read }]\ncheck: [{ checker: linearizable, model: counter }, ${stats}]`;
   const { run } = await start(t, serve, system, { counts });
 
   t.match(await run("counts"), { verdict: "valid" });
@@ -160,7 +163,7 @@ operations:
   increment: { http: "POST /increment/\${key}/\${value}", value: "\${body}" }
   read: { http: "GET /read/\${key}", value: "\${body}" }
 `;
-  const rises = `${paced}model: monotonic\noperations: [{ f: increment }, { f: read }]\ncheck: [{ checker: monotonic }]`;
+  const rises = `${paced}model: monotonic\noperations: [{ f: increment }, { f: read }]\ncheck: [{ checker: monotonic }, ${stats}]`;
   const { run } = await start(t, serve, system, { rises });
 
   t.match(await run("rises"), { verdict: "valid" });
@@ -182,7 +185,7 @@ operations:
   acquire: { http: "POST /acquire/\${key}/\${value}", rejected: "\${body ? null : 'held'}" }
   release: { http: "POST /release/\${key}/\${value}", rejected: "\${body ? null : 'not-held'}" }
 `;
-  const holds = `${paced}model: semaphore\noperations: [{ f: acquire }]\ncheck: [{ checker: semaphore, permits: 2 }]`;
+  const holds = `${paced}model: semaphore\noperations: [{ f: acquire }]\ncheck: [{ checker: semaphore, permits: 2 }, ${stats}]`;
   const { run } = await start(t, serve, system, { holds });
 
   t.match(await run("holds"), { verdict: "valid" });
