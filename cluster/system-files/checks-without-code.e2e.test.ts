@@ -17,6 +17,7 @@ const paced = `${load}clients: 6\nrate: 200/s\nkeys: { count: 1 }\n`;
 async function start(t: Test, serve: Serve, system: string, workloads: Record<string, string>) {
   const port = await listen(t, ({ url = "" }, response) => {
     const path = url.split("/").slice(1);
+    response.statusCode = path.includes("misspelled") ? 400 : 200;
     response.setHeader("content-type", "application/json");
     response.end(JSON.stringify(serve(path, !url.includes("first-")) ?? null));
   });
@@ -31,7 +32,7 @@ async function start(t: Test, serve: Serve, system: string, workloads: Record<st
     const { verdict, checks } = await readResult(join(folder, out)).catch(() => {
       throw new Error(stderr);
     });
-    return { verdict, checks, printed: stdout.replace(/\s+/g, " ") };
+    return { verdict, checks, stderr, printed: stdout.replace(/\s+/g, " ") };
   }
   return { folder, cli, run };
 }
@@ -47,6 +48,7 @@ function laggingStore(): Serve {
 }
 
 const register = `model: register
+timeouts: { recovery: 1s }
 operations:
   write: { http: "POST /write/\${key}/\${value}" }
   read: { http: "GET /read/\${key}/\${mode ?? 'strong'}", value: "\${body}" }
@@ -96,17 +98,21 @@ check:
     stale: withGroups("stale"),
     frozen: withGroups("frozen"),
     both: withGroups("stale", "strong, weak"),
+    wrongMode: withGroups("misspelled"),
     typo: withGroups("stale", "strng"),
     builtIn: withGroups("stale").replace("./system.yaml", "raft-kv"),
   });
 
-  t.match(await run("stale"), { verdict: "valid", printed: "staleness (weak)" });
-  t.match(await cli("check", "stale"), { code: 0 });
+  const stale = await run("stale");
+  t.match(stale, { verdict: "valid", printed: "staleness (weak)" });
+  t.notMatch(stale.stderr, "Stale read", "the live check leaves out the weak reads too");
+  t.match(await cli("check", "stale"), { code: 0, stdout: "staleness (weak)" });
   t.match(await run("frozen"), {
     checks: ["valid", "valid", "invalid"].map((verdict) => ({ verdict })),
   });
   t.match(await cli("check", "frozen"), { code: 1 });
   t.match(await run("both"), { checks: [{ verdict: "invalid" }] });
+  t.match(await run("wrongMode"), { verdict: "unknown", printed: "could not repeat them" });
   t.match(await cli("validate", "typo.yaml"), { code: 64, stderr: /typo\.yaml:11:.*strng/ });
   t.match(await cli("validate", "builtIn.yaml"), { stderr: /builtIn\.yaml:9:.*mode: no request/ });
 

@@ -46,7 +46,8 @@ export function announceCheck(output: Output, checked: Checked): void {
   const header = [name, facts?.format, facts?.model && `${facts.model} model`];
   if (!isNamed) output.say(`${header.filter(Boolean).join(" · ")}\n`);
   const others = (isNamed ? [] : (checked.others ?? [])).map((other) => {
-    return { mark: other.result.verdict, label: other.checker, text: named(other.result.summary) };
+    const label = checkName({ ...other.result, checker: other.checker });
+    return { mark: other.result.verdict, label, text: named(other.result.summary) };
   });
   output.rows([
     ...others,
