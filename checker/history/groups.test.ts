@@ -21,7 +21,7 @@ const read = (value: number): Turn => ({ f: "read", value });
 
 t.test("sees the writes of all groups, and the reads of its own", async (t) => {
   t.match(check([3], ...writes, read(1), read(2)), {
-    verdict: "valid",
+    verdict: /^valid/,
     accounting: { examined: 3, skipped: { "in-other-groups": 1 } },
   });
   t.match(check([2], ...writes, read(1)), { verdict: "invalid", anomalies: [{ operation: 7 }] });

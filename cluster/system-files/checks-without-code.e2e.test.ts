@@ -66,7 +66,7 @@ t.test("a rule is a finding only if it is false", async (t) => {
     text: withRule("result > 1"),
   });
 
-  t.match(await run("holds"), { verdict: "valid" });
+  t.match(await run("holds"), { verdict: /^valid/ });
   const broken = await run("broken");
   t.match(broken, { verdict: "invalid", printed: /rule mine is false for \d+ of \d+ responses/ });
   t.match(broken.printed, /got "v\d+" for read k0 from n1/);
@@ -104,11 +104,11 @@ check:
   });
 
   const stale = await run("stale");
-  t.match(stale, { verdict: "valid", printed: "staleness (weak)" });
+  t.match(stale, { verdict: /^valid/, printed: "staleness (weak)" });
   t.notMatch(stale.stderr, "Stale read", "the live check leaves out the weak reads too");
   t.match(await cli("check", "stale"), { code: 0, stdout: "staleness (weak)" });
   t.match(await run("frozen"), {
-    checks: ["valid", "valid", "invalid"].map((verdict) => ({ verdict })),
+    checks: [/^valid/, /^valid/, "invalid"].map((verdict) => ({ verdict })),
   });
   t.match(await cli("check", "frozen"), { code: 1 });
   t.match(await run("both"), { checks: [{ verdict: "invalid" }] });
@@ -149,7 +149,7 @@ operations:
   const counts = `${paced}operations: [{ f: add }, { f: read }]\ncheck: [{ checker: linearizable, model: counter }, ${stats}]`;
   const { run } = await start(t, serve, system, { counts });
 
-  t.match(await run("counts"), { verdict: "valid" });
+  t.match(await run("counts"), { verdict: /^valid/ });
   isLossy = true;
   t.match(await run("counts", "lossy"), { verdict: "invalid" });
 });
@@ -172,7 +172,7 @@ operations:
   const rises = `${paced}model: monotonic\noperations: [{ f: increment }, { f: read }]\ncheck: [{ checker: monotonic }, ${stats}]`;
   const { run } = await start(t, serve, system, { rises });
 
-  t.match(await run("rises"), { verdict: "valid" });
+  t.match(await run("rises"), { verdict: /^valid/ });
   isLossy = true;
   t.match(await run("rises", "lossy"), { verdict: "invalid", printed: /both returned . = 60/ });
 });
@@ -194,7 +194,7 @@ operations:
   const holds = `${paced}model: semaphore\noperations: [{ f: acquire }]\ncheck: [{ checker: semaphore, permits: 2 }, ${stats}]`;
   const { run } = await start(t, serve, system, { holds });
 
-  t.match(await run("holds"), { verdict: "valid" });
+  t.match(await run("holds"), { verdict: /^valid/ });
   permits = 3;
   t.match(await run("holds", "generous"), { verdict: "invalid", printed: "has only 2" });
 });
