@@ -32,7 +32,7 @@ async function start(t: Test, serve: Serve, system: string, workloads: Record<st
     const { verdict, checks } = await readResult(join(folder, out)).catch(() => {
       throw new Error(stderr);
     });
-    return { verdict, checks, stderr, printed: stdout.replace(/\s+/g, " ") };
+    return { verdict, checks, printed: stdout.replace(/\s+/g, " ") };
   }
   return { folder, cli, run };
 }
@@ -103,9 +103,7 @@ check:
     builtIn: withGroups("stale").replace("./system.yaml", "raft-kv"),
   });
 
-  const stale = await run("stale");
-  t.match(stale, { verdict: /^valid/, printed: "staleness (weak)" });
-  t.notMatch(stale.stderr, "Stale read", "the live check leaves out the weak reads too");
+  t.match(await run("stale"), { verdict: /^valid/, printed: "staleness (weak)" });
   t.match(await cli("check", "stale"), { code: 0, stdout: "staleness (weak)" });
   t.match(await run("frozen"), {
     checks: [/^valid/, /^valid/, "invalid"].map((verdict) => ({ verdict })),

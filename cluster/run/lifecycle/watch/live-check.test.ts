@@ -104,3 +104,15 @@ t.test("a run goes on until its campaign has decided whether it stops", async (t
     t.same([answers, skipToEnd.calls.length], [[], Number(decision)]);
   }
 });
+
+t.test("a check of some groups does not stop the run for another group's read", async (t) => {
+  const value = { name: "weak", process: 0 };
+  const member = { time: 0, process: "nemesis", type: "info", f: "group", value } as const;
+  const lines = [member, ...phantom].map((op, index) => ({ ...op, index }));
+  const foundBy = (group: string) => {
+    const options = { ...linearizable.options, groups: [group] };
+    return play(workloadWith([{ ...linearizable, options }]), lines).found.length;
+  };
+
+  t.same([foundBy("strong"), foundBy("weak")], [0, 1]);
+});
