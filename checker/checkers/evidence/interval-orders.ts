@@ -1,5 +1,5 @@
 /** In one order, an operation precedes another if its `end` is below the other's `start`. */
-export type Interval = { readonly row: number; readonly start: number; readonly end: number };
+type Interval = { readonly row: number; readonly start: number; readonly end: number };
 export type IntervalOrder = { readonly intervals: readonly Interval[] };
 
 /** `order` puts the operation `before` ahead of the operation `after`. */
