@@ -2,6 +2,7 @@
 import { spawnSync } from "node:child_process";
 
 const source = ["--import=tsx", "--conditions=porcupine-source"];
+const hooks = "--import=./.ci/typescript.mjs";
 const heap = ["--max-semi-space-size=64", "--min-semi-space-size=64"];
 const real = "boot nodes throughput disk redis-cluster application suite kubernetes".split(" ");
 
@@ -26,13 +27,10 @@ const benchmarks = new Map([
   ["compare-search", ["--import=tsx", "cluster/bench/search/compare.ts"]],
   [
     "black-box",
-    [
-      ...heap,
-      "--import=./.ci/typescript.mjs",
-      "--conditions=porcupine-source",
-      "cluster/bench/black-box/main.ts",
-    ],
+    [...heap, hooks, "--conditions=porcupine-source", "cluster/bench/black-box/main.ts"],
   ],
+  // tsx would add the cost of naming each closure.
+  ["requests", [hooks, "--conditions=porcupine-source", "cluster/bench/requests.bench.ts"]],
   ["report", [...source, "reports/bench/report.bench.ts"]],
   ["checker", [...source, "checker/bench/main.ts"]],
 ]);

@@ -37,6 +37,8 @@ export const mysql: Protocol = {
       // The library verifies the certificate against `host`.
       ...(tls && { host: servername, ssl: { ca, cert, key, verifyIdentity: true } as object }),
       ...{ user, password, database, connectTimeout: 0, flags: ["-LOCAL_FILES"] },
+      // Without `tls`, a password is as unprotected as in HTTP. MySQL 8 then needs this for its default login.
+      allowPublicKeyRetrieval: tls === null,
       ...{ supportBigNumbers: true, dateStrings: true, jsonStrings: true },
     });
     await new Promise((resolve, reject) => {

@@ -32,9 +32,9 @@ export const postgres: Protocol = {
     });
     const send: Send = async ({ text, values }) => {
       try {
-        // The simple protocol would run several statements of one text.
-        const queryMode = text.includes(";") ? "extended" : undefined;
-        const result = await client.query({ text, values: [...values], queryMode } as QueryConfig);
+        // The simple protocol would run several statements of one text. The library is slow to copy an object.
+        const query = text.includes(";") ? ({ text, queryMode: "extended" } as QueryConfig) : text;
+        const result = await client.query(query, values as unknown[]);
         if (text !== "COMMIT" || result.command !== "ROLLBACK")
           return { body: result.rows, count: result.rowCount };
         const message = "COMMIT rolled the transaction back";

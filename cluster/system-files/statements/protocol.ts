@@ -100,7 +100,8 @@ export function exactNumber(text: string): number | string {
 
 /** Keeps a number that has too many digits as text. */
 export function parseExactJson(text: string): unknown {
-  if (!/[\d.]{16}/.test(text)) return JSON.parse(text);
+  // A number with 16 digits has at least 8 on one side of its point.
+  if (!/\d{8}/.test(text)) return JSON.parse(text);
   return JSON.parse(text, (_key, value, context?: { readonly source?: string }) =>
     typeof value === "number" ? exactNumber(context?.source ?? "") : value,
   );
