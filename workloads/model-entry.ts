@@ -22,6 +22,8 @@ export type PreflightStep = {
   /** The expected outcome. An `ok` step may also expect a value. */
   readonly ends: "ok" | "fail";
   readonly gives?: unknown;
+  /** Any outcome will do, except a rejection with this name. */
+  readonly onlyRulesOut?: string;
   /** Builds `value` from the result of the key's previous step. */
   readonly valueFrom?: (result: unknown) => unknown;
 };

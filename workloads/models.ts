@@ -158,6 +158,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     generator: createCasRegister,
     preflight: (v) => [
       returns("read", null),
+      { ...ok("cas", [null, v(0)]), onlyRulesOut: "ErrVersion" },
       ok("write", v(1)),
       ok("cas", [v(1), v(2)]),
       fails("cas", [v(1), v(3)]),

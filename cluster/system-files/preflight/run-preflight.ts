@@ -282,6 +282,11 @@ async function doStep(
       if (answered.completion.malformed)
         throw mismatch(system, f, `${call} got an impossible response`, answered);
       if (type === "ok") served.set(key, { node, result: got });
+      if (step.onlyRulesOut !== undefined) {
+        if (error !== step.onlyRulesOut) return null;
+        const problem = `${call} was rejected with ${error}, but the key is absent. Let it succeed, or reject it with ErrNoKey`;
+        throw mismatch(system, f, problem, answered);
+      }
       if (ends === "fail") {
         // ErrMaybe: the client resent the request, and that copy was rejected.
         if (type === "fail" || error === "ErrMaybe") return null;

@@ -22,3 +22,14 @@ t.test("the preflight check blames the line of a wrong statement or expression",
     }),
   );
 });
+
+t.test("a cas that takes an absent key for another value is a mistake of the file", async (t) => {
+  const { port } = await scriptedPostgres(t, () => [said.done("UPDATE 0")]);
+  const cas = `{ sql: UPDATE t, rejected: "\${count === 0 ? 'ErrVersion' : null}" }`;
+  const keys = `connection: { protocol: postgres }\nmodel: cas-register\noperations:\n  cas: ${cas}`;
+  const [system, { signal }] = [systemWith(t, keys), new AbortController()];
+
+  await t.rejects(checkSystem({ system, env: envAt([port]), nodes: ["n1"], signal }), {
+    message: /s\.yaml:7:3: cas: .*ErrVersion, but the key is absent/,
+  });
+});

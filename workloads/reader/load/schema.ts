@@ -77,7 +77,7 @@ export const loadKeys: KeySchemas = {
   ),
   pauses: key(
     percentage,
-    "The share of the time in which half of the transactions ask a client program to pause after each step, for up to 200 ms in total. Default: `0%`.",
+    "The share of the time in which half of the transactions pause after each step, for up to 200 ms in total. Default: `0%`.",
   ),
   heldLocks: key(
     integer(0, 50),
