@@ -129,7 +129,8 @@ function* checkRequest(request: RequestConfig, path: Path): Generator<Diagnostic
   const given = kinds.filter((kind) => request[kind] !== undefined);
   const [kind = "http"] = given;
   if (given.length !== 1) {
-    const message = `${name}: expected one of http (such as GET /keys/\${key}), tcp, sql and redis, got ${given.join(" and ") || "none"}`;
+    const others = name === "eventually" ? " and tcp" : ", tcp, sql and redis";
+    const message = `${name}: expected one of http (such as GET /keys/\${key})${others}, got ${given.join(" and ") || "none"}`;
     yield { path, message, at: "key" };
   }
   const literal = typeof tcp === "string" ? tcp.replaceAll(/\$\{[\s\S]*?\}/g, "") : "";

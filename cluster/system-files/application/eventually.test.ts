@@ -308,7 +308,7 @@ t.test("a workload gets the check once, without listing it", async (t) => {
 t.test("mistakes and unsupported uses are refused", async (t) => {
   t.throws(() => read(t, bookWith({ expect: "status === 200" })), /one expression/);
   t.throws(() => read(t, edits(["cancle"])), /cancle is not an operation/);
-  t.throws(() => read(t, bookWith({ tcp: "GET" })), /eventually: expected either http/);
+  t.throws(() => read(t, bookWith({ tcp: "GET" })), /eventually: expected one of http/);
   t.throws(() => read(t, { book: { ...book, readOnly: true } }), /only to writes/);
   t.throws(
     () => read(t, { book: { eventually: lookup } }, { client: "x" }),
