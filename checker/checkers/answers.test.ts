@@ -93,5 +93,5 @@ t.test(
 t.test("other functions, and operations that were sent once, are not checked", async (t) => {
   t.equal(verdictOf("ok", [lost, higher], "acquire"), "valid");
   const once = checker.check(historyOf("ok", undefined, "put"), {}, unbounded);
-  t.match(once, { verdict: "valid", stats: { resent: 0 } });
+  t.match(once, { verdict: /^valid$/, stats: { resent: 0 } });
 });

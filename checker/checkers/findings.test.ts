@@ -246,6 +246,6 @@ t.test("a pass says if an earlier write won, which may hide a lost write", async
     );
     return check("convergence", ops, { model: "register" });
   };
-  t.match(endingAt(0), { verdict: "valid", summary: "`order: real-time`" });
+  t.match(endingAt(0), { verdict: /^valid$/, summary: "`order: real-time`" });
   t.notMatch(endingAt(1).summary, "`order: real-time`");
 });

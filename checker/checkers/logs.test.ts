@@ -57,7 +57,7 @@ t.test("patterns add to the defaults, and allow overrides both", async (t) => {
   t.equal(matches({ patterns: ["slow"], defaults: false }), 1);
   t.equal(matches({ patterns: ["FATAL"], defaults: false }), 1, "also a routine line");
   t.match(check(lines, { patterns: ["slow"], allow: ["known$", "disk"] }), {
-    verdict: "valid",
+    verdict: /^valid$/,
     summary: "no errors in 3 log lines of 1 node; 3 matching lines allowed",
   });
 });

@@ -51,7 +51,7 @@ t.test("a run that sent fewer operations than requested is vacuous", async (t) =
   const rated = (rateAtLeastPerSecond: number, overMs?: number) =>
     checker.check(ops, { okAtLeast: 1, rateAtLeastPerSecond, ...(overMs && { overMs }) }, budget);
 
-  t.match(rated(100, 1000), { verdict: "valid", stats: { rate: 100, rateAtLeast: 100 } });
+  t.match(rated(100, 1000), { verdict: /^valid$/, stats: { rate: 100, rateAtLeast: 100 } });
   t.match(rated(101, 1000), {
     verdict: "vacuous",
     summary: "only 100 operations sent per second (minimum 101)",

@@ -18,7 +18,7 @@ t.test("a partition that the fast path decides is not searched, and has a witnes
 
   const decision = decide(versionedKv, operations, unlimited);
 
-  t.match(decision, { verdict: "valid", engine: "version-times", partitions: 5, steps: 0 });
+  t.match(decision, { verdict: /^valid$/, engine: "version-times", partitions: 5, steps: 0 });
   if (decision.verdict !== "valid") return;
   t.equal(verifyWitness(versionedKv, operations, decision.witnesses()), null);
 });
@@ -28,7 +28,7 @@ t.test("a partition that the fast path cannot decide is searched", async (t) => 
 
   const decision = decide(register, operations, unlimited);
 
-  t.match(decision, { verdict: "valid", engine: "search" });
+  t.match(decision, { verdict: /^valid$/, engine: "search" });
   t.ok(decision.steps > 0);
 });
 

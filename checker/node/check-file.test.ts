@@ -249,7 +249,7 @@ t.test("functions are mapped for checkers of whole lines too", async (t) => {
 
   const { result } = await checkFile({ ...input, file, checker: "stats", options, functions });
 
-  t.match(result, { verdict: "valid", stats: { byFunction: { write: { ok: 1 } } } });
+  t.match(result, { verdict: /^valid$/, stats: { byFunction: { write: { ok: 1 } } } });
   t.notMatch(JSON.stringify(result.stats), /heartbeat|store|ignored/);
 });
 

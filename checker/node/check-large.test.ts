@@ -36,7 +36,7 @@ const input = {
 t.test("a file is checked in chunks, and only the invalid key is read again", async (t) => {
   const dir = t.testdir({ good: text(ops), bad: text(bad) });
   const good = checkLarge({ ...input, file: join(dir, "good") });
-  t.match(good, { format: "jsonl", lines: ops.length + 1, result: { verdict: "valid" } });
+  t.match(good, { format: "jsonl", lines: ops.length + 1, result: { verdict: /^valid$/ } });
 
   const file = join(dir, "bad");
   const { result } = checkLarge({ ...input, file });

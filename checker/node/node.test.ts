@@ -96,7 +96,7 @@ t.test("third-party lines are exported and counted the same way as they are chec
   const options = { okAtLeast: 1 };
   const counted = await checkFile({ ...auto, checker: "stats", options, file: at("cut") });
   t.match(counted.result, {
-    verdict: "valid",
+    verdict: /^valid$/,
     stats: { byFunction: { write: { ok: 1 }, read: { ok: 1 } } },
   });
   t.match(counted.facts, { operationCount: 2, lines: 6, truncatedAtLine: 6 });
@@ -123,8 +123,8 @@ t.test("checks run in a worker and return results in order", async (t) => {
     onProgress: ({ checker, done, of }) => started.push(`${checker} ${done}/${of}`),
   });
   t.match(results, [
-    { checker: "linearizable", verdict: "valid", tookMs: Number },
-    { checker: "stats", verdict: "valid" },
+    { checker: "linearizable", verdict: /^valid$/, tookMs: Number },
+    { checker: "stats", verdict: /^valid$/ },
   ]);
   t.same(started, ["linearizable 0/2", "stats 1/2"]);
 });
@@ -138,7 +138,7 @@ t.test("a checker that throws is unknown and the others still run", async (t) =>
   const results = await runChecks({ ...limits, ops, checks });
   t.match(results, [
     { verdict: "unknown", summary: /unknown model "nope"/ },
-    { verdict: "valid" },
+    { verdict: /^valid$/ },
     { verdict: "unknown", summary: /unknown checker "x"/ },
   ]);
 });
@@ -162,12 +162,15 @@ t.test("time and memory are bounded: unknown, never a crash", async (t) => {
   const hard = { checker: "linearizable", options: { model: "append-list" } };
   const checks = [hard, { checker: "recovery", options: {} }];
   const slow = await runChecks({ ...limits, timeoutMs: 1000, ops: hardHistory(), checks });
-  t.match(slow, [{ verdict: "unknown", summary: /time ran out|timed out/ }, { verdict: "valid" }]);
+  t.match(slow, [
+    { verdict: "unknown", summary: /time ran out|timed out/ },
+    { verdict: /^valid$/ },
+  ]);
 
   const small = { timeoutMs: 60_000, memoryBytes: 2 ** 20, ops: hardHistory(), checks };
   t.match(await runChecks(small), [
     { verdict: "unknown", summary: /memory/ },
-    { verdict: "valid" },
+    { verdict: /^valid$/ },
   ]);
 });
 
@@ -175,7 +178,7 @@ t.test("a limit of months works, although Node's timers are limited to 24 days",
   const many = generateHistory({ ...shape, operations: 3_000 }, createRandom(1));
   const timeoutMs = 800 * 3_600_000;
   const results = await runChecks({ ...limits, timeoutMs, ops: many, checks: [linearizable] });
-  t.match(results, [{ verdict: "valid" }]);
+  t.match(results, [{ verdict: /^valid$/ }]);
 });
 
 t.test("a heap overflow reports that memory ran out, the limit and what to do", async (t) => {

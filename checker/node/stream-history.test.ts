@@ -52,7 +52,7 @@ t.test("a file is checked while it is read", async (t) => {
   const operations = ops.filter(({ type }) => type === "invoke").length;
 
   const good = await streamHistory({ file: join(dir, "good"), chooseModel });
-  t.match(good, { result: { verdict: "valid" }, format: "jsonl", model: "versioned-kv" });
+  t.match(good, { result: { verdict: /^valid$/ }, format: "jsonl", model: "versioned-kv" });
   t.match(good, { lines: ops.length + 1, truncatedAtLine: null });
   t.ok(Number(good.result.stats?.["operations"]) <= operations);
   const found: Anomaly[] = [];
@@ -82,7 +82,7 @@ t.test("rows that include their returns are put in event order", async (t) => {
   const dir = t.testdir({ good: file(rows), bad: file([...rows, ...stale]) });
 
   const good = await streamHistory({ file: join(dir, "good"), chooseModel });
-  t.match(good, { format: "hist1", result: { verdict: "valid", stats: { operations: 3 } } });
+  t.match(good, { format: "hist1", result: { verdict: /^valid$/, stats: { operations: 3 } } });
   const broken = await streamHistory({ file: join(dir, "bad"), chooseModel });
   t.match(broken.result, { verdict: "invalid", anomalies: [{ key: "0", operation: 4 }] });
 });

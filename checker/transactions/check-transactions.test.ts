@@ -186,7 +186,7 @@ for (const { name, excluded, ops, assume = [] } of examples) {
 t.test("a behaviour that an isolation level allows is not an anomaly at that level", async (t) => {
   const skew = examples.find(({ name }) => name === "G2-item")?.ops ?? [];
   const result = check(skew, { consistency: "snapshot-isolation" });
-  t.match(result, { verdict: "valid", anomalies: [], stats: { excluded: ["repeatable-read"] } });
+  t.match(result, { verdict: /^valid$/, anomalies: [], stats: { excluded: ["repeatable-read"] } });
   t.same(result.stats?.["strongest"], ["strong-snapshot-isolation"]);
 });
 

@@ -238,7 +238,7 @@ t.test("parallel snapshot isolation makes the causes of a visible write visible"
 t.test("an allowed anomaly is not a violation, but the level is not proven", async (t) => {
   const skew = concurrent("r x0 w y1", "r y0 w x1");
   t.match(check(skew, { allow: "G2-item" }), {
-    verdict: "valid",
+    verdict: /^valid$/,
     stats: { limitation: /G2-item/ },
   });
   t.equal(check(skew, { allow: ["G1a"] }).verdict, "invalid");
@@ -271,7 +271,7 @@ t.test("registers can start with a value", async (t) => {
 t.test("without real time, only the levels that do not need it are checked", async (t) => {
   const stale = sequential("w x1", "r x0", "r x1");
   t.match(check(stale, { knownOrder: "session" }), {
-    verdict: "valid",
+    verdict: /^valid$/,
     stats: {
       consistency: "strong-session-serializable",
       levels: { "strict-serializable": "unknown" },

@@ -60,6 +60,6 @@ t.test("a starved boot is repeated beside the others, and only then alone", asyn
   t.same(attempts, [2, 2, 1]);
   t.match(
     runs.find(({ seed }) => seed === 1),
-    { verdict: "valid", missedLimitBefore: true },
+    { verdict: /^valid$/, missedLimitBefore: true },
   );
 });

@@ -103,7 +103,7 @@ t.test("a run is retried once after an environment failure, which is not a findi
   t.same(executed, [1, 1, 2, 2]);
   t.match(result.runs, [
     { seed: 1, verdict: "unknown", environment: "no room is left", failedBefore: /no room/ },
-    { seed: 2, verdict: "valid", failedBefore: "no room is left" },
+    { seed: 2, verdict: /^valid$/, failedBefore: "no room is left" },
   ]);
   t.notOk(result.runs[1]?.environment);
   const [kept = ""] = readdirSync(join(folder, "runs"));
@@ -276,7 +276,7 @@ t.test("an unwritable run log loses no run, and fresh seeds survive a resume", a
   });
   t.match(
     first.result.runs,
-    seen.map((seed) => ({ seed, verdict: "valid" })),
+    seen.map((seed) => ({ seed, verdict: /^valid$/ })),
   );
   t.equal(first.errors.length, 1);
   t.notOk(existsSync(join(out, "junit.xml")), "no outdated report remains");

@@ -59,7 +59,7 @@ t.test("an inline workload returns each check, and repeats from its folder", asy
   };
   const first = await run(workload, { driver: "sim", seed: 1, out: join(folder, "first") });
   t.match(first.checks, [
-    { checker: "linearizable", verdict: "valid", summary: String },
+    { checker: "linearizable", verdict: /^valid$/, summary: String },
     { checker: "stats", verdict: "vacuous" },
   ]);
   t.equal(first.repeat, `npx whitewater run ${first.runDir}`);

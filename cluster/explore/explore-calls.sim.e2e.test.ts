@@ -19,7 +19,7 @@ const faultsOf = ({ stats }: CheckResult) => (stats as ExplorationStats).faults 
 t.test("a correct application holds every fault, and its feed is a warning", async (t) => {
   const result = run("buy@calls,buy@kills,open@calls", { onError: "records it" });
 
-  t.match(result, { verdict: "valid", summary: /^25 of 25 faults passed/ });
+  t.match(result, { verdict: /^valid$/, summary: /^25 of 25 faults passed/ });
   t.match(result.stats?.["bestEffort"], [/was 0 instead of 1 .*feed/]);
 });
 

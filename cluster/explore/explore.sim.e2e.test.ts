@@ -236,7 +236,7 @@ t.test("an application that is still starting loses no pair", async (t) => {
 t.test("a list that fills up needs a later control of the same order", async (t) => {
   t.match(exploreGenerated(subject, 2098), {
     shape: { list: "oldest" },
-    result: { verdict: "valid" },
+    result: { verdict: /^valid$/ },
   });
 });
 

@@ -44,7 +44,7 @@ t.test("no race starts after the budget", async (t) => {
 
 t.test("a sample passes, and says that it is one", async (t) => {
   t.match(explored("edit", { durationMs: 10_000, trials: { sample: true } }), {
-    verdict: "valid",
+    verdict: /^valid$/,
     summary: /^in a sample, .*pairs not tested, .* the budget ended first/,
     share: /^only a sample/,
     stats: { isShortened: true },
@@ -54,7 +54,7 @@ t.test("a sample passes, and says that it is one", async (t) => {
 t.test("without a budget, the first tier goes on, and the later ones do not", async (t) => {
   const result = explored("edit", { durationMs: 1, endsWithSchedule: true });
 
-  t.match(result, { verdict: "valid", summary: /cut short the races/ });
+  t.match(result, { verdict: /^valid$/, summary: /cut short the races/ });
   t.notMatch(result.summary, /budget ended first/);
   t.match(result.progress, /the first tier of \d+ more pairs will take about/);
   t.notMatch(explored("edit+edit", { durationMs: 600_000 }).summary, "cut short");
@@ -119,7 +119,7 @@ t.test("an application that calls none of its stores is vacuous", async (t) => {
       sample: true,
     });
 
-  t.match(resultWith("db"), { verdict: "valid" });
+  t.match(resultWith("db"), { verdict: /^valid$/ });
   t.match(resultWith("other"), { verdict: "vacuous", summary: /no store \(other\) got a call/ });
 });
 

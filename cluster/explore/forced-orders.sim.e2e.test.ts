@@ -87,12 +87,16 @@ t.test("after a fix, a replay tries all orders and says so", async (t) => {
   for (const fix of ["for update", "mutex"] as const) {
     const result = run(staleRow, { bug: "stale row", fix });
 
-    t.match(result, { verdict: "valid", stats: { results: [{ code: "outdated-setting" }] } }, fix);
+    t.match(
+      result,
+      { verdict: /^valid$/, stats: { results: [{ code: "outdated-setting" }] } },
+      fix,
+    );
     t.equal(statsOf(result).orders?.length, 6);
   }
   t.equal(run("star+edit@star:api:db:COMMIT 0000:1:free", { bug: "stale row" }).verdict, "invalid");
   t.match(run(staleRow), {
-    verdict: "valid",
+    verdict: /^valid$/,
     stats: { orders: { length: 6 }, results: { length: 0 } },
   });
 });

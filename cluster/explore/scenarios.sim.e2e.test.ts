@@ -251,7 +251,7 @@ t.test("a worker that usually comes first is paused for the other pairs", async 
   const feature = { steps: { cancel: {} }, routes: { ...routes, create }, consume: poll };
 
   t.match(run(t, feature as Feature, "cancel+cancel"), {
-    verdict: "valid",
+    verdict: /^valid$/,
     pairs: [{ status: "held" }],
   });
 });

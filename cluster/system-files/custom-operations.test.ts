@@ -208,7 +208,7 @@ t.test("built-in checkers skip custom operations, and `stats` counts them", asyn
   const budget = { stepsMax: 1000, configurationsMax: 1000, shouldStop: () => false };
   const seen = skipCustom(ops, ["read", "write"]);
   t.match(checkers["linearizable"]?.check(seen, { model: "register" }, budget), {
-    verdict: "valid",
+    verdict: /^valid$/,
   });
   t.match(checkers["stats"]?.check(ops, {}, budget), { stats: { okMutations: 2 } });
 });

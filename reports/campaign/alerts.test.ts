@@ -83,7 +83,7 @@ t.test("every output passes a campaign with a few vacuous runs, and lists them",
   const result = summary(1, { runs: cell("own", 120, 2) });
   const suite = suiteOfCampaign(result);
 
-  t.match(campaignMessage(result, []), { verdict: "valid", vacuousRuns: [/seed 0$/, /seed 1$/] });
+  t.match(campaignMessage(result, []), { verdict: /^valid$/, vacuousRuns: [/seed 0$/, /seed 1$/] });
   t.match(campaignHead(result, []).header, /No action needed.*2 of 120 runs vacuous/s);
   t.match(formatCampaignMarkdown(result), /2 of 120 runs proved nothing.*seed 0.*seed 1/);
   t.match(formatJUnit(suite), ' failures="0" errors="0" skipped="2"');

@@ -81,8 +81,8 @@ const lagging =
 t.test("the rounds end as soon as the replicas agree, and report how long that took", async (t) => {
   const slow = run(lagging(["n3"], 7));
 
-  t.match(run(lagging([])), { verdict: "valid", stats: { rounds: 1 } });
-  t.match(slow, { verdict: "valid", summary: /^n1, n2, n3 agreed on 1 key [78]\.\d s after/ });
+  t.match(run(lagging([])), { verdict: /^valid$/, stats: { rounds: 1 } });
+  t.match(slow, { verdict: /^valid$/, summary: /^n1, n2, n3 agreed on 1 key [78]\.\d s after/ });
   t.equal(run(lagging(["n3"], 10)).verdict, "valid", "the last round starts after the limit");
   t.equal(
     run(lagging(["n1", "n2", "n3"], 7)).verdict,
@@ -149,10 +149,10 @@ t.test("the summary says which replicas were not compared", async (t) => {
   const down = ({ node, all }: Read) =>
     node === "n2" ? ({ type: "fail" } as const) : { value: all };
 
-  t.match(run(down), { verdict: "valid", summary: /^n1, n3 agreed.*n2 served no read of 1 key/ });
+  t.match(run(down), { verdict: /^valid$/, summary: /^n1, n3 agreed.*n2 served no read of 1 key/ });
   t.same(run(down).witnesses, { "replicas-agree": 1, "all-replicas": 0 });
   const redirected = run(({ all }) => ({ value: all, node: "n2" }));
-  t.match(redirected, { verdict: "valid", summary: /not compared, because n2 served/ });
+  t.match(redirected, { verdict: /^valid$/, summary: /not compared, because n2 served/ });
   t.same(redirected.witnesses, { "replicas-agree": 0, "all-replicas": 0 });
   t.equal(
     run((read) => (read.seconds < 5 ? down(read) : lagging(["n2"])(read))).verdict,
@@ -222,7 +222,7 @@ t.test("a drain continues for as long as messages arrive", async (t) => {
       ? { value: all.pop() }
       : { type: "fail", error: "empty" };
 
-  t.match(run(trickle, { model: "queue" }), { verdict: "valid", seconds: /^3\d\./ });
+  t.match(run(trickle, { model: "queue" }), { verdict: /^valid$/, seconds: /^3\d\./ });
 });
 
 t.test("a stall at the end or an interruption leaves the verdict open", async (t) => {

@@ -55,11 +55,13 @@ t.test("each interrupted dequeue explains one message that came late", async (t)
   const reset = failed(3, "dequeue", undefined, "connection reset");
 
   t.match(check(atLeastOnce, sent, reset, dequeue("b", "a", "c")), {
-    verdict: "valid",
+    verdict: /^valid$/,
     summary: "1 arrived late and may have been requeued",
   });
-  t.match(check(atLeastOnce, sent, unknown, reset, dequeue("c", "a", "b")), { verdict: "valid" });
-  t.match(check(atLeastOnce, sent, lost(2, "drain"), dequeue("c", "a", "b")), { verdict: "valid" });
+  t.match(check(atLeastOnce, sent, unknown, reset, dequeue("c", "a", "b")), { verdict: /^valid$/ });
+  t.match(check(atLeastOnce, sent, lost(2, "drain"), dequeue("c", "a", "b")), {
+    verdict: /^valid$/,
+  });
   t.match(check(atLeastOnce, sent, unknown, dequeue("c", "a", "b")), {
     verdict: "invalid",
     summary: "order: any",

@@ -24,7 +24,7 @@ t.test("dequeuing exactly what was enqueued is valid", async (t) => {
     ...empty(1),
   );
   t.match(checker.check(ops, {}, unlimited), {
-    verdict: "valid",
+    verdict: /^valid$/,
     stats: { taken: 3, remaining: 0 },
   });
 });
@@ -41,7 +41,7 @@ t.test("an acknowledged element is lost if the queue empties without it", async 
     anomalies: [{ kind: "lost-write", operation: 6, related: [2] }],
   });
   t.match(found, { verdict: "invalid", stats: { lost: 1 } });
-  t.match(neither, { verdict: "valid", stats: { lost: 0, remaining: 1 } });
+  t.match(neither, { verdict: /^valid$/, stats: { lost: 0, remaining: 1 } });
 });
 
 t.test("delivered at least once: a last dequeue that finds nothing proves a loss", async (t) => {
@@ -50,11 +50,11 @@ t.test("delivered at least once: a last dequeue that finds nothing proves a loss
     checker.check(script(...start, ...rest), atLeastOnce, unlimited);
 
   t.match(evaluate(...empty(1)), { verdict: "invalid", stats: { lost: 1 } });
-  t.match(evaluate(...empty(1), ...dequeue(1, "b")), { verdict: "valid" }, "it was only late");
-  t.match(evaluate(...empty(1), ...enqueue(0, "c")), { verdict: "valid" }, "it may yet come");
+  t.match(evaluate(...empty(1), ...dequeue(1, "b")), { verdict: /^valid$/ }, "it was only late");
+  t.match(evaluate(...empty(1), ...enqueue(0, "c")), { verdict: /^valid$/ }, "it may yet come");
   t.match(
     evaluate(...lost(2, "dequeue"), ...empty(1)),
-    { verdict: "valid" },
+    { verdict: /^valid$/ },
     "another may have it",
   );
 });
@@ -91,7 +91,7 @@ t.test(
       anomalies: [{ kind: "duplicate", operation: 4, related: [0, 2] }],
     });
     t.match(checker.check(once, atLeastOnce, unlimited), {
-      verdict: "valid",
+      verdict: /^valid$/,
       stats: { duplicated: 1 },
     });
     t.equal(checker.check(again, {}, unlimited).verdict, "valid");
@@ -117,7 +117,7 @@ t.test("an element is a phantom if its enqueue is missing, failed or too late", 
 
 t.test("an unacknowledged element that is dequeued counts as recovered", async (t) => {
   const ops = script(...lost(0, "enqueue", "a"), ...dequeue(1, "a"));
-  t.match(checker.check(ops, {}, unlimited), { verdict: "valid", stats: { recovered: 1 } });
+  t.match(checker.check(ops, {}, unlimited), { verdict: /^valid$/, stats: { recovered: 1 } });
 });
 
 t.test(
@@ -167,7 +167,7 @@ t.test("an element is hidden if the queue was found empty while it was there", a
     stats: { hidden: 1 },
     anomalies: [{ kind: "stale-read", operation: 2, related: [0, 4] }],
   });
-  t.match(checker.check(ops, atLeastOnce, unlimited), { verdict: "valid", stats: { hidden: 1 } });
+  t.match(checker.check(ops, atLeastOnce, unlimited), { verdict: /^valid$/, stats: { hidden: 1 } });
 });
 
 t.test("the queue is not empty if it holds one message or another at each moment", async (t) => {

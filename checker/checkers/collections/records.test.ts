@@ -19,7 +19,7 @@ const read = (...replicas: unknown[]): Turn => ({
 t.test("an acknowledged record is intact at its offset, and may be duplicated", async (t) => {
   const done = [append("<one>", 0), append("<two>", 10)];
   t.match(check(...done, read("<one><two><two>", "<one>.....<two>")), {
-    verdict: "valid",
+    verdict: /^valid$/,
     stats: { duplicates: 1 },
   });
   t.equal(found(...done, read("<one><two>")), "lost-write");
@@ -46,7 +46,7 @@ t.test("a record whose append was recorded as failed is named with that append",
 
 t.test("records need no separators, and a range may cut them", async (t) => {
   const done = [append("ab", 0), append("cd", 2), append("abc", 4)];
-  t.match(check(...done, read("abcdabc")), { verdict: "valid", stats: { duplicates: 0 } });
+  t.match(check(...done, read("abcdabc")), { verdict: /^valid$/, stats: { duplicates: 0 } });
   t.equal(found(...done, read("abcdabcabcd")), "valid");
   t.equal(found(...done, read("abcdabcabd")), "corrupt-data");
   const range = (data: string, ...more: object[]): Turn => ({

@@ -75,7 +75,7 @@ t.test("a read called before the acknowledgement may lack the element", async (t
     ...done(2, "read", undefined, [1]),
   );
   const options = { linearizable: true };
-  t.match(checker.check(ops, options, unlimited), { verdict: "valid", stats: { stale: 0 } });
+  t.match(checker.check(ops, options, unlimited), { verdict: /^valid$/, stats: { stale: 0 } });
 });
 
 t.test("every read is scanned for duplicates and phantoms", async (t) => {
@@ -100,7 +100,7 @@ t.test("acknowledged elements without a later read are counted, not checked", as
     ...done(0, "add", 2),
   );
   t.match(checker.check(ops, {}, unlimited), {
-    verdict: "valid",
+    verdict: /^valid$/,
     stats: { neverRead: 1, stable: 1 },
   });
   t.equal(checker.check(ops.slice(0, 2), {}, unlimited).verdict, "vacuous");

@@ -122,7 +122,7 @@ t.test("each key is a separate set", async (t) => {
   );
   const other = ops.map((op) => (op.index < 2 ? { ...op, key: "k2" } : op));
 
-  t.match(checker.check(other, {}, unlimited), { verdict: "valid", stats: { judged: 1 } });
+  t.match(checker.check(other, {}, unlimited), { verdict: /^valid$/, stats: { judged: 1 } });
 });
 
 t.test(

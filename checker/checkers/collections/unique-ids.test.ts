@@ -21,7 +21,7 @@ t.test("ids are equal iff their JSON is, whatever their type", async (t) => {
   const different = script(...generate(0, 1), ...generate(0, "1"), ...generate(0, { a: 1, b: 2 }));
   const same = script(...generate(0, { a: 1, b: 2 }), ...generate(0, { b: 2, a: 1 }));
 
-  t.match(checker.check(different, {}, unlimited), { verdict: "valid", stats: { range: null } });
+  t.match(checker.check(different, {}, unlimited), { verdict: /^valid$/, stats: { range: null } });
   t.equal(checker.check(same, {}, unlimited).verdict, "invalid");
 });
 

@@ -30,7 +30,7 @@ t.test("a rejected or unacknowledged write is not known to have replaced anythin
     ...failed(1, "put", { value: "b", version: 0 }, "ErrVersion"),
     ...lost(2, "put", { value: "c", version: 0 }),
   );
-  t.match(checker.check(ops, {}, unlimited), { verdict: "valid", stats: { judged: 1 } });
+  t.match(checker.check(ops, {}, unlimited), { verdict: /^valid$/, stats: { judged: 1 } });
 });
 
 t.test("a value that was written twice may be replaced twice", async (t) => {

@@ -161,7 +161,7 @@ const kept = {
 
 for (const [name, ops] of Object.entries(kept)) {
   t.test(`satisfied: ${name}`, async (t) => {
-    t.match(checker.check(ops, {}, unlimited), { verdict: "valid", anomalies: [] });
+    t.match(checker.check(ops, {}, unlimited), { verdict: /^valid$/, anomalies: [] });
   });
 }
 

@@ -111,7 +111,7 @@ t.test("a read is not stale if it overlaps the newer write or has no known order
     const options = { versionsMax: 0 };
     t.match(
       checker.check(ops, options, unlimited),
-      { verdict: "valid", stats: { stale: 0 } },
+      { verdict: /^valid$/, stats: { stale: 0 } },
       name,
     );
     t.equal(checker.check(ops, {}, unlimited).verdict, "valid", name);
@@ -132,7 +132,7 @@ t.test("null is not known to be old if it may have been written", async (t) => {
     ...write(1, "a"),
     ...read(2, null),
   );
-  t.match(checker.check(ops, {}, unlimited), { verdict: "valid", stats: { reads: 2 } });
+  t.match(checker.check(ops, {}, unlimited), { verdict: /^valid$/, stats: { reads: 2 } });
 });
 
 t.test("a list lags by the elements that it lacks, wherever they belong", async (t) => {
@@ -165,7 +165,7 @@ t.test("a read settledMs after the last write must have caught up", async (t) =>
   const evaluate = (settledMs: number, ...last: ReturnType<typeof get>) =>
     checker.check(script(...behind, ...last), { versionsMax: 0, settledMs }, unlimited);
 
-  t.match(evaluate(10, ...get(1, "c", 3)), { verdict: "valid", stats: { reads: 1, stale: 0 } });
+  t.match(evaluate(10, ...get(1, "c", 3)), { verdict: /^valid$/, stats: { reads: 1, stale: 0 } });
   t.match(evaluate(10, ...get(1, "b", 2)), { verdict: "invalid", stats: { reads: 1, stale: 1 } });
   t.equal(evaluate(11, ...get(1, "b", 2)).verdict, "vacuous", "nobody read so late");
   t.equal(evaluate(0).verdict, "vacuous");

@@ -74,7 +74,7 @@ t.test("a session never goes backwards, even with pipelining and across servers"
   });
   t.equal(found([create, set, newer, { ...older, node: "n1", overlaps: true }]), "broken-session");
   t.match(check([create, set, newer, { ...older, overlaps: true }]), {
-    verdict: "valid",
+    verdict: /^valid$/,
     summary: /session order not checked/,
   });
 });
@@ -103,7 +103,7 @@ t.test("a watch event arrives once, and before the new state", async (t) => {
   t.equal(found(after()), "broken-watch");
   t.equal(found(after("changed", "changed")), "broken-watch");
   t.match(check(after("changed").toSpliced(1, 1)), {
-    verdict: "valid",
+    verdict: /^valid$/,
     summary: /ignored 1 event whose watch/,
   });
 });
@@ -136,7 +136,7 @@ t.test("a response without a zxid is counted in the summary, but is not a violat
   const bare = { ...set, value: {} };
   t.match(check([bare]), { verdict: "vacuous", summary: /no write has a zxid/ });
   t.match(check([create, bare, read("get", 2)]), {
-    verdict: "valid",
+    verdict: /^valid$/,
     summary: /ignored 1 response/,
   });
 });

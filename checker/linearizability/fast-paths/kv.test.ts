@@ -25,7 +25,7 @@ t.test("many appends concurrent with a put need no search, and the witness is va
   for (const seed of [1, 2, 3]) {
     const operations = operationsOf(history(seed));
     const decision = decide(model, operations, unlimited);
-    t.match(decision, { verdict: "valid", engine: "stretches" });
+    t.match(decision, { verdict: /^valid$/, engine: "stretches" });
     if (decision.verdict !== "valid") continue;
     t.equal(verifyWitness(model, operations, decision.witnesses()), null);
   }

@@ -191,7 +191,7 @@ notify: { json: "\${secret.BASE}/json-secret" }
     t.equal(code, 0, stderr);
     t.match(stderr, "✓ canary m28 was detected");
     t.match(result.canaries, [{ name: "m28", runs: [{ verdict: "invalid" }] }]);
-    t.match(heard.get("/ping-secret"), { campaign: "told", verdict: "valid" });
+    t.match(heard.get("/ping-secret"), { campaign: "told", verdict: /^valid$/ });
     t.match(heard.get("/json-secret"), { sentence: "1 of 1 run valid", findings: [] });
     const files = readdirSync(join(folder, "told"), { recursive: true, withFileTypes: true });
     for (const file of files.filter((entry) => entry.isFile())) {
@@ -218,7 +218,7 @@ t.test("a campaign that misses its canary proves nothing", async (t) => {
 
   const { code, result, stderr } = await campaign("blind.yaml", { out: "blind" });
 
-  t.match(result, { verdict: "vacuous", runs: [{ verdict: "valid" }] }, stderr);
+  t.match(result, { verdict: "vacuous", runs: [{ verdict: /^valid$/ }] }, stderr);
   t.equal(code, 3);
   const markdown = readFileSync(join(folder, "blind/report.md"), "utf8");
   t.match(markdown, /^# ✕ Action needed: the canary weak was missed.*it was not run/s);

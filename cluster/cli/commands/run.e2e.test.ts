@@ -89,7 +89,7 @@ t.test("a run prints one JSON value, and writes its documented files", async (t)
 
   t.equal(result.code, 0, result.sentence);
   t.match(result, {
-    verdict: "valid",
+    verdict: /^valid$/,
     sentence: String,
     report: /report\.html$/,
     seed: 5,

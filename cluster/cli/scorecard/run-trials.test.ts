@@ -51,7 +51,7 @@ const seeds = { first: 4, step: 2 };
 t.test("the requested seeds are run", async (t) => {
   const workloads = [workload("1s")];
   const trials = await runSimulatedTrials({ workloads, bug: null }, seeds, limits({}));
-  t.match(trials, [{ seed: 4, verdict: "valid" }, { seed: 6 }, { seed: 8 }]);
+  t.match(trials, [{ seed: 4, verdict: /^valid$/ }, { seed: 6 }, { seed: 8 }]);
 });
 
 t.test("a run lasts as long as its clients wait", async (t) => {
@@ -71,7 +71,7 @@ check: [{ checker: linearizable, model: mutex }, { checker: liveness }, { checke
     registries,
   });
   const trials = await runSimulatedTrials({ workloads: [locks], bug: null }, seeds, limits({}));
-  t.match(trials, [{ verdict: "valid" }, { verdict: "valid" }, { verdict: "valid" }]);
+  t.match(trials, [{ verdict: /^valid$/ }, { verdict: /^valid$/ }, { verdict: /^valid$/ }]);
 });
 
 t.test("an internal error is reported with its seed, and does not count as a trial", async (t) => {

@@ -87,5 +87,5 @@ t.test("a pass after 2 of 300 runs carries a warning wherever it is shown", asyn
     t.match(text, quiet ? warning : `WARNING  ${warning}`);
   }
   t.match(campaignHead(result, []).header, headline);
-  t.match(campaignMessage(result, []), { verdict: "valid", headline, news: [warning] });
+  t.match(campaignMessage(result, []), { verdict: /^valid$/, headline, news: [warning] });
 });

@@ -59,7 +59,7 @@ t.test(
 
 t.test("the corrected store is valid", docker, async (t) => {
   t.match(await explore(t, false), {
-    verdict: "valid",
+    verdict: /^valid$/,
     crashPoints: [{ status: "held" }, { status: "held" }],
   });
 });

@@ -66,7 +66,7 @@ t.test("a service that starts again, but fails `try`, is found", docker, async (
 t.test("the corrected job is valid, after the other trials", docker, async (t) => {
   const run = await application(t, "none");
   t.match(await run("all", ...explore), {
-    verdict: "valid",
+    verdict: /^valid$/,
     checks: [{ checker: "trials" }, { summary: "2 of 2 interrupted starts passed" }],
   });
 });

@@ -240,7 +240,7 @@ t.test("an anomaly near the end of the load never cuts the final reads short", a
 
     t.match(
       checks.find(({ checker }) => checker === "availability"),
-      { verdict: "valid", summary: /final reads succeeded/ },
+      { verdict: /^valid$/, summary: /final reads succeeded/ },
     );
     t.equal(exercised?.stoppedEarly !== undefined, anomalyAtMs < 40_000);
   }

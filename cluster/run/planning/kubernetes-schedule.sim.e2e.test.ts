@@ -91,7 +91,7 @@ t.test("a Service is never taken for the leader", async (t) => {
   const file = { topology: () => ({ ...topology, entry, services }) };
   const result = run({ reveals: "node", driver: withoutAgent }, file);
 
-  t.match(result, { verdict: "valid", exercised: { leader: "unknown" } });
+  t.match(result, { verdict: /^valid$/, exercised: { leader: "unknown" } });
   t.same(
     injected(result, "delete-pod")
       .slice(0, 5)

@@ -47,7 +47,7 @@ t.test("checking a run's traces from files gives the same result", async (t) => 
     await writeFile(join(runDir, "trace", `${node}.jsonl`), `${lines.join("\n")}\n`);
   }
   const result = await checkTraces({ runDir, nodes: load.nodes, untilNs: 1e15 });
-  t.match(result, { verdict: "valid", stats: { records: invariants.observedCount() } });
+  t.match(result, { verdict: /^valid$/, stats: { records: invariants.observedCount() } });
 });
 
 t.test("M28 violates no invariant, and only clients see its stale read", async (t) => {

@@ -176,7 +176,7 @@ t.test("a response without an id acknowledges its call, unless its status is 202
 t.test("a value within other text is no duplicate", async (t) => {
   t.has(await checkOf(t, complete.pages, "v1 v2 v3 IPv4 dev1"), { witnesses: { "all-calls": 5 } });
   t.match(await checkOf(t, complete.pages, "v1 v2 v3 Re:v2"), {
-    verdict: "valid",
+    verdict: /^valid$/,
     summary: /v2 within other text/,
   });
 });

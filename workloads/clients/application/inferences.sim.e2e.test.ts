@@ -89,7 +89,7 @@ t.test(
   async (t) => {
     const quirks: Quirks = {};
     const { check, load } = await openNotes(t, quirks);
-    t.match(await check(), { verdict: "valid", summary: /as expected$/ });
+    t.match(await check(), { verdict: /^valid$/, summary: /as expected$/ });
 
     quirks.shouts = true;
     await load(30);
@@ -100,7 +100,7 @@ t.test(
 t.test("a normalized field and a soft deletion are dropped, but a loss is found", async (t) => {
   const { check, notes } = await openNotes(t, { shouts: true, deletesSoftly: true });
   t.match(await check(), {
-    verdict: "valid",
+    verdict: /^valid$/,
     summary: /`eventually` of edit never held.*`eventually` of remove never held/,
   });
 

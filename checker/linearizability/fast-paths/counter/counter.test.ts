@@ -60,7 +60,7 @@ t.test("different amounts with 20 clients: the search hardly backtracks", async 
     const ops = history({ clients: 20, operations: 1000, lost: 0.03 }, seed);
     const operations = operationsOf(ops);
     const decision = decide(model, operations, { ...unlimited, stepsMax: 150_000 });
-    t.match(decision, { verdict: "valid", engine: "search" }, `seed ${seed}`);
+    t.match(decision, { verdict: /^valid$/, engine: "search" }, `seed ${seed}`);
     if (decision.verdict !== "valid") continue;
     t.equal(verifyWitness(model, operations, decision.witnesses()), null);
   }

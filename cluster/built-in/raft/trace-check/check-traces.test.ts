@@ -61,7 +61,7 @@ async function check(
 t.test("traces are merged by time", async (t) => {
   t.match(await check(t, election()), {
     checker: "raft-invariants",
-    verdict: "valid",
+    verdict: /^valid$/,
     stats: { records: 13, violations: 0 },
   });
 });
@@ -81,7 +81,7 @@ t.test("a violation names the invariant, the time and the place", async (t) => {
   t.ok(Array.isArray(result.stats?.["context"]), "with what led to it");
 
   const cutOff = await check(t, files, 80e6);
-  t.match(cutOff, { verdict: "valid" }, "lines after the end are not looked at");
+  t.match(cutOff, { verdict: /^valid$/ }, "lines after the end are not looked at");
 });
 
 t.test("handles a torn line that is directly followed by the next incarnation", async (t) => {
@@ -89,7 +89,7 @@ t.test("handles a torn line that is directly followed by the next incarnation", 
   const again = { ...start, term: 1, votedFor: "n1" };
   files["n2"]?.push(`{"mono":60000000,"wa${lines("n2", 2, 70, [again])[0]}`);
   const result = await check(t, files);
-  t.match(result, { verdict: "valid", stats: { records: 14 } });
+  t.match(result, { verdict: /^valid$/, stats: { records: 14 } });
   t.match(result.stats?.["notes"], [/^the trace of n2 has 1 line with truncated or corrupt data$/]);
 });
 

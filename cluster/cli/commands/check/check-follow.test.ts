@@ -48,7 +48,7 @@ t.test("--follow exits with 130 on Ctrl-C", async (t) => {
   const { code, stdout } = await ended;
 
   t.equal(code, 130);
-  t.match(JSON.parse(stdout), { verdict: "valid", operationCount: 1 });
+  t.match(JSON.parse(stdout), { verdict: /^valid$/, operationCount: 1 });
 });
 
 t.test("--follow rejects what it cannot check", async (t) => {

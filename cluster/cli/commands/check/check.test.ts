@@ -35,7 +35,7 @@ t.test("a history comes from a file, a pipe or standard input", async (t) => {
     [read, "-"],
   ] as const) {
     t.equal(code, 0, stderr);
-    t.match(JSON.parse(stdout), { verdict: "valid", operationCount: 1, history });
+    t.match(JSON.parse(stdout), { verdict: /^valid$/, operationCount: 1, history });
   }
   const torn = await startCli(["check", "-", ...register], undefined, "\u001f\u008b").ended;
   t.equal(torn.code, 64);
@@ -153,7 +153,11 @@ t.test("several histories have a line each, a summary and the worst exit code", 
   const { stdout } = await callCli("check", ...names, ...register, "--initial", "42", "--json");
   t.match(JSON.parse(stdout), {
     verdict: "invalid",
-    histories: [{ verdict: "valid" }, { history: names[1], error: String }, { verdict: "invalid" }],
+    histories: [
+      { verdict: /^valid$/ },
+      { history: names[1], error: String },
+      { verdict: "invalid" },
+    ],
   });
   const refused = await callCli("check", ...names.slice(0, 2), ...register, "--initial", "42");
   t.equal(refused.code, 64, "what could not be read is not passed over");

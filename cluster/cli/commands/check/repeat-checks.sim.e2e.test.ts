@@ -62,7 +62,7 @@ t.test("a run that never promised linearizability gets its own checks", async (t
   const check = async (name: string, ...flags: string[]) =>
     JSON.parse((await callCli("check", join(runs, name), "--json", ...flags)).stdout);
 
-  t.match(await check("set-full"), { verdict: "valid", checker: "set-full" });
+  t.match(await check("set-full"), { verdict: /^valid$/, checker: "set-full" });
   t.match(await check("stats"), { checker: "stats" });
   t.match(await check("killed"), { verdict: "unknown", reason: "cannot repeat" });
   t.match(await check("set-full", "--checker", "linearizable"), { verdict: /^invalid/ });

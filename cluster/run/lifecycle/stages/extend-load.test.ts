@@ -9,7 +9,7 @@ const slowStart = { hangs: (_operation: unknown, nowMs: number) => nowMs < 25_00
 
 t.test("a starved run repeats its load and its faults until it has its evidence", async (t) => {
   const run = runVirtualSystem({ ...slowStart, isStarved: true }, {}, timed);
-  t.match(run, { verdict: "valid", overload: { isCause: false }, sentence: /^No anomalies/ });
+  t.match(run, { verdict: /^valid$/, overload: { isCause: false }, sentence: /^No anomalies/ });
   const { extendedMs = 0 } = run.overload ?? {};
   t.ok(extendedMs > 20_000 && extendedMs < 50_000, `it stops when it has enough: ${extendedMs} ms`);
   t.ok(run.records.some(({ effective, injectedAt }) => effective && Number(injectedAt) > 25e9));
@@ -83,7 +83,7 @@ t.test("a later round makes up for a fault that met no request, but only in a st
   const keys = { ...timed, nemesis, clients: 2, clientsMax: 2, timeout: "5s", rate: "100/s" };
   const hangs = (_operation: unknown, nowMs: number) => nowMs > 3000 && nowMs < 7000;
   const run = (more: object) => runVirtualSystem({ isStarved: true, hangs, ...more }, {}, keys);
-  t.match(run({ stallAtMs: 6000 }), { verdict: "valid", overload: { extendedMs: Number } });
+  t.match(run({ stallAtMs: 6000 }), { verdict: /^valid$/, overload: { extendedMs: Number } });
   const missed = { verdict: "vacuous", sentence: /no operation was invoked during pause-1/ };
   t.match(run({ stallAtMs: 3000 }), missed);
   t.match(run({ stallAtMs: 6000, isDurationFixed: true }), missed);

@@ -148,7 +148,7 @@ t.test("keys that cannot be read are named, or the summary says that nobody chec
     { ...keys, nemesis: { ...nemesis, faultLimits: "beyond" } },
   );
   t.match(beyond, {
-    verdict: "valid",
+    verdict: /^valid$/,
     sentence: /whether the system served requests at the end.*final reads/,
   });
 });

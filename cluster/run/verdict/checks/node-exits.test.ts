@@ -30,7 +30,7 @@ t.test(
       restartBecause: "a",
     };
     t.match(checkUnexplainedStarts({ exits: [excused], records: [] } as never), [
-      { verdict: "valid", summary: "excused 1 exit for lack of other nodes (n1: no quorum)" },
+      { verdict: /^valid$/, summary: "excused 1 exit for lack of other nodes (n1: no quorum)" },
     ]);
   },
 );

@@ -197,7 +197,7 @@ t.test("a pass needs a read of earlier writes after the last power loss", async 
   const judged = (read: Line[]) => verdictOf(loadFrom([put(1, 0), powerLoss, read]), passed);
 
   t.match(judged(call(7, "get", null)), {
-    verdict: "valid",
+    verdict: /^valid$/,
     faults: [{ unsyncedLostMs: { n1: 1500, n2: 1500, n3: 1500 } }],
   });
   for (const read of [call(4, "get", null), call(7, "get", null, null, "other"), put(7, 1)]) {
@@ -245,7 +245,7 @@ t.test("a wipe limits the verdict, unless the system promises to survive it", as
     sentence: /Responses after 5.00 s were not checked/,
   });
   const promised = verdictOf(load, passed, { survivesDataLoss: true });
-  t.match(promised, { checkedUntilNs: null, verdict: "valid" });
+  t.match(promised, { checkedUntilNs: null, verdict: /^valid$/ });
   t.notMatch(promised.sentence, "Responses after");
   t.same(promised.environment, [], "the node may stay away");
 });

@@ -30,7 +30,7 @@ t.test("an object that stays locked makes the run unknown", async (t) => {
 });
 
 t.test("a lock that expires within the limit passes", async (t) => {
-  t.match(run(lockUntil(55_000)), { verdict: "valid", claim: { status: "held" } });
+  t.match(run(lockUntil(55_000)), { verdict: /^valid$/, claim: { status: "held" } });
 });
 
 t.test("without the key, nothing writes to the object again", async (t) => {

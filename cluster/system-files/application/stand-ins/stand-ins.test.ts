@@ -157,7 +157,7 @@ t.test(
     t.match(check(), [
       {
         checker: "effects of charge",
-        verdict: "valid",
+        verdict: /^valid$/,
         summary: /2 values: never twice; .* declared 1,/,
       },
       {
