@@ -16,6 +16,7 @@ import { startRedis } from "../testing/redis-server.ts";
 // Successful operations per CPU second of the clients: the requests of the examples, next to the Python programs that they
 // replaced. The CPU time is that of this process and of the programs. It needs Linux, the servers on the PATH, and a python3
 // with psycopg2 and pymysql. `npm run bench -- requests mysql` measures one example.
+// The program for Redis sends ROLE before each command.
 
 /** The last commit with the programs. */
 const commit = "bffdfec7";
