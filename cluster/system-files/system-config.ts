@@ -243,6 +243,7 @@ export type SystemConfig = MembershipConfig & {
   readonly connection?: Readonly<Partial<Record<"user" | "password" | "database", string>>> & {
     readonly protocol?: ProtocolName;
     readonly init?: readonly string[];
+    readonly setup?: readonly string[];
   };
   readonly operations:
     | Readonly<Record<string, OperationConfig | PartConfig[] | null>>

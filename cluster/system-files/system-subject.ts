@@ -21,6 +21,7 @@ import {
 } from "./default-workload.ts";
 import type { Answered, FirstCheck, Numbering } from "./preflight/first-check.ts";
 import { operationLimitMs, runPreflight } from "./preflight/run-preflight.ts";
+import { sendSetup } from "./statements/send-setup.ts";
 import { operationsOf, type System } from "./system.ts";
 import { environmentOf } from "./used-environment.ts";
 
@@ -237,7 +238,7 @@ export async function checkSystem(options: {
         },
       });
       client.invoke(invocation, ({ error, ...rest }) => {
-        if (!kept.has(home)) client.close();
+        if (!kept.has(home) || clients.programs === null) client.close();
         const shown = error !== undefined && { error: quotable(error) };
         const completion = { ...rest, ...shown };
         const { problem } = clients;
@@ -250,6 +251,7 @@ export async function checkSystem(options: {
   const end = (): void => clients.end();
   options.signal.addEventListener("abort", end, { once: true });
   try {
+    await sendSetup({ ...options, nodes });
     await clients.logIn(system.logIn?.accounts.length || 1, options.onLoginError);
     for (const model of system.models)
       await runPreflight({ ...options, nodes, system: { ...system, model }, ask });

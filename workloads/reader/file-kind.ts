@@ -23,7 +23,7 @@ const kinds = {
     command: "whitewater run WORKLOAD --nemesis FILE",
   },
   system: {
-    keys: "bin image compose kubernetes ignore extends command local consistency auth users journeys commands admin orders user env files data versions variants port setup restart leader promise delivery order changes isolation groups retention compaction processing compareReplicas conflicts permits amount survives failover durableTerms states restartAll maintenance timeouts ready headers tls client fail errorIf tryNextNode elsewhere logs version maxValueSize assertions network check rate roles entry load drained explore learn stores standIns services needs zones zoneLatency shards spares join leave members joinCommand",
+    keys: "bin image compose kubernetes ignore extends command local consistency auth users journeys commands admin orders user env files data versions variants port setup restart leader promise delivery order changes isolation groups retention compaction processing compareReplicas conflicts permits amount survives failover durableTerms states restartAll maintenance timeouts ready headers connection tls client fail errorIf tryNextNode elsewhere logs version maxValueSize assertions network check rate roles entry load drained explore learn stores standIns services needs zones zoneLatency shards spares join leave members joinCommand",
     needs: "system, image, port, model and operations",
     command: "whitewater run FILE",
   },

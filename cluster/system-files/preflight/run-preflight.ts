@@ -255,7 +255,7 @@ async function doStep(
   const last = served.get(key);
   const { f, value = step.valueFrom?.(last?.result), ends } = step;
   const model: ModelEntry = models[system.model as ModelName];
-  const { matches = isSameData } = model;
+  const matches = (got: unknown, expected: unknown) => isSameData(model, got, expected);
   // Each node has its own client.
   const nodes = model.hasHolders && last ? [last.node] : planned.nodes;
   const refusals = new Set(Object.keys(model.operations[f]?.refusals ?? {}));
@@ -353,6 +353,10 @@ function notServed(
 }
 
 /** A list or an object from a template has the prototype of another context, which the copy drops. */
-function isSameData(got: unknown, expected: unknown): boolean {
-  return isDeepStrictEqual(structuredClone(got), expected);
+function isSameData(
+  { matches = isDeepStrictEqual }: ModelEntry,
+  got: unknown,
+  expected: unknown,
+): boolean {
+  return matches(structuredClone(got), expected);
 }

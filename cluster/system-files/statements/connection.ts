@@ -17,6 +17,10 @@ export const connectionSchema: Schema = mapping("a mapping with keys such as pro
     { title: "a name or a number", type: ["string", "integer"] },
     "The database. Default: for PostgreSQL, the name of the user.",
   ),
+  setup: key(
+    { title: "a list of statements", type: "array", items: sentence },
+    "Statements to send once before the first operation, such as `CREATE TABLE IF NOT EXISTS`. Each goes to the first node that accepts it, and may be repeated.",
+  ),
   init: key(
     { title: "a list of statements", type: "array", items: sentence },
     "Statements or commands to send on each new connection, such as `SET lock_timeout = 500`.",
@@ -30,12 +34,15 @@ export function convertConnection(
   noEffect: readonly RegExp[],
 ): ConnectionSettings | undefined {
   if (writtenStatements(written).length === 0) return undefined;
-  const { protocol = "redis", init = [], ...login } = written.connection ?? {};
+  const { protocol = "redis", init: _init, setup: _setup, ...login } = written.connection ?? {};
   const texts = convert.texts(login, ["secret"], ["connection"]);
-  const statements = init.map((source, at) =>
-    compileStatement(source, ["secret"], ["connection", "init", at], convert),
-  );
   const values = { secret: secrets };
+  const statementsOf = (list: "init" | "setup") => {
+    const statements = (written.connection?.[list] ?? []).map((source, at) =>
+      compileStatement(source, ["secret"], ["connection", list, at], convert),
+    );
+    return () => statements.map(({ fill }) => fill(values).statement);
+  };
   const filled = (name: keyof Credentials) => texts[name] && String(texts[name](values));
   return {
     protocol,
@@ -45,7 +52,8 @@ export function convertConnection(
       password: filled("password"),
       database: filled("database"),
     }),
-    init: () => statements.map(({ fill }) => fill(values).statement),
+    init: statementsOf("init"),
+    setup: statementsOf("setup"),
   };
 }
 

@@ -58,6 +58,7 @@ export type ConnectionSettings = {
   readonly protocol: ProtocolName;
   readonly credentials: () => Credentials;
   readonly init: () => readonly Statement[];
+  readonly setup: () => readonly Statement[];
   /** The patterns of `fail` and `tryNextNode`. */
   readonly noEffect: readonly RegExp[];
 };
