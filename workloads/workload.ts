@@ -71,6 +71,8 @@ export type Workload = Contention & {
   readonly search?: Search;
   /** For a search on a real cluster: the number of episodes that it drew for this boot. */
   readonly episodeCount?: number;
+  /** The file has `nemesis: default`, so the user did not choose the faults. */
+  readonly hasDefaultFaults?: true;
 };
 
 /** The most operations in one run of a built-in store. The history is in memory, at about 1 kB per operation. */

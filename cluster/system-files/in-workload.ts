@@ -16,14 +16,23 @@ export function systemInWorkload<Source extends YamlSource>(workload: Source): S
   return { ...workload, value: system, locate };
 }
 
-/** A workload that sets both `model` and `operations` inherits nothing that describes the former ones. */
+/** A workload with its own operations inherits nothing that describes the former ones. */
 export function withoutFormerModel(base: Mapping, own: Mapping): Mapping {
-  if (!("model" in own && "operations" in own)) return base;
+  if (!("operations" in own || "journeys" in own)) return base;
   const hasTransactions = models[[own["model"]].flat()[0] as ModelName]?.read === "txn";
   const dropped = [
-    ...["operations", "journeys", "check"],
-    ...(own["model"] === base["model"] ? [] : optionKeys),
-    ...(isIsolationLevel(base["consistency"]) && !hasTransactions ? ["consistency"] : []),
+    ...["model", "operations", "journeys", "check"],
+    ...(hasRequest([own["operations"], own["journeys"]]) ? ["client"] : []),
+    ...(own["model"] === base["model"] ? [] : [...optionKeys, "amount"]),
+    ...(!own["model"] || (isIsolationLevel(base["consistency"]) && !hasTransactions)
+      ? ["consistency"]
+      : []),
   ];
   return Object.fromEntries(Object.entries(base).filter(([key]) => !dropped.includes(key)));
+}
+
+function hasRequest(written: unknown): boolean {
+  return Object.entries(typeof written === "object" ? (written ?? {}) : {}).some(
+    ([key, part]) => ["http", "tcp", "sql", "redis"].includes(key) || hasRequest(part),
+  );
 }

@@ -152,6 +152,7 @@ export function formatWorkload(workload: Workload, registries: Pick<Registries, 
     check,
     search: _,
     episodeCount: _episodeCount,
+    hasDefaultFaults: _hasDefaultFaults,
     ...asWritten
   } = workload;
   return stringify({

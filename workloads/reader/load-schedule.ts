@@ -47,6 +47,17 @@ export function scheduleAt(
   return readSchedule({ file, text }, registries);
 }
 
+/** Replaces a workload's `nemesis: default` with the faults of its system's default run. */
+export function withDefaultFaults(source: YamlSource, { subjects }: Registries): YamlSource {
+  const workload = mappingIn(source.value);
+  const subject = subjects.get(workload["system"] as string);
+  if (workload["nemesis"] !== "default" || subject === undefined) return source;
+  const nemesis = subject.defaults?.().workload["nemesis"];
+  const message = `nemesis: only a system file has default faults. Name a schedule for ${subject.name}`;
+  if (nemesis === undefined) throwIfAny([source.locate({ path: ["nemesis"], message })]);
+  return { ...source, value: { ...workload, nemesis } };
+}
+
 /** Loads a schedule independently of any cluster. Throws a `WorkloadError` with every problem in the file. */
 export function loadSchedule(
   named: NamedText,

@@ -28,7 +28,7 @@ import { findOtherKind } from "./file-kind.ts";
 import { checkGroupsAndPhases } from "./load/check.ts";
 import { scaledPhases } from "./load/convert.ts";
 import { withRepeatedPhases } from "./load/repeat-phases.ts";
-import { scheduleAt } from "./load-schedule.ts";
+import { scheduleAt, withDefaultFaults } from "./load-schedule.ts";
 import { checkSystem, withSystemName } from "./named-system.ts";
 import { nemesisContext } from "./nemesis-context.ts";
 import { phaseSchedules } from "./phase-faults.ts";
@@ -76,7 +76,8 @@ export function loadWorkload(options: LoadOptions): Workload {
   throwIfAny(checkCounts(written.value).map(written.locate));
   const schema = workloadSchema(registries);
   const own = resolveAliases(withSystemName(written, file, registries), schema);
-  const flagged = withFlags(withRepeatedPhases(own), overrides, registries);
+  const asked = withFlags(withRepeatedPhases(own), overrides, registries);
+  const flagged = withDefaultFaults(asked, registries);
   const isSearch = mappingIn(written.value)["search"] === true;
   const schemaProblems = ({ value, locate }: YamlSource) =>
     options.matchesSchema === true
@@ -109,7 +110,8 @@ export function loadWorkload(options: LoadOptions): Workload {
   ]);
   const parse = (of: YamlSource & { readonly context: typeof context }) => {
     const schedule = parseNemesis((of.value ?? {}) as NemesisConfig);
-    printWarnings([...warnNemesis(schedule, of.context)].map(of.locate), onWarning);
+    if (flagged === asked)
+      printWarnings([...warnNemesis(schedule, of.context)].map(of.locate), onWarning);
     return mapFaultFiles(schedule, (use) => besideSchedule(of, use.file));
   };
   const spec = {
@@ -128,6 +130,7 @@ export function loadWorkload(options: LoadOptions): Workload {
   return {
     ...withAbsolutePaths(workload, dirname(file)),
     ...search,
+    ...(flagged !== asked && { hasDefaultFaults: true }),
     ...(drawn?.episodeCount !== undefined && { episodeCount: drawn.episodeCount }),
   };
 }

@@ -119,7 +119,7 @@ const hasModelFile = {
 
 /** The JSON Schema of a workload file. The registries provide the names that it accepts. */
 export function workloadSchema(registries: Registries): Schema {
-  const { subjects, schedules, models } = registries;
+  const { subjects, models } = registries;
   const items = operationSchema(registries);
   const operations = { title: "a list of operations", type: "array", minItems: 1, items };
   const keys = {
@@ -163,12 +163,7 @@ export function workloadSchema(registries: Registries): Schema {
       integer(1, countsMax.phases),
       "How many times the list of `phases` runs. Default: once.",
     ),
-    nemesis: {
-      description:
-        "The fault schedule: a mapping, or the name of a built-in schedule. Default: no faults.",
-      title: "a mapping with faults, or the name of a schedule",
-      ...when({ type: "string" }, oneOf(schedules.keys()), { $ref: "#/definitions/nemesis" }),
-    },
+    nemesis: nemesisKey(registries),
     after: key(
       mapping("a mapping with heal, settle, readEveryKey, lastWrite", afterKeys),
       "What happens after the load ends.",
@@ -207,6 +202,17 @@ function systemKey(registries: Registries): Schema {
     }),
     "The system to test: a name from `whitewater list systems`, or the path of a system file, relative to this file. It can also be a mapping that `extends` a system file, such as one with another `model` and its `operations`.",
   );
+}
+
+function nemesisKey({ schedules }: Registries): Schema {
+  return {
+    description:
+      "The fault schedule: a mapping, the name of a built-in schedule, or `default` for the faults of the system file's default run. Default: no faults.",
+    title: "a mapping with faults, or the name of a schedule",
+    ...when({ type: "string" }, oneOf([...schedules.keys(), "default"]), {
+      $ref: "#/definitions/nemesis",
+    }),
+  };
 }
 
 /** The available options depend on the subject. */

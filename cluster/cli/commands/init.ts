@@ -21,6 +21,7 @@ import { shellWord } from "../../run/planning/shell-word.ts";
 import { installInVenv } from "../../system-files/clients/missing-library.ts";
 import { isChart } from "../../system-files/kubernetes/read-manifests.ts";
 import { refuseRemoteChart } from "../../system-files/kubernetes/render-chart.ts";
+import { catalogTemplates } from "../init/catalog.ts";
 import type { LearnFlags } from "../init/learn-template.ts";
 import { fillPushWorkflow, nextForGitHub } from "../init/next-for-github.ts";
 import { unattendedTemplates } from "../init/unattended-templates.ts";
@@ -203,7 +204,7 @@ export function declareInit(command: Command): void {
     .argument("[file]", `the file to write (default: ${files})`)
     .option(
       "--from <example>",
-      `the example to start from. For \`init system\`: ${[...systems.keys()].join(", ")} (default: etcd), a Compose file, a file with \`local\`, a Kubernetes manifest, a folder of manifests or a Helm chart. For \`init checker\`: ${[...customChecks.keys()].join(", ")} (default: javascript)`,
+      `the example to start from. For \`init system\`: ${[...systems.keys()].join(", ")} (default: etcd), a Compose file, a file with \`local\`, a Kubernetes manifest, a folder of manifests or a Helm chart. For \`init workload\`: ${[...catalogTemplates.keys()].join(", ")}. For \`init checker\`: ${[...customChecks.keys()].join(", ")} (default: javascript)`,
     )
     .option("--values <files...>", "with a Helm chart: the files with its values")
     .option(
@@ -238,6 +239,7 @@ to write a client program in any language. The other examples work without chang
 
 Examples:
   whitewater init workload && whitewater run workload.yaml
+  whitewater init workload --from bank && whitewater run bank.yaml
   whitewater init system --from etcd && whitewater run system.yaml
   whitewater init system --from compose.yaml && whitewater try system.yaml
   whitewater init system --from compose.yaml --openapi openapi.yaml --learn
@@ -297,10 +299,10 @@ export async function writeTemplate(
   flags: Flags = {},
 ): Promise<string[]> {
   const template = findByName("template", what, templates);
-  const examples = what === "checker" ? customChecks : systems;
-  if (from !== undefined && what !== "system" && what !== "checker") {
+  const examples = { checker: customChecks, workload: catalogTemplates }[what] ?? systems;
+  if (from !== undefined && what !== "system" && examples === systems) {
     throw new InputError(
-      `--from applies only to \`init system\` and \`init checker\`, not to \`init ${what}\``,
+      `--from applies only to \`init system\`, \`init workload\` and \`init checker\`, not to \`init ${what}\``,
     );
   }
   const isPath = from !== undefined && (/\.ya?ml$|\//.test(from) || existsSync(from));

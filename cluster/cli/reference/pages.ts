@@ -15,6 +15,7 @@ import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { type FullRegistries, loadRegistries, programSchema } from "../../registry/registry.ts";
 import { systemSchema } from "../../system-files/system-schema.ts";
 import { type CommandEntry, commandGroups, commands } from "../command-table.ts";
+import { catalogNames, catalogText } from "../init/catalog.ts";
 import { exitCodePrecedence, exitCodes } from "../terminal/exit-code.ts";
 import { describeFault, typeAndDefault } from "./describe-fault.ts";
 import { type KeyRow, keyRows } from "./key-rows.ts";
@@ -26,6 +27,7 @@ const pages = [
   "cluster/docs/courses/maelstrom.md",
   "workloads/docs/workload-reference.md",
   "workloads/docs/campaign-reference.md",
+  "workloads/docs/catalog.md",
   "nemesis/docs/faults.md",
 ];
 
@@ -63,6 +65,7 @@ export async function generatePages(): Promise<Map<string, string>> {
     ...(await faultRegions(registries)),
     ...(await cliRegions()),
     ...resultRegions(),
+    ...catalogRegions(),
   };
   const unused = new Set(Object.keys(regions));
   const filled = pages.map((page): [string, string] => [
@@ -119,6 +122,14 @@ function fileRegions(registries: FullRegistries): Regions {
         ({ name }) => !repeatedSystemKeys.some((pattern) => pattern.test(name)),
       ),
     ),
+  };
+}
+
+function catalogRegions(): Regions {
+  const block = (name: string) => `\`\`\`yaml\n${catalogText(name)}\`\`\``;
+  return {
+    catalog: catalogNames.map((name) => `### ${name}\n\n${block(name)}`).join("\n\n"),
+    "catalog for redis": block("redis"),
   };
 }
 

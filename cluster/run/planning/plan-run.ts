@@ -93,7 +93,8 @@ export function planRun(options: {
     for (const need of ["calls", ...ofTrials] as const) needs.add(need);
   }
   // The default faults of a system file and the episodes of a search were not requested by the user.
-  const isChosen = systemOfFile(file, registries) || workload.episodeCount;
+  const isChosen =
+    systemOfFile(file, registries) || workload.episodeCount || workload.hasDefaultFaults;
   const isRequested = flags.nemesis !== undefined || !isChosen;
   if (unsupported.size > 0 && isRequested && flags.skipUnsupported !== true) {
     throw new InputError(whyUnsupported(unsupported, { source, subject }));
