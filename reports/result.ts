@@ -166,7 +166,7 @@ export type LongestOutage = {
   readonly toNs: number;
   /** Present if it spans a phase without such requests: its length without that phase. */
   readonly askedNs?: number;
-  /** The id of the overlapping fault that began closest to the start. */
+  /** The id of the overlapping fault that began closest to the start, or `liveness` if that check kept some nodes out. */
   readonly fault?: string;
   /** Set if no later request was served. */
   readonly unended?: boolean;

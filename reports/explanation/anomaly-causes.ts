@@ -98,7 +98,11 @@ function sceneOf(finding: AnomalyAnalysis, facts: RunFacts) {
     lostAtOrder(finding, facts.bands) ??
     down ??
     faultDuring(anchor, facts.bands);
-  const fault = found?.effect === null && needsNoFault(finding, facts.copies) ? null : found;
+  // A client that ignores a token would do so whatever happened to its node.
+  const isUnrelated =
+    finding.mistake?.kind === "ignored-token" ||
+    (found?.effect === null && needsNoFault(finding, facts.copies));
+  const fault = isUnrelated ? null : found;
   const sent = attemptsClause(finding, facts.copies);
   const isMisled = misled !== null;
   return { finding, facts, served, anchor, inside, isMisled, lost, failover, fault, sent };

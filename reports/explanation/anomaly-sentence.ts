@@ -1,7 +1,7 @@
 import { type Anomaly, checkers } from "porcupine-ts";
 import { groupClause } from "../operations/load-structure.ts";
 import type { CheckerResult } from "../result.ts";
-import type { AnomalyAnalysis } from "./anomaly-analysis.ts";
+import { type AnomalyAnalysis, endOf } from "./anomaly-analysis.ts";
 import { describeCauses } from "./anomaly-causes.ts";
 import { describeByChecker, isDescribedByChecker } from "./by-checker/explain-by-checker.ts";
 import { explainAnomaly } from "./explain-anomaly.ts";
@@ -58,7 +58,8 @@ export function describeAnomaly(check: CheckerResult, anomaly: Anomaly, all: Run
   // An attribution weighs all failed calls, so the fault near this one must not compete with it.
   const facts = { ...all, bands: check.attribution ? [] : bandsFor(plain, all) };
   const first = describeByKind(check, anomaly, facts);
-  return refinements.reduce((explained, refine) => refine(explained, anomaly, facts), first);
+  const refined = refinements.reduce((one, refine) => refine(one, anomaly, facts), first);
+  return check.attribution ? refined : withoutFault(refined, anomaly, all);
 }
 
 function describeByKind(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Explained {
@@ -111,10 +112,36 @@ function withClock(explained: Explained, anomaly: Anomaly, facts: RunFacts): Exp
 }
 
 function withGroups(explained: Explained, _: Anomaly, facts: RunFacts): Explained {
-  const { culprit, rival, sentence, cause = "" } = explained;
+  const { culprit, rival } = explained;
   const groups = groupClause(facts.groups ?? {}, [culprit?.process, rival?.process]);
-  if (groups === "") return explained;
-  const extended = (text: string): string => joinClauses([text.replace(/\.$/, ""), groups]);
+  return groups === "" ? explained : withClause(explained, groups);
+}
+
+/** A reader who sees faults in a run assumes that one of them is the cause. */
+function withoutFault(
+  explained: Explained,
+  anomaly: Anomaly,
+  { lookup, bands }: RunFacts,
+): Explained {
+  const { culprit, rival, fault } = explained;
+  if (culprit === null || fault !== null || bands.length === 0) return explained;
+  const all = [
+    culprit,
+    rival ?? culprit,
+    ...anomaly.related.flatMap((one) => lookup.at(one) ?? []),
+  ];
+  // A request without a response may take effect under any later fault.
+  const endNs = all.reduce(
+    (ns, one) => Math.max(ns, one.outcome === "info" ? Infinity : endOf(one)),
+    0,
+  );
+  const isEarlier = bands.every(({ from }) => from > endNs);
+  return isEarlier ? withClause(explained, "no fault had been injected yet") : explained;
+}
+
+function withClause(explained: Explained, clause: string): Explained {
+  const { sentence, cause = "" } = explained;
+  const extended = (text: string): string => joinClauses([text.replace(/\.$/, ""), clause]);
   return { ...explained, sentence: extended(sentence), cause: extended(cause) };
 }
 

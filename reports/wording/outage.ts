@@ -6,7 +6,8 @@ export function describeOutage(outage: LongestOutage): string {
   const { of, shard, fromNs, toNs, askedNs = toNs - fromNs, fault, unended } = outage;
   const what = shard === undefined ? of : `${of} in shard ${shard}`;
   const length = `${unended ? "at least " : ""}${formatMoment(askedNs, 1)}`;
-  return `no ${what} for ${length} (from ${formatMoment(fromNs, 1)}, ${fault ?? "while no fault was active"})`;
+  const cause = fault === "liveness" ? "while the liveness check kept some nodes out" : fault;
+  return `no ${what} for ${length} (from ${formatMoment(fromNs, 1)}, ${cause ?? "while no fault was active"})`;
 }
 
 /** `n1, n2 reported follower in term 4, and n3 did not respond`. Empty without reports. */

@@ -101,7 +101,7 @@ export function coverageOf(run: Run, results: readonly TrialResult[]): Coverage 
   const leftOut = sweeps.flatMap(
     ({ pair }) =>
       exploration.sweeps.get(pair.name)?.leftOut ??
-      `the calls of ${pair.operations[0]} were not learned, because ${whyUntried(pair, run)}`,
+      `no faults were planned for the calls of ${pair.operations[0]}, because ${whyUntried(pair, run)}`,
   );
   const isUntried = ({ pair: { name }, tests }: Comparison) =>
     tests.length === 0 && !exploration.sweeps.has(name) && !end?.skipped[name];

@@ -215,7 +215,9 @@ export class CallWatch {
       ...this.#opaque.map((edge) => `${edgeName(edge)} was not read, because ${edge.reason}`),
       ...[...this.#edges]
         .filter((edge) => !used.includes(edge) && !only?.length && !races)
-        .map((edge) => `no operation was seen to cause the calls on ${edge}${advice}`),
+        .map(
+          (edge) => `no operation that got faults was seen to cause the calls on ${edge}${advice}`,
+        ),
     ];
   }
 

@@ -256,7 +256,10 @@ t.test("a fault that starts late keeps its length, or is reported as shortened",
 
   for (const when of [{ at: "1s" }, { every: "10s" }]) {
     const faults = [{ ...fault, ...when }];
-    t.match(evidenceOf(3000, { faults }), /partition-1 lasted (0.9|1.0) s of 4.0 s/);
+    t.match(
+      evidenceOf(3000, { faults }),
+      /partition-1 was healed (0.9|1.0) s after .* instead of 4.0 s/,
+    );
     t.match(evidenceOf(100, { faults }), /took effect$/);
   }
   t.match(evidenceOf(3000, { sequential: true, faults: [fault] }), /took effect$/);

@@ -32,12 +32,15 @@ export function classByChecker({ class: declared, isolation, kind }: Anomaly): A
 export function explainByChecker(anomaly: Anomaly, lookup: Lookup): AnomalyAnalysis {
   const { isolation, operation = -1, related, reason = "", detail } = anomaly;
   const found = classByChecker(anomaly);
-  const [culprit = null, rival = null] = [lookup.at(operation), lookup.at(related[0] ?? -1)];
-  const last = isolation ? spanOf(anomaly, lookup).last : culprit;
+  const named = [lookup.at(operation), lookup.at(related[0] ?? -1)];
+  // A cycle has no first member, and only its last transaction completes it.
+  const { first, last } = spanOf(anomaly, lookup);
+  const [culprit = null, rival = null] =
+    isolation?.cycle[0] && first !== last ? [last, first] : named;
   const when =
-    last === null || isByPosition()
+    culprit === null || isByPosition()
       ? ""
-      : `${isolation ? "by" : "at"} ${formatMoment(endOf(last))}, `;
+      : `${isolation ? "by" : "at"} ${formatMoment(endOf(culprit))}, `;
   const why = (isolation && abridged(isolation)) ?? withClients(reason).replaceAll("; ", ", and ");
   const text = detail && "headline" in detail ? detail.headline : when + why;
   return { class: found, text, culprit, rival, isByChecker: true };

@@ -72,9 +72,12 @@ export function killClause({ band, effect }: NearFault, { culprit }: AnomalyAnal
   if (effect === null) return "";
   const { from, to } = heldDuring(band, effect);
   const [killed, started] = [from, to].map((at) => formatMoment(at, 1));
-  const who = culprit?.node === null && band.touched.length > 1 ? "all nodes" : effect.node;
   const point = band.stoppedAt !== undefined && band.shape ? ` ${band.shape}` : "";
-  return `${who} had been killed${point} at ${killed} and restarted at ${started} with an older state of the key`;
+  const down = band.touched.filter(({ state }) => state === "down").map(({ node }) => node);
+  const isShared = down.length > 1;
+  if (isShared && culprit?.node !== null)
+    return `${down.join(", ")} had been killed${point} at ${killed}, and ${effect.node} restarted at ${started} with an older state of the key`;
+  return `${isShared ? "all nodes" : effect.node} had been killed${point} at ${killed} and restarted at ${started} with an older state of the key`;
 }
 
 /** Returns a test of whether a response shows newer state than the response to `later`. It runs for every operation on the key. */

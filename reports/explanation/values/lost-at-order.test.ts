@@ -41,13 +41,13 @@ t.test(
         faults: [{ ...isolated, injectedAt: 5 * second, healedAt: 6 * second, ...fault }],
         ops: history(),
       });
-    const isolation = { name: "G2-item", title: "t", excludes: [], transactions: [], cycle: [] };
+    const isolation = { name: "G2-item", title: "t", excludes: [], transactions: [], cycle: [{}] };
     const cycle = { kind: "unordered", isolation, operation: 0, related: [4] };
     const story = { title: "", columns: [], rows: [] };
     const diverged = { kind: "diverged", story, nodes: ["n2"], operation: 4, related: [] };
 
     t.match(said(cycle), /by 12\.00 s, why; partition.* was active from 5\.0 s to 6\.0 s/);
-    t.notMatch(said({ ...cycle, related: [2] }), "partition");
+    t.match(said({ ...cycle, related: [2] }), /why; no fault had been injected yet\.$/);
     t.match(said(diverged, { targets: ["n2"] }), "partition");
     t.notMatch(said(diverged, { targets: ["n1"] }), "partition");
   },

@@ -154,7 +154,7 @@ function evidenceOf(kind: string, run: ClaimRun): Evidence {
     const seconds = (ms: number): string => formatMoment(ms * 1e6, 1);
     return plannedMs === undefined
       ? []
-      : `${id} lasted ${seconds(heldMs)} of ${seconds(plannedMs)}`;
+      : `${id} was healed ${seconds(heldMs)} after its injection, instead of ${seconds(plannedMs)}`;
   });
   const count = `${witnesses} of ${plural(own.length, `${currentName("faults", kind)} fault`)} took effect`;
   const evidence = {

@@ -178,5 +178,5 @@ function ofGroup(group: ClientGroup, run: ClaimRun): Evidence {
   const advice = error === undefined ? idle : `The last one ended with "${error.slice(0, 100)}"`;
   const text = `no request of group ${name} was served. ${advice}`;
   const gap: Gap = { code: `group:${name}`, text, speed: "too-little" };
-  return unless(witnesses, `${plural(witnesses, "request")} served`, gap, run);
+  return unless(witnesses, `${plural(witnesses, "request")} served during the load`, gap, run);
 }

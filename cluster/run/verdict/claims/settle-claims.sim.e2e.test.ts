@@ -123,8 +123,10 @@ t.test("every guarantee of a system file has a claim", async (t) => {
       compareReplicas: ofCheck,
       conflicts: ofCheck,
       processing: ofCheck,
+      permits: ofCheck,
     },
-    // This only limits the values that the load writes.
+    // These only limit the values that the load writes.
+    amount: { id: "load", is: "required held" },
     maxValueSize: { id: "load", is: "required held" },
     survives: changed({ survives: ["kill"] }, "fault/pause", "excluded untested"),
     failover: changed({ hasFailover: false }, "failover", "excluded untested"),

@@ -1,9 +1,10 @@
 import t from "tap";
 import { fiveNodes } from "../../../../nemesis/testing/fake-cluster.ts";
-import { describeLateOutage } from "../../../../reports/wording/outage.ts";
+import { describeLateOutage, describeOutage } from "../../../../reports/wording/outage.ts";
 import { oneGroup } from "../../../interfaces/topology.ts";
 import type { System } from "../../../system-files/system.ts";
 import { type Behavior, runVirtualSystem } from "../../testing/virtual-system.ts";
+import { longestOutages } from "./longest-outages.ts";
 
 /** Seventy seconds with a limit of 10 s. n1 leads, and `timeouts.failover` is 30 s. */
 function run(behavior: Behavior, faults: object[], keys: object = {}, file: Partial<System> = {}) {
@@ -135,3 +136,35 @@ t.test(
     t.same(resultOf("n5", 50), ["valid", true], "a follower is no excuse");
   },
 );
+
+t.test("an outage that the liveness check caused is not said to lack a fault", async (t) => {
+  const write = (type: string, second: number) => ({
+    process: 0,
+    f: "write",
+    type,
+    time: second * 1e9,
+  });
+  const outageWith = (others: string | null) => {
+    const value = {
+      core: ["n1"],
+      others,
+      writtenMs: 2000,
+      caughtUpMs: 2000,
+      tookMs: 2100,
+      missing: null,
+      deposed: null,
+    };
+    const ops = [
+      ...[write("invoke", 1), write("ok", 1.01), write("invoke", 1.02), write("fail", 2)],
+      ...[write("invoke", 2.01), write("ok", 3)],
+      { process: "nemesis", type: "info", f: "liveness", time: 3.1e9, value },
+    ].map((op, index) => ({ ...op, index }));
+    const run = { workload: { check: [] }, load: { ops, records: [] } };
+    return longestOutages(run as never)
+      .map(describeOutage)
+      .join();
+  };
+
+  t.match(outageWith("n2 was down"), "while the liveness check kept some nodes out");
+  t.match(outageWith(null), "while no fault was active");
+});

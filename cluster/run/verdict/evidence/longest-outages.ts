@@ -1,5 +1,6 @@
 import {
   askedNs,
+  checkedLines,
   isReadOnly,
   type Outage,
   Outages,
@@ -38,7 +39,7 @@ export function longestOutages(run: Excusable, seats: readonly Seat[] = []): Lon
   return shown.flatMap((outage) => {
     const { of, shard, fromNs, toNs, quiet, next } = outage;
     if (worst.get(`${of} ${shard}`) !== outage) return [];
-    const fault = faultAt(outage, load);
+    const fault = faultAt(outage, load) ?? livenessAt(outage, load);
     return {
       of,
       ...(shard !== undefined && { shard }),
@@ -101,4 +102,15 @@ function faultsDuring({ fromNs, toNs }: Outage, { records }: Load): FaultRecord[
 function faultAt(outage: Outage, load: Load): string | undefined {
   const distanceOf = ({ injectedAt }: FaultRecord) => Math.abs((injectedAt ?? 0) - outage.fromNs);
   return faultsDuring(outage, load).sort((a, b) => distanceOf(a) - distanceOf(b))[0]?.id;
+}
+
+/** The liveness check keeps some nodes out by itself, so no fault record shows that. */
+function livenessAt({ fromNs, toNs }: Outage, { ops }: Load): string | undefined {
+  const isKeptOut = checkedLines
+    .named(ops, "liveness")
+    .some(
+      ({ time, value: { others, tookMs } }) =>
+        others !== null && time - tookMs * 1e6 <= toNs && time >= fromNs,
+    );
+  return isKeptOut ? "liveness" : undefined;
 }
