@@ -11,6 +11,8 @@ const shipped = (file: string): string => join(projectRoot, "workloads/systems",
 const postgres = `extends: ${shipped("postgres/system.yaml")}
 env: { OPTIONS: -c deadlock_timeout=20ms -c synchronous_commit=on }`;
 
+const replicated = `extends: ${shipped("postgres/asynchronous.yaml")}`;
+
 const redis = `extends: ${shipped("redis/everysec.yaml")}
 nodes: 1
 command: |
@@ -48,7 +50,7 @@ const noLog = { system: redis, defect: ["appendonly yes", "appendonly no"], load
 const killed = { system: postgres, load: kills } as const;
 
 const cases: Readonly<Record<string, Case>> = {
-  register: { ...replica, checker: "linearizable" },
+  register: { ...replica, system: replicated, checker: "linearizable" },
   set: { ...killed, defect: ["commit=on", "commit=off"], checker: "set-full" },
   counter: { ...noLog, checker: "counter" },
   bank: isolation("serializable", "read-committed", "bank"),
