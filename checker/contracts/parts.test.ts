@@ -7,7 +7,7 @@ import { withParts } from "./parts.ts";
 
 const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 /** Every option that a checker needs, or that adds a part. */
-const settings: CheckOptions = { model: "set", settledMs: 0, retention: true };
+const settings: CheckOptions = { model: "set", settledMs: 0, retention: true, permits: 2 };
 
 /** A function, its key, its argument and its result. */
 type Call = readonly [string, string, unknown, unknown?];

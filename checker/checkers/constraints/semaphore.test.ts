@@ -20,3 +20,11 @@ t.test("passes only if the limit was tested", async (t) => {
   t.equal(check(granted, granted).verdict, "vacuous");
   t.equal(check(granted, { f: "acquire", type: "info" }, rejected).verdict, "vacuous");
 });
+
+t.test("a holder whose release is rejected has lost its permit", async (t) => {
+  const denied: Turn = { f: "release", type: "fail", error: "not-held" };
+  const ops = inTurn(granted, denied).map((op) => ({ ...op, process: 0 }));
+
+  t.match(checker.check(ops, { permits: 2 }, unlimited).anomalies, [{ class: "lost-permit" }]);
+  t.equal(check(granted, granted, rejected, denied).verdict, "valid", "that client held none");
+});

@@ -2,7 +2,7 @@ import { plural } from "../../base/plural.ts";
 import { accountFor } from "../../contracts/accounting.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
-import { type Operations, outcomes } from "../../history/operations.ts";
+import { failedOf, type Operations, outcomes } from "../../history/operations.ts";
 import { anomalyAt, Findings } from "../evidence/findings.ts";
 import { sweep, type Timeline, timelines } from "../evidence/timelines.ts";
 
@@ -10,8 +10,9 @@ import { sweep, type Timeline, timelines } from "../evidence/timelines.ts";
  * A client certainly holds a permit from the response to its `acquire` until the call of its `release`. It may hold one from
  * the call of the first until the response to the second.
  *
- * `invalid`: more than `permits` were certainly held, an acquire was rejected although fewer can have been held, or a client
- * released a permit that it did not hold. `vacuous`: nobody asked for a permit while all were certainly held.
+ * `invalid`: more than `permits` were certainly held, an acquire was rejected although fewer can have been held, a client
+ * released a permit that it did not hold, or a holder was told that it held none.
+ * `vacuous`: nobody asked for a permit while all were certainly held.
  */
 export const checker: Checker = columnChecker({
   name: "semaphore",
@@ -30,7 +31,8 @@ export const checker: Checker = columnChecker({
     },
     "lost-permit": {
       title: "Lost permit",
-      meaning: "The semaphore rejected a client although a permit was free.",
+      meaning:
+        "The semaphore rejected a client although a permit was free, or forgot a permit that it had granted.",
     },
     "released-unheld-permit": {
       title: "Release without a permit",
@@ -44,6 +46,7 @@ function checkOperations(operations: Operations, options: CheckOptions): CheckRe
   const permits = Number(options["permits"]);
   if (!(permits >= 1)) throw new RangeError("the checker semaphore needs the option permits");
   const findings = new Findings();
+  findForgotten(operations, findings);
   let contested = 0;
   for (const timeline of timelines(operations))
     contested += checkKey(operations, timeline, permits, findings);
@@ -65,6 +68,36 @@ function checkOperations(operations: Operations, options: CheckOptions): CheckRe
     };
   const summary = `never more than ${plural(permits, "holder")}, although ${plural(contested, "acquire")} began while all permits were held`;
   return { verdict: "valid", summary, ...common };
+}
+
+/** Finds the releases that were rejected as `not-held`, although their clients certainly held a permit. */
+function findForgotten(operations: Operations, findings: Findings): void {
+  const failed = failedOf(operations);
+  const rowsOf = ({ count }: Operations) => Array.from({ length: count }, (_, row) => row);
+  const is = (name: string, of: Operations, row: number) => of.functions[of.f[row] ?? 0] === name;
+  const holderOf = ({ key, process }: Operations, row: number) => `${key[row]} ${process[row]}`;
+  const denied = rowsOf(failed).filter(
+    (row) => is("release", failed, row) && failed.errors[failed.error[row] ?? 0] === "not-held",
+  );
+  if (denied.length === 0) return;
+  const byHolder = Map.groupBy(rowsOf(operations), (row) => holderOf(operations, row));
+  for (const row of denied) {
+    const own = (byHolder.get(holderOf(failed, row)) ?? []).filter(
+      (one) => (operations.call[one] ?? 0) < (failed.call[row] ?? 0),
+    );
+    const granted = own.filter(
+      (one) => is("acquire", operations, one) && operations.outcome[one] === outcomes.ok,
+    );
+    if (granted.length <= own.filter((one) => is("release", operations, one)).length) continue;
+    const reason = `client ${failed.process[row]} was told that it held no permit, but its acquire had been acknowledged`;
+    const anomaly = { kind: "broken-lock", class: "lost-permit", related: [], reason } as const;
+    const related = granted.slice(-1).map((one) => operations.index[one] ?? 0);
+    findings.add(
+      "lost-permit",
+      () => ({ ...anomalyAt(failed, row, anomaly), related }),
+      failed.key[row],
+    );
+  }
 }
 
 /** Returns the number of acquires that began while all permits were certainly held. */

@@ -11,6 +11,7 @@ export const reference: Reference = {
       const complete = unreliably(random, () => {
         if (!isRelease && holders.length >= permits !== random.chance(0.1))
           return { type: "fail", error: "held" };
+        if (isRelease && random.chance(0.1)) return { type: "fail", error: "not-held" };
         if (!isRelease) holders.push(process);
         else if (holders.includes(process)) holders.splice(holders.indexOf(process), 1);
         return { type: "ok" };
@@ -28,6 +29,10 @@ export const reference: Reference = {
     );
     return (
       canRun(effective, [], permits) &&
+      calls.every(
+        (call) =>
+          call.type !== "fail" || call.error !== "not-held" || !holdsBefore(call, effective),
+      ) &&
       rejections.every(({ start, end }) =>
         ops.slice(start, end).some(({ index }) => mayBeHeldAfter(index, effective) >= permits),
       )
@@ -47,6 +52,12 @@ function canRun(left: readonly Call[], holders: readonly number[], permits: numb
     const at = holders.indexOf(next.process);
     return at >= 0 && canRun(rest, holders.toSpliced(at, 1), permits);
   });
+}
+
+function holdsBefore({ process, start }: Call, calls: readonly Call[]): boolean {
+  const own = calls.filter((one) => one.process === process && one.start < start);
+  const acquired = own.filter(({ f, type }) => f === "acquire" && type === "ok");
+  return acquired.length > own.filter(({ f }) => f === "release").length;
 }
 
 function mayBeHeldAfter(line: number, calls: readonly Call[]): number {
