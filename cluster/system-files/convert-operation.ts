@@ -1,13 +1,13 @@
 import type { Path } from "../../workloads/yaml/diagnostic.ts";
-import { type Template, variablesIn } from "./compile-template.ts";
+import { variablesIn } from "./compile-template.ts";
+import type { StatementCompiler } from "./statements/compile-statement.ts";
 import type { Part, RequestOperation, RequestText, Several } from "./system.ts";
 import type { OperationConfig, PartConfig, RequestConfig } from "./system-config.ts";
 import { askNames, listNames, lookupNames, responseNames } from "./template-names.ts";
 import { listsIn, type PlacedRequest } from "./written-requests.ts";
 
 /** Compiles parts of a system file, and reports their mistakes. */
-type Compiler = {
-  text(source: string, names: readonly string[], path: Path): Template;
+type Compiler = StatementCompiler & {
   request(written: RequestConfig, path: Path, names: readonly string[]): RequestText;
   placeOf(path: Path): string;
 };
@@ -60,7 +60,45 @@ function convertSeveral(
   const isStatements = [...parts.values()].flat().every((part) => "statement" in part);
   const { transaction = hasSteps && isStatements } = written;
   const level = transaction === true ? null : String(transaction).replace("-", " ").toUpperCase();
+  if (convert.protocol === "redis" && isStatements) {
+    const mayWatch = transaction !== false && !hasSteps;
+    for (const [f, list] of lists)
+      checkQueueing(
+        list,
+        parts.get(f) ?? [],
+        { isAtomic: transaction !== false, mayWatch },
+        convert,
+      );
+  }
   return { parts, hasSteps, transaction: transaction === false ? null : { level } };
+}
+
+/** Redis replies to the commands after MULTI only at the end, and WATCH protects only a transaction that follows it. */
+function checkQueueing(
+  list: readonly PlacedRequest[],
+  parts: readonly Part[],
+  { isAtomic, mayWatch }: Record<"isAtomic" | "mayWatch", boolean>,
+  convert: Compiler,
+): void {
+  const isWatch = (part?: Part) => part && "statement" in part && part.statement.verb === "WATCH";
+  const queued: string[] = [];
+  let isWatching = mayWatch && isWatch(parts[0]);
+  for (const [at, [{ name, redis, if: condition }, path]] of list.entries()) {
+    isWatching &&= parts[at]?.isRead;
+    if (isWatch(parts[at]) && !isWatching)
+      convert.report(
+        path,
+        "WATCH must be the first of the `requests` of an operation with `transaction: true`",
+      );
+    const used = [condition, redis].flat().flatMap((text) => variablesIn(String(text ?? "")));
+    const early = queued.find((one) => used.includes(one));
+    if (early !== undefined)
+      convert.report(
+        path,
+        `the reply ${early} arrives only at the end of the transaction. Start with WATCH, and read before you write`,
+      );
+    if (name !== undefined && isAtomic && !isWatching) queued.push(name);
+  }
 }
 
 function convertList(list: readonly PlacedRequest[], convert: Compiler): Part[] {

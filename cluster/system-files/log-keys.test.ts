@@ -56,7 +56,7 @@ t.test("keys that do not fit the model are refused", async (t) => {
   for (const [keys, message] of [
     [{ operations: ["send", "poll"] }, /Add assign, offsets/],
     [{ client: { command: "x", outstanding: 2 } }, /without `outstanding`/],
-    [{ order: "any" }, /order: applies only to the model queue or change-feed,/],
+    [{ order: "any" }, /order: applies only to the model queue or change-feed/],
     [{ consistency: "serializable" }, /an isolation level applies only/],
     [{ model: "set", operations: ["add"], groups: "shared" }, /only to the model partitioned-log/],
   ] as const)

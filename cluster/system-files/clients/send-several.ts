@@ -88,8 +88,8 @@ export class SeveralRequests {
     });
     const all = steps.flatMap((step) => step.parts);
     // One command of Redis is atomic by itself. After WATCH, the reads come before MULTI, so that the writes can use them.
-    let isDue = transaction !== null && !(this.#isRedis && all.length === 1);
     const isWatching = all[0] && "statement" in all[0] && all[0].statement.verb === "WATCH";
+    let isDue = transaction !== null && (isWatching || !this.#isRedis || all.length > 1);
     for (const step of steps) {
       for (const part of step.parts) {
         if (!applies(part, step.values)) continue;
@@ -101,8 +101,9 @@ export class SeveralRequests {
       }
       if (pauseMs > 0) await sleep(pauseMs);
     }
+    // Even without a write, only EXEC shows whether the watched reads belong together.
+    if (isWatching && isDue) await this.#begin(null);
     if (this.#isOpen) await (this.#isRedis ? this.#exec() : this.#control("COMMIT", true));
-    else if (isWatching) this.#lease.link?.end("closed");
     if (!hasSteps) return steps[0]?.result;
     return given.map((step, at) =>
       steps[at]?.result === undefined ? step : [step[0], step[1], steps[at].result],

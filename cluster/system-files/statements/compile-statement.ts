@@ -57,7 +57,10 @@ function compileSql(
   for (const literal of literals) compile(literal);
   const join = (between: (at: number) => string) =>
     literals.reduce((text, literal, at) => text + between(at - 1) + literal);
-  const code = join(() => "\0").replaceAll(quotesAndComments, " ");
+  const code = join(() => "\0").replaceAll(quotesAndComments, (quoted) =>
+    // A quoted name may be that of a function.
+    /^["`]/.test(quoted) ? " name" : " ",
+  );
   if (code.split("\0").length < literals.length)
     report("an expression is bound as a parameter, so it cannot be inside quotes or a comment");
   if (/;\s*\S/.test(code) && !code.includes("$$"))
@@ -67,7 +70,9 @@ function compileSql(
   const mayBePartial = !atomicVerbs.test(verb);
   return {
     verb,
-    isRead: /^(SELECT|SHOW)$/.test(verb) && !/\w\s*\(/.test(code.replaceAll(harmlessCalls, "")),
+    isRead:
+      /^(SELECT|SHOW)$/.test(verb) &&
+      !/\w\s*\(|\bnext\s+value\b|\.nextval\b/i.test(code.replaceAll(harmlessCalls, "")),
     fill(given) {
       const values = parameters.map((parameter) => parameter(given));
       const line = join((at) => literalOf(values[at]));

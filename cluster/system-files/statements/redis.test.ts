@@ -128,3 +128,29 @@ t.test("with tls, the certificate must have the node's name", async (t) => {
   t.match(await ask("other"), { type: "fail", error: /does not match/ });
   server.close();
 });
+
+const listOf = (transaction: boolean, ...requests: string[]) => `model: counter
+operations:
+  read: { redis: "GET \${key}", value: "\${Number(body)}" }
+  add: { transaction: ${transaction}, requests: [${requests.join()}] }`;
+const [watch, get] = ['{ redis: "WATCH ${key}" }', '{ name: old, redis: "GET ${key}" }'];
+const set = '{ redis: "SET ${key} ${old + value}" }';
+
+t.test("watched reads without a write fail if a key has changed", async (t) => {
+  const replies: Record<string, string> = { GET: ":1", EXEC: "*-1" };
+  const { port } = await scriptedRedis(
+    t,
+    (command) => replies[command.split(" ")[0] ?? ""] ?? "+OK",
+  );
+
+  const ask = requestClient(t, listOf(true, watch, get), [port]);
+
+  t.match(await ask("add", 1), { type: "fail", error: "a watched key has changed" });
+});
+
+t.test("requests that would not be atomic are refused", async (t) => {
+  t.ok(systemWith(t, listOf(true, watch, get, set)));
+  t.throws(() => systemWith(t, listOf(false, watch, get, set)), /WATCH must be the first/);
+  t.throws(() => systemWith(t, listOf(true, get, watch)), /WATCH must be the first/);
+  t.throws(() => systemWith(t, listOf(true, get, set)), /the reply old arrives only at the end/);
+});
