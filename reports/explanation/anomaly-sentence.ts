@@ -133,7 +133,7 @@ function withoutFault(
   // A request without a response may take effect under any later fault.
   const endNs = all.reduce(
     (ns, one) => Math.max(ns, one.outcome === "info" ? Infinity : endOf(one)),
-    0,
+    anomaly.time ?? 0,
   );
   const isEarlier = bands.every(({ from }) => from > endNs);
   return isEarlier ? withClause(explained, "no fault had been injected yet") : explained;

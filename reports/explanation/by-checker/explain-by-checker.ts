@@ -46,12 +46,13 @@ export function explainByChecker(anomaly: Anomaly, lookup: Lookup): AnomalyAnaly
   return { class: found, text, culprit, rival, isByChecker: true };
 }
 
-/** The first and the last of an anomaly's operations. */
+/** The operation of an anomaly that ended last, and the one of the others that began first. */
 function spanOf({ operation = -1, related }: Anomaly, lookup: Lookup) {
   const all = [operation, ...related]
     .flatMap((index) => lookup.at(index) ?? [])
     .sort((a, b) => a.call - b.call);
-  return { first: all[0] ?? null, last: all.at(-1) ?? null };
+  const last = all.toSorted((a, b) => endOf(a) - endOf(b)).at(-1) ?? null;
+  return { first: all.find((one) => one !== last) ?? last, last };
 }
 
 export function describeByChecker(anomaly: Anomaly, facts: RunFacts): Explained {

@@ -11,7 +11,7 @@ export function createTransactions(
   writes: "append" | "w",
   { rng, uniqueValue, drawKey }: Draws,
 ): ModelGenerator {
-  const lengths = new Map<OperationSpec, ReturnType<typeof lengthOf>>();
+  const lengths = new WeakMap<OperationSpec, ReturnType<typeof lengthOf>>();
   const read = (key: string): MicroOperation => ["r", key, null];
   const write = (key: string): MicroOperation => [writes, key, uniqueValue()];
 

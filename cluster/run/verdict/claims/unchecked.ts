@@ -1,7 +1,7 @@
 import { checkers, groupsOfCheck } from "porcupine-ts";
 import { customCheckOf, isCustomCheck } from "../../../../workloads/custom-check.ts";
 import { models } from "../../../../workloads/models.ts";
-import { isRead } from "../../../../workloads/operation-spec.ts";
+import { everyStep, isRead } from "../../../../workloads/operation-spec.ts";
 import type { CheckSpec, Workload } from "../../../../workloads/workload.ts";
 import { customModel, modelOf } from "../../../../workloads/workload-model.ts";
 import type { ClaimPlan, Entry } from "./family.ts";
@@ -64,7 +64,7 @@ export function uncheckedResults(
   if (!check.some(examinesResults)) return "no check examined consistency";
   const ignored = workload.groups?.filter(
     ({ name, operations }) =>
-      operations.some(isRead) && !check.some((one) => examinesReadsOf(name, one)),
+      everyStep(operations).some(isRead) && !check.some((one) => examinesReadsOf(name, one)),
   );
   if (ignored?.[0])
     return `no check examined the reads of ${ignored.map(({ name }) => name).join(", ")}`;
