@@ -41,7 +41,9 @@ function convertRequest(
   return {
     ...convert.request(written, path, names),
     refused: reading("rejected"),
-    rejectsErrors: variablesIn(written.rejected).includes("error"),
+    seeErrors: (["rejected", "impossible"] as const).filter((key) =>
+      variablesIn(written[key]).includes("error"),
+    ),
     impossible: reading("impossible"),
     ok: reading("ok"),
     value: reading("value"),

@@ -52,8 +52,8 @@ type HttpRequestText = {
 export type RequestOperation = RequestText & {
   /** Returns a rejection code such as `ErrVersion`, or null if the response is not a rejection. */
   readonly refused: Template | null;
-  /** Whether `refused` also applies to the errors of SQL and Redis. */
-  readonly rejectsErrors?: boolean;
+  /** The expressions that use `error`, and so also apply to the errors of SQL and Redis. */
+  readonly seeErrors?: readonly ("rejected" | "impossible")[];
   /** Whether no correct system can give the response. */
   readonly impossible?: Template | null;
   /** The location, such as `system.yaml:16:3`. */

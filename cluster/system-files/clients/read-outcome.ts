@@ -125,7 +125,7 @@ export function blame(operation: RequestOperation): Pick<Failure, "mistakeAt"> {
   return "statement" in operation || "isRead" in operation ? { mistakeAt: operation.place } : {};
 }
 
-/** An error of SQL or Redis. An expression such as `!count` is also true for it, so only one that asks for `error` can reject. */
+/** An error of SQL or Redis. An expression such as `!count` is also true for it, so only one that asks for `error` applies. */
 function readError(
   { tryNextNode }: System,
   operation: RequestOperation,
@@ -133,10 +133,13 @@ function readError(
   answer: Answer,
   { code, message, kind, isMistake = kind === "mistake" }: ReplyError,
 ): Failure {
+  const { seeErrors = [], impossible, refused } = operation;
+  if (seeErrors.includes("impossible") && impossible?.(responseValues(values, answer)))
+    return { type: "info", error: summaryOf(answer), malformed: true };
   const known = { error: summaryOf(answer), ...(isMistake && blame(operation)) };
   if (kind === "unknown") return { type: "info", ...known };
   if (code === "MOVED") return { type: "fail", ...known, movedTo: message.replace(/.* /, "") };
-  const word = operation.rejectsErrors ? operation.refused?.(responseValues(values, answer)) : null;
+  const word = seeErrors.includes("rejected") ? refused?.(responseValues(values, answer)) : null;
   if (word) return { type: "fail", error: String(word), rejected: true };
   const isElsewhere = tryNextNode.some((pattern) => pattern.test(answer.text));
   return { type: isElsewhere ? "tryNextNode" : "fail", ...known };

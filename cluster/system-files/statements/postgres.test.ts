@@ -15,6 +15,7 @@ operations:
     sql: INSERT \${value}
     rejected: "\${error?.code === '23505' || !count ? 'exists' : null}"
   call: { sql: "CALL p(\${key})", readOnly: false }
+  find: { sql: SELECT 1, readOnly: true, impossible: "\${error?.code === '42P01'}" }
   both: { transaction: true, readOnly: false, requests: [{ sql: CALL p() }, { sql: UPDATE t }] }
 `;
 const steps = [
@@ -103,4 +104,14 @@ t.test("only an error without effect can reject, and a procedure may have commit
   t.match(await ask("both"), { type: "info", error: "23505 no" });
   code = "40003";
   t.match(await ask("insert", "v"), { type: "info", error: "40003 no" });
+});
+
+t.test("an error can be impossible", async (t) => {
+  for (const [code, malformed] of [
+    ["42P01", true],
+    ["40001", undefined],
+  ] as const) {
+    const { port } = await scriptedPostgres(t, () => [said.error(code)]);
+    t.equal((await requestClient(t, keys, [port])("find")).malformed, malformed, code);
+  }
 });

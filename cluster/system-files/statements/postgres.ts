@@ -42,7 +42,10 @@ export const postgres: Protocol = {
       } catch (error) {
         if (!(error instanceof DatabaseError)) throw error;
         const { code = "", message, severity } = error;
-        const kind = severity === "FATAL" ? "unknown" : kindOf(code, errorKinds);
+        // An expression stands where no parameter can. Poolers use the same code for lost connections.
+        const isUnbound = message.startsWith("bind message supplies");
+        const kind =
+          severity === "FATAL" ? "unknown" : isUnbound ? "mistake" : kindOf(code, errorKinds);
         return { body: null, error: { code, message, kind } };
       }
     };
