@@ -39,6 +39,8 @@ export type Op = {
   readonly command?: true;
   /** For a completion: the system's protocol does not allow the response, so the outcome is unknown. */
   readonly malformed?: true;
+  /** For a completion: the system reported success, but the client could not read the result. */
+  readonly unparsed?: true;
   /** For an invocation of an idempotent operation: a number that all copies of the call share. */
   readonly callId?: number;
   /**

@@ -59,6 +59,7 @@ export type Completion = CustomFields & {
   readonly value?: unknown;
   readonly error?: string;
   readonly malformed?: true;
+  readonly unparsed?: true;
   readonly command?: true;
   /** The client's own read decided this rejection, so it does not show that the system serves writes. */
   readonly isUnsent?: true;
@@ -352,6 +353,8 @@ export type Subject = NamedNodes & {
     signal: AbortSignal,
     /** With this, the check also sends the custom writes, as `try` does. */
     afterCall?: (invocation: Invocation, completion: Completion) => Promise<void>,
+    /** The modes of the workload's groups. */
+    modes?: readonly string[],
   ) => Promise<void>;
   /** Sends an admin command to a node, or is null if the subject has none. Calls `done` as `status` does. */
   readonly order: GiveOrder | null;

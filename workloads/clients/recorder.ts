@@ -27,6 +27,7 @@ export type JournalLine = {
   readonly custom?: Op["custom"];
   readonly rejected?: Op["rejected"];
   readonly malformed?: Op["malformed"];
+  readonly unparsed?: Op["unparsed"];
   readonly command?: Op["command"];
   readonly callId?: Op["callId"];
   readonly user?: Op["user"];
@@ -50,6 +51,7 @@ export function newLine(
     custom,
     rejected,
     malformed,
+    unparsed,
     command,
     callId,
     user,
@@ -60,7 +62,7 @@ export function newLine(
 ): JournalLine {
   // The short shape needs a third less memory, and a long simulation keeps every line.
   const ofApplication = custom ?? rejected ?? callId ?? user ?? session ?? journey;
-  if ((shard ?? events ?? malformed ?? ofApplication) === undefined)
+  if ((shard ?? events ?? malformed ?? unparsed ?? ofApplication) === undefined)
     return { index: -1, time: -1, process, type, f, key, value, error, node, intended, wire };
   return {
     index: -1,
@@ -79,6 +81,7 @@ export function newLine(
     custom,
     rejected,
     malformed,
+    unparsed,
     command,
     callId,
     user,

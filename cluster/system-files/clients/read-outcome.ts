@@ -23,6 +23,7 @@ export type Failure = {
   readonly error: string;
   readonly rejected?: true;
   readonly malformed?: true;
+  readonly unparsed?: true;
   /** The address in a redirect of Redis. */
   readonly movedTo?: string;
   /** The location in the system file that is probably to blame. */
@@ -111,13 +112,28 @@ export function readOutcome(
       return readError(system, operation, values, outcome, outcome.reply.error);
     return readAnswer(system, operation, values, outcome, lacksResult(system, f, null));
   } catch (error) {
-    const reason = hideSecrets(messageOf(error));
-    return {
-      type: "info",
-      error: `cannot parse the response ${summaryOf(outcome)}: ${reason}`,
-      ...(!isTransient(outcome) && blame(operation)),
-    };
+    return unreadable(
+      operation,
+      outcome,
+      error,
+      outcome.reply !== undefined && !outcome.reply.error,
+    );
   }
+}
+
+/** For a template that threw on a response. After a success, the cause may be corrupt data. */
+function unreadable(
+  operation: RequestOperation,
+  answer: Answer,
+  cause: unknown,
+  hasSucceeded: boolean,
+): Failure {
+  return {
+    type: "info",
+    error: `cannot parse the response ${summaryOf(answer)}: ${hideSecrets(messageOf(cause))}`,
+    ...(!isTransient(answer) && blame(operation)),
+    ...(hasSucceeded && { unparsed: true }),
+  };
 }
 
 /** A single HTTP request has rules of its own for this, in the preflight check. */
@@ -168,18 +184,14 @@ function readAnswer(
   if (tryNextNode.some(matches)) return means("tryNextNode");
   if (reportsError(errorIf, seen) || !isSuccess(operation, seen))
     return { ...means("info"), ...(answer.reply && blame(operation)) };
-  // If the template yields nothing, the value read is null. Without a template, no value was read.
-  const value =
-    operation.value === null ? undefined : (readValue(operation, seen, returnsId) ?? null);
-  return { type: "ok", value, ...readShard(operation.shard?.(seen)) };
-}
-
-/** An acknowledgement without an id is a finding, even if `body.data.id` throws on it. */
-function readValue({ value }: RequestOperation, seen: Values, returnsId: boolean): unknown {
+  let value: unknown;
   try {
-    return value?.(seen);
+    // If the template yields nothing, the value read is null. Without a template, no value was read.
+    if (operation.value !== null) value = operation.value(seen) ?? null;
   } catch (error) {
-    if (returnsId) return null;
-    throw error;
+    // An acknowledgement without an id is a finding, even if `body.data.id` throws on it.
+    if (!returnsId) return unreadable(operation, answer, error, true);
+    value = null;
   }
+  return { type: "ok", value, ...readShard(operation.shard?.(seen)) };
 }

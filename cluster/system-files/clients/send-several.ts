@@ -204,8 +204,8 @@ export class SeveralRequests {
     if (failure.malformed) return failure;
     if (!this.#mayHaveWritten)
       return failure.type === "info" ? { ...failure, type: "fail" } : failure;
-    const { rejected, error: text, mistakeAt } = failure;
-    return { type: "info", error: rejected ? `${text} after a write` : text, mistakeAt };
+    const { rejected, error: text, movedTo: _, ...known } = failure;
+    return { ...known, type: "info", error: rejected ? `${text} after a write` : text };
   }
 
   /** Leaves no key watched, and no transaction open. In MySQL, the next one would commit it, even after a failed COMMIT. */

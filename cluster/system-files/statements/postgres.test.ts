@@ -115,3 +115,11 @@ t.test("an error can be impossible", async (t) => {
     t.equal((await requestClient(t, keys, [port])("find")).malformed, malformed, code);
   }
 });
+
+t.test("a result on which an expression throws is marked", async (t) => {
+  const { port } = await scriptedPostgres(t, () => undefined);
+  const read = `{ sql: SELECT 1, value: "\${JSON.parse(rows[0].doc)}" }`;
+  const file = `connection: { protocol: postgres }\nmodel: set\noperations: { add: { sql: INSERT }, read: ${read} }`;
+
+  t.equal((await requestClient(t, file, [port])("read")).unparsed, true);
+});

@@ -59,3 +59,9 @@ t.test("a run that ended before its first request claims no recovery", async (t)
   }
   t.same([await isChecked("nemesis"), await isChecked(0)], [false, true]);
 });
+
+t.test("a success that the client could not read does not pass", async (t) => {
+  const checks = checksOf({ error: "timeout" }, { error: "cut off", unparsed: true });
+
+  t.match(checks, [{ verdict: "unknown", summary: /1 successful response.*op 2\): cut off/ }]);
+});

@@ -26,7 +26,18 @@ export function checkResponses(exchanges: readonly Exchange[]): CheckerResult[] 
     }),
   );
   const summary = `clients marked ${plural(marked.length, "response")} as impossible, such as: ${marked[0]?.text}`;
-  return marked.length === 0 ? [] : [invalid("responses", summary, anomalies)];
+  return marked.length === 0 ? checkParsing(exchanges) : [invalid("responses", summary, anomalies)];
+}
+
+/** No check sees a result that the client could not read, although lost or corrupt data looks just like that. */
+function checkParsing(exchanges: readonly Exchange[]): CheckerResult[] {
+  const unparsed = exchanges.filter(({ end }) => end?.unparsed);
+  const [first] = unparsed;
+  if (first === undefined) return [];
+  const summary =
+    `no check saw ${plural(unparsed.length, "successful response")}, because an expression threw. The first was for ${first.call.f} (op ${first.call.index}): ` +
+    `${printable(first.end?.error ?? "")}. If a correct system can respond like that, handle it in the expression. Otherwise add \`impossible\``;
+  return [{ checker: "responses", verdict: "unknown", summary, anomalies: [], tookMs: 0 }];
 }
 
 /** Reports the wrong data that ended a run in its preflight check. */
