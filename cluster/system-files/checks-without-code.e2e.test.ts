@@ -17,9 +17,10 @@ const paced = `${load}clients: 6\nrate: 200/s\nkeys: { count: 1 }\n`;
 async function start(t: Test, serve: Serve, system: string, workloads: Record<string, string>) {
   const port = await listen(t, ({ url = "" }, response) => {
     const path = url.split("/").slice(1);
-    response.statusCode = path.includes("misspelled") ? 400 : 200;
+    const isLoad = !url.includes("first-");
+    response.statusCode = isLoad && path.includes("misspelled") ? 400 : 200;
     response.setHeader("content-type", "application/json");
-    response.end(JSON.stringify(serve(path, !url.includes("first-")) ?? null));
+    response.end(JSON.stringify(serve(path, isLoad) ?? null));
   });
   const files = Object.entries(workloads).map(([name, text]) => [`${name}.yaml`, text]);
   const folder = t.testdir({

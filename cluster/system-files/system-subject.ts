@@ -94,8 +94,8 @@ export function systemSubject(
       runs.get(env.addresses)?.end();
       runs.delete(env.addresses);
     },
-    runPreflight: (env, nodes, signal, afterCall) =>
-      checkSystem({ system, env, nodes, signal, clients: clientsOf(env), ...asTry(afterCall) }),
+    runPreflight: (env, nodes, signal, ...more) =>
+      checkSystem({ system, env, nodes, signal, clients: clientsOf(env), ...extrasOf(...more) }),
     status: (env, node, timeoutMs, done) => {
       clientsOf(env)
         .status(node, timeoutMs)
@@ -105,10 +105,13 @@ export function systemSubject(
   };
 }
 
-function asTry(afterCall: Parameters<Required<Subject>["runPreflight"]>[3]) {
+function extrasOf(
+  afterCall?: Parameters<Required<Subject>["runPreflight"]>[3],
+  modes: readonly string[] = [],
+) {
   const onStep: FirstCheck["onStep"] = (_question, _node, invocation, { completion }) =>
     afterCall?.(invocation, completion);
-  return afterCall && { sendsCustomWrites: true, onStep };
+  return { modes, ...(afterCall && { sendsCustomWrites: true, onStep }) };
 }
 
 function clientPlaceOf(system: System, context: ClientContext): ClientPlace {
@@ -203,6 +206,7 @@ export async function checkSystem(options: {
   readonly onLoginError?: (text: string) => void;
   readonly sendsCustomWrites?: boolean;
   readonly numbering?: Numbering;
+  readonly modes?: readonly string[];
 }): Promise<void> {
   const { system, env } = options;
   const nodes = system.topology(options.nodes).entry ?? options.nodes;

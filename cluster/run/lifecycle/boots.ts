@@ -87,7 +87,10 @@ export class Boots {
     const exits = await untilHealthy({ cluster, subject, env, signal });
     if (exits.length === 0 && runPreflight !== undefined) {
       this.#onProgress("preflight check: running each operation once");
-      await whileAllLive(cluster, signal, (live) => runPreflight(env, nodes, live));
+      const modes = [...new Set(workload.groups?.flatMap(({ mode }) => mode ?? []))];
+      await whileAllLive(cluster, signal, (live) =>
+        runPreflight(env, nodes, live, undefined, modes),
+      );
       await whileAllLive(cluster, signal, async (live) => {
         // Ending the clients also ends the wait for a program that starts slowly.
         const end = (): void => subject.endClients?.(env);

@@ -28,6 +28,8 @@ export type FirstCheck = {
   readonly signal: AbortSignal;
   /** Not in a run: a custom write may change data that the load reads, and the history would not show that write. */
   readonly sendsCustomWrites?: boolean;
+  /** The reads are also tried with each of these. */
+  readonly modes?: readonly string[];
   /** Whether a wrong read counts at once, because no replica has to catch up. */
   readonly isImpatient?: boolean;
   /** Shared by the checks of one running system, so that none meets the data of another. */

@@ -278,3 +278,21 @@ t.test("wrong data is a finding only if the requests are known to work elsewhere
   t.equal(await findingOf(["n1"], "off", "ok", /1$/), undefined, "it did not happen again");
   t.equal(await findingOf(["n1"], "on", "info"), undefined, "the check itself resent the write");
 });
+
+t.test("a request that is wrong only in one mode is an input error", async (t) => {
+  const keys = `model: register\noperations: { write: { http: PUT /a }, read: { http: GET /a, value: "\${body}" } }`;
+  const file = join(t.testdir({ "s.yaml": `system: s\nimage: s\nport: 1\n${keys}` }), "s.yaml");
+  const system = readSystem(file, new Map(Object.entries(models)));
+  const values = new Map<unknown, unknown>();
+  const ask = async (_: string, { f, key, value, mode }: Invocation) => {
+    if (f === "write") values.set(key, value);
+    const read = mode === "broken" ? null : (values.get(key) ?? null);
+    return { completion: { type: "ok", value: read } as Completion, said: "" };
+  };
+  const signal = new AbortController().signal;
+  const options = { system, nodes: ["n1"], ask, signal, numbering: { rounds: 0, values: 0 } };
+  const check = (mode: string) => runPreflight({ ...options, isImpatient: true, modes: [mode] });
+
+  await t.resolves(check("stale"));
+  await t.rejects(check("broken"), { name: "InputError", message: /had the mode broken/ });
+});

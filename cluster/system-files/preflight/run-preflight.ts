@@ -39,7 +39,26 @@ export function operationLimitMs({ client, timeouts }: System): number {
  * if no write is served in time.
  */
 export async function runPreflight(options: FirstCheck): Promise<void> {
-  const { system, nodes, signal, numbering = { rounds: 0, values: 0 } } = options;
+  const { system, modes = [], numbering = { rounds: 0, values: 0 } } = options;
+  await runUntilServed({ ...options, numbering });
+  for (const mode of modes) {
+    const ask: SendOperation = (node, call) =>
+      options.ask(node, isReadOnly(call) ? { ...call, mode } : call);
+    // A mode may allow stale reads, so they get time to catch up, and never accuse the store.
+    const lagging = { ...system, promise: "eventual" } as const;
+    await runUntilServed({ ...options, numbering, ask, system: lagging }).catch((error) => {
+      if (!(error instanceof WrongResponseError)) throw error;
+      throw new InputError(
+        `${error.message}\n  The reads had the mode ${mode}. If they can lag for longer, raise timeouts.recovery`,
+      );
+    });
+  }
+}
+
+async function runUntilServed(
+  options: FirstCheck & { readonly numbering: Numbering },
+): Promise<void> {
+  const { system, nodes, signal, numbering } = options;
   const untilMs = performance.now() + system.timeouts.startMs;
   const unserved = new Map<string, number>();
   const rejections = options.sendsCustomWrites ? new Rejections(options) : undefined;
