@@ -72,7 +72,12 @@ export type {
 /** @internal */
 export { messageOf } from "./base/errors.ts";
 /** @internal */
-export const groupBy: MapConstructor["groupBy"] = (items, keyOf) => Map.groupBy(items, keyOf);
+export function groupBy<Item, Key>(
+  items: Iterable<Item>,
+  keyOf: (item: Item) => Key,
+): Map<Key, Item[]> {
+  return Map.groupBy(items, (item) => keyOf(item));
+}
 /** @internal */
 export { parseJsonOr } from "./base/json.ts";
 /** @internal */

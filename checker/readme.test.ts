@@ -39,7 +39,7 @@ t.test("every exported value is either documented or marked as internal", async 
   for (const entry of ["./index.ts", "./node/index.ts"]) {
     const source = readFileSync(new URL(entry, import.meta.url), "utf8");
     const internal = source
-      .match(/(?<=@internal.*\nexport \{)[^}]+|(?<=@internal.*\nexport const )\w+/g)
+      .match(/(?<=@internal.*\nexport \{)[^}]+|(?<=@internal.*\nexport function )\w+/g)
       ?.join()
       .split(/\W+/);
     const isDocumented = (name: string) => new RegExp(`\`${name}[\`(]|\\b${name}[(<]`).test(manual);

@@ -291,7 +291,10 @@ t.test("mistakes are refused at their position", async (t) => {
     [`nemesis: { faults: [{ ${kill}, when: { event: [vote, leadr] } }] }`, /10:76: .*mean leader/],
     ["nemesis: { script: [{ until: { event: preVote } }] }", /10:39: .*mean send preVote\?/],
     [phase("until: { event: votes }"), /10:51: event: .*mean vote\?/],
-    [phase("until: { writes: 1, event: vote }"), /expected one of log, writes and event/],
+    [
+      phase("until: { writes: 1, event: vote }"),
+      /expected one of log, writes, operations and event/,
+    ],
     [phase("until: { oncePer: 1s }"), /10:44: oncePer: needs event/],
     [phase("faults: [], script: []"), /expected faults or script, got both/],
   ] as const) {

@@ -41,9 +41,10 @@ async function start(t: Test, serve: Serve, system: string, workloads: Record<st
 /** A register whose reads in the mode `stale` lag by one write, and in the mode `frozen` by all. */
 function laggingStore(): Serve {
   const pasts = new Map<string, string[]>();
-  return ([f, key = "", last = ""]) => {
+  return ([f, key = "", last = ""], isLoad) => {
     const past = pasts.get(key) ?? [];
     if (f === "write") return void pasts.set(key, [...past, last]);
+    if (!isLoad) return past.at(-1);
     return last === "frozen" ? null : past.at(last === "stale" ? -2 : -1);
   };
 }

@@ -38,6 +38,15 @@ function convertRequest(
   const seen = [...names, ...responseNames(written)];
   const reading = (key: "rejected" | "impossible" | "ok" | "value" | "shard") =>
     written[key] === undefined ? null : convert.text(written[key], seen, [...path, key]);
+  const used = variablesIn(written.impossible);
+  // An error has no body, so a condition on the body would hold for every error.
+  const isMixed =
+    used.includes("error") && ["body", "rows", "count"].some((one) => used.includes(one));
+  if (isMixed && !/^\$\{\s*error\s*\?[^.?]/.test(String(written.impossible)))
+    convert.report(
+      [...path, "impossible"],
+      "an error has no rows and no body, so keep the cases apart: ${error ? ... : ...}",
+    );
   return {
     ...convert.request(written, path, names),
     refused: reading("rejected"),

@@ -112,12 +112,9 @@ export function readOutcome(
       return readError(system, operation, values, outcome, outcome.reply.error);
     return readAnswer(system, operation, values, outcome, lacksResult(system, f, null));
   } catch (error) {
-    return unreadable(
-      operation,
-      outcome,
-      error,
-      outcome.reply !== undefined && !outcome.reply.error,
-    );
+    const { reply, status } = outcome;
+    const hasSucceeded = reply ? !reply.error : status !== null && status >= 200 && status < 300;
+    return unreadable(operation, outcome, error, hasSucceeded);
   }
 }
 

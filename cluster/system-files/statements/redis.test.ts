@@ -154,3 +154,11 @@ t.test("requests that would not be atomic are refused", async (t) => {
   t.throws(() => systemWith(t, listOf(true, get, watch)), /WATCH must be the first/);
   t.throws(() => systemWith(t, listOf(true, get, set)), /the reply old arrives only at the end/);
 });
+
+t.test("a condition on the body cannot make every error impossible", async (t) => {
+  const withRule = (rule: string) =>
+    systemWith(t, keys.replace("!Array.isArray(body)", `${rule} !Array.isArray(body)`));
+
+  t.ok(withRule("error ? error.code === 'WRONGTYPE' :"));
+  t.throws(() => withRule("error?.code === 'WRONGTYPE' ||"), /keep the cases apart/);
+});

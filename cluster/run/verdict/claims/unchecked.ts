@@ -1,5 +1,6 @@
 import { checkers, groupsOfCheck } from "porcupine-ts";
 import { customCheckOf, isCustomCheck } from "../../../../workloads/custom-check.ts";
+import type { ClientGroup } from "../../../../workloads/groups-and-phases.ts";
 import { models } from "../../../../workloads/models.ts";
 import { everyStep, isRead } from "../../../../workloads/operation-spec.ts";
 import type { CheckSpec, Workload } from "../../../../workloads/workload.ts";
@@ -62,9 +63,8 @@ export function uncheckedResults(
   // Such a checker counts the operations that it skips itself.
   if (check.some(({ checker }) => checkers[checker]?.examinesCustom)) return null;
   if (!check.some(examinesResults)) return "no check examined consistency";
-  const ignored = workload.groups?.filter(
-    ({ name, operations }) =>
-      everyStep(operations).some(isRead) && !check.some((one) => examinesReadsOf(name, one)),
+  const ignored = workload.groups?.filter((group) =>
+    readsOf(group, workload).some((f) => !check.some((one) => examinesRead(f, group.name, one))),
   );
   if (ignored?.[0])
     return `no check examined the reads of ${ignored.map(({ name }) => name).join(", ")}`;
@@ -84,7 +84,18 @@ function examinesResults(check: CheckSpec): boolean {
   return hasModel || isCustomCheck(check);
 }
 
-function examinesReadsOf(group: string, check: CheckSpec): boolean {
+function readsOf({ name, operations }: ClientGroup, { phases = [] }: Workload): string[] {
+  const inPhases = phases.flatMap((phase) =>
+    phase.groups?.includes(name) === false ? [] : (phase.operations ?? []),
+  );
+  return everyStep([...operations, ...inPhases])
+    .filter(isRead)
+    .map(({ f }) => f);
+}
+
+function examinesRead(f: string, group: string, check: CheckSpec): boolean {
+  const custom = customCheckOf(check);
+  if (custom?.kind === "rule" && !custom.functions.includes(f)) return false;
   return (
     groupsOfCheck(check.options)?.includes(group) ??
     (examinesResults(check) || checkers[check.checker]?.separatesReads === true)
