@@ -234,10 +234,8 @@ t.test("an application that is still starting loses no pair", async (t) => {
 });
 
 t.test("a list that fills up needs a later control of the same order", async (t) => {
-  t.match(exploreGenerated(subject, 2098), {
-    shape: { list: "oldest" },
-    result: { verdict: /^valid$/ },
-  });
+  t.equal(exploreGenerated(subject, 2098).shape.list, "oldest");
+  t.same(survey(subject, 2098, 2098), { "failing: server error": [2098] }, "and no wrong state");
 });
 
 t.test("a server error that every deleted object gets is no outage", async (t) => {
