@@ -2,65 +2,111 @@ import { readdirSync, readFileSync } from "node:fs";
 import { posix } from "node:path";
 import t from "tap";
 
-// What each layer may import, besides itself. The first row that matches a file applies to it.
-// The folders in `cluster` are layers of their own, and `node` stands for Node's modules.
+// Each layer is a folder. The first row whose folder holds a file gives its layer, and what it may import besides that layer.
+// `node` stands for Node's modules.
 const testbed = "checker interfaces nemesis workloads reports";
-const run = `${testbed} node traces custom-code system-files explore`;
+const run = `${testbed} node custom-code systems`;
+const applications = "application-files application-stages explore";
 const simulator = `${testbed} registry run built-in raft node-runtime custom-code`;
-const cli = `${testbed} node registry run explore campaign diagnose init drivers system-files custom-code`;
+const cli = `${run} ${applications} registry run campaign diagnose init drivers local-driver`;
 const layers = [
   // porcupine-ts is a package of its own. Its core has no files, clocks or threads.
-  [/^checker\/(node|fuzz|bench|mutation)\//, "node"],
-  [/^checker\//, ""],
-  [/^reports\//, "node checker"],
-  [/^cluster\/interfaces\//, "node checker"],
-  [/^cluster\/traces\//, "node checker interfaces"],
-  [/^nemesis\//, "checker interfaces"],
-  [/^workloads\//, "node checker interfaces nemesis"],
+  ["checker/(node|fuzz|bench|mutation)/", "checker", "node"],
+  ["checker/", "checker", ""],
+  // The pages run in a browser. The rest of `reports` bundles them, and never imports them.
+  ["reports/page/", "page", "checker reports"],
+  ["reports/", "reports", "node checker"],
+  ["cluster/interfaces/", "interfaces", "node checker"],
+  ["nemesis/", "nemesis", "checker interfaces"],
+  ["workloads/", "workloads", "node checker interfaces nemesis"],
+
+  // Stores. They reach `applications` and `simulation` only through the doors below.
+  ["cluster/systems/", "systems", "node checker interfaces workloads"],
+  ["cluster/drivers/docker/", "drivers", "node checker interfaces dockerode"],
+  ["cluster/drivers/", "drivers", "node checker interfaces"],
+  ["cluster/run/custom-code/", "custom-code", "node checker interfaces workloads systems"],
+  ["cluster/run/", "run", run],
+  ["cluster/campaign/diagnose/", "diagnose", `${run} run`],
+  ["cluster/campaign/", "campaign", `${run} run diagnose`],
+
+  ["cluster/applications/call-proxy/", "call-proxy", "node interfaces"],
+  ["cluster/applications/local-driver/", "local-driver", "node interfaces drivers call-proxy"],
+  ["cluster/applications/files/", "application-files", "node checker interfaces workloads systems"],
+  ["cluster/applications/stages/", "application-stages", `${run} run`],
+  // An exploration decides without I/O. Only its shell boots the application.
+  ["cluster/applications/explore/(stage|starts)/", "explore-shell", `${run} run ${applications}`],
+  ["cluster/applications/explore/", "explore", `${testbed} node`],
+  ["cluster/applications/init/", "init", `${run} run ${applications} registry`],
+
   // The built-in systems do no I/O, because the same code runs on a node and in the simulator.
-  [/^cluster\/built-in\/raft\/trace-check\//, "node checker interfaces traces"],
-  [/^cluster\/built-in\/node-runtime\//, "node checker interfaces"],
-  [/^cluster\/built-in\/raft\//, "checker interfaces"],
-  [/^cluster\/built-in\//, "checker interfaces raft"],
-  [/^cluster\/registry\//, "node checker interfaces nemesis workloads built-in maelstrom guests"],
+  ["cluster/simulation/built-in/raft/trace-check/", "raft", "node checker interfaces"],
+  ["cluster/simulation/built-in/raft/", "raft", "checker interfaces"],
+  ["cluster/simulation/built-in/node-runtime/", "node-runtime", "node checker interfaces"],
+  ["cluster/simulation/built-in/", "built-in", "checker interfaces raft"],
   // Users' programs plug in through the registry and their commands.
-  [/^cluster\/maelstrom\//, `${testbed} node run system-files simulator guests`],
-  [/^cluster\/guests\//, "node checker interfaces"],
-  [/^cluster\/labs\//, "node checker interfaces run guests"],
-  // The testbed knows no built-in system and no simulator. The command line passes them in.
-  [/^cluster\/drivers\/docker\//, "node checker interfaces registry dockerode"],
-  [/^cluster\/drivers\//, "node checker interfaces registry call-proxy"],
-  [/^cluster\/call-proxy\//, "node interfaces"],
-  [/^cluster\/system-files\//, "node checker interfaces workloads"],
-  [/^cluster\/custom-code\//, "node checker interfaces workloads system-files"],
-  // An exploration decides without I/O. Its shell boots the application, and so belongs to the layer `run`.
-  [/^cluster\/(run|explore\/(stage|starts))\//, run],
-  [/^cluster\/explore\//, `${testbed} node`],
-  [/^cluster\/diagnose\//, `${run} run`],
-  [/^cluster\/init\//, `${run} run registry`],
-  [/^cluster\/campaign\//, `${run} run diagnose`],
+  ["cluster/simulation/registry/", "registry", `${testbed} node built-in maelstrom guests`],
+  ["cluster/simulation/maelstrom/", "maelstrom", `${run} run simulator guests`],
+  ["cluster/simulation/guests/", "guests", "node checker interfaces"],
+  ["cluster/simulation/labs/", "labs", "node checker interfaces run guests"],
   // A simulation touches no file, clock or process.
-  [/^cluster\/simulator\/(world\/|[^/]+$)/, simulator],
-  [/^cluster\/simulator\//, `${simulator} node`],
-  [/^cluster\/cli\/(choose-driver|commands\/(sim|scorecard))\b/, `${cli} simulator`],
-  [/^cluster\/cli\/commands\/(lab|maelstrom)\b/, `${cli} labs maelstrom guests`],
-  [/^cluster\/cli\//, cli],
-  [/^cluster\/build\//, `${cli} cli`],
-];
+  ["cluster/simulation/simulator/(world/|[^/]+$)", "simulator", simulator],
+  ["cluster/simulation/simulator/", "simulator", `${simulator} node`],
+
+  // The testbed knows no built-in system and no simulator. The command line passes them in.
+  ["cluster/cli/(choose-driver|commands/(sim|scorecard))\\b", "cli", `${cli} simulator`],
+  ["cluster/cli/commands/(lab|maelstrom)\\b", "cli", `${cli} labs maelstrom guests`],
+  ["cluster/cli/", "cli", `${cli} explore-shell`],
+  ["cluster/tools/build/", "build", `${cli} cli`],
+].map(([folder, name, imports]) => ({ folder: new RegExp(`^${folder}`), name, imports }));
+
+/** The only files of the other products that the code for stores may import, by the layer that imports them. */
+const doors = {
+  diagnose: ["applications/explore/plan/plan-starts.ts"],
+  campaign: ["applications/explore/plan/plan-exploration.ts"],
+  drivers: ["applications/call-proxy/proxy-core.ts", "simulation/registry/node-runtime.ts"],
+  run: [
+    "applications/explore/plan/plan-exploration.ts",
+    "applications/explore/plan/plan-starts.ts",
+    "applications/explore/stage/explore-command.ts",
+    "applications/explore/stage/run-trials.ts",
+    "applications/stages/drain.ts",
+    "applications/stages/prove-inferences.ts",
+    "applications/stages/resumed-work.ts",
+    "applications/stages/warm-up.ts",
+  ],
+  systems: [
+    "applications/files/command-steps.ts",
+    "applications/files/eventually.ts",
+    "applications/files/explorable.ts",
+    "applications/files/journeys.ts",
+    "applications/files/local/convert-local.ts",
+    "applications/files/local/local-keys.ts",
+    "applications/files/local/read-local.ts",
+    "applications/files/look-up.ts",
+    "applications/files/named-users.ts",
+    "applications/files/program-lookups.ts",
+    "applications/files/stand-ins/convert-stand-ins.ts",
+    "applications/files/stand-ins/stand-in-schema.ts",
+    "applications/files/suite/open-suite.ts",
+    "applications/files/suite/suite-key.ts",
+    "applications/files/users.ts",
+  ],
+};
 
 /** Tests and benchmarks may import anything. */
-const unrestricted = /\.(test|bench)\.ts$|\/testing\/|^cluster\/bench\//;
+const unrestricted = /\.(test|bench)\.ts$|\/testing\/|^cluster\/tools\/bench\//;
 
 function layerOf(file) {
-  const [part, folder, inner] = file.split("/");
-  if (folder === "built-in" && ["raft", "node-runtime"].includes(inner)) return inner;
-  if (folder === "explore" && ["stage", "starts"].includes(inner)) return "run";
-  return part === "cluster" ? folder : part;
+  return layers.find(({ folder }) => folder.test(file));
 }
 
 /** The layer that an import refers to, or null for a library that every layer may use. */
 function targetOf(file, specifier) {
-  if (specifier.startsWith(".")) return layerOf(posix.join(file, "..", specifier));
+  if (specifier.startsWith(".")) {
+    const path = posix.join(file, "..", specifier);
+    const isDoor = doors[layerOf(file).name]?.some((door) => path === `cluster/${door}`);
+    return isDoor ? null : layerOf(path)?.name;
+  }
   if (/^node:(?!assert)/.test(specifier)) return "node";
   if (specifier.startsWith("porcupine-ts")) return "checker";
   return specifier === "dockerode" ? specifier : null;
@@ -68,9 +114,9 @@ function targetOf(file, specifier) {
 
 /** Includes type imports and dynamic imports. */
 function forbiddenImports(file, source) {
-  const allowed = layers.find(([pattern]) => pattern.test(file))?.[1];
-  if (allowed === undefined) return [`${file} is in no layer`];
-  const targets = [null, layerOf(file), ...allowed.split(" ")];
+  const layer = layerOf(file);
+  if (layer === undefined) return [`${file} is in no layer`];
+  const targets = [null, layer.name, ...layer.imports.split(" ")];
   return [
     ...source.matchAll(/(?:^(?:import|export) [^;"]*? from |^import |\bimport\()\s*"([^"]+)"/gm),
   ]
@@ -102,14 +148,16 @@ t.test("finds a forbidden import in every form", async (t) => {
     "checker/models/a.ts": 'import { readFile } from "node:fs";',
     "checker/node/a.ts": 'import type { A } from "../../reports/a.ts";',
     "reports/a.ts": 'export { a } from "../nemesis/a.ts";',
-    "nemesis/a.ts": 'import {\n  a,\n  b,\n} from "../cluster/system-files/a.ts";',
-    "cluster/system-files/a.ts": 'const a = await import(\n  "../cli/a.ts"\n);',
-    "cluster/run/a.ts": 'import "../simulator/a.ts";',
+    "reports/campaign/a.ts": 'import { a } from "../page/a.ts";',
+    "nemesis/a.ts": 'import {\n  a,\n  b,\n} from "../cluster/systems/a.ts";',
+    "cluster/systems/a.ts": 'const a = await import(\n  "../cli/a.ts"\n);',
+    "cluster/systems/b.ts": 'import { a } from "../applications/files/find.ts";',
+    "cluster/run/a.ts": 'import "../simulation/simulator/a.ts";',
     "cluster/drivers/process/a.ts": 'import Docker from "dockerode";',
-    "cluster/simulator/a.ts": 'import { env } from "node:process";',
-    "cluster/cli/a.ts": 'import { a } from "../built-in/a.ts";',
-    "cluster/explore/a.ts": 'import { a } from "./stage/a.ts";',
-    "cluster/labs/a.ts": 'import { a } from "../cli/a.ts";',
+    "cluster/simulation/simulator/a.ts": 'import { env } from "node:process";',
+    "cluster/cli/a.ts": 'import { a } from "../simulation/built-in/a.ts";',
+    "cluster/applications/explore/a.ts": 'import { a } from "./stage/a.ts";',
+    "cluster/simulation/labs/a.ts": 'import { a } from "../../cli/a.ts";',
     "cluster/new-layer/a.ts": "",
   };
   for (const [file, source] of Object.entries(cases)) {

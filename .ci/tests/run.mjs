@@ -18,17 +18,17 @@ const isolatedMark = "// Runs in its own process";
 
 /** Unit tests that match the same pattern first share a process. The slowest come first, so that the jobs end together. */
 const sharedProcesses = [
-  /^cluster\/(cli|labs)\//,
-  /^cluster\/(system-files|custom-code|init)\//,
+  /^cluster\/(cli|simulation\/labs)\//,
+  /^cluster\/(systems|run\/custom-code|applications\/(files|init))\//,
   /^checker\/(?!node|mutation)/,
-  /^cluster\/(run|campaign|diagnose|simulator|built-in|bench)\//,
+  /^cluster\/(run|campaign|simulation\/(simulator|built-in)|tools\/bench)\//,
   /^(nemesis|workloads|reports)\//,
   /^cluster\//,
   /./,
 ];
 /** The same for the end-to-end tests in real time. */
 const e2eProcesses = [
-  /^cluster\/(cli\/commands\/(run|running-nodes|start)\.|labs\/)/,
+  /^cluster\/(cli\/commands\/(run|running-nodes|start)\.|simulation\/labs\/)/,
   /^cluster\/cli\//,
   /./,
 ];
@@ -36,9 +36,9 @@ const e2eProcesses = [
 const dockerProcesses = [/^cluster\/drivers\//, /./];
 /** The same for the end-to-end tests in virtual time. */
 const simulatedProcesses = [
-  /^cluster\/explore\//,
-  /^cluster\/(cli|diagnose)\//,
-  /^cluster\/(simulator|campaign)\//,
+  /^cluster\/applications\/explore\//,
+  /^cluster\/(cli|campaign\/diagnose)\//,
+  /^cluster\/(simulation\/simulator|campaign)\//,
   /./,
 ];
 /** Tests run most code only briefly, and all cores are busy, so V8's background threads cost more than they save. */

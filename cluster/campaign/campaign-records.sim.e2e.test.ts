@@ -1,6 +1,6 @@
 import t from "tap";
-import { loadCampaign } from "../../workloads/reader/load-campaign.ts";
-import { loadRegistries } from "../registry/registry.ts";
+import { loadCampaign } from "../../workloads/src/reader/load-campaign.ts";
+import { loadRegistries } from "../simulation/registry/registry.ts";
 import { plannedCells, runFolders } from "./campaign-records.ts";
 
 const registries = await loadRegistries();

@@ -14,7 +14,10 @@ import { driverTraits } from "../../reports/drivers.ts";
 import { groupBy } from "../../reports/group-by.ts";
 import { runOutcome } from "../../reports/outcome.ts";
 import type { RunResult } from "../../reports/result.ts";
-import { type CampaignRun as Cell, hasListedSeed } from "../../workloads/reader/expand-matrix.ts";
+import {
+  type CampaignRun as Cell,
+  hasListedSeed,
+} from "../../workloads/src/reader/expand-matrix.ts";
 import { effectiveVariant } from "../interfaces/variants.ts";
 import { codeOf } from "../run/execute/error-kind.ts";
 import { isOfService } from "../run/verdict/checks/availability.ts";

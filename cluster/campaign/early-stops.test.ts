@@ -4,11 +4,11 @@ import type { CampaignResult, CampaignRun } from "../../reports/campaign/campaig
 import { summaryOf } from "../../reports/campaign/campaign-summary.ts";
 import type { RunDigest } from "../../reports/campaign/files/digest.ts";
 import type { Symptom } from "../../reports/campaign/findings/name-finding.ts";
-import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
+import type { CampaignRun as Cell } from "../../workloads/src/reader/expand-matrix.ts";
 import { readCampaign } from "../cli/read-campaign.ts";
 import { processDriver } from "../drivers/process/process-driver.ts";
 import { projectRoot } from "../interfaces/utilities/project.ts";
-import { loadRegistries } from "../registry/registry.ts";
+import { loadRegistries } from "../simulation/registry/registry.ts";
 import { cellNameOf } from "./campaign-records.ts";
 import { earlyStops } from "./early-stops.ts";
 import { planCell } from "./plan-campaign.ts";

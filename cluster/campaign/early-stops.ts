@@ -1,6 +1,6 @@
 import { cellName, findingsIn, namesIn } from "../../reports/campaign/cells.ts";
 import { mayBe } from "../../reports/campaign/findings/name-finding.ts";
-import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
+import type { CampaignRun as Cell } from "../../workloads/src/reader/expand-matrix.ts";
 import type { RunRequest } from "../run/run-request.ts";
 import { cellNameOf } from "./campaign-records.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";

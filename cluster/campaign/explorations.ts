@@ -4,12 +4,16 @@
 import { relative } from "node:path";
 import type { Notes } from "../../reports/campaign/campaign.ts";
 import { knownNames } from "../../reports/campaign/findings/notes.ts";
-import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
-import type { Campaign } from "../../workloads/reader/load-campaign.ts";
-import { loadWorkload } from "../../workloads/reader/load-workload.ts";
-import { sampleVariants } from "../../workloads/reader/sample-variants.ts";
-import type { OnWarning } from "../../workloads/yaml/workload-error.ts";
-import { explorationOf, pairsIn, whyNotExplorable } from "../explore/plan/plan-exploration.ts";
+import type { CampaignRun as Cell } from "../../workloads/src/reader/expand-matrix.ts";
+import type { Campaign } from "../../workloads/src/reader/load-campaign.ts";
+import { loadWorkload } from "../../workloads/src/reader/load-workload.ts";
+import { sampleVariants } from "../../workloads/src/reader/sample-variants.ts";
+import type { OnWarning } from "../../workloads/src/yaml/workload-error.ts";
+import {
+  explorationOf,
+  pairsIn,
+  whyNotExplorable,
+} from "../applications/explore/plan/plan-exploration.ts";
 import type { ExploreSpec } from "../interfaces/exploration.ts";
 import type { Subject } from "../interfaces/subject.ts";
 import type { Variant } from "../interfaces/variants.ts";

@@ -8,7 +8,7 @@ import { readCampaign } from "../../reports/campaign/files/read-campaign.ts";
 import { explorationIn, trialStats } from "../../reports/explanation/by-checker/trial-view.ts";
 import type { RunResult } from "../../reports/result.ts";
 import { fieldsOf, isText } from "../../reports/schema/shapes.ts";
-import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
+import type { CampaignRun as Cell } from "../../workloads/src/reader/expand-matrix.ts";
 
 /** A short run does not learn all calls, so a name that it lacks expires only by this limit. */
 const namesMax = 5000;

@@ -1,7 +1,7 @@
 import { randomInt } from "node:crypto";
 import type { CampaignResult } from "../../reports/campaign/campaign.ts";
-import { hasListedSeed, runsMax } from "../../workloads/reader/expand-matrix.ts";
-import type { Campaign } from "../../workloads/reader/load-campaign.ts";
+import { hasListedSeed, runsMax } from "../../workloads/src/reader/expand-matrix.ts";
+import type { Campaign } from "../../workloads/src/reader/load-campaign.ts";
 
 /** A campaign as one folder holds it: possibly one shard, with the seeds that were chosen for it. */
 export type FolderCampaign = Campaign & Pick<CampaignResult, "shard" | "seeds" | "allowsUnreached">;

@@ -1,4 +1,4 @@
-import type { Campaign } from "../../workloads/reader/load-campaign.ts";
+import type { Campaign } from "../../workloads/src/reader/load-campaign.ts";
 import type { Driver } from "../interfaces/control.ts";
 import { containersOf } from "../interfaces/deployment.ts";
 import { ClusterError } from "../interfaces/errors.ts";

@@ -1,6 +1,6 @@
 import { type CampaignRun, type Notes, outcomeOf } from "../../reports/campaign/campaign.ts";
 import { isKnownRun } from "../../reports/campaign/findings/notes.ts";
-import type { Keep } from "../../workloads/reader/keep.ts";
+import type { Keep } from "../../workloads/src/reader/keep.ts";
 
 /** A run whose folder still exists inside its campaign's folder. */
 export type RetainedRun = {

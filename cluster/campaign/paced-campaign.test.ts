@@ -4,7 +4,7 @@ import t, { type Test } from "tap";
 import type { CampaignRun } from "../../reports/campaign/campaign.ts";
 import { readCampaign } from "../cli/read-campaign.ts";
 import { dockerDriver } from "../drivers/docker/docker-driver.ts";
-import { loadRegistries } from "../registry/registry.ts";
+import { loadRegistries } from "../simulation/registry/registry.ts";
 import { skippedRun } from "./campaign-records.ts";
 import { runCampaign } from "./run-campaign.ts";
 

@@ -1,7 +1,7 @@
 import t from "tap";
-import { loadCampaign } from "../../workloads/reader/load-campaign.ts";
+import { loadCampaign } from "../../workloads/src/reader/load-campaign.ts";
 import { processDriver } from "../drivers/process/process-driver.ts";
-import { loadRegistries } from "../registry/registry.ts";
+import { loadRegistries } from "../simulation/registry/registry.ts";
 import { type CampaignPlan, planCampaign } from "./plan-campaign.ts";
 
 const registries = await loadRegistries();

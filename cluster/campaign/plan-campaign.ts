@@ -3,10 +3,13 @@ import type { PlannedCell } from "../../reports/campaign/campaign.ts";
 import type { CampaignSummary } from "../../reports/campaign/campaign-summary.ts";
 import { cellKey } from "../../reports/campaign/cells.ts";
 import { formatVariant } from "../../reports/wording/variant.ts";
-import { type CampaignRun as Cell, hasListedSeed } from "../../workloads/reader/expand-matrix.ts";
-import type { Campaign } from "../../workloads/reader/load-campaign.ts";
-import type { Canary } from "../../workloads/reader/take-canaries.ts";
-import { bootLoadMsMin } from "../../workloads/search/episodes/draw-boot.ts";
+import {
+  type CampaignRun as Cell,
+  hasListedSeed,
+} from "../../workloads/src/reader/expand-matrix.ts";
+import type { Campaign } from "../../workloads/src/reader/load-campaign.ts";
+import type { Canary } from "../../workloads/src/reader/take-canaries.ts";
+import { bootLoadMsMin } from "../../workloads/src/search/episodes/draw-boot.ts";
 import { hostedOf } from "../interfaces/deployment.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { planRun, type Registries, type RunPlan } from "../run/planning/plan-run.ts";

@@ -1,8 +1,8 @@
 import t from "tap";
 import type { CampaignSummary } from "../../reports/campaign/campaign-summary.ts";
 import type { OutcomeCounts } from "../../reports/campaign/cells.ts";
-import { loadCampaign } from "../../workloads/reader/load-campaign.ts";
-import { loadRegistries } from "../registry/registry.ts";
+import { loadCampaign } from "../../workloads/src/reader/load-campaign.ts";
+import { loadRegistries } from "../simulation/registry/registry.ts";
 import { prioritizeRuns } from "./prioritize-runs.ts";
 
 const text = `

@@ -1,6 +1,6 @@
 import type { CampaignSummary } from "../../reports/campaign/campaign-summary.ts";
 import { cellKey } from "../../reports/campaign/cells.ts";
-import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
+import type { CampaignRun as Cell } from "../../workloads/src/reader/expand-matrix.ts";
 import { cellNameOf, pairKey } from "./campaign-records.ts";
 
 /** A sort key: lower values run first. */

@@ -4,8 +4,8 @@ import t from "tap";
 import type { CampaignResult, CampaignRun } from "../../reports/campaign/campaign.ts";
 import { readCampaign, readEarlierCampaigns } from "../../reports/campaign/files/read-campaign.ts";
 import { campaignWriter } from "../../reports/store/campaign-folder.ts";
-import { loadCampaign } from "../../workloads/reader/load-campaign.ts";
-import { loadRegistries } from "../registry/registry.ts";
+import { loadCampaign } from "../../workloads/src/reader/load-campaign.ts";
+import { loadRegistries } from "../simulation/registry/registry.ts";
 import { removeOldRuns } from "./remove-old-runs.ts";
 
 const registries = await loadRegistries();

@@ -15,7 +15,7 @@ import { rewriteRunLog, runLogFile } from "../../reports/campaign/files/run-log.
 import { statusFile } from "../../reports/campaign/files/status-file.ts";
 import { campaignWriter, removeCampaignReports } from "../../reports/store/campaign-folder.ts";
 import { hasShrunkRun } from "../../reports/store/diagnosis.ts";
-import type { Campaign } from "../../workloads/reader/load-campaign.ts";
+import type { Campaign } from "../../workloads/src/reader/load-campaign.ts";
 import { oldRuns, type RetainedCampaign, type RetainedRun } from "./old-runs.ts";
 import { searchFile } from "./search/stored-search.ts";
 

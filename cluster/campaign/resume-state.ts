@@ -12,7 +12,7 @@ import { readLastStatus, readStatusFile } from "../../reports/campaign/files/rea
 import { readRunLog } from "../../reports/campaign/files/run-log.ts";
 import { wasExecuted as isComplete } from "../../reports/campaign/run-figures.ts";
 import { hasCampaignReports } from "../../reports/store/campaign-folder.ts";
-import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
+import type { CampaignRun as Cell } from "../../workloads/src/reader/expand-matrix.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { cellNameOf, plannedCells } from "./campaign-records.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";

@@ -12,14 +12,14 @@ import { setImmediate } from "node:timers/promises";
 import type { Op } from "porcupine-ts";
 import t from "tap";
 import { readRunLog } from "../../reports/campaign/files/run-log.ts";
-import { nemesisLine, newLine } from "../../workloads/clients/recorder.ts";
-import { loadCampaign } from "../../workloads/reader/load-campaign.ts";
+import { nemesisLine, newLine } from "../../workloads/src/clients/recorder.ts";
+import { loadCampaign } from "../../workloads/src/reader/load-campaign.ts";
 import type { Driver } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
-import { loadRegistries } from "../registry/registry.ts";
 import type { SimSummary } from "../run/execute/sim-summary.ts";
 import { openJournalFile } from "../run/lifecycle/saved/journal-file.ts";
 import type { Simulator } from "../run/run-request.ts";
+import { loadRegistries } from "../simulation/registry/registry.ts";
 import { openFolder } from "./open-folder.ts";
 import { runCampaign } from "./run-campaign.ts";
 

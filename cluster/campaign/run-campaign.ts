@@ -12,7 +12,7 @@ import type { CampaignSummary } from "../../reports/campaign/campaign-summary.ts
 import { cellKey, cellName } from "../../reports/campaign/cells.ts";
 import { withoutRepeatedWords } from "../../reports/campaign/files/claim-digest.ts";
 import { plural } from "../../reports/wording/describe.ts";
-import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
+import type { CampaignRun as Cell } from "../../workloads/src/reader/expand-matrix.ts";
 import { runMany, stopReason } from "../run/execute/run-many.ts";
 import { cellNameOf, isDisturbed, runFolders, runLabel, skippedRun } from "./campaign-records.ts";
 import { earlyStops } from "./early-stops.ts";

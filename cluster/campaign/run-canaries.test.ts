@@ -1,7 +1,7 @@
 import t from "tap";
 import type { CampaignRun } from "../../reports/campaign/campaign.ts";
-import { loadCampaign } from "../../workloads/reader/load-campaign.ts";
-import { loadRegistries } from "../registry/registry.ts";
+import { loadCampaign } from "../../workloads/src/reader/load-campaign.ts";
+import { loadRegistries } from "../simulation/registry/registry.ts";
 import { failedRun, skippedRun } from "./campaign-records.ts";
 import { runCanaries } from "./run-canaries.ts";
 

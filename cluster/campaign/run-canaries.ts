@@ -1,6 +1,6 @@
 import { type CampaignRun, type CanaryResult, isCaught } from "../../reports/campaign/campaign.ts";
-import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
-import { type Canary, triesMax } from "../../workloads/reader/take-canaries.ts";
+import type { CampaignRun as Cell } from "../../workloads/src/reader/expand-matrix.ts";
+import { type Canary, triesMax } from "../../workloads/src/reader/take-canaries.ts";
 import { runMany } from "../run/execute/run-many.ts";
 
 /** Whether the canaries are finished, so that a resumed campaign can skip them. False if they were interrupted. */

@@ -13,7 +13,7 @@ import { digestOf } from "../../reports/campaign/files/digest.ts";
 import { readDigest } from "../../reports/campaign/files/read-digest.ts";
 import type { StatusFileWriter } from "../../reports/campaign/files/status-file.ts";
 import { unmaskedAdvice } from "../../reports/store/shown-history.ts";
-import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
+import type { CampaignRun as Cell } from "../../workloads/src/reader/expand-matrix.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { scaled } from "../interfaces/utilities/timeout-scale.ts";
 import { codeOf, isDiskFull } from "../run/execute/error-kind.ts";

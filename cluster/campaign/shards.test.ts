@@ -6,9 +6,9 @@ import { campaignVerdict, skipReasons } from "../../reports/campaign/campaign.ts
 import { readCampaign } from "../../reports/campaign/files/read-campaign.ts";
 import { formatJUnit } from "../../reports/exports/junit.ts";
 import { suiteOfCampaign } from "../../reports/exports/suite.ts";
-import { loadCampaign } from "../../workloads/reader/load-campaign.ts";
-import { loadRegistries } from "../registry/registry.ts";
-import { putsWorkload } from "../testing/puts-workload.ts";
+import { loadCampaign } from "../../workloads/src/reader/load-campaign.ts";
+import { loadRegistries } from "../simulation/registry/registry.ts";
+import { putsWorkload } from "../tools/testing/puts-workload.ts";
 import { skippedRun } from "./campaign-records.ts";
 import { withFreshSeeds } from "./fresh-seeds.ts";
 import { mergeCampaigns } from "./merge-campaigns.ts";

@@ -5,8 +5,8 @@ import {
   skipReasons,
 } from "../../reports/campaign/campaign.ts";
 import { plural } from "../../reports/wording/describe.ts";
-import { withoutFolders } from "../../workloads/fault-files.ts";
-import type { Campaign } from "../../workloads/reader/load-campaign.ts";
+import { withoutFolders } from "../../workloads/src/fault-files.ts";
+import type { Campaign } from "../../workloads/src/reader/load-campaign.ts";
 import { aliases } from "../interfaces/aliases.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { cellNameOf, pairKey } from "./campaign-records.ts";

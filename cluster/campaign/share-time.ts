@@ -1,6 +1,6 @@
 import { groupBy } from "../../reports/group-by.ts";
-import { shareOf } from "../../workloads/reader/campaign-entries.ts";
-import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
+import { shareOf } from "../../workloads/src/reader/campaign-entries.ts";
+import type { CampaignRun as Cell } from "../../workloads/src/reader/expand-matrix.ts";
 
 export type SharedTime<Item> = {
   readonly items: IterableIterator<Item>;

@@ -1,5 +1,5 @@
 import { driverTraits } from "../../reports/drivers.ts";
-import type { Campaign } from "../../workloads/reader/load-campaign.ts";
+import type { Campaign } from "../../workloads/src/reader/load-campaign.ts";
 import { type JobPacer, jobPacer } from "../campaign/job-pacer.ts";
 import {
   type CampaignRunOptions,

@@ -1,5 +1,5 @@
 import { driverTraits, selectableDrivers } from "../../reports/drivers.ts";
-import type { Workload } from "../../workloads/workload.ts";
+import type { Workload } from "../../workloads/src/workload.ts";
 import type { ImageChoice } from "../drivers/docker/engine/node-image.ts";
 import type { Driver, DriverName, MachineNeed } from "../interfaces/control.ts";
 import { hostedOf } from "../interfaces/deployment.ts";
@@ -9,12 +9,12 @@ import type { KubernetesAccess } from "../interfaces/kubernetes.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
 import type { Subject } from "../interfaces/subject.ts";
 import { nodeNames } from "../interfaces/topology.ts";
-import { loadRegistries } from "../registry/registry.ts";
 import type { Registries } from "../run/planning/plan-run.ts";
 import { capabilitiesOf } from "../run/planning/supported-faults.ts";
 import type { RunWatcher, Testbed } from "../run/prepare/prepare-run.ts";
 import type { AnyDriver } from "../run/run-request.ts";
-import { realTimeDriver, simDriver } from "../simulator/driver/driver.ts";
+import { loadRegistries } from "../simulation/registry/registry.ts";
+import { realTimeDriver, simDriver } from "../simulation/simulator/driver/driver.ts";
 import { type AccessFlags, agentAdvice, refuseAccess, requireAccess } from "./kubernetes-access.ts";
 
 export const driverNames: readonly string[] = ["auto", ...selectableDrivers];
@@ -160,7 +160,7 @@ export async function driverOfRunning(
 
 /** The driver for an application in `local`. Only stores from Compose need Docker. */
 export async function driverOfLocal(name: string, flags: DriverFlags): Promise<Driver> {
-  const { localDriver } = await import("../drivers/local/local-driver.ts");
+  const { localDriver } = await import("../applications/local-driver/local-driver.ts");
   const driver = localDriver(loadDockerDriver);
   if (!["auto", driver.name].includes(flags.driver) || hasImage(flags))
     throw new InputError(`${name} runs on this machine. Remove --driver, --image and --base.`);

@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import { requireDocker } from "../drivers/docker/testing/require-docker.ts";
-import { startCli } from "../testing/cli.ts";
-import { blocksOf, writeExamples } from "../testing/manual.ts";
+import { startCli } from "../tools/testing/cli.ts";
+import { blocksOf, writeExamples } from "../tools/testing/manual.ts";
 
 const page = "workloads/docs/cookbook.md";
 const recipes = blocksOf(page).filter(({ text }) => text.startsWith("name: "));

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import t from "tap";
-import { startCli } from "../testing/cli.ts";
-import { runExamples } from "../testing/manual.ts";
+import { startCli } from "../tools/testing/cli.ts";
+import { runExamples } from "../tools/testing/manual.ts";
 
 const folder = t.testdir();
 const runFolder = join(folder, "run");

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { Command } from "commander";
 import t from "tap";
 import { projectRoot } from "../interfaces/utilities/project.ts";
-import { blocksOf, fence, runExamples, writeExamples } from "../testing/manual.ts";
+import { blocksOf, fence, runExamples, writeExamples } from "../tools/testing/manual.ts";
 import { commands } from "./command-table.ts";
 import { callCliIn } from "./testing/call-cli.ts";
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { Ajv } from "ajv";
 import t from "tap";
 import { parse } from "yaml";
-import { load, problemsOf } from "../../workloads/testing/small-workload.ts";
+import { load, problemsOf } from "../../workloads/src/testing/small-workload.ts";
 import { projectRoot } from "../interfaces/utilities/project.ts";
 import { run } from "./library.ts";
 import { callCli } from "./testing/call-cli.ts";

@@ -2,13 +2,13 @@
 import { parentPort, workerData } from "node:worker_threads";
 import type { CampaignRun } from "../../reports/campaign/campaign.ts";
 import type { RunWatch, StatusFileWriter } from "../../reports/campaign/files/status-file.ts";
-import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
+import type { CampaignRun as Cell } from "../../workloads/src/reader/expand-matrix.ts";
 import { registriesOf } from "../campaign/plan-campaign.ts";
 import { type JobRequest, runJob } from "../campaign/run-job.ts";
 import { dockerDriver } from "../drivers/docker/docker-driver.ts";
 import type { Driver } from "../interfaces/control.ts";
 import { maskResult } from "../interfaces/secrets/mask-data.ts";
-import { loadRegistries } from "../registry/registry.ts";
+import { loadRegistries } from "../simulation/registry/registry.ts";
 import { readCampaign } from "./read-campaign.ts";
 import { type SentError, sent } from "./terminal/errors.ts";
 

@@ -5,8 +5,8 @@ import t, { type Test } from "tap";
 import { requireEngine } from "../drivers/docker/engine/engine.ts";
 import { ensureNodeImage } from "../drivers/docker/engine/node-image.ts";
 import { requireDocker } from "../drivers/docker/testing/require-docker.ts";
-import { gatedStore, gatedSystem } from "../system-files/testing/gated-store.ts";
-import { startCli } from "../testing/cli.ts";
+import { gatedStore, gatedSystem } from "../systems/testing/gated-store.ts";
+import { startCli } from "../tools/testing/cli.ts";
 
 const docker = { ...(await requireDocker()), timeout: 600_000 };
 const quietly = { signal: new AbortController().signal, onProgress: () => undefined };

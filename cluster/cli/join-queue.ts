@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { selectableDrivers } from "../../reports/drivers.ts";
-import type { Campaign } from "../../workloads/reader/load-campaign.ts";
+import type { Campaign } from "../../workloads/src/reader/load-campaign.ts";
 import { findPeers, rejectOtherVersions } from "../campaign/queue/find-peers.ts";
 import { openRedis, type Redis } from "../campaign/queue/open-redis.ts";
 import type { QueuedRun } from "../campaign/queue/queued-run.ts";

@@ -6,9 +6,9 @@ import t, { type Test } from "tap";
 import { writeResult } from "../../reports/store/run-folder.ts";
 import { syntheticRun } from "../../reports/testing/synthetic-run.ts";
 import { prepareRun } from "../run/prepare/prepare-run.ts";
-import { keepSystem } from "../system-files/archive/archived-system.ts";
-import { trustRun } from "../system-files/archive/trusted-runs.ts";
-import { readSystem } from "../system-files/read-system.ts";
+import { keepSystem } from "../systems/archive/archived-system.ts";
+import { trustRun } from "../systems/archive/trusted-runs.ts";
+import { readSystem } from "../systems/read-system.ts";
 import { openTestbed } from "./choose-driver.ts";
 import { callCliIn } from "./testing/call-cli.ts";
 

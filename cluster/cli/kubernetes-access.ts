@@ -9,7 +9,7 @@ import {
   type Permission,
   permissions,
 } from "../interfaces/kubernetes.ts";
-import { isTrustedRun } from "../system-files/archive/trusted-runs.ts";
+import { isTrustedRun } from "../systems/archive/trusted-runs.ts";
 
 /** As the user typed them. No file and no stored run may supply them. */
 export type AccessFlags = {

@@ -1,4 +1,4 @@
-import { isMapping } from "../../workloads/yaml/yaml-source.ts";
+import { isMapping } from "../../workloads/src/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
 import type { RunOutcome, TestsOutcome } from "../interfaces/run-outcome.ts";
 import { learnVariable } from "../interfaces/secrets/secret-variables.ts";
@@ -12,8 +12,8 @@ import { visible } from "./terminal/output.ts";
 
 /** The public API of `import ... from "whitewater"`. */
 
-export * from "../custom-code/api.ts";
 export type { RunOutcome, TestOutcome, TestsOutcome } from "../interfaces/run-outcome.ts";
+export * from "../run/custom-code/api.ts";
 
 /** The keys of a workload file. `name` is optional, and paths are relative to the working directory. */
 export type InlineWorkload = Readonly<Record<string, unknown>>;

@@ -5,7 +5,7 @@ import { planCell } from "../campaign/plan-campaign.ts";
 import { dockerDriver } from "../drivers/docker/docker-driver.ts";
 import type { Driver } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
-import { loadRegistries } from "../registry/registry.ts";
+import { loadRegistries } from "../simulation/registry/registry.ts";
 import { readCampaign } from "./read-campaign.ts";
 
 // Tests how a campaign handles system files, without Docker.

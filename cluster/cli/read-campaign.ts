@@ -1,11 +1,10 @@
 import { basename, join } from "node:path";
 import { stringify } from "yaml";
-import { type Campaign, loadCampaign } from "../../workloads/reader/load-campaign.ts";
-import { readWorkloads } from "../../workloads/reader/read-workloads.ts";
-import { mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
+import { type Campaign, loadCampaign } from "../../workloads/src/reader/load-campaign.ts";
+import { readWorkloads } from "../../workloads/src/reader/read-workloads.ts";
+import { mappingIn, parseYamlSource } from "../../workloads/src/yaml/yaml-source.ts";
 import { withExplorations } from "../campaign/explorations.ts";
 import { projectRoot } from "../interfaces/utilities/project.ts";
-import type { FullRegistries } from "../registry/registry.ts";
 import { findByName } from "../run/planning/find-by-name.ts";
 import type { NamedFile } from "../run/prepare/named-file.ts";
 import {
@@ -15,9 +14,10 @@ import {
   type WithSystems,
   withSystem,
 } from "../run/prepare/with-system.ts";
-import { defaultWorkload, workloadNameOf } from "../system-files/default-workload.ts";
-import { readAllVariants } from "../system-files/read-system.ts";
-import { systemSubject } from "../system-files/system-subject.ts";
+import type { FullRegistries } from "../simulation/registry/registry.ts";
+import { defaultWorkload, workloadNameOf } from "../systems/default-workload.ts";
+import { readAllVariants } from "../systems/read-system.ts";
+import { systemSubject } from "../systems/system-subject.ts";
 import { readSibling } from "./terminal/read-sibling.ts";
 
 export type ReadCampaign = {

@@ -7,7 +7,7 @@ import { isOpenEnded, planCampaign, planCell } from "../campaign/plan-campaign.t
 import { prioritizeRuns } from "../campaign/prioritize-runs.ts";
 import { shardOf } from "../campaign/shards.ts";
 import { dockerDriver } from "../drivers/docker/docker-driver.ts";
-import { loadRegistries } from "../registry/registry.ts";
+import { loadRegistries } from "../simulation/registry/registry.ts";
 import { unattendedTemplates } from "./init/unattended-templates.ts";
 import { readCampaign } from "./read-campaign.ts";
 import { blogFiles } from "./testing/racy-blog.ts";

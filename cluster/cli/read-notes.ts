@@ -3,10 +3,10 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import type { Notes } from "../../reports/campaign/campaign.ts";
 import { knownNames } from "../../reports/campaign/findings/notes.ts";
 import { runsFolder } from "../../reports/store/runs-folder.ts";
-import type { Campaign } from "../../workloads/reader/load-campaign.ts";
-import { findSchemaProblems } from "../../workloads/yaml/schema-problems.ts";
-import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
-import { mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
+import type { Campaign } from "../../workloads/src/reader/load-campaign.ts";
+import { findSchemaProblems } from "../../workloads/src/yaml/schema-problems.ts";
+import { throwIfAny } from "../../workloads/src/yaml/workload-error.ts";
+import { mappingIn, parseYamlSource } from "../../workloads/src/yaml/yaml-source.ts";
 import type { ExploreSpec } from "../interfaces/exploration.ts";
 import { type NamedFile, readNamed } from "../run/prepare/named-file.ts";
 

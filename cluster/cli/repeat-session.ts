@@ -9,17 +9,17 @@ import {
   writeReport,
   writeResult,
 } from "../../reports/store/run-folder.ts";
-import { type Failure, openFailure } from "../diagnose/failure.ts";
-import { describeFinding } from "../diagnose/finding.ts";
-import type { Tally } from "../diagnose/rate.ts";
-import { historyDifference } from "../diagnose/repro-exact.ts";
-import { pathOf, storedTrial } from "../diagnose/run-candidate.ts";
-import { withFaults } from "../diagnose/shrink/failing-run.ts";
-import type { Candidate, TrialResult } from "../diagnose/trial.ts";
+import { type Failure, openFailure } from "../campaign/diagnose/failure.ts";
+import { describeFinding } from "../campaign/diagnose/finding.ts";
+import type { Tally } from "../campaign/diagnose/rate.ts";
+import { historyDifference } from "../campaign/diagnose/repro-exact.ts";
+import { pathOf, storedTrial } from "../campaign/diagnose/run-candidate.ts";
+import { withFaults } from "../campaign/diagnose/shrink/failing-run.ts";
+import type { Candidate, TrialResult } from "../campaign/diagnose/trial.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { projectVersion } from "../interfaces/utilities/project.ts";
 import { folderCommand } from "../run/planning/repeat-command.ts";
-import { trustRun } from "../system-files/archive/trusted-runs.ts";
+import { trustRun } from "../systems/archive/trusted-runs.ts";
 import { openTestbed } from "./choose-driver.ts";
 import { type AccessFlags, addAccessFlags, checkAccessOfRepeat } from "./kubernetes-access.ts";
 import { reviewOnTerminal, trustFlag } from "./review-run.ts";

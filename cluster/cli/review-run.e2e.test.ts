@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import t from "tap";
-import { loadRegistries } from "../registry/registry.ts";
-import { readSystem } from "../system-files/read-system.ts";
-import { systemSubject } from "../system-files/system-subject.ts";
-import { runCli } from "../testing/cli.ts";
+import { loadRegistries } from "../simulation/registry/registry.ts";
+import { readSystem } from "../systems/read-system.ts";
+import { systemSubject } from "../systems/system-subject.ts";
+import { runCli } from "../tools/testing/cli.ts";
 import { reviewRun } from "./review-run.ts";
 
 const root = t.testdir({

@@ -1,14 +1,14 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { createInterface } from "node:readline";
-import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
-import { mappingIn } from "../../workloads/yaml/yaml-source.ts";
+import { throwIfAny } from "../../workloads/src/yaml/workload-error.ts";
+import { mappingIn } from "../../workloads/src/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { isStoredRun } from "../run/prepare/read-stored-run.ts";
-import { findArchivedSystem } from "../system-files/archive/archived-system.ts";
-import { describeCode, storedCode } from "../system-files/archive/stored-checks.ts";
-import { isTrustedRun, trustRun } from "../system-files/archive/trusted-runs.ts";
-import { readExtended } from "../system-files/read-system.ts";
+import { findArchivedSystem } from "../systems/archive/archived-system.ts";
+import { describeCode, storedCode } from "../systems/archive/stored-checks.ts";
+import { isTrustedRun, trustRun } from "../systems/archive/trusted-runs.ts";
+import { readExtended } from "../systems/read-system.ts";
 
 /** Keys that start nothing unless they hold an expression. Every other key is shown, including any added later. */
 const inertKeys: ReadonlySet<string> = new Set(

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import t, { type Test } from "tap";
-import { durationIn } from "../../workloads/yaml/units.ts";
+import { durationIn } from "../../workloads/src/yaml/units.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 import { runSavedTests } from "./saved-tests.ts";
 

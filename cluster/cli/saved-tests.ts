@@ -2,10 +2,15 @@
 import { join } from "node:path";
 import { mergeVerdicts } from "porcupine-ts";
 import type { RunResult } from "../../reports/result.ts";
-import { durationIn } from "../../workloads/yaml/units.ts";
-import { pairNameOf } from "../explore/plan/pairs.ts";
-import { bootsOf, readTests, type SavedTest, testsFolder } from "../explore/saved/test-files.ts";
-import { type TestVerdict, verdictOf } from "../explore/saved/test-verdicts.ts";
+import { durationIn } from "../../workloads/src/yaml/units.ts";
+import { pairNameOf } from "../applications/explore/plan/pairs.ts";
+import {
+  bootsOf,
+  readTests,
+  type SavedTest,
+  testsFolder,
+} from "../applications/explore/saved/test-files.ts";
+import { type TestVerdict, verdictOf } from "../applications/explore/saved/test-verdicts.ts";
 import { InputError } from "../interfaces/errors.ts";
 import type { RunOutcome, TestOutcome, TestsOutcome } from "../interfaces/run-outcome.ts";
 import { hideSecrets } from "../interfaces/secrets/secrets.ts";

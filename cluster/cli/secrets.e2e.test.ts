@@ -6,12 +6,12 @@ import { join } from "node:path";
 import { gunzipSync, inflateRawSync } from "node:zlib";
 import t from "tap";
 import type { CampaignRun } from "../../reports/campaign/campaign.ts";
+import { openFailure } from "../campaign/diagnose/failure.ts";
 import { rebuildReports } from "../campaign/rebuild-reports.ts";
-import { openFailure } from "../diagnose/failure.ts";
 import { isHistoryMasked } from "../interfaces/secrets/history-secrets.ts";
 import { maskResult } from "../interfaces/secrets/mask-data.ts";
 import { addSecret } from "../interfaces/secrets/secrets.ts";
-import { runCli } from "../testing/cli.ts";
+import { runCli } from "../tools/testing/cli.ts";
 
 /** No escaping changes the marker, and messages abridge a value of this length. */
 const marker = "Zq7LEAK";

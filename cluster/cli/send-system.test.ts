@@ -5,8 +5,8 @@ import { gunzipSync } from "node:zlib";
 import t from "tap";
 import { receiveFolder } from "../campaign/queue/folders-in-redis.ts";
 import { openRedis } from "../campaign/queue/open-redis.ts";
-import { loadRegistries } from "../registry/registry.ts";
-import { startRedis, withoutRedis } from "../testing/redis-server.ts";
+import { loadRegistries } from "../simulation/registry/registry.ts";
+import { startRedis, withoutRedis } from "../tools/testing/redis-server.ts";
 import { readCampaign } from "./read-campaign.ts";
 import { sendSystems, withSentSystem } from "./send-system.ts";
 

@@ -1,17 +1,17 @@
 import { join, relative, resolve } from "node:path";
 import { runsFolder } from "../../reports/store/runs-folder.ts";
-import { hasCustomCode } from "../../workloads/fault-files.ts";
-import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
-import type { Campaign } from "../../workloads/reader/load-campaign.ts";
-import { systemOfFile } from "../../workloads/reader/named-system.ts";
+import { hasCustomCode } from "../../workloads/src/fault-files.ts";
+import type { CampaignRun as Cell } from "../../workloads/src/reader/expand-matrix.ts";
+import type { Campaign } from "../../workloads/src/reader/load-campaign.ts";
+import { systemOfFile } from "../../workloads/src/reader/named-system.ts";
 import { sendFolder } from "../campaign/queue/folders-in-redis.ts";
 import type { Redis } from "../campaign/queue/open-redis.ts";
 import type { QueuedRun, SentSystem } from "../campaign/queue/queued-run.ts";
 import { containersOf } from "../interfaces/deployment.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { addSystem, type WithSystems } from "../run/prepare/with-system.ts";
-import { folderOfAll } from "../system-files/archive/copy-system.ts";
-import { readAllVariants } from "../system-files/read-system.ts";
+import { folderOfAll } from "../systems/archive/copy-system.ts";
+import { readAllVariants } from "../systems/read-system.ts";
 
 /** The size limit of one system's compressed files. */
 const systemMiBMax = 64;

@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { openFailure } from "../diagnose/failure.ts";
+import { openFailure } from "../campaign/diagnose/failure.ts";
 import type { Driver } from "../interfaces/control.ts";
 import { runCampaignCommand } from "./commands/testing/run-campaign-command.ts";
 import { shrinkFinding } from "./shrink-finding.ts";

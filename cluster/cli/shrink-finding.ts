@@ -11,12 +11,12 @@ import {
 import { readRun } from "../../reports/store/run-folder.ts";
 import { viewModel } from "../../reports/view-model.ts";
 import { plural } from "../../reports/wording/describe.ts";
+import { faultSteps } from "../campaign/diagnose/bundle/plain-steps.ts";
+import { type Failure, openFailure } from "../campaign/diagnose/failure.ts";
+import { decidedRuns, describeRate, noRuns } from "../campaign/diagnose/rate.ts";
 import type { ShrinkRun } from "../campaign/shrink-findings.ts";
-import { faultSteps } from "../diagnose/bundle/plain-steps.ts";
-import { type Failure, openFailure } from "../diagnose/failure.ts";
-import { decidedRuns, describeRate, noRuns } from "../diagnose/rate.ts";
 import { InputError } from "../interfaces/errors.ts";
-import { loadRegistries } from "../registry/registry.ts";
+import { loadRegistries } from "../simulation/registry/registry.ts";
 import { type AccessFlags, checkAccessOfRepeat, parseAccess } from "./kubernetes-access.ts";
 import { reviewRun } from "./review-run.ts";
 import { shrinkRun } from "./shrink-run.ts";

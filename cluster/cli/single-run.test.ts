@@ -2,7 +2,7 @@ import { join } from "node:path";
 import type { Op } from "porcupine-ts";
 import t, { type Test } from "tap";
 import { runOutcome } from "../../reports/outcome.ts";
-import { newLine } from "../../workloads/clients/recorder.ts";
+import { newLine } from "../../workloads/src/clients/recorder.ts";
 import type { Driver } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 import { openJournalFile } from "../run/lifecycle/saved/journal-file.ts";

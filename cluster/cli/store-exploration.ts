@@ -2,9 +2,9 @@
 import { randomInt } from "node:crypto";
 import { join, resolve } from "node:path";
 import { createRunDir } from "../../reports/store/run-folder.ts";
-import { durationIn } from "../../workloads/yaml/units.ts";
-import { exploreStore } from "../diagnose/crash-points/explore-store.ts";
-import { pairsIn } from "../explore/plan/plan-exploration.ts";
+import { durationIn } from "../../workloads/src/yaml/units.ts";
+import { pairsIn } from "../applications/explore/plan/plan-exploration.ts";
+import { exploreStore } from "../campaign/diagnose/crash-points/explore-store.ts";
 import { ClusterError, InputError } from "../interfaces/errors.ts";
 import type { Shape } from "../interfaces/shape.ts";
 import { seedMax } from "../interfaces/utilities/rng.ts";
@@ -12,7 +12,7 @@ import { readNamed } from "../run/prepare/named-file.ts";
 import type { RunWatcher } from "../run/prepare/prepare-run.ts";
 import { isStoredRun } from "../run/prepare/read-stored-run.ts";
 import { addSystem, isSystemFile } from "../run/prepare/with-system.ts";
-import { parseVariant } from "../system-files/variants.ts";
+import { parseVariant } from "../systems/variants.ts";
 import { openTestbed } from "./choose-driver.ts";
 import type { executeSingleRun, RunFlags } from "./single-run.ts";
 

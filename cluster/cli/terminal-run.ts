@@ -4,7 +4,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { suiteOfRun } from "../../reports/exports/suite.ts";
 import type { RunResult } from "../../reports/result.ts";
-import { durationIn } from "../../workloads/yaml/units.ts";
+import { durationIn } from "../../workloads/src/yaml/units.ts";
 import type { Driver, KeptNode } from "../interfaces/control.ts";
 import { InputError } from "../interfaces/errors.ts";
 import type { RunWatcher } from "../run/prepare/prepare-run.ts";

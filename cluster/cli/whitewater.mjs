@@ -9,8 +9,8 @@ if (Number.parseInt(process.versions.node, 10) < 26) {
   );
   process.exit(69);
 }
-if (existsSync(new URL("../build/build.mjs", import.meta.url))) {
-  const { buildIfStale } = await import("../build/build.mjs");
+if (existsSync(new URL("../tools/build/build.mjs", import.meta.url))) {
+  const { buildIfStale } = await import("../tools/build/build.mjs");
   try {
     await buildIfStale();
   } catch (error) {

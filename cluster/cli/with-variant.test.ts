@@ -9,11 +9,11 @@ import { shardOf } from "../campaign/shards.ts";
 import { dockerDriver } from "../drivers/docker/docker-driver.ts";
 import type { Subject } from "../interfaces/subject.ts";
 import { allVariants, effectiveVariant, type Variant } from "../interfaces/variants.ts";
-import { loadRegistries } from "../registry/registry.ts";
 import { withSystem } from "../run/prepare/with-system.ts";
 import { withVariant } from "../run/prepare/with-variant.ts";
-import { keepSystem, readArchivedSystem } from "../system-files/archive/archived-system.ts";
-import { readAllVariants, readSystem } from "../system-files/read-system.ts";
+import { loadRegistries } from "../simulation/registry/registry.ts";
+import { keepSystem, readArchivedSystem } from "../systems/archive/archived-system.ts";
+import { readAllVariants, readSystem } from "../systems/read-system.ts";
 import { readCampaign } from "./read-campaign.ts";
 import { withSentSystem } from "./send-system.ts";
 

@@ -5,8 +5,11 @@ import { fileURLToPath } from "node:url";
 import t from "tap";
 import { bundleModule, bundleProgram } from "./bundle-program.ts";
 
-const programFile = fileURLToPath(new URL("../testing/echo.ts", import.meta.url));
-const bug = { id: "E1", file: fileURLToPath(new URL("../testing/echo-bug.ts", import.meta.url)) };
+const programFile = fileURLToPath(new URL("../tools/testing/echo.ts", import.meta.url));
+const bug = {
+  id: "E1",
+  file: fileURLToPath(new URL("../tools/testing/echo-bug.ts", import.meta.url)),
+};
 
 t.test("only the build with a planted bug contains the bug's code", async (t) => {
   const correct = await bundleProgram({ programFile });
@@ -49,8 +52,8 @@ t.test("the programs inside nodes call nothing that Node.js 18 lacks", async (t)
   const programs = globSync(
     [
       "**/*-main.ts",
-      "../system-files/**/*-main.ts",
-      "../built-in/**/program.ts",
+      "../{systems,applications}/**/*-main.ts",
+      "../simulation/built-in/**/program.ts",
       "../cli/doctor/clock-program.ts",
     ],
     { cwd: folder },

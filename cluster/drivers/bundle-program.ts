@@ -3,7 +3,7 @@ import { dirname, extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build, type StdinOptions } from "esbuild";
 import type { BugModule } from "../interfaces/program.ts";
-import { nodeRuntimeFile } from "../registry/node-runtime.ts";
+import { nodeRuntimeFile } from "../simulation/registry/node-runtime.ts";
 
 export type Bundle = {
   /** One CommonJS file that needs nothing but Node 18. */

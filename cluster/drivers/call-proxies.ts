@@ -1,4 +1,4 @@
-import type { ProxyCore } from "../call-proxy/proxy-core.ts";
+import type { ProxyCore } from "../applications/call-proxy/proxy-core.ts";
 import { edgeName } from "../interfaces/calls.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 import type {

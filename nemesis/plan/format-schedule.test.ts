@@ -1,6 +1,6 @@
 import t from "tap";
-import { loadRegistries } from "../../cluster/registry/registry.ts";
-import { loadWorkload } from "../../workloads/reader/load-workload.ts";
+import { loadRegistries } from "../../cluster/simulation/registry/registry.ts";
+import { loadWorkload } from "../../workloads/src/reader/load-workload.ts";
 import type { FaultRecord } from "../verdict/fault-records.ts";
 import { formatSchedule, scriptOf } from "./format-schedule.ts";
 import type { ScriptStep } from "./nemesis-spec.ts";

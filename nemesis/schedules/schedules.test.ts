@@ -1,10 +1,10 @@
 import t from "tap";
 import { remoteDriver } from "../../cluster/cli/choose-driver.ts";
 import type { Subject } from "../../cluster/interfaces/subject.ts";
-import { loadRegistries } from "../../cluster/registry/registry.ts";
 import { splitFaults } from "../../cluster/run/planning/supported-faults.ts";
-import { loadSchedule } from "../../workloads/reader/load-schedule.ts";
-import { loadWorkload } from "../../workloads/reader/load-workload.ts";
+import { loadRegistries } from "../../cluster/simulation/registry/registry.ts";
+import { loadSchedule } from "../../workloads/src/reader/load-schedule.ts";
+import { loadWorkload } from "../../workloads/src/reader/load-workload.ts";
 import { faultKinds } from "../plan/fault-kinds.ts";
 
 const registries = await loadRegistries();

@@ -1,4 +1,4 @@
-import type { Addresses } from "../../../workloads/reader/load-campaign.ts";
+import type { Addresses } from "../../../workloads/src/reader/load-campaign.ts";
 import { addSecret } from "../../interfaces/secrets/secrets.ts";
 
 /** The notification URLs of a campaign. An entry is absent if it is not configured or not usable. */

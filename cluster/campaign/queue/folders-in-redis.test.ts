@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Redis } from "ioredis";
 import t from "tap";
-import { startRedis, withoutRedis } from "../../testing/redis-server.ts";
+import { startRedis, withoutRedis } from "../../tools/testing/redis-server.ts";
 import { receiveFolder, sendFolder } from "./folders-in-redis.ts";
 
 t.test(

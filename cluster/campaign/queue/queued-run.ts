@@ -1,5 +1,5 @@
 import type { CampaignRun } from "../../../reports/campaign/campaign.ts";
-import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
+import type { CampaignRun as Cell } from "../../../workloads/src/reader/expand-matrix.ts";
 import type { DriverName } from "../../interfaces/control.ts";
 import { projectVersion } from "../../interfaces/utilities/project.ts";
 import type { PlanFlags } from "../../run/planning/repeat-command.ts";

@@ -2,7 +2,7 @@ import { readFile, rename, rm } from "node:fs/promises";
 import { basename, join, relative } from "node:path";
 import type { Job, Queue } from "bullmq";
 import { writeReport } from "../../../reports/store/run-folder.ts";
-import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
+import type { CampaignRun as Cell } from "../../../workloads/src/reader/expand-matrix.ts";
 import type { DriverName } from "../../interfaces/control.ts";
 import { failedRun, skippedRun, titleOf } from "../campaign-records.ts";
 import type { JobRequest, JobResult } from "../run-job.ts";

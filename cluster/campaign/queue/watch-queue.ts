@@ -1,5 +1,5 @@
 import type { RunWatch } from "../../../reports/campaign/files/status-file.ts";
-import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
+import type { CampaignRun as Cell } from "../../../workloads/src/reader/expand-matrix.ts";
 import type { DriverName } from "../../interfaces/control.ts";
 import { projectVersion } from "../../interfaces/utilities/project.ts";
 import { cellNameOf } from "../campaign-records.ts";

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { searchStart } from "../../../reports/campaign/search-progress.ts";
-import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
-import { bootLoadMsMin } from "../../../workloads/search/episodes/draw-boot.ts";
-import { unnumbered } from "../../../workloads/search/episodes/plot.ts";
+import type { CampaignRun as Cell } from "../../../workloads/src/reader/expand-matrix.ts";
+import { bootLoadMsMin } from "../../../workloads/src/search/episodes/draw-boot.ts";
+import { unnumbered } from "../../../workloads/src/search/episodes/plot.ts";
 import { type BootSeen, readEpisodes } from "../../run/lifecycle/saved/saved-episodes.ts";
 import type { CampaignRecord } from "../open-record.ts";
 import { type CampaignRunOptions, isBoot } from "../plan-campaign.ts";

@@ -8,8 +8,8 @@ import { buildFolder } from "../../drivers/docker/engine/build-folder.ts";
 import { requireEngine } from "../../drivers/docker/engine/engine.ts";
 import { ensureNodeImage } from "../../drivers/docker/engine/node-image.ts";
 import { requireDocker } from "../../drivers/docker/testing/require-docker.ts";
-import { gatedStore, gatedSystem } from "../../system-files/testing/gated-store.ts";
-import { startCli } from "../../testing/cli.ts";
+import { gatedStore, gatedSystem } from "../../systems/testing/gated-store.ts";
+import { startCli } from "../../tools/testing/cli.ts";
 
 const docker = { ...(await requireDocker()), timeout: 3_600_000 };
 const quietly = { signal: new AbortController().signal, onProgress: () => undefined };

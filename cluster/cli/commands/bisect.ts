@@ -1,8 +1,8 @@
 import type { Command } from "commander";
 import { driverTraits } from "../../../reports/drivers.ts";
 import { plural } from "../../../reports/wording/describe.ts";
-import { type Bisection, bisect } from "../../diagnose/bisect.ts";
-import { decidedRuns, describeRate, noRuns, readRate } from "../../diagnose/rate.ts";
+import { type Bisection, bisect } from "../../campaign/diagnose/bisect.ts";
+import { decidedRuns, describeRate, noRuns, readRate } from "../../campaign/diagnose/rate.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import {
   addSessionFlags,

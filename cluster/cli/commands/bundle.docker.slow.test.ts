@@ -4,7 +4,7 @@ import t from "tap";
 import { requireEngine } from "../../drivers/docker/engine/engine.ts";
 import { ensureNodeImage } from "../../drivers/docker/engine/node-image.ts";
 import { requireDocker } from "../../drivers/docker/testing/require-docker.ts";
-import { startCli } from "../../testing/cli.ts";
+import { startCli } from "../../tools/testing/cli.ts";
 import { followBugReport } from "../testing/follow-bug-report.ts";
 
 t.setTimeout(1_200_000);

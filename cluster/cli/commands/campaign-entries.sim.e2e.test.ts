@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
 import type { CampaignRun } from "../../../reports/campaign/campaign.ts";
-import { putsWorkload } from "../../testing/puts-workload.ts";
+import { putsWorkload } from "../../tools/testing/puts-workload.ts";
 import { callCliIn } from "../testing/call-cli.ts";
 
 /** Inside the checkout, the campaigns of earlier test runs would be found. */

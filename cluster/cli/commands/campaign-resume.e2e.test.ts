@@ -13,8 +13,8 @@ import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import type { CampaignRun } from "../../../reports/campaign/campaign.ts";
-import { startCli } from "../../testing/cli.ts";
-import { putsWorkload } from "../../testing/puts-workload.ts";
+import { startCli } from "../../tools/testing/cli.ts";
+import { putsWorkload } from "../../tools/testing/puts-workload.ts";
 import { runCampaignCommand } from "./testing/run-campaign-command.ts";
 
 // Tests for simulated campaigns that are killed and resumed.

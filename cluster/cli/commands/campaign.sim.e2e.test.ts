@@ -16,7 +16,7 @@ import t from "tap";
 import { parse, stringify } from "yaml";
 import type { CampaignRun } from "../../../reports/campaign/campaign.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
-import { putsWorkload } from "../../testing/puts-workload.ts";
+import { putsWorkload } from "../../tools/testing/puts-workload.ts";
 import { callCliIn } from "../testing/call-cli.ts";
 import { runCampaignCommand } from "./testing/run-campaign-command.ts";
 

@@ -25,13 +25,13 @@ import {
 } from "../../campaign/run-campaign.ts";
 import { shardOf } from "../../campaign/shards.ts";
 import type { ShrinkRun } from "../../campaign/shrink-findings.ts";
-import { loadCustomCode } from "../../custom-code/run-custom-checks.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
-import { loadRegistries } from "../../registry/registry.ts";
+import { loadCustomCode } from "../../run/custom-code/run-custom-checks.ts";
 import { readImage } from "../../run/planning/with-image.ts";
 import { readNamed } from "../../run/prepare/named-file.ts";
 import type { WithSystems } from "../../run/prepare/with-system.ts";
+import { loadRegistries } from "../../simulation/registry/registry.ts";
 import {
   campaignDrivers,
   checkDrivers,

@@ -1,6 +1,6 @@
 import t from "tap";
 import { requireDocker } from "../../drivers/docker/testing/require-docker.ts";
-import { runCli } from "../../testing/cli.ts";
+import { runCli } from "../../tools/testing/cli.ts";
 
 t.test(
   "doctor injects every disk and resource fault in Docker",

@@ -10,7 +10,7 @@ import { trialResults } from "../../../reports/explanation/by-checker/trial-view
 import { readResult } from "../../../reports/store/run-folder.ts";
 import { findingCommands } from "../../../reports/wording/finding-commands.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
-import { startCli } from "../../testing/cli.ts";
+import { startCli } from "../../tools/testing/cli.ts";
 import { callCliIn } from "../testing/call-cli.ts";
 import { blogFiles } from "../testing/racy-blog.ts";
 

@@ -13,8 +13,8 @@ import { join } from "node:path";
 import t from "tap";
 import { parse } from "yaml";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
-import { loadRegistries } from "../../registry/registry.ts";
-import { readSystem } from "../../system-files/read-system.ts";
+import { loadRegistries } from "../../simulation/registry/registry.ts";
+import { readSystem } from "../../systems/read-system.ts";
 import { callCliIn } from "../testing/call-cli.ts";
 import { writeTemplate } from "./init.ts";
 

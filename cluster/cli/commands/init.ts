@@ -3,24 +3,24 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { basename, dirname, join, relative } from "node:path";
 import type { Command } from "commander";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
-import { applicationTemplate } from "../../init/application-template.ts";
+import { applicationTemplate } from "../../applications/init/application-template.ts";
 import {
   agentTemplate,
   commandsInContext,
   isKubernetes,
   kubernetesTemplate,
-} from "../../init/kubernetes-template.ts";
-import { isLocalFile, localTemplate } from "../../init/local-template.ts";
-import { findNeeds } from "../../init/needed-files.ts";
-import { nameAfterFile, type Template } from "../../init/template.ts";
+} from "../../applications/init/kubernetes-template.ts";
+import { isLocalFile, localTemplate } from "../../applications/init/local-template.ts";
+import { findNeeds } from "../../applications/init/needed-files.ts";
+import { nameAfterFile, type Template } from "../../applications/init/template.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { findByName } from "../../run/planning/find-by-name.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { shellWord } from "../../run/planning/shell-word.ts";
-import { installInVenv } from "../../system-files/clients/missing-library.ts";
-import { isChart } from "../../system-files/kubernetes/read-manifests.ts";
-import { refuseRemoteChart } from "../../system-files/kubernetes/render-chart.ts";
+import { installInVenv } from "../../systems/clients/missing-library.ts";
+import { isChart } from "../../systems/kubernetes/read-manifests.ts";
+import { refuseRemoteChart } from "../../systems/kubernetes/render-chart.ts";
 import { catalogTemplates } from "../init/catalog.ts";
 import type { LearnFlags } from "../init/learn-template.ts";
 import { fillPushWorkflow, nextForGitHub } from "../init/next-for-github.ts";
@@ -271,7 +271,7 @@ async function readOpenApi(flags: Flags, isApplication: boolean) {
     );
   }
   // Only this flag needs the parsers, so no other command waits for them to load.
-  const { inferOperations } = await import("../../init/openapi/infer-operations.ts");
+  const { inferOperations } = await import("../../applications/init/openapi/infer-operations.ts");
   return inferOperations(openapi, paths ?? []);
 }
 
@@ -282,7 +282,9 @@ async function readRecording({ har, openapi }: Flags, isApplication: boolean) {
     throw new InputError(
       "--har needs a Compose file, a file with `local`, manifests or a chart in --from",
     );
-  const { inferFromRecording } = await import("../../init/recording/infer-from-recording.ts");
+  const { inferFromRecording } = await import(
+    "../../applications/init/recording/infer-from-recording.ts"
+  );
   return inferFromRecording(har);
 }
 

@@ -7,18 +7,18 @@ import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
-import { buildLab, describeLab } from "../../labs/build-lab.ts";
-import { stopAtClerkRestart } from "../../labs/clerk-process.ts";
-import { findFlood } from "../../labs/find-flood.ts";
-import { type Course, findCourseFolder, findLabs } from "../../labs/find-labs.ts";
-import { findSnapshots } from "../../labs/find-snapshots.ts";
-import { checkGo } from "../../labs/go-tool.ts";
-import { type Lab, labs } from "../../labs/labs.ts";
-import { findChangedFiles } from "../../labs/replaced-files.ts";
-import { tryLab } from "../../labs/try-lab.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
 import type { RunRequest } from "../../run/run-request.ts";
+import { buildLab, describeLab } from "../../simulation/labs/build-lab.ts";
+import { stopAtClerkRestart } from "../../simulation/labs/clerk-process.ts";
+import { findFlood } from "../../simulation/labs/find-flood.ts";
+import { type Course, findCourseFolder, findLabs } from "../../simulation/labs/find-labs.ts";
+import { findSnapshots } from "../../simulation/labs/find-snapshots.ts";
+import { checkGo } from "../../simulation/labs/go-tool.ts";
+import { type Lab, labs } from "../../simulation/labs/labs.ts";
+import { findChangedFiles } from "../../simulation/labs/replaced-files.ts";
+import { tryLab } from "../../simulation/labs/try-lab.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import {
   addOutputFlags,

@@ -1,7 +1,7 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Command } from "commander";
-import type { ModelOperation } from "../../../workloads/models.ts";
+import type { ModelOperation } from "../../../workloads/src/models/models.ts";
 import { currentName, storedFaultName } from "../../interfaces/aliases.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
@@ -29,7 +29,7 @@ export const lists: ReadonlyMap<string, () => Promise<Entry[]>> = new Map([
 ]);
 
 async function loadSubjects(): Promise<readonly Subject[]> {
-  return (await import("../../registry/subjects.ts")).loadSubjects();
+  return (await import("../../simulation/registry/subjects.ts")).loadSubjects();
 }
 
 export function declareList(command: Command): void {
@@ -63,7 +63,7 @@ export function declareList(command: Command): void {
 }
 
 async function listFaults(): Promise<Entry[]> {
-  const faults = await (await import("../../registry/faults.ts")).loadFaults();
+  const faults = await (await import("../../simulation/registry/faults.ts")).loadFaults();
   return faults.map(({ name, summary }) => ({ name: currentName("faults", name), summary }));
 }
 
@@ -92,7 +92,7 @@ function summaries(items: readonly Entry[]): Entry[] {
 /** Lists each model's operations, and when to choose it. */
 async function listModels(): Promise<Entry[]> {
   const known = (await import("porcupine-ts")).models;
-  const { models } = await import("../../../workloads/models.ts");
+  const { models } = await import("../../../workloads/src/models/models.ts");
   return Object.entries(models).map(([name, model]) => ({
     name,
     summary: known[name]?.summary ?? "",

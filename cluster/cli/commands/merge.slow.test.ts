@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import type { CampaignResult } from "../../../reports/campaign/campaign.ts";
-import { startCli } from "../../testing/cli.ts";
+import { startCli } from "../../tools/testing/cli.ts";
 
 const night = `name: night
 workloads: [two-keys.yaml]

@@ -3,13 +3,13 @@ import {
   type Addresses,
   addressesIn,
   rawCampaign,
-} from "../../../workloads/reader/load-campaign.ts";
-import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
+} from "../../../workloads/src/reader/load-campaign.ts";
+import { parseYamlSource } from "../../../workloads/src/yaml/yaml-source.ts";
 import { mergeCampaigns } from "../../campaign/merge-campaigns.ts";
 import { fillAddresses } from "../../campaign/notify/fill-addresses.ts";
 import { sendNotifications } from "../../campaign/notify/send-notifications.ts";
-import { loadRegistries } from "../../registry/registry.ts";
 import { readNamed } from "../../run/prepare/named-file.ts";
+import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { readNotes } from "../read-notes.ts";
 import { announceCampaign, troubleOf } from "../terminal/announce-campaign.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";

@@ -46,7 +46,9 @@ check: [{ checker: transactions, consistency: serializable }]`,
 });
 
 t.test("requests arrive close enough together to expose a lost update", async (t) => {
-  const bin = fileURLToPath(new URL("../../maelstrom/testing/node.mjs", import.meta.url));
+  const bin = fileURLToPath(
+    new URL("../../simulation/maelstrom/testing/node.mjs", import.meta.url),
+  );
   const words =
     "-w g-counter --node-count 2 --rate 100 --time-limit 2 --seeds 1..3 --json lin-kv overwrites";
   const { stdout } = await callCliIn(

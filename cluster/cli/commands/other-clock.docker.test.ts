@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import t from "tap";
 import type { RunResult } from "../../../reports/result.ts";
 import { requireDocker } from "../../drivers/docker/testing/require-docker.ts";
-import { runCli } from "../../testing/cli.ts";
+import { runCli } from "../../tools/testing/cli.ts";
 
 // The local monotonic clock differs from the nodes' clock, as with Docker Desktop or a remote engine.
 

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { Redis } from "ioredis";
 import t, { type Test } from "tap";
 import type { CampaignRun } from "../../../reports/campaign/campaign.ts";
-import { startCli } from "../../testing/cli.ts";
-import { putsWorkload } from "../../testing/puts-workload.ts";
-import { startRedis, withoutRedis } from "../../testing/redis-server.ts";
+import { startCli } from "../../tools/testing/cli.ts";
+import { putsWorkload } from "../../tools/testing/puts-workload.ts";
+import { startRedis, withoutRedis } from "../../tools/testing/redis-server.ts";
 import { callCliIn } from "../testing/call-cli.ts";
 
 // Tests for simulated campaigns whose runs are executed by workers, over a real Redis.

@@ -15,7 +15,7 @@ import {
   rateInterval,
   readRate,
   type Tally,
-} from "../../diagnose/rate.ts";
+} from "../../campaign/diagnose/rate.ts";
 import {
   isRateMeasured,
   isSettled,
@@ -24,7 +24,7 @@ import {
   runsToGiveUp,
   type VersionVerdict,
   versionVerdict,
-} from "../../diagnose/repro.ts";
+} from "../../campaign/diagnose/repro.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { imageFact, theNodes } from "../../interfaces/utilities/planned-images.ts";
 import { seedMax } from "../../interfaces/utilities/rng.ts";

@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { runOutcome } from "../../../reports/outcome.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { plural } from "../../../reports/wording/describe.ts";
-import { testsFolder } from "../../explore/saved/test-files.ts";
+import { testsFolder } from "../../applications/explore/saved/test-files.ts";
 import { systemDriverFlag } from "../choose-driver.ts";
 import { addAccessFlags } from "../kubernetes-access.ts";
 import { runSavedTests, type TestFlags } from "../saved-tests.ts";

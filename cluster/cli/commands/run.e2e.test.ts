@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { Ajv } from "ajv";
 import t, { type Test } from "tap";
 import { resultSchema } from "../../../reports/schema/result-schema.ts";
-import { runCli, startCli } from "../../testing/cli.ts";
-import { runUntilVerified } from "../../testing/run-until-verified.ts";
+import { runCli, startCli } from "../../tools/testing/cli.ts";
+import { runUntilVerified } from "../../tools/testing/run-until-verified.ts";
 import { callCli } from "../testing/call-cli.ts";
 
 // Whole runs on local processes, as users start them.

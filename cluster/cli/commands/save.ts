@@ -4,9 +4,9 @@ import { repeatedBy, trialFindings } from "../../../reports/explanation/by-check
 import { readResult } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { formatVariant } from "../../../reports/wording/variant.ts";
-import { mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
-import { isStartName } from "../../explore/plan/plan-starts.ts";
-import { testsFolder, writeTest } from "../../explore/saved/test-files.ts";
+import { mappingIn, parseYamlSource } from "../../../workloads/src/yaml/yaml-source.ts";
+import { isStartName } from "../../applications/explore/plan/plan-starts.ts";
+import { testsFolder, writeTest } from "../../applications/explore/saved/test-files.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { readNamed } from "../../run/prepare/named-file.ts";

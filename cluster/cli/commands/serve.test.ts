@@ -1,7 +1,7 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import t from "tap";
-import { startCli } from "../../testing/cli.ts";
+import { startCli } from "../../tools/testing/cli.ts";
 import { callCli } from "../testing/call-cli.ts";
 
 t.test("serve prints one JSON value, responds, warns, and exits on Ctrl-C", async (t) => {

@@ -2,11 +2,11 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
-import { decidedRuns } from "../../diagnose/rate.ts";
-import type { ShrinkRecord } from "../../diagnose/shrink/store-shrunk.ts";
+import { decidedRuns } from "../../campaign/diagnose/rate.ts";
+import type { ShrinkRecord } from "../../campaign/diagnose/shrink/store-shrunk.ts";
 import { openEngine } from "../../drivers/docker/engine/engine.ts";
 import { requireDocker } from "../../drivers/docker/testing/require-docker.ts";
-import { runCli, startCli } from "../../testing/cli.ts";
+import { runCli, startCli } from "../../tools/testing/cli.ts";
 
 const docker = { ...(await requireDocker()), timeout: 3_600_000 };
 

@@ -5,12 +5,12 @@ import { describeClients, readDiagnosis, type Size } from "../../../reports/stor
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
-import { type Failure, openOriginal } from "../../diagnose/failure.ts";
-import { describeFinding } from "../../diagnose/finding.ts";
-import { describeRate, readRate } from "../../diagnose/rate.ts";
-import { budgetsMs } from "../../diagnose/shrink/policy.ts";
-import type { ShrinkProgress } from "../../diagnose/shrink/shrink.ts";
-import type { ShrinkRecord } from "../../diagnose/shrink/store-shrunk.ts";
+import { type Failure, openOriginal } from "../../campaign/diagnose/failure.ts";
+import { describeFinding } from "../../campaign/diagnose/finding.ts";
+import { describeRate, readRate } from "../../campaign/diagnose/rate.ts";
+import { budgetsMs } from "../../campaign/diagnose/shrink/policy.ts";
+import type { ShrinkProgress } from "../../campaign/diagnose/shrink/shrink.ts";
+import type { ShrinkRecord } from "../../campaign/diagnose/shrink/store-shrunk.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { type AccessFlags, addAccessFlags, parseAccess } from "../kubernetes-access.ts";
 import { describeOutcome, findingFlag, withFailure } from "../repeat-session.ts";

@@ -11,10 +11,9 @@ import { launcher, runsFolder } from "../../../reports/store/runs-folder.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
 import { shellCommand } from "../../../reports/wording/pasteable.ts";
-import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
-import { loadCustomCode } from "../../custom-code/run-custom-checks.ts";
+import { loadWorkload } from "../../../workloads/src/reader/load-workload.ts";
 import { hostedOf } from "../../interfaces/deployment.ts";
-import { type FullRegistries, loadRegistries } from "../../registry/registry.ts";
+import { loadCustomCode } from "../../run/custom-code/run-custom-checks.ts";
 import { executeSeed } from "../../run/execute/executor.ts";
 import { range, runMany } from "../../run/execute/run-many.ts";
 import type { SeedResult } from "../../run/execute/sim-summary.ts";
@@ -23,13 +22,14 @@ import { repeatCommand } from "../../run/planning/repeat-command.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
 import { readNamed } from "../../run/prepare/named-file.ts";
 import { withSystem } from "../../run/prepare/with-system.ts";
-import { simDriver } from "../../simulator/driver/driver.ts";
+import { type FullRegistries, loadRegistries } from "../../simulation/registry/registry.ts";
+import { simDriver } from "../../simulation/simulator/driver/driver.ts";
 import {
   failureOf,
   type SweepFailure,
   type SweepSummary,
   summarize,
-} from "../../simulator/sweep/summary.ts";
+} from "../../simulation/simulator/sweep/summary.ts";
 import { driverOfHosted } from "../choose-driver.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";

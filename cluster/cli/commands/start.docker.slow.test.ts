@@ -4,9 +4,9 @@ import t, { type Test } from "tap";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { settled } from "../../drivers/docker/testing/boot-echo.ts";
 import { requireDocker } from "../../drivers/docker/testing/require-docker.ts";
-import { gatedStore, gatedSystem } from "../../system-files/testing/gated-store.ts";
-import { startCli } from "../../testing/cli.ts";
-import { readyContract } from "../../testing/ready-contract.ts";
+import { gatedStore, gatedSystem } from "../../systems/testing/gated-store.ts";
+import { startCli } from "../../tools/testing/cli.ts";
+import { readyContract } from "../../tools/testing/ready-contract.ts";
 
 // How a system starts, and fails to start, in containers.
 

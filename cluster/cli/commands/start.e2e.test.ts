@@ -3,9 +3,9 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import { processDriver } from "../../drivers/process/process-driver.ts";
-import { gatedStore, gatedSystem } from "../../system-files/testing/gated-store.ts";
-import { startCli } from "../../testing/cli.ts";
-import { readyContract } from "../../testing/ready-contract.ts";
+import { gatedStore, gatedSystem } from "../../systems/testing/gated-store.ts";
+import { startCli } from "../../tools/testing/cli.ts";
+import { readyContract } from "../../tools/testing/ready-contract.ts";
 import { callCliIn } from "../testing/call-cli.ts";
 
 // How a system starts, and fails to start, with local processes as nodes.

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import t from "tap";
-import { readSystem } from "../../system-files/read-system.ts";
+import { readSystem } from "../../systems/read-system.ts";
 import { deploymentFingerprint, watchedFiles, withEditedFirst } from "./try-changes.ts";
 
 const base = "system: s\ncompose: compose.yaml\nentry: api:80\nsetup: migrate\n";

@@ -10,8 +10,8 @@ import { containersOf } from "../../interfaces/deployment.ts";
 import type { ImageBuild } from "../../interfaces/image-build.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import { buildContextEntries } from "../../interfaces/utilities/build-context.ts";
-import { programFiles } from "../../system-files/archive/program-files.ts";
-import type { System } from "../../system-files/system.ts";
+import { programFiles } from "../../systems/archive/program-files.ts";
+import type { System } from "../../systems/system.ts";
 
 /** What editors and other tools write into a folder of sources. */
 const byProduct = /(^|[/\\])([.#]|__pycache__|node_modules)|(~|\.log|\.out)$/;

@@ -4,8 +4,8 @@ import type { Cluster, Driver } from "../../interfaces/control.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
-import type { Numbering } from "../../system-files/preflight/first-check.ts";
-import type { System } from "../../system-files/system.ts";
+import type { Numbering } from "../../systems/preflight/first-check.ts";
+import type { System } from "../../systems/system.ts";
 import type { Output } from "../terminal/output.ts";
 
 export type Trial = {

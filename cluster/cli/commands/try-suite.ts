@@ -1,10 +1,10 @@
 import type { Op } from "porcupine-ts";
 import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
-import { SuiteLoad } from "../../../workloads/clients/application/suite-load.ts";
+import { SuiteLoad } from "../../../workloads/src/clients/application/suite-load.ts";
+import { passesWithoutFaults } from "../../applications/stages/suite-stages.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import type { Subject } from "../../interfaces/subject.ts";
-import { passesWithoutFaults } from "../../run/lifecycle/stages/application/suite-stages.ts";
 import { checkSuite } from "../../run/verdict/checks/check-suite.ts";
 import type { Output } from "../terminal/output.ts";
 

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { startCli } from "../../testing/cli.ts";
+import { startCli } from "../../tools/testing/cli.ts";
 import { callCliIn } from "../testing/call-cli.ts";
 
 const server = `

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import { codeOf, errorKind } from "../../run/execute/error-kind.ts";
 import { findSavedLogs } from "../../run/lifecycle/saved/saved-logs.ts";
 import { classifyExit } from "../../run/verdict/exits/classify-exit.ts";
-import type { System } from "../../system-files/system.ts";
+import type { System } from "../../systems/system.ts";
 import { formatError, logsLine } from "../terminal/errors.ts";
 import { visiblePath } from "../terminal/output.ts";
 import { deploymentFingerprint, stampOf, watchedFiles, withEditedFirst } from "./try-changes.ts";

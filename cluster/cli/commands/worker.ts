@@ -6,7 +6,7 @@ import { findPeers, rejectOtherVersions } from "../../campaign/queue/find-peers.
 import { openRedis } from "../../campaign/queue/open-redis.ts";
 import { takeRuns } from "../../campaign/queue/queue-worker.ts";
 import type { QueuedRun } from "../../campaign/queue/queued-run.ts";
-import { loadRegistries } from "../../registry/registry.ts";
+import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { parseJobs } from "../campaign-drivers.ts";
 import { chooseDriver, driverFlag, onThisMachine, workerDriverDefault } from "../choose-driver.ts";
 import { withSentSystem } from "../send-system.ts";

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
-import { loadRegistries } from "../../registry/registry.ts";
+import { loadWorkload } from "../../../workloads/src/reader/load-workload.ts";
 import { withSystem } from "../../run/prepare/with-system.ts";
+import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { writeTemplate } from "../commands/init.ts";
 import { catalogNames, catalogText } from "./catalog.ts";
 

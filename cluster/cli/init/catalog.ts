@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseDocument } from "yaml";
-import { mappingIn } from "../../../workloads/yaml/yaml-source.ts";
-import { nameAfterFile, type Template } from "../../init/template.ts";
+import { mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
+import { nameAfterFile, type Template } from "../../applications/init/template.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
-import { readExtended } from "../../system-files/read-system.ts";
+import { readExtended } from "../../systems/read-system.ts";
 
 /** Jepsen's usual tests. Each is a workload in SQL, and `redis.yaml` has its requests in Redis's protocol. */
 export const catalogNames: readonly string[] = [

@@ -3,22 +3,25 @@ import { writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { models } from "porcupine-ts";
 import { stringify } from "yaml";
-import { mappingIn } from "../../../workloads/yaml/yaml-source.ts";
-import type { InferredOperations } from "../../init/application-template.ts";
-import { formatYaml } from "../../init/format-steps.ts";
-import type { Open } from "../../init/learn/learn-login.ts";
-import { type LearnOptions, learnOperations } from "../../init/learn/learn-operations.ts";
-import { openLiveClient } from "../../init/learn/live-client.ts";
-import type { Login } from "../../init/openapi/login.ts";
-import { readDescription } from "../../init/openapi/read-description.ts";
-import { verifyRecording } from "../../init/recording/verify-recording.ts";
-import type { Template } from "../../init/template.ts";
+import { mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
+import type { InferredOperations } from "../../applications/init/application-template.ts";
+import { formatYaml } from "../../applications/init/format-steps.ts";
+import type { Open } from "../../applications/init/learn/learn-login.ts";
+import {
+  type LearnOptions,
+  learnOperations,
+} from "../../applications/init/learn/learn-operations.ts";
+import { openLiveClient } from "../../applications/init/learn/live-client.ts";
+import type { Login } from "../../applications/init/openapi/login.ts";
+import { readDescription } from "../../applications/init/openapi/read-description.ts";
+import { verifyRecording } from "../../applications/init/recording/verify-recording.ts";
+import type { Template } from "../../applications/init/template.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { untilHealthy } from "../../run/lifecycle/stages/await-health.ts";
 import { whileAllLive } from "../../run/lifecycle/stages/ended-early.ts";
-import { readExtended, readSystem } from "../../system-files/read-system.ts";
-import { runningPlaces } from "../../system-files/running-nodes.ts";
-import { systemSubject } from "../../system-files/system-subject.ts";
+import { readExtended, readSystem } from "../../systems/read-system.ts";
+import { runningPlaces } from "../../systems/running-nodes.ts";
+import { systemSubject } from "../../systems/system-subject.ts";
 import { driverOf, withTrial } from "../commands/try.ts";
 import { bootSystem } from "../commands/try-cluster.ts";
 import type { AccessFlags } from "../kubernetes-access.ts";

@@ -1,13 +1,13 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, relative, sep } from "node:path";
-import { testsFolder } from "../../explore/saved/test-files.ts";
-import { findNeeds, type Needs } from "../../init/needed-files.ts";
-import { missing } from "../../init/template.ts";
-import { isExplorable, testedFile, testedSecrets } from "../../init/tested-file.ts";
+import { testsFolder } from "../../applications/explore/saved/test-files.ts";
+import { findNeeds, type Needs } from "../../applications/init/needed-files.ts";
+import { missing } from "../../applications/init/template.ts";
+import { isExplorable, testedFile, testedSecrets } from "../../applications/init/tested-file.ts";
 import { projectVersion } from "../../interfaces/utilities/project.ts";
 import { shellWord } from "../../run/planning/shell-word.ts";
-import { dependencyFolder, hasPrivateName } from "../../system-files/archive/file-kinds.ts";
-import { installInVenv } from "../../system-files/clients/missing-library.ts";
+import { dependencyFolder, hasPrivateName } from "../../systems/archive/file-kinds.ts";
+import { installInVenv } from "../../systems/clients/missing-library.ts";
 import { visiblePath } from "../terminal/output.ts";
 import { besideLock, inSubfolder } from "./workflow-place.ts";
 

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
-import { parseDurationMs } from "../../../workloads/yaml/units.ts";
-import { mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
-import { testedFile, testedSecrets } from "../../init/tested-file.ts";
+import { parseDurationMs } from "../../../workloads/src/yaml/units.ts";
+import { mappingIn, parseYamlSource } from "../../../workloads/src/yaml/yaml-source.ts";
+import { testedFile, testedSecrets } from "../../applications/init/tested-file.ts";
 import { readText } from "../../interfaces/utilities/read-text.ts";
 import { shellWord } from "../../run/planning/shell-word.ts";
 import { isBaseline, notesFile } from "../read-notes.ts";

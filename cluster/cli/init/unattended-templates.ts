@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { userInfo } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { missing, nameAfterFile, type Template } from "../../init/template.ts";
-import { isApplication, testedFile } from "../../init/tested-file.ts";
+import { missing, nameAfterFile, type Template } from "../../applications/init/template.ts";
+import { isApplication, testedFile } from "../../applications/init/tested-file.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { shellWord } from "../../run/planning/shell-word.ts";

@@ -1,13 +1,13 @@
 import type { Fault } from "../../../nemesis/fault.ts";
-import { faultSchema } from "../../../workloads/reader/nemesis-schema.ts";
+import { faultSchema } from "../../../workloads/src/reader/nemesis-schema.ts";
 import { runningDriver } from "../../drivers/external/external-driver.ts";
 import { currentName } from "../../interfaces/aliases.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import type { RunningCluster } from "../../interfaces/running.ts";
 import type { Subject } from "../../interfaces/subject.ts";
-import { loadRegistries } from "../../registry/registry.ts";
 import { findByName } from "../../run/planning/find-by-name.ts";
 import { whyNot } from "../../run/planning/plan-run.ts";
+import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { loadKubernetesDriver, remoteDriver } from "../choose-driver.ts";
 import { wrap } from "../terminal/layout.ts";
 import { type KeyRow, keyRows } from "./key-rows.ts";

@@ -1,4 +1,4 @@
-import type { KeySchemas, Schema } from "../../../workloads/yaml/schema.ts";
+import type { KeySchemas, Schema } from "../../../workloads/src/yaml/schema.ts";
 
 /** One YAML key, as the manual and `whitewater list faults NAME` show it. */
 export type KeyRow = {

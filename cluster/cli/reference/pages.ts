@@ -5,15 +5,19 @@ import { type Argument, Command, type Option } from "commander";
 import { differenceRows, otherRows } from "porcupine-ts/internal";
 import { nodesSchema } from "../../../nemesis/targets/select-nodes.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
-import { campaignSchema } from "../../../workloads/reader/campaign-schema.ts";
-import { checkSchema } from "../../../workloads/reader/check-entries.ts";
-import { nemesisSchema } from "../../../workloads/reader/nemesis-schema.ts";
-import { workloadSchema } from "../../../workloads/reader/workload-schema.ts";
-import type { Schema } from "../../../workloads/yaml/schema.ts";
+import { campaignSchema } from "../../../workloads/src/reader/campaign-schema.ts";
+import { checkSchema } from "../../../workloads/src/reader/check-entries.ts";
+import { nemesisSchema } from "../../../workloads/src/reader/nemesis-schema.ts";
+import { workloadSchema } from "../../../workloads/src/reader/workload-schema.ts";
+import type { Schema } from "../../../workloads/src/yaml/schema.ts";
 import { storedFaultName } from "../../interfaces/aliases.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
-import { type FullRegistries, loadRegistries, programSchema } from "../../registry/registry.ts";
-import { systemSchema } from "../../system-files/system-schema.ts";
+import {
+  type FullRegistries,
+  loadRegistries,
+  programSchema,
+} from "../../simulation/registry/registry.ts";
+import { systemSchema } from "../../systems/system-schema.ts";
 import { type CommandEntry, commandGroups, commands } from "../command-table.ts";
 import { catalogNames, catalogText } from "../init/catalog.ts";
 import { exitCodePrecedence, exitCodes } from "../terminal/exit-code.ts";

@@ -1,10 +1,10 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
-import type { Workload } from "../../../workloads/workload.ts";
+import { loadWorkload } from "../../../workloads/src/reader/load-workload.ts";
+import type { Workload } from "../../../workloads/src/workload.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
-import type { FullRegistries } from "../../registry/registry.ts";
+import type { FullRegistries } from "../../simulation/registry/registry.ts";
 import type { Entrant } from "./trials.ts";
 
 /** The workloads of each subject on containers and processes, which cannot run a search. None targets a specific bug. */

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import type { Trial } from "../../../reports/campaign/scorecard.ts";
-import { loadRegistries } from "../../registry/registry.ts";
+import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { createOutput } from "../terminal/output.ts";
 import { chooseEntrants } from "./entrants.ts";
 import { runScorecard } from "./run-scorecard.ts";

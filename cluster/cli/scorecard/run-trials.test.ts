@@ -1,9 +1,9 @@
 import t from "tap";
-import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
-import type { Workload } from "../../../workloads/workload.ts";
-import { loadRegistries } from "../../registry/registry.ts";
-import { simDriver } from "../../simulator/driver/driver.ts";
-import { simulatorOnThisThread } from "../../simulator/testing/on-this-thread.ts";
+import { loadWorkload } from "../../../workloads/src/reader/load-workload.ts";
+import type { Workload } from "../../../workloads/src/workload.ts";
+import { loadRegistries } from "../../simulation/registry/registry.ts";
+import { simDriver } from "../../simulation/simulator/driver/driver.ts";
+import { simulatorOnThisThread } from "../../simulation/simulator/testing/on-this-thread.ts";
 import { trialRunner } from "./run-trials.ts";
 import type { Limits } from "./trials.ts";
 

@@ -1,6 +1,6 @@
 import t from "tap";
-import { loadRegistries } from "../../registry/registry.ts";
-import { simulatorOnThisThread } from "../../simulator/testing/on-this-thread.ts";
+import { loadRegistries } from "../../simulation/registry/registry.ts";
+import { simulatorOnThisThread } from "../../simulation/simulator/testing/on-this-thread.ts";
 import { chooseEntrants } from "./entrants.ts";
 import { trialRunner } from "./run-trials.ts";
 import { type MeasureOptions, measureBugs, measureCorrect } from "./trials.ts";

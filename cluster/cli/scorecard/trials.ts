@@ -6,7 +6,7 @@ import type {
   Trial,
 } from "../../../reports/campaign/scorecard.ts";
 import { compareAblated, scoreBug, scoreCorrect } from "../../../reports/campaign/scorecard.ts";
-import type { Workload } from "../../../workloads/workload.ts";
+import type { Workload } from "../../../workloads/src/workload.ts";
 import type { BugInfo } from "../../interfaces/subject.ts";
 import { range, runMany } from "../../run/execute/run-many.ts";
 

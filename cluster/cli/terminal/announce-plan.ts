@@ -2,8 +2,8 @@ import type { CampaignSummary } from "../../../reports/campaign/campaign-summary
 import { subjectName } from "../../../reports/campaign/cells.ts";
 import { formatDay, formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
-import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
-import { triesMax } from "../../../workloads/reader/take-canaries.ts";
+import type { Campaign } from "../../../workloads/src/reader/load-campaign.ts";
+import { triesMax } from "../../../workloads/src/reader/take-canaries.ts";
 import {
   type CampaignPlan,
   type CampaignRunOptions,

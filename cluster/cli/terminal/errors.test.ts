@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { Worker } from "node:worker_threads";
 import t from "tap";
-import { WorkloadError } from "../../../workloads/yaml/workload-error.ts";
+import { WorkloadError } from "../../../workloads/src/yaml/workload-error.ts";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import { errorExitCode, formatError, sent } from "./errors.ts";
 

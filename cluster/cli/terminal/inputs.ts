@@ -1,4 +1,4 @@
-import { durationPattern, parseDurationMs } from "../../../workloads/yaml/units.ts";
+import { durationPattern, parseDurationMs } from "../../../workloads/src/yaml/units.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { formatCount } from "../../interfaces/utilities/format-count.ts";
 import { seedMax } from "../../interfaces/utilities/rng.ts";

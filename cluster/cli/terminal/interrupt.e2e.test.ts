@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import t from "tap";
-import { startCli } from "../../testing/cli.ts";
+import { startCli } from "../../tools/testing/cli.ts";
 import { callCli } from "../testing/call-cli.ts";
 
 // Tests Ctrl-C during a simulation, which runs in virtual time and never waits.

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
-import type { CampaignContext } from "../../../workloads/reader/load-campaign.ts";
-import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
+import type { CampaignContext } from "../../../workloads/src/reader/load-campaign.ts";
+import { parseYamlSource } from "../../../workloads/src/yaml/yaml-source.ts";
 import { type NamedFile, readNamed } from "../../run/prepare/named-file.ts";
 import { isSystemFile } from "../../run/prepare/with-system.ts";
 

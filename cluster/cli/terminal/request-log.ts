@@ -2,7 +2,7 @@ import type { NodeName } from "../../interfaces/node-env.ts";
 import { redactText } from "../../interfaces/secrets/guess-secrets.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
 import { unlessBinary } from "../../interfaces/utilities/plain-text.ts";
-import type { Answered } from "../../system-files/preflight/first-check.ts";
+import type { Answered } from "../../systems/preflight/first-check.ts";
 import { visible } from "./output.ts";
 
 type Asked = { readonly text: string; readonly sinceMs: number; count: number };

@@ -4,12 +4,12 @@ import { pathToFileURL } from "node:url";
 // esbuild remembers the working directory of its first import, which must not be a folder that a test deletes.
 import "esbuild";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
-import type { CliEnd } from "../../testing/cli.ts";
+import type { CliEnd } from "../../tools/testing/cli.ts";
 
 const load = (path: string) => import(pathToFileURL(join(projectRoot, path)).href);
 
 // The build is what users run, and its threads start several times as fast as those of the sources.
-const { buildIfStale } = await load("cluster/build/build.mjs");
+const { buildIfStale } = await load("cluster/tools/build/build.mjs");
 await buildIfStale();
 const { runArguments }: typeof import("../main.ts") = await load("dist/command/main.js");
 

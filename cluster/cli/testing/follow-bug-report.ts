@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { execa } from "execa";
 import type { Test } from "tap";
-import { openFailure } from "../../diagnose/failure.ts";
+import { openFailure } from "../../campaign/diagnose/failure.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
-import { entriesIn } from "../../system-files/archive/shared-files.ts";
+import { entriesIn } from "../../systems/archive/shared-files.ts";
 import { callCliIn } from "./call-cli.ts";
 
 /**

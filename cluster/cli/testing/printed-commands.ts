@@ -14,8 +14,8 @@ import type { Test } from "tap";
 import { parse } from "yaml";
 import { readResult } from "../../../reports/store/run-folder.ts";
 import { shellCommand, shellWord } from "../../../reports/wording/pasteable.ts";
-import { kindsOf } from "../../diagnose/finding.ts";
-import { historyDifference } from "../../diagnose/repro-exact.ts";
+import { kindsOf } from "../../campaign/diagnose/finding.ts";
+import { historyDifference } from "../../campaign/diagnose/repro-exact.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 
 // Acts as a user who pastes every command that Whitewater prints or writes into a shell.

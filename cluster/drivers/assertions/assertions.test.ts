@@ -4,7 +4,7 @@ import { assertionVariable } from "../../interfaces/assertions.ts";
 import { addSecret } from "../../interfaces/secrets/secrets.ts";
 import { readAssertions } from "../../run/lifecycle/saved/saved-assertions.ts";
 import { assertionsResult } from "../../run/verdict/checks/check-assertions.ts";
-import { ProgramProcess } from "../../system-files/clients/program-process.ts";
+import { ProgramProcess } from "../../systems/clients/program-process.ts";
 import { type AssertionOutput, createCollector, openLocalOutput } from "./collector.ts";
 import { parseSdkLine } from "./sdk-line.ts";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import t, { type Test } from "tap";
 import type { RunResult } from "../../../reports/result.ts";
-import { runCli } from "../../testing/cli.ts";
+import { runCli } from "../../tools/testing/cli.ts";
 import { requireDocker } from "../docker/testing/require-docker.ts";
 
 const source = fileURLToPath(new URL("testing/store/main.go", import.meta.url));

@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
-import { bootRaftKv, linksAround } from "../../testing/raft-kv-cluster.ts";
+import { bootRaftKv, linksAround } from "../../tools/testing/raft-kv-cluster.ts";
 import { requireDocker } from "./testing/require-docker.ts";
 
 // TCP backoff keeps a connection dead for seconds after an 8 s cut, so nodes must reconnect.

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import t from "tap";
 import type { RunResult } from "../../../reports/result.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
-import { startCli } from "../../testing/cli.ts";
-import { runUntilVerified } from "../../testing/run-until-verified.ts";
+import { startCli } from "../../tools/testing/cli.ts";
+import { runUntilVerified } from "../../tools/testing/run-until-verified.ts";
 import { requireDockerAnd } from "./testing/require-docker.ts";
 import { ensureSlimBase } from "./testing/slim-base.ts";
 

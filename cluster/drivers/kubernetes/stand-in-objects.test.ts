@@ -1,5 +1,5 @@
 import t from "tap";
-import { planStandIns } from "../../system-files/kubernetes/stand-in-pods.ts";
+import { planStandIns } from "../../systems/kubernetes/stand-in-pods.ts";
 import { standInObjects } from "./stand-in-objects.ts";
 
 t.test("a stand-in fits into a ConfigMap, and has a Service for each name", async (t) => {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import t from "tap";
 import type { BootOptions } from "../../interfaces/control.ts";
-import { contractNodeOptions, controlContract } from "../../testing/control-contract.ts";
+import { contractNodeOptions, controlContract } from "../../tools/testing/control-contract.ts";
 import { capabilities } from "../real-control.ts";
 import { processDriver } from "./process-driver.ts";
 
@@ -14,7 +14,7 @@ const options: BootOptions = {
   subject: "echo",
   deployment: {
     kind: "program",
-    programFile: fileURLToPath(new URL("../../testing/echo.ts", import.meta.url)),
+    programFile: fileURLToPath(new URL("../../tools/testing/echo.ts", import.meta.url)),
   },
   options: contractNodeOptions,
   nodes: ["n1", "n2", "n3"],
@@ -79,7 +79,7 @@ t.test(
     skip: withoutProc,
   },
   async (t) => {
-    const script = fileURLToPath(new URL("../../testing/orchestrator.ts", import.meta.url));
+    const script = fileURLToPath(new URL("../../tools/testing/orchestrator.ts", import.meta.url));
     const orchestrator = spawn(process.execPath, [...process.execArgv, script], {
       stdio: ["ignore", "pipe", "inherit"],
     });

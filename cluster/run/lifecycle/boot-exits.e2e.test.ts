@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import type { RunResult } from "../../../reports/result.ts";
-import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
+import { loadWorkload } from "../../../workloads/src/reader/load-workload.ts";
 import { processDriver } from "../../drivers/process/process-driver.ts";
 import type { Program } from "../../interfaces/deployment.ts";
-import { loadRegistries } from "../../registry/registry.ts";
+import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { planRun } from "../planning/plan-run.ts";
 import { runLifecycle } from "./run-lifecycle.ts";
 

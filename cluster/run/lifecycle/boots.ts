@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { messageOf } from "porcupine-ts";
-import { pinnedNodes } from "../../../workloads/groups-and-phases.ts";
+import { pinnedNodes } from "../../../workloads/src/groups-and-phases.ts";
 import type { BootOptions, Cluster, Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";

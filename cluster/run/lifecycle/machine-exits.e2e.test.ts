@@ -2,11 +2,11 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import type { RunResult } from "../../../reports/result.ts";
-import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
+import { loadWorkload } from "../../../workloads/src/reader/load-workload.ts";
 import { processDriver } from "../../drivers/process/process-driver.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
-import { loadRegistries } from "../../registry/registry.ts";
+import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { planRun, type RunPlan } from "../planning/plan-run.ts";
 import { runLifecycle } from "./run-lifecycle.ts";
 

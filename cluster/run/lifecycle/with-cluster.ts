@@ -1,5 +1,5 @@
 import { Stalls } from "porcupine-ts";
-import type { WrongData } from "../../../workloads/clients/run-lines.ts";
+import type { WrongData } from "../../../workloads/src/clients/run-lines.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import { ClusterError, WrongResponseError } from "../../interfaces/errors.ts";
 import { createHostClock } from "../../interfaces/utilities/host-clock.ts";

@@ -1,5 +1,5 @@
 import t from "tap";
-import { parseTimeouts } from "../../system-files/timeouts.ts";
+import { parseTimeouts } from "../../systems/timeouts.ts";
 import { runVirtualSystem, type VirtualRun } from "../testing/virtual-system.ts";
 
 const injected = ({ records }: VirtualRun): string[] =>

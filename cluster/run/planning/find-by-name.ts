@@ -1,4 +1,4 @@
-import { nearestName } from "../../../workloads/yaml/nearest-name.ts";
+import { nearestName } from "../../../workloads/src/yaml/nearest-name.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { BugInfo, Subject } from "../../interfaces/subject.ts";
 

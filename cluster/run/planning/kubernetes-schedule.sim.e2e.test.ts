@@ -1,13 +1,13 @@
 import t from "tap";
 import { parse } from "yaml";
 import { fiveNodes } from "../../../nemesis/testing/fake-cluster.ts";
-import { nemesisLine } from "../../../workloads/clients/recorder.ts";
+import { nemesisLine } from "../../../workloads/src/clients/recorder.ts";
 import type { Control, Driver } from "../../interfaces/control.ts";
 import type { PodControl, PodState } from "../../interfaces/pods.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import type { Topology } from "../../interfaces/topology.ts";
-import { defaultFaults } from "../../system-files/default-workload.ts";
-import type { System } from "../../system-files/system.ts";
+import { defaultFaults } from "../../systems/default-workload.ts";
+import type { System } from "../../systems/system.ts";
 import { type Behavior, runVirtualSystem, type VirtualRun } from "../testing/virtual-system.ts";
 import { evaluateRunNow } from "../verdict/evaluate-run.ts";
 import type { ClassifiedExit } from "../verdict/exits/classify-exit.ts";

@@ -1,4 +1,4 @@
-import type { Workload } from "../../../workloads/workload.ts";
+import type { Workload } from "../../../workloads/src/workload.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import { nodeNames, type Topology } from "../../interfaces/topology.ts";
 

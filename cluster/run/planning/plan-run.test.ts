@@ -1,12 +1,12 @@
 import { resolve } from "node:path";
 import t from "tap";
-import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
+import { loadWorkload } from "../../../workloads/src/reader/load-workload.ts";
 import { processDriver } from "../../drivers/process/process-driver.ts";
 import { allCapabilities } from "../../interfaces/control.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Subject } from "../../interfaces/subject.ts";
-import { loadRegistries } from "../../registry/registry.ts";
-import { simDriver } from "../../simulator/driver/driver.ts";
+import { loadRegistries } from "../../simulation/registry/registry.ts";
+import { simDriver } from "../../simulation/simulator/driver/driver.ts";
 import type { AnyDriver } from "../run-request.ts";
 import { planRun, type Registries, type RunPlan } from "./plan-run.ts";
 import type { PlanFlags } from "./repeat-command.ts";

@@ -1,8 +1,8 @@
 import t from "tap";
-import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
+import { loadWorkload } from "../../../workloads/src/reader/load-workload.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import type { Subject } from "../../interfaces/subject.ts";
-import { loadRegistries } from "../../registry/registry.ts";
+import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { termsOf } from "./resolve-terms.ts";
 
 const registries = await loadRegistries();

@@ -1,8 +1,8 @@
 import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { faultKinds, schedulesOf } from "../../../nemesis/plan/fault-kinds.ts";
-import { checkOption } from "../../../workloads/check-option.ts";
-import { whyNoDamage } from "../../../workloads/search/episodes/damage.ts";
-import type { Workload } from "../../../workloads/workload.ts";
+import { checkOption } from "../../../workloads/src/check-option.ts";
+import { whyNoDamage } from "../../../workloads/src/search/episodes/damage.ts";
+import type { Workload } from "../../../workloads/src/workload.ts";
 import { hostedOf } from "../../interfaces/deployment.ts";
 import { whyNoDiskFaults } from "../../interfaces/pods.ts";
 import { membersOf } from "../../interfaces/topology.ts";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { driverTraits } from "../../../reports/drivers.ts";
-import { withoutFolders } from "../../../workloads/fault-files.ts";
-import type { Workload } from "../../../workloads/workload.ts";
+import { withoutFolders } from "../../../workloads/src/fault-files.ts";
+import type { Workload } from "../../../workloads/src/workload.ts";
 import type { DriverName } from "../../interfaces/control.ts";
 import { projectVersion } from "../../interfaces/utilities/project.ts";
 

@@ -5,7 +5,7 @@ import { type Entry, entriesOf, narrowEntries } from "../../../nemesis/plan/faul
 import { hasLimits, whyAlwaysBeyond } from "../../../nemesis/plan/fault-limits.ts";
 import type { NemesisSpec } from "../../../nemesis/plan/nemesis-spec.ts";
 import { variantsOf } from "../../../nemesis/plan/variants.ts";
-import type { Workload } from "../../../workloads/workload.ts";
+import type { Workload } from "../../../workloads/src/workload.ts";
 import { currentName } from "../../interfaces/aliases.ts";
 import { type Capability, isCapability } from "../../interfaces/control.ts";
 import { containersOf, hostedOf } from "../../interfaces/deployment.ts";

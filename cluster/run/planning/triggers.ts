@@ -1,6 +1,6 @@
 import { watchedBy } from "../../../nemesis/plan/triggers.ts";
-import { followsRole } from "../../../workloads/groups-and-phases.ts";
-import type { Workload } from "../../../workloads/workload.ts";
+import { followsRole } from "../../../workloads/src/groups-and-phases.ts";
+import type { Workload } from "../../../workloads/src/workload.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { locatesCalls } from "../../interfaces/exploration.ts";
 import type { Trigger } from "../../interfaces/run-events.ts";

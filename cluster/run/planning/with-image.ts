@@ -1,6 +1,6 @@
 import { parse, stringify } from "yaml";
-import { type ImageConfig, imageSchema, imageSource } from "../../../workloads/reader/image.ts";
-import { findSchemaProblems } from "../../../workloads/yaml/schema-problems.ts";
+import { type ImageConfig, imageSchema, imageSource } from "../../../workloads/src/reader/image.ts";
+import { findSchemaProblems } from "../../../workloads/src/yaml/schema-problems.ts";
 import type { ContainerPlan } from "../../interfaces/container.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Subject } from "../../interfaces/subject.ts";

@@ -1,10 +1,10 @@
 import t from "tap";
-import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
-import { subject as gfs } from "../../built-in/gfs/subject.ts";
+import { loadWorkload } from "../../../workloads/src/reader/load-workload.ts";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { processDriver } from "../../drivers/process/process-driver.ts";
 import type { Driver } from "../../interfaces/control.ts";
-import { loadRegistries } from "../../registry/registry.ts";
+import { subject as gfs } from "../../simulation/built-in/gfs/subject.ts";
+import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { planRun } from "./plan-run.ts";
 
 const topology: typeof gfs.topology = (nodes) => ({

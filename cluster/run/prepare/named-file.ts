@@ -2,7 +2,7 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { basename, join, relative } from "node:path";
 import { decodeText, HistoryError } from "porcupine-ts";
-import { nearestName } from "../../../workloads/yaml/nearest-name.ts";
+import { nearestName } from "../../../workloads/src/yaml/nearest-name.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 

@@ -1,6 +1,6 @@
 import t from "tap";
 import { processDriver } from "../../drivers/process/process-driver.ts";
-import { loadRegistries } from "../../registry/registry.ts";
+import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { prepareRun } from "./prepare-run.ts";
 
 t.test("a system file gets the default run by its built-in name, as by its path", async (t) => {

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { isAbsolute, join, resolve, sep } from "node:path";
 import { driverTraits } from "../../../reports/drivers.ts";
 import { readResult } from "../../../reports/store/run-folder.ts";
-import { isMapping, mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
+import { isMapping, mappingIn, parseYamlSource } from "../../../workloads/src/yaml/yaml-source.ts";
 import { containersOf } from "../../interfaces/deployment.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Subject } from "../../interfaces/subject.ts";
@@ -12,15 +12,12 @@ import {
   readArchivedSystem,
   readContents,
   warnVariables,
-} from "../../system-files/archive/archived-system.ts";
-import {
-  readOriginalSystem,
-  withOriginalSuite,
-} from "../../system-files/archive/original-system.ts";
-import { checksFolder } from "../../system-files/archive/stored-checks.ts";
-import { requireFiles } from "../../system-files/archive/stored-files.ts";
-import { readExtended, readSystem } from "../../system-files/read-system.ts";
-import { systemSubject } from "../../system-files/system-subject.ts";
+} from "../../systems/archive/archived-system.ts";
+import { readOriginalSystem, withOriginalSuite } from "../../systems/archive/original-system.ts";
+import { checksFolder } from "../../systems/archive/stored-checks.ts";
+import { requireFiles } from "../../systems/archive/stored-files.ts";
+import { readExtended, readSystem } from "../../systems/read-system.ts";
+import { systemSubject } from "../../systems/system-subject.ts";
 import { withImage } from "../planning/with-image.ts";
 import { findBuiltIn, type NamedFile, readNamed } from "./named-file.ts";
 import { isProgramFile, type WithSystems } from "./with-system.ts";

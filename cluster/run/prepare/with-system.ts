@@ -1,19 +1,19 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { stringify } from "yaml";
-import { isSystemPath } from "../../../workloads/reader/named-system.ts";
-import type { Registries as ReaderRegistries } from "../../../workloads/reader/registries.ts";
-import type { OnWarning } from "../../../workloads/yaml/workload-error.ts";
-import { isMapping, mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
+import { isSystemPath } from "../../../workloads/src/reader/named-system.ts";
+import type { Registries as ReaderRegistries } from "../../../workloads/src/reader/registries.ts";
+import type { OnWarning } from "../../../workloads/src/yaml/workload-error.ts";
+import { isMapping, mappingIn, parseYamlSource } from "../../../workloads/src/yaml/yaml-source.ts";
 import { aliases } from "../../interfaces/aliases.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import { readText } from "../../interfaces/utilities/read-text.ts";
 import type { Variant } from "../../interfaces/variants.ts";
-import { defaultWorkload } from "../../system-files/default-workload.ts";
-import { readSystem } from "../../system-files/read-system.ts";
-import { requireLibrary } from "../../system-files/statements/connection.ts";
-import { systemSubject } from "../../system-files/system-subject.ts";
+import { defaultWorkload } from "../../systems/default-workload.ts";
+import { readSystem } from "../../systems/read-system.ts";
+import { requireLibrary } from "../../systems/statements/connection.ts";
+import { systemSubject } from "../../systems/system-subject.ts";
 import type { Registries } from "../planning/plan-run.ts";
 import type { NamedFile } from "./named-file.ts";
 

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { formatVariant } from "../../../reports/wording/variant.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { parseVariant } from "../../system-files/variants.ts";
+import { parseVariant } from "../../systems/variants.ts";
 import type { PlanFlags } from "../planning/repeat-command.ts";
 import { isStoredRun } from "./read-stored-run.ts";
 import { addSystem, type WithSystems } from "./with-system.ts";

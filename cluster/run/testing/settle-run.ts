@@ -1,6 +1,6 @@
-import type { Workload } from "../../../workloads/workload.ts";
+import type { Workload } from "../../../workloads/src/workload.ts";
 import { oneGroup } from "../../interfaces/topology.ts";
-import { loadBuiltIn } from "../../simulator/testing/shipped-workload.ts";
+import { loadBuiltIn } from "../../simulation/simulator/testing/shipped-workload.ts";
 import type { Load } from "../run-request.ts";
 import { type Evaluation, evaluateRunNow } from "../verdict/evaluate-run.ts";
 import type { RunEvidence } from "../verdict/run-evidence.ts";

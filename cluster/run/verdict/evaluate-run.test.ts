@@ -1,6 +1,6 @@
 import t from "tap";
 import { oneGroup } from "../../interfaces/topology.ts";
-import { loadBuiltIn } from "../../simulator/testing/shipped-workload.ts";
+import { loadBuiltIn } from "../../simulation/simulator/testing/shipped-workload.ts";
 import { loadOf } from "../run-request.ts";
 import { type Step, sequentialHistory } from "../testing/sequential-history.ts";
 import { evaluateRun } from "./evaluate-run.ts";

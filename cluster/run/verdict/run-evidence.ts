@@ -1,7 +1,7 @@
 import type { CheckedLog, Op } from "porcupine-ts";
 import { type Expectations, expectationsOf } from "../../../nemesis/verdict/survivable.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
-import type { CheckSpec, Workload } from "../../../workloads/workload.ts";
+import type { CheckSpec, Workload } from "../../../workloads/src/workload.ts";
 import type { Exit } from "../../interfaces/exits.ts";
 import type { Moment } from "../../interfaces/trace-check.ts";
 import type { Load } from "../run-request.ts";

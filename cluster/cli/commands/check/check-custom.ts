@@ -1,20 +1,24 @@
 import { resolve } from "node:path";
 import { type Op, pairOperations } from "porcupine-ts";
 import { readHistory } from "porcupine-ts/node";
-import { type CustomCheck, customCheckOf, mapPath } from "../../../../workloads/custom-check.ts";
-import type { CheckSpec } from "../../../../workloads/workload.ts";
-import { durationIn } from "../../../../workloads/yaml/units.ts";
-import { runCustomCheck } from "../../../custom-code/run-custom-checks.ts";
+import {
+  type CustomCheck,
+  customCheckOf,
+  mapPath,
+} from "../../../../workloads/src/custom-check.ts";
+import type { CheckSpec } from "../../../../workloads/src/workload.ts";
+import { durationIn } from "../../../../workloads/src/yaml/units.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { maskResult } from "../../../interfaces/secrets/mask-data.ts";
+import { runCustomCheck } from "../../../run/custom-code/run-custom-checks.ts";
 import {
   checksFolder,
   describeCode,
   executesCode,
   storedChecks,
-} from "../../../system-files/archive/stored-checks.ts";
-import { requireFiles } from "../../../system-files/archive/stored-files.ts";
-import { isTrustedRun } from "../../../system-files/archive/trusted-runs.ts";
+} from "../../../systems/archive/stored-checks.ts";
+import { requireFiles } from "../../../systems/archive/stored-files.ts";
+import { isTrustedRun } from "../../../systems/archive/trusted-runs.ts";
 import type { Output } from "../../terminal/output.ts";
 import type { CheckRequest, NamedCheck } from "./check-request.ts";
 import { printNotes } from "./describe-reading.ts";

@@ -2,7 +2,7 @@ import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { formatOp, type Op } from "porcupine-ts";
 import t from "tap";
-import { startCli } from "../../../testing/cli.ts";
+import { startCli } from "../../../tools/testing/cli.ts";
 import { callCli } from "../../testing/call-cli.ts";
 
 const header = '{"whitewater":1,"run":"r","seed":1,"subject":"kvsrv","model":"versioned-kv"}\n';

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { checkers } from "porcupine-ts";
-import { readMapping } from "../../../system-files/archive/stored-checks.ts";
+import { readMapping } from "../../../systems/archive/stored-checks.ts";
 import type { Output } from "../../terminal/output.ts";
 import { readWhole } from "./check-custom.ts";
 import type { CheckRequest, NamedCheck, StoredRun } from "./check-request.ts";
@@ -14,7 +14,7 @@ export async function checkMaelstrom(
 ): Promise<NamedCheck[] | null> {
   const system = readMapping(join(folder, "system.yaml"));
   if (!("bin" in system)) return null;
-  const { judgeStored } = await import("../../../registry/stored-program.ts");
+  const { judgeStored } = await import("../../../simulation/registry/stored-program.ts");
   const given = await request.optionsFor(usual);
   const { ops, ...reading } = await readWhole(file, request, output);
   const startMs = performance.now();

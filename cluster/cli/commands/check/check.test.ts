@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { execa } from "execa";
 import t from "tap";
-import { runCli, startCli } from "../../../testing/cli.ts";
+import { runCli, startCli } from "../../../tools/testing/cli.ts";
 import { callCli } from "../../testing/call-cli.ts";
 
 const log = (...lines: readonly string[]): string =>

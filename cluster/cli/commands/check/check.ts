@@ -9,7 +9,7 @@ import {
   recordFields,
 } from "porcupine-ts";
 import { runsFolder } from "../../../../reports/store/runs-folder.ts";
-import { isPath } from "../../../../workloads/custom-check.ts";
+import { isPath } from "../../../../workloads/src/custom-check.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { checkName } from "../../../run/planning/find-by-name.ts";
 import { exitCodes } from "../../terminal/exit-code.ts";

@@ -1,5 +1,5 @@
 import { type Checker, type CheckOptions, checkers, models, parseJsonOr } from "porcupine-ts";
-import { isPath } from "../../../../workloads/custom-check.ts";
+import { isPath } from "../../../../workloads/src/custom-check.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 
 /** Splits `NAME=VALUE`. `example` shows the flag's form in the error. */
@@ -38,10 +38,10 @@ async function parseOptions(
 ): Promise<CheckOptions> {
   // Loaded lazily, so that a check without options starts quickly.
   const { checkSchema, parseCheck, writtenOption } = await import(
-    "../../../../workloads/reader/check-entries.ts"
+    "../../../../workloads/src/reader/check-entries.ts"
   );
-  const { findSchemaProblems } = await import("../../../../workloads/yaml/schema-problems.ts");
-  const { didYouMean } = await import("../../../../workloads/yaml/diagnostic.ts");
+  const { findSchemaProblems } = await import("../../../../workloads/src/yaml/schema-problems.ts");
+  const { didYouMean } = await import("../../../../workloads/src/yaml/diagnostic.ts");
   const namesOf = ({ options }: Checker): string[] => Object.keys(options).map(writtenOption);
   const known = namesOf(checker);
   const written: Record<string, unknown> = {};

@@ -6,7 +6,7 @@ import {
   isPath,
   mapPath,
   requiredFiles,
-} from "../../../../workloads/custom-check.ts";
+} from "../../../../workloads/src/custom-check.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { checkName, findByName } from "../../../run/planning/find-by-name.ts";
 import { readStart } from "./open-history.ts";

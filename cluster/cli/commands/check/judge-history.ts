@@ -10,7 +10,7 @@ import {
 import type { CheckedHistory } from "../../../../reports/history/render-history.ts";
 import { checkName } from "../../../../reports/wording/check-name.ts";
 import { formatMoment, plural } from "../../../../reports/wording/describe.ts";
-import { isCustomCheck } from "../../../../workloads/custom-check.ts";
+import { isCustomCheck } from "../../../../workloads/src/custom-check.ts";
 import { maskResult } from "../../../interfaces/secrets/mask-data.ts";
 import { secretForms } from "../../../interfaces/secrets/secrets.ts";
 import type { Output } from "../../terminal/output.ts";

@@ -59,7 +59,7 @@ async function recallSecrets(name: string): Promise<void> {
   const runDir = [name, dirname(name)].find((one) => existsSync(join(one, "system.yaml")));
   if (runDir === undefined) return;
   // Loaded lazily, so that checking a plain history starts quickly.
-  const { hideDeclaredSecrets } = await import("../../../system-files/system-secrets.ts");
+  const { hideDeclaredSecrets } = await import("../../../systems/system-secrets.ts");
   hideDeclaredSecrets(runDir);
   for (const secret of notedSecrets(runDir) ?? []) addSecret(secret);
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type CheckOptions, checkers } from "porcupine-ts";
-import { isPath } from "../../../../workloads/custom-check.ts";
+import { isPath } from "../../../../workloads/src/custom-check.ts";
 
 type Named = { readonly checker?: unknown; readonly phase?: unknown; readonly model?: unknown };
 
@@ -36,8 +36,8 @@ async function optionsOfWorkload(
   const text = readFileSync(join(folder, "workload.yaml"), "utf8");
   // Loaded lazily, so that checking a plain history starts quickly.
   const { parse } = await import("yaml");
-  const { parseCheck } = await import("../../../../workloads/reader/check-entries.ts");
-  const { parseDurationMs } = await import("../../../../workloads/yaml/units.ts");
+  const { parseCheck } = await import("../../../../workloads/src/reader/check-entries.ts");
+  const { parseDurationMs } = await import("../../../../workloads/src/yaml/units.ts");
   const { check, duration } = parse(text);
   const named = check.filter((one: Named) => one.checker === checker && !isPath(one.model));
   const written = named.filter((one: Named) => one.phase === phase)[place] ?? named[0];

@@ -4,11 +4,13 @@ import { fileURLToPath } from "node:url";
 import { formatHeader, formatOp } from "porcupine-ts";
 import t from "tap";
 import { readResult } from "../../../../reports/store/run-folder.ts";
-import { workloads } from "../../../maelstrom/workloads.ts";
 import { sequentialHistory } from "../../../run/testing/sequential-history.ts";
+import { workloads } from "../../../simulation/maelstrom/workloads.ts";
 import { callCli, callCliIn } from "../../testing/call-cli.ts";
 
-const bin = fileURLToPath(new URL("../../../maelstrom/testing/node.mjs", import.meta.url));
+const bin = fileURLToPath(
+  new URL("../../../simulation/maelstrom/testing/node.mjs", import.meta.url),
+);
 const folder = t.testdir();
 
 async function storeRun(workload: string, store: string) {

@@ -1,5 +1,5 @@
 import { checkers } from "porcupine-ts";
-import { executesCode, storedChecks } from "../../../system-files/archive/stored-checks.ts";
+import { executesCode, storedChecks } from "../../../systems/archive/stored-checks.ts";
 import type { Output } from "../../terminal/output.ts";
 import { checkApplication } from "./check-application.ts";
 import { checkMaelstrom } from "./check-maelstrom.ts";

@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { useWasiGo } from "../../../guests/wasi/testing/use-wasi-go.ts";
-import { excerptOf } from "../../../labs/seeds/judge-test.ts";
+import { useWasiGo } from "../../../simulation/guests/wasi/testing/use-wasi-go.ts";
+import { excerptOf } from "../../../simulation/labs/seeds/judge-test.ts";
 import { callCli } from "../../testing/call-cli.ts";
 
 const withGo = useWasiGo();
-const course = join(import.meta.dirname, "../../../labs/seeds/testing/course");
+const course = join(import.meta.dirname, "../../../simulation/labs/seeds/testing/course");
 
 async function sweep(out: string, ...args: string[]) {
   const { code, stdout } = await callCli("lab", course, "--json", "--out", out, ...args);

@@ -2,10 +2,12 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import t, { type Test } from "tap";
-import { workloads } from "../../../maelstrom/workloads.ts";
+import { workloads } from "../../../simulation/maelstrom/workloads.ts";
 import { callCliIn } from "../../testing/call-cli.ts";
 
-const bin = fileURLToPath(new URL("../../../maelstrom/testing/node.mjs", import.meta.url));
+const bin = fileURLToPath(
+  new URL("../../../simulation/maelstrom/testing/node.mjs", import.meta.url),
+);
 const folder = t.testdir();
 
 function test(workload: string, words: string) {
@@ -58,7 +60,7 @@ t.test("names each mistake of a program", async (t) => {
 
 t.test("a starting node gets messages from other nodes only when it needs them", async (t) => {
   const program = fileURLToPath(
-    new URL("../../../maelstrom/testing/slow-start.mjs", import.meta.url),
+    new URL("../../../simulation/maelstrom/testing/slow-start.mjs", import.meta.url),
   );
   for (const step of ["sleeps", "asks", "listens"]) {
     const flags = `-w echo --node-count 2 --time-limit 1 --seeds 1..1 ${step}`.split(" ");

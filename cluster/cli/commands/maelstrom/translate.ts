@@ -1,13 +1,13 @@
 import { existsSync } from "node:fs";
 import { parse, resolve } from "node:path";
-import { nodesMax } from "../../../../workloads/reader/registries.ts";
+import { nodesMax } from "../../../../workloads/src/reader/registries.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { nodeNames } from "../../../interfaces/topology.ts";
-import { type Config, distributions, levels } from "../../../maelstrom/config.ts";
-import { faultNames, scheduleOf } from "../../../maelstrom/faults.ts";
-import { topologyNames } from "../../../maelstrom/topologies.ts";
-import { loadOf, type WorkloadName, workloads } from "../../../maelstrom/workloads.ts";
 import { findByName } from "../../../run/planning/find-by-name.ts";
+import { type Config, distributions, levels } from "../../../simulation/maelstrom/config.ts";
+import { faultNames, scheduleOf } from "../../../simulation/maelstrom/faults.ts";
+import { topologyNames } from "../../../simulation/maelstrom/topologies.ts";
+import { loadOf, type WorkloadName, workloads } from "../../../simulation/maelstrom/workloads.ts";
 import { parseInteger } from "../../terminal/inputs.ts";
 
 type WithDefault =

@@ -2,7 +2,7 @@ import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import t from "tap";
-import { blocksOf } from "../../../testing/manual.ts";
+import { blocksOf } from "../../../tools/testing/manual.ts";
 import { callCliIn } from "../../testing/call-cli.ts";
 
 t.test("the tutorial finds, shrinks and fixes the lost message", async (t) => {
@@ -29,7 +29,9 @@ t.test("the tutorial finds, shrinks and fixes the lost message", async (t) => {
 });
 
 t.test("an unsupported call leads to real processes", async (t) => {
-  const bin = fileURLToPath(new URL("../../../maelstrom/testing/node.mjs", import.meta.url));
+  const bin = fileURLToPath(
+    new URL("../../../simulation/maelstrom/testing/node.mjs", import.meta.url),
+  );
   const words = "maelstrom test -w echo --node-count 1 --time-limit 1 --out run file spawns --bin";
   t.match(await callCliIn(t.testdir(), ...words.split(" "), bin), {
     code: 0,

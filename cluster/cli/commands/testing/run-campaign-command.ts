@@ -1,4 +1,4 @@
-import type { CliEnd } from "../../../testing/cli.ts";
+import type { CliEnd } from "../../../tools/testing/cli.ts";
 import { callCliIn } from "../../testing/call-cli.ts";
 
 /** Runs a simulated `campaign` in `folder`. `{ dryRun: true, out: "x" }` stands for `--dry-run --out x`. */

@@ -1,6 +1,6 @@
 import { EventEmitter, once } from "node:events";
 import { connect, createServer } from "node:net";
-import { ProxyCore } from "../../../call-proxy/proxy-core.ts";
+import { ProxyCore } from "../../../applications/call-proxy/proxy-core.ts";
 import type { OpaqueEdge } from "../../../interfaces/named-calls.ts";
 import type { Address } from "../../../interfaces/node-env.ts";
 import { createTurns } from "../../in-turn.ts";

@@ -6,7 +6,7 @@ import type Docker from "dockerode";
 import t, { type Test } from "tap";
 import type { Cluster } from "../../../interfaces/control.ts";
 import { plainLink } from "../../../interfaces/link-shape.ts";
-import { readCompose } from "../../../system-files/compose/read-compose.ts";
+import { readCompose } from "../../../systems/compose/read-compose.ts";
 import { memberOf } from "../../real-control.ts";
 import { bootLabel, ownerLabels, runLabel } from "../../run-labels.ts";
 import { currentOwner } from "../../run-owner.ts";

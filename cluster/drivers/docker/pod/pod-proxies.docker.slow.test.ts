@@ -4,7 +4,7 @@ import { promisify } from "node:util";
 import t from "tap";
 import type { BootOptions, EarlyControl } from "../../../interfaces/control.ts";
 import type { Aim, CallProxy, SeenCall } from "../../../interfaces/named-calls.ts";
-import { readCompose } from "../../../system-files/compose/read-compose.ts";
+import { readCompose } from "../../../systems/compose/read-compose.ts";
 import { memberOf } from "../../real-control.ts";
 import { runLabel } from "../../run-labels.ts";
 import { requireEngine } from "../engine/engine.ts";

@@ -1,10 +1,10 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { shellWord } from "../../../../reports/wording/pasteable.ts";
-import { listIn, type Mapping, mappingIn } from "../../../../workloads/yaml/yaml-source.ts";
+import { listIn, type Mapping, mappingIn } from "../../../../workloads/src/yaml/yaml-source.ts";
 import type { NodeStart } from "../../../interfaces/node-start.ts";
 import { hideSecrets, isName } from "../../../interfaces/secrets/secrets.ts";
-import { isSecret, redactFile } from "../../../system-files/archive/redact.ts";
+import { isSecret, redactFile } from "../../../systems/archive/redact.ts";
 
 const startsFile = "nodes.json";
 

@@ -3,21 +3,21 @@ import { Roster } from "../../../../nemesis/admin/roster.ts";
 import { hasSequence } from "../../../../nemesis/plan/sequence.ts";
 import type { FaultLine } from "../../../../nemesis/verdict/fault-records.ts";
 import { Leadership } from "../../../../nemesis/verdict/leadership.ts";
-import type { Lookups } from "../../../../workloads/clients/application/lookups.ts";
-import { SuiteLoad } from "../../../../workloads/clients/application/suite-load.ts";
+import type { Lookups } from "../../../../workloads/src/clients/application/lookups.ts";
+import { SuiteLoad } from "../../../../workloads/src/clients/application/suite-load.ts";
 import {
   createInterpreter,
   type Interpreter,
   type InterpreterOptions,
-} from "../../../../workloads/clients/interpreter.ts";
+} from "../../../../workloads/src/clients/interpreter.ts";
 import {
   createRecorder,
   type Journal,
   nemesisLine,
   type Recorder,
-} from "../../../../workloads/clients/recorder.ts";
-import { followsRole } from "../../../../workloads/groups-and-phases.ts";
-import { loadLimitMs } from "../../../../workloads/workload.ts";
+} from "../../../../workloads/src/clients/recorder.ts";
+import { followsRole } from "../../../../workloads/src/groups-and-phases.ts";
+import { loadLimitMs } from "../../../../workloads/src/workload.ts";
 import type { RunCheck } from "../../../interfaces/command-checks.ts";
 import type { Control, RunScript } from "../../../interfaces/control.ts";
 import type { ClientEnv } from "../../../interfaces/node-env.ts";

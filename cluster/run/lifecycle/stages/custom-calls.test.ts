@@ -1,9 +1,9 @@
 import { type Op, pairOperations } from "porcupine-ts";
 import t from "tap";
 import { createVirtualClock } from "../../../../nemesis/testing/virtual-clock.ts";
-import { createInterpreter } from "../../../../workloads/clients/interpreter.ts";
-import { type JournalLine, newLine } from "../../../../workloads/clients/recorder.ts";
-import type { Workload } from "../../../../workloads/workload.ts";
+import { createInterpreter } from "../../../../workloads/src/clients/interpreter.ts";
+import { type JournalLine, newLine } from "../../../../workloads/src/clients/recorder.ts";
+import type { Workload } from "../../../../workloads/src/workload.ts";
 import type { CustomOperation } from "../../../interfaces/custom-operations.ts";
 import type { ClientEnv } from "../../../interfaces/node-env.ts";
 import type { Completion, Invocation, Subject } from "../../../interfaces/subject.ts";

@@ -1,9 +1,9 @@
 import { basename } from "node:path";
 import { parse, stringify } from "yaml";
 import { type CallModule, customFault } from "../../../../nemesis/custom-fault.ts";
-import { mapFaultFiles } from "../../../../workloads/fault-files.ts";
-import { runCustomFault } from "../../../custom-code/run-custom-fault.ts";
+import { mapFaultFiles } from "../../../../workloads/src/fault-files.ts";
 import type { Json } from "../../../interfaces/node-env.ts";
+import { runCustomFault } from "../../custom-code/run-custom-fault.ts";
 import type { RunRequest } from "../../run-request.ts";
 
 /** Registers each custom fault under the name of its file, so that histories and findings do not depend on its folder. */

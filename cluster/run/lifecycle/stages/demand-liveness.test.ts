@@ -1,9 +1,9 @@
 import { checkers, type Op } from "porcupine-ts";
 import t from "tap";
-import { createSchedule } from "../../../built-in/node-runtime/testing/fake-schedule.ts";
 import type { ClientEnv } from "../../../interfaces/node-env.ts";
 import type { NodeStatus } from "../../../interfaces/subject.ts";
 import { oneGroup } from "../../../interfaces/topology.ts";
+import { createSchedule } from "../../../simulation/built-in/node-runtime/testing/fake-schedule.ts";
 import { demandLiveness } from "./demand-liveness.ts";
 
 const core = ["n1", "n2", "n3"];

@@ -1,7 +1,7 @@
-import { checkOption } from "../../../../workloads/check-option.ts";
-import type { Interpreter } from "../../../../workloads/clients/interpreter.ts";
-import { type JournalLine, nemesisLine } from "../../../../workloads/clients/recorder.ts";
-import type { Workload } from "../../../../workloads/workload.ts";
+import { checkOption } from "../../../../workloads/src/check-option.ts";
+import type { Interpreter } from "../../../../workloads/src/clients/interpreter.ts";
+import { type JournalLine, nemesisLine } from "../../../../workloads/src/clients/recorder.ts";
+import type { Workload } from "../../../../workloads/src/workload.ts";
 import type { ClientEnv, NodeName } from "../../../interfaces/node-env.ts";
 import type { NodeStatus, StatusProbe, Subject } from "../../../interfaces/subject.ts";
 import type { Topology } from "../../../interfaces/topology.ts";

@@ -2,7 +2,7 @@ import { checkers } from "porcupine-ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { faultKinds } from "../../../../nemesis/plan/fault-kinds.ts";
 import { lastingOf, staysImpaired } from "../../../../nemesis/verdict/survivable.ts";
-import type { Workload } from "../../../../workloads/workload.ts";
+import type { Workload } from "../../../../workloads/src/workload.ts";
 import type { Clock } from "../../../interfaces/node-env.ts";
 import type { Load } from "../../run-request.ts";
 import { evaluateRunNow } from "../../verdict/evaluate-run.ts";

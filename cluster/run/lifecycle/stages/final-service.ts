@@ -1,7 +1,7 @@
 import { clientNotReady, isServed } from "porcupine-ts";
 import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
-import { nemesisLine } from "../../../../workloads/clients/recorder.ts";
-import type { EndOfRun } from "../../../../workloads/clients/run-lines.ts";
+import { nemesisLine } from "../../../../workloads/src/clients/recorder.ts";
+import type { EndOfRun } from "../../../../workloads/src/clients/run-lines.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import { Deadline } from "../../../interfaces/utilities/deadline.ts";
 import { failedRestarts } from "../../verdict/checks/failed-restarts.ts";

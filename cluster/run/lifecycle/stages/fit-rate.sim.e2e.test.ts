@@ -1,7 +1,7 @@
 import t from "tap";
 import { describeFittedRate } from "../../../../reports/wording/fitted-rate.ts";
-import { runLines } from "../../../../workloads/clients/run-lines.ts";
-import type { System } from "../../../system-files/system.ts";
+import { runLines } from "../../../../workloads/src/clients/run-lines.ts";
+import type { System } from "../../../systems/system.ts";
 import { type Behavior, runVirtualSystem } from "../../testing/virtual-system.ts";
 
 /** Takes the time at which a piece of work arrives, and returns when it is done. */

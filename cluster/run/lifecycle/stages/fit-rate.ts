@@ -1,8 +1,8 @@
 import { type Routine, resultOf, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import { describeFittedRate } from "../../../../reports/wording/fitted-rate.ts";
-import { nemesisLine } from "../../../../workloads/clients/recorder.ts";
-import type { RateLine } from "../../../../workloads/clients/run-lines.ts";
-import { loadLimitMs } from "../../../../workloads/workload.ts";
+import { nemesisLine } from "../../../../workloads/src/clients/recorder.ts";
+import type { RateLine } from "../../../../workloads/src/clients/run-lines.ts";
+import { loadLimitMs } from "../../../../workloads/src/workload.ts";
 import type { Burst } from "./burst-meter.ts";
 import { watchCatchUp } from "./pending-work.ts";
 import type { StagesOptions } from "./stages-options.ts";

@@ -1,13 +1,16 @@
 import { isReadOnly, Outages } from "porcupine-ts";
 import type { Leadership } from "../../../../nemesis/verdict/leadership.ts";
-import { type Effects, followEffects } from "../../../../workloads/clients/application/effects.ts";
-import type { LostSessions } from "../../../../workloads/clients/application/lost-sessions.ts";
-import type { Generator } from "../../../../workloads/clients/generator.ts";
+import {
+  type Effects,
+  followEffects,
+} from "../../../../workloads/src/clients/application/effects.ts";
+import type { LostSessions } from "../../../../workloads/src/clients/application/lost-sessions.ts";
+import type { Generator } from "../../../../workloads/src/clients/generator.ts";
 import {
   followInterruptedWrites,
   type InterruptedWrites,
-} from "../../../../workloads/clients/interrupted-writes.ts";
-import type { Journal } from "../../../../workloads/clients/recorder.ts";
+} from "../../../../workloads/src/clients/interrupted-writes.ts";
+import type { Journal } from "../../../../workloads/src/clients/recorder.ts";
 import type { Control } from "../../../interfaces/control.ts";
 import type { RunContext } from "../../run-request.ts";
 import { whyNoLastWrite } from "../../verdict/claims/last-write.ts";

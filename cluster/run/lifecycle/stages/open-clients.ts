@@ -1,9 +1,9 @@
 import { isReadOnly, type Op } from "porcupine-ts";
 import type { Roster } from "../../../../nemesis/admin/roster.ts";
-import type { Generator } from "../../../../workloads/clients/generator.ts";
-import { awaitedBy } from "../../../../workloads/clients/read-rounds.ts";
-import { withSizedValues } from "../../../../workloads/clients/sized-client.ts";
-import type { WorkersOptions } from "../../../../workloads/clients/workers.ts";
+import type { Generator } from "../../../../workloads/src/clients/generator.ts";
+import { awaitedBy } from "../../../../workloads/src/clients/read-rounds.ts";
+import { withSizedValues } from "../../../../workloads/src/clients/sized-client.ts";
+import type { WorkersOptions } from "../../../../workloads/src/clients/workers.ts";
 import type { Control } from "../../../interfaces/control.ts";
 import type { ClientEnv } from "../../../interfaces/node-env.ts";
 import type { Client, Invocation } from "../../../interfaces/subject.ts";

@@ -1,12 +1,12 @@
 import { isServed } from "porcupine-ts";
 import { type Routine, resultOf, sleep } from "../../../../nemesis/actor/interpreter.ts";
-import { countMissing } from "../../../../workloads/clients/application/effects.ts";
-import type { Round } from "../../../../workloads/clients/application/lookups.ts";
-import { stateOf } from "../../../../workloads/clients/replica-progress.ts";
+import { countMissing } from "../../../../workloads/src/clients/application/effects.ts";
+import type { Round } from "../../../../workloads/src/clients/application/lookups.ts";
+import { stateOf } from "../../../../workloads/src/clients/replica-progress.ts";
+import { runAll } from "../../../applications/stages/drain.ts";
 import type { Client } from "../../../interfaces/subject.ts";
 import { collect } from "../../../interfaces/utilities/callbacks.ts";
 import { holds } from "../../verdict/checks/check-commands.ts";
-import { runAll } from "./application/drain.ts";
 import type { StagesOptions } from "./stages-options.ts";
 
 /** How a system worked off its backlog after the clients had stopped. */

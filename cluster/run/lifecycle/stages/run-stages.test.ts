@@ -2,8 +2,8 @@ import type { Op } from "porcupine-ts";
 import t from "tap";
 import { Interpreter, resultOf } from "../../../../nemesis/actor/interpreter.ts";
 import { createFakeCluster } from "../../../../nemesis/testing/fake-cluster.ts";
-import { LostSessions } from "../../../../workloads/clients/application/lost-sessions.ts";
-import type { JournalLine } from "../../../../workloads/clients/recorder.ts";
+import { LostSessions } from "../../../../workloads/src/clients/application/lost-sessions.ts";
+import type { JournalLine } from "../../../../workloads/src/clients/recorder.ts";
 import { runStages } from "./run-stages.ts";
 
 t.test("the history has the probes for a lost session before the final reads", async (t) => {

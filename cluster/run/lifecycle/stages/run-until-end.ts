@@ -4,7 +4,7 @@ import { readHistory } from "porcupine-ts/node";
 import { withShards } from "../../../../nemesis/verdict/quorums.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { formatCount } from "../../../../reports/wording/describe.ts";
-import type { CheckSpec } from "../../../../workloads/workload.ts";
+import type { CheckSpec } from "../../../../workloads/src/workload.ts";
 import type { ClientEnv, NodeName } from "../../../interfaces/node-env.ts";
 import { membersOf, tolerates } from "../../../interfaces/topology.ts";
 import { type Load, type LoadOptions, loadOf, type RunRequest } from "../../run-request.ts";

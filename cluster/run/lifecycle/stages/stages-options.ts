@@ -1,5 +1,5 @@
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
-import type { Workload } from "../../../../workloads/workload.ts";
+import type { Workload } from "../../../../workloads/src/workload.ts";
 import type { Edge } from "../../../interfaces/calls.ts";
 import type { RunCheck } from "../../../interfaces/command-checks.ts";
 import type { CallControl, Control } from "../../../interfaces/control.ts";

@@ -1,6 +1,6 @@
-import { nemesisLine } from "../../../../workloads/clients/recorder.ts";
-import type { RunValues } from "../../../../workloads/clients/run-lines.ts";
-import type { LoadPhase } from "../../../../workloads/groups-and-phases.ts";
+import { nemesisLine } from "../../../../workloads/src/clients/recorder.ts";
+import type { RunValues } from "../../../../workloads/src/clients/run-lines.ts";
+import type { LoadPhase } from "../../../../workloads/src/groups-and-phases.ts";
 import type { Clock } from "../../../interfaces/node-env.ts";
 import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
 

@@ -2,7 +2,7 @@
 // before its term. So a report counts only if the node is ready, and repeats it in a later probe.
 
 import { electorateName, type RoleReport } from "porcupine-ts";
-import type { RunValues } from "../../../../workloads/clients/run-lines.ts";
+import type { RunValues } from "../../../../workloads/src/clients/run-lines.ts";
 import type { Control } from "../../../interfaces/control.ts";
 import type { Clock, NodeName } from "../../../interfaces/node-env.ts";
 

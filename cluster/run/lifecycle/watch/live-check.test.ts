@@ -2,7 +2,7 @@ import { mock } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import type { Anomaly, Op } from "porcupine-ts";
 import t from "tap";
-import type { Workload } from "../../../../workloads/workload.ts";
+import type { Workload } from "../../../../workloads/src/workload.ts";
 import { stopOnAnomaly, watchJournal } from "./live-check.ts";
 
 function workloadWith(check: Workload["check"]): Workload {

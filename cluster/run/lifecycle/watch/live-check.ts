@@ -15,9 +15,9 @@ import {
 } from "../../../../reports/explanation/anomaly-classes.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { withClients } from "../../../../reports/wording/describe.ts";
-import type { Journal } from "../../../../workloads/clients/recorder.ts";
-import { isCustomCheck } from "../../../../workloads/custom-check.ts";
-import type { CheckSpec, Workload } from "../../../../workloads/workload.ts";
+import type { Journal } from "../../../../workloads/src/clients/recorder.ts";
+import { isCustomCheck } from "../../../../workloads/src/custom-check.ts";
+import type { CheckSpec, Workload } from "../../../../workloads/src/workload.ts";
 import type { Clock } from "../../../interfaces/node-env.ts";
 import { maskResult } from "../../../interfaces/secrets/mask-data.ts";
 import type { Load, RunRequest } from "../../run-request.ts";

@@ -1,4 +1,4 @@
-import { redactFile } from "../../../system-files/archive/redact.ts";
+import { redactFile } from "../../../systems/archive/redact.ts";
 
 /** A log with random words would have no end of them. */
 export const templatesMax = 2000;

@@ -1,8 +1,8 @@
 import t from "tap";
 import { createVirtualClock } from "../../../../nemesis/testing/virtual-clock.ts";
-import { openKvClient } from "../../../built-in/clients/kv-client.ts";
 import type { Outcome, Request } from "../../../interfaces/node-env.ts";
 import type { ClientContext, Completion } from "../../../interfaces/subject.ts";
+import { openKvClient } from "../../../simulation/built-in/clients/kv-client.ts";
 import { openObserved } from "./observe-client.ts";
 
 /** The completion of one operation whose request copies have these outcomes. */

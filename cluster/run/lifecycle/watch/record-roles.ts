@@ -1,5 +1,5 @@
 import type { FaultContext } from "../../../../nemesis/fault.ts";
-import { nemesisLine } from "../../../../workloads/clients/recorder.ts";
+import { nemesisLine } from "../../../../workloads/src/clients/recorder.ts";
 import type { Control } from "../../../interfaces/control.ts";
 import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import type { ClientsAndNemesis } from "../stages/clients-and-nemesis.ts";

@@ -1,10 +1,10 @@
 import { promisify } from "node:util";
 import t from "tap";
-import { readProjectSystem } from "../../../bench/compare-writes.ts";
 import { requireDocker } from "../../../drivers/docker/testing/require-docker.ts";
 import type { RunEvent, Trigger } from "../../../interfaces/run-events.ts";
-import { systemSubject } from "../../../system-files/system-subject.ts";
-import { bootHealthy } from "../../../testing/raft-kv-cluster.ts";
+import { systemSubject } from "../../../systems/system-subject.ts";
+import { readProjectSystem } from "../../../tools/bench/compare-writes.ts";
+import { bootHealthy } from "../../../tools/testing/raft-kv-cluster.ts";
 import { watchEvents } from "./watch-events.ts";
 
 const docker = await requireDocker();

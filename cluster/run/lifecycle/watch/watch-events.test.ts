@@ -1,12 +1,12 @@
 import type { RoleReport } from "porcupine-ts";
 import t from "tap";
-import { withDefaults } from "../../../../workloads/yaml/schema.ts";
-import { program } from "../../../built-in/raft-kv/program.ts";
-import { subject } from "../../../built-in/raft-kv/subject.ts";
+import { withDefaults } from "../../../../workloads/src/yaml/schema.ts";
 import type { Control } from "../../../interfaces/control.ts";
 import type { NodeListener, RunEvent, Trigger } from "../../../interfaces/run-events.ts";
-import { calm } from "../../../simulator/world/background-faults.ts";
-import { createWorld } from "../../../simulator/world/world.ts";
+import { program } from "../../../simulation/built-in/raft-kv/program.ts";
+import { subject } from "../../../simulation/built-in/raft-kv/subject.ts";
+import { calm } from "../../../simulation/simulator/world/background-faults.ts";
+import { createWorld } from "../../../simulation/simulator/world/world.ts";
 import { trackLeader } from "./track-leader.ts";
 import { watchEvents } from "./watch-events.ts";
 

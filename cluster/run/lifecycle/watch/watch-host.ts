@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { promisify } from "node:util";
 import { overloadSentence, shortageFigures } from "../../../../reports/wording/overload.ts";
-import type { RunValues } from "../../../../workloads/clients/run-lines.ts";
+import type { RunValues } from "../../../../workloads/src/clients/run-lines.ts";
 import type { Cluster } from "../../../interfaces/control.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import { type CpuWaits, createCpuWaits } from "../../../interfaces/utilities/cpu-waits.ts";

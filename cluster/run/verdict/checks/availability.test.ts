@@ -2,7 +2,7 @@ import t from "tap";
 import { fiveNodes } from "../../../../nemesis/testing/fake-cluster.ts";
 import type { RunResult } from "../../../../reports/result.ts";
 import { exercisedLines } from "../../../../reports/wording/exercised.ts";
-import type { System } from "../../../system-files/system.ts";
+import type { System } from "../../../systems/system.ts";
 import { type Behavior, runVirtualSystem } from "../../testing/virtual-system.ts";
 
 /** Twenty seconds without faults; the final reads start at 25 s. */

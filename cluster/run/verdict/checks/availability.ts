@@ -3,9 +3,9 @@ import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { expectationsOf } from "../../../../nemesis/verdict/survivable.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { firstFew, formatMoment, plural } from "../../../../reports/wording/describe.ts";
-import { type EndOfRun, runLines } from "../../../../workloads/clients/run-lines.ts";
-import type { Workload } from "../../../../workloads/workload.ts";
-import { formatDuration } from "../../../../workloads/yaml/units.ts";
+import { type EndOfRun, runLines } from "../../../../workloads/src/clients/run-lines.ts";
+import type { Workload } from "../../../../workloads/src/workload.ts";
+import { formatDuration } from "../../../../workloads/src/yaml/units.ts";
 import type { Load, RunRequest } from "../../run-request.ts";
 import type { RunTerms } from "../run-terms.ts";
 

@@ -6,7 +6,7 @@ import {
   type CommandRecord,
   type DrainLine,
   runLines,
-} from "../../../../workloads/clients/run-lines.ts";
+} from "../../../../workloads/src/clients/run-lines.ts";
 import { durationText } from "../../../interfaces/timeouts.ts";
 
 const shownCharsMax = 240;

@@ -5,7 +5,7 @@ import {
   type DrainLine,
   type EffectsRecord,
   runLines,
-} from "../../../../workloads/clients/run-lines.ts";
+} from "../../../../workloads/src/clients/run-lines.ts";
 import { durationText } from "../../../interfaces/timeouts.ts";
 
 const examplesMax = 10;

@@ -5,7 +5,7 @@ import {
   type RunValues,
   runLines,
   type ServedLine,
-} from "../../../../workloads/clients/run-lines.ts";
+} from "../../../../workloads/src/clients/run-lines.ts";
 import { durationText } from "../../../interfaces/timeouts.ts";
 import type { RunEvidence } from "../run-evidence.ts";
 import { checkCommands } from "./check-commands.ts";

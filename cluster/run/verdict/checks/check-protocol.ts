@@ -2,7 +2,7 @@ import type { Op } from "porcupine-ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import type { Protocol } from "../../../interfaces/protocol.ts";
 import type { TracesToCheck } from "../../../interfaces/trace-check.ts";
-import { readTraces } from "../../../traces/read-traces.ts";
+import { readTraces } from "../../../interfaces/traces/read-traces.ts";
 
 /** Checks a protocol's invariants against a run's traces. Missing trace lines never cause a violation. */
 export async function checkProtocol(

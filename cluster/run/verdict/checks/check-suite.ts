@@ -1,7 +1,7 @@
 import type { Op } from "porcupine-ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { firstFew, formatCount, plural, printable } from "../../../../reports/wording/describe.ts";
-import { type RoundLine, runLines } from "../../../../workloads/clients/run-lines.ts";
+import { type RoundLine, runLines } from "../../../../workloads/src/clients/run-lines.ts";
 
 /** Whether the command of `load` passed at this stage. Empty for a run without one, and for one that ended earlier. */
 export function checkSuite(ops: readonly Op[], stage: "warm-up" | "end"): CheckerResult[] {

@@ -6,7 +6,7 @@ import { type FaultRecord, faultLines } from "../../../../nemesis/verdict/fault-
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { formatMoment, plural, printable } from "../../../../reports/wording/describe.ts";
-import { type RunValues, runLines } from "../../../../workloads/clients/run-lines.ts";
+import { type RunValues, runLines } from "../../../../workloads/src/clients/run-lines.ts";
 import { damagedNodes } from "./failed-restarts.ts";
 
 type Report = RunValues["term"] & { readonly time: number };

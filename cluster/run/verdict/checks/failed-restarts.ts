@@ -4,7 +4,7 @@ import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { formatMoment } from "../../../../reports/wording/describe.ts";
-import { runLines } from "../../../../workloads/clients/run-lines.ts";
+import { runLines } from "../../../../workloads/src/clients/run-lines.ts";
 import { currentName } from "../../../interfaces/aliases.ts";
 import { lastLinesOfLog } from "../../../interfaces/exits.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";

@@ -1,8 +1,8 @@
 import { type Anomaly, type Exchange, type Op, type StoryEvent, storyOf } from "porcupine-ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
-import { everyStep, type OperationSpec } from "../../../../workloads/operation-spec.ts";
-import { sizeOf } from "../../../../workloads/value-size.ts";
+import { everyStep, type OperationSpec } from "../../../../workloads/src/operation-spec.ts";
+import { sizeOf } from "../../../../workloads/src/value-size.ts";
 import { formatCount } from "../../../interfaces/utilities/format-count.ts";
 import {
   bytesOf,

@@ -1,7 +1,7 @@
 // Logins that stall during a fault can count as failed attempts, so a correct application may lock an account.
 import type { Anomaly, Op } from "porcupine-ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
-import { runLines, type ServedLine } from "../../../../workloads/clients/run-lines.ts";
+import { runLines, type ServedLine } from "../../../../workloads/src/clients/run-lines.ts";
 import { isOfService } from "./availability.ts";
 
 /** A request from before the lock may still time out among these. */

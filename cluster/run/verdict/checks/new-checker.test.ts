@@ -23,7 +23,7 @@ const { checkers, formatOp } = await import("porcupine-ts");
 const { readResult, writeReport, writeResult } = await import(
   "../../../../reports/store/run-folder.ts"
 );
-const { loadBuiltIn } = await import("../../../simulator/testing/shipped-workload.ts");
+const { loadBuiltIn } = await import("../../../simulation/simulator/testing/shipped-workload.ts");
 const { loadOf } = await import("../../run-request.ts");
 const { evaluateRunNow } = await import("../evaluate-run.ts");
 const { explainRun } = await import("../explain/explain-run.ts");

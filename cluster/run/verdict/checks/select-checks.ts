@@ -2,7 +2,7 @@ import { checkers } from "porcupine-ts";
 import { staysImpaired } from "../../../../nemesis/verdict/survivable.ts";
 import { trialStats } from "../../../../reports/explanation/by-checker/trial-view.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
-import type { CheckSpec } from "../../../../workloads/workload.ts";
+import type { CheckSpec } from "../../../../workloads/src/workload.ts";
 import { classifyExit } from "../exits/classify-exit.ts";
 import type { CheckedRange, Results, RunEvidence } from "../run-evidence.ts";
 import { checkAvailability } from "./availability.ts";

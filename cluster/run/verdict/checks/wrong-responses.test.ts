@@ -3,7 +3,7 @@ import t from "tap";
 import { symptomsOf } from "../../../../reports/campaign/files/digest.ts";
 import { nameFinding } from "../../../../reports/campaign/findings/name-finding.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
-import { nemesisLine } from "../../../../workloads/clients/recorder.ts";
+import { nemesisLine } from "../../../../workloads/src/clients/recorder.ts";
 import { oneGroup } from "../../../interfaces/topology.ts";
 import { Timeline } from "../evidence/timeline.ts";
 import { selectChecks } from "./select-checks.ts";

@@ -2,7 +2,7 @@ import { type Anomaly, type Exchange, type Op, signatureOf, storyOf } from "porc
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { plural, printable } from "../../../../reports/wording/describe.ts";
-import { runLines } from "../../../../workloads/clients/run-lines.ts";
+import { runLines } from "../../../../workloads/src/clients/run-lines.ts";
 
 const anomaliesMax = 20;
 

@@ -4,8 +4,8 @@ import { claimOfCheck } from "../../../../reports/claims/claims-of.ts";
 import type { AssertionResult, CheckerResult } from "../../../../reports/result.ts";
 import { checkName } from "../../../../reports/wording/check-name.ts";
 import { formatCount } from "../../../../reports/wording/describe.ts";
-import { customCheckOf } from "../../../../workloads/custom-check.ts";
-import type { CheckSpec } from "../../../../workloads/workload.ts";
+import { customCheckOf } from "../../../../workloads/src/custom-check.ts";
+import type { CheckSpec } from "../../../../workloads/src/workload.ts";
 import {
   type ClaimPlan,
   type ClaimRun,

@@ -1,6 +1,6 @@
 import { isServed } from "porcupine-ts";
 import { plural } from "../../../../reports/wording/describe.ts";
-import { objectsOf, writesObjects } from "../../../../workloads/clients/application/objects.ts";
+import { objectsOf, writesObjects } from "../../../../workloads/src/clients/application/objects.ts";
 import type { ClaimRun, Entry, Family } from "./family.ts";
 
 /** That writes overlapped on one object. A race between two writes cannot show otherwise. */

@@ -1,6 +1,6 @@
 import { type Exchange, isReadOnly, Outages } from "porcupine-ts";
 import { firstFew, plural, printable } from "../../../../reports/wording/describe.ts";
-import { checkOption } from "../../../../workloads/check-option.ts";
+import { checkOption } from "../../../../workloads/src/check-option.ts";
 import { owedMsOf } from "../evidence/longest-outages.ts";
 import { calmIn, whileCalm } from "../evidence/outage-excuses.ts";
 import { type ClaimRun, type Entry, type Gap, requiredIf } from "./family.ts";

@@ -8,8 +8,8 @@ import { hasQuorums } from "../../../../nemesis/verdict/quorums.ts";
 import { type Failover, isForcedBy, type Seat } from "../../../../nemesis/verdict/seat.ts";
 import { firstFew, plural } from "../../../../reports/wording/describe.ts";
 import { describeFailovers, tooShortNote } from "../../../../reports/wording/exercised.ts";
-import type { Workload } from "../../../../workloads/workload.ts";
-import { formatDuration } from "../../../../workloads/yaml/units.ts";
+import type { Workload } from "../../../../workloads/src/workload.ts";
+import { formatDuration } from "../../../../workloads/src/yaml/units.ts";
 import type { Load } from "../../run-request.ts";
 import { declareShards, entriesOnEachLeader, tooShortForFailover } from "../evidence/exercised.ts";
 import {

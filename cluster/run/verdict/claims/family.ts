@@ -2,7 +2,7 @@ import type { Op } from "porcupine-ts";
 import type { Leadership } from "../../../../nemesis/verdict/leadership.ts";
 import type { Claim, Need, SettledClaim } from "../../../../reports/claims/claim.ts";
 import type { CheckerResult, Exercised, LongestOutage } from "../../../../reports/result.ts";
-import type { Workload } from "../../../../workloads/workload.ts";
+import type { Workload } from "../../../../workloads/src/workload.ts";
 import type { CheckedRange, RunEvidence } from "../run-evidence.ts";
 import type { RunTerms } from "../run-terms.ts";
 

@@ -4,7 +4,7 @@ import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { hasSequence } from "../../../../nemesis/plan/sequence.ts";
 import { firstPlace } from "../../../../reports/first-place.ts";
 import { formatMoment } from "../../../../reports/wording/describe.ts";
-import { formatDuration } from "../../../../workloads/yaml/units.ts";
+import { formatDuration } from "../../../../workloads/src/yaml/units.ts";
 import { currentName } from "../../../interfaces/aliases.ts";
 import { type FaultWindow, isOk, isWithin, type Span } from "../evidence/timeline.ts";
 import { type ClaimRun, type Gap, moreLoad } from "./family.ts";

@@ -1,11 +1,11 @@
 import { entriesOf } from "../../../../nemesis/plan/fault-kinds.ts";
 import type { Claim, SettledClaim } from "../../../../reports/claims/claim.ts";
 import { firstFew, plural, truncated } from "../../../../reports/wording/describe.ts";
-import { writesObjects } from "../../../../workloads/clients/application/objects.ts";
-import { runLines } from "../../../../workloads/clients/run-lines.ts";
-import { type ModelName, models } from "../../../../workloads/models.ts";
-import { modelOf } from "../../../../workloads/workload-model.ts";
-import { formatDuration } from "../../../../workloads/yaml/units.ts";
+import { writesObjects } from "../../../../workloads/src/clients/application/objects.ts";
+import { runLines } from "../../../../workloads/src/clients/run-lines.ts";
+import { type ModelName, models } from "../../../../workloads/src/models/models.ts";
+import { modelOf } from "../../../../workloads/src/workload-model.ts";
+import { formatDuration } from "../../../../workloads/src/yaml/units.ts";
 import type { RunTerms } from "../run-terms.ts";
 import type { ClaimPlan, ClaimRun, Evidence, Family } from "./family.ts";
 

@@ -3,13 +3,13 @@ import { entriesOf } from "../../../../nemesis/plan/fault-kinds.ts";
 import { isSubset } from "../../../../nemesis/targets/subsets.ts";
 import type { Leadership } from "../../../../nemesis/verdict/leadership.ts";
 import { formatCount, plural } from "../../../../reports/wording/describe.ts";
-import { runLines } from "../../../../workloads/clients/run-lines.ts";
+import { runLines } from "../../../../workloads/src/clients/run-lines.ts";
 import {
   type ClientGroup,
   followsRole,
   type LoadPhase,
-} from "../../../../workloads/groups-and-phases.ts";
-import { formatDuration } from "../../../../workloads/yaml/units.ts";
+} from "../../../../workloads/src/groups-and-phases.ts";
+import { formatDuration } from "../../../../workloads/src/yaml/units.ts";
 import {
   type ClaimRun,
   type Entry,

@@ -1,7 +1,7 @@
 import type { Op } from "porcupine-ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import { formatMoment, printable } from "../../../../reports/wording/describe.ts";
-import { runLines } from "../../../../workloads/clients/run-lines.ts";
+import { runLines } from "../../../../workloads/src/clients/run-lines.ts";
 import { warmUpIn } from "../checks/check-phases.ts";
 import type { ClaimRun, Gap } from "./family.ts";
 

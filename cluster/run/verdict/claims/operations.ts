@@ -1,8 +1,8 @@
 import { type Exchange, isReadOnly, isServed } from "porcupine-ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import { firstFew, formatCount, plural, printable } from "../../../../reports/wording/describe.ts";
-import { checkOption } from "../../../../workloads/check-option.ts";
-import { everyStep } from "../../../../workloads/operation-spec.ts";
+import { checkOption } from "../../../../workloads/src/check-option.ts";
+import { everyStep } from "../../../../workloads/src/operation-spec.ts";
 import { whileCalm } from "../evidence/outage-excuses.ts";
 import { isOk } from "../evidence/timeline.ts";
 import { attemptsMin, keysEntry } from "./dead-keys.ts";

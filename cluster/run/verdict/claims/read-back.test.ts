@@ -1,6 +1,6 @@
 import t from "tap";
-import { checksFor, type ModelName, models } from "../../../../workloads/models.ts";
-import { historyOf } from "../../../../workloads/testing/matrix/run-cells.ts";
+import { checksFor, type ModelName, models } from "../../../../workloads/src/models/models.ts";
+import { historyOf } from "../../../../workloads/src/testing/matrix/run-cells.ts";
 import { unreadWrites } from "./read-back.ts";
 
 t.test("the final reads of every model cover its writes", async (t) => {

@@ -4,10 +4,10 @@ import { entriesOf, kindsRequested } from "../../../../nemesis/plan/fault-kinds.
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { Claim, SettledClaim } from "../../../../reports/claims/claim.ts";
 import { firstFew, formatMoment, plural } from "../../../../reports/wording/describe.ts";
-import { runLines } from "../../../../workloads/clients/run-lines.ts";
-import type { ModelEntry } from "../../../../workloads/model-entry.ts";
-import { type ModelName, models } from "../../../../workloads/models.ts";
-import { finalFunctionOf, modelOf } from "../../../../workloads/workload-model.ts";
+import { runLines } from "../../../../workloads/src/clients/run-lines.ts";
+import type { ModelEntry } from "../../../../workloads/src/models/model-entry.ts";
+import { type ModelName, models } from "../../../../workloads/src/models/models.ts";
+import { finalFunctionOf, modelOf } from "../../../../workloads/src/workload-model.ts";
 import { isOfService } from "../checks/availability.ts";
 import { accountForWrites } from "../evidence/account-writes.ts";
 import { testsDurability, unsyncedLostIn } from "../evidence/power-losses.ts";

@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { isReadOnly, type Op } from "porcupine-ts";
 import t from "tap";
 import type { SettledClaim } from "../../../../reports/claims/claim.ts";
-import { guaranteeKeys } from "../../../system-files/guarantees.ts";
+import { guaranteeKeys } from "../../../systems/guarantees.ts";
 import { loadOf } from "../../run-request.ts";
 import { type Behavior, runVirtualSystem } from "../../testing/virtual-system.ts";
 import { evaluateRunNow } from "../evaluate-run.ts";

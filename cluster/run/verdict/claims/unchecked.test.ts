@@ -1,6 +1,6 @@
 import type { Op } from "porcupine-ts";
 import t from "tap";
-import type { Workload } from "../../../../workloads/workload.ts";
+import type { Workload } from "../../../../workloads/src/workload.ts";
 import { loadOf } from "../../run-request.ts";
 import { settleRun } from "../../testing/settle-run.ts";
 import { uncheckedResults } from "./unchecked.ts";

@@ -1,10 +1,10 @@
 import { checkers, groupsOfCheck } from "porcupine-ts";
-import { customCheckOf, isCustomCheck } from "../../../../workloads/custom-check.ts";
-import type { ClientGroup } from "../../../../workloads/groups-and-phases.ts";
-import { models } from "../../../../workloads/models.ts";
-import { everyStep, isRead } from "../../../../workloads/operation-spec.ts";
-import type { CheckSpec, Workload } from "../../../../workloads/workload.ts";
-import { customModel, modelOf } from "../../../../workloads/workload-model.ts";
+import { customCheckOf, isCustomCheck } from "../../../../workloads/src/custom-check.ts";
+import type { ClientGroup } from "../../../../workloads/src/groups-and-phases.ts";
+import { models } from "../../../../workloads/src/models/models.ts";
+import { everyStep, isRead } from "../../../../workloads/src/operation-spec.ts";
+import type { CheckSpec, Workload } from "../../../../workloads/src/workload.ts";
+import { customModel, modelOf } from "../../../../workloads/src/workload-model.ts";
 import type { ClaimPlan, Entry } from "./family.ts";
 
 const beyondSuite: Entry[] = [

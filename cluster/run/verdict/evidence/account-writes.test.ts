@@ -1,6 +1,6 @@
 import t from "tap";
 import type { WriteAccounting } from "../../../../reports/result.ts";
-import { type ModelName, models } from "../../../../workloads/models.ts";
+import { type ModelName, models } from "../../../../workloads/src/models/models.ts";
 import { type Step, sequentialHistory } from "../../testing/sequential-history.ts";
 import { accountForWrites } from "./account-writes.ts";
 

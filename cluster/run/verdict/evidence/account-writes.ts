@@ -1,8 +1,8 @@
 import { exchangesIn, isReadOnly, isServed, type Op } from "porcupine-ts";
 import type { WriteAccounting } from "../../../../reports/result.ts";
-import { runLines } from "../../../../workloads/clients/run-lines.ts";
-import { uniqueValuesIn } from "../../../../workloads/clients/unique-values.ts";
-import type { ModelEntry } from "../../../../workloads/model-entry.ts";
+import { runLines } from "../../../../workloads/src/clients/run-lines.ts";
+import { uniqueValuesIn } from "../../../../workloads/src/clients/unique-values.ts";
+import type { ModelEntry } from "../../../../workloads/src/models/model-entry.ts";
 
 type Model = Pick<ModelEntry, "read" | "drain" | "overwrites">;
 

@@ -8,7 +8,7 @@ import type {
 } from "../../../../reports/application-result.ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import { clients, edgeOf, placeName } from "../../../../reports/wording/node-list.ts";
-import { runLines } from "../../../../workloads/clients/run-lines.ts";
+import { runLines } from "../../../../workloads/src/clients/run-lines.ts";
 import type { ObservedEdge } from "../../../interfaces/calls.ts";
 import { labelOf, nodesBehind, type Topology } from "../../../interfaces/topology.ts";
 import type { Load } from "../../run-request.ts";

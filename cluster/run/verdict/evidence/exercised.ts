@@ -11,7 +11,7 @@ import {
 import { Leadership } from "../../../../nemesis/verdict/leadership.ts";
 import type { Exercised } from "../../../../reports/result.ts";
 import { firstFew } from "../../../../reports/wording/describe.ts";
-import { loadLimitMs, type Workload } from "../../../../workloads/workload.ts";
+import { loadLimitMs, type Workload } from "../../../../workloads/src/workload.ts";
 import type { Load } from "../../run-request.ts";
 import { silentIn } from "../checks/failed-restarts.ts";
 import type { RunEvidence } from "../run-evidence.ts";

@@ -2,7 +2,7 @@ import t from "tap";
 import { fiveNodes } from "../../../../nemesis/testing/fake-cluster.ts";
 import { describeLateOutage, describeOutage } from "../../../../reports/wording/outage.ts";
 import { oneGroup } from "../../../interfaces/topology.ts";
-import type { System } from "../../../system-files/system.ts";
+import type { System } from "../../../systems/system.ts";
 import { type Behavior, runVirtualSystem } from "../../testing/virtual-system.ts";
 import { longestOutages } from "./longest-outages.ts";
 

@@ -13,7 +13,7 @@ import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { Seat } from "../../../../nemesis/verdict/seat.ts";
 import { reportedRoles, reportsAt } from "../../../../reports/nodes/reported-roles.ts";
 import type { LongestOutage } from "../../../../reports/result.ts";
-import { checkOption } from "../../../../workloads/check-option.ts";
+import { checkOption } from "../../../../workloads/src/check-option.ts";
 import type { Load } from "../../run-request.ts";
 import { type Excusable, excusesIn } from "./outage-excuses.ts";
 

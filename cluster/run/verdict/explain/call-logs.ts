@@ -3,10 +3,10 @@ import type { FailedCall, ServiceError } from "../../../../reports/application-r
 import { groupBy } from "../../../../reports/group-by.ts";
 import { isWithin, merged } from "../../../../reports/nodes/anomaly-windows.ts";
 import { truncated } from "../../../../reports/wording/describe.ts";
-import { runLines } from "../../../../workloads/clients/run-lines.ts";
+import { runLines } from "../../../../workloads/src/clients/run-lines.ts";
 import { hideSecrets } from "../../../interfaces/secrets/secrets.ts";
 import { nodesBehind } from "../../../interfaces/topology.ts";
-import { redactFile } from "../../../system-files/archive/redact.ts";
+import { redactFile } from "../../../systems/archive/redact.ts";
 import type { RunEvidence } from "../run-evidence.ts";
 import { type Call, type Period, uniqueValue } from "./failed-calls.ts";
 

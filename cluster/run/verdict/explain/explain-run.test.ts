@@ -1,8 +1,8 @@
 import type { Op } from "porcupine-ts";
 import t from "tap";
-import { loadWorkload } from "../../../../workloads/reader/load-workload.ts";
+import { loadWorkload } from "../../../../workloads/src/reader/load-workload.ts";
 import { oneGroup } from "../../../interfaces/topology.ts";
-import { loadRegistries } from "../../../registry/registry.ts";
+import { loadRegistries } from "../../../simulation/registry/registry.ts";
 import { evaluateRunNow } from "../evaluate-run.ts";
 import { explainRun } from "./explain-run.ts";
 

@@ -13,7 +13,7 @@ import { attemptsIn } from "../../../../reports/operations/request-attempts.ts";
 import { tableOf } from "../../../../reports/operations/table-builder.ts";
 import type { FaultResult, RunResult } from "../../../../reports/result.ts";
 import type { RunFiles } from "../../../../reports/run-files.ts";
-import { runLines } from "../../../../workloads/clients/run-lines.ts";
+import { runLines } from "../../../../workloads/src/clients/run-lines.ts";
 import { labelsOf } from "../../planning/node-names.ts";
 import type { Load } from "../../run-request.ts";
 import { warmUpIn } from "../checks/check-phases.ts";

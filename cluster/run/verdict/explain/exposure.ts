@@ -1,7 +1,7 @@
 import type { CheckedLog, Op } from "porcupine-ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { Place } from "../../../../reports/application-result.ts";
-import { runLines } from "../../../../workloads/clients/run-lines.ts";
+import { runLines } from "../../../../workloads/src/clients/run-lines.ts";
 import { observedEdges, placesOf } from "../evidence/coverage.ts";
 import type { ApplicationRun } from "./call-logs.ts";
 import { type Call, type Period, uniqueValue } from "./failed-calls.ts";

@@ -8,7 +8,7 @@ import { mayBeSecretName } from "../../../interfaces/secrets/secret-names.ts";
 import { hideSecrets } from "../../../interfaces/secrets/secrets.ts";
 import { mapValues } from "../../../interfaces/utilities/callbacks.ts";
 import { quotable, unlessBinary } from "../../../interfaces/utilities/plain-text.ts";
-import { redactFile } from "../../../system-files/archive/redact.ts";
+import { redactFile } from "../../../systems/archive/redact.ts";
 
 const shownCharsMax = 4000;
 /** More is kept than shown, because a secret must be whole when it is masked. */

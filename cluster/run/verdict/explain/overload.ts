@@ -1,7 +1,7 @@
 import { stallsIn } from "porcupine-ts";
 import { isOfRestarts } from "../../../../reports/explanation/nodes/node-checks.ts";
 import type { CpuShortage, RunResult } from "../../../../reports/result.ts";
-import { runLines } from "../../../../workloads/clients/run-lines.ts";
+import { runLines } from "../../../../workloads/src/clients/run-lines.ts";
 import { isOfService } from "../checks/availability.ts";
 import type { Evaluation } from "../evaluate-run.ts";
 

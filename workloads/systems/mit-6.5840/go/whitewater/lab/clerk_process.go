@@ -15,7 +15,7 @@ import (
 // A second process would repeat those ids, and the servers would return cached replies. To prevent that, the servers
 // remember the first clerk process, and the clerks of a later one never send a request.
 
-// The error of every operation in a later process. `cluster/labs/clerk-process.ts` looks for it.
+// The error of every operation in a later process. `cluster/simulation/labs/clerk-process.ts` looks for it.
 const errClerksRestarted = "ErrClerksRestarted"
 
 // WhitewaterClerks is the service that remembers the first clerk process. It uses a file, because servers are killed.

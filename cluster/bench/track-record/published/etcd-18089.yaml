@@ -1,2 +1,0 @@
-extends: ../../../../workloads/systems/etcd-watch/system.yaml
-image: [{ packages: [etcd-server], suite: bookworm }]

@@ -1,2 +1,0 @@
-extends: ../../../../workloads/systems/etcd-lock/fenced.yaml
-image: { conda: [etcd=3.4.3] }

@@ -1,0 +1,236 @@
+import { dirname } from "node:path";
+import { checkers } from "porcupine-ts";
+import { driverTraits } from "../../../../reports/drivers.ts";
+import { lostWritesClause } from "../../../../reports/explanation/totals.ts";
+import { anomalyBlocks } from "../../../../reports/exports/anomaly-blocks.ts";
+import {
+  type Block,
+  code,
+  codeOrText,
+  compose,
+  heading,
+  list,
+  paragraph,
+  prose,
+  short,
+  table,
+  text,
+  verbatim,
+} from "../../../../reports/exports/markdown.ts";
+import type { RunFiles } from "../../../../reports/run-files.ts";
+import type { ViewModel } from "../../../../reports/view-model.ts";
+import { accessWords, agentWarning } from "../../../../reports/wording/access.ts";
+import { asSentence } from "../../../../reports/wording/describe.ts";
+import { describeNodes, nameIn } from "../../../../reports/wording/node-list.ts";
+import { shellCommand } from "../../../../reports/wording/pasteable.ts";
+import { withVariantName } from "../../../../reports/wording/variant.ts";
+import type { Mapping } from "../../../../workloads/src/yaml/yaml-source.ts";
+import type { SharedRun } from "../../../interfaces/shared-run.ts";
+import type { ImageNeed } from "./image-needs.ts";
+import { logExcerpts } from "./log-excerpts.ts";
+
+export type BugFacts = {
+  /** The archive's name without its ending, which is also the folder in it. */
+  readonly name: string;
+  readonly files: RunFiles;
+  readonly view: ViewModel;
+  readonly steps: readonly string[];
+  /** Sentences on how minimal the steps are, and how often they fail. */
+  readonly minimal: string;
+  readonly rate: string;
+  /** The files that configure the system and the test. */
+  readonly configuration: readonly (readonly [file: string, text: string])[];
+  readonly shared: SharedRun;
+  readonly images: readonly ImageNeed[];
+  /** The entries of the run's `nodes.json`. */
+  readonly starts: readonly Mapping[];
+};
+
+const commandsMax = 5;
+const maskAdvice =
+  "A password of your choice in place of each `***`, the same one wherever two services must agree. Secrets were masked in these files, and in no other source file:";
+const aboutTimes =
+  "These are the recorded times. The workload below has the planned times, which count from the start of the load. A fault starts later if it waits for its target or trigger, and it ends with the load at the latest.";
+const versionLabels: readonly (readonly [RegExp, string])[] = [
+  [/^version$/, "System under test"],
+  [/^packages$/, "Debian packages"],
+  [/^image of (.*)/, "Image of $1"],
+  [/^engine$/, "Docker"],
+  [/^kernel$/, "Kernel"],
+  [/^machine$/, "Machine"],
+  [/^node$/, "Node.js"],
+];
+
+const say = (sentence: string): Block => paragraph(text(sentence));
+const section = (title: string, ...blocks: Block[]) => [heading(2, text(title)), ...blocks];
+
+/** A GitHub issue for the maintainers of the system under test, who may never have heard of Whitewater. */
+export function formatBugReport(facts: BugFacts): string {
+  const { view, steps, minimal, rate } = facts;
+  const { result, bands } = view;
+  const [focus] = view.focuses;
+  const system =
+    withVariantName(result.subject, result.variant) +
+    (result.bug === null ? "" : ` with planted bug ${result.bug}`);
+  const kinds = [...new Set(bands.map(({ kind }) => kind))];
+  const title = `${focus?.title ?? "Anomaly"} in ${system}${kinds.length === 1 ? ` under a ${kinds[0]} fault` : ""}`;
+  const observed = asSentence(focus?.sentence ?? result.sentence);
+  // The heading and the meaning are already at the top.
+  const context = { bands, headline: focus?.sentence ?? "", again: "" };
+  const evidence = focus === undefined ? [] : anomalyBlocks(focus, context).slice(2);
+  const numbered = { ...list(steps.map((step) => prose(short(step, 600)))), ordered: true };
+  const lost = lostWritesClause(result.checks);
+  const sections = [
+    [
+      heading(1, text(title)),
+      say(`${focus?.meaning ?? ""} ${lost && `This run had ${lost}. `}${rate}`.trim()),
+      say(
+        "Whitewater found this. It is a Jepsen-style test tool: it runs concurrent clients against a cluster, injects faults, records each operation and its outcome, and checks that record. Times are in seconds since the start of the run, and ◆ marks the operation whose result is wrong.",
+      ),
+    ],
+    section(
+      "Steps to reproduce",
+      say(focus?.diff ? "The failure needs no other load." : minimal),
+      numbered,
+      ...(bands.length > 0 ? [say(aboutTimes)] : []),
+    ),
+    section("Expected result", say(expectedResult(view))),
+    section("Observed result", say(short(observed, 1200)), ...evidence),
+    section("Versions", versions(view)),
+    section("Run the test", ...howToRun(facts)),
+    addresses(facts, view),
+    section("Log lines", ...logExcerpts(facts.files, view)),
+    // One section each, so that a long file does not displace the others.
+    section("Configuration"),
+    ...commands(facts, "command", "Start command"),
+    ...commands(facts, "setup", "Setup, repeated until it succeeds,"),
+    ...facts.configuration.map(([title, value]) => [
+      paragraph(code(title)),
+      verbatim(value.trimEnd(), /\.ya?ml$/.test(title) ? "yaml" : null),
+    ]),
+  ];
+  // GitHub accepts 65,536 characters.
+  return compose(sections, { bytesMax: 60_000, leftOut: "The rest is in the archive." });
+}
+
+function expectedResult({ focuses: [focus] }: ViewModel): string {
+  if (focus?.diff?.rows.length === 0) return "The application works afterwards.";
+  if (focus?.diff)
+    return "The calls leave a state that they also leave one at a time and without a fault. A name in ‹angle quotes› stands for a value that differs between trials.";
+  return checkers[focus?.checker ?? ""]?.linearizes
+    ? "The operations are linearizable: each takes effect at one instant between its request and its response."
+    : `No anomaly in the ${focus?.checker ?? "configured"} check of the workload below.`;
+}
+
+function addresses({ starts }: BugFacts, { result }: ViewModel): Block[] {
+  const label = (node: string): string => {
+    const zone = nameIn(result.zones, node);
+    return describeNodes([node], result) + (zone === undefined ? "" : ` in zone ${zone}`);
+  };
+  const rows = starts.map(({ address, node }) => [
+    code(String(address)),
+    text(label(String(node))),
+  ]);
+  return rows.length === 0 ? [] : section("Nodes", table([["Address", "Node"].map(text), ...rows]));
+}
+
+/** The commands as they ran, without templates. Nodes with the same command share a section. */
+function commands({ starts }: BugFacts, field: string, title: string): Block[][] {
+  const scripts = [...new Set(starts.flatMap((start) => start[field] ?? []))];
+  const sections = scripts.slice(0, commandsMax).map((script) => {
+    const nodes = starts.filter((start) => start[field] === script).map(({ node }) => node);
+    return [say(`${title} on ${nodes.join(", ")}:`), verbatim(String(script), "sh")];
+  });
+  const rest = paragraph(...prose("The commands of the other nodes are in `run/nodes.json`."));
+  return scripts.length > commandsMax ? [...sections, [rest]] : sections;
+}
+
+function versions({ result: { provenance, seed } }: ViewModel): Block {
+  const facts = { ...("system" in provenance && { version: "not recorded" }), ...provenance };
+  const rows = versionLabels.flatMap(([pattern, label]) =>
+    Object.entries(facts)
+      .filter(([key]) => pattern.test(key))
+      .map(([key, value]) => [text(key.replace(pattern, label)), codeOrText(short(value))]),
+  );
+  const own = `${provenance["whitewater"]} (commit: ${provenance["commit"]}), seed ${seed}`;
+  return table([["Component", "Version"].map(text), ...rows, ["Whitewater", own].map(text)]);
+}
+
+function localNeeds(provenance: Readonly<Record<string, string>>): string[] {
+  const { "local processes": processes, "existing stores": stores, engine } = provenance;
+  if (processes === undefined) return [];
+  return [
+    "The application's runtime and packages. Install them in its folder under `run/system`, for example with `npm install`.",
+    ...(stores
+      ? [
+          `Servers for tests, with the databases and accounts that the system file names: ${stores}.`,
+        ]
+      : []),
+    ...(engine ? ["Docker."] : []),
+  ];
+}
+
+function howToRun({ name, view: { result }, shared, images }: BugFacts): Block[] {
+  const { driver, provenance, access } = result;
+  const { requirement, isDeterministic } = driverTraits(driver);
+  const version = provenance["whitewater"];
+  const variable = (name: string) =>
+    `The environment variable \`${name}\`. For a password, choose any value of at least 8 characters.`;
+  const quoted = (names: readonly string[]) => names.map((one) => `\`${one}\``).join(", ");
+  const masked = quoted(shared.masked.map((path) => `run/${path}`));
+  const file = ([path, why]: [string, string]) =>
+    `\`run/${path}\`, if the test uses it. It is not included (${why}). ${restoreAdvice(path, why, shared)}`;
+  const image = ({ tag, isLocal }: ImageNeed) =>
+    `The image \`${tag}\`. ${isLocal ? "It is a local tag, and" : "If no registry has it, it"} is missing from the archive. Ask the reporter for its Dockerfile, or for the output of \`docker save\`.`;
+  const needs = [
+    `Node.js 26 or later and Whitewater ${version}, which is not on npm. Run \`npm pack\` in its repository, then \`npm install --global whitewater-${version}.tgz\`.`,
+    ...(requirement === "" ? [] : [requirement]),
+    ...localNeeds(provenance),
+    ...(access?.allow.includes("agent")
+      ? [`Your consent to \`--allow agent\`. ${agentWarning}`]
+      : []),
+    ...images.map(image),
+    ...shared.variables.map(variable),
+    ...(masked === "" ? [] : [`${maskAdvice} ${masked}.`]),
+    ...Object.entries(shared.omitted).map(file),
+    ...(shared.dependencies.length === 0
+      ? []
+      : [`The libraries that the test's programs use: ${quoted(shared.dependencies)}.`]),
+  ];
+  const repro = shellCommand([
+    "whitewater",
+    "repro",
+    "./run",
+    "--runs",
+    "10",
+    ...accessWords(access),
+  ]);
+  const timing = ` The failure may depend on timing. \`${repro}\` repeats the test and counts the failures.`;
+  const intro = `The attached \`${name}.tar.gz\` holds the test, the full logs, and the history of all operations. Open \`run/report.html\` in it for an interactive timeline. To run the test, you need:`;
+  const exit = `\`--trust\` lets Whitewater execute the code in \`run\`, so read that first. The command exits with code 1 if it finds an anomaly.${isDeterministic ? "" : timing}`;
+  const changed = `These files changed after the run, so the command may now pass: ${quoted(shared.changed.map((path) => `run/${path}`))}. The archive has their new contents. Ask the reporter for the versions that failed.`;
+  const script = [
+    `tar -xzf ${name}.tar.gz`,
+    `cd ${name}`,
+    ...shared.installs.map(installCommand),
+    `${result.repeat} --trust`,
+  ];
+  return [
+    paragraph(...prose(intro)),
+    list(needs.map(prose)),
+    verbatim(script.join("\n"), "sh"),
+    paragraph(...prose(exit)),
+    ...(shared.changed.length === 0 ? [] : [paragraph(...prose(changed))]),
+  ];
+}
+
+export function installCommand({ words, restores }: SharedRun["installs"][number]): string {
+  if (restores === undefined) return shellCommand(words);
+  return `(${shellCommand(["cd", `run/${dirname(restores)}`])} && ${shellCommand(words)})`;
+}
+
+function restoreAdvice(path: string, why: string, { installs }: SharedRun): string {
+  if (installs.some(({ restores }) => restores === path)) return "A command below installs it.";
+  if (why === "private") return "Create it with secrets or keys of your own.";
+  return "Ask the reporter for it, and put it at that path.";
+}

@@ -1,0 +1,66 @@
+import type { Program } from "../../interfaces/deployment.ts";
+import type { Bug, BugFamily, ClientBug } from "../../interfaces/program.ts";
+import type { BugInfo, ProgramSubject, Subject } from "../../interfaces/subject.ts";
+import { oneGroup } from "../../interfaces/topology.ts";
+import { siblingModule } from "../../interfaces/utilities/project.ts";
+import { type ClientRules, clientRules } from "./clients/client-rules.ts";
+import { openKvClient } from "./clients/kv-client.ts";
+import { probeStatus } from "./clients/probe-status.ts";
+
+/** The exports of a subject's bug files, by family and ID. */
+type Families = {
+  readonly [family in BugFamily]?: Readonly<Record<string, Bug<unknown> | ClientBug<ClientRules>>>;
+};
+
+type Optional =
+  "guarantees" | "topology" | "checkTraces" | "options" | "findOptionProblem" | "status" | "order";
+type Derived = "deployment" | "source" | "leaderFrom" | "customOperations" | "schedules" | "bugs";
+type Definition = Omit<Subject, Optional | Derived> &
+  Partial<Pick<Subject, Optional>> &
+  Pick<Program, "program"> & { readonly bugs: Families };
+
+/** Completes the subject that the module at `url` defines. `program.ts` and `bugs/FAMILY.ts` are next to that module. */
+export function defineSubject(url: string, { program, ...definition }: Definition): ProgramSubject {
+  return {
+    guarantees: { unpromisedFaults: [], survivesDataLoss: false, allowsRestartAll: true },
+    topology: oneGroup,
+    checkTraces: null,
+    options: {},
+    findOptionProblem: () => null,
+    status: probeStatus,
+    order: null,
+    ...definition,
+    deployment: {
+      kind: "program",
+      module: url,
+      program,
+      programFile: siblingModule(url, "program"),
+    },
+    source: null,
+    leaderFrom: "traces",
+    customOperations: new Map(),
+    adminCommands: definition.protocol?.orders,
+    schedules: [],
+    bugs: listBugs(url, definition.bugs),
+  };
+}
+
+function listBugs(url: string, families: Families): BugInfo[] {
+  return Object.entries(families)
+    .flatMap(([family, bugs]) =>
+      Object.entries(bugs).map(([id, bug]): BugInfo => {
+        const { breaks, clientMaySee, shownBy, guided = null, equivalent = null } = bug;
+        const text = { breaks, clientMaySee, shownBy, guided, equivalent };
+        const place = {
+          id,
+          family: family as BugFamily,
+          file: siblingModule(url, `bugs/${family}`),
+        };
+        if (!("plantClient" in bug)) return { ...place, ...text, bug, openClient: null };
+        const rules = bug.plantClient(clientRules);
+        const openClient: BugInfo["openClient"] = (...args) => openKvClient(...args, rules);
+        return { ...place, ...text, bug: null, openClient };
+      }),
+    )
+    .sort((a, b) => (a.id < b.id ? -1 : 1));
+}

@@ -1,0 +1,36 @@
+import type { SentFrame } from "../../../interfaces/bug-repro.ts";
+import type { NodeProgram } from "../../../interfaces/program.ts";
+
+type Hold = { readonly fits: (frame: SentFrame) => boolean; readonly sends: (() => void)[] };
+
+/** Lets a repro hold back individual messages, whereas a cut link would stop all of them. */
+export class HeldFrames {
+  #holds: readonly Hold[] = [];
+
+  /** Implements `Stage.hold`. */
+  hold(fits: Hold["fits"]): () => void {
+    const hold: Hold = { fits, sends: [] };
+    this.#holds = [...this.#holds, hold];
+    return () => {
+      this.#holds = this.#holds.filter((other) => other !== hold);
+      for (const send of hold.sends.splice(0)) send();
+    };
+  }
+
+  /** Wraps a program so that its frames can be held. */
+  around(program: NodeProgram<unknown>): NodeProgram<unknown> {
+    return {
+      ...program,
+      start: (env, config, rules) => {
+        const { node: from, network, clock } = env;
+        const send: typeof network.send = (to, frame) => {
+          const hold = this.#holds.find(({ fits }) => fits({ ...(frame as object), from, to }));
+          if (hold === undefined) network.send(to, frame);
+          // Send through a timer, because the timer of a dead incarnation never fires.
+          else hold.sends.push(() => clock.setTimer(0, () => network.send(to, frame)));
+        };
+        program.start({ ...env, network: { ...network, send } }, config, rules);
+      },
+    };
+  }
+}

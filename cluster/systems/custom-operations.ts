@@ -1,0 +1,239 @@
+import { isReadOnly, models as sequentialModels } from "porcupine-ts";
+import { isPath } from "../../workloads/src/custom-check.ts";
+import { type ModelName, models } from "../../workloads/src/models/models.ts";
+import { type Diagnostic, didYouMean, unexpected } from "../../workloads/src/yaml/diagnostic.ts";
+import {
+  boolean,
+  integer,
+  type KeySchemas,
+  key,
+  mapping,
+  type Schema,
+  when,
+} from "../../workloads/src/yaml/schema.ts";
+import { isMapping } from "../../workloads/src/yaml/yaml-source.ts";
+import type { CustomArgument, CustomOperations } from "../interfaces/custom-operations.ts";
+import { whyNotReplayable } from "../interfaces/exploration.ts";
+import { mapValues } from "../interfaces/utilities/callbacks.ts";
+import type { OperationConfig, ReadConfig, SystemConfig } from "./system-config.ts";
+
+const from: Schema = {
+  title: "an operation and one of its values, such as create.id or create.result.id",
+  type: "string",
+  pattern: "^[^.]+(\\.[^.]+)+$",
+};
+const argument: Schema = when(
+  { type: "object" },
+  mapping(
+    "a mapping with from",
+    {
+      from: key(from, "An argument or the result of an earlier acknowledged operation."),
+      anyUser: key(
+        boolean,
+        "With `users`: whether the value may come from another user's call.",
+        false,
+      ),
+    },
+    "from",
+  ),
+  {
+    title: "a range such as 1..100, a list of choices, unique, process or { from: OPERATION.NAME }",
+    anyOf: [
+      { type: ["number", "boolean"] },
+      { type: "array", minItems: 1 },
+      { type: "string", pattern: "^(unique|process|-?\\d{1,15}\\.\\.-?\\d{1,15})$" },
+    ],
+  },
+);
+
+/** The keys that only an operation outside the built-in model has. */
+export const customKeys: KeySchemas = {
+  args: key(
+    { title: "a mapping of arguments", type: "object", additionalProperties: argument },
+    "For a custom operation: its arguments, which requests and client programs receive in `value`.",
+  ),
+  readOnly: key(
+    boolean,
+    "For a custom operation: whether it leaves the data unchanged. Default: `false`, but `true` with `final` and for the names `get`, `read`, `read-tail`, `stat`, `sync-get`, `watch`, `move-session` and `drop-session`.",
+  ),
+  final: key(boolean, "For a custom operation: whether it is one of the final reads.", false),
+  key: key(
+    boolean,
+    "For a custom operation: whether it has a key. Default: `true` if its expressions use `key`, or if a client program runs it.",
+  ),
+  weight: key(
+    integer(0, 1_000_000),
+    "For a custom operation: its relative frequency in the default run. The operations of a built-in model have a total weight of about 100.",
+    1,
+  ),
+  ambiguousOk: key(
+    boolean,
+    "For a custom write: whether `ok` can also be true for a failed call, as when a form redirects to the same page after a success and after an error. If an acknowledged call then has no effect, `eventually` and `explore` give `unknown` instead of `invalid`.",
+    false,
+  ),
+  idempotent: key(
+    boolean,
+    "For a custom write: whether clients repeat a call after an unknown outcome, and sometimes send it twice at once.",
+    false,
+  ),
+};
+
+/** The built-in models of a system file. */
+export function builtInModels({ model = [] }: SystemConfig): ModelName[] {
+  return [model].flat().filter((name) => !isPath(name)) as ModelName[];
+}
+
+/** The operations of a system file by name, whichever form `operations` has. */
+export function writtenOperations({ operations }: SystemConfig): [string, OperationConfig][] {
+  if (Array.isArray(operations)) return operations.map((f) => [f, {}]);
+  return Object.entries(operations).map(([f, written]) => [
+    f,
+    Array.isArray(written) ? { requests: written, isList: true } : (written ?? {}),
+  ]);
+}
+
+export function writtenReads({ explore }: SystemConfig): ReadConfig[] {
+  return (explore?.reads ?? []).map((one) => (typeof one === "string" ? { http: one } : one));
+}
+
+export function modelFunctions(written: SystemConfig): string[] {
+  const all = builtInModels(written).flatMap((name) => Object.keys(models[name].operations));
+  return [...new Set(all)];
+}
+
+export function parseCustomOperations(written: SystemConfig): CustomOperations {
+  const builtIn = modelFunctions(written);
+  const custom = writtenOperations(written).filter(([f]) => !builtIn.includes(f));
+  const journeys = new Map(
+    Object.entries(written.journeys ?? {}).flatMap(([name, all]) => {
+      const journey = { name, steps: all.map((step) => step.name) };
+      return journey.steps.map((f) => [f, { journey }]);
+    }),
+  );
+  return new Map(
+    custom.map(([f, { args = {}, readOnly, final = false, key = true, weight = 1, ...rest }]) => [
+      f,
+      {
+        args: mapValues(args, parseArgument),
+        hasKey: key,
+        isReadOnly: readOnly ?? (final || isNamedLikeRead(f)),
+        isFinal: final,
+        weight,
+        ...(rest.idempotent && { isIdempotent: true }),
+        ...(rest.ambiguousOk && { isOkAmbiguous: true }),
+        ...(written.users && { hasUser: true }),
+        ...(rest.as && { as: rest.as }),
+        ...(rest.run && { isCommand: true }),
+        ...journeys.get(f),
+      },
+    ]),
+  );
+}
+
+function parseArgument(written: unknown): CustomArgument {
+  if (written === "unique" || written === "process") return { kind: written };
+  if (typeof written === "string") {
+    const [least = 0, most = 0] = written.split("..").map(Number);
+    return { kind: "range", least, most };
+  }
+  if (!isMapping(written)) return { kind: "choice", choices: [written].flat() };
+  const [f = "", ...path] = String(written["from"]).split(".");
+  return { kind: "earlier", f, path, ...(written["anyUser"] === true && { isOfAnyUser: true }) };
+}
+
+/** Outside a log or a feed, names such as `assign`, `subscribe` and `compact` usually mean a write. */
+function isNamedLikeRead(f: string): boolean {
+  return isReadOnly({ f }) && f !== "compact" && !(f in models["partitioned-log"].operations);
+}
+
+/** Each operation belongs to the model, or is clearly meant as a custom operation. A misspelled name is neither. */
+export function* checkOperationNames(written: SystemConfig): Generator<Diagnostic> {
+  const { model, operations, client, check } = written;
+  const functions = modelFunctions(written);
+  const all = writtenOperations(written);
+  const customKeysOf = (one: OperationConfig) =>
+    [...Object.keys(customKeys), "eventually"].filter((name) => name in one);
+  if (
+    model === undefined &&
+    (check ?? written.explore) === undefined &&
+    !all.some(([, one]) => customKeysOf(one)[0])
+  ) {
+    const message = `missing key model: expected one of ${Object.keys(models).join(", ")}, or the path of a custom model. A system with only custom operations needs \`check\` instead`;
+    yield { path: [], message };
+  }
+  // A built-in checker would take an operation with such a name for that of a model.
+  const taken = Object.values(sequentialModels).flatMap((one) => one.functions);
+  for (const [at, [f, operation]] of all.entries()) {
+    const path = ["operations", Array.isArray(operations) ? at : f];
+    const [first] = customKeysOf(operation);
+    if (functions.includes(f)) {
+      const message = `${first}: applies only to custom operations, but ${f} is an operation of the model ${model}`;
+      if (first !== undefined) yield { path: [...path, first], message, at: "key" };
+    } else if (functions.length > 0 && (first === undefined || taken.includes(f))) {
+      const advice = taken.includes(f)
+        ? "To declare a custom operation, choose a name that no built-in model uses"
+        : `To declare a custom operation, write ${f}: { readOnly: true } or ${f}: { readOnly: false } in a mapping`;
+      const message = `operations: the model ${model} has ${functions.join(", ")}, got ${f}${didYouMean(f, functions) || `. ${advice}`}`;
+      yield { path, message, at: "key" };
+    } else if (f === "txn" || (client !== undefined && (f === "status" || f === "close"))) {
+      const message = `operations: Whitewater uses the name ${f} itself. Choose another name`;
+      yield { path, message, at: "key" };
+    }
+    const problem = written.explore && whyNotReplayable(f);
+    if (problem) yield { path, message: `operations: ${problem}`, at: "key" };
+  }
+}
+
+export function* checkCustomOperations(written: SystemConfig): Generator<Diagnostic> {
+  const custom = parseCustomOperations(written);
+  const names = writtenOperations(written).map(([f]) => f);
+  for (const [f, { args, isFinal, isReadOnly }] of custom) {
+    if (isFinal && !isReadOnly) {
+      yield unexpected(["operations", f, "readOnly"], "true for a final read", false);
+    }
+    for (const [name, argument] of Object.entries(args)) {
+      const path = ["operations", f, "args", name];
+      const problem = findProblem(f, argument, custom, names);
+      if (problem !== null) yield { path, message: `${name}: ${problem}` };
+      if (name !== "result") continue;
+      const message = "args: `result` is the name of the operation's result. Choose another name";
+      yield { path, message, at: "key" };
+    }
+  }
+  if (names.every((f) => custom.get(f)?.weight === 0)) {
+    const message = "operations: expected at least one operation with a weight above 0";
+    yield { path: ["operations"], message, at: "key" };
+  }
+}
+
+function findProblem(
+  user: string,
+  argument: CustomArgument,
+  custom: CustomOperations,
+  names: readonly string[],
+): string | null {
+  if (argument.kind === "range" && argument.least > argument.most) {
+    return "expected a range with the smaller number first";
+  }
+  if (argument.kind !== "earlier") return null;
+  const { f, path } = argument;
+  if (!names.includes(f)) {
+    return `expected one of the operations ${names.join(", ")}, got ${f}${didYouMean(f, names)}`;
+  }
+  const fields = [...Object.keys(custom.get(f)?.args ?? {}), "result"];
+  if (custom.has(f) && !fields.includes(path[0] ?? "")) {
+    return `${f} has ${fields.join(", ")}, got ${path[0]}${didYouMean(path[0], fields)}`;
+  }
+  // A set also visits the entries that are added during the loop.
+  const needed = new Set([f]);
+  for (const one of needed) {
+    const { steps = [] } = custom.get(one)?.journey ?? {};
+    // Another journey starts only when all its steps have their values.
+    const end = steps.includes(user) && steps.includes(f) ? steps.indexOf(one) : steps.length;
+    for (const step of steps.slice(0, end)) needed.add(step);
+    for (const other of Object.values(custom.get(one)?.args ?? {})) {
+      if (other.kind === "earlier") needed.add(other.f);
+    }
+  }
+  return needed.has(user) ? `${user} could never run, because it needs an earlier ${user}` : null;
+}

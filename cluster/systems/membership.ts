@@ -1,0 +1,84 @@
+import { nodesMax } from "../../workloads/src/reader/registries.ts";
+import { type Diagnostic, unexpected } from "../../workloads/src/yaml/diagnostic.ts";
+import { integer, type KeySchemas, key, sentence } from "../../workloads/src/yaml/schema.ts";
+import type { MemberPlan, NodePlace } from "../interfaces/container.ts";
+import type { NodeName } from "../interfaces/node-env.ts";
+import { nodeNames } from "../interfaces/topology.ts";
+import { splitWords } from "../interfaces/utilities/split-words.ts";
+import { countOf, roleFiles } from "./roles/role-files.ts";
+import type { SystemConfig } from "./system-config.ts";
+
+/** The keys for membership changes, at the top level and in a role. */
+export const membershipKeys: KeySchemas = {
+  spares: key(integer(0, nodesMax), "How many of the last `nodes` start outside the cluster."),
+  join: key(
+    sentence,
+    "For the `membership` fault: a command that adds `${node}` to the cluster. The command runs on another member.",
+  ),
+  leave: key(
+    sentence,
+    "For the `membership` fault: a command that removes `${node}` from the cluster. The command runs on another member.",
+  ),
+  members: key(
+    sentence,
+    "A command that prints the cluster's members. Whitewater uses it to verify `join` and `leave`.",
+  ),
+  joinCommand: key(
+    sentence,
+    "Replaces `command` for a node that joins the cluster. That node starts without data.",
+  ),
+};
+
+/** The key that each key needs. No data may be erased on the word of an exit code. */
+const companions = {
+  spares: "join",
+  join: "leave",
+  leave: "join",
+  members: "join",
+  joinCommand: "members",
+} as const;
+
+/** The roles, or the whole file if it has none. */
+function partsOf(written: SystemConfig) {
+  if (written.roles !== undefined) return roleFiles(written);
+  const pathOf = (path: Diagnostic["path"]) => path;
+  return [{ nodes: nodeNames(countOf(written.nodes)), own: written, merged: written, pathOf }];
+}
+
+export function sparesOf(written: SystemConfig): NodeName[] {
+  return partsOf(written).flatMap(({ nodes, own }) => (own.spares ? nodes.slice(-own.spares) : []));
+}
+
+export function* checkMembership(written: SystemConfig): Generator<Diagnostic> {
+  for (const { nodes, own, merged, pathOf } of partsOf(written)) {
+    for (const [name, needed] of Object.entries(companions)) {
+      if (merged[name as keyof typeof companions] && merged[needed] === undefined)
+        yield { path: pathOf([name]), message: `${name}: also needs \`${needed}\``, at: "key" };
+    }
+    if (!own.spares) continue;
+    const path = pathOf(["spares"]);
+    const most = nodes.length - Math.max(1, Number(own.needs) || 0);
+    if (merged.local !== undefined)
+      yield unexpected(path, "0, because `local` clusters have no spares", own.spares);
+    else if (own.spares > most)
+      yield unexpected(path, `at most ${most}, because \`nodes\` includes the spares`, own.spares);
+  }
+}
+
+/** `compile` returns the command under a key of the file. */
+export function convertMembership(
+  { join, leave, members, joinCommand }: SystemConfig,
+  compile: (key: string, source: string) => MemberPlan["join"],
+): MemberPlan | undefined {
+  if (join === undefined || leave === undefined) return undefined;
+  const start = joinCommand && compile("joinCommand", joinCommand).script;
+  return {
+    join: compile("join", join),
+    leave: compile("leave", leave),
+    ...(members && { members: compile("members", members) }),
+    ...(start && {
+      joinCommand: (place: NodePlace) =>
+        joinCommand.includes("\n") ? { script: start(place) } : splitWords(start(place)),
+    }),
+  };
+}

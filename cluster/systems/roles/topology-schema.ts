@@ -1,0 +1,153 @@
+import { nodesMax } from "../../../workloads/src/reader/registries.ts";
+import {
+  boolean,
+  duration,
+  integer,
+  type KeySchemas,
+  key,
+  mapping,
+  oneOf,
+  type Schema,
+  sentence,
+  when,
+} from "../../../workloads/src/yaml/schema.ts";
+import { labelsSchema, serviceEntrySchema } from "../kubernetes/kubernetes-keys.ts";
+import { membershipKeys } from "../membership.ts";
+import { text } from "../request-schemas.ts";
+
+/** JavaScript would move a numeric name to the front, and so change the order of the nodes. */
+const name: Schema = {
+  title: "a name that starts with a lowercase letter and has only letters, digits, - and _",
+  type: "string",
+  pattern: "^[a-z][\\w-]*$",
+};
+const names: Schema = {
+  title: "a list of different names",
+  type: "array",
+  minItems: 1,
+  uniqueItems: true,
+  items: sentence,
+};
+const needs: Schema = {
+  title: "majority, all, any or a number of nodes",
+  anyOf: [{ enum: ["majority", "all", "any"] }, integer(0, nodesMax)],
+};
+
+const entry = when({ type: "object" }, serviceEntrySchema, {
+  ...sentence,
+  title: "SERVICE:PORT, a role, or a list of these",
+});
+
+const service = mapping("a mapping with faults, survives or job", {
+  faults: key(boolean, "Whether faults may target the service.", true),
+  survives: key(
+    { title: "[kill] or []", type: "array", items: oneOf(["kill"]) },
+    "With `[kill]`, the default run may kill the service. With `[]`, it only restarts the service gracefully. Default: `[]` for a data store, otherwise `[kill]`.",
+  ),
+  job: key(
+    boolean,
+    "Whether the service runs once and exits. Default: `true` if another service waits for its completion, or if its name or command looks like a migration or a setup step.",
+  ),
+});
+
+/** Not `anyOf`, which would hide the mistake inside a mapping. */
+function orFalse(schema: Schema): Schema {
+  return { if: { const: false }, else: schema };
+}
+
+function byName(title: string, value: Schema): Schema {
+  return {
+    title,
+    type: "object",
+    minProperties: 1,
+    propertyNames: name,
+    additionalProperties: value,
+  };
+}
+
+function roleSchema(top: KeySchemas, required: readonly string[]): Schema {
+  const own = (name: string, text: string): Schema => key(top[name] ?? {}, text);
+  const optional = (name: string, text: string): Schema => key(orFalse(top[name] ?? {}), text);
+  const nodes = {
+    title: `a number from 1 to ${nodesMax}, or a list of Compose services`,
+    anyOf: [integer(1, nodesMax), names],
+  };
+  const keys = {
+    nodes: key(
+      nodes,
+      "The number of nodes. With `compose`, the list of services. With `kubernetes`, it is needed only if the manifests do not have the replicas, as with an operator.",
+    ),
+    pods: key(labelsSchema, "With `kubernetes`: the labels of the pods that are the role's nodes."),
+    container: key(
+      sentence,
+      "With `kubernetes`: the container for faults and commands. Default: the pod's default container.",
+    ),
+    needs: key(
+      needs,
+      "How many of the role's nodes must be up and connected for the system to be available: `majority`, `all`, `any` or a number.",
+      "all",
+    ),
+    image: own("image", "Replaces the top-level `image`."),
+    command: own("command", "Replaces the top-level `command`."),
+    local: key(text, "Replaces the top-level `local`."),
+    user: own("user", "Replaces the top-level `user`."),
+    env: own("env", "Environment variables in addition to the top-level `env`."),
+    files: own("files", "Files in addition to the top-level `files`."),
+    port: optional("port", "Replaces the top-level `port`. `false`: the nodes have no port."),
+    data: optional("data", "Replaces the top-level `data`. `false`: the nodes store nothing."),
+    ready: own("ready", "Replaces the top-level `ready`. `false`: the nodes have no probe."),
+    leader: optional(
+      "leader",
+      "A request that finds the role's own leader. `false`: the nodes never lead.",
+    ),
+    setup: own("setup", "Commands for the role's first node, before the top-level `setup`."),
+    ...membershipKeys,
+  };
+  return mapping(
+    `a role: a mapping with at least ${required[0] ?? "nodes or pods"}`,
+    keys,
+    ...required,
+  );
+}
+
+/** The keys that declare the shape of a cluster. `top` has the schemas of the other top-level keys. */
+export function topologyKeys(top: KeySchemas, requiredOfRole: readonly string[]): KeySchemas {
+  const zones = byName("a list of zones, or a mapping from zones to their nodes", names);
+  return {
+    roles: key(
+      byName("a mapping of roles by name", roleSchema(top, requiredOfRole)),
+      "The kinds of node by name, instead of `nodes`.",
+    ),
+    entry: key(
+      when({ type: "array" }, { ...names, items: entry }, entry),
+      "Where clients connect, as one value or a list. For a cluster, name a role. For an application in Compose or Kubernetes, name a service or workload and its container port, such as `api:8080`. For an application in `local`, name a service, and add a port only if the service has a fixed one. With `kubernetes`, `{ service: NAME }` names a Service. Default: all roles with a port.",
+    ),
+    services: key(
+      { title: "a mapping of services by name", type: "object", additionalProperties: service },
+      "For an application: settings for its Compose services or Kubernetes workloads, by name.",
+    ),
+    needs: key(
+      needs,
+      "For a file without `roles`: how many nodes must be up and connected for the system to be available. Default: `majority`, unless the system has shards.",
+    ),
+    ...membershipKeys,
+    zones: key(
+      when({ type: "array" }, { ...names, items: name }, zones),
+      "Failure domains: the nodes or Compose services of each zone, or only the zones' names.",
+    ),
+    zoneLatency: key(duration, "A constant one-way delay between nodes in different zones."),
+    shards: key(
+      orFalse(
+        mapping("a mapping with needs, leaders or failovers", {
+          needs: key(needs, "How many nodes of each shard must be up and connected."),
+          leaders: key(needs, "How many of the shards' leaders must be up and connected."),
+          failovers: key(
+            integer(1, 1000),
+            "The maximum number of shards in which a run forces a failover.",
+          ),
+        }),
+      ),
+      "Settings for a system whose nodes report their shards. `false` removes inherited settings.",
+    ),
+  };
+}

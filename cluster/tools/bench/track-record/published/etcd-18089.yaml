@@ -1,0 +1,2 @@
+extends: ../../../../../workloads/systems/etcd-watch/system.yaml
+image: [{ packages: [etcd-server], suite: bookworm }]

@@ -1,0 +1,219 @@
+import { aliases } from "../../../cluster/interfaces/aliases.ts";
+import { withMergedAlias } from "../yaml/aliases.ts";
+import {
+  duration,
+  integer,
+  kebabCase,
+  key,
+  mapping,
+  oneOf,
+  type Schema,
+  sentence,
+  when,
+} from "../yaml/schema.ts";
+import { runsMax } from "./expand-matrix.ts";
+import { imageSchema } from "./image.ts";
+import { keepSchema } from "./keep.ts";
+import { systemNameSchema } from "./named-system.ts";
+import type { Registries } from "./registries.ts";
+
+const address: Schema = {
+  title: `a URL that begins with https:// or http://, or with \${secret.NAME}`,
+  type: "string",
+  pattern: "^(https?://|\\$\\{secret\\.\\w+\\})",
+};
+
+const ping = key(
+  address,
+  `A heartbeat URL for a monitor such as healthchecks.io. Whitewater sends it a POST request at the end, unless the campaign was vacuous, missed a canary or stopped early. \`\${secret.NAME}\` inserts an environment variable.`,
+);
+
+const reportUrl: Schema = {
+  title: `a URL that begins with https:// or http://, and has no placeholders except \${folder}, \${env.NAME} and \${secret.NAME}`,
+  description: `The URL at which you publish the campaign's report. Notifications link to it. \`\${folder}\` inserts the name of the campaign's folder, and \`\${env.NAME}\` inserts an environment variable.`,
+  type: "string",
+  pattern: "^(?=https?://|\\$\\{(env|secret)\\.)(?!.*\\$\\{(?!(folder|(env|secret)\\.\\w+)\\}))",
+};
+
+const images: Schema = {
+  title: "a list of at least two different images",
+  description:
+    "Images to compare. Each system runs with each image instead of the `image` in its file, and the report compares each image with the first. An entry is one image: a name, `{ build: FOLDER }` or `{ packages: [...] }`. Default: the system file's image.",
+  type: "array",
+  minItems: 2,
+  uniqueItems: true,
+  items: imageSchema,
+};
+
+const seeds: Schema = {
+  title: "a range of seeds such as 1..20, a list of them, or { count: 20 }",
+  description:
+    "The seeds: a range such as `1..20`, a list, or `{ count: 20 }`. Every combination runs once with each seed. A seed is an integer from 0 to 4294967295.",
+  anyOf: [
+    { type: "string", pattern: "^[0-9]+\\.\\.[0-9]+$" },
+    { type: "array", minItems: 1, uniqueItems: true, items: integer(0, 0xffff_ffff) },
+    mapping(
+      "a mapping with count",
+      {
+        count: key(
+          integer(1, runsMax),
+          "The number of random seeds. Each campaign picks new seeds and records them.",
+        ),
+      },
+      "count",
+    ),
+  ],
+};
+
+const workload = { title: "the name of a workload, or the path of its file", type: "string" };
+
+const entry = mapping(
+  "a mapping with file, and driver, seeds, duration or share",
+  {
+    file: key(workload, "The name or path of the workload."),
+    driver: key(oneOf(["docker", "process", "sim"]), "The entry's driver. Default: `--driver`."),
+    seeds: key(
+      seeds,
+      "The entry's seeds. A `count` starts at the campaign's first seed. Default: the campaign's `seeds`.",
+    ),
+    duration: key(duration, "The length of the entry's load. Default: the campaign's `duration`."),
+    share: key(
+      { title: "a percentage from 1% to 100%", type: "string", pattern: "^(100|[1-9][0-9]?) ?%$" },
+      "The entry's share of the time for runs. The entries without a share divide the rest.",
+    ),
+  },
+  "file",
+);
+
+const nameOf = (what: string): Schema =>
+  key(
+    { title: `the name of ${what}`, type: "string" },
+    `The name of ${what}, as this file has it.`,
+  );
+
+const exclude = key(
+  listOf("cells", {
+    ...mapping("a mapping with workload, system, schedule, bug or image", {
+      workload: nameOf("a workload"),
+      system: nameOf("a system"),
+      schedule: nameOf("a schedule"),
+      bug: nameOf("a planted bug"),
+      image: nameOf("an image"),
+    }),
+    minProperties: 1,
+  }),
+  "The cells that the campaign leaves out. An entry matches every cell that has all of its values.",
+);
+
+const shrink: Schema = {
+  title: "a percentage up to 50%, a duration such as 15m, or off",
+  description:
+    "The time for shrinking new findings: a percentage of `budget`, a duration, or `off`. Without a budget, a percentage refers to the time that the runs took. If this key is absent, each new finding on a real cluster may also take 15 minutes, within half of the budget. Default: `10%`.",
+  anyOf: [
+    { type: "string", pattern: "^(50|[1-4]?[0-9](\\.[0-9]+)?) ?%$" },
+    duration,
+    { enum: ["off", false] },
+  ],
+};
+
+const explore = key(
+  { title: "true or false", type: "boolean" },
+  "Explores each application before the other runs, as `whitewater explore` does. The explorations share up to a third of `budget`. Without a budget, each gets up to 10 minutes. Default: `false`.",
+);
+
+const exploreParts = key(
+  integer(1, 256),
+  "Divides each exploration into this many runs, so that parallel jobs or workers can share it. Default: one for each shard.",
+);
+
+const maxVacuous: Schema = {
+  title: "a percentage from 0% to 100%",
+  description:
+    "The campaign is `vacuous` if more than this percentage of its runs are vacuous, or if every run of a matrix cell is. Default: `20%`.",
+  type: "string",
+  pattern: "^(100|[0-9]{1,2}(\\.[0-9]+)?) ?%$",
+};
+
+/** The JSON Schema (draft 7) of a campaign file. It does not restrict the names of workloads and schedules. */
+export function campaignSchema(registries: Registries): Schema {
+  const bug = {
+    title: "none, or the id of a planted bug such as M28",
+    type: "string",
+    pattern: "^(none|[A-Za-z]+[0-9]+)$",
+  };
+  // The schedules next to the campaign are unknown here. Editors offer the 'examples' as completions.
+  const schedule = {
+    title: "own, the name of a schedule, or the path of its file",
+    type: "string",
+    examples: ["own", ...registries.schedules.keys()],
+  };
+  const keys = {
+    name: key(kebabCase, "The name of the campaign, in kebab-case. Use the name of the file."),
+    summary: key(sentence, "A one-sentence description of the campaign."),
+    workloads: key(
+      listOf("workloads", when({ type: "object" }, entry, workload)),
+      "The workloads to run. An entry is the name or path of a file, relative to this file, or the name of a built-in workload. `default` is the default run of each system file in `systems`. An entry with settings of its own is a mapping with `file`.",
+    ),
+    systems: key(
+      withMergedAlias(aliases.keys.systems, listOf("systems", systemNameSchema(registries))),
+      "The names of built-in systems, or the paths of system files. Each workload runs on each system. Default: the workload's system.",
+    ),
+    schedules: key(
+      listOf("schedules", schedule),
+      "Fault schedules, by name or path. Each workload runs with each schedule. `own` is the workload's `nemesis`. Without this key, the default run of a system file also gets `delayed-messages` if the system reports its leader, and `durability` if its `survives` lists `power-loss`. Reports show `delayed-messages` under its older name, `late-answers`. Default: `[own]`.",
+    ),
+    bugs: key(
+      listOf("planted bugs", bug),
+      "Planted bugs, from `whitewater list bugs`. Each built-in system runs with each bug. `none` is the correct build. Default: `[none]`.",
+    ),
+    images,
+    exclude,
+    seeds,
+    duration: key(
+      duration,
+      "The length of the load in each run. Default: the workload's `duration`.",
+    ),
+    budget: {
+      ...key(
+        duration,
+        "The time budget. No run starts after this time. For a resumed campaign, the time before the interruption counts too. Default: no limit.",
+      ),
+      title: "a duration such as 8h or 30m",
+    },
+    explore,
+    exploreParts,
+    shrink,
+    maxVacuous,
+    expect: {
+      title: "a mapping from entries of this campaign to invalid, such as { M28: invalid }",
+      description:
+        "Canaries: workloads, systems, schedules or bugs of this campaign that must produce an anomaly, such as `{ M28: invalid }`. Each canary runs until it is detected, at most five times. A missed canary makes the campaign `vacuous`.",
+      type: "object",
+      minProperties: 1,
+      additionalProperties: { enum: ["invalid"] },
+    },
+    ping,
+    notify: {
+      ...mapping("a mapping with slack or json, each a URL", {
+        slack: key(address, "The URL of a Slack or Mattermost incoming webhook."),
+        json: key(
+          address,
+          "The URL of a webhook that receives the verdict and the new findings as JSON, in a POST request.",
+        ),
+      }),
+      description: "Webhooks that receive the verdict and the new findings of every campaign.",
+      minProperties: 1,
+    },
+    reportUrl,
+    keep: keepSchema,
+  };
+  const title = "a campaign: a mapping with at least name, workloads and seeds";
+  return {
+    $schema: "http://json-schema.org/draft-07/schema#",
+    ...mapping(title, keys, "name", "workloads", "seeds"),
+  };
+}
+
+function listOf(what: string, items: Schema): Schema {
+  return { title: `a list of ${what}`, type: "array", minItems: 1, uniqueItems: true, items };
+}

@@ -1,0 +1,126 @@
+import type { Variant } from "../../../cluster/interfaces/variants.ts";
+import type { Workload } from "../workload.ts";
+import type { ImageConfig } from "./image.ts";
+import type { RawKeep } from "./keep.ts";
+import type { Overrides } from "./load-workload.ts";
+
+/** A campaign file as it is written: a matrix of workloads, subjects, schedules, bugs, images and seeds. */
+export type RawCampaign = {
+  readonly name: string;
+  readonly summary?: string;
+  readonly workloads: readonly (string | RawEntry)[];
+  readonly exclude?: readonly Readonly<Record<string, string>>[];
+  /** The former key for the built-in entries of `systems`. */
+  readonly subjects?: readonly string[];
+  readonly systems?: readonly string[];
+  readonly schedules?: readonly string[];
+  readonly bugs?: readonly string[];
+  readonly images?: readonly ImageConfig[];
+  readonly seeds: string | readonly number[] | { readonly count: number };
+  readonly maxVacuous?: string;
+  readonly duration?: string;
+  readonly budget?: string;
+  readonly explore?: boolean;
+  readonly exploreParts?: number;
+  readonly shrink?: string | false;
+  /** The keys are entries of the lists above. */
+  readonly expect?: Readonly<Record<string, "invalid">>;
+  readonly ping?: string;
+  readonly notify?: { readonly slack?: string; readonly json?: string };
+  readonly reportUrl?: string;
+  readonly keep?: RawKeep;
+};
+
+/** An entry of `workloads` with settings of its own. */
+export type RawEntry = Partial<Pick<RawCampaign, "seeds" | "duration">> & {
+  readonly file: string;
+  readonly driver?: string;
+  readonly share?: string;
+};
+
+export function entriesOf({ workloads }: Pick<RawCampaign, "workloads">): RawEntry[] {
+  return workloads.map((entry) => (typeof entry === "string" ? { file: entry } : entry));
+}
+
+/** One run of the matrix. */
+export type CampaignRun = Setup & {
+  readonly workload: Workload;
+  /** The workload as the campaign names it, since two files may use one workload name. For a system file, its name. */
+  readonly name: string;
+  /** The workload as the campaign names it, even for a system file. */
+  readonly entry?: string;
+  /** The argument for `whitewater run`: the path of the workload's file, or the name of a built-in workload. */
+  readonly source: string;
+  /** The id of a planted bug in upper case, or null for the correct build. */
+  readonly bug: string | null;
+  /** Overrides the image in the system file. */
+  readonly image?: CampaignImage;
+  /** The values that the seed chose, if the system file has `variants`. */
+  readonly variant?: Variant;
+  /** The key `explore` added this run. Its `source` is the argument for `whitewater explore`. */
+  readonly isExploration?: true;
+  /** For an exploration: the pairs and faults that did damage in earlier campaigns. */
+  readonly brokenBefore?: readonly string[];
+  /** The settings of its entry, if that has any. */
+  readonly own?: RawEntry;
+  readonly seed: number;
+};
+
+/** Whether the run's entry lists its seeds, so that they stay as they are, and all must run. */
+export function hasListedSeed({ own }: Pick<CampaignRun, "own">): boolean {
+  return own?.seeds !== undefined && countOf(own.seeds) === undefined;
+}
+
+/** N of `{ count: N }`. */
+export function countOf(seeds: RawCampaign["seeds"]): number | undefined {
+  return typeof seeds === "object" && "count" in seeds ? seeds.count : undefined;
+}
+
+type CampaignImage = {
+  /** The name shown in reports. */
+  readonly name: string;
+  /** The value for `whitewater run --image`. */
+  readonly source: string;
+};
+
+/** A schedule as the campaign names it (`own` is the workload's schedule), and the overrides of the workload's keys. */
+export type Setup = {
+  readonly schedule: string;
+  /** The system as the campaign names it. Absent unless it is a system file in `systems`. */
+  readonly system?: string | undefined;
+  readonly overrides: Omit<Overrides, "nodes">;
+};
+
+/** The maximum number of runs. More than this indicates a mistake in `seeds`. */
+export const runsMax = 100_000;
+
+/** Combines each subject and system with each schedule. The maps hold the paths of files next to the campaign. */
+export function setupsOf(
+  { subjects = [], systems = [], schedules = ["own"], duration }: RawCampaign,
+  files: {
+    readonly schedules: ReadonlyMap<string, string>;
+    readonly systems: ReadonlyMap<string, { readonly file: string }>;
+  },
+): Setup[] {
+  const tested = [
+    ...subjects.map((subject) => ({ subject })),
+    ...systems.map((system) => {
+      const file = files.systems.get(system)?.file;
+      return file === undefined ? { subject: system } : { system, subject: file };
+    }),
+  ];
+  return (tested.length === 0 ? [{ subject: undefined }] : tested).flatMap(({ subject, ...rest }) =>
+    schedules.map((schedule) => {
+      const nemesis = schedule === "own" ? undefined : (files.schedules.get(schedule) ?? schedule);
+      return { ...rest, schedule, overrides: { subject, nemesis, duration } };
+    }),
+  );
+}
+
+/** Returns no seeds if the range is reversed or implausibly long. A `count` gives 1..count. */
+export function seedsOf(seeds: RawCampaign["seeds"]): readonly number[] {
+  if (typeof seeds !== "string") return "count" in seeds ? seedsOf(`1..${seeds.count}`) : seeds;
+  const [from = 0, to = 0] = seeds.split("..").map(Number);
+  if (from > to || to > 0xffff_ffff || to - from >= runsMax) return [];
+  return Array.from({ length: to - from + 1 }, (_, offset) => from + offset);
+}

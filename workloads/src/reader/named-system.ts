@@ -1,0 +1,75 @@
+import { statSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import { aliases } from "../../../cluster/interfaces/aliases.ts";
+import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
+import type { Schema } from "../yaml/schema.ts";
+import { isMapping, mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
+import type { Registries } from "./registries.ts";
+
+/** The third-party systems that `whitewater init system --from` has a template for. */
+const templates =
+  /^(etcd|jetstream|redis-cluster|redis-streams|redis|postgres|patroni|zookeeper|nats|mariadb|rabbitmq)[^./]*$/i;
+
+/** Any string can be a path, so the readers check the name. Editors offer the `examples` as completions. */
+export function systemNameSchema({ subjects }: Registries): Schema {
+  const title = "the name of a built-in system, or the path of a system file";
+  return { title, type: "string", examples: [...subjects.keys()] };
+}
+
+/** Whether a value of `system` is a path, relative to `folder`, rather than a name. */
+export function isSystemPath(
+  name: unknown,
+  folder: string,
+  { subjects }: Registries,
+): name is string {
+  if (typeof name !== "string") return false;
+  if (/[./]/.test(name)) return true;
+  const entry = statSync(resolve(folder, name), { throwIfNoEntry: false });
+  return !subjects.has(name) && entry?.isFile() === true;
+}
+
+/** Replaces the path or the keys of a workload's system with the name of that system. */
+export function withSystemName(
+  source: YamlSource,
+  file: string,
+  { systemFiles }: Registries,
+): YamlSource {
+  // A run's `workload.yaml` has both keys: the system's name under the former key, and its path.
+  const { [aliases.keys.system]: former, system = former, ...others } = mappingIn(source.value);
+  const path = typeof system === "string" ? resolve(dirname(file), system) : resolve(file);
+  const name = typeof system === "string" || isMapping(system) ? systemFiles?.get(path) : undefined;
+  return name === undefined ? source : { ...source, value: { ...others, system: name } };
+}
+
+/** The name of the system whose file this is. Such a file stands for its default workload, unless it is a workload itself. */
+export function systemOfFile(
+  file: string,
+  { systemFiles, workloadSystems }: Pick<Registries, "systemFiles" | "workloadSystems">,
+): string | undefined {
+  return workloadSystems?.has(resolve(file)) ? undefined : systemFiles?.get(resolve(file));
+}
+
+/** Reports a system that is neither built in nor in a file. For a name such as `etcd`, it suggests the template. */
+export function unknownSystem(path: Path, name: string, { subjects }: Registries): Diagnostic {
+  const where = path[0] === aliases.keys.systems ? " under systems" : "";
+  const expected = `one of ${[...subjects.keys()].join(", ")}, or the path of a system file${where}`;
+  const finding = unexpected(path, expected, name, subjects.keys());
+  const template = templates.exec(name)?.[1]?.toLowerCase();
+  if (template === undefined) return finding;
+  const usage = path.length === 1 ? "set system to that file" : "list that file in systems";
+  const advice = `Run \`whitewater init system --from ${template}\` to create a system file, and ${usage}.`;
+  return { ...finding, message: `${finding.message}. ${advice}` };
+}
+
+/** Checks the `system` of a workload, after `withSystemName`. */
+export function checkSystem(workload: unknown, registries: Registries): Diagnostic[] {
+  const { system } = mappingIn(workload);
+  if (isMapping(system)) {
+    const message = "system: this command runs only built-in systems. Use `whitewater run`";
+    return [{ path: ["system"], message, at: "key" }];
+  }
+  if (typeof system !== "string" || registries.subjects.has(system)) return [];
+  if (!/[./]/.test(system)) return [unknownSystem(["system"], system, registries)];
+  const message = `system: this command runs only built-in systems. To test ${system}, use \`whitewater run\``;
+  return [{ path: ["system"], message }];
+}
