@@ -2,7 +2,7 @@ import type { Electorate } from "porcupine-ts";
 import type { ObservedEdge } from "../cluster/interfaces/calls.ts";
 import type { Capability, Control, Done } from "../cluster/interfaces/control.ts";
 import type { Clock, Json, NodeName } from "../cluster/interfaces/node-env.ts";
-import type { AdminCommand, Membership, StatusProbe } from "../cluster/interfaces/subject.ts";
+import type { AdminCommand, Membership, StatusProbe } from "../cluster/interfaces/system.ts";
 import type { Topology } from "../cluster/interfaces/topology.ts";
 import type { Rng } from "../cluster/interfaces/utilities/rng.ts";
 import type { Effect } from "./effect.ts";
@@ -216,7 +216,7 @@ export type Fault = FaultTraits & {
   readonly summary: string;
   /** Entries of a schedule's `faults` list in YAML, for `whitewater list faults NAME` and the manual. */
   readonly examples?: readonly string[];
-  /** A driver capability, `orders` (the subject accepts admin commands) or `written-orders` (its system file defines them). */
+  /** A driver capability, `orders` (the system accepts admin commands) or `written-orders` (its system file defines them). */
   readonly needs: Capability | "orders" | "written-orders";
   readonly variants?: Variants;
   /** Set if the fault is over once it is injected, so that `heal` has nothing to undo. */

@@ -249,7 +249,7 @@ export type RunResult = {
   /** The nodes of each role and of each zone, if the system declares them. */
   readonly roles?: Readonly<Record<string, readonly string[]>>;
   readonly zones?: Readonly<Record<string, readonly string[]>>;
-  /** The subject's options, including all defaults. */
+  /** The system's options, including all defaults. */
   readonly options: Readonly<Record<string, number | boolean>>;
   readonly seed: Count;
   /** The value of each dimension, if the system file has `variants`. */
@@ -284,7 +284,7 @@ export type RunResult = {
   readonly vacuous: readonly string[];
   /** Faults that the driver does not support and `--skip-unsupported` left out. */
   readonly skippedFaults: readonly string[];
-  /** Faults left out because the subject does not claim to survive them. Absent if there are none. */
+  /** Faults left out because the system does not claim to survive them. Absent if there are none. */
   readonly unpromisedFaults?: readonly string[];
   /** What the verdict might seem to cover but does not, such as an unfinished lab. Absent if there is nothing. */
   readonly notJudged?: readonly string[];

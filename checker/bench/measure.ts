@@ -32,7 +32,7 @@ export type Measured = {
 
 type Cold = Pick<Measured, "coldMs" | "coldCpuMs" | "memoryMb">;
 
-export type Subject = {
+export type System = {
   readonly model: Model;
   readonly operations: Operations;
   readonly expected: string | undefined;
@@ -64,20 +64,20 @@ export function measure({ what, goal }: Row, folder: string): Measured {
     throw new RangeError(`a ${what.kind} row cannot be measured as a single check`);
   }
   const { engine } = what;
-  const subjects: Subject[] =
+  const systems: System[] =
     what.kind === "made"
       ? [made(what.shape.model, generateLarge(what.shape), goal.verdict)]
       : what.files.map((file) => recorded(folder, file));
 
   const stop = stopwatch(emptyBytes);
-  const first = subjects.map((subject) => check(subject, engine));
+  const first = systems.map((system) => check(system, engine));
   const cold = stop();
-  const best = warm(subjects, engine, cold.coldMs);
+  const best = warm(systems, engine, cold.coldMs);
   const verdicts = new Set(first.map(({ verdict }) => verdict));
   return {
     engine: [...new Set(first.map(({ engine }) => engine))].join(", "),
     verdict: verdicts.size === 1 ? [...verdicts].join() : "each as expected",
-    isRight: first.every(({ verdict }, place) => verdict === subjects[place]?.expected),
+    isRight: first.every(({ verdict }, place) => verdict === systems[place]?.expected),
     ...cold,
     warmMs: best?.total ?? null,
     eachMs: best?.most ?? null,
@@ -116,11 +116,11 @@ export async function measureRun({ what, goal }: Row, file: string): Promise<Mea
   return { engine: name, verdict, isRight: verdict === goal.verdict, ...stop() };
 }
 
-function made(model: string, operations: Operations, expected: string | undefined): Subject {
+function made(model: string, operations: Operations, expected: string | undefined): System {
   return { model: modelOf(model), operations, expected };
 }
 
-export function recorded(folder: string, file: string): Subject {
+export function recorded(folder: string, file: string): System {
   const model = modelOf(file.startsWith("etcd") ? "cas-register" : "kv");
   const format = file.endsWith(".log") ? "jepsen-log" : "kv";
   const { operations } = withFile(`${folder}/${file}`, (fd) => readOperations(fd, { format }));
@@ -135,7 +135,7 @@ function modelOf(name: string): Model {
 
 type Checked = { readonly verdict: string; readonly engine: string; readonly core: number | null };
 
-function check({ model, operations }: Subject, engine: Engine): Checked {
+function check({ model, operations }: System, engine: Engine): Checked {
   const endAt = performance.now() + limitMs;
   const shouldStop = (): boolean => performance.now() > endAt;
   const budget = { stepsMax: Infinity, configurationsMax, shouldStop };
@@ -149,19 +149,19 @@ function check({ model, operations }: Subject, engine: Engine): Checked {
   return { verdict: decision.verdict, engine: decision.engine, core: null };
 }
 
-/** The best time of many repetitions, in total and for the slowest subject. Null if a single run is too long. */
+/** The best time of many repetitions, in total and for the slowest system. Null if a single run is too long. */
 function warm(
-  subjects: readonly Subject[],
+  systems: readonly System[],
   engine: Engine,
   coldMs: number,
 ): { total: number; most: number } | null {
   if (coldMs > warmMs) return null;
-  const best = subjects.map(() => Infinity);
+  const best = systems.map(() => Infinity);
   const beganAt = performance.now();
   for (let run = 0; performance.now() < beganAt + (run < warmRuns ? warmMs : warmLeastMs); run++) {
-    for (const [place, subject] of subjects.entries()) {
+    for (const [place, system] of systems.entries()) {
       const startedAt = performance.now();
-      check(subject, engine);
+      check(system, engine);
       best[place] = Math.min(best[place] ?? Infinity, performance.now() - startedAt);
     }
   }

@@ -40,16 +40,16 @@ export type Anomaly = {
     | "custom"
     /** A node logged a line that the `logs` checker forbids. */
     | "logged-error"
-    /** An assertion inside the subject failed. */
+    /** An assertion inside the system failed. */
     | "failed-assertion"
-    /** A process of the subject exited unexpectedly. */
+    /** A process of the system exited unexpectedly. */
     | "gave-up";
   /** A built-in class, or one of the checker's `anomalyClasses`. Reports then use it instead of `kind`, with `reason` as the explanation. */
   readonly class?: string;
   /** How many anomalies of its class the check found, listed or not. Set on one example of each class, if the check found several anomalies. */
   readonly count?: number;
   readonly key?: string;
-  /** For an anomaly observed inside the subject: when it occurred, in nanoseconds, and on which nodes. */
+  /** For an anomaly observed inside the system: when it occurred, in nanoseconds, and on which nodes. */
   readonly time?: number;
   readonly nodes?: readonly string[];
   /** For an expected event that did not happen: the time from which it was due, in nanoseconds. */

@@ -15,14 +15,14 @@ import {
   whyNotExplorable,
 } from "../applications/explore/plan/plan-exploration.ts";
 import type { ExploreSpec } from "../interfaces/exploration.ts";
-import type { Subject } from "../interfaces/subject.ts";
+import type { System } from "../interfaces/system.ts";
 import type { Variant } from "../interfaces/variants.ts";
 import { findByName } from "../run/planning/find-by-name.ts";
 import { addSystem, type WithSystems } from "../run/prepare/with-system.ts";
 import { onlyCounts } from "../run/verdict/claims/unchecked.ts";
 
 /** A system or one of its variants. `text` is its default workload. */
-type Choice = { readonly subject: Subject; readonly text: string; readonly variant?: Variant };
+type Choice = { readonly system: System; readonly text: string; readonly variant?: Variant };
 type Unseeded = Omit<Cell, "seed">;
 
 /** Explores each image of each system with the campaign's first seed, which also chooses the variant. */
@@ -37,20 +37,18 @@ export function withExplorations(
   const [first, others]: [Unseeded[], Unseeded[]] = [[], []];
   const unchecked = new Set<Cell>();
   for (const name of new Set(runs.map(({ workload }) => workload.subject))) {
-    const subject = findByName("system", name, registries.subjects);
+    const system = findByName("system", name, registries.systems);
     const [file] = [...(registries.systemFiles ?? [])].find(([, one]) => one === name) ?? [];
-    const problem = whyNotExplorable(subject);
+    const problem = whyNotExplorable(system);
     if (file === undefined || problem !== undefined) {
       onWarning?.(`note: the campaign does not explore ${name}, because ${problem}`);
       continue;
     }
-    const own = variants.filter(
-      (one) => one.subject.name === name && !whyNotExplorable(one.subject),
-    );
-    const choices = own.length > 0 ? own : [{ subject, text: addSystem(file, registries).text }];
+    const own = variants.filter((one) => one.system.name === name && !whyNotExplorable(one.system));
+    const choices = own.length > 0 ? own : [{ system, text: addSystem(file, registries).text }];
     const ofSystem = runs.filter(({ workload }) => workload.subject === name);
     const blind = ofSystem.filter((run) =>
-      choices.every((one) => isUncheckedSearch(run, one.subject)),
+      choices.every((one) => isUncheckedSearch(run, one.system)),
     );
     for (const run of blind) unchecked.add(run);
     if (blind.length > 0)
@@ -80,8 +78,8 @@ export function withExplorations(
 
 /** A part without a pair would be vacuous. */
 function partsOf(choices: readonly Choice[], wanted: number): ExploreSpec["shard"][] {
-  const races = choices.map(({ subject }) =>
-    pairsIn(subject).filter(({ kind, scenario }) => kind !== "sweep" && !scenario),
+  const races = choices.map(({ system }) =>
+    pairsIn(system).filter(({ kind, scenario }) => kind !== "sweep" && !scenario),
   );
   const count = Math.min(wanted, ...races.map(({ length }) => length));
   if (count <= 1) return [undefined];
@@ -89,18 +87,18 @@ function partsOf(choices: readonly Choice[], wanted: number): ExploreSpec["shard
 }
 
 /** Such a search can never be valid, so it would fail the campaign every night. */
-function isUncheckedSearch({ workload }: Cell, { commandChecks, effectRoutes }: Subject): boolean {
+function isUncheckedSearch({ workload }: Cell, { commandChecks, effectRoutes }: System): boolean {
   const hasInvariants = Boolean(commandChecks?.invariants[0] ?? effectRoutes?.[0]);
   return workload.search !== undefined && !hasInvariants && onlyCounts(workload);
 }
 
 function cellOf(
   file: string,
-  { subject, text, variant }: Choice,
+  { system, text, variant }: Choice,
   all: WithSystems,
   shard: ExploreSpec["shard"],
 ): Unseeded {
-  const registries = { ...all, subjects: new Map([...all.subjects, [subject.name, subject]]) };
+  const registries = { ...all, systems: new Map([...all.systems, [system.name, system]]) };
   const value = explorationOf({ file, text }, registries, {
     sample: true,
     ...(shard && { shard }),

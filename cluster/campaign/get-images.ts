@@ -26,8 +26,8 @@ export async function getImages(
   };
   for (const run of tested.values()) {
     const { workload, image } = run;
-    const subject = registriesOf(run, registries).subjects.get(workload.subject);
-    const containers = subject && containersOf(withImage(subject, image?.source));
+    const system = registriesOf(run, registries).systems.get(workload.subject);
+    const containers = system && containersOf(withImage(system, image?.source));
     const driver = driverOf(run, drivers);
     if (containers === undefined || !("boot" in driver)) continue;
     try {

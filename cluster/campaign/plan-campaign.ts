@@ -21,7 +21,7 @@ import { withTimeShare } from "./explorations.ts";
 /** The settings that all runs of a campaign share. */
 export type CampaignRunOptions = {
   readonly driver: AnyDriver;
-  /** The drivers of existing clusters and of Kubernetes, by subject. They replace `driver` for those subjects. */
+  /** The drivers of existing clusters and of Kubernetes, by system. They replace `driver` for those systems. */
   readonly existing?: ReadonlyMap<string, AnyDriver>;
   /** The drivers that entries name, by name. */
   readonly named?: ReadonlyMap<string, AnyDriver>;
@@ -144,8 +144,8 @@ export function isBoot(
   cell: Cell,
   means: Drivers & Pick<CampaignRunOptions, "registries">,
 ): boolean {
-  const subject = means.registries.subjects.get(cell.workload.subject);
-  const isReal = !driverOf(cell, means).isSimulated && !(subject && hostedOf(subject));
+  const system = means.registries.systems.get(cell.workload.subject);
+  const isReal = !driverOf(cell, means).isSimulated && !(system && hostedOf(system));
   return cell.workload.search !== undefined && isReal && cell.overrides.nemesis === undefined;
 }
 
@@ -178,12 +178,12 @@ function estimateMs(cell: Cell, means: CampaignRunOptions): number {
 
 /** Replaces the cell's system with its variant. A worker has no `variants`, because it reads only the variant of its run. */
 export function registriesOf(cell: Cell, all: CampaignRunOptions["registries"]): Registries {
-  const { subject } =
+  const { system } =
     all.variants?.find(
       (one) =>
-        one.subject.name === cell.workload.subject && isDeepStrictEqual(one.variant, cell.variant),
+        one.system.name === cell.workload.subject && isDeepStrictEqual(one.variant, cell.variant),
     ) ?? {};
-  return subject ? { ...all, subjects: new Map([...all.subjects, [subject.name, subject]]) } : all;
+  return system ? { ...all, systems: new Map([...all.systems, [system.name, system]]) } : all;
 }
 
 /** Throws an `InputError` if the driver does not support this run. */

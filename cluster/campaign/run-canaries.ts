@@ -14,7 +14,7 @@ function isFinished(canary: CanaryResult): boolean {
 
 /**
  * Runs the canaries one at a time, each until it is caught or at most `triesMax` times. A skipped run, such as one with a bug
- * that its subject does not have, does not count as an attempt.
+ * that its system does not have, does not count as an attempt.
  */
 export async function runCanaries(
   canaries: readonly Canary[],

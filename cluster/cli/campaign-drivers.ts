@@ -67,7 +67,7 @@ export async function chooseJobs(
   const { cores } = machine;
   if (driver.isSimulated) return { jobs: cores };
   // Two networks cannot have the same subnet.
-  const hasSubnet = [...registries.subjects.values()].some(
+  const hasSubnet = [...registries.systems.values()].some(
     (one) => containersOf(one)?.topology?.subnet,
   );
   const jobs = jobsMax(machine);
@@ -84,20 +84,20 @@ export async function chooseJobs(
  */
 export async function campaignDrivers(
   campaign: Campaign,
-  { subjects }: CampaignRunOptions["registries"],
+  { systems }: CampaignRunOptions["registries"],
   flags: CampaignFlags,
   onNote: (line: string) => void,
 ): Promise<Drivers> {
-  const named = await driversOfEntries(campaign, subjects, flags, onNote);
+  const named = await driversOfEntries(campaign, systems, flags, onNote);
   const all = cellsOf(campaign).filter(({ own }) => own?.driver === undefined);
   const [any] = [...named.values()].sort((a, b) => Number(a.isSimulated) - Number(b.isSimulated));
   if (all.length === 0 && any) return { driver: any, named };
   const names = new Set(all.map(({ workload }) => workload.subject));
   const clusters = [...names].flatMap((name) => {
-    const deployment = subjects.get(name)?.deployment;
+    const deployment = systems.get(name)?.deployment;
     return deployment?.kind === "external" ? [{ name, deployment }] : [];
   });
-  const deployed = systemsOnKubernetes(campaign, subjects);
+  const deployed = systemsOnKubernetes(campaign, systems);
   const startsNone = clusters.length + deployed.length === names.size;
   const existing = new Map<string, Driver>();
   if (deployed[0] === undefined) refuseAccess(campaign.name, flags);
@@ -116,10 +116,10 @@ export async function campaignDrivers(
   }
   // A campaign has one driver, so all of its programs must agree with the first.
   let hosted: CampaignRunOptions["driver"] | undefined;
-  const used = [...names].flatMap((name) => subjects.get(name) ?? []);
-  for (const subject of used.filter(hostedOf))
+  const used = [...names].flatMap((name) => systems.get(name) ?? []);
+  for (const system of used.filter(hostedOf))
     hosted = await driverOfHosted(
-      subject,
+      system,
       { ...flags, driver: hosted?.name ?? flags.driver },
       onNote,
     );
@@ -141,19 +141,19 @@ export async function campaignDrivers(
 /** Only a built-in system runs on several drivers. Any other has a file that decides. */
 async function driversOfEntries(
   campaign: Campaign,
-  subjects: Registries["subjects"],
+  systems: Registries["systems"],
   flags: CampaignFlags,
   onNote: (line: string) => void,
 ): Promise<Map<string, AnyDriver>> {
   const named = new Map<string, AnyDriver>();
   for (const { own, workload } of cellsOf(campaign)) {
     if (own?.driver === undefined) continue;
-    const subject = subjects.get(workload.subject);
+    const system = systems.get(workload.subject);
     const isInDocker =
-      subject?.deployment.kind === "containers" && driverTraits(own.driver).usesDocker;
-    if (subject?.source && !isInDocker)
+      system?.deployment.kind === "containers" && driverTraits(own.driver).usesDocker;
+    if (system?.source && !isInDocker)
       throw new InputError(
-        `workloads: ${own.file} has \`driver: ${own.driver}\`, but the system file of ${subject.name} decides how it runs. Remove \`driver\`, or exclude that system`,
+        `workloads: ${own.file} has \`driver: ${own.driver}\`, but the system file of ${system.name} decides how it runs. Remove \`driver\`, or exclude that system`,
       );
     const images = driverTraits(own.driver).hasImages ? flags : {};
     named.set(
@@ -169,19 +169,19 @@ function cellsOf({ runs, canaries }: Campaign): Campaign["runs"] {
 }
 
 /** Whether the campaign tests a system whose file names its image. */
-export function hasOwnImages(campaign: Campaign, subjects: Registries["subjects"]): boolean {
+export function hasOwnImages(campaign: Campaign, systems: Registries["systems"]): boolean {
   const kinds = cellsOf(campaign).map(
-    (cell) => subjects.get(cell.workload.subject)?.deployment.kind,
+    (cell) => systems.get(cell.workload.subject)?.deployment.kind,
   );
   return kinds.includes("containers") || kinds.includes("kubernetes");
 }
 
 export function systemsOnKubernetes(
   campaign: Campaign,
-  subjects: CampaignRunOptions["registries"]["subjects"],
+  systems: CampaignRunOptions["registries"]["systems"],
 ): string[] {
   const names = new Set(cellsOf(campaign).map(({ workload }) => workload.subject));
-  return [...names].filter((name) => subjects.get(name)?.deployment.kind === "kubernetes");
+  return [...names].filter((name) => systems.get(name)?.deployment.kind === "kubernetes");
 }
 
 /** Removes from each driver the faults of its runs that do not work here. */

@@ -7,7 +7,7 @@ import { ClusterError, InputError } from "../interfaces/errors.ts";
 import { trialNeeds } from "../interfaces/exploration.ts";
 import type { KubernetesAccess } from "../interfaces/kubernetes.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
-import type { Subject } from "../interfaces/subject.ts";
+import type { System } from "../interfaces/system.ts";
 import { nodeNames } from "../interfaces/topology.ts";
 import type { Registries } from "../run/planning/plan-run.ts";
 import { capabilitiesOf } from "../run/planning/supported-faults.ts";
@@ -73,8 +73,8 @@ export async function openTestbed(
   const { context, allow, agentImage } = granted;
   let onKubernetes: Driver | undefined;
   const driverFor: Testbed["driverFor"] = async (workload, registries, settings) => {
-    const subject = registries.subjects.get(workload.subject);
-    const deployment = subject?.deployment;
+    const system = registries.systems.get(workload.subject);
+    const deployment = system?.deployment;
     const check = { ...registries, signal, onProgress };
     if (deployment?.kind === "kubernetes") {
       const flags = { ...settings, context, allow, agentImage };
@@ -82,7 +82,7 @@ export async function openTestbed(
       return onThisMachine(onKubernetes, [workload], check);
     }
     refuseAccess(workload.subject, granted);
-    if (subject && hostedOf(subject)) return driverOfHosted(subject, settings, onProgress);
+    if (system && hostedOf(system)) return driverOfHosted(system, settings, onProgress);
     if (deployment?.kind === "external")
       return driverOfRunning(workload.subject, deployment, settings);
     if (deployment?.kind === "local") return driverOfLocal(workload.subject, settings);
@@ -104,19 +104,19 @@ export function isSimulatedSearch({ search, episodeCount }: Workload): boolean {
 
 /** Builds a user's program, because that decides between virtual and real time. Throws an `InputError`. */
 export async function driverOfHosted(
-  subject: Subject,
+  system: System,
   flags: DriverFlags,
   onProgress: (line: string) => void,
 ): Promise<AnyDriver> {
-  onProgress(`preparing ${subject.name}`);
-  const { isRealTime } = (await hostedOf(subject)?.prepare()) ?? {};
+  onProgress(`preparing ${system.name}`);
+  const { isRealTime } = (await hostedOf(system)?.prepare()) ?? {};
   const driver = isRealTime ? realTimeDriver() : simDriver();
   checkDriverName(driver.name, flags);
   if (flags.driver === "auto" || flags.driver === driver.name) return driver;
   throw new InputError(
     isRealTime
-      ? `${subject.name} runs as real processes, which the ${flags.driver} driver cannot start. Use \`run\` or \`campaign\` without --driver`
-      : `${subject.name} runs in the simulator. Remove --driver, and set \`realTime: true\` in its system file if you want real processes`,
+      ? `${system.name} runs as real processes, which the ${flags.driver} driver cannot start. Use \`run\` or \`campaign\` without --driver`
+      : `${system.name} runs in the simulator. Remove --driver, and set \`realTime: true\` in its system file if you want real processes`,
   );
 }
 
@@ -246,16 +246,16 @@ const ofBuiltInSearch = [
 export async function onThisMachine(
   driver: AnyDriver,
   workloads: readonly Pick<Workload, "nemesis" | "subject" | "search" | "trials">[],
-  options: Pick<Registries, "faults" | "subjects"> &
+  options: Pick<Registries, "faults" | "systems"> &
     Parameters<NonNullable<Driver["onThisMachine"]>>[1],
 ): Promise<AnyDriver> {
   if (!("onThisMachine" in driver)) return driver;
-  const { faults, subjects } = options;
+  const { faults, systems } = options;
   const needs = [...new Set(workloads)].flatMap(
     ({ nemesis, subject, search, trials }): MachineNeed[] => {
       const own = capabilitiesOf(nemesis, { driver, faults });
       for (const need of trialNeeds(trials)) own.add(need);
-      const system = subjects.get(subject);
+      const system = systems.get(subject);
       // The workload of a built-in system's search is an example for the simulator.
       if (search && system?.search) for (const need of ofBuiltInSearch) own.add(need);
       if (system?.topology(nodeNames(system.nodesDefault), {}).zoneLatencyMs)

@@ -52,8 +52,8 @@ const [drain, abort] = [new AbortController(), new AbortController()];
 const watch = { progress: caller("progress"), violation: caller("violation"), end: caller("end") };
 
 async function execute({ cell, mayStop, missing, text, ...job }: ThreadJob): Promise<void> {
-  const subject = read && registriesOf(cell, read.registries).subjects.get(cell.workload.subject);
-  if (!subject || subject.source?.text !== text) return caller("done")(null);
+  const system = read && registriesOf(cell, read.registries).systems.get(cell.workload.subject);
+  if (!system || system.source?.text !== text) return caller("done")(null);
   stops = undefined;
   const request: JobRequest = {
     ...job,

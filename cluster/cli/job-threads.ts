@@ -22,8 +22,8 @@ export function jobThreads(campaign: NamedFile): typeof runJob {
     const { driver, folder, runDir, flags, drainSignal, abortSignal } = request;
     if (!("boot" in driver) || !driverTraits(driver.name).usesDocker) return runJob(request, cell);
     const thread = idle.pop() ?? startWorker("job-thread", bundle, { workerData: campaign });
-    const subject = registriesOf(cell, request.registries).subjects.get(cell.workload.subject);
-    const [text, mayStop] = [subject?.source?.text, request.shouldStop !== undefined];
+    const system = registriesOf(cell, request.registries).systems.get(cell.workload.subject);
+    const [text, mayStop] = [system?.source?.text, request.shouldStop !== undefined];
     const job: ThreadJob = { cell, folder, runDir, flags, text, mayStop, missing: driver.missing };
     const signal = (): void =>
       thread.postMessage({ drain: drainSignal.aborted, abort: abortSignal.aborted });

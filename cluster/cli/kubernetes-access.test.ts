@@ -194,7 +194,7 @@ t.test("doctor and clean ask only the named cluster", async (t) => {
 t.test("--image replaces the image of the roles, or of an application's entry", async (t) => {
   const { folder } = openProject(t);
   const imagesOf = async (file: string, image = "new") => {
-    const { deployment } = (await plan(join(folder, file), { image, allow: [] })).subject;
+    const { deployment } = (await plan(join(folder, file), { image, allow: [] })).system;
     const objects = deployment.kind === "kubernetes" && (await deployment.render("test"));
     return JSON.stringify(objects)
       .match(/(?<="image":")[^"]+/g)

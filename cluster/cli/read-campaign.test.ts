@@ -11,7 +11,7 @@ import { readCampaign } from "./read-campaign.ts";
 // Tests how a campaign handles system files, without Docker.
 
 const registries = await loadRegistries();
-const system = `
+const systemText = `
 system: store
 image: [store:1.9, { packages: [store] }]
 port: 80
@@ -20,7 +20,7 @@ operations: { get: { http: GET / }, put: { http: PUT / } }
 `;
 
 function read(t: Test, text: string, asked: Parameters<typeof readCampaign>[2] = {}) {
-  const folder = t.testdir({ "store.yaml": system });
+  const folder = t.testdir({ "store.yaml": systemText });
   const named = { file: join(folder, "night.yaml"), text: `name: night\nseeds: 1..2\n${text}` };
   return readCampaign(named, registries, asked);
 }
@@ -45,14 +45,14 @@ images: [store:2.3, { packages: [store=2.4] }, { build: ./next }]
     ]),
   );
   const [first, second, third] = runs.map((run) => planCell(run, means));
-  t.match(first, { subject: { deployment: { images: [{ name: "store:2.3" }] } } });
+  t.match(first, { system: { deployment: { images: [{ name: "store:2.3" }] } } });
   t.match(first, {
-    subject: { source: { text: /^image: store:2\.3$/m } },
+    system: { source: { text: /^image: store:2\.3$/m } },
     repeat: / --image store:2\.3 /,
   });
-  t.match(second, { subject: { deployment: { images: [{ packages: ["store=2.4"] }] } } });
+  t.match(second, { system: { deployment: { images: [{ packages: ["store=2.4"] }] } } });
   t.match(second?.repeat, ` --image '{"packages":["store=2.4"]}' `);
-  t.match(third, { subject: { deployment: { images: [{ build: join(t.testdirName, "next") }] } } });
+  t.match(third, { system: { deployment: { images: [{ build: join(t.testdirName, "next") }] } } });
 });
 
 t.test("--image replaces the images of the system file and of the campaign", async (t) => {
@@ -60,7 +60,7 @@ t.test("--image replaces the images of the system file and of the campaign", asy
   const { campaign, registries } = await read(t, text, { image: { build: "next" } });
   const means = { driver: dockerDriver(), flags: {}, registries };
   t.match(
-    campaign.runs.map((run) => planCell(run, means).subject.deployment),
+    campaign.runs.map((run) => planCell(run, means).system.deployment),
     [1, 2].map(() => ({ images: [{ build: join(process.cwd(), "next") }] })),
   );
   t.equal(campaign.runs.length, 2);
@@ -111,7 +111,7 @@ t.test("a campaign that lacks an image ends before its first run", async (t) => 
 });
 
 t.test("a campaign accepts absolute paths", async (t) => {
-  const file = join(t.testdir({ "store.yaml": system }), "store.yaml");
+  const file = join(t.testdir({ "store.yaml": systemText }), "store.yaml");
   const text = `name: paths\nseeds: [1]\nworkloads: [${file}]\nimages: [{ build: /src/next }, store:1]`;
   const { campaign } = await readCampaign({ file: "other/paths.yaml", text }, registries, {});
   t.match(campaign.runs, [

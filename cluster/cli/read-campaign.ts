@@ -17,7 +17,7 @@ import {
 import type { FullRegistries } from "../simulation/registry/registry.ts";
 import { defaultWorkload, workloadNameOf } from "../systems/default-workload.ts";
 import { readAllVariants } from "../systems/read-system.ts";
-import { systemSubject } from "../systems/system-subject.ts";
+import { systemFromFile } from "../systems/system-from-file.ts";
 import { readSibling } from "./terminal/read-sibling.ts";
 
 export type ReadCampaign = {
@@ -76,19 +76,19 @@ function readVariants({ systemFiles = new Map(), models }: WithSystems) {
   return [...systemFiles.keys()]
     .filter((file) => !isProgramFile(file))
     .flatMap((file) => readAllVariants(file, models))
-    .flatMap((system) => {
-      if (system.variants === undefined) return [];
-      const { dimensions, chosen: variant } = system.variants;
-      const text = stringify(defaultWorkload(system));
-      return { dimensions, variant, subject: systemSubject(system), text };
+    .flatMap((systemFile) => {
+      if (systemFile.variants === undefined) return [];
+      const { dimensions, chosen: variant } = systemFile.variants;
+      const text = stringify(defaultWorkload(systemFile));
+      return { dimensions, variant, system: systemFromFile(systemFile), text };
     });
 }
 
-/** Rejects only bugs that no subject has. A bug of one subject is skipped on the others. */
-function rejectUnknownBugs({ runs: tested, canaries }: Campaign, { subjects }: WithSystems): void {
+/** Rejects only bugs that no system has. A bug of one system is skipped on the others. */
+function rejectUnknownBugs({ runs: tested, canaries }: Campaign, { systems }: WithSystems): void {
   const runs = [...tested, ...canaries.flatMap((canary) => canary.runs)];
   const names = new Set(runs.map(({ workload }) => workload.subject));
-  const known = [...names].flatMap((name) => subjects.get(name)?.bugs ?? []);
+  const known = [...names].flatMap((name) => systems.get(name)?.bugs ?? []);
   const ids = new Map(known.map((bug) => [bug.id, bug]));
   for (const { bug } of runs) {
     if (bug !== null) findByName(`planted bug of ${[...names].join(", ")}`, bug, ids);

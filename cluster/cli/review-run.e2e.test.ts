@@ -6,7 +6,7 @@ import { execa } from "execa";
 import t from "tap";
 import { loadRegistries } from "../simulation/registry/registry.ts";
 import { readSystem } from "../systems/read-system.ts";
-import { systemSubject } from "../systems/system-subject.ts";
+import { systemFromFile } from "../systems/system-from-file.ts";
 import { runCli } from "../tools/testing/cli.ts";
 import { reviewRun } from "./review-run.ts";
 
@@ -24,8 +24,8 @@ async function writeRun(name: string): Promise<string> {
   const runDir = join(root, name);
   mkdirSync(runDir);
   writeFileSync(join(runDir, "result.json"), "{}");
-  const subject = systemSubject(readSystem(join(root, "store.yaml"), models));
-  await subject.source?.keepFiles(runDir, undefined);
+  const system = systemFromFile(readSystem(join(root, "store.yaml"), models));
+  await system.source?.keepFiles(runDir, undefined);
   return runDir;
 }
 

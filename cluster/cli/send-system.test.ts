@@ -44,18 +44,18 @@ t.test(
     const [cell] = campaign.runs;
     if (cell === undefined) throw new Error("no run");
 
-    const system = (await sendSystems(redis, campaign, registries))(cell);
-    if (system === undefined) throw new Error("no system");
+    const sent = (await sendSystems(redis, campaign, registries))(cell);
+    if (sent === undefined) throw new Error("no system");
     const there = join(folder, "there");
-    t.ok(await receiveFolder(redis.client, system.key, there));
+    t.ok(await receiveFolder(redis.client, sent.key, there));
 
     rmSync(join(folder, "mine"), { recursive: true });
-    const run = { cell, flags: {}, isSample: false, system };
-    const subject = withSentSystem(await loadRegistries(), run, there).subjects.get("store");
-    t.match(subject, { name: "store", source: { path: join(folder, "mine/store.yaml") } });
+    const run = { cell, flags: {}, isSample: false, system: sent };
+    const system = withSentSystem(await loadRegistries(), run, there).systems.get("store");
+    t.match(system, { name: "store", source: { path: join(folder, "mine/store.yaml") } });
     t.equal(readFileSync(join(there, "mine/image/Dockerfile"), "utf8"), "FROM store");
     t.notOk(existsSync(join(there, "else")), "only what it names travels");
-    const packed = await redis.client.lrangeBuffer(system.key, 0, -1);
+    const packed = await redis.client.lrangeBuffer(sent.key, 0, -1);
     t.notMatch(gunzipSync(Buffer.concat(packed)).toString("latin1"), "correct horse battery");
   },
 );

@@ -62,29 +62,29 @@ export async function sendSystems(
     sent.set(name, { file, path: relative(folder, file), key });
   }
   return ({ workload, source }) => {
-    const system = sent.get(workload.subject);
-    return system && { ...system, isWorkload: systemOfFile(source, registries) !== undefined };
+    const one = sent.get(workload.subject);
+    return one && { ...one, isWorkload: systemOfFile(source, registries) !== undefined };
   };
 }
 
 /** Adds the system that was sent with a run, whose files are in `folder`. Reports name the file on the campaign's machine. */
 export function withSentSystem(
   builtIn: WithSystems,
-  { cell, system }: QueuedRun,
+  { cell, system: sent }: QueuedRun,
   folder: string,
 ): WithSystems {
-  if (system === undefined) return builtIn;
-  const { registries } = addSystem(join(folder, system.path), builtIn, undefined, cell.variant);
+  if (sent === undefined) return builtIn;
+  const { registries } = addSystem(join(folder, sent.path), builtIn, undefined, cell.variant);
   const { subject: name } = cell.workload;
-  const subject = registries.subjects.get(name);
-  if (!subject?.source) {
-    throw new InputError(`${system.file} does not define the system ${name}`);
+  const system = registries.systems.get(name);
+  if (!system?.source) {
+    throw new InputError(`${sent.file} does not define the system ${name}`);
   }
-  const path = subject.source.path.startsWith(".") ? subject.source.path : system.file;
-  const source = { ...subject.source, path };
+  const path = system.source.path.startsWith(".") ? system.source.path : sent.file;
+  const source = { ...system.source, path };
   return {
     ...registries,
-    subjects: new Map([...registries.subjects, [name, { ...subject, source }]]),
-    systemFiles: new Map(system.isWorkload ? [[resolve(cell.source), name]] : []),
+    systems: new Map([...registries.systems, [name, { ...system, source }]]),
+    systemFiles: new Map(sent.isWorkload ? [[resolve(cell.source), name]] : []),
   };
 }

@@ -92,7 +92,7 @@ export function removalOf({ run, driver: { access } }: RunRequest): string {
 }
 
 function outcomeOf(request: RunRequest, result: RunResult, kept: readonly KeptNode[]): RunOutcome {
-  const { runDir, subject } = request;
+  const { runDir, system } = request;
   const page = writtenPage(runDir);
   return {
     verdict: result.verdict,
@@ -110,7 +110,7 @@ function outcomeOf(request: RunRequest, result: RunResult, kept: readonly KeptNo
       verdict: check.verdict,
       summary: hideSecrets(check.summary),
       ...(check.class === undefined ? {} : { class: check.class }),
-      ...((hostedOf(subject) ?? request.workload.trials) && check.stats && { stats: check.stats }),
+      ...((hostedOf(system) ?? request.workload.trials) && check.stats && { stats: check.stats }),
     })),
     faults: result.faults,
     ...(result.exercised === undefined ? {} : { exercised: result.exercised }),

@@ -79,14 +79,14 @@ async function findStore(
     undefined,
     chosen,
   );
-  const subject = registries.subjects.get(registries.systemFiles?.get(resolve(file)) ?? "");
-  if (subject === undefined || (!crashPoints && pairsIn(subject).length > 0)) return undefined;
-  const shape = subject.defaults?.().shape;
-  const refuse = (problem: string) => new InputError(`cannot explore ${subject.name}: ${problem}`);
-  if (!shape || shape.application || subject.deployment.kind !== "containers") {
+  const system = registries.systems.get(registries.systemFiles?.get(resolve(file)) ?? "");
+  if (system === undefined || (!crashPoints && pairsIn(system).length > 0)) return undefined;
+  const shape = system.defaults?.().shape;
+  const refuse = (problem: string) => new InputError(`cannot explore ${system.name}: ${problem}`);
+  if (!shape || shape.application || system.deployment.kind !== "containers") {
     if (crashPoints) throw refuse("crash points need a store whose nodes run in Docker");
     return undefined;
   }
   if (!shape.isPromised("kill")) throw refuse("crash points need `kill` in `survives`");
-  return { name: subject.name, file, shape };
+  return { name: system.name, file, shape };
 }

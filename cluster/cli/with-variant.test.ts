@@ -7,7 +7,7 @@ import { planCell } from "../campaign/plan-campaign.ts";
 import { whyDifferent } from "../campaign/resume-state.ts";
 import { shardOf } from "../campaign/shards.ts";
 import { dockerDriver } from "../drivers/docker/docker-driver.ts";
-import type { Subject } from "../interfaces/subject.ts";
+import type { System } from "../interfaces/system.ts";
 import { allVariants, effectiveVariant, type Variant } from "../interfaces/variants.ts";
 import { withSystem } from "../run/prepare/with-system.ts";
 import { withVariant } from "../run/prepare/with-variant.ts";
@@ -34,7 +34,7 @@ variants:
     always: { env: { SYNC: always }, survives: [kill, power-loss] }
 `;
 
-function envOf({ deployment }: Pick<Subject, "deployment">): unknown {
+function envOf({ deployment }: Pick<System, "deployment">): unknown {
   const place = { node: "n1", nodes: ["n1"], ip: "127.0.0.1" };
   return deployment.kind === "containers" && deployment.containerOf(place).env;
 }
@@ -82,7 +82,7 @@ t.test(
     const chosen = read("sync=always,nodes=5");
     t.same(chosen.flags, { variant: "nodes=5,cache=1,sync=always" });
     t.match(chosen.text, /power-loss/);
-    t.equal(chosen.registries.subjects.get("store")?.nodesDefault, 5);
+    t.equal(chosen.registries.systems.get("store")?.nodesDefault, 5);
 
     t.throws(
       () => read("sync=alway"),
@@ -155,12 +155,16 @@ t.test("a campaign's seeds choose the variants", async (t) => {
     budgetMs: 1,
   };
   const cell = under("own")[1] ?? (t.fail("no second run") as never);
-  const system = { file: cell.source, path: "store.yaml", isWorkload: true, key: "" };
-  const onWorker = withSentSystem(registries, { cell, system, flags: {}, isSample: false }, folder);
+  const sent = { file: cell.source, path: "store.yaml", isWorkload: true, key: "" };
+  const onWorker = withSentSystem(
+    registries,
+    { cell, system: sent, flags: {}, isSample: false },
+    folder,
+  );
   for (const known of [read.registries, onWorker]) {
-    const { subject, workload, repeat } = planCell(cell, { ...means, registries: known });
+    const { system, workload, repeat } = planCell(cell, { ...means, registries: known });
     t.equal(workload.nodes, 5);
-    t.same(envOf(subject), { NEXT: "10", SYNC: "always" });
+    t.same(envOf(system), { NEXT: "10", SYNC: "always" });
     t.match(repeat, /--variant '?nodes=5,cache=9,sync=always'? --seed 2$/);
   }
   t.same(skippedRun(cell, "docker", "").variant, cell.variant);

@@ -18,7 +18,7 @@ const folder = dirname(self);
 const extension = extname(self);
 
 /**
- * Bundles a subject's program, the planted bug if any, and the runtime (clock, network and disk) into one file.
+ * Bundles a system's program, the planted bug if any, and the runtime (clock, network and disk) into one file.
  *
  * The correct build contains no bug code, because only the entry point generated here imports a bug.
  */

@@ -3,7 +3,7 @@ import type { DiskShape, Unsynced } from "./disks.ts";
 import type { LinkShape } from "./link-shape.ts";
 import type { Json, NodeName } from "./node-env.ts";
 import type { NodeOptions } from "./program.ts";
-import type { Completion } from "./subject.ts";
+import type { Completion } from "./system.ts";
 
 /** How a bug is detected: a violated Raft invariant, a history anomaly, a missed time limit, or a node exit. */
 export type FindingKind = "invariant" | "anomaly" | "liveness" | "exit";

@@ -4,7 +4,7 @@ type ProgramListener = {
   onStderr(text: string): void;
   /** The program accepts no more input. Some of its output may still arrive. */
   onExit(): void;
-  /** Called last. `how` describes the exit and completes a sentence whose subject is the program. */
+  /** Called last. `how` describes the exit and completes a sentence whose system is the program. */
   onEnd(how: string, exitCode?: number | null): void;
 };
 

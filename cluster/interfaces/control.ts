@@ -331,7 +331,7 @@ export type BootOptions = {
   /** The options that a program receives at startup (`NodeConfig`). */
   readonly options?: NodeOptions;
   readonly run: string;
-  readonly subject: string;
+  readonly systemName: string;
   readonly nodes: readonly NodeName[];
   /** The capabilities that the schedule uses. Costly setup (clock preload, proxies) happens only if needed. */
   readonly needs: ReadonlySet<Capability>;

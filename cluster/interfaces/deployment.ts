@@ -4,7 +4,7 @@ import type { LocalApplication } from "./local-application.ts";
 import type { NodeProgram } from "./program.ts";
 import type { RunningCluster } from "./running.ts";
 
-/** What runs on the nodes of a subject. Each driver states which deployments it supports. */
+/** What runs on the nodes of a system. Each driver states which deployments it supports. */
 export type Deployment =
   Program | ContainerPlan | RunningCluster | KubernetesPlan | LocalApplication;
 

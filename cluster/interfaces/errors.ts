@@ -30,7 +30,7 @@ export type ClusterErrorDetails = {
 /**
  * An environment failure: Docker, an image, or a node that never became healthy (exit code 69).
  *
- * Do not use it for findings about the subject (those are verdicts), for bad input (`InputError`) or for internal errors
+ * Do not use it for findings about the system (those are verdicts), for bad input (`InputError`) or for internal errors
  * (those are `AssertionError`s, which nothing catches).
  */
 export class ClusterError extends Error {

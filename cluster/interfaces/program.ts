@@ -5,7 +5,7 @@ export type NodeOptions = { readonly [name: string]: number | boolean };
 
 /** The configuration that a node receives at startup, in addition to its environment. */
 export type NodeConfig = {
-  /** The program options from the workload. The subject has validated them and filled in defaults. */
+  /** The program options from the workload. The system has validated them and filled in defaults. */
   readonly options: NodeOptions;
   /** All members, this node included, in the order of the cluster. */
   readonly nodes: readonly NodeName[];
@@ -59,7 +59,7 @@ export type Bug<Rules> = BugText & {
 /** The location of a bug: the absolute path of a module that exports it under its id. */
 export type BugModule = { readonly file: string; readonly id: string };
 
-/** A bug that can be planted in a subject's client. The nodes run the correct program. */
+/** A bug that can be planted in a system's client. The nodes run the correct program. */
 export type ClientBug<ClientRules> = BugText & {
   /** Returns the client's rules with one entry replaced. */
   plantClient(rules: ClientRules): ClientRules;

@@ -1,7 +1,7 @@
 import type { CheckResult, Op } from "porcupine-ts";
 import type { NodeName, TraceRecord } from "./node-env.ts";
 
-/** A protocol other than Raft that a subject's nodes run among themselves. */
+/** A protocol other than Raft that a system's nodes run among themselves. */
 export type Protocol = {
   /** The name of the protocol's check in `result.json`. */
   readonly checker: string;

@@ -1,27 +1,27 @@
 import type { NodeOptions } from "./program.ts";
 
-/** The configurations in which a built-in subject must be correct and live. A search chooses only from these and from `nodeCounts`. */
+/** The configurations in which a built-in system must be correct and live. A search chooses only from these and from `nodeCounts`. */
 export type SearchSpace = {
   /** Built-in workloads that target no specific bug. Some seeds run one of them unchanged. */
   readonly workloads: readonly string[];
   /** The values to try for each option. A value that is listed twice is twice as likely. */
   readonly options: Readonly<Record<string, readonly NodeOptions[string][]>>;
-  /** The types of fault that the subject tolerates. */
+  /** The types of fault that the system tolerates. */
   readonly faults: readonly string[];
   /** The nodes that must be running and connected for the subject to make progress. */
   readonly progress: "majority" | "all";
-  /** The most concurrent operations under which the subject guarantees progress, if it has such a limit. */
+  /** The most concurrent operations under which the system guarantees progress, if it has such a limit. */
   readonly clientsMax?: number;
-  /** How quickly the subject promises to recover with these options, or null if it promises no progress with them. */
+  /** How quickly the system promises to recover with these options, or null if it promises no progress with them. */
   timing(options: NodeOptions, nodes: number): Timing | null;
 };
 
 export type Timing = {
-  /** About how long the subject takes to replace a leader. The lengths of faults and runs are multiples of this. */
+  /** About how long the system takes to replace a leader. The lengths of faults and runs are multiples of this. */
   readonly failoverMs: number;
   /** The limit for the `recovery` and `liveness` checks. */
   readonly recoveryMs: number;
-  /** How long after the last fault the subject can lose a node again, as it does in the `liveness` check. Default: two failovers. */
+  /** How long after the last fault the system can lose a node again, as it does in the `liveness` check. Default: two failovers. */
   readonly settleMs?: number;
   /** The most operations per second under which that limit holds, if the load matters. */
   readonly rateMax?: number;

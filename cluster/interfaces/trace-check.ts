@@ -17,7 +17,7 @@ export type TracesToCheck = {
   readonly moments?: readonly Moment[];
 };
 
-/** Checks the traces that a subject's nodes recorded. Never throws. */
+/** Checks the traces that a system's nodes recorded. Never throws. */
 export type CheckTraces = (traces: TracesToCheck) => Promise<CheckedResult>;
 
 /** The name of this check in `result.json`. */

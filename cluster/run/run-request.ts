@@ -9,8 +9,8 @@ import type { Workload } from "../../workloads/src/workload.ts";
 import type { Capability, Cluster, Driver, KeptNode } from "../interfaces/control.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
 import type { ClientEnv, NodeName, RawResponse } from "../interfaces/node-env.ts";
-import type { BugInfo, Subject } from "../interfaces/subject.ts";
 import { suiteMethods } from "../interfaces/suite.ts";
+import type { BugInfo, System } from "../interfaces/system.ts";
 import type { SimOptions, SimSummary } from "./execute/sim-summary.ts";
 import type { ClassifiedExit } from "./verdict/exits/classify-exit.ts";
 import type { PlanTerms } from "./verdict/run-terms.ts";
@@ -21,7 +21,7 @@ export type RunRequest = {
   readonly workload: Workload;
   /** The model that the clients implement. */
   readonly model: string;
-  readonly subject: Subject;
+  readonly system: System;
   readonly driver: AnyDriver;
   readonly terms: PlanTerms;
   readonly needs: ReadonlySet<Capability>;
@@ -62,7 +62,7 @@ export type RunRequest = {
   readonly onCheck?: (() => void) | undefined;
   /** Called with the nodes' addresses if the cluster is left running. */
   readonly onKept?: (nodes: readonly KeptNode[]) => void;
-  /** Finds crashes of the subject's processes other than its nodes. Called when logs are collected. */
+  /** Finds crashes of the system's processes other than its nodes. Called when logs are collected. */
   readonly findExits?: (runDir: string) => Promise<readonly ProcessExit[]>;
   /** What the verdict does not cover although a reader might assume so, one clause each. */
   readonly notJudged?: readonly string[];
@@ -71,7 +71,7 @@ export type RunRequest = {
 /** The part of a run that clients and nemesis need, on any driver. */
 export type RunContext = Pick<
   RunRequest,
-  "workload" | "model" | "subject" | "terms" | "faults" | "seed"
+  "workload" | "model" | "system" | "terms" | "faults" | "seed"
 > & {
   readonly bug: Pick<BugInfo, "openClient"> | null;
   /** Default: the model's generator. */
@@ -113,7 +113,7 @@ export type Simulator = Omit<Driver, "onThisMachine" | "unavailable" | "getImage
 };
 
 export type Signals = Pick<RunRequest, "drainSignal" | "abortSignal">;
-export type SimRun = Pick<RunRequest, "workload" | "subject" | "bug" | "seed"> & Signals;
+export type SimRun = Pick<RunRequest, "workload" | "system" | "bug" | "seed"> & Signals;
 
 export type AnyDriver = Driver | Simulator | Omit<Simulator, "simulate">;
 
@@ -169,10 +169,10 @@ export function loadOf(ops: readonly Op[], members: readonly NodeName[]): Load {
   return { ops, records, nodes, schedule: "", droppedArrivals: 0, exits: [], machine: {} };
 }
 
-export function headerOf({ run, seed, subject, model }: RunRequest): HistoryHeader {
-  const customOperations = subject.openSuite
+export function headerOf({ run, seed, system, model }: RunRequest): HistoryHeader {
+  const customOperations = system.openSuite
     ? Object.keys(suiteMethods)
-    : [...subject.customOperations.keys()];
+    : [...system.customOperations.keys()];
   const names = customOperations.length > 0 && { customOperations };
-  return { whitewater: 1, run, seed, subject: subject.name, model, ...names };
+  return { whitewater: 1, run, seed, subject: system.name, model, ...names };
 }

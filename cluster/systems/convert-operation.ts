@@ -1,8 +1,8 @@
 import type { Path } from "../../workloads/src/yaml/diagnostic.ts";
 import { variablesIn } from "./compile-template.ts";
 import type { StatementCompiler } from "./statements/compile-statement.ts";
-import type { Part, RequestOperation, RequestText, Several } from "./system.ts";
 import type { OperationConfig, PartConfig, RequestConfig } from "./system-config.ts";
+import type { Part, RequestOperation, RequestText, Several } from "./system-file.ts";
 import { askNames, listNames, lookupNames, responseNames } from "./template-names.ts";
 import { listsIn, type PlacedRequest } from "./written-requests.ts";
 

@@ -27,8 +27,8 @@ import { roleFiles } from "./roles/role-files.ts";
 import { runningPlaces } from "./running-nodes.ts";
 import { convertConnection } from "./statements/connection.ts";
 import { statesIn } from "./states.ts";
-import type { System } from "./system.ts";
 import type { SystemConfig } from "./system-config.ts";
+import type { SystemFile } from "./system-file.ts";
 import { declaredNames } from "./template-names.ts";
 import { allowForCaches, parseTimeouts, podsStartMs } from "./timeouts.ts";
 
@@ -44,7 +44,7 @@ export function convertSystem(
   file: string,
   { compose, kubernetes, local, ...given }: Omit<Context, "topology"> & Sources,
 ): Omit<
-  System,
+  SystemFile,
   "placeOf" | "text" | "needsFiles" | "sources" | "parts" | "programs" | "variables" | "checks"
 > {
   const shape = convertTopology(written);

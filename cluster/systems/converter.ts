@@ -38,13 +38,6 @@ import { addressesOf, runningPlaces } from "./running-nodes.ts";
 import { compileStatement } from "./statements/compile-statement.ts";
 import type { ProtocolName } from "./statements/protocol.ts";
 import type {
-  LeaderRequest,
-  RequestOperation,
-  RequestText,
-  System,
-  SystemClient,
-} from "./system.ts";
-import type {
   OperationConfig,
   ProgramConfig,
   RequestConfig,
@@ -52,6 +45,13 @@ import type {
   TemplatesConfig,
   VersionConfig,
 } from "./system-config.ts";
+import type {
+  LeaderRequest,
+  RequestOperation,
+  RequestText,
+  SystemClient,
+  SystemFile,
+} from "./system-file.ts";
 import { secretProblems } from "./system-secrets.ts";
 import { askNames, placeNames, readNames, responseNames } from "./template-names.ts";
 import { parseTimeouts } from "./timeouts.ts";
@@ -59,7 +59,7 @@ import { parseTimeouts } from "./timeouts.ts";
 export type Context = {
   /** The base folder for a part's paths, because the part may come from a file that this one extends. */
   readonly folderOf: (path: Path) => string;
-  readonly placeOf: System["placeOf"];
+  readonly placeOf: SystemFile["placeOf"];
   /** Receives each mistake in a template, pattern or path. */
   readonly report: (finding: Diagnostic) => void;
   /** The `variant` object of templates. */

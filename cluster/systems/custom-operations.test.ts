@@ -8,12 +8,12 @@ import { loadWorkload } from "../../workloads/src/reader/load-workload.ts";
 import { registries } from "../../workloads/src/testing/small-workload.ts";
 import { modelOf } from "../../workloads/src/workload-model.ts";
 import type { ClientEnv } from "../interfaces/node-env.ts";
-import type { Completion, Invocation } from "../interfaces/subject.ts";
+import type { Completion, Invocation } from "../interfaces/system.ts";
 import { createHostClock } from "../interfaces/utilities/host-clock.ts";
 import { createRng } from "../interfaces/utilities/rng.ts";
 import { defaultWorkload } from "./default-workload.ts";
 import { readSystem } from "./read-system.ts";
-import { checkSystem, systemSubject } from "./system-subject.ts";
+import { checkSystem, systemFromFile } from "./system-from-file.ts";
 import { listen } from "./testing/etag-store.ts";
 
 const head = "system: s\nimage: s\nport: 1\n";
@@ -28,9 +28,9 @@ const caller = { process: 7, thread: 0 };
 function open(t: Test, text: string) {
   const folder = t.testdir({ "s.yaml": head + text, "model.mjs": "", "check.py": "" });
   const system = readSystem(join(folder, "s.yaml"), registries.models);
-  const subjects = new Map([["s", systemSubject(system)]]);
+  const systems = new Map([["s", systemFromFile(system)]]);
   const load = (text = stringify(defaultWorkload(system))) =>
-    loadWorkload({ file: join(folder, "w.yaml"), text, registries: { ...registries, subjects } });
+    loadWorkload({ file: join(folder, "w.yaml"), text, registries: { ...registries, systems } });
   const generator = () =>
     createGenerator(load(), system.model, createRng(1), system.customOperations);
   return { folder, system, load, generator };
@@ -184,10 +184,10 @@ t.test("only a custom operation can have a rejection of its own", async (t) => {
   const text = `operations:
   get: { http: GET /, rejected: busy }
   trim: { readOnly: true, http: POST /, rejected: busy }`;
-  const subject = systemSubject(open(t, `model: versioned-kv\n${text}`).system);
+  const system = systemFromFile(open(t, `model: versioned-kv\n${text}`).system);
   const env = envOf(await listen(t, (_request, response) => response.end()));
   const place = { nodes: ["n1"], process: 0, thread: 0, seed: "", timeoutMs: 60_000 };
-  const client = subject.openClient("versioned-kv", { env, route: "pinned", ...place });
+  const client = system.openClient("versioned-kv", { env, route: "pinned", ...place });
   t.teardown(() => client.close());
   const send = (call: Invocation) => new Promise<Completion>((done) => client.invoke(call, done));
   const trim = await send({ f: "trim", key: "k", custom: "read" });

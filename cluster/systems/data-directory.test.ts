@@ -4,18 +4,18 @@ import t, { type Test } from "tap";
 import type { ContainerPlan } from "../interfaces/container.ts";
 import { keepSystem, readArchivedSystem } from "./archive/archived-system.ts";
 import { readSystem } from "./read-system.ts";
-import type { System } from "./system.ts";
+import type { SystemFile } from "./system-file.ts";
 import { etagOperations } from "./testing/etag-store.ts";
 
 const known = new Map(Object.entries(models));
 const base = `system: s\nport: 1\nmodel: versioned-kv\n${etagOperations}\n`;
 
-function read(t: Test, text: string, inherited = "image: s", others: object = {}): System {
+function read(t: Test, text: string, inherited = "image: s", others: object = {}): SystemFile {
   const files = { "base.yaml": base + inherited, "system.yaml": `extends: base.yaml\n${text}\n` };
   return readSystem(join(t.testdir({ ...files, ...others }), "system.yaml"), known, () => {});
 }
 
-function planOf({ deployment }: System): ContainerPlan {
+function planOf({ deployment }: SystemFile): ContainerPlan {
   if (deployment.kind !== "containers") throw new Error("expected containers");
   return deployment;
 }

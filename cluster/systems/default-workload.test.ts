@@ -10,7 +10,7 @@ import { loadWorkload, type Overrides } from "../../workloads/src/reader/load-wo
 import type { Workload } from "../../workloads/src/workload.ts";
 import { modelOf } from "../../workloads/src/workload-model.ts";
 import type { ContainerPlan } from "../interfaces/container.ts";
-import type { Subject } from "../interfaces/subject.ts";
+import type { System } from "../interfaces/system.ts";
 import { oneGroup } from "../interfaces/topology.ts";
 import { loadRegistries } from "../simulation/registry/registry.ts";
 import {
@@ -19,8 +19,8 @@ import {
   defaultWorkload,
   unpromisedFaults,
 } from "./default-workload.ts";
-import type { System } from "./system.ts";
-import { systemSubject } from "./system-subject.ts";
+import type { SystemFile } from "./system-file.ts";
+import { systemFromFile } from "./system-from-file.ts";
 import { parseTimeouts } from "./timeouts.ts";
 
 const registries = await loadRegistries();
@@ -56,13 +56,13 @@ t.test("every model and guarantee has a valid workload with its own checks", asy
         text: "",
         variables: new Map(),
         parts: [],
-      } as Partial<System> as System;
-      const subjects = new Map<string, Subject>([[system.name, systemSubject(system)]]);
+      } as Partial<SystemFile> as SystemFile;
+      const systems = new Map<string, System>([[system.name, systemFromFile(system)]]);
       const text = stringify(defaultWorkload(system));
       const workload = loadWorkload({
         file: "own.yaml",
         text,
-        registries: { ...registries, subjects },
+        registries: { ...registries, systems },
       });
 
       t.equal(modelOf(workload), model);
@@ -77,7 +77,7 @@ t.test("every model and guarantee has a valid workload with its own checks", asy
   }
 });
 
-function workloadOf(changes: Partial<System>, overrides: Overrides = {}): Workload {
+function workloadOf(changes: Partial<SystemFile>, overrides: Overrides = {}): Workload {
   const client = {
     kind: "program",
     command: "",
@@ -104,17 +104,17 @@ function workloadOf(changes: Partial<System>, overrides: Overrides = {}): Worklo
     text: "",
     variables: new Map(),
     parts: [],
-  } as Partial<System> as System;
-  const subjects = new Map<string, Subject>([[system.name, systemSubject(system)]]);
+  } as Partial<SystemFile> as SystemFile;
+  const systems = new Map<string, System>([[system.name, systemFromFile(system)]]);
   return loadWorkload({
     file: "own.yaml",
     text: stringify(defaultWorkload(system)),
     overrides,
-    registries: { ...registries, subjects },
+    registries: { ...registries, systems },
   });
 }
 
-const kindsOf = (changes: Partial<System>): string[] =>
+const kindsOf = (changes: Partial<SystemFile>): string[] =>
   faultKinds(workloadOf(changes).nemesis).sort();
 
 t.test("the schedule has each kind of fault, but no link faults for a single node", async (t) => {
@@ -151,7 +151,7 @@ t.test("faults that a system does not promise to survive are left out, and liste
 
 t.test("the default run has a late power loss only if `survives` lists it", async (t) => {
   const survives = ["kill", "power-loss"];
-  const last = (changes: Partial<System>) =>
+  const last = (changes: Partial<SystemFile>) =>
     workloadOf(changes)
       .nemesis.faults.filter(({ until }) => until !== "write")
       .at(-2);
@@ -177,7 +177,7 @@ t.test("campaigns run durability if all nodes may lose power", async (t) => {
 });
 
 t.test("campaigns run late-answers if the leader is known and the system survives pauses", (t) => {
-  const leader = {} as NonNullable<System["leader"]>;
+  const leader = {} as NonNullable<SystemFile["leader"]>;
   const cases = [
     [{}, ["late-answers"]],
     [{ leader: null }, []],
@@ -200,7 +200,7 @@ t.test("every node of a large cluster gets a client", async (t) => {
 });
 
 t.test("a file with shards gets enough keys for a shard on every node", async (t) => {
-  const topology: System["topology"] = (nodes) => ({ ...oneGroup(nodes), shards: {} });
+  const topology: SystemFile["topology"] = (nodes) => ({ ...oneGroup(nodes), shards: {} });
   t.equal(workloadOf({ nodesDefault: 6, topology }).keys.count, 36);
   t.equal(workloadOf({ nodesDefault: 6 }).keys.count, models["append-list"].load.keys.count);
 });

@@ -15,7 +15,7 @@ import { nameFaults } from "../interfaces/names.ts";
 import type { Shape } from "../interfaces/shape.ts";
 import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
 import { nodeNames, nodesBehind, type Topology } from "../interfaces/topology.ts";
-import { operationsOf, type System } from "./system.ts";
+import { operationsOf, type SystemFile } from "./system-file.ts";
 
 export const defaultFaults: readonly string[] = [
   "kill",
@@ -63,14 +63,14 @@ const customLoad = loadOf({}, { keys: 5, rotateAfterOps: 300 });
 
 /** Whether the system file makes a promise that no system is assumed to make. */
 export function promises(
-  { survives }: Pick<System, "survives">,
+  { survives }: Pick<SystemFile, "survives">,
   loss: "power-loss" | "data-loss",
 ): boolean {
   return survives?.includes(loss) === true;
 }
 
 /** What decides the faults of the default run and of a search. */
-export function shapeOf(system: System): Shape {
+export function shapeOf(system: SystemFile): Shape {
   const all = nodeNames(system.nodesDefault, system);
   const topology = system.topology(all);
   const { timeouts, hasFailover, allowsRestartAll, deployment } = system;
@@ -107,7 +107,7 @@ function scheduleOf(shape: Shape): object {
 }
 
 function entryLeads(
-  { leaders, client }: System,
+  { leaders, client }: SystemFile,
   topology: Topology,
 ): NonNullable<Shape["entryLeads"]> {
   const requests = nodesBehind(topology.entry ?? [], topology).map((node) => leaders?.[node]);
@@ -118,7 +118,7 @@ function entryLeads(
 }
 
 /** The default faults that a system does not promise to survive. */
-export function unpromisedFaults({ survives }: Pick<System, "survives">): readonly string[] {
+export function unpromisedFaults({ survives }: Pick<SystemFile, "survives">): readonly string[] {
   return survives === null ? [] : defaultFaults.filter((fault) => !survives.includes(fault));
 }
 
@@ -127,8 +127,8 @@ export function unpromisedFaults({ survives }: Pick<System, "survives">): readon
  * and needs three nodes, so it proves nothing if the leader is unknown. `durability` stops all nodes at once.
  */
 export function defaultSchedules(
-  system: Pick<System, "leader" | "nodesDefault" | "survives"> &
-    Partial<Pick<System, "allowsRestartAll" | "leaders" | "deployment">>,
+  system: Pick<SystemFile, "leader" | "nodesDefault" | "survives"> &
+    Partial<Pick<SystemFile, "allowsRestartAll" | "leaders" | "deployment">>,
 ): readonly string[] {
   // Pods get no power loss, and only the default faults adapt to a cluster that admits no agent.
   if (system.deployment?.kind === "kubernetes") return [];
@@ -143,7 +143,7 @@ export function defaultSchedules(
 }
 
 /** The workload of `run SYSTEM.yaml`, with clients, faults and checks that suit the model. */
-export function defaultWorkload(system: System): Readonly<Record<string, unknown>> {
+export function defaultWorkload(system: SystemFile): Readonly<Record<string, unknown>> {
   const { name, promise, checkOptions } = system;
   const model = system.model === customModel ? null : (system.model as ModelName);
   const nodes = nodeNames(system.nodesDefault, system);
@@ -197,7 +197,11 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
 }
 
 /** The clients whose operations outlast a fault. Their waits would count against a check of performance. */
-function acrossFaults(system: System, entry: readonly string[], isApplication: boolean): object {
+function acrossFaults(
+  system: SystemFile,
+  entry: readonly string[],
+  isApplication: boolean,
+): object {
   if (measuresLoad(system)) return {};
   if (hasHolders(system))
     return { heldLocks: Math.max(heldLocks.min, Math.min(entry.length, heldLocks.max)) };
@@ -212,7 +216,7 @@ function acrossFaults(system: System, entry: readonly string[], isApplication: b
   };
 }
 
-function hasHolders({ model }: System): boolean {
+function hasHolders({ model }: SystemFile): boolean {
   return models[model as ModelName]?.hasHolders === true;
 }
 
@@ -227,7 +231,7 @@ export function workloadNameOf(system: string): string {
 }
 
 /** A lighter load would flatter a check of performance, or miss the rate that a check requires. */
-function measuresLoad({ checks }: System): boolean {
+function measuresLoad({ checks }: SystemFile): boolean {
   return checks.some(
     ({ checker, options }) =>
       checkers[checker]?.needsWholeLoad || "rateAtLeastPerSecond" in options,
@@ -235,7 +239,7 @@ function measuresLoad({ checks }: System): boolean {
 }
 
 /** The model's operations get a total weight of 100, so that a custom operation with the default weight is rare. */
-function mixOf(system: System, ofModel: readonly OperationSpec[]): readonly OperationSpec[] {
+function mixOf(system: SystemFile, ofModel: readonly OperationSpec[]): readonly OperationSpec[] {
   const supported = ofModel.filter(({ f }) => operationsOf(system).includes(f));
   const custom = [...system.customOperations].map(([f, { weight }]) => ({ f, weight }));
   if (custom.length === 0) return supported;

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import t, { type Test } from "tap";
 import { changeFeed } from "../../workloads/src/models/feed-model.ts";
 import { ReplicatedStore } from "../../workloads/src/testing/matrix/replicated-store.ts";
-import type { Client, Completion, Invocation } from "../interfaces/subject.ts";
+import type { Client, Completion, Invocation } from "../interfaces/system.ts";
 import { loadRegistries } from "../simulation/registry/registry.ts";
 import { withKeyPrefix } from "./clients/key-prefix.ts";
 import { defaultWorkload } from "./default-workload.ts";

@@ -9,8 +9,8 @@ import { variablesIn } from "./compile-template.ts";
 import { builtInModels } from "./custom-operations.ts";
 import { defaultFaults, optionalFaults } from "./default-workload.ts";
 import { runningPlaces } from "./running-nodes.ts";
-import type { System } from "./system.ts";
 import type { SystemConfig } from "./system-config.ts";
+import type { SystemFile } from "./system-file.ts";
 
 /** What the system guarantees, and under which faults. */
 export const guaranteeKeys: KeySchemas = {
@@ -117,7 +117,7 @@ export function isIsolationLevel(value: unknown): boolean {
 export function parseGuarantees(
   written: SystemConfig,
 ): Pick<
-  System,
+  SystemFile,
   | "promise"
   | "checkOptions"
   | "survives"

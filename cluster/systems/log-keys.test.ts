@@ -2,7 +2,7 @@ import { join } from "node:path";
 import t, { type Test } from "tap";
 import { partitionedLog } from "../../workloads/src/models/log-model.ts";
 import { logStore, type Tamper } from "../../workloads/src/testing/log-store.ts";
-import type { Client } from "../interfaces/subject.ts";
+import type { Client } from "../interfaces/system.ts";
 import { loadRegistries } from "../simulation/registry/registry.ts";
 import { withKeyPrefix } from "./clients/key-prefix.ts";
 import { defaultWorkload } from "./default-workload.ts";

@@ -9,11 +9,11 @@ import { nameFaults } from "../interfaces/names.ts";
 import { whyNot } from "../run/planning/supported-faults.ts";
 import { shapeOf } from "./default-workload.ts";
 import { readSystem } from "./read-system.ts";
-import type { System } from "./system.ts";
-import { systemSubject } from "./system-subject.ts";
+import type { SystemFile } from "./system-file.ts";
+import { systemFromFile } from "./system-from-file.ts";
 import { etagOperations } from "./testing/etag-store.ts";
 
-function read(t: Test, keys: string): System {
+function read(t: Test, keys: string): SystemFile {
   const text = `system: s\nimage: s\nport: 1\nmodel: versioned-kv\n${etagOperations}\n${keys}\n`;
   const file = join(t.testdir({ "system.yaml": text }), "system.yaml");
   return readSystem(file, new Map(Object.entries(models)), () => {});
@@ -40,7 +40,7 @@ t.test("only default limits grow by the time of a cached lookup", async (t) => {
 t.test("a node whose settings have its address cannot move", async (t) => {
   const driver = { capabilities: new Set(nameFaults) } as unknown as Driver;
   const why = (keys: string) =>
-    whyNot(newAddress, { driver, subject: systemSubject(read(t, keys)) });
+    whyNot(newAddress, { driver, system: systemFromFile(read(t, keys)) });
   t.equal(why("command: s ${node}"), null);
   t.match(why("command: s ${ip}"), "has fixed addresses");
   t.match(why("command: s\nsetup: ['add ${ip}']"), "has fixed addresses");

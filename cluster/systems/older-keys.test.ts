@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { models } from "porcupine-ts";
 import t from "tap";
 import { readSystem } from "./read-system.ts";
-import type { System } from "./system.ts";
+import type { SystemFile } from "./system-file.ts";
 
 const known = new Map<string, { functions: readonly string[] }>([
   ...Object.entries(models),
@@ -27,7 +27,7 @@ const older = current
   .replace("isLeader:", "leads:");
 const transactions = `${head}model: list-append\noperations: [txn]\nclient: ./client\n`;
 
-function read(text: string, base = ""): System {
+function read(text: string, base = ""): SystemFile {
   const folder = t.testdir({ "system.yaml": text, "base.yaml": base, "a.conf": "" });
   return readSystem(join(folder, "system.yaml"), known, (warning) => t.fail(warning));
 }

@@ -3,8 +3,8 @@ import type { Address, NodeName } from "../interfaces/node-env.ts";
 import type { Topology } from "../interfaces/topology.ts";
 import { mapValues } from "../interfaces/utilities/callbacks.ts";
 import type { Template } from "./compile-template.ts";
-import type { System } from "./system.ts";
 import type { SystemConfig } from "./system-config.ts";
+import type { SystemFile } from "./system-file.ts";
 import { secrets } from "./system-secrets.ts";
 
 export type PlaceValues = Readonly<Record<string, unknown>>;
@@ -45,7 +45,7 @@ export function filledTexts(
 
 /** The template values for requests, by target node. `ip` is the address at which clients reach it. */
 export function requestValues(
-  { deployment }: Pick<System, "deployment">,
+  { deployment }: Pick<SystemFile, "deployment">,
   addresses: Readonly<Record<NodeName, Address>>,
 ): Readonly<Record<NodeName, PlaceValues>> {
   // A node without a port has no address.

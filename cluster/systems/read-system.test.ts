@@ -3,7 +3,7 @@ import { models } from "porcupine-ts";
 import t, { type Test } from "tap";
 import type { ContainerPlan } from "../interfaces/container.ts";
 import { readSystem } from "./read-system.ts";
-import type { RequestOperation, System } from "./system.ts";
+import type { RequestOperation, SystemFile } from "./system-file.ts";
 import { etagOperations } from "./testing/etag-store.ts";
 
 const known = new Map(Object.entries(models));
@@ -36,7 +36,7 @@ function bodyOf(
   return operation !== undefined && "body" in operation ? operation.body?.(values) : undefined;
 }
 
-function read(t: Test, files: Parameters<Test["testdir"]>[0], file = "system.yaml"): System {
+function read(t: Test, files: Parameters<Test["testdir"]>[0], file = "system.yaml"): SystemFile {
   return readSystem(join(t.testdir(files), file), known);
 }
 
@@ -62,7 +62,7 @@ t.test("a pattern that treats a possibly applied write as rejected causes a warn
   t.same(warningsOf("fail: ['\"code\":(3|8|9|11|12|16)\\b', '^400', '^503 not the leader']"), []);
 });
 
-function containersOf({ deployment }: System): ContainerPlan {
+function containersOf({ deployment }: SystemFile): ContainerPlan {
   if (deployment.kind !== "containers") throw new Error("its nodes run already");
   return deployment;
 }
@@ -236,7 +236,8 @@ t.test("nodes may be services of a Compose file", async (t) => {
 });
 
 t.test("a system has up to 50 nodes, and the error names that limit", async (t) => {
-  const withNodes = (nodes: string): System => read(t, { "system.yaml": `${etcd}nodes: ${nodes}` });
+  const withNodes = (nodes: string): SystemFile =>
+    read(t, { "system.yaml": `${etcd}nodes: ${nodes}` });
   const system = withNodes("50");
   t.equal(system.nodesDefault, 50);
   t.ok(system.nodeCounts.includes(9));

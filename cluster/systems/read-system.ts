@@ -49,9 +49,9 @@ import { roleFiles, withAllNodes } from "./roles/role-files.ts";
 import { checkRunningNodes, ownNodeKeys, runningPlaces } from "./running-nodes.ts";
 import { checkStates } from "./states.ts";
 import { learnSystemSecrets } from "./surrounding-secrets.ts";
-import type { System, SystemPart } from "./system.ts";
 import { checkSystemChecks, readSystemChecks } from "./system-checks.ts";
 import type { RoleConfig, SystemConfig } from "./system-config.ts";
+import type { SystemFile, SystemPart } from "./system-file.ts";
 import { systemSchema } from "./system-schema.ts";
 import { textToKeep } from "./system-secrets.ts";
 import { checkTimeouts } from "./timeouts.ts";
@@ -73,9 +73,9 @@ export function readSystem(
   path: string,
   models: ModelFunctions,
   onWarning?: OnWarning,
-  kept?: System["variables"],
+  kept?: SystemFile["variables"],
   variant: Variant = {},
-): System {
+): SystemFile {
   const { source: whole, chosen } = readVariant(path, variant);
   const source = checkShape(path, whole, models);
   const folderOf = (path: Path): string =>
@@ -172,9 +172,9 @@ export function readAllVariants(
   path: string,
   models: ModelFunctions,
   onWarning?: OnWarning,
-): [System, ...System[]] {
+): [SystemFile, ...SystemFile[]] {
   const warnings = new Set<string>();
-  const read = (variant?: Variant): System =>
+  const read = (variant?: Variant): SystemFile =>
     readSystem(path, models, (warning) => warnings.add(warning), undefined, variant);
   const first = read();
   const problems: Problem[] = [];
@@ -241,7 +241,7 @@ function copiedFiles(written: SystemConfig, folderOf: (path: Path) => string): s
 function readNodes(
   source: YamlSource,
   reading: Pick<Context, "folderOf" | "placeOf" | "variant">,
-  kept: System["variables"] | undefined,
+  kept: SystemFile["variables"] | undefined,
 ): { written: SystemConfig; compose: Compose | null; kubernetes?: Kubernetes; local?: Local } {
   const file = source.value as SystemConfig;
   if (file.kubernetes) return { ...readKubernetes(source, reading), compose: null };
@@ -262,7 +262,7 @@ function readNodes(
 function composeOf(
   { compose, nodes, services: application, standIns, ignore = [] }: SystemConfig,
   folderOf: (path: Path) => string,
-  kept: System["variables"] | undefined,
+  kept: SystemFile["variables"] | undefined,
   isPart = false,
 ): Compose | null {
   if (compose === undefined || typeof nodes !== "object") return null;
@@ -291,7 +291,7 @@ function schemaOf(value: unknown, models: ModelFunctions): Schema {
   return systemSchema(models.keys(), written.compose === undefined ? "whole" : "compose");
 }
 
-function* namedFolders({ deployment, client }: Pick<System, "deployment" | "client">) {
+function* namedFolders({ deployment, client }: Pick<SystemFile, "deployment" | "client">) {
   const containers = deployment.kind === "containers" ? deployment : null;
   const images = [
     containers,

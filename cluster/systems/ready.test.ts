@@ -2,12 +2,12 @@ import { join } from "node:path";
 import { models } from "porcupine-ts";
 import t, { type Test } from "tap";
 import { readSystem } from "./read-system.ts";
-import type { System } from "./system.ts";
+import type { SystemFile } from "./system-file.ts";
 import { etagOperations, listen } from "./testing/etag-store.ts";
 
 const base = `system: s\nimage: s\nport: 1\nmodel: versioned-kv\n${etagOperations}\n`;
 
-function read(t: Test, text: string, inherited = ""): System {
+function read(t: Test, text: string, inherited = ""): SystemFile {
   const files = { "base.yaml": base + inherited, "system.yaml": `extends: base.yaml\n${text}\n` };
   return readSystem(join(t.testdir(files), "system.yaml"), new Map(Object.entries(models)));
 }

@@ -10,8 +10,8 @@ import type { TextOutcome } from "./clients/exchange-text.ts";
 import { fillRequest, isSuccess, responseValues } from "./clients/http-messages.ts";
 import { commandValues, type PlaceValues, requestValues } from "./place-values.ts";
 import { runningPlaces } from "./running-nodes.ts";
-import type { RequestOperation, System } from "./system.ts";
 import type { OperationConfig, SystemConfig } from "./system-config.ts";
+import type { RequestOperation, SystemFile } from "./system-file.ts";
 import { checkLimit } from "./timeouts.ts";
 
 export const readyTimeoutDefault = "10s";
@@ -67,7 +67,7 @@ type Compiler = {
   ): Readonly<Record<string, CommandConfig<NodePlace>>>;
 };
 
-type Context = Pick<System, "deployment" | "tls" | "connection" | "placeOf"> & {
+type Context = Pick<SystemFile, "deployment" | "tls" | "connection" | "placeOf"> & {
   readonly compile: Compiler;
   readonly report: (finding: Diagnostic) => void;
 };
@@ -101,7 +101,7 @@ export function convertReady(written: SystemConfig, context: Context): ReadyProb
 function httpCheck(
   request: RequestOperation,
   withinMs: number,
-  system: Pick<System, "deployment" | "tls" | "connection">,
+  system: Pick<SystemFile, "deployment" | "tls" | "connection">,
 ): Extract<ReadyProbe, { kind: "http" }>["check"] {
   return async (node, addresses, signal) => {
     const address = addresses[node];

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { models } from "porcupine-ts";
 import t from "tap";
-import type { Completion } from "../interfaces/subject.ts";
+import type { Completion } from "../interfaces/system.ts";
 import { projectRoot } from "../interfaces/utilities/project.ts";
 import { openHttpClient } from "./clients/open-http-client.ts";
 import { VersionNumbers } from "./clients/version-numbers.ts";

@@ -7,7 +7,7 @@ import { parentsInRepository } from "../interfaces/utilities/repository.ts";
 import { dependencyFolder } from "./archive/file-kinds.ts";
 import { learnConfiguration } from "./archive/redact.ts";
 import { readEnvFile } from "./compose/read-env-file.ts";
-import type { SystemPart } from "./system.ts";
+import type { SystemPart } from "./system-file.ts";
 
 const envFile = /^(\.env([.-].+)?|.+\.env|\.envrc|\.dev\.vars)$/;
 const sample = /\b(example|sample|template|dist)\b/;

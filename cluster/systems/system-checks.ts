@@ -15,8 +15,8 @@ import { findSchemaProblems } from "../../workloads/src/yaml/schema-problems.ts"
 import { mappingIn } from "../../workloads/src/yaml/yaml-source.ts";
 import { isCommandCheck } from "./command-checks.ts";
 import { writtenOperations } from "./custom-operations.ts";
-import type { SystemPart } from "./system.ts";
 import type { SystemConfig } from "./system-config.ts";
+import type { SystemPart } from "./system-file.ts";
 
 type FolderOf = (path: Path) => string;
 

@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import { randomWord } from "../interfaces/secrets/guess-secrets.ts";
 import { isPublicName, mayBeSecretName } from "../interfaces/secrets/secret-names.ts";
 import { hideSecrets } from "../interfaces/secrets/secrets.ts";
-import type { UsedEnvironment } from "../interfaces/subject.ts";
+import type { UsedEnvironment } from "../interfaces/system.ts";
 import { environment } from "../interfaces/utilities/environment.ts";
 import { isSecret, redactFile } from "./archive/redact.ts";
-import type { System } from "./system.ts";
+import type { SystemFile } from "./system-file.ts";
 import { secretsUsedIn } from "./system-secrets.ts";
 
 // Commands end up in CI logs and chats, and a value that is withheld only has to be exported. So this file withholds more
@@ -16,7 +16,7 @@ const switchOrVersion = /^(|yes|no|true|false|v?\d{1,3}(\.\d{1,3}){0,2})$/;
 const login = /(?<=:\/\/)\S+(?=@(?!sha256:))|^[^\s:/]+:(?!\/\/)\S+(?=@(?!sha256:))/g;
 
 /** The variables that a system's files took from the shell, in the form in which a command may print them. */
-export function environmentOf({ variables, text, parts }: System): UsedEnvironment {
+export function environmentOf({ variables, text, parts }: SystemFile): UsedEnvironment {
   const settings = parts.filter(({ holds }) => holds === "yaml" || holds === "variables");
   const shown = (name: string, value: string): string | null => {
     if (switchOrVersion.test(value)) return isSecret(name, value) ? null : value;

@@ -6,20 +6,20 @@ import type { ContainerPlan } from "../interfaces/container.ts";
 import { plannedImages, withImagesOfRun } from "../interfaces/utilities/planned-images.ts";
 import { keepSystem, readArchivedSystem } from "./archive/archived-system.ts";
 import { readSystem } from "./read-system.ts";
-import type { System } from "./system.ts";
+import type { SystemFile } from "./system-file.ts";
 import { etagOperations } from "./testing/etag-store.ts";
 
 const known = new Map(Object.entries(models));
 const base = `system: s\nport: 1\nmodel: versioned-kv\n${etagOperations}\n`;
 const place = { node: "n1", nodes: ["n1"], ip: "" };
 
-function read(t: Test, text: string, inherited = "image: s", others: object = {}): System {
+function read(t: Test, text: string, inherited = "image: s", others: object = {}): SystemFile {
   const own = { "base.yaml": base + inherited, "system.yaml": `extends: base.yaml\n${text}\n` };
   const folder = t.testdir({ own: { ...own, ...others }, run: {} });
   return readSystem(join(folder, "own", "system.yaml"), known);
 }
 
-function planOf({ deployment }: System): ContainerPlan {
+function planOf({ deployment }: SystemFile): ContainerPlan {
   if (deployment.kind !== "containers") throw new Error("expected containers");
   return deployment;
 }

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { Diagnostic } from "../../workloads/src/yaml/diagnostic.ts";
 import { findExpiry } from "./clients/tls.ts";
-import type { SystemPart } from "./system.ts";
+import type { SystemPart } from "./system-file.ts";
 
 /** Longer than nearly every run. */
 const soonMs = 3_600_000;

@@ -31,7 +31,7 @@ export type FaultRunOptions = ProofOptions &
     readonly unreserved?: boolean;
     /** When the heal begins. If infinite, only `end` or `step` starts it. */
     readonly untilNs: number;
-    /** The `timeouts.restart` of a system file; absent for a built-in subject. */
+    /** The `timeouts.restart` of a system file; absent for a built-in system. */
     readonly restartMs?: number | undefined;
     /** Whether heals can no longer be expected to succeed. A failed heal is then not retried. */
     readonly isGivenUp: () => boolean;

@@ -21,7 +21,7 @@ export type SharedControl = {
 };
 
 type Call = (next: Done) => void;
-type Turns = (subject: string, done: Done, call: Call) => void;
+type Turns = (target: string, done: Done, call: Call) => void;
 type OnStart = (node: NodeName, id: string) => void;
 
 /** Calls `onStart` when the start of a node reaches the driver. */
@@ -245,20 +245,20 @@ function heavier<Wish extends object>(one: Wish, other: Wish): Wish {
 /** Runs the calls for one key (a node, or "links") in sequence, waiting for each to finish. */
 function createTurns(): Turns {
   const waiting = new Map<string, (() => void)[]>();
-  return (subject, done, call) => {
+  return (target, done, call) => {
     const run = (): void =>
       call((error) => {
         done(error);
-        const next = waiting.get(subject)?.shift();
-        if (next === undefined) waiting.delete(subject);
+        const next = waiting.get(target)?.shift();
+        if (next === undefined) waiting.delete(target);
         else next();
       });
-    const queue = waiting.get(subject);
+    const queue = waiting.get(target);
     if (queue !== undefined) {
       queue.push(run);
       return;
     }
-    waiting.set(subject, []);
+    waiting.set(target, []);
     run();
   };
 }

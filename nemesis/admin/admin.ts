@@ -1,6 +1,6 @@
 import type { RunScript } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { AdminCommand, OrderAnswer } from "../../cluster/interfaces/subject.ts";
+import type { AdminCommand, OrderAnswer } from "../../cluster/interfaces/system.ts";
 import { marked } from "../effect.ts";
 import type { Admin, Answered, FaultContext } from "../fault.ts";
 import { type Known, leaderAmong, queryAll } from "../probes/view-cluster.ts";

@@ -1,5 +1,5 @@
 import t from "tap";
-import type { AdminCommand } from "../../cluster/interfaces/subject.ts";
+import type { AdminCommand } from "../../cluster/interfaces/system.ts";
 import type { Admin, Lead } from "../fault.ts";
 import { createFakeCluster, type FakeCluster, fiveNodes } from "../testing/fake-cluster.ts";
 import { createVirtualClock } from "../testing/virtual-clock.ts";

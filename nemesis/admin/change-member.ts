@@ -1,5 +1,5 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { AdminCommand } from "../../cluster/interfaces/subject.ts";
+import type { AdminCommand } from "../../cluster/interfaces/system.ts";
 import type { Admin, FaultContext, Lead } from "../fault.ts";
 
 /** A node's membership state. */

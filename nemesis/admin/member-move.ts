@@ -1,7 +1,7 @@
 import type { Done } from "../../cluster/interfaces/control.ts";
 import { BrokenCommand, type MemberControl, type Move } from "../../cluster/interfaces/members.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { StatusProbe } from "../../cluster/interfaces/subject.ts";
+import type { StatusProbe } from "../../cluster/interfaces/system.ts";
 import { majoritySize } from "../../cluster/interfaces/topology.ts";
 import { forEach } from "../../cluster/interfaces/utilities/callbacks.ts";
 import { type Routine, resultOf } from "../actor/interpreter.ts";

@@ -32,7 +32,7 @@ const settingSchema = {
 /**
  * Skews the wall clock of its targets by an offset, and then runs it at a different rate. With `strobe`, the clock jumps back
  * and forth at that interval. Each target gets its own random values. Monotonic time never changes, so the timeouts of a
- * correct subject are unaffected.
+ * correct system are unaffected.
  *
  * A node has at most one clock fault at a time.
  */

@@ -6,7 +6,7 @@ import { fault as crashPoint } from "./crash-point.ts";
 
 const step = { type: "string", minLength: 1 };
 
-/** Like `crash-point`, but at a named step of the subject's protocol, such as `after-decision`. Real nodes support it too. */
+/** Like `crash-point`, but at a named step of the system's protocol, such as `after-decision`. Real nodes support it too. */
 export const fault: Fault = {
   ...crashPoint,
   name: "crash",

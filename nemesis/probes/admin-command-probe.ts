@@ -1,4 +1,4 @@
-import type { AdminCommand } from "../../cluster/interfaces/subject.ts";
+import type { AdminCommand } from "../../cluster/interfaces/system.ts";
 import { doneWord, wordsOf } from "../admin/admin.ts";
 import type { Answered, Fault, Lead, Observation } from "../fault.ts";
 

@@ -1,6 +1,6 @@
 import { type Link, linkKey } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { StatusProbe } from "../../cluster/interfaces/subject.ts";
+import type { StatusProbe } from "../../cluster/interfaces/system.ts";
 import { byName } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault, Observation } from "../fault.ts";
 import { describeAdminCommands, doneIn } from "./admin-command-probe.ts";

@@ -1,5 +1,5 @@
 import type { Json, Timer } from "../../cluster/interfaces/node-env.ts";
-import type { StatusProbe } from "../../cluster/interfaces/subject.ts";
+import type { StatusProbe } from "../../cluster/interfaces/system.ts";
 import { collectByName } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault, FaultContext, Observation, Observations } from "../fault.ts";
 

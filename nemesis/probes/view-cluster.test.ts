@@ -1,5 +1,5 @@
 import t from "tap";
-import type { NodeStatus, StatusProbe } from "../../cluster/interfaces/subject.ts";
+import type { NodeStatus, StatusProbe } from "../../cluster/interfaces/system.ts";
 import type { Effect } from "../effect.ts";
 import { marked } from "../effect.ts";
 import type { ClusterView } from "../fault.ts";

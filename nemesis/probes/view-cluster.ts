@@ -1,5 +1,5 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { StatusProbe } from "../../cluster/interfaces/subject.ts";
+import type { StatusProbe } from "../../cluster/interfaces/system.ts";
 import type { Topology } from "../../cluster/interfaces/topology.ts";
 import { collectByName } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Roster } from "../admin/roster.ts";
@@ -77,7 +77,7 @@ export function leaderAmong(probes: Probes): Lead | null {
   for (const [leader, probe] of Object.entries(probes)) {
     if (probe.kind !== "answers") continue;
     const { role, term = 0, members = null } = probe.status;
-    // The single node of a subject without elections counts as the leader.
+    // The single node of a system without elections counts as the leader.
     const isLeading = role === "leader" || role === "single";
     if (isLeading && term > (lead?.term ?? -1)) lead = { leader, term, members };
   }

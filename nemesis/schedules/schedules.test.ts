@@ -1,6 +1,6 @@
 import t from "tap";
 import { remoteDriver } from "../../cluster/cli/choose-driver.ts";
-import type { Subject } from "../../cluster/interfaces/subject.ts";
+import type { System } from "../../cluster/interfaces/system.ts";
 import { splitFaults } from "../../cluster/run/planning/supported-faults.ts";
 import { loadRegistries } from "../../cluster/simulation/registry/registry.ts";
 import { loadSchedule } from "../../workloads/src/reader/load-schedule.ts";
@@ -9,7 +9,7 @@ import { faultKinds } from "../plan/fault-kinds.ts";
 
 const registries = await loadRegistries();
 const driver = await remoteDriver("docker");
-const subject = registries.subjects.get("raft-kv") as Subject;
+const system = registries.systems.get("raft-kv") as System;
 
 t.test("late-answers is the same schedule as delayed-messages", async (t) => {
   const load = (file: string) =>
@@ -36,7 +36,7 @@ nemesis: ${name}
         onWarning: (warning) => t.fail(warning),
       });
       t.equal(faultKinds(workload.nemesis).length > 0, name !== "none", name);
-      const { unsupported } = splitFaults(workload, { driver, subject, faults: registries.faults });
+      const { unsupported } = splitFaults(workload, { driver, system, faults: registries.faults });
       t.equal(text.includes("(simulator only)"), unsupported.size > 0, `${name} in Docker`);
     }
   },

@@ -12,7 +12,7 @@ import type { Counter } from "../../cluster/interfaces/counters.ts";
 import type { DiskShape } from "../../cluster/interfaces/disks.ts";
 import type { LinkShape } from "../../cluster/interfaces/link-shape.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { AdminCommand } from "../../cluster/interfaces/subject.ts";
+import type { AdminCommand } from "../../cluster/interfaces/system.ts";
 import { majoritySize } from "../../cluster/interfaces/topology.ts";
 import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import { createAdmin, type SendOrder, wordsOf } from "../admin/admin.ts";

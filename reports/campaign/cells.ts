@@ -29,11 +29,11 @@ export type Cell = {
   readonly maxMs: number | null;
 };
 
-/** A placeholder for runs that an earlier version recorded without a subject. */
-const unnamedSubject = "–";
+/** A placeholder for runs that an earlier version recorded without a system. */
+const unnamedSystem = "–";
 
 export function cellName(run: CampaignRun): CellName {
-  const { workload, schedule, subject = unnamedSubject, bug = null, image } = run;
+  const { workload, schedule, subject = unnamedSystem, bug = null, image } = run;
   return { workload, schedule, subject, bug, ...(image === undefined ? {} : { image }) };
 }
 
@@ -46,7 +46,7 @@ export function cellKey({ workload, schedule, subject, bug, image }: CellName): 
 type Tested = Pick<CellName, "subject" | "bug" | "image">;
 
 /** `raft-kv with M28`, `etcd in etcd:v3.5.17`. */
-export function subjectName({ subject, bug, image }: Tested): string {
+export function systemName({ subject, bug, image }: Tested): string {
   const built = bug === null ? subject : `${subject} with ${bug}`;
   return image === undefined ? built : `${built} in ${image}`;
 }
@@ -62,7 +62,7 @@ export function cellInWords(cell: CellName, seed?: number): string {
   const details = seed === undefined ? faults : `${faults}, seed ${seed}`;
   // The default workload of a system file has the name of its system.
   const workload = cell.workload === cell.subject ? "" : `${cell.workload} on `;
-  return `${workload}${subjectName(cell)} (${details})`;
+  return `${workload}${systemName(cell)} (${details})`;
 }
 
 export function runInWords(run: CampaignRun): string {
@@ -71,7 +71,7 @@ export function runInWords(run: CampaignRun): string {
 
 /** The finding names for a run of this cell (see `nameFinding`). A defect has the same name in all images. */
 export function namesIn({ subject, bug }: Tested, symptoms: readonly Symptom[]): string[] {
-  return nameFinding(subjectName({ subject, bug }), symptoms);
+  return nameFinding(systemName({ subject, bug }), symptoms);
 }
 
 /** `sentence` is undefined if that of the run describes the finding. */
@@ -153,7 +153,7 @@ export function cellsOf(runs: readonly CampaignRun[]): Cell[] {
   });
 }
 
-/** Rows are workloads and subjects, and columns are schedules. */
+/** Rows are workloads and systems, and columns are schedules. */
 export type Grid = {
   readonly schedules: readonly string[];
   readonly rows: readonly (Omit<CellName, "schedule"> & {

@@ -1,7 +1,7 @@
 import { groupBy } from "../group-by.ts";
 import { printable } from "../wording/describe.ts";
 import { type CampaignResult, type CampaignRun, outcomeOf, unreachedClaims } from "./campaign.ts";
-import { cellName, subjectName } from "./cells.ts";
+import { cellName, systemName } from "./cells.ts";
 import type { Standing } from "./files/claim-digest.ts";
 import { wasExecuted } from "./run-figures.ts";
 
@@ -61,7 +61,7 @@ export function unreachedTallies(result: WithRuns): ClaimTally[] {
   return unreached.flatMap(({ run, id }) => {
     const name = cellName(run);
     const tally = tallies.find((one) => one.subject === name.subject && one.id === id);
-    return tally ? { ...tally, subject: subjectName(name) } : [];
+    return tally ? { ...tally, subject: systemName(name) } : [];
   });
 }
 

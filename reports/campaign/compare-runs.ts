@@ -1,7 +1,7 @@
 import { classNamed } from "../explanation/anomaly-classes.ts";
 import { formatCount } from "../wording/describe.ts";
 import { type CampaignRun, outcomeOf } from "./campaign.ts";
-import { anomalyClassOf, cellName, findingsIn, scheduleName, subjectName } from "./cells.ts";
+import { anomalyClassOf, cellName, findingsIn, scheduleName, systemName } from "./cells.ts";
 
 /** Two runs side by side. */
 export type Comparison = { readonly groups: readonly ComparedGroup[] };
@@ -40,7 +40,7 @@ export function compareRuns(left: CampaignRun, right: CampaignRun): Comparison {
           row("finding", (run) => findingsIn(run)[0]),
           row("workload", ({ workload }) => workload),
           row("schedule", ({ schedule }) => scheduleName(schedule)),
-          row("system", (run) => subjectName(cellName(run))),
+          row("system", (run) => systemName(cellName(run))),
           row("driver", ({ driver }) => driver),
           row("nodes", ({ digest }) => digest?.nodes.join(" ")),
           row("seed", ({ seed }) => String(seed)),

@@ -28,7 +28,7 @@ export function coverageGrid(runs: readonly CampaignRun[]): CoverageGrid {
   const digests = runs.flatMap(({ digest }) => digest ?? []);
   const counts = sumCoverage(digests.flatMap(({ coverage }) => coverage));
   const faults = sumFaults(digests.map((digest) => digest.faults));
-  // Subjects without roles get their own column. It is omitted if all subjects have roles.
+  // Systems without roles get their own column. It is omitted if all systems have roles.
   const hasRoles = counts.some(({ role }) => role !== "no-role");
   const hasNone = counts.some(({ role }) => role === "no-role");
   const hasCandidates = digests.some(

@@ -24,7 +24,7 @@ export type EventCoverage = {
   readonly met: Readonly<Record<string, string>>;
 };
 
-/** `kinds` lists the events that the subject can produce. */
+/** `kinds` lists the events that the system can produce. */
 export function eventCoverageOf(
   kinds: readonly string[],
   bursts: readonly Burst[],

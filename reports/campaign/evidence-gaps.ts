@@ -9,7 +9,7 @@ import {
   skipReasons,
   vacuousRuns,
 } from "./campaign.ts";
-import { cellInWords, cellName, runInWords, subjectName } from "./cells.ts";
+import { cellInWords, cellName, runInWords, systemName } from "./cells.ts";
 import { countRuns, ofPlayed } from "./count-runs.ts";
 import type { RunDigest } from "./files/digest.ts";
 import { isKnownRun } from "./findings/notes.ts";
@@ -69,7 +69,7 @@ export function vacuousInWords(
 
 /** Identifies a run in JSON: `kv, partitions, raft-kv, seed 3`. People get `runInWords`. */
 export function runTitle(run: CampaignRun): string {
-  return `${run.workload}, ${run.schedule}, ${subjectName(cellName(run))}, seed ${run.seed}`;
+  return `${run.workload}, ${run.schedule}, ${systemName(cellName(run))}, seed ${run.seed}`;
 }
 
 /** `a; b; and 3 more`. */

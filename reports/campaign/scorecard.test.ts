@@ -4,15 +4,19 @@ import { renderScorecardPage, scorecardMarkdown } from "../html/scorecard-page.t
 import {
   compareAblated,
   type Scorecard,
+  type ScoredRun,
   scoreBug,
   scoreCorrect,
-  type Trial,
   wilsonInterval,
 } from "./scorecard.ts";
 
 const bug = { id: "M1", subject: "raft-kv", family: "elections", breaks: "x", witness: null };
 
-function trial(verdict: Trial["verdict"], seconds: number, more: Partial<Trial> = {}): Trial {
+function trial(
+  verdict: ScoredRun["verdict"],
+  seconds: number,
+  more: Partial<ScoredRun> = {},
+): ScoredRun {
   return { seed: 1, workload: "w", verdict, seconds, caughtBy: [], faults: {}, ...more };
 }
 

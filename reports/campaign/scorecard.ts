@@ -1,7 +1,7 @@
 import type { Verdict } from "porcupine-ts";
 
 /** The data that the scorecard needs about one run. */
-export type Trial = {
+export type ScoredRun = {
   readonly seed: number;
   readonly workload: string;
   readonly verdict: Verdict;
@@ -36,7 +36,7 @@ export type BugScore = {
   /** Why generic schedules are not expected to find it. */
   readonly guided?: string;
   /** The run that caught it with the fewest faults. */
-  readonly cheapest: Pick<Trial, "seed" | "workload" | "faults"> | null;
+  readonly cheapest: Pick<ScoredRun, "seed" | "workload" | "faults"> | null;
 };
 
 /** The results of the correct build over as many runs. Its `invalid` runs are false positives. */
@@ -46,7 +46,7 @@ export type CorrectScore = {
   readonly vacuous: number;
   readonly unknown: number;
   /** The runs that ended `invalid`. */
-  readonly alarms: readonly Pick<Trial, "seed" | "workload">[];
+  readonly alarms: readonly Pick<ScoredRun, "seed" | "workload">[];
 };
 
 /** The bugs that are no longer detected when one family of faults is disabled. */
@@ -107,7 +107,7 @@ export function wilsonInterval(hits: number, runs: number): Interval {
 /** Counts the trials of one bug, in the order in which they were run. */
 export function scoreBug(
   bug: Pick<BugScore, "id" | "subject" | "family" | "breaks" | "witness" | "guided">,
-  trials: readonly Trial[],
+  trials: readonly ScoredRun[],
 ): BugScore {
   const catches = trials.filter(isCaught);
   const caughtBy: Record<string, number> = {};
@@ -129,7 +129,7 @@ export function scoreBug(
   };
 }
 
-export function scoreCorrect(trials: readonly Trial[]): CorrectScore {
+export function scoreCorrect(trials: readonly ScoredRun[]): CorrectScore {
   const falseAlarms = trials.filter(isCaught);
   return {
     runs: trials.length,
@@ -140,16 +140,16 @@ export function scoreCorrect(trials: readonly Trial[]): CorrectScore {
   };
 }
 
-function isCaught({ verdict }: Trial): boolean {
+function isCaught({ verdict }: ScoredRun): boolean {
   return verdict === "invalid";
 }
 
-function faultCount({ faults }: Trial): number {
+function faultCount({ faults }: ScoredRun): number {
   return Object.values(faults).reduce((sum, count) => sum + count, 0);
 }
 
 /** Trials are independent: each catch is followed by a fresh start. */
-function secondsBetweenCatches(trials: readonly Trial[]): number[] {
+function secondsBetweenCatches(trials: readonly ScoredRun[]): number[] {
   const seconds: number[] = [];
   let since = 0;
   for (const trial of trials) {

@@ -1,6 +1,6 @@
 import { median } from "../median.ts";
 import type { CampaignSummary } from "./campaign-summary.ts";
-import { subjectName } from "./cells.ts";
+import { systemName } from "./cells.ts";
 import { some } from "./evidence-gaps.ts";
 import { type Figure, figures } from "./run-figures.ts";
 
@@ -18,10 +18,10 @@ const shortestMs = { p50: 0.1, p99: 0.1, gone: 100, served: 0 };
 
 /** A figure that exceeds that of earlier campaigns by more than their normal variation. */
 export type Slowdown = {
-  /** The subject, regardless of its image. */
+  /** The system, regardless of its image. */
   readonly subject: string;
   readonly figure: Figure["label"];
-  /** The slowdown factor across all cells of the subject. */
+  /** The slowdown factor across all cells of the system. */
   readonly ratio: number;
 };
 
@@ -48,7 +48,7 @@ function runsIn({ counts: { skipped: _, ...executed } }: Executed): number {
 
 const shownMax = 3;
 
-/** Describes the slowdowns by subject, figure and factor. Returns an empty list if there are none. */
+/** Describes the slowdowns by system, figure and factor. Returns an empty list if there are none. */
 export function slowdownsInWords(found: readonly Slowdown[]): string[] {
   if (found.length === 0) return [];
   const shown = [...found]
@@ -75,7 +75,7 @@ function levelsOf({ cells }: Executed, subject: string, id: Figure["id"]): Level
 }
 
 function testedIn({ name: { subject, bug } }: CampaignSummary["cells"][number]): string {
-  return subjectName({ subject, bug });
+  return systemName({ subject, bug });
 }
 
 /** The slowdown factor of `last` relative to `others`, or 1 if it is within their normal variation. */

@@ -43,7 +43,7 @@ export function worstCheck(checks: readonly CheckerResult[]): CheckerResult | un
 
 /**
  * The anomalies of all checks in the order of reports: all findings of an exploration, the worst, the crashes, one of each class
- * of each check, and then further examples up to a total of twenty. Too little activity is not an anomaly of the subject, so it is
+ * of each check, and then further examples up to a total of twenty. Too little activity is not an anomaly of the system, so it is
  * reported elsewhere.
  */
 export function shownAnomalies(checks: readonly CheckerResult[]): Shown[] {

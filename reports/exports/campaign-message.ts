@@ -2,7 +2,7 @@ import type { Verdict } from "porcupine-ts";
 import { alertsOf } from "../campaign/alerts.ts";
 import { type CampaignResult, campaignVerdict, vacuousRuns } from "../campaign/campaign.ts";
 import type { CampaignSummary } from "../campaign/campaign-summary.ts";
-import { subjectName } from "../campaign/cells.ts";
+import { systemName } from "../campaign/cells.ts";
 import { countsInWords } from "../campaign/count-runs.ts";
 import { runTitle } from "../campaign/evidence-gaps.ts";
 import { type GoneFinding, goneFindings } from "../campaign/findings/campaign-findings.ts";
@@ -76,7 +76,7 @@ function newFindings(result: CampaignResult, earlier: readonly CampaignSummary[]
   return listFindings(result, earlier).new.map((finding) => {
     const state = finding.state === "back" ? "back" : "new";
     const { cell, seed, sentence } = finding.last.run;
-    const run = `${cell.workload}, ${cell.schedule}, ${subjectName(cell)}, seed ${seed}`;
+    const run = `${cell.workload}, ${cell.schedule}, ${systemName(cell)}, seed ${seed}`;
     const shrunk = finding.shrink?.shrunk && shrunkInWords(finding.shrink.shrunk);
     const repeat = repeats.get(run) ?? null;
     return { name: finding.name, state, sentence, run, repeat, ...(shrunk && { shrunk }) };

@@ -13,7 +13,7 @@ import {
   describeFindings,
   findingsIn,
   runInWords,
-  subjectName,
+  systemName,
 } from "../campaign/cells.ts";
 import { incompleteInWords, undecidedCheck } from "../campaign/evidence-gaps.ts";
 import { type ClaimDigest, claimDigest } from "../campaign/files/claim-digest.ts";
@@ -114,11 +114,11 @@ function untestedProperties({ ids, words }: ClaimDigest = { ids: {} }): Record<s
   return Object.fromEntries(entries);
 }
 
-/** A campaign's suite: its canaries, then its runs in order. Cases name their subject unless it is one correct build. */
+/** A campaign's suite: its canaries, then its runs in order. Cases name their system unless it is one correct build. */
 export function suiteOfCampaign(campaign: CampaignResult): Suite {
   const { name, startedAt, durationMs, runs, canaries = [], baseline } = campaign;
   const cells = runs.map(cellName);
-  const isMixed = new Set(cells.map(subjectName)).size > 1 || cells[0]?.bug != null;
+  const isMixed = new Set(cells.map(systemName)).size > 1 || cells[0]?.bug != null;
   const { isTolerated } = vacuousRuns(campaign);
   const cases = [
     ...casesOfIncomplete(campaign),
@@ -180,7 +180,7 @@ function caseOfCanary(campaign: string, canary: CanaryResult): Case {
 function caseOf(campaign: string, run: CampaignRun, isMixed: boolean): Case {
   const outcome = outcomeOf(run);
   const messages = { environment: run.environment, skipped: run.skipped };
-  const subject = isMixed ? `${subjectName(cellName(run))}, ` : "";
+  const subject = isMixed ? `${systemName(cellName(run))}, ` : "";
   const repeat = run.digest === undefined ? {} : { repeat: run.digest.repeat };
   return {
     group: `${campaign}.${run.workload}`,

@@ -23,7 +23,7 @@ export type NodeLane = {
 export type RoleSpan = {
   readonly from: number;
   readonly to: number;
-  /** `leader`, `follower`, `candidate`, or whatever the subject calls it. `unknown`: it did not respond. */
+  /** `leader`, `follower`, `candidate`, or whatever the system calls it. `unknown`: it did not respond. */
   readonly role: string;
   readonly term: number | null;
   /** Shown instead of the role: `leader of 3 shards`. */

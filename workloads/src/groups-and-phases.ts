@@ -1,5 +1,5 @@
 import type { Trigger } from "../../cluster/interfaces/run-events.ts";
-import type { Route } from "../../cluster/interfaces/subject.ts";
+import type { Route } from "../../cluster/interfaces/system.ts";
 import type { Range } from "../../nemesis/plan/nemesis-spec.ts";
 import type { OperationSpec } from "./operation-spec.ts";
 

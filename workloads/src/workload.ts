@@ -1,7 +1,7 @@
 import type { CheckOptions } from "porcupine-ts";
 import type { ExploreSpec } from "../../cluster/interfaces/exploration.ts";
 import type { NodeOptions } from "../../cluster/interfaces/program.ts";
-import type { Route } from "../../cluster/interfaces/subject.ts";
+import type { Route } from "../../cluster/interfaces/system.ts";
 import type { NemesisSpec } from "../../nemesis/plan/nemesis-spec.ts";
 import type { ClientGroup, Contention, LoadPhase } from "./groups-and-phases.ts";
 import type { KeysSpec, OperationSpec } from "./operation-spec.ts";
@@ -25,7 +25,7 @@ export type Workload = Contention & {
   readonly summary: string;
   readonly subject: string;
   readonly nodes: number;
-  /** The subject's options, with defaults filled in. */
+  /** The system's options, with defaults filled in. */
   readonly options: NodeOptions;
   /** With `groups`, this and `clientsMax` are their totals. */
   readonly clients: number;

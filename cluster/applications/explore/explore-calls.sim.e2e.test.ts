@@ -4,7 +4,7 @@ import { acceptedCrashes } from "../../run/verdict/checks/node-exits.ts";
 import { exploreWallets, walletStore } from "./testing/explore-wallets.ts";
 import type { WalletShape } from "./testing/wallets.ts";
 
-const subject = walletStore(t);
+const system = walletStore(t);
 const plain = {
   bug: "",
   onError: "gives up",
@@ -12,7 +12,7 @@ const plain = {
   hasDrained: true,
   cacheMs: 0,
 } as const;
-const run = (only: string, shape: Partial<WalletShape> = {}, of = subject) =>
+const run = (only: string, shape: Partial<WalletShape> = {}, of = system) =>
   exploreWallets(of, { ...plain, ...shape }, { only: only.split(",") });
 const faultsOf = ({ stats }: CheckResult) => (stats as ExplorationStats).faults ?? [];
 
@@ -111,7 +111,7 @@ t.test("one missing error handler is one finding, and its faults go last", async
 t.test("the line of a crash also accepts its exits", async (t) => {
   const accepts = (...baseline: string[]) => {
     const result = exploreWallets(
-      subject,
+      system,
       { ...plain, bug: "crashes" },
       { only: ["buy@calls"], baseline },
     );
@@ -119,7 +119,7 @@ t.test("the line of a crash also accepts its exits", async (t) => {
   };
 
   t.same(accepts(), []);
-  t.same(accepts(`${subject.name}, crashed-service, api:db:conflict, api`), ["api"]);
+  t.same(accepts(`${system.name}, crashed-service, api:db:conflict, api`), ["api"]);
 });
 
 t.test("a settled result survives a new boot", async (t) => {
@@ -205,7 +205,7 @@ t.test("the file decides about new values and missing entries", async (t) => {
     verdict: "unknown",
     stats: { results: [{ name: "gave-up, buy, state=failed" }] },
   });
-  const baseline = [`${subject.name}, gave-up, buy, state=failed`];
+  const baseline = [`${system.name}, gave-up, buy, state=failed`];
   const unruled = walletStore(t, { accept: [] });
   const shape = { ...plain, onError: "records it" } as const;
   t.equal(exploreWallets(unruled, shape, { only: ["buy@calls"], baseline }).verdict, "valid");
@@ -214,7 +214,7 @@ t.test("the file decides about new values and missing entries", async (t) => {
 
 t.test("a spared service and a call that is gone prove nothing", async (t) => {
   const spared = { excluded: ["worker"], unkillable: ["api"] };
-  const result = exploreWallets(subject, plain, { only: ["buy@calls", "buy@kills"] }, spared);
+  const result = exploreWallets(system, plain, { only: ["buy@calls", "buy@kills"] }, spared);
 
   t.notMatch(
     faultsOf(result)

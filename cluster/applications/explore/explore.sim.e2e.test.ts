@@ -3,7 +3,7 @@ import t from "tap";
 import { untestedTrials } from "../../../reports/explanation/by-checker/trial-view.ts";
 import { documentStore, exploreGenerated, survey } from "./testing/survey.ts";
 
-const subject = documentStore(t);
+const system = documentStore(t);
 const plain = {
   onConflict: "waits",
   bug: "",
@@ -14,11 +14,11 @@ const plain = {
   index: "",
 } as const;
 const run = (only: string, shape = {}, amend?: Parameters<typeof exploreGenerated>[3]) =>
-  exploreGenerated(subject, 1, { ...plain, only: only.split(" "), ...shape }, amend);
+  exploreGenerated(system, 1, { ...plain, only: only.split(" "), ...shape }, amend);
 
 t.test("generated applications get no wrong verdict", async (t) => {
   t.same(
-    Object.keys(survey(subject, 41, 50))
+    Object.keys(survey(system, 41, 50))
       .filter((one) => !one.endsWith("unknown"))
       .sort(),
     ["exposed: invalid", "failing: server error", "legal: valid"],
@@ -26,8 +26,8 @@ t.test("generated applications get no wrong verdict", async (t) => {
 });
 
 t.test("the objects of other trials are no damage", async (t) => {
-  t.same(survey(subject, 2554, 2554), { "failing: server error": [2554] }, "an id in a list");
-  t.same(survey(subject, 9084, 9084), { "failing: server error": [9084] }, "a list's total");
+  t.same(survey(system, 2554, 2554), { "failing: server error": [2554] }, "an id in a list");
+  t.same(survey(system, 9084, 9084), { "failing: server error": [9084] }, "a list's total");
 });
 
 t.test("a finding leads with its worst field, and groups the pairs that damage it", async (t) => {
@@ -99,8 +99,8 @@ t.test("a job that runs twice in some controls is a warning with its values", as
 });
 
 t.test("a write whose only field is ignored does not count as tested", async (t) => {
-  const { result } = run("pay+pay edit+edit", { bug: "decides early" }, ({ subject }) => ({
-    subject: { ...subject, explorable: { ...Object(subject.explorable), ignore: ["payments"] } },
+  const { result } = run("pay+pay edit+edit", { bug: "decides early" }, ({ system }) => ({
+    system: { ...system, explorable: { ...Object(system.explorable), ignore: ["payments"] } },
   }));
 
   t.match(result, {
@@ -234,8 +234,8 @@ t.test("an application that is still starting loses no pair", async (t) => {
 });
 
 t.test("a list that fills up needs a later control of the same order", async (t) => {
-  t.equal(exploreGenerated(subject, 2098).shape.list, "oldest");
-  t.same(survey(subject, 2098, 2098), { "failing: server error": [2098] }, "and no wrong state");
+  t.equal(exploreGenerated(system, 2098).shape.list, "oldest");
+  t.same(survey(system, 2098, 2098), { "failing: server error": [2098] }, "and no wrong state");
 });
 
 t.test("a server error that every deleted object gets is no outage", async (t) => {
@@ -253,10 +253,10 @@ t.test("a server error that every deleted object gets is no outage", async (t) =
 });
 
 t.test("a repeated step gets its trials last", async (t) => {
-  const { ops } = run("pay+pay edit+edit", {}, ({ subject }) => ({
-    subject: {
-      ...subject,
-      explorable: { ...Object(subject.explorable), repeats: new Map([["pay", "edit"]]) },
+  const { ops } = run("pay+pay edit+edit", {}, ({ system }) => ({
+    system: {
+      ...system,
+      explorable: { ...Object(system.explorable), repeats: new Map([["pay", "edit"]]) },
     },
   }));
   const sent = ops.flatMap(({ f, value }) => (f === "trial" ? Object(value).pair : []));
@@ -328,8 +328,8 @@ t.test("an effect that an id assigns to its trial has only one result", async (t
   const route = { name: "charge", standIn: "bank", isAtMostOnce: true, declaredBy: new Map() };
   const explored = (baseline: string[]) => {
     const [counts, paid] = [new Map<string, number>(), new Set<string>()];
-    return exploreGenerated(subject, 1, plain, ({ openClient, subject: given, workload }) => ({
-      subject: { ...given, explorable: { ...Object(given.explorable), effectRoutes: [route] } },
+    return exploreGenerated(system, 1, plain, ({ openClient, system: given, workload }) => ({
+      system: { ...given, explorable: { ...Object(given.explorable), effectRoutes: [route] } },
       workload: { ...workload, trials: { only: ["pay+pay"], baseline } },
       readLedger: (_standIn, done) => done(null, { effects: { charge: [...counts] } }),
       openClient(...replica) {
@@ -346,7 +346,7 @@ t.test("an effect that an id assigns to its trial has only one result", async (t
   };
   // Each document and its comment get the same number.
   const baseline = ["create", "comment"].map(
-    (f) => `${subject.name}, extra-effect, race, body[id ${f}] in the charge effects at bank`,
+    (f) => `${system.name}, extra-effect, race, body[id ${f}] in the charge effects at bank`,
   );
 
   t.equal(explored([]).verdict, "invalid");

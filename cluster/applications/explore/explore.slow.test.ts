@@ -22,7 +22,7 @@ t.test("10,000 generated applications get no wrong verdict", { timeout: 0 }, asy
 });
 
 t.test("faults find each planted bug, and nothing else", { timeout: 0 }, async (t) => {
-  const subject = walletStore(t);
+  const system = walletStore(t);
   const only = ["open@calls", "buy@calls", "buy@kills", "close@calls"];
   for (const bug of walletChoices.bug)
     for (const onError of walletChoices.onError)
@@ -38,6 +38,6 @@ t.test("faults find each planted bug, and nothing else", { timeout: 0 }, async (
           // Without `drained`, an order that stays paid only has a state that no control has.
           const isOpen = bug.startsWith("flags") || (bug === "loses the job" && !hasDrained);
           const due = bug === "" ? "valid" : isOpen ? "unknown" : "invalid";
-          t.equal(exploreWallets(subject, shape, { only }).verdict, due, JSON.stringify(shape));
+          t.equal(exploreWallets(system, shape, { only }).verdict, due, JSON.stringify(shape));
         }
 });

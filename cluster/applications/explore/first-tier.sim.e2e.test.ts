@@ -10,7 +10,7 @@ import type { ExploreOptions } from "./stage/explore.ts";
 import { exploreWallets, walletStore } from "./testing/explore-wallets.ts";
 import { documentStore, exploreGenerated } from "./testing/survey.ts";
 
-const subject = documentStore(t);
+const system = documentStore(t);
 const plain = {
   onConflict: "waits",
   bug: "",
@@ -23,7 +23,7 @@ const plain = {
 
 function explored(only: string, workload: ExploreOptions["workload"]) {
   const lines: string[] = [];
-  const { ops, result } = exploreGenerated(subject, 1, plain, () => ({
+  const { ops, result } = exploreGenerated(system, 1, plain, () => ({
     workload: { ...workload, trials: { only: [only], ...workload.trials } },
     onProgress: (line: string) => lines.push(line),
   }));
@@ -62,7 +62,7 @@ t.test("without a budget, the first tier goes on, and the later ones do not", as
 
 t.test("a write that never works is no pass, whatever the other pairs show", async (t) => {
   const only = ["edit+edit", "star+star"];
-  const { result } = exploreGenerated(subject, 1, { ...plain, only }, ({ openClient }) => ({
+  const { result } = exploreGenerated(system, 1, { ...plain, only }, ({ openClient }) => ({
     openClient(...given) {
       const client = openClient(...given);
       const invoke: typeof client.invoke = (invocation, done) =>
@@ -129,7 +129,7 @@ t.test("the calls of the boot and handshakes do not use a store", async (t) => {
       done(null, { calls: [{ callee: "db", kind: kinds.shift() }], opaque: [] } as never);
     const access = callAccess(
       {
-        subject: { deployment: local("db") },
+        system: { deployment: local("db") },
         terms: { topology: {} },
         control: () => ({ calls: { proxy: { takeLog } } }),
       } as never,

@@ -3,9 +3,9 @@ import t from "tap";
 import { exploredAfter } from "../../campaign/explored-calls.ts";
 import { explorePosts, type PostsShape, postStore } from "./testing/posts.ts";
 
-const subject = postStore(t);
+const system = postStore(t);
 const run = (only: string, shape: PostsShape = {}, more = {}) =>
-  explorePosts(subject, shape, { ...(only && { only: only.split(",") }), ...more });
+  explorePosts(system, shape, { ...(only && { only: only.split(",") }), ...more });
 const statsOf = ({ stats }: CheckResult) => stats as ExplorationStats;
 const trialsOf = ({ ops }: ReturnType<typeof run>): TrialLine[] =>
   ops.flatMap(({ f, value }) => (f === "trial" ? Object(value) : []));
@@ -39,7 +39,7 @@ t.test("an order in which a call fails does not excuse its loss", async (t) => {
 });
 
 t.test("one line of a baseline accepts that call, and no other", async (t) => {
-  const baseline = [`${subject.name}, late-call, edit, UPDATE posts`];
+  const baseline = [`${system.name}, late-call, edit, UPDATE posts`];
 
   t.equal(run("star+edit,comment+edit", { bug: "stale row" }, { baseline }).verdict, "valid");
   t.equal(run("comment+comment", { bug: "stale count" }, { baseline }).verdict, "invalid");

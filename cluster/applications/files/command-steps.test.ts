@@ -22,7 +22,7 @@ t.test(
     const env = { FIRST: "${add}", OWNER: "${user.name}" };
     const file = fileWith(add, { ...add, name: "more", run, env, value: "${body.seen}" });
     const application = new WebApplication(() => 200);
-    const { invoke, subject } = await openRun(t, application, file, runLocally);
+    const { invoke, system } = await openRun(t, application, file, runLocally);
     const path = "a b'; $(echo c) `echo d`";
     const journey = { name: "steps", id: 1, client: 0, key: "k", results: { add: 7 } };
 
@@ -37,9 +37,9 @@ t.test(
     t.match(await invoke({ f: "more", journey: { ...journey, results: { add: "" } } }), {
       error: "not sent: an earlier step returned no `add`",
     });
-    t.match(subject.customOperations.get("add"), { isCommand: true, eventually: false });
-    t.same(subject.explorable?.needs.get("more"), ["add"]);
-    t.same([...(subject.explorable?.withResult ?? [])], ["add", "more"]);
+    t.match(system.customOperations.get("add"), { isCommand: true, eventually: false });
+    t.same(system.explorable?.needs.get("more"), ["add"]);
+    t.same([...(system.explorable?.withResult ?? [])], ["add", "more"]);
   },
 );
 

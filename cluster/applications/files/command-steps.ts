@@ -2,7 +2,7 @@
 import { messageOf } from "porcupine-ts";
 import type { CommandOutcome, RunCheck } from "../../interfaces/command-checks.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
-import type { Completion } from "../../interfaces/subject.ts";
+import type { Completion } from "../../interfaces/system.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { type Answer, parseBody } from "../../systems/clients/http-messages.ts";
 import { logInNamed, type Sender, valuesIn } from "../../systems/clients/send-in-session.ts";
@@ -10,8 +10,8 @@ import { commandNodes } from "../../systems/command-checks.ts";
 import { variablesIn } from "../../systems/compile-template.ts";
 import { type Context, Converter } from "../../systems/converter.ts";
 import { writtenOperations } from "../../systems/custom-operations.ts";
-import type { CommandStep, RequestOperation, SystemClient } from "../../systems/system.ts";
 import type { SystemConfig } from "../../systems/system-config.ts";
+import type { CommandStep, RequestOperation, SystemClient } from "../../systems/system-file.ts";
 import { askNames, declaredNames, sessionNames } from "../../systems/template-names.ts";
 
 /** The prefix keeps an argument such as `path` from replacing a variable that the command needs. */

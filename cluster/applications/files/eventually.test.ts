@@ -6,7 +6,7 @@ import { loadWorkload } from "../../../workloads/src/reader/load-workload.ts";
 import { registries } from "../../../workloads/src/testing/small-workload.ts";
 import { accountForWrites } from "../../run/verdict/evidence/account-writes.ts";
 import { defaultWorkload } from "../../systems/default-workload.ts";
-import { systemSubject } from "../../systems/system-subject.ts";
+import { systemFromFile } from "../../systems/system-from-file.ts";
 import { openLookups, read, type State } from "../../systems/testing/open-lookups.ts";
 
 const lookup = { http: "GET /${value.ref}", expect: "${body.tickets === value.seats}" };
@@ -296,7 +296,7 @@ t.test("a server error is an unknown outcome, even if it matches `rejected`", as
 
 t.test("a workload gets the check once, without listing it", async (t) => {
   const system = read(t, { book, cancel });
-  const known = { ...registries, subjects: new Map([["s", systemSubject(system)]]) };
+  const known = { ...registries, systems: new Map([["s", systemFromFile(system)]]) };
   const load = (text: string) => loadWorkload({ file: "w.yaml", text, registries: known });
   const { check } = load(formatWorkload(load(stringify(defaultWorkload(system))), known));
   t.same(

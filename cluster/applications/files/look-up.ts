@@ -1,5 +1,5 @@
 import type { LookupResponse } from "../../interfaces/custom-operations.ts";
-import type { Completion, Invocation } from "../../interfaces/subject.ts";
+import type { Completion, Invocation } from "../../interfaces/system.ts";
 import {
   headersUsedBy,
   isTransient,
@@ -16,7 +16,7 @@ import {
   userOf,
 } from "../../systems/clients/send-in-session.ts";
 import { mustGuessLoss, type Sessions, sessionValues } from "../../systems/clients/sessions.ts";
-import type { RequestOperation, RequestText } from "../../systems/system.ts";
+import type { RequestOperation, RequestText } from "../../systems/system-file.ts";
 
 const lost: Completion = { type: "fail", error: "the session was lost", session: "lost" };
 

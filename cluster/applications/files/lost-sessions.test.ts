@@ -1,6 +1,6 @@
 import type { ServerResponse } from "node:http";
 import t from "tap";
-import { checkSystem } from "../../systems/system-subject.ts";
+import { checkSystem } from "../../systems/system-from-file.ts";
 import { listen } from "../../systems/testing/etag-store.ts";
 import { openRun, readKeys, users, WebApplication } from "../../systems/testing/web-application.ts";
 

@@ -101,7 +101,7 @@ t.test("a guest's write to the owner's object is no false alarm", async (t) => {
 t.test("a call can choose its named users, also for a read", async (t) => {
   const { application } = documents();
   const me = { name: "me", as: "guest", readOnly: true, http: "GET /me", value: "${body.name}" };
-  const { invoke, subject } = await openRun(t, application, {
+  const { invoke, system } = await openRun(t, application, {
     journeys: { one: [me], two: [{ ...me, name: "own", as: undefined }] },
     explore: { reads: [{ http: "GET /me", as: "third" }] },
   });
@@ -114,16 +114,16 @@ t.test("a call can choose its named users, also for a read", async (t) => {
   });
   t.same(application.logins, [name]);
   t.not((await invoke({ f: "me", user: 0 })).value, name);
-  t.same(subject.explorable?.namedUsers, ["guest", "third"]);
+  t.same(system.explorable?.namedUsers, ["guest", "third"]);
   t.same(
-    subject.explorable?.reads.map(({ source, as }) => [source, as]),
+    system.explorable?.reads.map(({ source, as }) => [source, as]),
     [
       ["GET /me as guest", "guest"],
       ["GET /me", undefined],
       ["GET /me as third", "third"],
     ],
   );
-  t.equal(subject.explorable?.repeats.size, 0);
+  t.equal(system.explorable?.repeats.size, 0);
 });
 
 t.test("with fixed accounts, the guest has the next account", async (t) => {

@@ -4,8 +4,8 @@ import type { Call } from "../../interfaces/custom-operations.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { canBeVariable, variablesIn } from "../../systems/compile-template.ts";
 import { writtenOperations, writtenReads } from "../../systems/custom-operations.ts";
-import type { SystemClient } from "../../systems/system.ts";
 import type { OperationConfig, SystemConfig } from "../../systems/system-config.ts";
+import type { SystemClient } from "../../systems/system-file.ts";
 import { isBuiltInName, pageNames, sessionNames, userNames } from "../../systems/template-names.ts";
 
 /** No client or control has a number this high. A trial gives the numbers of its named users itself. */

@@ -1,5 +1,5 @@
 import t from "tap";
-import { systemSubject } from "../../systems/system-subject.ts";
+import { systemFromFile } from "../../systems/system-from-file.ts";
 import { readKeys } from "../../systems/testing/web-application.ts";
 
 t.test("the steps of a shorter journey repeat those of the longest", async (t) => {
@@ -14,7 +14,7 @@ t.test("the steps of a shorter journey repeat those of the longest", async (t) =
     long: [create("doc", "docs"), star("star", "doc"), star("again", "doc")],
     other: [create("tag", "tags"), star("starTag", "tag")],
   };
-  const { explorable } = systemSubject(readKeys(t, { compose: "compose.yaml", journeys }));
+  const { explorable } = systemFromFile(readKeys(t, { compose: "compose.yaml", journeys }));
 
   t.same(Object.fromEntries(explorable?.repeats ?? []), { doc2: "doc", star2: "star" });
 });

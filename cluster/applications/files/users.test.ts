@@ -5,7 +5,7 @@ import { InputError } from "../../interfaces/errors.ts";
 import { maskResult } from "../../interfaces/secrets/mask-data.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { createCookies } from "../../systems/clients/cookies.ts";
-import { systemSubject } from "../../systems/system-subject.ts";
+import { systemFromFile } from "../../systems/system-from-file.ts";
 import { listen } from "../../systems/testing/etag-store.ts";
 import {
   openRun,
@@ -126,7 +126,7 @@ t.test("a refused login stops the run at once, but only before the first fault",
 
 t.test("only accounts without a sign-up count as fixed", async (t) => {
   const isFixed = (users: object) =>
-    systemSubject(readKeys(t, { ...post, users })).hasFixedAccounts;
+    systemFromFile(readKeys(t, { ...post, users })).hasFixedAccounts;
 
   t.ok(isFixed({ accounts: [{ name: "ann", password: "her-password" }], login: users["login"] }));
   t.notOk(isFixed(users));

@@ -2,8 +2,8 @@ import type { Diagnostic, Path } from "../../../workloads/src/yaml/diagnostic.ts
 import { canBeVariable, variablesIn } from "../../systems/compile-template.ts";
 import { type Context, Converter } from "../../systems/converter.ts";
 import { writtenOperations } from "../../systems/custom-operations.ts";
-import type { Login, LoginRequest } from "../../systems/system.ts";
 import type { LoginConfig, SystemConfig } from "../../systems/system-config.ts";
+import type { Login, LoginRequest } from "../../systems/system-file.ts";
 import {
   answerNames,
   askNames,

@@ -13,7 +13,7 @@ import { pipPackages } from "../../systems/archive/dependencies.ts";
 import { programFiles } from "../../systems/archive/program-files.ts";
 import { filesInGit } from "../../systems/compose/mounts.ts";
 import { readAllVariants } from "../../systems/read-system.ts";
-import type { System, SystemPart } from "../../systems/system.ts";
+import type { SystemFile, SystemPart } from "../../systems/system-file.ts";
 import { testedSecrets } from "./tested-file.ts";
 
 /** What it takes to run some workloads, campaigns or system files on another machine. */
@@ -33,7 +33,7 @@ export type Needs = {
 
 export function findNeeds(executed: readonly string[]): Needs {
   const files = new Set(executed.map((file) => resolve(file)));
-  const [systems, unreadable]: [System[], string[]] = [[], []];
+  const [systems, unreadable]: [SystemFile[], string[]] = [[], []];
   // The loop also visits the files that it adds.
   for (const file of files) {
     if (!/\.ya?ml$/.test(file) || !existsSync(file)) continue;
@@ -66,7 +66,7 @@ export function findNeeds(executed: readonly string[]): Needs {
 }
 
 /** The secrets may be set only on GitHub. */
-function tryRead(file: string): System[] | null {
+function tryRead(file: string): SystemFile[] | null {
   const secrets = Object.fromEntries(testedSecrets(file).map((name) => [name, "set-on-github"]));
   try {
     return withEnvironment(secrets, () => readAllVariants(file, allModels));
@@ -85,7 +85,7 @@ function filesNamedIn(file: string, text: string): string[] {
     .flatMap(withImports);
 }
 
-function partsOf({ parts, programs, deployment, variables }: System): SystemPart[] {
+function partsOf({ parts, programs, deployment, variables }: SystemFile): SystemPart[] {
   const images = deployment.kind === "containers" ? [...plannedImages(deployment).values()] : [];
   const builds = images.flat().flatMap((image) => ("build" in image ? image : []));
   const ofBuilds = builds.flatMap(({ build, dockerfile = "Dockerfile", contexts = {} }) => [

@@ -58,7 +58,7 @@ function drain({ stage = "end", stopAt = Infinity, ...given }: Scenario) {
   ];
   const options: DrainOptions = {
     clock,
-    subject: {
+    system: {
       commandChecks: {
         drained: given.isBlind ? [] : named("drained"),
         invariants: named("invariant"),

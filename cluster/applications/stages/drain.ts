@@ -27,7 +27,7 @@ export type DrainOptions = Pick<
   /** Whether a warm-up also waits for late retries, because no other drain follows. */
   readonly awaitsRepeats?: boolean;
   readonly terms?: StagesOptions["terms"];
-  readonly subject: Pick<StagesOptions["subject"], "commandChecks" | "timeouts">;
+  readonly system: Pick<StagesOptions["system"], "commandChecks" | "timeouts">;
   readonly actors: Pick<
     StagesOptions["actors"],
     "lookups" | "effects" | "lostSessions" | "recorder" | "recoveryMs"
@@ -49,8 +49,8 @@ export function* drainAndCheck(
   stage: DrainLine["stage"],
   excuse?: string,
 ): Routine<boolean> {
-  const { actors, isOver, onProgress, subject } = options;
-  const { drained = [], invariants: checks = [] } = subject.commandChecks ?? {};
+  const { actors, isOver, onProgress, system } = options;
+  const { drained = [], invariants: checks = [] } = system.commandChecks ?? {};
   if (!(actors.lookups ?? actors.effects) && drained.length + checks.length === 0) return true;
   const drain = yield* whileShrinking(options, stage, excuse);
   const invariants: CommandRecord[] = [];
@@ -120,14 +120,14 @@ function* untilDrained(
   stage: DrainLine["stage"],
   given?: string,
 ): Routine<Omit<DrainLine, "invariants">> {
-  const { actors, isOver, onProgress, subject } = options;
+  const { actors, isOver, onProgress, system } = options;
   const { lookups } = actors;
-  const commands = subject.commandChecks?.drained ?? [];
-  const limitMs = subject.timeouts?.drainMs ?? drainDefaultMs;
+  const commands = system.commandChecks?.drained ?? [];
+  const limitMs = system.timeouts?.drainMs ?? drainDefaultMs;
   const deadline = new Deadline(options.clock, limitMs);
   // Without `drained`, nothing shows a job that waits for its retry, and that job could still do damage.
   const isBlind =
-    (stage === "end" || options.awaitsRepeats) && subject.commandChecks?.drained.length === 0;
+    (stage === "end" || options.awaitsRepeats) && system.commandChecks?.drained.length === 0;
   const backlog = new Backlog();
   let retries = new Deadline(options.clock, warmUpRetryMs);
   let [unsettled, failed, final] = [0, 0, 0];
@@ -197,8 +197,8 @@ function* areOtherChecksFinal(
   options: DrainOptions,
   drained: readonly CommandRecord[],
 ): Routine<boolean> {
-  const { actors, subject, isGone = () => false } = options;
-  const { invariants = [] } = subject.commandChecks ?? {};
+  const { actors, system, isGone = () => false } = options;
+  const { invariants = [] } = system.commandChecks ?? {};
   const isFinal = (one: CommandRecord): boolean => (one.error ? isGone(one.node) : holds(one));
   if (!drained.every(isFinal)) return false;
   // Unless `drained` rules it out, a job in another service may still do damage.

@@ -11,8 +11,8 @@ const pollMs = 300;
 
 /** Sends each operation that has an inferred `eventually`, and looks it up before the journey's next step can overwrite it. */
 export function* proveInferences(options: StagesOptions, served: readonly Demand[]): Routine {
-  const { actors, subject, isOver } = options;
-  for (const [f, { eventually }] of subject.customOperations) {
+  const { actors, system, isOver } = options;
+  for (const [f, { eventually }] of system.customOperations) {
     const node = served.find((one) => one.f === f)?.node;
     if (node === undefined || eventually === false || !eventually?.isInferred) continue;
     const isOwed = (one: Demand) => one.f === f && one.node === node && !one.isServed && !isOver();

@@ -14,7 +14,7 @@ function watch(pending: ((ms: number) => unknown) | null, isSettled?: (ms: numbe
     clock,
     isOver: () => false,
     actors: { recoveryMs: 10_000, lookups: isSettled && { watchNewCalls } },
-    subject: { commandChecks: drained && { drained }, timeouts: { drainMs: 20_000 } },
+    system: { commandChecks: drained && { drained }, timeouts: { drainMs: 20_000 } },
     runCheck: (_node: string, _run: string, done: (outcome: object) => void) =>
       done({ output: String(pending?.(nowMs())) }),
   } as unknown as StagesOptions;

@@ -11,9 +11,9 @@ const pollMs = 300;
  * heartbeats, so its traffic does not show that. True if the system file declares no such work.
  */
 export function* resumesWork(options: StagesOptions): Routine<boolean> {
-  const { actors, clock, subject, isOver } = options;
-  const commands = subject.commandChecks?.drained ?? [];
-  const withinMs = Math.max(actors.recoveryMs, subject.timeouts?.drainMs ?? drainDefaultMs);
+  const { actors, clock, system, isOver } = options;
+  const commands = system.commandChecks?.drained ?? [];
+  const withinMs = Math.max(actors.recoveryMs, system.timeouts?.drainMs ?? drainDefaultMs);
   const endNs = clock.now() + (withinMs + (actors.suite?.roundMs ?? 0)) * 1e6;
   const checkNewCalls = actors.lookups?.watchNewCalls();
   const before = actors.effects && (yield* actors.effects.read());

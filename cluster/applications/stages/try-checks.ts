@@ -14,7 +14,7 @@ import type { Call, LookupResponse } from "../../interfaces/custom-operations.ts
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { redactText } from "../../interfaces/secrets/guess-secrets.ts";
 import { maskResult } from "../../interfaces/secrets/mask-data.ts";
-import type { Client, Completion, Invocation, Subject } from "../../interfaces/subject.ts";
+import type { Client, Completion, Invocation, System } from "../../interfaces/system.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
 import { checkCommands } from "../../run/verdict/checks/check-commands.ts";
 import { checkEffects } from "../../run/verdict/checks/check-effects.ts";
@@ -22,8 +22,8 @@ import { type DrainOptions, drainAndCheck } from "./drain.ts";
 import { untilProven } from "./prove-inferences.ts";
 import { createLookupLog } from "./try-responses.ts";
 
-type Trial = {
-  subject: Subject;
+type TryChecksOptions = {
+  system: System;
   model: string;
   timeoutMs: number;
   cluster: Cluster;
@@ -49,9 +49,9 @@ const listLagMs = 3000;
 const listPollMs = 300;
 
 /** Applies `eventually`, `effects`, `drained` and the invariants to the requests of `try`, as a warm-up does. */
-export function createTrialChecks(trial: Trial): TrialChecks {
-  const { subject, cluster, env, output, signal } = trial;
-  const { customOperations: operations } = subject;
+export function createTrialChecks(trial: TryChecksOptions): TrialChecks {
+  const { system, cluster, env, output, signal } = trial;
+  const { customOperations: operations } = system;
   const ops: Op[] = [];
   const responses = new Map<string | null, string | undefined>();
   const log = createLookupLog(output.say);
@@ -62,7 +62,7 @@ export function createTrialChecks(trial: Trial): TrialChecks {
   };
 
   const openClient = clientOpener(trial, (call, text) => responses.set(lookupOf(call), text));
-  const effects = followEffects(subject.explorable?.effectRoutes, cluster.control.calls);
+  const effects = followEffects(system.explorable?.effectRoutes, cluster.control.calls);
   const append = (op: Op): void => {
     ops.push(op);
     lookups.push(op);
@@ -74,7 +74,7 @@ export function createTrialChecks(trial: Trial): TrialChecks {
   const lookups = new Lookups({ operations, rng, clock, openClient, runCheck, ...recorder });
 
   async function drain(
-    part: Pick<Subject, "commandChecks">,
+    part: Pick<System, "commandChecks">,
     followers: Pick<DrainOptions["actors"], "lookups" | "effects">,
     f?: string,
   ): Promise<void> {
@@ -85,7 +85,7 @@ export function createTrialChecks(trial: Trial): TrialChecks {
       awaitsRepeats: followers.effects !== undefined,
       isOver: () => signal.aborted,
       actors: { ...followers, recorder, recoveryMs: 0 },
-      subject: { ...subject, commandChecks: part.commandChecks },
+      system: { ...system, commandChecks: part.commandChecks },
     };
     function* run() {
       if (f !== undefined) yield* untilProven(options, f);
@@ -116,18 +116,18 @@ export function createTrialChecks(trial: Trial): TrialChecks {
       await drain({}, { lookups }, f).finally(() => clearInterval(timer));
       const ifSettled = lookups.isUnproven(f) ? dropped : "holds";
       print(isSettled ? ifSettled : "does not hold");
-      if (isSettled) await showFind(f, { ops, lookups, log, subject, signal });
+      if (isSettled) await showFind(f, { ops, lookups, log, system, signal });
     },
     async finish() {
       const checker = "eventually";
       // The checker reports a valid result only for the end of a run.
       const found =
         responses.size === 0 && isSettled ? undefined : checkers[checker]?.check(ops, {}, budget);
-      await drain(subject, { effects });
+      await drain(system, { effects });
       const failed = found?.stats === undefined ? [] : [{ ...found, checker, tookMs: 0 }];
       return maskResult([
         ...failed,
-        ...(isSettled ? checkFinds(ops, subject) : []),
+        ...(isSettled ? checkFinds(ops, system) : []),
         ...checkCommands(ops, "warm-up"),
         ...checkEffects(ops, "warm-up"),
       ]);
@@ -137,13 +137,13 @@ export function createTrialChecks(trial: Trial): TrialChecks {
 
 /** `onLookup` gets the response to each lookup of one object. */
 export function clientOpener(
-  { subject, model, timeoutMs, cluster, env }: Trial,
+  { system, model, timeoutMs, cluster, env }: TryChecksOptions,
   onLookup: (call: Call, response: string) => void,
 ): (thread: number) => Client {
-  const { entry: nodes = cluster.control.nodes } = subject.topology(cluster.control.nodes, {});
+  const { entry: nodes = cluster.control.nodes } = system.topology(cluster.control.nodes, {});
   return (thread) => {
     const place = { env, nodes, thread, process: 0, timeoutMs, seed: "" };
-    const client = subject.openClient(model, { ...place, route: "pinned" });
+    const client = system.openClient(model, { ...place, route: "pinned" });
     const invoke: Client["invoke"] = (sent, done) =>
       client.invoke(sent, (end) => {
         if (!sent.page)
@@ -166,7 +166,7 @@ function searchOf(ops: readonly Op[], f: string) {
   return runLines.named(ops, "lookups").at(-1)?.value.rules[f]?.search;
 }
 
-type FindOptions = Pick<Trial, "subject" | "signal"> & {
+type FindOptions = Pick<TryChecksOptions, "system" | "signal"> & {
   ops: readonly Op[];
   lookups: Lookups;
   log: ReturnType<typeof createLookupLog>;
@@ -175,9 +175,9 @@ type FindOptions = Pick<Trial, "subject" | "signal"> & {
 /** Prints whether `find` lists the object of the latest call. */
 async function showFind(
   f: string,
-  { ops, lookups, log, subject, signal }: FindOptions,
+  { ops, lookups, log, system, signal }: FindOptions,
 ): Promise<void> {
-  const untilMs = performance.now() + Math.min(listLagMs, subject.timeouts?.drainMs ?? Infinity);
+  const untilMs = performance.now() + Math.min(listLagMs, system.timeouts?.drainMs ?? Infinity);
   for (let search = searchOf(ops, f); search !== undefined; search = searchOf(ops, f)) {
     log(f, `find ${search.problem ?? "lists the object"}`);
     if (search.problem === undefined || performance.now() > untilMs) return;
@@ -187,7 +187,7 @@ async function showFind(
 }
 
 /** A result for each `find` that does not work. One that is inferred may be wrong, like the rest of its `eventually`. */
-function checkFinds(ops: readonly Op[], { customOperations }: Subject): CheckerResult[] {
+function checkFinds(ops: readonly Op[], { customOperations }: System): CheckerResult[] {
   return [...customOperations].flatMap(([f, { eventually }]) => {
     const problem = searchOf(ops, f)?.problem;
     if (problem === undefined || !eventually || eventually.isInferred) return [];

@@ -12,11 +12,11 @@ import { passesWithoutFaults, probeSuite } from "./suite-stages.ts";
 
 const loadMs = 4000;
 
-type Trial = { readonly line: ServedLine; readonly probe: ServiceProbe | null };
+type WarmUpResult = { readonly line: ServedLine; readonly probe: ServiceProbe | null };
 
 /** Runs an application without faults. Returns how to ask for the same service later, or null if the run must end. */
 export function* warmUp(options: StagesOptions): Routine<ServiceProbe | null> {
-  const { actors, subject, workload, clock, isOver, onProgress, checkWarmUp } = options;
+  const { actors, system, workload, clock, isOver, onProgress, checkWarmUp } = options;
   const { calls } = actors.nemesis;
   onProgress?.("warming up without faults");
   const { line, probe } = yield* actors.suite
@@ -25,7 +25,7 @@ export function* warmUp(options: StagesOptions): Routine<ServiceProbe | null> {
   let hasPassed = probe !== null;
   if (hasPassed) {
     // Some pause is always needed, because the load may call back while it is still stopping its groups.
-    const { drained = [], invariants = [] } = subject.commandChecks ?? {};
+    const { drained = [], invariants = [] } = system.commandChecks ?? {};
     const mustSettle = drained.length === 0 && invariants.length > 0;
     const untilNs = clock.now() + (mustSettle ? workload.after.settleMs * 1e6 : 0);
     do yield* sleep(100);
@@ -39,7 +39,7 @@ export function* warmUp(options: StagesOptions): Routine<ServiceProbe | null> {
   return hasPassed ? probe : null;
 }
 
-function* tryClients(options: StagesOptions): Routine<Trial> {
+function* tryClients(options: StagesOptions): Routine<WarmUpResult> {
   const { actors, clock, isOver } = options;
   const services = Object.values(options.terms.topology.roles ?? {});
   const areReplicas = (one: Demand, other: Demand): boolean =>
@@ -67,7 +67,7 @@ function* tryClients(options: StagesOptions): Routine<Trial> {
   return { line, probe: { ...probeService(options, served), probeMs } };
 }
 
-function* trySuite(suite: SuiteLoad, options: StagesOptions): Routine<Trial> {
+function* trySuite(suite: SuiteLoad, options: StagesOptions): Routine<WarmUpResult> {
   const hasPassed = yield* observingCalls(options, () => passesWithoutFaults(suite, options));
   const line = { withinMs: options.actors.recoveryMs, unserved: [] };
   return { line, probe: hasPassed ? probeSuite(suite, options) : null };
@@ -126,7 +126,7 @@ function* recover(
     unserved,
     excuse = unhealed,
   } = yield* untilServed(options, (demand) => isAmong(served, demand));
-  const { hasFixedAccounts } = options.subject;
+  const { hasFixedAccounts } = options.system;
   const line: ServedLine = { withinMs, unserved, excuse, hasFixedAccounts };
   if (!options.isOver()) options.actors.recorder.record(nemesisLine("recovered", line));
   return unserved.length === 0;

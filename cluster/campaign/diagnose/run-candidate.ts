@@ -15,10 +15,10 @@ import { readStoredRun } from "../../run/prepare/read-stored-run.ts";
 import { type Failure, readAnomalyNs } from "./failure.ts";
 import { anomalyNamed } from "./finding.ts";
 import { entriesIn } from "./shrink/failing-run.ts";
-import { classifyTrial, type Trial } from "./trial.ts";
+import { classifyTrial, type RunCandidate } from "./trial.ts";
 
 /** Runs candidates as `whitewater run RUN_DIR` would: with the run's own system, variant, images, driver and bug. */
-export function storedTrial(failure: Failure, testbed: Testbed): Trial {
+export function storedTrial(failure: Failure, testbed: Testbed): RunCandidate {
   const noted = new Set<string>();
   const onNote = (line: string): void => {
     if (!noted.has(line)) testbed.onNote(line);
@@ -67,7 +67,7 @@ export function pathOf({ runDir }: Failure): string {
  * Simulates candidates, once each and without files. Its results name the leader at each fault, and count time from
  * the start of the load.
  */
-export async function memoryTrial(failure: Failure, testbed: Testbed): Promise<Trial> {
+export async function memoryTrial(failure: Failure, testbed: Testbed): Promise<RunCandidate> {
   const { file, text, registries } = await readStoredRun(
     failure.runDir,
     testbed.registries,

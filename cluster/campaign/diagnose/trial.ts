@@ -41,10 +41,10 @@ export type TrialResult = {
 };
 
 /** Runs a candidate once. Rejects only for an internal error. */
-export type Trial = (candidate: Candidate) => Promise<TrialResult>;
+export type RunCandidate = (candidate: Candidate) => Promise<TrialResult>;
 
 /** An interrupted run can fail but cannot pass, so counting its failure would inflate a rate. */
-export function onlyCompleteRuns(trial: Trial): Trial {
+export function onlyCompleteRuns(trial: RunCandidate): RunCandidate {
   return async (candidate) => {
     const run = await trial(candidate);
     return run.result?.interrupted ? { ...run, outcome: "undecided", reason: interrupted } : run;

@@ -20,7 +20,7 @@ export type QueuedRun = {
   readonly cell: Cell;
   readonly flags: Pick<PlanFlags, "image" | "base" | "skipUnsupported">;
   readonly isSample: boolean;
-  /** Absent for a built-in subject. */
+  /** Absent for a built-in system. */
   readonly system?: SentSystem;
 };
 

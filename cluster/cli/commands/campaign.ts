@@ -172,7 +172,7 @@ async function campaignCommand(
   });
   // The runs of a system carry its image, in which built-in nodes could not run.
   const { image: _, ...others } = given;
-  const flags: CampaignFlags = hasOwnImages(whole, registries.subjects) ? others : given;
+  const flags: CampaignFlags = hasOwnImages(whole, registries.systems) ? others : given;
   const campaign: FolderCampaign = {
     ...shardOf(whole, flags.shard),
     ...(flags.allowUnreached && { allowsUnreached: true }),
@@ -192,7 +192,7 @@ async function campaignCommand(
     const runApart = jobs > 1 || pacer ? jobThreads(named) : undefined;
     return executeCampaign(output, flags, { ...means, jobs, pacer, runApart });
   }
-  const [deployed] = systemsOnKubernetes(campaign, registries.subjects);
+  const [deployed] = systemsOnKubernetes(campaign, registries.systems);
   if (deployed !== undefined) {
     throw new InputError(
       `${deployed} runs on Kubernetes, which workers do not support. Remove --queue, and use --jobs for parallel runs in separate namespaces`,

@@ -51,7 +51,7 @@ async function demoCommand(options: DemoFlags): Promise<number> {
   const workload = loadWorkload({ ...named, registries });
   const plan = planRun({ workload, source: workloadName, flags, registries, driver, seed });
   const runDir = await createRunDir({ run: `demo-${timestamp(new Date())}` });
-  const bug = findBug(plan.subject, flags.bug);
+  const bug = findBug(plan.system, flags.bug);
   output.paragraph(`${bug.breaks}.`, `Planted bug ${bug.id}: `);
   output.paragraph(`${bug.clientMaySee}.`, "Possible effect: ");
   output.say("");

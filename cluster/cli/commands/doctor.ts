@@ -166,7 +166,7 @@ async function checkFaults(driver: Driver, output: Output, progress: Progress): 
       .filter(({ fault, problem }) => problem !== null || fault === retest);
     const cluster = await here.boot({
       run: `doctor-${timestamp(new Date())}`,
-      subject: "doctor",
+      systemName: "doctor",
       deployment: {
         kind: "program",
         programFile: siblingModule(import.meta.url, "../doctor/clock-program"),

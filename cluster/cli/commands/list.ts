@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Command } from "commander";
 import type { ModelOperation } from "../../../workloads/src/models/models.ts";
 import { currentName, storedFaultName } from "../../interfaces/aliases.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { System } from "../../interfaces/system.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { findByName } from "../../run/planning/find-by-name.ts";
 import { createOutput, type Output } from "../terminal/output.ts";
@@ -19,7 +19,7 @@ type Entry = {
 
 /** Each list loads only its own items, because shell completion reads lists while the user types. */
 export const lists: ReadonlyMap<string, () => Promise<Entry[]>> = new Map([
-  ["systems", async () => summaries(await loadSubjects())],
+  ["systems", async () => summaries(await loadSystems())],
   ["workloads", () => yamlSummaries("workloads")],
   ["faults", listFaults],
   ["schedules", () => yamlSummaries("nemesis/schedules")],
@@ -28,8 +28,8 @@ export const lists: ReadonlyMap<string, () => Promise<Entry[]>> = new Map([
   ["bugs", bugs],
 ]);
 
-async function loadSubjects(): Promise<readonly Subject[]> {
-  return (await import("../../simulation/registry/subjects.ts")).loadSubjects();
+async function loadSystems(): Promise<readonly System[]> {
+  return (await import("../../simulation/registry/systems.ts")).loadSystems();
 }
 
 export function declareList(command: Command): void {
@@ -131,18 +131,18 @@ async function summaryOf(text: string): Promise<string> {
 }
 
 async function bugs(): Promise<Entry[]> {
-  return (await loadSubjects()).flatMap((subject) =>
-    subject.bugs.map(({ id, family, breaks, clientMaySee, guided, equivalent, openClient }) => {
+  return (await loadSystems()).flatMap((system) =>
+    system.bugs.map(({ id, family, breaks, clientMaySee, guided, equivalent, openClient }) => {
       const plantedIn = openClient === null ? "nodes" : "clients";
       return {
         name: id,
-        subject: subject.name,
+        subject: system.name,
         family,
         plantedIn,
         guided,
         equivalent,
-        summary: `${subject.name} ${plantedIn}, ${family}: ${breaks}; effect: ${clientMaySee}`,
-        group: `${subject.name} ${plantedIn}: ${family}`,
+        summary: `${system.name} ${plantedIn}, ${family}: ${breaks}; effect: ${clientMaySee}`,
+        group: `${system.name} ${plantedIn}: ${family}`,
         details: [breaks, `effect: ${clientMaySee}`],
       };
     }),

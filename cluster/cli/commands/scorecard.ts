@@ -71,7 +71,7 @@ async function scorecardCommand(flags: ScorecardFlags): Promise<number> {
   const registries = await loadRegistries();
   const ids = flags.bugs?.flatMap((text) => text.split(",")) ?? null;
   const { entrants, totalBugs } = await chooseEntrants(registries, ids, isSimulated);
-  const witness = runRepros(registries.subjects);
+  const witness = runRepros(registries.systems);
   const run = `scorecard-${timestamp(new Date())}`;
   const folder = await createRunDir(flags.out === undefined ? { run } : { run, out: flags.out });
 

@@ -140,7 +140,7 @@ async function readSweep(given: string | undefined, flags: SimFlags, output: Out
   const name = given ?? defaultSearch(flags, builtIn);
   const named = await readNamed(name, "workloads");
   const own = withSystem(named, builtIn);
-  const program = [...own.registries.subjects.values()].find(hostedOf);
+  const program = [...own.registries.systems.values()].find(hostedOf);
   // The reader refuses any other system file, and says which command takes it.
   const read = { ...named, ...(program ? own : { registries: builtIn }) };
   const workload = loadWorkload({ ...read, isSimulated: true, onWarning: output.note });
@@ -162,9 +162,9 @@ function printSteps(output: Output, { failures }: SweepSummary, name: string): v
   ]);
 }
 
-function defaultSearch({ bug = "" }: SimFlags, { subjects }: FullRegistries): string {
+function defaultSearch({ bug = "" }: SimFlags, { systems }: FullRegistries): string {
   const id = bug.toUpperCase();
-  const owner = [...subjects.values()].find(({ bugs }) => bugs.some((one) => one.id === id));
+  const owner = [...systems.values()].find(({ bugs }) => bugs.some((one) => one.id === id));
   return `search-${owner?.name ?? "raft-kv"}`;
 }
 

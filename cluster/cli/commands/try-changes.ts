@@ -11,7 +11,7 @@ import type { ImageBuild } from "../../interfaces/image-build.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import { buildContextEntries } from "../../interfaces/utilities/build-context.ts";
 import { programFiles } from "../../systems/archive/program-files.ts";
-import type { System } from "../../systems/system.ts";
+import type { SystemFile } from "../../systems/system-file.ts";
 
 /** What editors and other tools write into a folder of sources. */
 const byProduct = /(^|[/\\])([.#]|__pycache__|node_modules)|(~|\.log|\.out)$/;
@@ -27,7 +27,7 @@ export function stampOf(path: string): string | null {
 }
 
 /** The content of a folder is not among them, because an attempt may write there and would start the next one. */
-export function watchedFiles(system: System): string[] {
+export function watchedFiles(system: SystemFile): string[] {
   return [
     ...system.sources,
     ...yamlFiles(system).map((path) => join(dirname(path), ".env")),
@@ -37,7 +37,7 @@ export function watchedFiles(system: System): string[] {
 }
 
 /** Two systems with the same fingerprint can use the same running nodes. */
-export function deploymentFingerprint(system: System, runDir: string): string {
+export function deploymentFingerprint(system: SystemFile, runDir: string): string {
   const { deployment, effectRoutes = [] } = system;
   // The system has these only as functions that send requests or run programs.
   const { ready, roles, kubernetes, local, env, setup, standIns } = parse(system.text);
@@ -68,7 +68,7 @@ export function deploymentFingerprint(system: System, runDir: string): string {
 }
 
 /** Moves the edited operations and journeys to the front, so that their responses do not wait for the others. */
-export function withEditedFirst(system: System, previous: System): System {
+export function withEditedFirst(system: SystemFile, previous: SystemFile): SystemFile {
   const [now, before] = [parse(system.text), parse(previous.text)];
   const all = [...system.customOperations];
   const edited = all.filter(([f, { journey }]) => {
@@ -78,16 +78,16 @@ export function withEditedFirst(system: System, previous: System): System {
   return { ...system, customOperations: new Map([...edited, ...all]) };
 }
 
-function yamlFiles({ parts }: System): string[] {
+function yamlFiles({ parts }: SystemFile): string[] {
   return parts.filter(({ holds }) => holds === "yaml").map(({ path }) => path);
 }
 
-function placesOf(system: System): NodePlace[] {
+function placesOf(system: SystemFile): NodePlace[] {
   const nodes = nodeNames(system.nodesDefault, system);
   return nodes.map((node) => ({ node, nodes, ip: "192.0.2.1" }));
 }
 
-function buildsOf(system: System): ImageBuild[] {
+function buildsOf(system: SystemFile): ImageBuild[] {
   const plan = containersOf(system);
   const users = [plan, plan?.client, ...(plan?.topology?.sidecars ?? [])];
   return [...users.map((user) => user?.images ?? []), ...Object.values(plan?.ownImages ?? {})]
@@ -96,7 +96,7 @@ function buildsOf(system: System): ImageBuild[] {
 }
 
 /** The files that a driver reads when it boots the system. */
-function deployedFiles(system: System): string[] {
+function deployedFiles(system: SystemFile): string[] {
   const plan = containersOf(system);
   const copies = [
     ...placesOf(system).map((place) => plan?.containerOf(place)),

@@ -5,10 +5,10 @@ import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
 import type { Numbering } from "../../systems/preflight/first-check.ts";
-import type { System } from "../../systems/system.ts";
+import type { SystemFile } from "../../systems/system-file.ts";
 import type { Output } from "../terminal/output.ts";
 
-export type Trial = {
+export type TryContext = {
   readonly run: string;
   readonly runDir: string;
   readonly output: Output;
@@ -24,7 +24,11 @@ export type Booted = {
   close(): Promise<void>;
 };
 
-export async function bootSystem(system: System, driver: Driver, trial: Trial): Promise<Booted> {
+export async function bootSystem(
+  system: SystemFile,
+  driver: Driver,
+  trial: TryContext,
+): Promise<Booted> {
   const { run, runDir, output, signal } = trial;
   const { deployment, timeouts, ready } = system;
   const originNs = Number(process.hrtime.bigint());
@@ -37,7 +41,7 @@ export async function bootSystem(system: System, driver: Driver, trial: Trial): 
     deployment,
     ...(ready !== null && { ready }),
     ...(output.detail !== undefined && { onDetail: output.detail }),
-    subject: system.name,
+    systemName: system.name,
     nodes: nodeNames(system.nodesDefault, system),
     needs: new Set(system.explorable?.effectRoutes.length ? ["calls"] : []),
     seed: 0,

@@ -4,18 +4,23 @@ import type { CheckerResult } from "../../../reports/result.ts";
 import { SuiteLoad } from "../../../workloads/src/clients/application/suite-load.ts";
 import { passesWithoutFaults } from "../../applications/stages/suite-stages.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { System } from "../../interfaces/system.ts";
 import { checkSuite } from "../../run/verdict/checks/check-suite.ts";
 import type { Output } from "../terminal/output.ts";
 
-type Trial = { subject: Subject; env: ClientEnv; output: Output; signal: AbortSignal };
+type SuiteContext = { system: System; env: ClientEnv; output: Output; signal: AbortSignal };
 
 /** Runs the command of `load` as a warm-up does. Empty if the system has none. */
-export async function trySuite({ subject, env, output, signal }: Trial): Promise<CheckerResult[]> {
-  if (subject.openSuite === undefined) return [];
+export async function trySuite({
+  system,
+  env,
+  output,
+  signal,
+}: SuiteContext): Promise<CheckerResult[]> {
+  if (system.openSuite === undefined) return [];
   const ops: Op[] = [];
   const suite = new SuiteLoad({
-    suite: subject.openSuite(env),
+    suite: system.openSuite(env),
     clock: env.clock,
     record: (line) => ops.push(line as Op),
     timeoutMs: 0,

@@ -6,22 +6,26 @@ import { isDeepStrictEqual } from "node:util";
 import { codeOf, errorKind } from "../../run/execute/error-kind.ts";
 import { findSavedLogs } from "../../run/lifecycle/saved/saved-logs.ts";
 import { classifyExit } from "../../run/verdict/exits/classify-exit.ts";
-import type { System } from "../../systems/system.ts";
+import type { SystemFile } from "../../systems/system-file.ts";
 import { formatError, logsLine } from "../terminal/errors.ts";
 import { visiblePath } from "../terminal/output.ts";
 import { deploymentFingerprint, stampOf, watchedFiles, withEditedFirst } from "./try-changes.ts";
-import type { Booted, Trial } from "./try-cluster.ts";
+import type { Booted, TryContext } from "./try-cluster.ts";
 
-type Watch = Trial & {
+type Watch = TryContext & {
   readonly file: string;
-  read(): System;
-  boot(system: System, trial: Trial): Promise<Booted>;
+  read(): SystemFile;
+  boot(system: SystemFile, trial: TryContext): Promise<Booted>;
   /** Sends the requests, and prints the results. */
-  attempt(system: System, booted: Booted, signal: AbortSignal): Promise<void>;
+  attempt(system: SystemFile, booted: Booted, signal: AbortSignal): Promise<void>;
 };
 
 type Stamps = ReadonlyMap<string, string | null>;
-type Version = { readonly system: System; readonly fingerprint: string; readonly stamps: Stamps };
+type Version = {
+  readonly system: SystemFile;
+  readonly fingerprint: string;
+  readonly stamps: Stamps;
+};
 
 /** One boot. It continues while edits change only the requests. */
 type Boot = {

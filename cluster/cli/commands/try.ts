@@ -15,7 +15,7 @@ import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { processDriver } from "../../drivers/process/process-driver.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { System } from "../../interfaces/system.ts";
 import type { Topology } from "../../interfaces/topology.ts";
 import { findSavedLogs, withSavedLogs } from "../../run/lifecycle/saved/saved-logs.ts";
 import { untilHealthy } from "../../run/lifecycle/stages/await-health.ts";
@@ -28,8 +28,8 @@ import type { RunClients } from "../../systems/clients/run-clients.ts";
 import { operationLimitMs } from "../../systems/preflight/run-preflight.ts";
 import { readSystem } from "../../systems/read-system.ts";
 import { requireLibrary } from "../../systems/statements/connection.ts";
-import type { System } from "../../systems/system.ts";
-import { checkSystem, systemSubject } from "../../systems/system-subject.ts";
+import type { SystemFile } from "../../systems/system-file.ts";
+import { checkSystem, systemFromFile } from "../../systems/system-from-file.ts";
 import { parseVariant } from "../../systems/variants.ts";
 import { driverOfKubernetes, driverOfLocal, driverOfRunning } from "../choose-driver.ts";
 import { type AccessFlags, addAccessFlags, refuseAccess } from "../kubernetes-access.ts";
@@ -40,7 +40,7 @@ import { watchInterrupts } from "../terminal/interrupt.ts";
 import type { Row } from "../terminal/layout.ts";
 import { createOutput, type Output, verboseFlag } from "../terminal/output.ts";
 import { RequestLog } from "../terminal/request-log.ts";
-import { type Booted, bootSystem, type Trial } from "./try-cluster.ts";
+import { type Booted, bootSystem, type TryContext } from "./try-cluster.ts";
 import { trySuite } from "./try-suite.ts";
 import { watchSystem } from "./try-watch.ts";
 
@@ -91,21 +91,21 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
   const asked = parseVariant(flags.variant);
   let access: Driver["access"];
 
-  function read(): System {
-    const system = readSystem(file, models, output.note, undefined, asked);
-    requireLibrary(system);
-    const variant = formatVariant(system.variants?.chosen);
+  function read(): SystemFile {
+    const systemFile = readSystem(file, models, output.note, undefined, asked);
+    requireLibrary(systemFile);
+    const variant = formatVariant(systemFile.variants?.chosen);
     if (variant !== "") output.note(`trying variant ${variant}`);
-    return system;
+    return systemFile;
   }
 
-  async function chooseDriver(system: System): Promise<Driver> {
-    const driver = await driverOf(system, flags, output);
+  async function chooseDriver(systemFile: SystemFile): Promise<Driver> {
+    const driver = await driverOf(systemFile, flags, output);
     access = driver.access;
     return driver;
   }
 
-  function conclude(system: System, { sent, checks }: Tried): number {
+  function conclude(systemFile: SystemFile, { sent, checks }: Tried): number {
     const code = worstExitCode([
       exitCodes.valid,
       ...checks.map(({ verdict }) => exitCodes[verdict]),
@@ -113,17 +113,19 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
       ...commandErrors(checks, "environment").map(() => exitCodes.environment),
     ]);
     const chosen =
-      flags.variant === undefined ? [] : ["--variant", formatVariant(system.variants?.chosen)];
-    const hasReads = system.explorable?.reads.some(({ request }) => typeof request === "number");
+      flags.variant === undefined ? [] : ["--variant", formatVariant(systemFile.variants?.chosen)];
+    const hasReads = systemFile.explorable?.reads.some(
+      ({ request }) => typeof request === "number",
+    );
     const next = typedCommand(
-      hasReads || system.deployment.kind === "local" ? "explore" : "run",
+      hasReads || systemFile.deployment.kind === "local" ? "explore" : "run",
       file,
       ...chosen,
       ...accessWords(access),
     );
     output.say(
       code === exitCodes.valid
-        ? `${describeTrial(system, sent)} Next: ${next}`
+        ? `${describeTrial(systemFile, sent)} Next: ${next}`
         : "A check did not pass. Either it is wrong, or it has found a bug that needs no fault.",
     );
     return code;
@@ -135,22 +137,23 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
         ...trial,
         file,
         read,
-        boot: async (system, own) => bootSystem(system, await chooseDriver(system), own),
-        async attempt(system, booted, signal) {
-          conclude(system, await trySystem(system, booted, { ...trial, signal }));
+        boot: async (systemFile, own) =>
+          bootSystem(systemFile, await chooseDriver(systemFile), own),
+        async attempt(systemFile, booted, signal) {
+          conclude(systemFile, await trySystem(systemFile, booted, { ...trial, signal }));
         },
       });
       return exitCodes.interrupted;
     });
   }
-  const system = read();
-  const driver = await chooseDriver(system);
+  const systemFile = read();
+  const driver = await chooseDriver(systemFile);
   return withTrial(out, output, async (trial) => {
-    const booted = await bootSystem(system, driver, trial);
-    const tried = await trySystem(system, booted, trial).finally(booted.close);
+    const booted = await bootSystem(systemFile, driver, trial);
+    const tried = await trySystem(systemFile, booted, trial).finally(booted.close);
     const logs = findSavedLogs(trial.runDir);
     if (logs !== null) output.say(logsLine(logs));
-    return conclude(system, tried);
+    return conclude(systemFile, tried);
   });
 }
 
@@ -158,7 +161,7 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
 export async function withTrial(
   out: string | undefined,
   output: Output,
-  work: (trial: Trial) => Promise<number>,
+  work: (trial: TryContext) => Promise<number>,
 ): Promise<number> {
   const run = `try-${timestamp(new Date())}`;
   const runDir = await createRunDir({ run, ...(out !== undefined && { out }) });
@@ -181,7 +184,7 @@ export async function withTrial(
 }
 
 function describeTrial(
-  { model, customOperations, commandChecks, effectRoutes, suite }: System,
+  { model, customOperations, commandChecks, effectRoutes, suite }: SystemFile,
   sent: ReadonlySet<string>,
 ): string {
   if (customOperations.size === 0) return `All operations match the model ${model}.`;
@@ -204,7 +207,7 @@ function describeTrial(
 }
 
 export async function driverOf(
-  { name, deployment }: Pick<Subject, "name" | "deployment">,
+  { name, deployment }: Pick<System, "name" | "deployment">,
   given: TryFlags,
   output: Output,
 ): Promise<Driver> {
@@ -218,29 +221,30 @@ export async function driverOf(
 
 /** Sends the requests and runs the checks, with new clients, and prints both. */
 async function trySystem(
-  system: System,
+  systemFile: SystemFile,
   { cluster, env, numbering }: Booted,
-  { output, signal }: Trial,
+  { output, signal }: TryContext,
 ): Promise<Tried> {
   const { control, addresses } = cluster;
   const runs = new Map<ClientEnv["addresses"], RunClients>();
-  const subject = systemSubject(system, runs);
+  const system = systemFromFile(systemFile, runs);
   const requests = new RequestLog(output.say);
   const sent = new Set<string>();
   const checks: CheckerResult[] = [];
   try {
     output.progress("waiting for all nodes to respond");
-    await untilHealthy({ cluster, subject, env, signal });
-    output.rows(serviceRows(system.topology(control.nodes), system));
+    await untilHealthy({ cluster, system, env, signal });
+    output.rows(serviceRows(systemFile.topology(control.nodes), systemFile));
     await whileAllLive(cluster, signal, async (live) => {
-      const trial = { system, subject, cluster, env, output, signal: live };
-      const client = { model: system.model, timeoutMs: operationLimitMs(system) };
+      const trial = { systemFile, system, cluster, env, output, signal: live };
+      const client = { model: systemFile.model, timeoutMs: operationLimitMs(systemFile) };
       const { afterCall, finish } = createTrialChecks({ ...trial, ...client });
       await checkSystem({
         ...trial,
+        system: systemFile,
         nodes: control.nodes,
         // The lookups need the sessions of the calls.
-        clients: system.logIn ? runs.get(addresses) : undefined,
+        clients: systemFile.logIn ? runs.get(addresses) : undefined,
         sendsCustomWrites: true,
         numbering,
         onLoginError: (text) => output.say(`  ${printable(text)}`),
@@ -269,13 +273,13 @@ async function trySystem(
     await cluster.explainFailure?.(error);
     throw error;
   } finally {
-    subject.endClients?.(env);
+    system.endClients?.(env);
   }
 }
 
 function serviceRows(
   { application, roles = {}, entry = [] }: Topology,
-  { deployment }: System,
+  { deployment }: SystemFile,
 ): Row[] {
   const asStore =
     deployment.kind === "local" ? "is a store" : "is not killed without `survives: [kill]`";

@@ -122,19 +122,19 @@ const readers: Readonly<
   },
   system: async ({ file }, { models, readProgram }, onWarning) => {
     if (isProgramFile(file)) {
-      const { config, subject } = readProgram(file);
-      const facts = `${subject.name} with ${plural(config.nodes, "node")}, ${config.workload}`;
-      return { description: sentence(facts, subject.summary), value: config };
+      const { config, system } = readProgram(file);
+      const facts = `${system.name} with ${plural(config.nodes, "node")}, ${config.workload}`;
+      return { description: sentence(facts, system.summary), value: config };
     }
-    const [system, ...others] = readAllVariants(file, models, onWarning);
-    const { name, summary, nodesDefault, deployment, model, promise } = system;
+    const [systemFile, ...others] = readAllVariants(file, models, onWarning);
+    const { name, summary, nodesDefault, deployment, model, promise } = systemFile;
     const place =
       deployment.kind === "external"
         ? { nodes: Object.values(deployment.addresses) }
         : {
-            image: containersOf(system)?.images,
+            image: containersOf(systemFile)?.images,
             nodes: nodesDefault,
-            port: containersOf(system)?.port,
+            port: containersOf(systemFile)?.port,
           };
     const variants = others.length === 0 ? "" : `, ${others.length + 1} variants`;
     return {
@@ -148,7 +148,7 @@ const readers: Readonly<
         ...place,
         model,
         promise,
-        variants: system.variants?.dimensions,
+        variants: systemFile.variants?.dimensions,
       },
     };
   },

@@ -8,7 +8,7 @@ t.test("each fault is really injected, and a fault without an effect is reported
   const driver = processDriver();
   const cluster = await driver.boot({
     run: `doctor-test-${process.pid}`,
-    subject: "doctor",
+    systemName: "doctor",
     deployment: {
       kind: "program",
       programFile: fileURLToPath(new URL("./clock-program.ts", import.meta.url)),

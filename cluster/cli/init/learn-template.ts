@@ -21,7 +21,7 @@ import { untilHealthy } from "../../run/lifecycle/stages/await-health.ts";
 import { whileAllLive } from "../../run/lifecycle/stages/ended-early.ts";
 import { readExtended, readSystem } from "../../systems/read-system.ts";
 import { runningPlaces } from "../../systems/running-nodes.ts";
-import { systemSubject } from "../../systems/system-subject.ts";
+import { systemFromFile } from "../../systems/system-from-file.ts";
 import { driverOf, withTrial } from "../commands/try.ts";
 import { bootSystem } from "../commands/try-cluster.ts";
 import type { AccessFlags } from "../kubernetes-access.ts";
@@ -81,17 +81,17 @@ export async function learnTemplate(
       writeFileSync(file, extended(draft).fill(ping, file));
       return readSystem(file, new Map(Object.entries(models)));
     }
-    const system = systemWith({});
-    const subject = systemSubject(system);
-    const { deployment } = system;
+    const systemFile = systemWith({});
+    const system = systemFromFile(systemFile);
+    const { deployment } = systemFile;
     const { cluster, env, close } = await bootSystem(
-      system,
-      await driverOf(system, flags, output),
+      systemFile,
+      await driverOf(systemFile, flags, output),
       trial,
     );
     try {
       output.progress("waiting for all nodes to respond");
-      await untilHealthy({ cluster, subject, env, signal: trial.signal });
+      await untilHealthy({ cluster, system, env, signal: trial.signal });
       await whileAllLive(
         cluster,
         trial.signal,
@@ -103,7 +103,7 @@ export async function learnTemplate(
             given,
             open,
             hasKeptStore: deployment.kind === "local" && Object.keys(deployment.stores).length > 0,
-            startMs: system.timeouts.startMs,
+            startMs: systemFile.timeouts.startMs,
             onProgress: output.progress,
           };
           learned = await learn(options);
@@ -114,7 +114,7 @@ export async function learnTemplate(
       await cluster.explainFailure?.(error);
       throw error;
     } finally {
-      subject.endClients?.(env);
+      system.endClients?.(env);
       await close();
     }
     output.note(`the application's logs are in ${relative(".", trial.runDir)}`);

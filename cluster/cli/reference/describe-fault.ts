@@ -4,7 +4,7 @@ import { runningDriver } from "../../drivers/external/external-driver.ts";
 import { currentName } from "../../interfaces/aliases.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import type { RunningCluster } from "../../interfaces/running.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { System } from "../../interfaces/system.ts";
 import { findByName } from "../../run/planning/find-by-name.ts";
 import { whyNot } from "../../run/planning/plan-run.ts";
 import { loadRegistries } from "../../simulation/registry/registry.ts";
@@ -22,7 +22,7 @@ export type FaultDescription = Pick<Fault, "name" | "summary"> & {
 };
 
 export async function describeFault(typed: string): Promise<FaultDescription> {
-  const { faults, subjects } = await loadRegistries();
+  const { faults, systems } = await loadRegistries();
   const name = currentName("faults", typed);
   const byName = new Map([...faults.values()].map((one) => [currentName("faults", one.name), one]));
   const fault = findByName("fault", name, byName);
@@ -30,7 +30,7 @@ export async function describeFault(typed: string): Promise<FaultDescription> {
     name,
     summary: fault.summary,
     parameters: keyRows(faultSchema(fault)).filter((row) => row.name !== "fault"),
-    drivers: await driverSupport(fault, [...subjects.values()]),
+    drivers: await driverSupport(fault, [...systems.values()]),
     examples: fault.examples ?? [],
   };
 }
@@ -38,20 +38,20 @@ export async function describeFault(typed: string): Promise<FaultDescription> {
 /** Uses the check that rejects unsupported faults before a run, so that the two cannot disagree. */
 async function driverSupport(
   fault: Fault,
-  builtIn: readonly Subject[],
+  builtIn: readonly System[],
 ): Promise<Record<string, string>> {
   const sim = await remoteDriver("sim");
   const local = await remoteDriver("process");
   const docker = await remoteDriver("docker");
   const onBuiltIn = (driver: typeof sim): string => {
-    const able = builtIn.filter((subject) => whyNot(fault, { driver, subject }) === null);
+    const able = builtIn.filter((system) => whyNot(fault, { driver, system }) === null);
     if (able.length === builtIn.length) return supportOfVariants(fault, driver);
     return able.map(({ name }) => `\`${name}\``).join(", ") || "no";
   };
   // A stand-in for a system file, with only the fields that `whyNot` reads.
   const works = (driver: typeof sim, deployment: object, adminCommands: string[] = []): boolean => {
-    const subject = { order: null, adminCommands, deployment, topology: () => ({}) };
-    return whyNot(fault, { driver, subject: subject as unknown as Subject }) === null;
+    const system = { order: null, adminCommands, deployment, topology: () => ({}) };
+    return whyNot(fault, { driver, system: system as unknown as System }) === null;
   };
   const worksOnExisting = (...names: string[]): boolean => {
     const running = {

@@ -98,7 +98,7 @@ function fileRegions(registries: FullRegistries): Regions {
   const checks = (checkSchema(registries)["oneOf"] as Schema[]).map((check) =>
     without(/^checker$/, check).map(linkValues),
   );
-  const options = [...registries.subjects.values()].map(({ options }) =>
+  const options = [...registries.systems.values()].map(({ options }) =>
     keyRows({ properties: options }),
   );
   const steps = new RegExp(
@@ -118,7 +118,7 @@ function fileRegions(registries: FullRegistries): Regions {
         .map((row) => ({ ...row, default: row.default.replace("required", "") })),
     ),
     checks: groupedKeyTable("Checker", [...registries.checkers.keys()], checks),
-    options: groupedKeyTable("System", [...registries.subjects.keys()], options),
+    options: groupedKeyTable("System", [...registries.systems.keys()], options),
     program: keyTable(keyRows(programSchema)),
     campaign: keyTable(without(/^images\[/, campaignSchema(registries))),
     system: keyTable(

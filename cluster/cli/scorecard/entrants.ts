@@ -7,7 +7,7 @@ import { projectRoot } from "../../interfaces/utilities/project.ts";
 import type { FullRegistries } from "../../simulation/registry/registry.ts";
 import type { Entrant } from "./trials.ts";
 
-/** The workloads of each subject on containers and processes, which cannot run a search. None targets a specific bug. */
+/** The workloads of each system on containers and processes, which cannot run a search. None targets a specific bug. */
 const real: Readonly<Record<string, readonly string[]>> = {
   "raft-kv": ["kv-contended", "append", "lease-lock", "snapshot-kills", "sim-members"],
   kvsrv: ["kvsrv-unreliable", "kvsrv-lock"],
@@ -17,7 +17,7 @@ const real: Readonly<Record<string, readonly string[]>> = {
   gfs: ["gfs"],
 };
 
-/** Chooses the subjects to measure, and counts the bugs of the catalogue that some schedule can expose. */
+/** Chooses the systems to measure, and counts the bugs of the catalogue that some schedule can expose. */
 export async function chooseEntrants(
   registries: FullRegistries,
   ids: readonly string[] | null,
@@ -25,7 +25,7 @@ export async function chooseEntrants(
 ): Promise<{ readonly entrants: readonly Entrant[]; readonly totalBugs: number }> {
   const wanted = ids === null ? null : new Set(ids.map((id) => id.toUpperCase()));
   const entrants: Entrant[] = [];
-  for (const { name, bugs, search } of registries.subjects.values()) {
+  for (const { name, bugs, search } of registries.systems.values()) {
     const chosen = bugs.filter(
       ({ id, equivalent }) => equivalent === null && (wanted?.delete(id) ?? true),
     );
@@ -42,7 +42,7 @@ export async function chooseEntrants(
     });
   }
   if (wanted !== null && wanted.size > 0) {
-    const known = [...registries.subjects.values()].flatMap(({ bugs }) => bugs.map(({ id }) => id));
+    const known = [...registries.systems.values()].flatMap(({ bugs }) => bugs.map(({ id }) => id));
     throw new InputError(
       `--bugs must list detectable planted bugs (${known.join(", ")}), got ${[...wanted].join(", ")}`,
     );

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";
-import type { Trial } from "../../../reports/campaign/scorecard.ts";
+import type { ScoredRun } from "../../../reports/campaign/scorecard.ts";
 import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { createOutput } from "../terminal/output.ts";
 import { chooseEntrants } from "./entrants.ts";
@@ -16,7 +16,7 @@ const { entrants, totalBugs } = await chooseEntrants(
   true,
 );
 
-function trial(seed: number, verdict: Trial["verdict"]): Trial {
+function trial(seed: number, verdict: ScoredRun["verdict"]): ScoredRun {
   return { seed, workload: "w", verdict, caughtBy: [], seconds: 1, faults: {} };
 }
 
@@ -53,7 +53,7 @@ async function score(
 }
 
 /** Fake trials that catch each bug and not the correct build. Optionally, one run ends with an internal error. */
-function playing(correct: Trial["verdict"], errorOf: string | null): RunTrials {
+function playing(correct: ScoredRun["verdict"], errorOf: string | null): RunTrials {
   return async ({ bug }, { first }, { onError }) => {
     if (bug === errorOf) onError(first, "DivergenceError: two runs of seed 1 diverge");
     return [trial(first, bug === null ? correct : "invalid")];

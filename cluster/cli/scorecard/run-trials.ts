@@ -1,7 +1,7 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { messageOf } from "porcupine-ts";
-import type { Trial } from "../../../reports/campaign/scorecard.ts";
+import type { ScoredRun } from "../../../reports/campaign/scorecard.ts";
 import { executeRun, executeSeed, withFolder } from "../../run/execute/executor.ts";
 import { range, runMany } from "../../run/execute/run-many.ts";
 import { countFaults, failedCheckers, type SimSummary } from "../../run/execute/sim-summary.ts";
@@ -17,14 +17,14 @@ type Context = Pick<RunRequest, "driver" | "onProgress"> & {
 };
 
 /** Null if the run was interrupted. */
-type Ended = Trial | { readonly error: string } | null;
+type Ended = ScoredRun | { readonly error: string } | null;
 
 /** Runs the scorecard's trials on any driver. */
 export function trialRunner(context: Context): RunTrials {
   const { driver, registries } = context;
   return async ({ workloads, bug: id }, { first, step }, limits) => {
     const { budgetSeconds, runsMax, drainSignal, abortSignal } = limits;
-    const trials: Trial[] = [];
+    const trials: ScoredRun[] = [];
     let spentMs = 0;
     const budget = { limitMs: budgetSeconds * 1000, spentMs: () => spentMs };
     const until = () => limits.stopsWhenCaught === true && trials.at(-1)?.verdict === "invalid";
@@ -32,9 +32,9 @@ export function trialRunner(context: Context): RunTrials {
       const seed = first + (count - 1) * step;
       const workload = workloads[(count - 1) % workloads.length];
       if (workload === undefined) throw new RangeError("a scorecard needs a workload");
-      const subject = findByName("subject", workload.subject, registries.subjects);
-      const bug = id === null ? null : findBug(subject, id);
-      const run = { workload, subject, bug, seed, drainSignal, abortSignal };
+      const system = findByName("system", workload.subject, registries.systems);
+      const bug = id === null ? null : findBug(system, id);
+      const run = { workload, system, bug, seed, drainSignal, abortSignal };
       const startMs = performance.now();
       const ended = await ("simulate" in driver
         ? simulatedTrial(driver, run)
@@ -55,7 +55,10 @@ async function simulatedTrial(driver: Simulator, run: SimRun): Promise<Ended> {
   return trialOf(run, result, result.simulationMs + result.checkMs);
 }
 
-async function realTrial({ folder, onProgress, ...context }: Context, run: SimRun): Promise<Trial> {
+async function realTrial(
+  { folder, onProgress, ...context }: Context,
+  run: SimRun,
+): Promise<ScoredRun> {
   const { workload, bug, seed } = run;
   const startMs = performance.now();
   const plan = planRun({ ...context, ...run, source: workload.name, flags: { bug: bug?.id } });
@@ -72,7 +75,7 @@ function trialOf(
   { seed, workload }: SimRun,
   { verdict, caughtBy, faults: counts }: Pick<SimSummary, "verdict" | "caughtBy" | "faults">,
   tookMs: number,
-): Trial {
+): ScoredRun {
   const injected = Object.entries(counts).map(([kind, count]) => [kind, count.injected] as const);
   const faults = Object.fromEntries(injected.filter(([, count]) => count > 0));
   return { seed, workload: workload.name, verdict, caughtBy, seconds: tookMs / 1000, faults };

@@ -3,14 +3,14 @@ import type {
   Ablation,
   BugScore,
   CorrectScore,
-  Trial,
+  ScoredRun,
 } from "../../../reports/campaign/scorecard.ts";
 import { compareAblated, scoreBug, scoreCorrect } from "../../../reports/campaign/scorecard.ts";
 import type { Workload } from "../../../workloads/src/workload.ts";
-import type { BugInfo } from "../../interfaces/subject.ts";
+import type { BugInfo } from "../../interfaces/system.ts";
 import { range, runMany } from "../../run/execute/run-many.ts";
 
-/** A subject with the bugs that are to be measured, and the generic workloads that measure them. */
+/** A system with the bugs that are to be measured, and the generic workloads that measure them. */
 export type Entrant = {
   readonly subject: string;
   readonly bugs: readonly BugInfo[];
@@ -40,7 +40,7 @@ export type RunTrials = (
   what: { readonly workloads: readonly Workload[]; readonly bug: string | null },
   seeds: { readonly first: number; readonly step: number },
   limits: Limits,
-) => Promise<Trial[]>;
+) => Promise<ScoredRun[]>;
 
 export type MeasureOptions = Limits & {
   readonly entrants: readonly Entrant[];
@@ -77,14 +77,14 @@ export async function measureBugs(options: MeasureOptions): Promise<BugScore[]> 
   return scores.filter((score) => score !== undefined);
 }
 
-/** Runs the correct build of each subject as many times as all its bugs combined. */
+/** Runs the correct build of each system as many times as all its bugs combined. */
 export async function measureCorrect(
   options: MeasureOptions,
   scores: readonly BugScore[],
 ): Promise<CorrectScore> {
   const { entrants, jobs, drainSignal: signal } = options;
   const share = correctSecondsMax / Math.max(1, entrants.length) / jobs;
-  const trials: Trial[] = [];
+  const trials: ScoredRun[] = [];
   for (const { subject, workloads } of entrants) {
     const runs = scores
       .filter((score) => score.subject === subject)

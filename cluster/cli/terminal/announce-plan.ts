@@ -1,5 +1,5 @@
 import type { CampaignSummary } from "../../../reports/campaign/campaign-summary.ts";
-import { subjectName } from "../../../reports/campaign/cells.ts";
+import { systemName } from "../../../reports/campaign/cells.ts";
 import { formatDay, formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import type { Campaign } from "../../../workloads/src/reader/load-campaign.ts";
@@ -59,7 +59,7 @@ function announcePlan(output: Output, plan: CampaignPlan, means: CampaignRunOpti
   const how = `${driversInWords(means)}, ${plural(jobs, "job")}, ${basis}`;
   output.say(`${count} ${outlook}. Estimated time: ${formatDuration(estimatedMs)} (${how}).`);
   for (const { workload, schedule, runs, loadMs, skipped, ...tested } of cells) {
-    const name = `${workload}  schedule=${schedule}  ${subjectName(tested)}`;
+    const name = `${workload}  schedule=${schedule}  ${systemName(tested)}`;
     output.say(`  ${plural(runs, "run")} of ${formatDuration(loadMs)}: ${name}`);
     if (skipped !== undefined) output.say(`    skipped: ${skipped}`);
   }

@@ -29,7 +29,7 @@ export async function readSibling<Context extends CampaignContext>(
   // A workload next to the campaign may be named after the built-in system that it tests.
   for (const [name, file] of systems.files) {
     const text = systems.texts.get(name) ?? "";
-    if (builtIn.registries.subjects.has(name) && !isSystemFile({ file, text }))
+    if (builtIn.registries.systems.has(name) && !isSystemFile({ file, text }))
       systems.files.delete(name);
   }
   // Keyed by path, as for `run --nemesis`, so that a name in a workload still means the built-in schedule.

@@ -1,6 +1,6 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { redactText } from "../../interfaces/secrets/guess-secrets.ts";
-import type { Invocation } from "../../interfaces/subject.ts";
+import type { Invocation } from "../../interfaces/system.ts";
 import { unlessBinary } from "../../interfaces/utilities/plain-text.ts";
 import type { Answered } from "../../systems/preflight/first-check.ts";
 import { visible } from "./output.ts";

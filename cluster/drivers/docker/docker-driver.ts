@@ -358,7 +358,7 @@ async function softwareOf(
 ): Promise<{ readonly software: PodSoftware; readonly images: SystemImages }> {
   const { deployment } = boot;
   if (deployment.kind !== "program" && deployment.kind !== "containers")
-    throw new RangeError(`${boot.subject} does not run in Docker`);
+    throw new RangeError(`${boot.systemName} does not run in Docker`);
   if (deployment.kind === "program")
     return { software: await programSoftware(engine, { ...boot, deployment }), images: new Map() };
   const images = await ensureSystemImages(engine, deployment, { ...boot, base });

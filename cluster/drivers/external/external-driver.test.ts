@@ -23,7 +23,7 @@ t.test("only faults that were never healed are healed at the end", async (t) => 
   const deployment = { kind: "external", addresses, commands } as const;
   const cluster = await runningDriver(deployment).boot({
     run: "r",
-    subject: "staging",
+    systemName: "staging",
     nodes: ["n1", "n2"],
     needs: new Set(),
     originNs: 0,

@@ -118,7 +118,7 @@ export async function bootPods(
 async function createNamespaces(boot: BootOptions, settings: Settings, { cleanUps }: Creation) {
   const { deployment: plan, signal, onProgress } = boot;
   if (plan.kind !== "kubernetes")
-    throw new RangeError(`${boot.subject} does not run on Kubernetes`);
+    throw new RangeError(`${boot.systemName} does not run on Kubernetes`);
   const { context, image } = settings;
   const marks = { boot: randomBytes(4).toString("hex"), run: boot.run };
   const namespace = namespaceName(marks.boot, "system");

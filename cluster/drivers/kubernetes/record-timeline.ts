@@ -16,9 +16,9 @@ const eventsMax = 20_000;
 export function recordTimeline({ view, pods, now }: Run): (folder: string) => Promise<void> {
   const records: object[] = [];
   const latest = new Map<string, string>();
-  const recordChange = (subject: string, record: object): void => {
-    if (latest.get(subject) !== JSON.stringify(record)) records.push({ time: now(), ...record });
-    latest.set(subject, JSON.stringify(record));
+  const recordChange = (target: string, record: object): void => {
+    if (latest.get(target) !== JSON.stringify(record)) records.push({ time: now(), ...record });
+    latest.set(target, JSON.stringify(record));
   };
   view.on("pods", (pod, isDeleted) => {
     const { name, uid } = pod.metadata;

@@ -41,7 +41,7 @@ export async function prepareSoftware(
   if (localOf === undefined) {
     throw new ClusterError(
       "E_DOCKER_UNAVAILABLE",
-      `${boot.subject} runs only in containers. Use --driver docker`,
+      `${boot.systemName} runs only in containers. Use --driver docker`,
     );
   }
   return {

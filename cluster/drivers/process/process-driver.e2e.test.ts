@@ -11,7 +11,7 @@ import { processDriver } from "./process-driver.ts";
 
 const options: BootOptions = {
   run: "contract",
-  subject: "echo",
+  systemName: "echo",
   deployment: {
     kind: "program",
     programFile: fileURLToPath(new URL("../../tools/testing/echo.ts", import.meta.url)),

@@ -22,7 +22,7 @@ export type ClientProxy = {
   readonly addresses: Targets;
   /** Applies to new requests; those in flight keep their outcome. Zero probabilities heal the fault. */
   lose(node: NodeName, loss: MessageLoss): Promise<unknown>;
-  /** Absent for the protocol `http`, which only the clients of built-in subjects use. */
+  /** Absent for the protocol `http`, which only the clients of built-in systems use. */
   readonly count?: (node: NodeName) => Promise<ClientTraffic>;
   close(): Promise<void>;
 };

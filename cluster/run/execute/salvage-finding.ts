@@ -24,7 +24,7 @@ export async function findingInPrefix(
   const { workload } = plan;
   const history = await readHistory(join(runDir, "history.jsonl")).catch(() => null);
   if (history === null) return null;
-  const nodes = nodeNames(workload.nodes, plan.subject);
+  const nodes = nodeNames(workload.nodes, plan.system);
   const evaluation = await evaluateRun({
     workload,
     load: loadOf(history.ops, nodes),

@@ -40,9 +40,9 @@ async function runOf(t: Test, start: string): Promise<{ runDir: string; result: 
   const never = new AbortController().signal;
   const result = await runLifecycle({
     ...plan,
-    subject: {
-      ...plan.subject,
-      deployment: { ...(plan.subject.deployment as Program), programFile },
+    system: {
+      ...plan.system,
+      deployment: { ...(plan.system.deployment as Program), programFile },
     },
     runDir,
     drainSignal: never,

@@ -38,18 +38,18 @@ export class Boots {
   /** Replaces the current cluster by one with empty data. */
   async boot(changes: Partial<BootOptions> = {}): Promise<Boot> {
     const [request, { originNs }] = [this.#request, this];
-    const { subject, workload } = request;
+    const { system, workload } = request;
     await this.collect({ isQuiet: true });
     await this.#remove();
     this.count += 1;
     const cluster = await this.#savingFiles((runDir) =>
       this.#driver.boot({
         run: request.run,
-        subject: subject.name,
-        nodes: nodeNames(workload.nodes, subject),
-        deployment: subject.deployment,
-        timeouts: subject.timeouts,
-        ready: subject.ready,
+        systemName: system.name,
+        nodes: nodeNames(workload.nodes, system),
+        deployment: system.deployment,
+        timeouts: system.timeouts,
+        ready: system.ready,
         options: workload.options,
         // Client bugs are planted where the client is opened.
         ...(request.bug?.openClient === null && { bug: request.bug }),
@@ -79,12 +79,12 @@ export class Boots {
     return this.current;
   }
 
-  /** Waits for health, runs the preflight check and starts the clients. Resolves with the crashes of a built-in subject. */
+  /** Waits for health, runs the preflight check and starts the clients. Resolves with the crashes of a built-in system. */
   async prepare({ cluster, env }: Boot): Promise<readonly ClassifiedExit[]> {
-    const { subject, workload, drainSignal: signal } = this.#request;
-    const [{ runPreflight, leaderFrom }, { nodes }] = [subject, cluster.control];
+    const { system, workload, drainSignal: signal } = this.#request;
+    const [{ runPreflight, leaderFrom }, { nodes }] = [system, cluster.control];
     this.#onProgress(`waiting for all nodes to respond${leaderFrom ? " and for a leader" : ""}`);
-    const exits = await untilHealthy({ cluster, subject, env, signal });
+    const exits = await untilHealthy({ cluster, system, env, signal });
     if (exits.length === 0 && runPreflight !== undefined) {
       this.#onProgress("preflight check: running each operation once");
       const modes = [...new Set(workload.groups?.flatMap(({ mode }) => mode ?? []))];
@@ -93,10 +93,10 @@ export class Boots {
       );
       await whileAllLive(cluster, signal, async (live) => {
         // Ending the clients also ends the wait for a program that starts slowly.
-        const end = (): void => subject.endClients?.(env);
+        const end = (): void => system.endClients?.(env);
         live.addEventListener("abort", end, { once: true });
         try {
-          await subject.startClients?.(env, nodes, workload.clients, pinnedNodes(workload));
+          await system.startClients?.(env, nodes, workload.clients, pinnedNodes(workload));
         } finally {
           live.removeEventListener("abort", end);
         }
@@ -109,14 +109,12 @@ export class Boots {
   /** Ends the clients of the current cluster, and saves its files. */
   async collect({ isQuiet }: { readonly isQuiet?: boolean } = {}): Promise<void> {
     if (this.current === undefined) return;
-    const [{ cluster, env }, { runDir, subject }] = [this.current, this.#request];
-    subject.endClients?.(env);
+    const [{ cluster, env }, { runDir, system }] = [this.current, this.#request];
+    system.endClients?.(env);
     if (!isQuiet) this.#request.onProgress("collecting logs and traces");
     await this.#savingFiles((folder) => cluster.collect(folder));
     // A full disk must not keep the cluster from being removed.
-    await saveStarts(runDir, cluster.starts ?? [], subject.source?.variables).catch(
-      () => undefined,
-    );
+    await saveStarts(runDir, cluster.starts ?? [], system.source?.variables).catch(() => undefined);
   }
 
   /** Removes the current cluster, or leaves it running if requested. The errors of all boots are returned, never thrown. */

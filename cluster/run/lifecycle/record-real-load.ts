@@ -30,7 +30,7 @@ import { watchStates } from "./watch/watch-states.ts";
 export async function recordRealLoad(options: LoadOptions, boots: Boots): Promise<Load> {
   const { request, cluster, header } = options;
   // A system file may reveal its first secret during the load, as in a login.
-  if (request.subject.source !== null || knowsSecrets()) requireMasking(request.runDir);
+  if (request.system.source !== null || knowsSecrets()) requireMasking(request.runDir);
   const journal = openJournalFile(join(request.runDir, "history.jsonl"), header);
   const stopper = stopOnAnomaly(request, options.env.clock, () => actors.nemesis);
   // The check would only cost time if an anomaly cannot stop the run.

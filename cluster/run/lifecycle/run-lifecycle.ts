@@ -42,7 +42,7 @@ export async function runLifecycle(planned: RunRequest): Promise<RunResult> {
     "boot" in driver
       ? await namingOverload(withCluster(request, driver)).catch((error: unknown) => {
           if (error instanceof Error)
-            error.message += notStoredAdvice(request.subject.source?.file ?? "", error.message);
+            error.message += notStoredAdvice(request.system.source?.file ?? "", error.message);
           throw withSavedLogs(error, runDir);
         })
       : await driver.drive(request);
@@ -63,7 +63,7 @@ export async function runLifecycle(planned: RunRequest): Promise<RunResult> {
   const writes = accountForWrites(evaluation.run.ops, models[request.model as ModelName]);
   const explained = explainRun(evaluation, circumstances);
   // The accounting follows unique strings, which the load of a user's program does not write.
-  const judged = hostedOf(request.subject) ? explained : { ...explained, writes };
+  const judged = hostedOf(request.system) ? explained : { ...explained, writes };
   const result = await resultOf(request, {
     judged,
     nodes: load.nodes,

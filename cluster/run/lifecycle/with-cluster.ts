@@ -65,7 +65,7 @@ async function start(
     if (boot && error instanceof WrongResponseError && error.finding)
       return { ...boot, exits: [], wrongData: error.finding };
     // The boot of a local application ends before its first call.
-    const hasCalled = boot !== undefined || request.subject.deployment.kind !== "local";
+    const hasCalled = boot !== undefined || request.system.deployment.kind !== "local";
     const isSuspect = hasCalled && request.needs.has("named-calls");
     const failure = error as Error & { readonly code?: string };
     if (!isSuspect || !/^E_(NODE_|INPUT|AGENT)/.test(failure.code ?? "")) throw error;

@@ -1,6 +1,6 @@
 import { nearestName } from "../../../workloads/src/yaml/nearest-name.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import type { BugInfo, Subject } from "../../interfaces/subject.ts";
+import type { BugInfo, System } from "../../interfaces/system.ts";
 
 /** The entry of `items` with this name. Throws an `InputError` that suggests the closest name. */
 export function findByName<T>(kind: string, name: string, items: ReadonlyMap<string, T>): T {
@@ -18,11 +18,11 @@ export function checkName<T extends string>(kind: string, name: string, names: r
   return findByName(kind, name, new Map(names.map((one) => [one, one])));
 }
 
-/** Finds a planted bug of a subject, ignoring case. */
-export function findBug(subject: Subject, id: string): BugInfo {
-  if (subject.bugs.length === 0) {
-    throw new InputError(`cannot use --bug ${id}: ${subject.name} has no planted bugs`);
+/** Finds a planted bug of a system, ignoring case. */
+export function findBug(system: System, id: string): BugInfo {
+  if (system.bugs.length === 0) {
+    throw new InputError(`cannot use --bug ${id}: ${system.name} has no planted bugs`);
   }
-  const bugs = new Map(subject.bugs.map((bug) => [bug.id, bug]));
-  return findByName(`planted bug of ${subject.name}`, id.toUpperCase(), bugs);
+  const bugs = new Map(system.bugs.map((bug) => [bug.id, bug]));
+  return findByName(`planted bug of ${system.name}`, id.toUpperCase(), bugs);
 }

@@ -4,10 +4,10 @@ import { fiveNodes } from "../../../nemesis/testing/fake-cluster.ts";
 import { nemesisLine } from "../../../workloads/src/clients/recorder.ts";
 import type { Control, Driver } from "../../interfaces/control.ts";
 import type { PodControl, PodState } from "../../interfaces/pods.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { System } from "../../interfaces/system.ts";
 import type { Topology } from "../../interfaces/topology.ts";
 import { defaultFaults } from "../../systems/default-workload.ts";
-import type { System } from "../../systems/system.ts";
+import type { SystemFile } from "../../systems/system-file.ts";
 import { type Behavior, runVirtualSystem, type VirtualRun } from "../testing/virtual-system.ts";
 import { evaluateRunNow } from "../verdict/evaluate-run.ts";
 import type { ClassifiedExit } from "../verdict/exits/classify-exit.ts";
@@ -17,7 +17,7 @@ const deployment = {
   kind: "kubernetes",
   roles: [],
   mayUseApi: true,
-} as unknown as System["deployment"];
+} as unknown as SystemFile["deployment"];
 const topology: Topology = {
   groups: [{ name: "db", nodes: fiveNodes, quorum: "majority" }],
   roles: { db: fiveNodes },
@@ -28,7 +28,7 @@ const replacements = ["leader-pod-deleted", "pod-evicted", "rollout-of-db"];
 const withoutAgent = () => ({ capabilities: new Set(["replace-pod", "lose-messages"] as const) });
 
 /** Runs a store behind a Service, whose proxy always has traffic. */
-function run(behavior: Behavior, file: Partial<System> = {}, keys: object = {}): VirtualRun {
+function run(behavior: Behavior, file: Partial<SystemFile> = {}, keys: object = {}): VirtualRun {
   const driver: Behavior["driver"] = (control, clock) => ({
     loseMessages: (_name, _loss, done) => clock.setTimer(20, () => done(null)),
     clientTraffic: (_name, done) => done(null, { requests: clock.now(), lost: clock.now() }),
@@ -111,7 +111,7 @@ t.test("without the agent, the default run and the search use the other faults",
     ...withoutAgent(),
     missing: new Map([["clock", "no agent"]]),
   } as unknown as Driver;
-  const plan = { driver, subject: { deployment } as Subject };
+  const plan = { driver, system: { deployment } as System };
   t.equal(whyNot({ needs: "clock" }, plan), "no agent");
   t.match(whyNot({ needs: "power-loss" }, plan), /volumes of a pod/);
 });

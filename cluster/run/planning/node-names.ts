@@ -1,13 +1,13 @@
 import type { Workload } from "../../../workloads/src/workload.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { System } from "../../interfaces/system.ts";
 import { nodeNames, type Topology } from "../../interfaces/topology.ts";
 
 export function topologyOf(run: {
-  readonly subject: Subject;
+  readonly system: System;
   readonly workload: Workload;
 }): Topology {
-  const { firstNode } = run.subject;
-  return run.subject.topology(nodeNames(run.workload.nodes, { firstNode }), run.workload.options);
+  const { firstNode } = run.system;
+  return run.system.topology(nodeNames(run.workload.nodes, { firstNode }), run.workload.options);
 }
 
 /** What reports label the nodes with. Roles that share their nodes would not tell them apart. */

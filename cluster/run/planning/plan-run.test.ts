@@ -4,7 +4,7 @@ import { loadWorkload } from "../../../workloads/src/reader/load-workload.ts";
 import { processDriver } from "../../drivers/process/process-driver.ts";
 import { allCapabilities } from "../../interfaces/control.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { System } from "../../interfaces/system.ts";
 import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { simDriver } from "../../simulation/simulator/driver/driver.ts";
 import type { AnyDriver } from "../run-request.ts";
@@ -89,9 +89,9 @@ t.test("a fault that does not work on this machine is reported with the reason",
 t.test(
   "if clock faults work only on built-in subjects, other systems get an error with the reason",
   async (t) => {
-    const own = registries.subjects.get("raft-kv") as Subject;
-    const others = { ...own, deployment: { kind: "containers" }, source: {} } as Subject;
-    const known = { ...registries, subjects: new Map([["raft-kv", others]]) };
+    const own = registries.systems.get("raft-kv") as System;
+    const others = { ...own, deployment: { kind: "containers" }, source: {} } as System;
+    const known = { ...registries, systems: new Map([["raft-kv", others]]) };
     const driver = {
       ...processDriver(),
       name: "docker",
@@ -195,9 +195,9 @@ t.test("a fault that the limits always forbid is refused with the remedy", async
   });
   t.same(plan("raft-kv", wipe, simDriver()).skippedFaults, [], "the simulator still runs it");
   const promising = {
-    ...registries.subjects.get("raft-kv"),
+    ...registries.systems.get("raft-kv"),
     guarantees: { survivesDataLoss: true },
-  } as Subject;
-  const known = { ...registries, subjects: new Map([["raft-kv", promising]]) };
+  } as System;
+  const known = { ...registries, systems: new Map([["raft-kv", promising]]) };
   t.same(plan("raft-kv", wipe, withDisks, {}, known).skippedFaults, []);
 });

@@ -11,7 +11,7 @@ import { exploreCommandOf } from "../../applications/explore/stage/explore-comma
 import { hostedOf } from "../../interfaces/deployment.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { trialNeeds } from "../../interfaces/exploration.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { System } from "../../interfaces/system.ts";
 import type { Variant } from "../../interfaces/variants.ts";
 import type { AnyDriver, RunRequest } from "../run-request.ts";
 import { findBug, findByName } from "./find-by-name.ts";
@@ -26,12 +26,12 @@ export { whyNot } from "./supported-faults.ts";
 
 /** The items that flags and workloads can refer to by name. */
 export type Registries = Pick<ReaderRegistries, "workloadSystems"> & {
-  readonly subjects: ReadonlyMap<string, Subject>;
+  readonly systems: ReadonlyMap<string, System>;
   readonly faults: ReadonlyMap<string, Fault>;
   /** Maps the absolute path of each system file to the name of its store. */
   readonly systemFiles?: ReadonlyMap<string, string>;
-  /** The subject of every variant of the systems that have `variants`. */
-  readonly variants?: readonly { readonly variant: Variant; readonly subject: Subject }[];
+  /** The system of every variant of the systems that have `variants`. */
+  readonly variants?: readonly { readonly variant: Variant; readonly system: System }[];
 };
 
 /** A run request without its output folder, signals and callbacks. */
@@ -66,26 +66,26 @@ export function planRun(options: {
     driver.isSimulated === true,
   );
   const { faults } = registries;
-  const found = findByName("subject", workload.subject, registries.subjects);
-  const subject = withImage(found, flags.image);
-  checkDeployment(subject, driver, flags);
-  if (workload.trials) checkExploration(workload, subject);
-  else if (subject.deployment.kind === "local")
+  const found = findByName("system", workload.subject, registries.systems);
+  const system = withImage(found, flags.image);
+  checkDeployment(system, driver, flags);
+  if (workload.trials) checkExploration(workload, system);
+  else if (system.deployment.kind === "local")
     throw new InputError(
-      `${subject.name} is an application in \`local\`. Use \`whitewater explore\`, because a run with faults under load needs all services in Compose`,
+      `${system.name} is an application in \`local\`. Use \`whitewater explore\`, because a run with faults under load needs all services in Compose`,
     );
   const { needs, unsupported, nemesis } = splitFaults(workload, {
     driver,
-    subject,
+    system,
     faults,
   });
   const check = workload.trials
-    ? explorationChecks(workload.trials, subject, driver.missing?.get("named-calls"))
+    ? explorationChecks(workload.trials, system, driver.missing?.get("named-calls"))
     : workload.check;
   const resolved = { ...workload, nemesis, check };
-  const terms = termsOf({ subject, driver, workload: resolved });
+  const terms = termsOf({ system, driver, workload: resolved });
   if (terms.topology.zoneLatencyMs) {
-    checkZoneLatency(subject, driver);
+    checkZoneLatency(system, driver);
     needs.add("shape-links");
   }
   if (terms.topology.application) {
@@ -97,20 +97,20 @@ export function planRun(options: {
     systemOfFile(file, registries) || workload.episodeCount || workload.hasDefaultFaults;
   const isRequested = flags.nemesis !== undefined || !isChosen;
   if (unsupported.size > 0 && isRequested && flags.skipUnsupported !== true) {
-    throw new InputError(whyUnsupported(unsupported, { source, subject }));
+    throw new InputError(whyUnsupported(unsupported, { source, system }));
   }
-  const bug = flags.bug === undefined ? null : findBug(subject, flags.bug);
-  checkTriggers(resolved, subject, source, driver);
-  if (healsMajority(workload)) checkMajorityHeal(subject, driver, source);
+  const bug = flags.bug === undefined ? null : findBug(system, flags.bug);
+  checkTriggers(resolved, system, source, driver);
+  if (healsMajority(workload)) checkMajorityHeal(system, driver, source);
   const mayStop = !isRequested || options.repeatsEarlyStop === true;
   const keepGoing = mayStop && flags.keepGoing === true;
-  const { environment } = subject.source ?? {};
+  const { environment } = system.source ?? {};
   const command = { source, flags: { ...flags, keepGoing }, driver, seed, environment };
   return {
     run: runId(driver.name, { workload: resolved, bug: bug?.id ?? null, seed }),
     workload: resolved,
     model: modelOf(workload),
-    subject,
+    system,
     driver,
     terms,
     needs,
@@ -119,7 +119,7 @@ export function planRun(options: {
     bug,
     ...(mayStop && !keepGoing && { shouldStop: () => true }),
     ...repeatCommands(command),
-    exploreCommand: exploreCommandOf(subject, registries.systemFiles, command),
+    exploreCommand: exploreCommandOf(system, registries.systemFiles, command),
     isDurationFixed: flags.duration !== undefined,
     skippedFaults: [...unsupported.keys()],
     skipReasons: Object.fromEntries([...unsupported].map(([name, { reason }]) => [name, reason])),
@@ -128,7 +128,7 @@ export function planRun(options: {
 }
 
 /** The latency is part of the system, so `--skip-unsupported` does not remove it. */
-function checkZoneLatency({ name }: Subject, driver: AnyDriver): void {
+function checkZoneLatency({ name }: System, driver: AnyDriver): void {
   const problem = driverTraits(driver.name).usesDocker
     ? driver.missing?.get("shape-links")
     : "it needs nodes that Whitewater starts in Docker";
@@ -139,23 +139,23 @@ function checkZoneLatency({ name }: Subject, driver: AnyDriver): void {
 }
 
 /** Throws an `InputError` unless the run can require progress from a majority alone. */
-function checkMajorityHeal(subject: Subject, driver: AnyDriver, source: string): void {
+function checkMajorityHeal(system: System, driver: AnyDriver, source: string): void {
   const what = `${source} sets \`heal: majority\` on the liveness check`;
   if (!driver.isSimulated) {
     throw new InputError(
-      `${what}, which only the simulator supports. Remove the option, or use --driver sim with a built-in subject.`,
+      `${what}, which only the simulator supports. Remove the option, or use --driver sim with a built-in system.`,
     );
   }
-  if (subject.search?.progress === "all") {
+  if (system.search?.progress === "all") {
     throw new InputError(
-      `${what}, but ${subject.name} may need all of its nodes to make progress. Remove the option.`,
+      `${what}, but ${system.name} may need all of its nodes to make progress. Remove the option.`,
     );
   }
 }
 
-/** Throws an `InputError` unless the driver can run the subject's nodes. */
+/** Throws an `InputError` unless the driver can run the system's nodes. */
 function checkDeployment(
-  { name, deployment }: Subject,
+  { name, deployment }: System,
   driver: AnyDriver,
   { keep, image }: PlanFlags,
 ): void {

@@ -6,7 +6,7 @@ import { accessWords } from "../../../reports/wording/access.ts";
 import { shellCommand } from "../../../reports/wording/pasteable.ts";
 import { storedRunCommand } from "../../../reports/wording/reproduce.ts";
 import type { ExploreSpec } from "../../interfaces/exploration.ts";
-import type { UsedEnvironment } from "../../interfaces/subject.ts";
+import type { UsedEnvironment } from "../../interfaces/system.ts";
 
 /** Flags that define a run, and therefore appear in its reproduce command. */
 export type PlanFlags = {

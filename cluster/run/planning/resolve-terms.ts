@@ -11,47 +11,47 @@ import type { PlanTerms } from "../verdict/run-terms.ts";
 import { topologyOf } from "./node-names.ts";
 import { whyNot } from "./supported-faults.ts";
 
-type Plan = Pick<RunRequest, "subject" | "driver" | "workload">;
+type Plan = Pick<RunRequest, "system" | "driver" | "workload">;
 
 /** The terms that hold on every driver. Only planning calls this: everything else reads the plan's `terms`. */
-export function subjectTermsOf(plan: Omit<Plan, "driver">): PlanTerms {
-  const { subject, workload } = plan;
-  const { commandChecks, effectRoutes = [] } = subject;
+export function systemTermsOf(plan: Omit<Plan, "driver">): PlanTerms {
+  const { system, workload } = plan;
+  const { commandChecks, effectRoutes = [] } = system;
   const topology = topologyOf(plan);
-  const hasOwnChecks = hostedOf(subject) !== undefined;
+  const hasOwnChecks = hostedOf(system) !== undefined;
   const isBeyond = schedulesOf(workload.nemesis).some(({ atlas }) => atlas === "beyond");
   return {
-    ...subject.guarantees,
+    ...system.guarantees,
     topology,
-    customOperations: subject.customOperations,
+    customOperations: system.customOperations,
     hasOwnChecks,
-    ...(subject.deployment.kind === "kubernetes" && { hasPods: true }),
+    ...(system.deployment.kind === "kubernetes" && { hasPods: true }),
     hasInvariants: (commandChecks?.invariants.length ?? 0) + effectRoutes.length > 0,
-    hasSuite: subject.openSuite !== undefined,
-    failoverMs: subject.timeouts?.failoverMs,
+    hasSuite: system.openSuite !== undefined,
+    failoverMs: system.timeouts?.failoverMs,
     // The host of a user's program has its own rule for availability.
     owesServiceAtEnd: !hasOwnChecks && !isBeyond,
-    recoveryMs: checkOption(workload, "recovery", "withinMs", subject.timeouts?.recoveryMs),
+    recoveryMs: checkOption(workload, "recovery", "withinMs", system.timeouts?.recoveryMs),
     writesMin: checkOption(workload, "stats", "okAtLeast"),
     hasWarmUp: topology.application !== undefined,
   };
 }
 
 export function termsOf(plan: Plan): PlanTerms {
-  if (plan.driver.isSimulated) return subjectTermsOf(plan);
+  if (plan.driver.isSimulated) return systemTermsOf(plan);
   return {
-    ...subjectTermsOf(plan),
+    ...systemTermsOf(plan),
     isRealCluster: true,
     // An exploration has no load.
-    ...(!plan.workload.trials && { states: plan.subject.states }),
+    ...(!plan.workload.trials && { states: plan.system.states }),
     fitsRate: plan.workload.fitRate === true,
     whyNoPowerLoss: whyNoPowerLoss(plan),
-    ...(plan.subject.guarantees.survivesCorruption && { whyNoDamage: whyNoDamageIn(plan) }),
+    ...(plan.system.guarantees.survivesCorruption && { whyNoDamage: whyNoDamageIn(plan) }),
   };
 }
 
 function whyNoDamageIn(plan: Plan): string | undefined {
-  const shape = plan.subject.defaults?.().shape;
+  const shape = plan.system.defaults?.().shape;
   const topology = topologyOf(plan);
   // The workload may have other nodes than the system file.
   const why = shape && whyNoDamage({ ...shape, ...topology, nodes: membersOf(topology) });
@@ -59,8 +59,8 @@ function whyNoDamageIn(plan: Plan): string | undefined {
 }
 
 function whyNoPowerLoss(plan: Plan): string {
-  const { subject, driver, workload } = plan;
-  if (subject.deployment.kind === "kubernetes") return whyNoDiskFaults;
+  const { system, driver, workload } = plan;
+  if (system.deployment.kind === "kubernetes") return whyNoDiskFaults;
   const schedule = "`--nemesis durability`";
   if (!driver.hasContainers) {
     return `power loss needs nodes that Whitewater starts in Docker. Run there with ${schedule}`;
@@ -71,7 +71,7 @@ function whyNoPowerLoss(plan: Plan): string {
     return `no power loss discarded unsynced writes. Run longer, or with ${schedule}`;
   }
   const inDefaultRun =
-    subject.source && !subject.guarantees.survivesPowerLoss
+    system.source && !system.guarantees.survivesPowerLoss
       ? ", or list `power-loss` under `survives`. Both need `data` or a volume"
       : "";
   return `the schedule has no power loss. Run with ${schedule}${inDefaultRun}`;

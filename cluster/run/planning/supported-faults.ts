@@ -16,44 +16,44 @@ import { nodeNames } from "../../interfaces/topology.ts";
 import type { RunRequest } from "../run-request.ts";
 import { topologyOf } from "./node-names.ts";
 
-type Run = Pick<RunRequest, "driver" | "subject" | "faults">;
+type Run = Pick<RunRequest, "driver" | "system" | "faults">;
 
 /** Keyed by the name of a fault, or of a variant such as `disk (kind: rot)`. */
 type Unsupported = Map<string, { readonly reason: string; readonly need: string }>;
 
 const callNeeds = ["calls", "named-calls"];
 
-/** Why the driver or the subject does not support a kind of fault; null if both do. */
+/** Why the driver or the system does not support a kind of fault; null if both do. */
 export function whyNot(
   fault: Pick<Fault, "needs" | "usesMemberCommands"> | undefined,
-  { driver, subject }: Pick<RunRequest, "driver" | "subject">,
+  { driver, system }: Pick<RunRequest, "driver" | "system">,
 ): string | null {
   const need = fault?.needs;
-  const { deployment } = subject;
-  if (hostedOf(subject)?.capabilities.includes(need ?? "") === false)
+  const { deployment } = system;
+  if (hostedOf(system)?.capabilities.includes(need ?? "") === false)
     return "not supported for a system file with `bin`";
   if (fault?.usesMemberCommands && deployment.kind !== "program") {
     if (!driver.hasContainers)
       return "membership changes need nodes that Whitewater starts in Docker";
-    if (hasMemberCommands(containersOf(subject))) return null;
-    return `${subject.name} has no \`join\` and \`leave\` in its system file`;
+    if (hasMemberCommands(containersOf(system))) return null;
+    return `${system.name} has no \`join\` and \`leave\` in its system file`;
   }
   if (need === "orders") {
-    return subject.order === null ? `${subject.name} does not support admin commands` : null;
+    return system.order === null ? `${system.name} does not support admin commands` : null;
   }
   if (need === "written-orders") {
-    return subject.adminCommands?.length
+    return system.adminCommands?.length
       ? null
-      : `${subject.name} has no admin commands in a system file`;
+      : `${system.name} has no admin commands in a system file`;
   }
-  if (need === "crash-step" && subject.protocol === undefined)
-    return `${subject.name} defines no crash steps`;
+  if (need === "crash-step" && system.protocol === undefined)
+    return `${system.name} defines no crash steps`;
   if (need === "trace-io" && deployment.kind === "program")
-    return `${subject.name} is built in. Use \`crash-point\` in the simulator`;
+    return `${system.name} is built in. Use \`crash-point\` in the simulator`;
   if ((need === "dns" || need === "new-address") && deployment.kind === "program")
-    return `${subject.name} is built in, and its nodes look up no names`;
-  if (need === "new-address" && hasFixedAddresses(subject))
-    return `${subject.name} has fixed addresses. Use names instead of \`ipv4_address\`, and of \`ip\` in a node's command, environment, files, setup or join`;
+    return `${system.name} is built in, and its nodes look up no names`;
+  if (need === "new-address" && hasFixedAddresses(system))
+    return `${system.name} has fixed addresses. Use names instead of \`ipv4_address\`, and of \`ip\` in a node's command, environment, files, setup or join`;
   if (need === "clock" && deployment.kind === "containers") {
     if (!driver.hasContainers) return "a third-party system needs Docker for clock faults";
     const problem = driver.missing?.get("foreign-clock");
@@ -61,21 +61,21 @@ export function whyNot(
   }
   if (need === "upgrade" && (deployment.kind === "program" || deployment.kind === "containers")) {
     if (deployment.kind === "program")
-      return `${subject.name} is built in, and only a system file can define \`versions\``;
-    if (containersOf(subject)?.versions === undefined)
-      return `${subject.name} has no \`versions\` in its system file`;
+      return `${system.name} is built in, and only a system file can define \`versions\``;
+    if (containersOf(system)?.versions === undefined)
+      return `${system.name} has no \`versions\` in its system file`;
   }
   if (
     callNeeds.includes(need ?? "") &&
-    !subject.topology(nodeNames(subject.nodesDefault, subject), {}).application
+    !system.topology(nodeNames(system.nodesDefault, system), {}).application
   )
-    return `${subject.name} is not an application, whose system file has \`entry: SERVICE:PORT\``;
+    return `${system.name} is not an application, whose system file has \`entry: SERVICE:PORT\``;
   if (deployment.kind === "kubernetes") return whyNotOnPods(need, driver);
-  if (podNeeds.includes(need ?? "")) return `${subject.name} does not run on Kubernetes`;
+  if (podNeeds.includes(need ?? "")) return `${system.name} does not run on Kubernetes`;
   if (need === "exec" && !driver.capabilities.has(need))
     return "a custom fault needs nodes that Whitewater starts in Docker";
   if (deployment.kind === "external" && !driver.capabilities.has(need ?? "kill")) {
-    return `${subject.name} is an existing cluster, and its \`commands\` do not cover this fault`;
+    return `${system.name} is an existing cluster, and its \`commands\` do not cover this fault`;
   }
   const missing = driver.missing?.get(need ?? "");
   if (missing !== undefined) return `not supported on this machine (${missing})`;
@@ -84,8 +84,8 @@ export function whyNot(
 }
 
 /** A node keeps its container when it moves, so an address in its settings would be wrong through no fault of the system. */
-function hasFixedAddresses(subject: Run["subject"]): boolean {
-  const [plan, nodes] = [containersOf(subject), nodeNames(subject.nodesDefault, subject)];
+function hasFixedAddresses(system: Run["system"]): boolean {
+  const [plan, nodes] = [containersOf(system), nodeNames(system.nodesDefault, system)];
   const versions = plan ? [plan, ...Object.values(plan.versions ?? {})] : [];
   const settingsAt = (ip: string): string =>
     JSON.stringify(
@@ -115,7 +115,7 @@ function whyNotOnPods(
 /** The driver capabilities that a schedule needs. Only the simulator has no real disks. */
 export function capabilitiesOf(
   spec: NemesisSpec,
-  { driver, faults }: Omit<Run, "subject">,
+  { driver, faults }: Omit<Run, "system">,
 ): Set<Capability> {
   const needs = entriesOf(spec).flatMap((entry) => {
     const fault = faultNamed(entry.fault, faults);
@@ -162,23 +162,23 @@ export function splitFaults(
 export function whyBeyondLimits(
   entry: Entry,
   workload: Workload,
-  { driver, subject, faults }: Run,
+  { driver, system, faults }: Run,
 ): string | null {
   const hasRealDisks = !driver.isSimulated;
   const fault = faultNamed(entry.fault, faults);
   if (fault === undefined || !hasLimits(entry.schedule ?? workload.nemesis, hasRealDisks))
     return null;
   return whyAlwaysBeyond(fault, entry, {
-    nodes: nodeNames(workload.nodes, subject),
-    topology: topologyOf({ subject, workload }),
+    nodes: nodeNames(workload.nodes, system),
+    topology: topologyOf({ system, workload }),
     hasRealDisks,
-    survivesDataLoss: subject.guarantees.survivesDataLoss,
+    survivesDataLoss: system.guarantees.survivesDataLoss,
   });
 }
 
 export function whyUnsupported(
   unsupported: Unsupported,
-  { source, subject }: Pick<Run, "subject"> & { readonly source: string },
+  { source, system }: Pick<Run, "system"> & { readonly source: string },
 ): string {
   const namesByReason = new Map<string, string[]>();
   const instead = new Set<string>();
@@ -190,7 +190,7 @@ export function whyUnsupported(
       )
     )
       instead.add("another system");
-    else if (need !== "limits" && subject.source === null)
+    else if (need !== "limits" && system.source === null)
       instead.add(need === "upgrade" ? "another system" : "another driver");
   }
   const lines = [...namesByReason].map(([reason, names]) => `${names.join(", ")}: ${reason}`);

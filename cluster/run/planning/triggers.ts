@@ -27,32 +27,32 @@ export function followsLogs({ workload, terms }: Pick<RunRequest, "workload" | "
 /** Throws an `InputError` if the workload waits for an event or a role that this system can never show. */
 export function checkTriggers(
   workload: Workload,
-  subject: RunRequest["subject"],
+  system: RunRequest["system"],
   source: string,
   driver: Pick<RunRequest["driver"], "isSimulated">,
 ): void {
   const kinds = triggersOf(workload).map(({ kind }) => kind);
   if (kinds.includes("event") && !driver.isSimulated) {
-    const remedy = subject.source === null ? "Use --driver sim, or" : "For a system file, use";
+    const remedy = system.source === null ? "Use --driver sim, or" : "For a system file, use";
     throw new InputError(
       `${source} waits for a protocol event, which only the simulator can see. ${remedy} a \`log\` trigger.`,
     );
   }
-  if (kinds.includes("log") && subject.deployment.kind === "external") {
+  if (kinds.includes("log") && system.deployment.kind === "external") {
     throw new InputError(
-      `${source} waits for a log line, but ${subject.name} is an existing cluster, whose output Whitewater cannot read. Use another trigger, or let Whitewater start the nodes.`,
+      `${source} waits for a log line, but ${system.name} is an existing cluster, whose output Whitewater cannot read. Use another trigger, or let Whitewater start the nodes.`,
     );
   }
-  if (subject.leaderFrom !== null) return;
+  if (system.leaderFrom !== null) return;
   const group = workload.groups?.find(followsRole);
   if (group !== undefined) {
     throw new InputError(
-      `${source} pins the group ${group.name} to ${group.node === "old-leader" ? "an" : "a"} ${group.node}, but ${subject.name} does not report its leader. Add a \`leader\` request to its system file, or name a node.`,
+      `${source} pins the group ${group.name} to ${group.node === "old-leader" ? "an" : "a"} ${group.node}, but ${system.name} does not report its leader. Add a \`leader\` request to its system file, or name a node.`,
     );
   }
   if (kinds.includes("new leader")) {
     throw new InputError(
-      `${source} waits for a new leader, but ${subject.name} does not report its leader. Add a \`leader\` request to its system file, or use a \`log\` trigger.`,
+      `${source} waits for a new leader, but ${system.name} does not report its leader. Add a \`leader\` request to its system file, or use a \`log\` trigger.`,
     );
   }
 }

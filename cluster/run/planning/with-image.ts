@@ -3,31 +3,31 @@ import { type ImageConfig, imageSchema, imageSource } from "../../../workloads/s
 import { findSchemaProblems } from "../../../workloads/src/yaml/schema-problems.ts";
 import type { ContainerPlan } from "../../interfaces/container.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { System } from "../../interfaces/system.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import { withPodImage } from "./pod-image.ts";
 
 /**
- * Overrides the image of a subject's containers. `text` is an image name, or another form that a system file accepts: `{ packages:
+ * Overrides the image of a system's containers. `text` is an image name, or another form that a system file accepts: `{ packages:
  * [...] }` or `{ build: folder }`. Throws an `InputError`.
  */
-export function withImage(subject: Subject, text: string | undefined): Subject {
-  const { deployment, source: file } = subject;
+export function withImage(system: System, text: string | undefined): System {
+  const { deployment, source: file } = system;
   if (text !== undefined && deployment.kind === "kubernetes") {
     if (!/^\w\S*$/.test(text))
       throw new InputError(
         `--image takes the name of an image that the cluster can pull, got ${text}`,
       );
-    const topology = subject.topology(nodeNames(subject.nodesDefault, subject), {});
+    const topology = system.topology(nodeNames(system.nodesDefault, system), {});
     const source = file && { ...file, otherImage: text };
-    return { ...subject, source, deployment: withPodImage(deployment, topology, text) };
+    return { ...system, source, deployment: withPodImage(deployment, topology, text) };
   }
-  if (text === undefined || deployment.kind !== "containers") return subject;
+  if (text === undefined || deployment.kind !== "containers") return system;
   const image = readImage(text);
   const source = imageSource(image, ".");
   const written = "build" in source ? source : image;
   return {
-    ...subject,
+    ...system,
     deployment: { ...deployment, images: [source], ownImages: imagesOfRoles(deployment) },
     source: file && {
       ...file,

@@ -3,7 +3,7 @@ import { loadWorkload } from "../../../workloads/src/reader/load-workload.ts";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { processDriver } from "../../drivers/process/process-driver.ts";
 import type { Driver } from "../../interfaces/control.ts";
-import { subject as gfs } from "../../simulation/built-in/gfs/subject.ts";
+import { system as gfs } from "../../simulation/built-in/gfs/system.ts";
 import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { planRun } from "./plan-run.ts";
 
@@ -13,7 +13,7 @@ const topology: typeof gfs.topology = (nodes) => ({
 });
 const registries = {
   ...(await loadRegistries()),
-  subjects: new Map([["gfs", { ...gfs, topology }]]),
+  systems: new Map([["gfs", { ...gfs, topology }]]),
 };
 const text = `
 name: zoned

@@ -5,7 +5,7 @@ import { readResult } from "../../../reports/store/run-folder.ts";
 import { isMapping, mappingIn, parseYamlSource } from "../../../workloads/src/yaml/yaml-source.ts";
 import { containersOf } from "../../interfaces/deployment.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { System } from "../../interfaces/system.ts";
 import { withImagesOfRun } from "../../interfaces/utilities/planned-images.ts";
 import {
   findArchivedSystem,
@@ -17,7 +17,7 @@ import { readOriginalSystem, withOriginalSuite } from "../../systems/archive/ori
 import { checksFolder } from "../../systems/archive/stored-checks.ts";
 import { requireFiles } from "../../systems/archive/stored-files.ts";
 import { readExtended, readSystem } from "../../systems/read-system.ts";
-import { systemSubject } from "../../systems/system-subject.ts";
+import { systemFromFile } from "../../systems/system-from-file.ts";
 import { withImage } from "../planning/with-image.ts";
 import { findBuiltIn, type NamedFile, readNamed } from "./named-file.ts";
 import { isProgramFile, type WithSystems } from "./with-system.ts";
@@ -67,47 +67,47 @@ export async function readStoredRun(
 
   const recorded = resolve(runDir, original);
   const own = isOutsideRun(original) ? findOwnSystem(recorded, name, runDir) : undefined;
-  const withSubject = (read: Subject): WithSystems => {
+  const withSystemOf = (read: System): WithSystems => {
     // The new run refers to the user's file too, so that it can be repeated with that.
     const source = read.source && { ...read.source, path: own ?? read.source.path };
-    const subjects = new Map([...registries.subjects, [read.name, { ...read, source }]]);
-    return { ...registries, subjects, systemFiles: new Map([[recorded, read.name]]) };
+    const systems = new Map([...registries.systems, [read.name, { ...read, source }]]);
+    return { ...registries, systems, systemFiles: new Map([[recorded, read.name]]) };
   };
   // This must be the file that the trust prompt has shown.
   const archived = findArchivedSystem(runDir);
   const current = isCurrent && isOutsideRun(original) ? (own ?? missing(recorded)) : undefined;
   if (isProgramFile(archived.file)) {
-    const { subject } = registries.readProgram(current ?? archived.file);
-    return { file, text, flags, registries: withSubject(subject) };
+    const { system } = registries.readProgram(current ?? archived.file);
+    return { file, text, flags, registries: withSystemOf(system) };
   }
   const { models } = registries;
   const outside =
     current === undefined
       ? await readOriginalSystem(runDir, recorded, models, variant)
       : readSystem(current, models, undefined, undefined, variant);
-  const system =
+  const systemFile =
     outside ?? withOriginalSuite(runDir, readArchivedSystem(runDir, models, variant).system, own);
-  if (isCurrent) onNote(`using the system file ${system.file}`);
-  for (const warning of warnVariables(runDir, system)) onNote(warning);
-  for (const { path } of isCurrent || outside ? [] : system.parts) {
+  if (isCurrent) onNote(`using the system file ${systemFile.file}`);
+  for (const warning of warnVariables(runDir, systemFile)) onNote(warning);
+  for (const { path } of isCurrent || outside ? [] : systemFile.parts) {
     if (path.startsWith(resolve(runDir) + sep)) continue;
     onNote(
       `warning: the run refers to ${path} by its absolute path, so Whitewater reads its current contents. To use the run's copy, write a relative path in the system's files`,
     );
   }
-  const subject = { ...withImage(systemSubject(system), archived.otherImage ?? undefined) };
-  const containers = containersOf(subject);
+  const system = { ...withImage(systemFromFile(systemFile), archived.otherImage ?? undefined) };
+  const containers = containersOf(system);
   // A bundle's sources may have other passwords than the run's image, or a maintainer's fix.
   const contexts = readContents(runDir)?.contexts?.map((folder) => resolve(runDir, folder));
   if (containers)
-    subject.deployment = withImagesOfRun(containers, isCurrent ? {} : provenance, contexts);
+    system.deployment = withImagesOfRun(containers, isCurrent ? {} : provenance, contexts);
   const hasStoppedEarly = exercised?.stoppedEarly !== undefined;
   return {
     file,
     text,
     flags,
     hasStoppedEarly,
-    registries: withSubject(subject),
+    registries: withSystemOf(system),
   };
 }
 

@@ -7,31 +7,31 @@ import type { OnWarning } from "../../../workloads/src/yaml/workload-error.ts";
 import { isMapping, mappingIn, parseYamlSource } from "../../../workloads/src/yaml/yaml-source.ts";
 import { aliases } from "../../interfaces/aliases.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { System } from "../../interfaces/system.ts";
 import { readText } from "../../interfaces/utilities/read-text.ts";
 import type { Variant } from "../../interfaces/variants.ts";
 import { defaultWorkload } from "../../systems/default-workload.ts";
 import { readSystem } from "../../systems/read-system.ts";
 import { requireLibrary } from "../../systems/statements/connection.ts";
-import { systemSubject } from "../../systems/system-subject.ts";
+import { systemFromFile } from "../../systems/system-from-file.ts";
 import type { Registries } from "../planning/plan-run.ts";
 import type { NamedFile } from "./named-file.ts";
 
 /** The registries, including the stores that system files describe. */
-export type WithSystems = Omit<ReaderRegistries, "subjects"> &
-  Pick<Registries, "subjects" | "systemFiles" | "variants"> & {
+export type WithSystems = Omit<ReaderRegistries, "systems"> &
+  Pick<Registries, "systems" | "systemFiles" | "variants"> & {
     readonly readProgram: (path: string) => ReadSystem;
   };
 
 /** A system, and the text of its default workload. */
-type ReadSystem = { readonly subject: Subject; readonly text: string };
+type ReadSystem = { readonly system: System; readonly text: string };
 
 /** Whether this system file describes a user's program for the simulator. */
 export function isProgramFile(file: string): boolean {
   return existsSync(file) && "bin" in mappingIn(parseYamlSource(file, readText(file)).value);
 }
 
-/** Returns the text of a workload file. For a system file, returns its default workload and adds the system to the subjects. */
+/** Returns the text of a workload file. For a system file, returns its default workload and adds the system to the systems. */
 export function withSystem(
   { file, text }: NamedFile,
   registries: WithSystems,
@@ -69,7 +69,7 @@ export function hasOwnSystem({ file, text }: NamedFile): boolean {
   return isMapping(mappingIn(parseYamlSource(file, text).value)["system"]);
 }
 
-/** Adds this file's system to the subjects, and returns the text of its default workload. */
+/** Adds this file's system to the systems, and returns the text of its default workload. */
 export function addSystem(
   path: string,
   registries: WithSystems,
@@ -78,14 +78,14 @@ export function addSystem(
 ): { readonly text: string; readonly registries: WithSystems } {
   const read = (): ReadSystem => {
     if (isProgramFile(path) && variant === undefined) return registries.readProgram(path);
-    const system = readSystem(path, registries.models, onWarning, undefined, variant);
-    requireLibrary(system);
-    return { subject: systemSubject(system), text: stringify(defaultWorkload(system)) };
+    const systemFile = readSystem(path, registries.models, onWarning, undefined, variant);
+    requireLibrary(systemFile);
+    return { system: systemFromFile(systemFile), text: stringify(defaultWorkload(systemFile)) };
   };
-  const { subject, text } = read();
-  const { subjects, systemFiles = new Map<string, string>() } = registries;
+  const { system, text } = read();
+  const { systems, systemFiles = new Map<string, string>() } = registries;
   for (const [file, name] of systemFiles) {
-    if (name !== subject.name || file === resolve(path)) continue;
+    if (name !== system.name || file === resolve(path)) continue;
     const message = `${path} and ${file} are both named ${name}. Change \`system\` in one of them`;
     throw new InputError(message);
   }
@@ -93,8 +93,8 @@ export function addSystem(
     text,
     registries: {
       ...registries,
-      subjects: new Map([...subjects, [subject.name, subject]]),
-      systemFiles: new Map([...systemFiles, [resolve(path), subject.name]]),
+      systems: new Map([...systems, [system.name, system]]),
+      systemFiles: new Map([...systemFiles, [resolve(path), system.name]]),
     },
   };
 }

@@ -38,7 +38,7 @@ export function withVariant<Read extends ReadWorkload>(name: string, read: Read)
     flags.variant === undefined
       ? read
       : addSystem(file, registries, undefined, parseVariant(flags.variant));
-  const variant = chosen.registries.subjects.get(system)?.source?.variant;
+  const variant = chosen.registries.systems.get(system)?.source?.variant;
   if (variant === undefined) return read;
   const isDefaultWorkload = !read.isWritten && resolve(name) === file;
   return {

@@ -8,12 +8,12 @@ import type { CommandOutcome, RunCheck } from "../../interfaces/command-checks.t
 import type { ContainerPlan } from "../../interfaces/container.ts";
 import type { Control, Driver, RunScript } from "../../interfaces/control.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
-import type { Completion, Invocation, Subject } from "../../interfaces/subject.ts";
+import type { Completion, Invocation, System } from "../../interfaces/system.ts";
 import { oneGroup } from "../../interfaces/topology.ts";
 import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { defaultWorkload } from "../../systems/default-workload.ts";
-import type { System } from "../../systems/system.ts";
-import { systemSubject } from "../../systems/system-subject.ts";
+import type { SystemFile } from "../../systems/system-file.ts";
+import { systemFromFile } from "../../systems/system-from-file.ts";
 import { parseTimeouts } from "../../systems/timeouts.ts";
 import { createClientsAndNemesis } from "../lifecycle/stages/clients-and-nemesis.ts";
 import { extendIfStarved, mustBackOff } from "../lifecycle/stages/extend-load.ts";
@@ -21,7 +21,7 @@ import { runStages } from "../lifecycle/stages/run-stages.ts";
 import type { StagesOptions } from "../lifecycle/stages/stages-options.ts";
 import { stopOnAnomaly } from "../lifecycle/watch/live-check.ts";
 import { watchRoles } from "../lifecycle/watch/watch-roles.ts";
-import { subjectTermsOf } from "../planning/resolve-terms.ts";
+import { systemTermsOf } from "../planning/resolve-terms.ts";
 import { splitFaults } from "../planning/supported-faults.ts";
 import { type Load, loadOf } from "../run-request.ts";
 import { checkAvailability } from "../verdict/checks/availability.ts";
@@ -76,7 +76,7 @@ export type Behavior = {
   readonly command?: (run: unknown, nowMs: number) => CommandOutcome;
   /** Whether this node has exited for good. */
   readonly isGone?: (node: NodeName, nowMs: number) => boolean;
-  readonly openSuite?: Subject["openSuite"];
+  readonly openSuite?: System["openSuite"];
   /** The clients reach the nodes without passing the proxy. */
   readonly bypassesProxy?: boolean;
   /** How long it takes to inject a partition. */
@@ -105,10 +105,10 @@ export type VirtualRun = Judged &
 /** Runs the default workload of a system file in virtual time, with `keys` in place of the workload's own. */
 export function runVirtualSystem(
   behavior: Behavior,
-  file: Partial<System> = {},
+  file: Partial<SystemFile> = {},
   keys: object = {},
 ): VirtualRun {
-  const { clock, control: usual, subject, system } = createStore(behavior, file);
+  const { clock, control: usual, system, systemFile } = createStore(behavior, file);
   Object.assign(clock, { stalls: new Stalls() });
   const operator = behavior.operator?.(clock);
   const control = { ...usual, ...operator, ...behavior.driver?.(usual, clock) };
@@ -124,25 +124,25 @@ export function runVirtualSystem(
     text: stringify(
       "search" in keys
         ? { name: "own", system: "own", ...keys }
-        : { ...defaultWorkload(system), ...ownLoad, ...keys },
+        : { ...defaultWorkload(systemFile), ...ownLoad, ...keys },
     ),
     seed: behavior.seed ?? 1,
-    registries: { ...registries, subjects: new Map([["own", subject]]) },
+    registries: { ...registries, systems: new Map([["own", system]]) },
   });
   const ops: Op[] = [];
   const env = { clock } as Partial<ClientEnv> as ClientEnv;
   const { faults } = registries;
   const driver = { capabilities: control.capabilities } as Driver;
   const workload = behavior.driver
-    ? { ...loaded, nemesis: splitFaults(loaded, { driver, subject, faults }).nemesis }
+    ? { ...loaded, nemesis: splitFaults(loaded, { driver, system, faults }).nemesis }
     : loaded;
   const fitsRate = workload.fitRate === true;
-  const terms = { ...subjectTermsOf({ subject, workload }), isRealCluster: true, fitsRate };
+  const terms = { ...systemTermsOf({ system, workload }), isRealCluster: true, fitsRate };
   const actors = createClientsAndNemesis({
     context: {
       workload,
-      model: system.model,
-      subject,
+      model: systemFile.model,
+      system,
       terms,
       bug: null,
       faults,
@@ -160,7 +160,7 @@ export function runVirtualSystem(
     nodes: fiveNodes,
     clock,
     onChange: (report) => record(nemesisLine("role", report)),
-    status: (node, done) => subject.status(env, node, 500, done),
+    status: (node, done) => system.status(env, node, 500, done),
   });
   for (const atMs of [behavior.stallAtMs ?? []].flat()) {
     clock.setTimer(atMs, () => record(nemesisLine("stall", { ms: 2000 })));
@@ -168,7 +168,7 @@ export function runVirtualSystem(
   for (const line of behavior.firstLines ?? []) record(line);
   const stoppedEarly = plantAnomaly(behavior, clock, actors.nemesis);
   let isDone = false;
-  const phases = { actors, workload, subject, terms, clock, isOver: () => false, onProgress: null };
+  const phases = { actors, workload, system, terms, clock, isOver: () => false, onProgress: null };
   const { figures, ...host } = createHost(behavior, ops, phases);
   runStages({ ...phases, ...host, demandLiveness: (done) => done() }, () => {
     isDone = true;
@@ -247,7 +247,7 @@ function plantAnomaly({ anomalyAtMs }: Behavior, clock: ClientEnv["clock"], neme
   return stoppedEarly;
 }
 
-function createStore(behavior: Behavior, file: Partial<System>) {
+function createStore(behavior: Behavior, file: Partial<SystemFile>) {
   const { failoverMs = 1000, reveals = "status", readyAfterMs = 0 } = behavior;
   const cluster = createFakeCluster();
   const { clock } = cluster;
@@ -310,7 +310,7 @@ function createStore(behavior: Behavior, file: Partial<System>) {
       clientTraffic: (_node, done) => done(null, { requests: 0, lost: 0 }),
     }),
   };
-  const system = {
+  const systemFile = {
     name: "own",
     summary: "",
     text: "",
@@ -339,9 +339,9 @@ function createStore(behavior: Behavior, file: Partial<System>) {
       isShared: false,
     },
     ...file,
-  } as Partial<System> as System;
-  const subject: Subject = {
-    ...systemSubject(system),
+  } as Partial<SystemFile> as SystemFile;
+  const system: System = {
+    ...systemFromFile(systemFile),
     openSuite: behavior.openSuite,
     openClient: (_model, { thread, timeoutMs: usualMs, home }) => ({
       close: () => undefined,
@@ -382,5 +382,5 @@ function createStore(behavior: Behavior, file: Partial<System>) {
         done(probe.kind === "answers" ? { ...probe, status } : probe);
       }),
   };
-  return { clock, control, subject, system };
+  return { clock, control, system, systemFile };
 }

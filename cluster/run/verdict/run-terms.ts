@@ -7,11 +7,11 @@ export type RunTerms = {
   readonly topology: Topology;
   /** Default: none. */
   readonly customOperations?: CustomOperations;
-  /** Faults that the subject does not promise to survive. Default: none. */
+  /** Faults that the system does not promise to survive. Default: none. */
   readonly unpromisedFaults?: readonly string[];
-  /** Whether the subject promises that a minority of nodes may forget what they acknowledged. Default: false. */
+  /** Whether the system promises that a minority of nodes may forget what they acknowledged. Default: false. */
   readonly survivesDataLoss?: boolean;
-  /** Whether the subject promises that a flipped bit in the files of one node loses no data. Default: false. */
+  /** Whether the system promises that a flipped bit in the files of one node loses no data. Default: false. */
   readonly survivesCorruption?: boolean;
   /** Why no search can test that promise here. */
   readonly whyNoDamage?: string | undefined;

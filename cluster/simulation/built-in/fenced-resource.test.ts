@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { checkers, type Op } from "porcupine-ts";
 import t from "tap";
 import { createVirtualClock } from "../../../nemesis/testing/virtual-clock.ts";
-import type { Client, Completion, Invocation } from "../../interfaces/subject.ts";
+import type { Client, Completion, Invocation } from "../../interfaces/system.ts";
 import { type ClientRules, clientRules } from "./clients/client-rules.ts";
 import { openKvClient } from "./clients/kv-client.ts";
 import { leaseMs } from "./fenced-resource.ts";

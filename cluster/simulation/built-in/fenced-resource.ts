@@ -1,5 +1,5 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
-import type { ClientContext } from "../../interfaces/subject.ts";
+import type { ClientContext } from "../../interfaces/system.ts";
 import type { Done } from "./clients/lock-client.ts";
 import type { Clerk } from "./clients/retrying-clerk.ts";
 

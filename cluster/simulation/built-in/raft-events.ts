@@ -1,7 +1,7 @@
 /** The events of sending messages of these types, which are separated by spaces. */
 export const sent = (types: string): string[] => types.split(" ").map((type) => `send ${type}`);
 
-/** What every subject that is built on Raft can show. */
+/** What every system that is built on Raft can show. */
 export const raftEvents: readonly string[] = [
   ..."start follower candidate leader deposed vote config".split(" "),
   ..."append truncate persisted commit apply snapshot".split(" "),

@@ -1,4 +1,4 @@
-/** The faults that every replicated subject tolerates, because they destroy no synced data. */
+/** The faults that every replicated system tolerates, because they destroy no synced data. */
 export const outages: readonly string[] = [
   "clock",
   "clog",

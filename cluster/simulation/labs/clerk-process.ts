@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { endingOf, processExit } from "../../interfaces/exits.ts";
-import type { Completion } from "../../interfaces/subject.ts";
+import type { Completion } from "../../interfaces/system.ts";
 import type { RunRequest } from "../../run/run-request.ts";
 
 /** The error with which a second clerk process rejects every operation; see `go/whitewater/lab/clerk_process.go`. */
@@ -16,7 +16,7 @@ const summary =
  * checked. The verdict is `unknown` unless they show an anomaly, and the servers are not blamed for the outage.
  */
 export function stopAtClerkRestart(request: RunRequest, restart: AbortController): RunRequest {
-  const { subject, drainSignal } = request;
+  const { system, drainSignal } = request;
   let end: { readonly exitCode: number; readonly atNs: number } | undefined;
   const watch = ({ error, exitCode }: Completion, atNs: number): void => {
     if (exitCode !== undefined) end = { exitCode, atNs };
@@ -32,10 +32,10 @@ export function stopAtClerkRestart(request: RunRequest, restart: AbortController
         processExit({ node: "a clerk", atNs: end.atNs, ending: endingOf(end.exitCode), log }),
       ];
     },
-    subject: {
-      ...subject,
+    system: {
+      ...system,
       openClient: (model, context) => {
-        const client = subject.openClient(model, context);
+        const client = system.openClient(model, context);
         return {
           invoke: (operation, done) =>
             client.invoke(operation, (completion) => {

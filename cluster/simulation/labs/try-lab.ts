@@ -15,13 +15,13 @@ const tailLength = 2 ** 18;
 const withinMs = scaled(60_000);
 
 /** The result of a lab's first operations. `why` is a clause about the lab. */
-export type Trial =
+export type FirstOperations =
   | { readonly kind: "done" }
   | { readonly kind: "not-done"; readonly why: string }
   | { readonly kind: "crashed"; readonly exit: ProcessExit };
 
 /** Runs a lab's servers and one clerk briefly in one process. Throws an `InputError` if the lab prints too much. */
-export async function tryLab(program: string, { name, nodes }: Lab): Promise<Trial> {
+export async function tryLab(program: string, { name, nodes }: Lab): Promise<FirstOperations> {
   const child = spawn(program, ["try", String(nodes)], {
     stdio: ["ignore", "pipe", "pipe"],
     timeout: withinMs,

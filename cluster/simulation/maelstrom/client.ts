@@ -5,8 +5,8 @@ import type {
   ClientContext,
   Completion,
   Invocation,
-  Subject,
-} from "../../interfaces/subject.ts";
+  System,
+} from "../../interfaces/system.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
 import { type Body, definiteErrors, errorNames, excerpt, isOptionalId } from "./protocol.ts";
 import type { WorkloadName } from "./workloads.ts";
@@ -43,7 +43,7 @@ const polled: Shape = [
 const detailedErrorsMax = 200;
 
 /** Opens the clients of one run. */
-export function createClients(workload: WorkloadName): Subject["openClient"] {
+export function createClients(workload: WorkloadName): System["openClient"] {
   const errors = new Set(Object.values(errorNames));
   const shorten = (error = "", brief = error): string => {
     if (errors.size < detailedErrorsMax) errors.add(error);
@@ -228,7 +228,7 @@ function* logScript({ f, key, value }: Invocation, positions: Map<string, number
 }
 
 /** The host responds to a request without a body itself, with the node's wall clock. */
-export const probeStatus: Subject["status"] = ({ requester }, node, timeoutMs, done) => {
+export const probeStatus: System["status"] = ({ requester }, node, timeoutMs, done) => {
   requester.request(node, { method: "GET", path: "" }, timeoutMs, (outcome) => {
     if (outcome.kind === "response")
       done({ kind: "answers", status: { wallMs: Number(outcome.body) } });

@@ -9,7 +9,7 @@ import {
 } from "../../../workloads/src/clients/key-chooser.ts";
 import type { KeysSpec, OperationSpec } from "../../../workloads/src/operation-spec.ts";
 import type { Workload } from "../../../workloads/src/workload.ts";
-import type { Invocation } from "../../interfaces/subject.ts";
+import type { Invocation } from "../../interfaces/system.ts";
 import type { Rng } from "../../interfaces/utilities/rng.ts";
 import type { WorkloadName } from "./workloads.ts";
 

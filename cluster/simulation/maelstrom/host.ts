@@ -8,7 +8,7 @@ import type { PreparedProgram } from "../../interfaces/deployment.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { processExit } from "../../interfaces/exits.ts";
 import type { NodeEnv, NodeName } from "../../interfaces/node-env.ts";
-import type { ProgramSubject } from "../../interfaces/subject.ts";
+import type { ProgramSystem } from "../../interfaces/system.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
 import { exitsResult } from "../../run/verdict/checks/node-exits.ts";
@@ -23,7 +23,7 @@ import type { Config, PreparedSystem } from "./config.ts";
 import { createGenerator, type MaelstromGenerator } from "./generator.ts";
 import { type Body, excerpt } from "./protocol.ts";
 import { Router } from "./router.ts";
-import { subjectOf } from "./subject.ts";
+import { programSystem } from "./system.ts";
 import { neighboursOf } from "./topologies.ts";
 import { finding, outcome } from "./verdict/evidence.ts";
 import { judge } from "./verdict/judge.ts";
@@ -38,18 +38,18 @@ const lastLinesMax = 200;
 
 /** Loads a program into this thread. */
 export function openHost(prepared: PreparedProgram): {
-  readonly subject: ProgramSubject;
+  readonly system: ProgramSystem;
   readonly host: ProgramHost;
   readonly systemFiles: ReadonlyMap<string, string>;
 } {
-  const system = prepared as PreparedSystem;
-  const { config, isRealTime } = system;
-  const openGuests = load(system.program);
-  const open = (request: HostedRequest) => new MaelstromRun(system, openGuests(), request);
+  const program = prepared as PreparedSystem;
+  const { config, isRealTime } = program;
+  const openGuests = load(program.program);
+  const open = (request: HostedRequest) => new MaelstromRun(program, openGuests(), request);
   return {
-    subject: subjectOf(config, async () => system),
+    system: programSystem(config, async () => program),
     host: { isRealTime, background: backgroundOf(config), open },
-    systemFiles: new Map([[system.file, config.system]]),
+    systemFiles: new Map([[program.file, config.system]]),
   };
 }
 
@@ -95,12 +95,12 @@ class MaelstromRun implements HostedRun {
   #stop: CheckerResult | null = null;
   #error: ClusterError | null = null;
 
-  constructor(system: PreparedSystem, guests: Guests, request: HostedRequest) {
+  constructor(program: PreparedSystem, guests: Guests, request: HostedRequest) {
     const { workload, seed, world, traffic } = request;
-    const { config } = system;
+    const { config } = program;
     const rng = createRng(seed).fork("maelstrom");
     const { network } = backgroundOf(config);
-    this.#system = system;
+    this.#system = program;
     this.#guests = guests;
     this.#request = request;
     this.#nodes = nodeNames(workload.nodes, config);

@@ -8,16 +8,16 @@ import { findSchemaProblems } from "../../../workloads/src/yaml/schema-problems.
 import { throwIfAny } from "../../../workloads/src/yaml/workload-error.ts";
 import { parseYamlSource } from "../../../workloads/src/yaml/yaml-source.ts";
 import { learnEnvironment } from "../../interfaces/secrets/secret-variables.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { System } from "../../interfaces/system.ts";
 import { readText } from "../../interfaces/utilities/read-text.ts";
 import { sha256 } from "../../systems/archive/archived-system.ts";
 import { trustRun } from "../../systems/archive/trusted-runs.ts";
 import type { Prepared } from "../guests/guest.ts";
 import { type Config, configKeys, configSchema, type PreparedSystem } from "./config.ts";
-import { subjectOf } from "./subject.ts";
+import { programSystem } from "./system.ts";
 
 /** Reads a system file that has `bin`. `text` is its default workload, a search. Throws a `WorkloadError`. */
-export function readProgram(path: string): { subject: Subject; text: string; config: Config } {
+export function readProgram(path: string): { system: System; text: string; config: Config } {
   const file = resolve(path);
   const text = readText(path);
   const { value, problems, locate } = parseYamlSource(path, text);
@@ -46,7 +46,7 @@ export function readProgram(path: string): { subject: Subject; text: string; con
   const source = { text, file, path: file, variables: new Map(), environment: {}, keepFiles };
   return {
     config,
-    subject: { ...subjectOf(config, prepare), source },
+    system: { ...programSystem(config, prepare), source },
     text: stringify({ name: config.workload, system: config.system, search: true }),
   };
 }

@@ -3,17 +3,17 @@ import { type Checker, checkers, type Model, models } from "porcupine-ts";
 import type { Fault } from "../../../nemesis/fault.ts";
 import { models as workloadModels } from "../../../workloads/src/models/models.ts";
 import { readWorkloads } from "../../../workloads/src/reader/read-workloads.ts";
-import type { ProgramSubject } from "../../interfaces/subject.ts";
+import type { ProgramSystem } from "../../interfaces/system.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { readProgram } from "../maelstrom/read-program.ts";
 import { loadFaults } from "./faults.ts";
-import { loadSubjects } from "./subjects.ts";
+import { loadSystems } from "./systems.ts";
 
 export { configSchema as programSchema } from "../maelstrom/config.ts";
 
 /** All registries, with their complete entries. Workloads need only a subset (`workloads/src/reader/registries.ts`). */
 export type FullRegistries = {
-  readonly subjects: ReadonlyMap<string, ProgramSubject>;
+  readonly systems: ReadonlyMap<string, ProgramSystem>;
   readonly faults: ReadonlyMap<string, Fault>;
   readonly checkers: ReadonlyMap<string, Checker>;
   readonly models: ReadonlyMap<string, Pick<Model, "name" | "functions">>;
@@ -39,11 +39,11 @@ export const allModels: FullRegistries["models"] = byName([
 
 /** Everything that a workload can name. */
 export async function loadRegistries(): Promise<FullRegistries> {
-  const [faults, subjects] = await Promise.all([loadFaults(), loadSubjects()]);
+  const [faults, systems] = await Promise.all([loadFaults(), loadSystems()]);
   return {
     readProgram,
     faults: byName(faults),
-    subjects: byName(subjects),
+    systems: byName(systems),
     schedules: readWorkloads(join(projectRoot, "nemesis", "schedules")),
     checkers: new Map(Object.entries(checkers)),
     models: allModels,

@@ -36,12 +36,12 @@ export function simulateAndCheck(
 
 /** Decides the verdict of a simulated run, by the same rules as for any other run. */
 export function evaluateSimulated(
-  { workload, subject, terms }: SimPlan,
+  { workload, system, terms }: SimPlan,
   simulated: Simulated,
 ): Evaluation {
   const { load, unhealthy, invariants, watch, exits, logs, stats, hosted } = simulated;
   const stop = hosted?.stoppedBy();
-  const { protocol, checkTraces } = subject;
+  const { protocol, checkTraces } = system;
   return evaluateRunNow({
     ...terms,
     workload,

@@ -4,7 +4,7 @@ import type { Generator } from "../../../workloads/src/clients/generator.ts";
 import type { CheckSpec, Workload } from "../../../workloads/src/workload.ts";
 import type { Pace } from "../../interfaces/pace.ts";
 import type { NodeProgram } from "../../interfaces/program.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { System } from "../../interfaces/system.ts";
 import type { BackgroundFaults } from "./world/background-faults.ts";
 import type { World } from "./world/world.ts";
 
@@ -32,7 +32,7 @@ export type CheckHistory = (checks: readonly CheckSpec[], ops: readonly Op[]) =>
 export type HostedRun = {
   readonly program: NodeProgram<unknown>;
   readonly pace: Pace;
-  readonly openClient: Subject["openClient"];
+  readonly openClient: System["openClient"];
   readonly generator: Generator;
   /** A finding that ends the run early, and is then its only result. */
   stoppedBy(): CheckerResult | null;

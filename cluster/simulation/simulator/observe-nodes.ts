@@ -4,7 +4,7 @@ import type { Counter } from "../../interfaces/counters.ts";
 import type { NodeName, TraceRecord } from "../../interfaces/node-env.ts";
 import type { NodeProgram } from "../../interfaces/program.ts";
 import type { ProtocolWatch } from "../../interfaces/protocol.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { System } from "../../interfaces/system.ts";
 import { clipLog, logBytesMax } from "../../interfaces/utilities/clip-log.ts";
 import { messageLine, recordMessages } from "../built-in/node-runtime/network/record-messages.ts";
 import { createInvariants, type Invariants } from "../built-in/raft/invariants.ts";
@@ -90,10 +90,10 @@ export type TraceJudge = "raft" | ProtocolWatch | null;
 
 /** A Raft-based store that opts out of the trace check does not trace enough for Raft's invariants. */
 export function traceJudgeOf(
-  subject: Partial<Pick<Subject, "checkTraces">>,
+  system: Partial<Pick<System, "checkTraces">>,
   watch: ProtocolWatch | undefined,
 ): TraceJudge {
-  return watch ?? (subject.checkTraces === null ? null : "raft");
+  return watch ?? (system.checkTraces === null ? null : "raft");
 }
 
 /** Passes every trace record to `judge`, in the order in which the events happened. */

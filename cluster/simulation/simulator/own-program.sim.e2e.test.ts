@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import t from "tap";
 import { loadWorkload } from "../../../workloads/src/reader/load-workload.ts";
-import type { ProgramSubject } from "../../interfaces/subject.ts";
+import type { ProgramSystem } from "../../interfaces/system.ts";
 import { simulateAndCheck } from "./check-simulated.ts";
 import { simDriver } from "./driver/driver.ts";
 import { createPlan } from "./sim-plan.ts";
@@ -12,7 +12,7 @@ import { registries as builtIn } from "./testing/shipped-workload.ts";
 
 /** Counters on n1. The other nodes only report their status, and each group has its own term. */
 const source = `
-import { defineSubject } from "${new URL("../built-in/define-subject.ts", import.meta.url)}";
+import { defineSubject } from "${new URL("../built-in/define-system.ts", import.meta.url)}";
 
 function start(env) {
   const counts = {};
@@ -57,8 +57,8 @@ const folder = mkdtempSync(join(tmpdir(), "whitewater-program-"));
 t.teardown(() => rmSync(folder, { recursive: true }));
 const file = pathToFileURL(join(folder, "tally.mjs"));
 writeFileSync(file, source);
-const subject: ProgramSubject = (await import(file.href)).subject;
-const registries = { ...builtIn, subjects: new Map([["tally", subject]]) };
+const system: ProgramSystem = (await import(file.href)).subject;
+const registries = { ...builtIn, systems: new Map([["tally", system]]) };
 
 function workloadWith(fault: string) {
   const text = `
@@ -77,7 +77,7 @@ check: [{ checker: counter }, { checker: liveness }]
 t.test("a thread runs a program from outside the project, with its own events", async (t) => {
   const workload = workloadWith("{ fault: pause, when: { event: added }, nodes: n1, for: 50ms }");
   const { signal } = new AbortController();
-  const run = { workload, subject, bug: null, seed: 1, drainSignal: signal, abortSignal: signal };
+  const run = { workload, system, bug: null, seed: 1, drainSignal: signal, abortSignal: signal };
   const { verdict, sentence, events } = await simDriver().simulate(run, {});
   t.equal(verdict, "valid", sentence);
   t.same(events.reached, ["added"]);

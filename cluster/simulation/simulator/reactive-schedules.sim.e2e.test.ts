@@ -5,7 +5,7 @@ import { load, problemsOf } from "../../../workloads/src/testing/small-workload.
 import { createRng } from "../../interfaces/utilities/rng.ts";
 import { sampleEvents } from "../../run/lifecycle/watch/sample-events.ts";
 import { checkTriggers } from "../../run/planning/triggers.ts";
-import { subject } from "../built-in/raft-kv/subject.ts";
+import { system } from "../built-in/raft-kv/system.ts";
 import { judgeSimulated } from "./check-simulated.ts";
 import { createPlan, drawSimulation } from "./sim-plan.ts";
 import { simulate } from "./simulate.ts";
@@ -166,8 +166,8 @@ t.test("a rare kind of event gets about as many turns as a common one", async (t
 
 t.test("only the simulator accepts protocol events", async (t) => {
   const workload = load(`${head}nemesis: { script: [{ until: { event: any } }] }`);
-  t.doesNotThrow(() => checkTriggers(workload, subject, "w.yaml", { isSimulated: true }));
-  t.throws(() => checkTriggers(workload, subject, "w.yaml", {}), /Use --driver sim/);
+  t.doesNotThrow(() => checkTriggers(workload, system, "w.yaml", { isSimulated: true }));
+  t.throws(() => checkTriggers(workload, system, "w.yaml", {}), /Use --driver sim/);
 });
 
 const rolling = "faults: [{ fault: kill, nodes: each, restartAfter: 500ms }]";

@@ -4,7 +4,7 @@ import { modelOf } from "../../../workloads/src/workload-model.ts";
 import type { PreparedProgram } from "../../interfaces/deployment.ts";
 import { type NodeProgram, plantBug } from "../../interfaces/program.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
-import { subjectTermsOf } from "../../run/planning/resolve-terms.ts";
+import { systemTermsOf } from "../../run/planning/resolve-terms.ts";
 import type { RunContext } from "../../run/run-request.ts";
 import type { FullRegistries } from "../registry/registry.ts";
 import { drawBackgroundFaults } from "./draw-background-faults.ts";
@@ -22,22 +22,22 @@ export type SimPlan = Omit<RunContext, "seed" | "onProgress"> & {
 /** Creates the plan for a workload, and plants the bug with this ID. */
 export function createPlan(
   { workload, bug: id }: { readonly workload: Workload; readonly bug: string | null },
-  { subjects, faults }: Pick<FullRegistries, "subjects" | "faults">,
+  { systems, faults }: Pick<FullRegistries, "systems" | "faults">,
 ): SimPlan {
-  const subject = subjects.get(workload.subject);
-  if (subject === undefined) throw new RangeError(`no subject ${workload.subject}`);
-  const bug = subject.bugs.find((one) => one.id === id) ?? null;
-  const { program: correct } = subject.deployment;
+  const system = systems.get(workload.subject);
+  if (system === undefined) throw new RangeError(`no system ${workload.subject}`);
+  const bug = system.bugs.find((one) => one.id === id) ?? null;
+  const { program: correct } = system.deployment;
   const program = bug?.bug ? plantBug(correct, bug.bug) : correct;
-  const terms = subjectTermsOf({ subject, workload });
-  return { workload, model: modelOf(workload), subject, terms, bug, faults, program };
+  const terms = systemTermsOf({ system, workload });
+  return { workload, model: modelOf(workload), system, terms, bug, faults, program };
 }
 
 /** What a thread simulates, as plain JSON. */
 export type SimTask = {
-  /** The URL of the module that exports the workload's `subject`. */
+  /** The URL of the module that exports the workload's `system`. */
   readonly module: string;
-  /** A user's program, from which the thread creates the subject instead. */
+  /** A user's program, from which the thread creates the system instead. */
   readonly prepared?: PreparedProgram | undefined;
   readonly workload: Workload;
   /** The ID of a planted bug. */

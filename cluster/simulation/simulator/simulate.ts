@@ -10,7 +10,7 @@ import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import type { Exit } from "../../interfaces/exits.ts";
 import type { NodeProgram } from "../../interfaces/program.ts";
 import type { ProtocolWatch } from "../../interfaces/protocol.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { System } from "../../interfaces/system.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import { formatCount } from "../../interfaces/utilities/format-count.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
@@ -42,7 +42,7 @@ import { createWorld, type World } from "./world/world.ts";
 
 /** One simulated run. All random choices are already made, except those that its seed makes during the run. */
 export type Simulation = RunContext & {
-  readonly subject: Partial<Pick<Subject, "checkTraces">>;
+  readonly system: Partial<Pick<System, "checkTraces">>;
   /** The program, including the planted bug if there is one. */
   readonly program: NodeProgram<unknown>;
   readonly host?: ProgramHost | undefined;
@@ -67,7 +67,7 @@ export type Simulated = {
   readonly unhealthy: string | null;
   /** The results of checking Raft's invariants on the nodes' traces. */
   readonly invariants: Invariants;
-  /** Has observed the same traces, if the subject defines its own protocol. */
+  /** Has observed the same traces, if the system defines its own protocol. */
   readonly watch: ProtocolWatch | undefined;
   /** The node exits that no fault caused. */
   readonly exits: readonly Exit[];
@@ -107,7 +107,7 @@ export function simulate(simulation: Simulation): Simulated {
   let world: World;
   const hosted = host.open({ ...simulation, world: () => world, traffic: output?.traffic });
   const { program, generator, pace, openClient } = hosted;
-  const subject = { ...simulation.subject, openClient };
+  const system = { ...simulation.system, openClient };
   const createPaced: typeof createWorld = (options) => {
     world = createWorld({ ...options, pace });
     return world;
@@ -115,7 +115,7 @@ export function simulate(simulation: Simulation): Simulated {
   const isInterrupted = () => hosted.stoppedBy() !== null || simulation.isInterrupted?.() === true;
   try {
     return {
-      ...simulateIn(createPaced, { ...simulation, subject, program, generator, isInterrupted }),
+      ...simulateIn(createPaced, { ...simulation, system, program, generator, isInterrupted }),
       hosted,
     };
   } finally {
@@ -125,9 +125,9 @@ export function simulate(simulation: Simulation): Simulated {
 
 function simulateIn(create: typeof createWorld, simulation: Simulation): Simulated {
   const { workload, seed, background, codecs } = simulation;
-  const nodes = nodeNames(workload.nodes, simulation.subject);
-  const watch = simulation.subject.protocol?.watch();
-  const judge = traceJudgeOf(simulation.subject, watch);
+  const nodes = nodeNames(workload.nodes, simulation.system);
+  const watch = simulation.system.protocol?.watch();
+  const judge = traceJudgeOf(simulation.system, watch);
   const observer = observeNodes(nodes, simulation.output, judge);
   const alone = healsMajority(workload) ? new MajorityAlone(simulation) : null;
   const watched = observer.watched(
@@ -187,12 +187,12 @@ function inspected(program: NodeProgram<unknown>, invariants: Invariants): NodeP
 }
 
 /** Waits for the cluster to be healthy. Returns null on success, and otherwise the problem. */
-function bringUp({ subject, host, isInterrupted }: Simulation, world: World): string | null {
+function bringUp({ system, host, isInterrupted }: Simulation, world: World): string | null {
   let outcome: string | null | undefined;
   awaitHealth(
     {
       nodes: world.control.nodes,
-      subject,
+      system,
       env: world.clientEnv,
       withinMs: healthyWithinMs,
       giveUp: () =>
@@ -223,7 +223,7 @@ function execute(
   ops: Op[],
   alone: MajorityAlone | null,
 ): Executed {
-  const { workload, subject, terms, isInterrupted, onProgress } = simulation;
+  const { workload, system, terms, isInterrupted, onProgress } = simulation;
   const { control, clientEnv: env } = world;
   const actors = createClientsAndNemesis({
     context: alone?.context ?? simulation,
@@ -242,7 +242,7 @@ function execute(
     {
       actors,
       workload,
-      subject,
+      system,
       terms,
       clock: env.clock,
       onLoadEnd: () => alone?.isolate(),
@@ -309,7 +309,7 @@ function demandOfCore(
   },
   done: () => void,
 ): void {
-  const { workload, subject, seed } = of.simulation;
+  const { workload, system, seed } = of.simulation;
   const { control, clientEnv: env } = of.world;
   const { interpreter, recorder, nemesis } = of.actors;
   const lost = neverBack(nemesis.records());
@@ -321,7 +321,7 @@ function demandOfCore(
     ...(of.alone !== null && { heal: "majority" as const }),
     topology,
     others: describeAway(plan),
-    subject,
+    system,
     env,
     interpreter,
     record: recorder.record,

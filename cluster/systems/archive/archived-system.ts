@@ -3,13 +3,13 @@ import { existsSync, readFileSync } from "node:fs";
 import { chmod, mkdir, writeFile } from "node:fs/promises";
 import { dirname, isAbsolute, join, relative } from "node:path";
 import { InputError } from "../../interfaces/errors.ts";
-import type { UsedEnvironment } from "../../interfaces/subject.ts";
+import type { UsedEnvironment } from "../../interfaces/system.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { environment } from "../../interfaces/utilities/environment.ts";
 import { plannedImages } from "../../interfaces/utilities/planned-images.ts";
 import type { Variant } from "../../interfaces/variants.ts";
 import { type ModelFunctions, readSystem } from "../read-system.ts";
-import type { System } from "../system.ts";
+import type { SystemFile } from "../system-file.ts";
 import { hideDeclaredSecrets, secretValue } from "../system-secrets.ts";
 import { environmentOf } from "../used-environment.ts";
 import { baseImagesOf } from "./base-images.ts";
@@ -54,7 +54,7 @@ export type Contents = {
 
 /** Writes a system's files into the folder of a run. */
 export async function keepSystem(
-  system: System,
+  system: SystemFile,
   runDir: string,
   otherImage?: string,
 ): Promise<void> {
@@ -79,7 +79,7 @@ export async function keepSystem(
 }
 
 /** Warns about each Compose variable that is not what the user may expect in a repeat. A secret is not stored, so it cannot be compared. */
-export function* warnVariables(runDir: string, { variables }: System): Generator<string> {
+export function* warnVariables(runDir: string, { variables }: SystemFile): Generator<string> {
   const [stored, file] = [readContents(runDir)?.variables ?? {}, join(runDir, contentsFile)];
   for (const name of new Set([...Object.keys(stored), ...variables.keys()])) {
     const value = variables.get(name);
@@ -95,7 +95,7 @@ export function environmentOfRun(runDir: string): UsedEnvironment {
   return readContents(runDir)?.environment ?? Object.fromEntries(declared);
 }
 
-function buildsOf({ deployment }: System, root: string): NonNullable<Contents["builds"]> {
+function buildsOf({ deployment }: SystemFile, root: string): NonNullable<Contents["builds"]> {
   const images = deployment.kind === "containers" ? [...plannedImages(deployment).values()] : [];
   return images.flat().flatMap((image) => {
     if (!("build" in image)) return [];
@@ -146,7 +146,7 @@ export function readArchivedSystem(
   runDir: string,
   models: ModelFunctions,
   variant?: Variant,
-): { readonly system: System; readonly otherImage: string | null } {
+): { readonly system: SystemFile; readonly otherImage: string | null } {
   const [{ file, otherImage }, contents] = [findArchivedSystem(runDir), readContents(runDir)];
   if (contents === null) return { system: readSystem(file, models), otherImage };
   const folder = join(runDir, copyFolder);

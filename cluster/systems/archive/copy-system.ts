@@ -3,7 +3,7 @@ import { dirname, join, relative, sep } from "node:path";
 import { messageOf } from "porcupine-ts";
 import { hasHistory } from "../../interfaces/secrets/history-secrets.ts";
 import { hideSecretBytes } from "../../interfaces/secrets/secrets.ts";
-import type { System, SystemPart } from "../system.ts";
+import type { SystemFile, SystemPart } from "../system-file.ts";
 import { dependencyFolder, hasPrivateKey, hasPrivateName } from "./file-kinds.ts";
 import { publicKubernetesFile, withoutOtherValues } from "./kubernetes-files.ts";
 import { programFiles } from "./program-files.ts";
@@ -24,7 +24,10 @@ export type SystemCopy = {
 };
 
 /** Copies the files of a system or of custom checks, to be stored with a run. People share run folders, so all known secrets are removed. */
-export function copySystem({ parts, programs }: Pick<System, "parts" | "programs">): SystemCopy {
+export function copySystem({
+  parts,
+  programs,
+}: Pick<SystemFile, "parts" | "programs">): SystemCopy {
   const all: SystemPart[] = [
     ...parts,
     ...programs.map(({ folder }) => ({ path: folder, files: [] })),

@@ -5,7 +5,7 @@ import { gzipSync } from "node:zlib";
 import { models } from "porcupine-ts";
 import t from "tap";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
-import { systemSubject } from "../system-subject.ts";
+import { systemFromFile } from "../system-from-file.ts";
 import { fakeHelm, readPods, workload } from "../testing/manifests.ts";
 import { readArchivedSystem, readContents } from "./archived-system.ts";
 import { withoutOtherValues } from "./kubernetes-files.ts";
@@ -71,7 +71,7 @@ t.test("no Secret is stored or shared, and the run can still be repeated", async
   const system = readPods(join(folder, "own"));
   writeFileSync(join(runDir, "system.yaml"), system.text);
   writeFileSync(join(runDir, "workload.yaml"), `system: ${JSON.stringify(system.file)}`);
-  await systemSubject(system).source?.keepFiles(runDir, undefined);
+  await systemFromFile(system).source?.keepFiles(runDir, undefined);
 
   t.equal(hideSecrets("postgres read 42, long-walrus-1"), "postgres read 42, ***");
   t.notMatch(textIn(runDir), anySecret);

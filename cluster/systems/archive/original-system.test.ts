@@ -7,7 +7,7 @@ import { containersOf } from "../../interfaces/deployment.ts";
 import { readStoredRun } from "../../run/prepare/read-stored-run.ts";
 import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { readSystem } from "../read-system.ts";
-import { systemSubject } from "../system-subject.ts";
+import { systemFromFile } from "../system-from-file.ts";
 
 const registries = await loadRegistries();
 const { result } = syntheticRun({ verdict: "invalid", operations: 100 });
@@ -33,7 +33,7 @@ async function storeRun(t: Test) {
   Object.assign(process.env, { XDG_STATE_HOME: join(folder, "state"), OWN_BUG: "cache" });
   delete process.env["OWN_MODE"];
   const file = join(own, "system.yaml");
-  await systemSubject(readSystem(file, registries.models)).source?.keepFiles(run, undefined);
+  await systemFromFile(readSystem(file, registries.models)).source?.keepFiles(run, undefined);
   writeFileSync(join(run, "workload.yaml"), `system: ${JSON.stringify(file)}`);
   delete process.env["OWN_BUG"];
   return { folder, own, run };
@@ -41,8 +41,8 @@ async function storeRun(t: Test) {
 
 async function repeat(run: string) {
   const stored = await readStoredRun(run, registries, () => undefined);
-  const subject = stored.registries.subjects.get("tiny");
-  return subject && containersOf(subject)?.containerOf({ node: "n1", nodes: ["n1"], ip: "" }).env;
+  const system = stored.registries.systems.get("tiny");
+  return system && containersOf(system)?.containerOf({ node: "n1", nodes: ["n1"], ip: "" }).env;
 }
 
 t.test("a run from this machine takes its secrets from the unchanged originals", async (t) => {

@@ -6,7 +6,7 @@ import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { withEnvironment } from "../../interfaces/utilities/environment.ts";
 import type { Variant } from "../../interfaces/variants.ts";
 import { type ModelFunctions, readSystem } from "../read-system.ts";
-import type { System } from "../system.ts";
+import type { SystemFile } from "../system-file.ts";
 import { secretValue } from "../system-secrets.ts";
 import { type Contents, readContents } from "./archived-system.ts";
 import { copySystem } from "./copy-system.ts";
@@ -22,7 +22,7 @@ export async function readOriginalSystem(
   file: string,
   models: ModelFunctions,
   variant?: Variant,
-): Promise<System | null> {
+): Promise<SystemFile | null> {
   const contents = readContents(runDir);
   const reasons = Object.values({
     ...mapValues(contents?.hidden ?? {}, () => "private"),
@@ -48,7 +48,7 @@ export async function readOriginalSystem(
 }
 
 /** Lets a run's copy of a system run its suite or its local application in the original folder, or in that of its bundle. `own` is the system file in a checkout that has moved. */
-export function withOriginalSuite(runDir: string, system: System, own?: string): System {
+export function withOriginalSuite(runDir: string, system: SystemFile, own?: string): SystemFile {
   const contents = readContents(runDir);
   const { suite, deployment } = system;
   if ((!suite && deployment.kind !== "local") || contents?.suite === undefined) return system;
@@ -67,7 +67,7 @@ export function withOriginalSuite(runDir: string, system: System, own?: string):
 }
 
 function isStoredAs(
-  system: System,
+  system: SystemFile,
   { systemFile, variables, lacks }: Contents,
   folder: string,
 ): boolean {

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, extname, isAbsolute, join, resolve } from "node:path";
 import { splitWords } from "../../interfaces/utilities/split-words.ts";
-import type { System } from "../system.ts";
+import type { SystemFile } from "../system-file.ts";
 
 const sourceEnding = /\.(py|[cm]?[jt]s|go|rb|sh|pl|php|lua|java|exs|clj)$/;
 /** Files that list a program's dependencies. */
@@ -17,7 +17,7 @@ const installed = /(^|\/)(node_modules|\.?venv)\//;
  * The files that a command is likely to read in its folder: those that it names, sources in the same language next to them,
  * and sources in the folders that those import. The rest of the folder may be unrelated work.
  */
-export function programFiles({ command, folder }: System["programs"][number]): string[] {
+export function programFiles({ command, folder }: SystemFile["programs"][number]): string[] {
   // The first list has the words inside a quoted script, and the second has paths with spaces.
   const named = [...command.split(/[\s"'=]+/), ...splitWords(command)]
     .filter((word) => word !== "" && !isAbsolute(word) && !installed.test(word))

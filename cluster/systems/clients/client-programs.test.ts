@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { models } from "porcupine-ts";
 import t, { type Test } from "tap";
-import type { Completion, Invocation } from "../../interfaces/subject.ts";
+import type { Completion, Invocation } from "../../interfaces/system.ts";
 import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
 import { readSystem } from "../read-system.ts";
-import { systemSubject } from "../system-subject.ts";
+import { systemFromFile } from "../system-from-file.ts";
 
 const patientMs = 30_000;
 
@@ -50,7 +50,7 @@ function setUp(
       `timeouts: { start: ${start} }`,
     ].join("\n"),
   });
-  const subject = systemSubject(
+  const system = systemFromFile(
     readSystem(join(folder, "s.yaml"), new Map(Object.entries(models))),
   );
   const env = {
@@ -60,12 +60,12 @@ function setUp(
     logFolder: join(folder, "logs"),
   };
   const nodes = ["n1"];
-  t.teardown(() => subject.endClients?.(env));
+  t.teardown(() => system.endClients?.(env));
   const lines = (name: string) => readFileSync(join(folder, name), "utf8").trim().split("\n");
   let number = 0;
   const invoke = (invocation: Invocation, { thread = 0, timeoutMs = patientMs } = {}) => {
     const context = { env, nodes, thread, timeoutMs, seed: "", route: "pinned" } as const;
-    const client = subject.openClient(model, { ...context, process: number++ });
+    const client = system.openClient(model, { ...context, process: number++ });
     return new Promise<Completion>((done) => client.invoke(invocation, done)).finally(client.close);
   };
   const read = (key: string, options = {}) => invoke({ f: "read", key }, options);
@@ -73,8 +73,8 @@ function setUp(
     invoke,
     read,
     lines,
-    firstCheck: async () => subject.runPreflight?.(env, nodes, new AbortController().signal),
-    start: async (count: number) => subject.startClients?.(env, nodes, count),
+    firstCheck: async () => system.runPreflight?.(env, nodes, new AbortController().signal),
+    start: async (count: number) => system.startClients?.(env, nodes, count),
     hold: () => writeFileSync(join(folder, "hold"), ""),
     resume: () => writeFileSync(join(folder, "resume"), ""),
     release: () => rmSync(join(folder, "hold")),

@@ -6,7 +6,7 @@ import type { Address, ClientEnv, NodeName } from "../../interfaces/node-env.ts"
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { labelOf, type Topology } from "../../interfaces/topology.ts";
 import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
-import type { SystemClient } from "../system.ts";
+import type { SystemClient } from "../system-file.ts";
 import { boundedLog } from "./bounded-log.ts";
 import { type ProgramAnswer, ProgramProcess } from "./program-process.ts";
 import { ProgramSpares } from "./program-spares.ts";

@@ -3,7 +3,7 @@ import type { Call } from "../../interfaces/custom-operations.ts";
 import { plainText, unlessBinary } from "../../interfaces/utilities/plain-text.ts";
 import type { Template } from "../compile-template.ts";
 import { visibleText } from "../html-forms.ts";
-import type { RequestOperation, RequestText } from "../system.ts";
+import type { RequestOperation, RequestText } from "../system-file.ts";
 import type { ClientRequest } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
 

@@ -1,5 +1,5 @@
 import t from "tap";
-import type { Client } from "../../interfaces/subject.ts";
+import type { Client } from "../../interfaces/system.ts";
 import { withKeyPrefix } from "./key-prefix.ts";
 
 t.test("the keys of a transaction never collide with those of an existing cluster", async (t) => {

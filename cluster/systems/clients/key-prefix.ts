@@ -1,5 +1,5 @@
 import { isMapping, listIn, mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
-import type { Client } from "../../interfaces/subject.ts";
+import type { Client } from "../../interfaces/system.ts";
 
 type Rename = (key: unknown) => string;
 

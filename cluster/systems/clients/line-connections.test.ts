@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { models } from "porcupine-ts";
 import t, { type Test } from "tap";
-import type { Completion } from "../../interfaces/subject.ts";
+import type { Completion } from "../../interfaces/system.ts";
 import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
 import { readSystem } from "../read-system.ts";
-import { checkSystem } from "../system-subject.ts";
+import { checkSystem } from "../system-from-file.ts";
 import { type HttpPlace, openHttpClient } from "./open-http-client.ts";
 import { VersionNumbers } from "./version-numbers.ts";
 

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { models } from "porcupine-ts";
 import t from "tap";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
-import type { Completion } from "../../interfaces/subject.ts";
+import type { Completion } from "../../interfaces/system.ts";
 import { readSystem } from "../read-system.ts";
 import { listen } from "../testing/etag-store.ts";
 import { RunClients } from "./run-clients.ts";

@@ -4,7 +4,7 @@ import { redactStrictly } from "../../interfaces/secrets/guess-secrets.ts";
 import { addSecret, hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { asksForPassword } from "../html-forms.ts";
-import type { LoginRequest } from "../system.ts";
+import type { LoginRequest } from "../system-file.ts";
 import type { ClientRequest } from "./connections.ts";
 import type { Cookies } from "./cookies.ts";
 import {

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { models } from "porcupine-ts";
 import t, { type Test } from "tap";
-import type { Completion, Invocation, Route } from "../../interfaces/subject.ts";
+import type { Completion, Invocation, Route } from "../../interfaces/system.ts";
 import { readSystem } from "../read-system.ts";
-import type { System, SystemClient } from "../system.ts";
+import type { SystemClient, SystemFile } from "../system-file.ts";
 import { type Answer, etagOperations, etagStore, listen } from "../testing/etag-store.ts";
 import { openHttpClient } from "./open-http-client.ts";
 import { VersionNumbers } from "./version-numbers.ts";
@@ -16,7 +16,7 @@ type Ask = (f: string, value?: unknown) => Promise<Completion>;
 function clientOf(
   t: Test,
   ports: Readonly<Record<string, number>>,
-  { route = "follow", ...changes }: Partial<System> & { readonly route?: Route } = {},
+  { route = "follow", ...changes }: Partial<SystemFile> & { readonly route?: Route } = {},
 ): Ask {
   const file = join(t.testdir({ "s.yaml": `${head}${etagOperations}` }), "s.yaml");
   const system = { ...readSystem(file, new Map(Object.entries(models))), ...changes };

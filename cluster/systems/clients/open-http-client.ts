@@ -11,10 +11,10 @@ import type {
   Invocation,
   ProbeResponse,
   Route,
-} from "../../interfaces/subject.ts";
+} from "../../interfaces/system.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
 import { requestValues } from "../place-values.ts";
-import type { RequestOperation, System, SystemClient } from "../system.ts";
+import type { RequestOperation, SystemClient, SystemFile } from "../system-file.ts";
 import { hideTokens } from "../system-secrets.ts";
 import { Connections } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
@@ -69,7 +69,7 @@ type HttpClient = Extract<SystemClient, { readonly kind: "http" }>;
  * Sends the operations of a system file as HTTP requests, TCP lines, SQL or Redis commands. Each goes to one node, and to the next node only if it
  * had no effect.
  */
-export function openHttpClient(system: System, spec: HttpClient, place: HttpPlace): Client {
+export function openHttpClient(system: SystemFile, spec: HttpClient, place: HttpPlace): Client {
   const connections = new Connections(system.tls, system.connection);
   let isClosed = false;
   const { nodes, addresses, route, timeoutMs, versions, sessions = null } = place;
@@ -199,7 +199,7 @@ async function sendOne(f: string, request: RequestOperation, sender: Sender): Pr
 /** Passes on what the operation `f` sends and receives: the output of its command, or each of its requests. */
 function listenersOf(
   f: string,
-  { tls }: System,
+  { tls }: SystemFile,
   places: Readonly<Record<NodeName, Values>>,
   place: HttpPlace,
 ): { readonly onAnswer: (outcome: TextOutcome) => void; readonly onExchange: OnExchange } {

@@ -5,10 +5,10 @@ import { createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { models } from "porcupine-ts";
 import t, { type Test } from "tap";
-import type { Completion } from "../../interfaces/subject.ts";
+import type { Completion } from "../../interfaces/system.ts";
 import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
 import { readSystem } from "../read-system.ts";
-import { checkSystem, systemSubject } from "../system-subject.ts";
+import { checkSystem, systemFromFile } from "../system-from-file.ts";
 import { RunClients } from "./run-clients.ts";
 
 /** Long enough for a busy machine to start Node.js in. */
@@ -321,7 +321,7 @@ t.test(
     const code = answering(`
     if (call.id === 1) continue;
     for (const line of [{ id: 1, type: "ok" }, { event: "changed" }, { id: 2, type: "ok" }]) console.log(JSON.stringify(line));`);
-    const subject = systemSubject(
+    const system = systemFromFile(
       systemOf(t, { code, command: "node client.mjs, outstanding: 2" }).system,
     );
     const addresses = { n1: { host: "127.0.0.1", port: 1 } };
@@ -330,7 +330,7 @@ t.test(
       requester: { request: () => t.fail("asked") },
       addresses,
     };
-    t.teardown(() => subject.endClients?.(env));
+    t.teardown(() => system.endClients?.(env));
     const answers = [0, 1].map((thread) => {
       const context = {
         env,
@@ -342,7 +342,7 @@ t.test(
         timeoutMs: patientMs,
       } as const;
       return new Promise<Completion>((done) =>
-        subject.openClient("append-list", context).invoke({ f: "read", key: "k" }, done),
+        system.openClient("append-list", context).invoke({ f: "read", key: "k" }, done),
       );
     });
     t.same(

@@ -1,5 +1,5 @@
 import type { Call, CustomOperations } from "../../interfaces/custom-operations.ts";
-import type { Client, Completion, Invocation } from "../../interfaces/subject.ts";
+import type { Client, Completion, Invocation } from "../../interfaces/system.ts";
 import { hideTokens } from "../system-secrets.ts";
 import type { ClientPrograms, ProgramUser } from "./client-programs.ts";
 import { lookupCharsMax, summaryOf } from "./http-messages.ts";

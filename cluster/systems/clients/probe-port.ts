@@ -1,6 +1,6 @@
 import { connect } from "node:net";
 import type { Address } from "../../interfaces/node-env.ts";
-import type { StatusProbe } from "../../interfaces/subject.ts";
+import type { StatusProbe } from "../../interfaces/system.ts";
 
 /** A forwarder accepts connections for a dead node and then closes them. One on this machine takes less than this. */
 const forwarderEndsWithinMs = 20;

@@ -1,5 +1,5 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
-import type { NodeStatus } from "../../interfaces/subject.ts";
+import type { NodeStatus } from "../../interfaces/system.ts";
 import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import type { ClientPrograms, ProgramUser } from "./client-programs.ts";
 import type { ProgramAnswer } from "./program-process.ts";

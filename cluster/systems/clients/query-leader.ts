@@ -1,7 +1,7 @@
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
-import type { StatusProbe } from "../../interfaces/subject.ts";
+import type { StatusProbe } from "../../interfaces/system.ts";
 import { plainText } from "../../interfaces/utilities/plain-text.ts";
-import type { RequestText, System } from "../system.ts";
+import type { RequestText, SystemFile } from "../system-file.ts";
 import type { Connections } from "./connections.ts";
 import { fillRequest, responseValues, type Values } from "./http-messages.ts";
 import { probePort } from "./probe-port.ts";
@@ -14,7 +14,7 @@ const unreadCharsMax = 100;
 
 /** Requests a node's status. Without a `leader` request, a read shows whether the node responds; any response counts. */
 export async function queryLeader(
-  system: System,
+  system: SystemFile,
   place: {
     readonly connections: Connections;
     readonly node: NodeName;
@@ -66,7 +66,7 @@ export async function queryLeader(
  * The read request to probe with. Null if every operation changes state, as in a queue or a lock. Also null for line
  * protocols: a server that accepts one connection at a time would block clients while the probe's stays open.
  */
-function readOf({ client, logIn, customOperations }: System): RequestText | null {
+function readOf({ client, logIn, customOperations }: SystemFile): RequestText | null {
   // Such a read may need the values of a session or of earlier steps.
   if (logIn?.hasUsers || ["get", "read"].some((f) => customOperations.get(f)?.journey)) return null;
   const operations = client.kind === "http" ? client.operations : {};

@@ -1,8 +1,8 @@
 import { isReadOnly, messageOf } from "porcupine-ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
-import type { Completion } from "../../interfaces/subject.ts";
+import type { Completion } from "../../interfaces/system.ts";
 import type { ReplyError } from "../statements/protocol.ts";
-import type { RequestOperation, System } from "../system.ts";
+import type { RequestOperation, SystemFile } from "../system-file.ts";
 import type { TextOutcome } from "./exchange-text.ts";
 import {
   type Answer,
@@ -55,7 +55,7 @@ export function notSent(cause: unknown, mistakeAt?: string): Failure {
 /** One 404 or unexpected page is ordinary, and a new login costs time and the state of the session. */
 const missesMax = 3;
 
-export function lacksResult({ customOperations }: System, f: string, result: unknown): boolean {
+export function lacksResult({ customOperations }: SystemFile, f: string, result: unknown): boolean {
   const { lacks } = customOperations.get(f)?.eventually || {};
   return lacks?.({ result }) !== undefined;
 }
@@ -95,7 +95,7 @@ export function readInSession(
 }
 
 export function readOutcome(
-  system: System,
+  system: SystemFile,
   f: string,
   operation: RequestOperation,
   values: Values,
@@ -140,7 +140,7 @@ export function blame(operation: RequestOperation): Pick<Failure, "mistakeAt"> {
 
 /** An error of SQL or Redis. An expression such as `!count` is also true for it, so only one that asks for `error` applies. */
 function readError(
-  { tryNextNode }: System,
+  { tryNextNode }: SystemFile,
   operation: RequestOperation,
   values: Values,
   answer: Answer,
@@ -159,7 +159,7 @@ function readError(
 }
 
 function readAnswer(
-  { fail, tryNextNode, errorIf }: System,
+  { fail, tryNextNode, errorIf }: SystemFile,
   operation: RequestOperation,
   values: Values,
   answer: Answer,

@@ -1,4 +1,4 @@
-import type { Completion, NodeStatus } from "../../interfaces/subject.ts";
+import type { Completion, NodeStatus } from "../../interfaces/system.ts";
 import { plainText } from "../../interfaces/utilities/plain-text.ts";
 
 /** Each change of a node's role in a shard is a line of the history. */

@@ -1,5 +1,5 @@
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
-import type { System } from "../system.ts";
+import type { SystemFile } from "../system-file.ts";
 import type { ClientRequest, Connections } from "./connections.ts";
 import type { Cookies } from "./cookies.ts";
 import type { TextOutcome, TextRequest } from "./exchange-text.ts";
@@ -7,7 +7,7 @@ import type { Answer } from "./http-messages.ts";
 
 /** How the requests of one operation reach the system. They go to no other address, whatever a redirect says. */
 export type Channel = {
-  readonly system: System;
+  readonly system: SystemFile;
   readonly connections: Connections;
   readonly addresses: Readonly<Record<NodeName, Address>>;
   readonly nodes: readonly NodeName[];
@@ -81,7 +81,7 @@ export async function visit(
   }
 }
 
-function urlOf({ path, headers }: TextRequest, { host, port }: Address, { tls }: System): URL {
+function urlOf({ path, headers }: TextRequest, { host, port }: Address, { tls }: SystemFile): URL {
   const scheme = tls === null ? "http" : "https";
   const own = host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
   const named = `${scheme}://${headers["host"] ?? own}${path}`;
@@ -96,7 +96,7 @@ function targetOf({ status, headers: { location } }: Answer, base: URL | null): 
 }
 
 /** A container does not know its published port, so it may call itself `localhost` with its own. */
-function isSameSite(next: URL, url: URL | null, { deployment }: System): boolean {
+function isSameSite(next: URL, url: URL | null, { deployment }: SystemFile): boolean {
   if (url === null) return false;
   const plans = [
     ...(deployment.kind === "containers"

@@ -2,11 +2,11 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import type { Address, ClientEnv, NodeName } from "../../interfaces/node-env.ts";
-import type { Client, StatusProbe } from "../../interfaces/subject.ts";
+import type { Client, StatusProbe } from "../../interfaces/system.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { type PlaceValues, requestValues } from "../place-values.ts";
 import { requireLibrary } from "../statements/connection.ts";
-import type { System } from "../system.ts";
+import type { SystemFile } from "../system-file.ts";
 import { ClientPrograms, type ProgramUser } from "./client-programs.ts";
 import { Connections } from "./connections.ts";
 import { withKeyPrefix } from "./key-prefix.ts";
@@ -33,7 +33,7 @@ const loginPauseMs = 500;
 
 /** The clients of one run. They share version numbers and sessions, and are closed together. */
 export class RunClients {
-  readonly #system: System;
+  readonly #system: SystemFile;
   readonly #addresses: Readonly<Record<NodeName, Address>>;
   readonly #entry: readonly NodeName[];
   readonly #spares: readonly NodeName[];
@@ -52,7 +52,7 @@ export class RunClients {
   /** An existing cluster holds keys of other users and of earlier runs. */
   readonly #keyPrefix: string;
 
-  constructor(system: System, env: ClientEnv) {
+  constructor(system: SystemFile, env: ClientEnv) {
     const { addresses, logFolder, clientLauncher, programEnv } = env;
     if (addresses === undefined) throw new RangeError("a system needs nodes that have addresses");
     const { client } = system;
@@ -199,7 +199,7 @@ export class RunClients {
     return { kind, status: await this.#status.of(node, untilMs - performance.now()) };
   }
 
-  #leaderOf(node: NodeName): NonNullable<System["leaders"]>[NodeName] {
+  #leaderOf(node: NodeName): NonNullable<SystemFile["leaders"]>[NodeName] {
     if (this.#services.includes(node)) return false;
     return this.#system.leaders?.[node] ?? this.#system.leader;
   }

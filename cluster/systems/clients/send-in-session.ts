@@ -1,7 +1,7 @@
 import type { Op } from "porcupine-ts";
 import type { Template } from "../compile-template.ts";
 import type { Lease } from "../statements/links.ts";
-import type { RequestOperation, RequestText } from "../system.ts";
+import type { RequestOperation, RequestText } from "../system-file.ts";
 import type { ClientRequest } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
 import { acceptsRedirect, fillRequest, summaryOf, type Values } from "./http-messages.ts";

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { answerOf, type Lease } from "../statements/links.ts";
 import { protocols } from "../statements/protocols.ts";
 import { redisReply } from "../statements/redis.ts";
-import type { Part, RequestOperation, Several } from "../system.ts";
+import type { Part, RequestOperation, Several } from "../system-file.ts";
 import type { TextOutcome } from "./exchange-text.ts";
 import { responseValues, type Values } from "./http-messages.ts";
 import { type Attempt, type Failure, notSent, type Reading, readOutcome } from "./read-outcome.ts";

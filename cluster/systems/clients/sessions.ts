@@ -3,7 +3,7 @@ import { numbersOf } from "../../applications/files/named-users.ts";
 import type { Call } from "../../interfaces/custom-operations.ts";
 import { addSecret } from "../../interfaces/secrets/secrets.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
-import type { Login, RequestOperation } from "../system.ts";
+import type { Login, RequestOperation } from "../system-file.ts";
 import { type Cookies, createCookies } from "./cookies.ts";
 import { isTrue, responseValues, type Values } from "./http-messages.ts";
 import { LoginError, type LoginPlace, sendLogin } from "./login.ts";

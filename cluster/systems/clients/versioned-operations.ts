@@ -1,4 +1,4 @@
-import type { Completion, Invocation } from "../../interfaces/subject.ts";
+import type { Completion, Invocation } from "../../interfaces/system.ts";
 import type { VersionNumbers } from "./version-numbers.ts";
 
 /** The result of a `get` and the argument of a `put`. */

@@ -5,7 +5,7 @@ import t, { type Test } from "tap";
 import { withEnvironment } from "../../interfaces/utilities/environment.ts";
 import { keepSystem, readArchivedSystem, warnVariables } from "../archive/archived-system.ts";
 import { readSystem } from "../read-system.ts";
-import type { System } from "../system.ts";
+import type { SystemFile } from "../system-file.ts";
 import { environmentOf } from "../used-environment.ts";
 import { mergedProjects } from "./testing/merged-projects.ts";
 
@@ -24,7 +24,7 @@ function open(t: Test, files: object, keys = application) {
   const folder = t.testdir({ own: { ...files, "system.yaml": text }, run: {} });
   const [own, run] = [join(folder, "own"), join(folder, "run")];
   const system = readSystem(join(own, "system.yaml"), known);
-  const store = async (): Promise<() => System> => {
+  const store = async (): Promise<() => SystemFile> => {
     await keepSystem(system, run);
     rmSync(own, { recursive: true });
     return () => readArchivedSystem(run, known).system;
@@ -32,7 +32,7 @@ function open(t: Test, files: object, keys = application) {
   return { own, run, system, store };
 }
 
-function nodeOf({ deployment }: System, node: string) {
+function nodeOf({ deployment }: SystemFile, node: string) {
   if (deployment.kind !== "containers") throw new Error("it has containers");
   const [image] = deployment.ownImages?.[node] ?? deployment.images;
   return { ...deployment.containerOf({ node, nodes: [node], ip: "" }), image };

@@ -192,11 +192,11 @@ function textOf(tree: Tree, key: string, expected: string): string {
 }
 
 /** Reports an error of `work` at the place of `tree`. */
-function blame<Result>(tree: Tree, subject: string, work: () => Result): Result {
+function blame<Result>(tree: Tree, what: string, work: () => Result): Result {
   try {
     return work();
   } catch (error) {
-    return refuse(tree, `${subject}: ${messageOf(error)}`);
+    return refuse(tree, `${what}: ${messageOf(error)}`);
   }
 }
 

@@ -8,7 +8,7 @@ import { type Mapping, mappingIn } from "../../../workloads/src/yaml/yaml-source
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { environment } from "../../interfaces/utilities/environment.ts";
 import { readBytes } from "../../interfaces/utilities/sizes.ts";
-import type { SystemPart } from "../system.ts";
+import type { SystemPart } from "../system-file.ts";
 import { ComposeFiles, type FileOptions } from "./compose-files.ts";
 import {
   entriesIn,

@@ -7,8 +7,8 @@ import { listIn, mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
 import type { ComposeTopology, ContainerPlan, NodeContainer } from "../../interfaces/container.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { StandIns } from "../../interfaces/stand-ins.ts";
-import type { System } from "../system.ts";
 import type { SystemConfig } from "../system-config.ts";
+import type { SystemFile } from "../system-file.ts";
 import { isJob, isStore, replicaDisks, replicasOf, settingsOf } from "./application-services.ts";
 import { findOverride, sections } from "./compose-files.ts";
 import { ComposeSource, type SourceOptions } from "./compose-source.ts";
@@ -20,7 +20,7 @@ import { afterStandIns, asStandIn, composeFileOf } from "./stand-in-services.ts"
 import { dependenciesOf, readStartsAfter } from "./starts-after.ts";
 
 /** The services of a Compose file: the system's nodes and the side services. */
-export type Compose = Pick<System, "parts" | "variables"> & {
+export type Compose = Pick<SystemFile, "parts" | "variables"> & {
   readonly run: Pick<ContainerPlan, "images" | "ownImages">;
   readonly containers: Readonly<Record<NodeName, NodeContainer>>;
   /** The services that are nodes. */

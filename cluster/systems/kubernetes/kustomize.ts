@@ -6,7 +6,7 @@ import { mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { readText } from "../../interfaces/utilities/read-text.ts";
-import type { SystemPart } from "../system.ts";
+import type { SystemPart } from "../system-file.ts";
 import { parseDocuments } from "./kubectl-yaml.ts";
 
 const fileNames = ["kustomization.yaml", "kustomization.yml", "Kustomization"];

@@ -9,7 +9,7 @@ import type { KubernetesObject, Manifest } from "../../interfaces/kubernetes.ts"
 import { learnSecretObject } from "../../interfaces/secrets/secret-objects.ts";
 import { learnVariable } from "../../interfaces/secrets/secret-variables.ts";
 import { readText } from "../../interfaces/utilities/read-text.ts";
-import type { SystemPart } from "../system.ts";
+import type { SystemPart } from "../system-file.ts";
 import { learnNames } from "../system-secrets.ts";
 import { parseDocuments } from "./kubectl-yaml.ts";
 import { findKustomization, kustomize } from "./kustomize.ts";

@@ -4,14 +4,14 @@ import {
   positionAfter,
 } from "../../../workloads/src/clients/generators/feed-events.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import type { Invocation } from "../../interfaces/subject.ts";
-import { operationsOf, type System } from "../system.ts";
+import type { Invocation } from "../../interfaces/system.ts";
+import { operationsOf, type SystemFile } from "../system-file.ts";
 
 /** A poll says what it waits for. */
 type Steps<Result = void> = Generator<Invocation & { readonly awaits?: string }, Result, unknown>;
 
 /** Watches each kind of write, and resumes once. It waits for each event, so that a feed has nothing to merge. */
-export function* feedScript(round: number, system: System): Steps {
+export function* feedScript(round: number, system: SystemFile): Steps {
   const functions = operationsOf(system);
   const [a, b, c] = [`first-${round}a`, `first-${round}b`, `first-${round}c`];
   yield { f: "get", key: a };

@@ -1,7 +1,7 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
-import type { Completion, Invocation } from "../../interfaces/subject.ts";
+import type { Completion, Invocation } from "../../interfaces/system.ts";
 import type { TextOutcome } from "../clients/exchange-text.ts";
-import type { System } from "../system.ts";
+import type { SystemFile } from "../system-file.ts";
 
 /** Runs one operation through one node, with no concurrency. */
 export type SendOperation = (node: NodeName, invocation: Invocation) => Promise<Answered>;
@@ -22,7 +22,7 @@ export type Answered = {
 export type Numbering = { rounds: number; values: number };
 
 export type FirstCheck = {
-  readonly system: System;
+  readonly system: SystemFile;
   readonly nodes: readonly NodeName[];
   readonly ask: SendOperation;
   readonly signal: AbortSignal;

@@ -1,5 +1,5 @@
 import t from "tap";
-import { checkSystem } from "../system-subject.ts";
+import { checkSystem } from "../system-from-file.ts";
 import { listen } from "../testing/etag-store.ts";
 import { read } from "../testing/open-lookups.ts";
 

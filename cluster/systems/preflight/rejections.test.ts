@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { models } from "porcupine-ts";
 import t from "tap";
 import { readSystem } from "../read-system.ts";
-import { checkSystem } from "../system-subject.ts";
+import { checkSystem } from "../system-from-file.ts";
 import { listen } from "../testing/etag-store.ts";
 
 const head = "system: s\nimage: s\nport: 1\nnodes: 1\ntimeouts: { start: 10s, operation: 60s }\n";

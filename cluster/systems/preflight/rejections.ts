@@ -1,6 +1,6 @@
 import { isReadOnly, isServed } from "porcupine-ts";
 import { InputError } from "../../interfaces/errors.ts";
-import type { Invocation } from "../../interfaces/subject.ts";
+import type { Invocation } from "../../interfaces/system.ts";
 import { isTransient, tooEarly } from "../clients/http-messages.ts";
 import { graceMs, watchMistakes } from "../clients/mistakes.ts";
 import type { Answered, FirstCheck } from "./first-check.ts";

@@ -2,11 +2,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { models } from "porcupine-ts";
 import t, { type Test } from "tap";
-import type { Completion, Invocation } from "../../interfaces/subject.ts";
+import type { Completion, Invocation } from "../../interfaces/system.ts";
 import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { readSystem } from "../read-system.ts";
-import { checkSystem } from "../system-subject.ts";
+import { checkSystem } from "../system-from-file.ts";
 import { type Answer, etagOperations, etagStore, listen } from "../testing/etag-store.ts";
 import { runPreflight } from "./run-preflight.ts";
 

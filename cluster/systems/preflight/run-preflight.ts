@@ -8,12 +8,12 @@ import { customModel } from "../../../workloads/src/workload-model.ts";
 import { ClusterError, InputError, WrongResponseError } from "../../interfaces/errors.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
-import type { Invocation } from "../../interfaces/subject.ts";
+import type { Invocation } from "../../interfaces/system.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { clipped } from "../../interfaces/utilities/output-summary.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
 import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
-import { operationsOf, type System } from "../system.ts";
+import { operationsOf, type SystemFile } from "../system-file.ts";
 import type { Answered, FirstCheck, Numbering, SendOperation } from "./first-check.ts";
 import { Mistakes, Rejections } from "./rejections.ts";
 import { tryConsumers } from "./try-consumers.ts";
@@ -27,7 +27,7 @@ const excusesMax = 2;
 const excused = "a write had an unknown outcome";
 
 /** The limit of one operation. It is longer than under load, because the system or a client may still be warming up. */
-export function operationLimitMs({ client, timeouts }: System): number {
+export function operationLimitMs({ client, timeouts }: SystemFile): number {
   return Math.max(scaled(client.kind === "program" ? 10_000 : 2_000), timeouts.operationMs ?? 0);
 }
 
@@ -332,7 +332,7 @@ async function doStep(
 }
 
 function mismatch(
-  { placeOf, model }: System,
+  { placeOf, model }: SystemFile,
   f: string,
   what: string,
   { completion, said }: Answered,
@@ -346,7 +346,7 @@ function mismatch(
 }
 
 function notServed(
-  system: System,
+  system: SystemFile,
   reasons: ReadonlyMap<string, number>,
   { hasTimeouts, hasErrorStatus }: Readonly<Record<"hasTimeouts" | "hasErrorStatus", boolean>>,
 ): ClusterError {

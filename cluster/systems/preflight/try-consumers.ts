@@ -5,8 +5,8 @@ import { LogConsumers } from "../../../workloads/src/clients/generators/log-cons
 import { finalLogReads } from "../../../workloads/src/clients/generators/log-reads.ts";
 import { checksFor, type ModelName, models } from "../../../workloads/src/models/models.ts";
 import { InputError, WrongResponseError } from "../../interfaces/errors.ts";
-import type { Invocation } from "../../interfaces/subject.ts";
-import { operationsOf, type System } from "../system.ts";
+import type { Invocation } from "../../interfaces/system.ts";
+import { operationsOf, type SystemFile } from "../system-file.ts";
 import { feedScript } from "./feed-script.ts";
 import type { FirstCheck } from "./first-check.ts";
 
@@ -55,7 +55,7 @@ export async function tryConsumers(options: FirstCheck, round: number): Promise<
 function* script(
   round: number,
   consumers: LogConsumers,
-  system: System,
+  system: SystemFile,
 ): Generator<Invocation, void, unknown> {
   const functions = operationsOf(system);
   // A compacted topic may reject a message without a key.
@@ -77,7 +77,7 @@ function* script(
 }
 
 /** Throws if the history has an anomaly or a malformed response. `f` is its last operation. Without `f`, it must be complete. */
-function check(system: System, ops: readonly Op[], f?: string): void {
+function check(system: SystemFile, ops: readonly Op[], f?: string): void {
   const { placeOf, model, promise, checkOptions } = system;
   const [promised] = checksFor(model as ModelName, promise);
   const options = { ...Object(promised).options, ...checkOptions };

@@ -11,7 +11,7 @@ import { withImage } from "../../run/planning/with-image.ts";
 import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { storeOf } from "../compose/known-stores.ts";
 import { readSystem } from "../read-system.ts";
-import { systemSubject } from "../system-subject.ts";
+import { systemFromFile } from "../system-from-file.ts";
 
 const compose = `volumes: { files: {}, index: {} }
 services:
@@ -44,9 +44,18 @@ function read(t: Test, { keys = "", entry = "api:8080", more = "", operations = 
     "compose.yaml": compose + more,
     "system.yaml": `system: shop\ncompose: compose.yaml\nentry: ${entry}\noperations: { buy: { http: POST /, args: { ref: unique } }, ${operations} }\n${keys}`,
   });
-  const system = readSystem(join(folder, "system.yaml"), new Map(Object.entries(models)), () => {});
-  const plan = system.deployment as ContainerPlan;
-  return { system, subject: systemSubject(system), topology: system.topology([]), plan };
+  const systemFile = readSystem(
+    join(folder, "system.yaml"),
+    new Map(Object.entries(models)),
+    () => {},
+  );
+  const plan = systemFile.deployment as ContainerPlan;
+  return {
+    systemFile,
+    system: systemFromFile(systemFile),
+    topology: systemFile.topology([]),
+    plan,
+  };
 }
 
 t.test("a call has a key only if something may use it", async (t) => {
@@ -67,9 +76,9 @@ t.test("a call has a key only if something may use it", async (t) => {
 });
 
 t.test("long-running services become roles, and jobs do not", async (t) => {
-  const { subject, topology, plan } = read(t);
+  const { system, topology, plan } = read(t);
 
-  t.same(subject.nodeNames, ["api-1", "api-2", "primary-1", "search", "worker"]);
+  t.same(system.nodeNames, ["api-1", "api-2", "primary-1", "search", "worker"]);
   t.same(topology.entry, ["api-1", "api-2"]);
   t.same(topology.application, {
     excluded: [],
@@ -97,7 +106,7 @@ t.test("the file overrides each guess", async (t) => {
 });
 
 t.test("another image replaces only the image of the entry", async (t) => {
-  const byFlag = withImage(read(t).subject, "next").deployment as ContainerPlan;
+  const byFlag = withImage(read(t).system, "next").deployment as ContainerPlan;
   for (const { images, ownImages = {} } of [byFlag, read(t, { keys: "image: next" }).plan])
     t.same([images, Object.keys(ownImages)], [[{ name: "next" }], ["primary-1", "search"]]);
 });
@@ -118,8 +127,8 @@ t.test("mistakes in an application are named", async (t) => {
 });
 
 t.test("schedules name services and their nodes, unless those get no faults", async (t) => {
-  const { subject, topology } = read(t, { keys: "services: { search: { faults: false } }" });
-  const registries = { ...(await loadRegistries()), subjects: new Map([["shop", subject]]) };
+  const { system, topology } = read(t, { keys: "services: { search: { faults: false } }" });
+  const registries = { ...(await loadRegistries()), systems: new Map([["shop", system]]) };
   const context = nemesisContext({ system: "shop" }, registries);
   const problems = (schedule: object) =>
     [...checkNemesis(schedule, context)].map((one) => one.message).join();
@@ -156,7 +165,7 @@ t.test(
   async (t) => {
     const keys = `drained: { in: api, run: [jobs, count], expect: 0 }
 check: [{ checker: stats }, { name: unique, in: api-2, run: query, expect: empty }]`;
-    const { commandChecks } = read(t, { keys }).subject;
+    const { commandChecks } = read(t, { keys }).system;
 
     t.match(commandChecks?.drained, [{ nodes: ["api-1", "api-2"], expect: /^0$/ }]);
     t.match(commandChecks?.invariants, [{ nodes: ["api-2"], expect: /^$/, place: /yaml:6:/ }]);

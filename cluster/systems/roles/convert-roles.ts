@@ -4,17 +4,17 @@ import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import type { Compose } from "../compose/read-compose.ts";
 import { type Context, Converter } from "../converter.ts";
 import { convertReady } from "../ready.ts";
-import type { System } from "../system.ts";
 import type { SystemConfig } from "../system-config.ts";
+import type { SystemFile } from "../system-file.ts";
 import { byNode, type RoleFile, roleFiles } from "./role-files.ts";
 
 /** Converts each role as a file of its own. `whole` is the result for the top-level keys. */
 export function convertRoles(
   written: SystemConfig,
-  whole: Pick<System, "tls" | "connection" | "leader"> & { readonly deployment: ContainerPlan },
+  whole: Pick<SystemFile, "tls" | "connection" | "leader"> & { readonly deployment: ContainerPlan },
   compose: Compose | null,
   outer: Context,
-): Pick<System, "ready" | "leaders"> & { readonly deployment: ContainerPlan } {
+): Pick<SystemFile, "ready" | "leaders"> & { readonly deployment: ContainerPlan } {
   const roles = roleFiles(written).map((role) => {
     const context: Context = {
       ...outer,

@@ -10,14 +10,14 @@ import {
 } from "../../interfaces/topology.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { sparesOf } from "../membership.ts";
-import type { System } from "../system.ts";
 import type { EntryService, NeedsConfig, SystemConfig } from "../system-config.ts";
+import type { SystemFile } from "../system-file.ts";
 import { countOf, roleFiles } from "./role-files.ts";
 
 /** The sizes and the shape of the cluster. `written.nodes` includes the nodes of all roles. */
 export function convertTopology(
   written: SystemConfig,
-): Pick<System, "nodesDefault" | "nodeCounts" | "nodeNames" | "topology"> {
+): Pick<SystemFile, "nodesDefault" | "nodeCounts" | "nodeNames" | "topology"> {
   const { nodes, roles, needs, zones, zoneLatency, shards, application } = written;
   const isFixed = Array.isArray(nodes) || roles !== undefined || !Array.isArray(zones ?? []);
   const { needs: ofShard, leaders } = shards || {};

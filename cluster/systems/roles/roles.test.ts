@@ -12,8 +12,8 @@ import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { rolesContract } from "../../tools/testing/roles-contract.ts";
 import { RunClients } from "../clients/run-clients.ts";
 import { readSystem } from "../read-system.ts";
-import type { System } from "../system.ts";
-import { systemSubject } from "../system-subject.ts";
+import type { SystemFile } from "../system-file.ts";
+import { systemFromFile } from "../system-from-file.ts";
 import { listen } from "../testing/etag-store.ts";
 
 const base = `system: store
@@ -35,7 +35,7 @@ roles:
 const compose = "services: { x: { image: one }, y: { image: one }, z: { image: two } }";
 
 /** `text` starts at line 2 of a file that extends one in another folder. */
-function read(t: Test, text: string, inherited = ""): System {
+function read(t: Test, text: string, inherited = ""): SystemFile {
   const folder = t.testdir({
     base: { "base.yaml": base + inherited, "w.conf": "inherited" },
     "system.yaml": `extends: base/base.yaml\n${text}`,
@@ -137,18 +137,18 @@ t.test("a mistake is reported once, with its line", async (t) => {
 });
 
 t.test("--image leaves a role's own image, and must change some node", async (t) => {
-  const subject = (text: string) => withImage(systemSubject(read(t, text, three)), "next");
+  const system = (text: string) => withImage(systemFromFile(read(t, text, three)), "next");
 
-  t.has(subject("").deployment, {
+  t.has(system("").deployment, {
     images: [{ name: "next" }],
     ownImages: { n1: [{ name: "etcd" }] },
   });
-  t.throws(() => subject("roles: { gateway: { image: g }, worker: { image: w } }"), /own images/);
+  t.throws(() => system("roles: { gateway: { image: g }, worker: { image: w } }"), /own images/);
 });
 
 t.test("a workload's clients count and name only entry nodes", async (t) => {
-  const subject = systemSubject(read(t, "roles: { worker: { nodes: 20 } }", three));
-  const registries = { ...(await loadRegistries()), subjects: new Map([["system", subject]]) };
+  const system = systemFromFile(read(t, "roles: { worker: { nodes: 20 } }", three));
+  const registries = { ...(await loadRegistries()), systems: new Map([["system", system]]) };
   const head =
     "name: w\nsystem: system\noperations: [{ f: read }, { f: write }]\ncheck: [{ checker: linearizable, model: register }]\n";
   const load = (more: string) => loadWorkload({ file: "w.yaml", text: head + more, registries });

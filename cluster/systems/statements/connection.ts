@@ -1,8 +1,8 @@
 import { key, mapping, oneOf, type Schema, sentence } from "../../../workloads/src/yaml/schema.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Converter } from "../converter.ts";
-import type { System } from "../system.ts";
 import type { SystemConfig } from "../system-config.ts";
+import type { SystemFile } from "../system-file.ts";
 import { secrets } from "../system-secrets.ts";
 import { writtenStatements } from "../written-requests.ts";
 import { compileStatement } from "./compile-statement.ts";
@@ -58,7 +58,7 @@ export function convertConnection(
 }
 
 /** Not a rule of the file, because a stored run must open without the library. */
-export function requireLibrary({ connection, placeOf }: System): void {
+export function requireLibrary({ connection, placeOf }: SystemFile): void {
   if (!connection) return;
   const { library } = protocols[connection.protocol];
   try {

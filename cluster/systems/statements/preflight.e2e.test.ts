@@ -1,5 +1,5 @@
 import t from "tap";
-import { checkSystem } from "../system-subject.ts";
+import { checkSystem } from "../system-from-file.ts";
 import { envAt, systemWith } from "../testing/request-client.ts";
 import { said, scriptedPostgres } from "../testing/scripted-servers.ts";
 

@@ -4,13 +4,13 @@ import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import { redactText } from "../../interfaces/secrets/guess-secrets.ts";
 import { raiseTimeout } from "../../interfaces/timeouts.ts";
 import { quotable } from "../../interfaces/utilities/plain-text.ts";
-import type { System } from "../system.ts";
+import type { SystemFile } from "../system-file.ts";
 import { Links } from "./links.ts";
 
 const retryMs = 200;
 
 type Options = {
-  readonly system: System;
+  readonly system: SystemFile;
   readonly env: ClientEnv;
   readonly nodes: readonly NodeName[];
   readonly signal: AbortSignal;

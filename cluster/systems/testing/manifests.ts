@@ -5,7 +5,7 @@ import type { Test } from "tap";
 import type { KubernetesPlan } from "../../interfaces/kubernetes.ts";
 import type { Variant } from "../../interfaces/variants.ts";
 import { readSystem } from "../read-system.ts";
-import type { System } from "../system.ts";
+import type { SystemFile } from "../system-file.ts";
 
 export function workload(
   kind: string,
@@ -33,7 +33,7 @@ export function service(name: string, selector: string, ports: string): string {
 export function readPods(
   folder: string,
   variant?: Variant,
-): System & { deployment: KubernetesPlan } {
+): SystemFile & { deployment: KubernetesPlan } {
   const known = new Map(Object.entries(models));
   const system = readSystem(join(folder, "system.yaml"), known, undefined, undefined, variant);
   return { ...system, deployment: system.deployment as KubernetesPlan };

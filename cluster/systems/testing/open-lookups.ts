@@ -11,16 +11,16 @@ import type { DrainLine } from "../../../workloads/src/clients/run-lines.ts";
 import { registries } from "../../../workloads/src/testing/small-workload.ts";
 import type { RunCheck } from "../../interfaces/command-checks.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
-import type { Client } from "../../interfaces/subject.ts";
+import type { Client } from "../../interfaces/system.ts";
 import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
 import { RunClients } from "../clients/run-clients.ts";
 import { readSystem } from "../read-system.ts";
-import type { System } from "../system.ts";
+import type { SystemFile } from "../system-file.ts";
 
 const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 
-export function read(t: Test, operations: object, more = {}): System {
+export function read(t: Test, operations: object, more = {}): SystemFile {
   const text = stringify({ system: "s", image: "s", port: 1, nodes: 1, operations, ...more });
   return readSystem(join(t.testdir({ "s.yaml": text }), "s.yaml"), registries.models);
 }
@@ -62,7 +62,7 @@ export async function openLookups(
 }
 
 /** The clients and lookups of a run, against a loopback port. */
-export function connectLookups(system: System, port: number, runCheck?: RunCheck): LookupRun {
+export function connectLookups(system: SystemFile, port: number, runCheck?: RunCheck): LookupRun {
   const addresses = { n1: { host: "127.0.0.1", port } };
   const clients = new RunClients(system, { addresses } as unknown as ClientEnv);
   const openClient = () =>

@@ -3,16 +3,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Test } from "tap";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
-import type { Completion, Invocation } from "../../interfaces/subject.ts";
+import type { Completion, Invocation } from "../../interfaces/system.ts";
 import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { type ClientPlace, RunClients } from "../clients/run-clients.ts";
 import { readSystem } from "../read-system.ts";
-import type { System } from "../system.ts";
+import type { SystemFile } from "../system-file.ts";
 
 const { models } = await loadRegistries();
 
 /** Reads a system file whose first three lines are given. */
-export function systemWith(t: Test, keys: string): System {
+export function systemWith(t: Test, keys: string): SystemFile {
   const folder = mkdtempSync(join(tmpdir(), "whitewater-requests-"));
   t.teardown(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, "s.yaml"), `system: s\nimage: s\nport: 1\n${keys}`);

@@ -14,13 +14,13 @@ import { registries } from "../../../workloads/src/testing/small-workload.ts";
 import { probeLostSessions } from "../../applications/stages/drain.ts";
 import type { RunCheck } from "../../interfaces/command-checks.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
-import type { Completion, Invocation } from "../../interfaces/subject.ts";
+import type { Completion, Invocation } from "../../interfaces/system.ts";
 import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
 import { createCustomCalls } from "../../run/lifecycle/stages/custom-calls.ts";
 import { readSystem } from "../read-system.ts";
-import type { System } from "../system.ts";
-import { systemSubject } from "../system-subject.ts";
+import type { SystemFile } from "../system-file.ts";
+import { systemFromFile } from "../system-from-file.ts";
 import { listen } from "./etag-store.ts";
 
 export type Visitor = {
@@ -87,7 +87,7 @@ export function redirect(response: ServerResponse, location: string): undefined 
   response.writeHead(302, { location }).end();
 }
 
-export function readKeys(t: Test, keys: object | string): System {
+export function readKeys(t: Test, keys: object | string): SystemFile {
   const nodes = "compose" in Object(keys) ? "entry: n1:1" : "image: s\nport: 1\nnodes: 1";
   const text = `system: s\n${nodes}\n${typeof keys === "string" ? keys : stringify(keys)}`;
   const folder = t.testdir({ "s.yaml": text, "compose.yaml": "services: { n1: { image: s } }" });
@@ -96,7 +96,7 @@ export function readKeys(t: Test, keys: object | string): System {
 
 export type WebRun = {
   readonly ops: Op[];
-  readonly subject: ReturnType<typeof systemSubject>;
+  readonly system: ReturnType<typeof systemFromFile>;
   readonly lookups: ReturnType<typeof createCustomCalls>["lookups"];
   readonly clients: Parameters<typeof serveEach>[0] & { threads: Worker[] };
   preflight(): Promise<void> | undefined;
@@ -127,7 +127,7 @@ export async function openRun(
   runCheck?: RunCheck,
 ): Promise<WebRun> {
   const port = await listen(t, (...exchange) => void application.serve(...exchange));
-  const subject = systemSubject(readKeys(t, { users, ...keys }));
+  const system = systemFromFile(readKeys(t, { users, ...keys }));
   const clock = createHostClock(Number(process.hrtime.bigint()));
   const env = {
     clock,
@@ -135,13 +135,13 @@ export async function openRun(
     addresses: { n1: { host: "127.0.0.1", port } },
   } as unknown as ClientEnv;
   const [nodes, timeoutMs, rng, ops] = [["n1"], 30_000, createRng(1), [] as Op[]];
-  const operations = [...subject.customOperations.keys()].map((f) => ({ f, weight: 1 }));
+  const operations = [...system.customOperations.keys()].map((f) => ({ f, weight: 1 }));
   const workload = { operations, timeoutMs, keys: { count: 4, choose: "uniform" }, after: {} };
   const record = (line: JournalLine): void => {
     ops.push(JSON.parse(JSON.stringify({ ...line, index: ops.length, time: ops.length })));
     push(ops.at(-1) as Op);
   };
-  const context = { workload, subject, model: "custom", seed: 1, terms: { topology: {} } };
+  const context = { workload, system, model: "custom", seed: 1, terms: { topology: {} } };
   const { generator, lookups, lostSessions, push } = createCustomCalls(
     context as never,
     { env },
@@ -149,7 +149,7 @@ export async function openRun(
     record,
   );
   const openClient = (process: number, thread: number) =>
-    subject.openClient("custom", {
+    system.openClient("custom", {
       env,
       nodes,
       process,
@@ -169,15 +169,15 @@ export async function openRun(
     new Promise<Completion>((done) => workers.perform(worker, call, (...all) => done(all[2])));
   t.teardown(() => {
     workers.close();
-    subject.endClients?.(env);
+    system.endClients?.(env);
   });
   return {
     ops,
-    subject,
+    system,
     lookups,
     record,
     clients: { workers, threads, generator, clock, nodes, operations, pinned: new Map() },
-    preflight: () => subject.runPreflight?.(env, nodes, new AbortController().signal),
+    preflight: () => system.runPreflight?.(env, nodes, new AbortController().signal),
     send: (call) => perform(threads[0] as Worker, call),
     invoke(call) {
       const client = openClient(0, 0);

@@ -4,7 +4,7 @@ import { median } from "../../../reports/median.ts";
 import type { Capability, Cluster } from "../../interfaces/control.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import { Connections } from "../../systems/clients/connections.ts";
-import { systemSubject } from "../../systems/system-subject.ts";
+import { systemFromFile } from "../../systems/system-from-file.ts";
 import { bootHealthy } from "../testing/raft-kv-cluster.ts";
 import { readProjectSystem } from "./compare-writes.ts";
 import { check } from "./soak/requirements.ts";
@@ -42,7 +42,7 @@ await timeWaits(file ?? system.file, baseline);
 
 async function boot(run: string, needs: readonly Capability[]): Promise<Cluster> {
   const nodes = nodeNames(system.nodesDefault, system);
-  const { cluster } = await bootHealthy(run, systemSubject(system), { nodes, needs });
+  const { cluster } = await bootHealthy(run, systemFromFile(system), { nodes, needs });
   booted.push(cluster);
   await requestsPerSecond(cluster, warmUpMs);
   return cluster;

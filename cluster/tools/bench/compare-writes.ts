@@ -8,7 +8,7 @@ import { Connections } from "../../systems/clients/connections.ts";
 import { fillRequest, parseBody } from "../../systems/clients/http-messages.ts";
 import { queryLeader } from "../../systems/clients/query-leader.ts";
 import { readSystem } from "../../systems/read-system.ts";
-import type { RequestOperation, System } from "../../systems/system.ts";
+import type { RequestOperation, SystemFile } from "../../systems/system-file.ts";
 
 const rounds = 11;
 const sliceMs = 1500;
@@ -17,14 +17,14 @@ const timeoutMs = 5000;
 
 export type Store = {
   readonly name: string;
-  readonly system: System;
+  readonly system: SystemFile;
   readonly addresses: Readonly<Record<NodeName, Address>>;
 };
 
 const connections = new Connections();
 let fresh = 0;
 
-export function readProjectSystem(file: string): System {
+export function readProjectSystem(file: string): SystemFile {
   return readSystem(join(projectRoot, file), new Map(Object.entries(models)));
 }
 

@@ -3,7 +3,7 @@ import { median } from "../../../reports/median.ts";
 import type { Done } from "../../interfaces/control.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { untilHealthy } from "../../run/lifecycle/stages/await-health.ts";
-import { systemSubject } from "../../systems/system-subject.ts";
+import { systemFromFile } from "../../systems/system-from-file.ts";
 import { bootHealthy } from "../testing/raft-kv-cluster.ts";
 import { compareWrites, readProjectSystem } from "./compare-writes.ts";
 
@@ -12,21 +12,21 @@ import { compareWrites, readProjectSystem } from "./compare-writes.ts";
 
 const rounds = 11;
 const nodes = ["n1", "n2", "n3"];
-const system = readProjectSystem("workloads/systems/etcd/system.yaml");
-const subject = systemSubject(system);
+const systemFile = readProjectSystem("workloads/systems/etcd/system.yaml");
+const system = systemFromFile(systemFile);
 
 type Booted = Awaited<ReturnType<typeof bootHealthy>>;
 
-const plain = await bootHealthy("bench-plain", subject, { nodes, needs: ["kill"] });
+const plain = await bootHealthy("bench-plain", system, { nodes, needs: ["kill"] });
 try {
-  const onDisks = await bootHealthy("bench-disks", subject, { nodes, needs: ["power-loss"] });
+  const onDisks = await bootHealthy("bench-disks", system, { nodes, needs: ["power-loss"] });
   try {
     await onDisks.cluster.syncDisks?.();
     await comparePowerLoss(onDisks);
     console.log("etcd's write throughput (target: a ratio of at least 0.70)");
     await compareWrites(
-      { name: "loop device", system, addresses: onDisks.cluster.addresses },
-      { name: "plain directory", system, addresses: plain.cluster.addresses },
+      { name: "loop device", system: systemFile, addresses: onDisks.cluster.addresses },
+      { name: "plain directory", system: systemFile, addresses: plain.cluster.addresses },
     );
   } finally {
     await onDisks.cluster.down();
@@ -66,7 +66,7 @@ async function restartMs(
   await onAll(cluster.control.start);
   const tookMs = performance.now() - startMs;
   const { signal } = new AbortController();
-  const [exit] = await untilHealthy({ cluster, subject, env, withinMs: 60_000, signal });
+  const [exit] = await untilHealthy({ cluster, system, env, withinMs: 60_000, signal });
   if (exit !== undefined) throw new Error(`${exit.node} did not restart: ${exit.reason}`);
   return tookMs;
 }

@@ -21,12 +21,12 @@ export async function programSpeed(
   const folder = await mkdtemp(join(tmpdir(), "whitewater-bench-"));
   const file = join(folder, "system.yaml");
   await writeFile(file, JSON.stringify({ system: "bench", bin, workload: "broadcast" }));
-  const hosted = hostedOf(builtIn.readProgram(file).subject);
+  const hosted = hostedOf(builtIn.readProgram(file).system);
   await rm(folder, { recursive: true });
   const prepared = await hosted?.prepare();
   assert(prepared?.isRealTime === false, "the program runs only as real processes");
-  const { subject, host } = openHost(prepared);
-  const registries = { ...builtIn, subjects: new Map([[subject.name, subject]]) };
+  const { system, host } = openHost(prepared);
+  const registries = { ...builtIn, systems: new Map([[system.name, system]]) };
   const load = loadOf("broadcast", { nodes, clients: nodes, latencyMs: 0 });
   const value = { name: "bench", system: "bench", duration: "20s", rate, ...load };
   const workload = loadWorkload({ file, text: "", value, registries });

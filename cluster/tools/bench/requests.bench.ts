@@ -8,13 +8,13 @@ import {
   startMysql,
   startPostgres,
 } from "../../applications/call-proxy/testing/real-servers.ts";
-import type { ClientContext, Completion, Invocation } from "../../interfaces/subject.ts";
+import type { ClientContext, Completion, Invocation } from "../../interfaces/system.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { createRng, type Rng } from "../../interfaces/utilities/rng.ts";
 import { RecentResponses } from "../../run/verdict/explain/kept-responses.ts";
 import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { readSystem } from "../../systems/read-system.ts";
-import { systemSubject } from "../../systems/system-subject.ts";
+import { systemFromFile } from "../../systems/system-from-file.ts";
 import { startRedis } from "../testing/redis-server.ts";
 
 // Successful operations per CPU second of the clients: the requests of the examples, next to the Python programs that they
@@ -75,17 +75,17 @@ function cpuSeconds(): number {
 /** Opens the clients of a system file. `measure` gives the operations per CPU second of one round. */
 async function openClients(keys: object, port: number) {
   writeFileSync(join(folder, "system.yaml"), JSON.stringify(keys));
-  const system = readSystem(join(folder, "system.yaml"), models);
-  const subject = systemSubject(system);
+  const systemFile = readSystem(join(folder, "system.yaml"), models);
+  const system = systemFromFile(systemFile);
   const env = {
     addresses: { n1: { host: "127.0.0.1", port } },
     clock: { now: () => performance.now() * 1e6 },
     onResponse: new RecentResponses().add,
   } as unknown as ClientContext["env"];
-  await subject.startClients?.(env, ["n1"], clientCount);
+  await system.startClients?.(env, ["n1"], clientCount);
   const place = { env, nodes: ["n1"], route: "pinned", seed: "1", timeoutMs: 10_000 } as const;
   const clients = Array.from({ length: clientCount }, (_, thread) =>
-    subject.openClient(system.model, { ...place, thread, process: thread }),
+    system.openClient(systemFile.model, { ...place, thread, process: thread }),
   );
   const rng = createRng(1);
   async function measure(count = clientCount): Promise<number> {
@@ -93,7 +93,7 @@ async function openClients(keys: object, port: number) {
     let succeeded = 0;
     const loops = clients.slice(0, count).map(async (client, at) => {
       while (performance.now() < untilMs) {
-        const call = draw(rng, at, system.model === "list-append");
+        const call = draw(rng, at, systemFile.model === "list-append");
         const { type } = await new Promise<Completion>((done) => client.invoke(call, done));
         if (type === "ok") succeeded += 1;
       }
@@ -103,7 +103,7 @@ async function openClients(keys: object, port: number) {
   }
   function close(): void {
     for (const client of clients) client.close();
-    subject.endClients?.(env);
+    system.endClients?.(env);
   }
   return { measure, close };
 }

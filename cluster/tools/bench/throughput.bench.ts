@@ -1,4 +1,4 @@
-import { systemSubject } from "../../systems/system-subject.ts";
+import { systemFromFile } from "../../systems/system-from-file.ts";
 import { bootHealthy, bootRaftKv } from "../testing/raft-kv-cluster.ts";
 import { compareWrites, readProjectSystem } from "./compare-writes.ts";
 
@@ -10,7 +10,7 @@ const etcdSystem = readProjectSystem("workloads/systems/etcd/system.yaml");
 
 const raftKv = await bootRaftKv("bench-raft-kv", []);
 try {
-  const etcd = await bootHealthy("bench-etcd", systemSubject(etcdSystem), {});
+  const etcd = await bootHealthy("bench-etcd", systemFromFile(etcdSystem), {});
   try {
     await compareWrites(
       { name: "raft-kv", system: raftKvSystem, addresses: raftKv.cluster.addresses },

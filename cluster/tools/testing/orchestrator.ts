@@ -6,7 +6,7 @@ import { capabilities } from "../../drivers/real-control.ts";
 
 const cluster = await processDriver().boot({
   run: "orphans",
-  subject: "echo",
+  systemName: "echo",
   deployment: { kind: "program", programFile: fileURLToPath(new URL("echo.ts", import.meta.url)) },
   options: {},
   nodes: ["n1", "n2", "n3"],

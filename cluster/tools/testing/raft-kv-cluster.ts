@@ -1,10 +1,10 @@
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import type { Capability, Cluster, Link } from "../../interfaces/control.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
-import type { Client, Subject } from "../../interfaces/subject.ts";
+import type { Client, System } from "../../interfaces/system.ts";
 import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
 import { probeStatus, untilHealthy } from "../../run/lifecycle/stages/await-health.ts";
-import { subject } from "../../simulation/built-in/raft-kv/subject.ts";
+import { system } from "../../simulation/built-in/raft-kv/system.ts";
 
 export type RaftKvCluster = {
   readonly cluster: Cluster;
@@ -18,10 +18,10 @@ export type RaftKvCluster = {
 
 const fiveNodes: readonly NodeName[] = ["n1", "n2", "n3", "n4", "n5"];
 
-/** Boots healthy nodes of any subject in Docker, five by default. The caller takes them down. */
+/** Boots healthy nodes of any system in Docker, five by default. The caller takes them down. */
 export async function bootHealthy(
   run: string,
-  subject: Subject,
+  system: System,
   {
     needs = [],
     nodes = fiveNodes,
@@ -31,13 +31,13 @@ export async function bootHealthy(
   const originNs = Number(process.hrtime.bigint());
   const { signal } = new AbortController();
   const options = Object.fromEntries(
-    Object.entries(subject.options).map(([name, option]) => [name, option.default]),
+    Object.entries(system.options).map(([name, option]) => [name, option.default]),
   );
   const cluster = await dockerDriver().boot({
     run,
-    subject: subject.name,
-    deployment: subject.deployment,
-    ready: subject.ready,
+    systemName: system.name,
+    deployment: system.deployment,
+    ready: system.ready,
     options,
     nodes,
     needs: new Set(needs),
@@ -50,7 +50,7 @@ export async function bootHealthy(
   const { requester, addresses, probeProcess } = cluster;
   const env = { clock: createHostClock(originNs), requester, addresses, probeProcess };
   try {
-    const [exit] = await untilHealthy({ cluster, subject, env, withinMs: 60_000, signal });
+    const [exit] = await untilHealthy({ cluster, system, env, withinMs: 60_000, signal });
     if (exit !== undefined) throw new Error(`${exit.node} ended while it started: ${exit.reason}`);
   } catch (error) {
     await cluster.down();
@@ -65,13 +65,13 @@ export async function bootRaftKv(
   needs: readonly Capability[],
   nodes: readonly NodeName[] = fiveNodes,
 ): Promise<RaftKvCluster> {
-  const { cluster, env } = await bootHealthy(run, subject, { needs, nodes });
+  const { cluster, env } = await bootHealthy(run, system, { needs, nodes });
   return {
     cluster,
     env,
     nodes,
     openClient: (process) =>
-      subject.openClient("versioned-kv", {
+      system.openClient("versioned-kv", {
         env,
         nodes,
         process,
@@ -81,14 +81,14 @@ export async function bootRaftKv(
         timeoutMs: 5000,
       }),
     leader: async () => {
-      const probes = await Promise.all(nodes.map((node) => probeStatus(subject, env, node)));
+      const probes = await Promise.all(nodes.map((node) => probeStatus(system, env, node)));
       const at = probes.findIndex(
         (probe) => probe.kind === "answers" && probe.status.role === "leader",
       );
       return nodes[at] ?? "n1";
     },
     appliedOn: async (node) => {
-      const probe = await probeStatus(subject, env, node);
+      const probe = await probeStatus(system, env, node);
       return probe.kind === "answers" ? (probe.status.lastApplied ?? -1) : -1;
     },
   };

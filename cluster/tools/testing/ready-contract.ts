@@ -21,7 +21,7 @@ export async function readyContract(
   let listening = once(output, "n1 | listening");
   const cluster = await driver.boot({
     run: `ready-test-${process.pid}`,
-    subject: "gated",
+    systemName: "gated",
     nodes: ["n1"],
     seed: 1,
     originNs: 0,

@@ -4,9 +4,9 @@ import { models } from "porcupine-ts";
 import type { Test } from "tap";
 import { settled } from "../../drivers/docker/testing/boot-echo.ts";
 import type { Driver } from "../../interfaces/control.ts";
-import type { StatusProbe } from "../../interfaces/subject.ts";
+import type { StatusProbe } from "../../interfaces/system.ts";
 import { readSystem } from "../../systems/read-system.ts";
-import { checkSystem } from "../../systems/system-subject.ts";
+import { checkSystem } from "../../systems/system-from-file.ts";
 import { gatedStore } from "../../systems/testing/gated-store.ts";
 import { bootSystem } from "./boot-system.ts";
 
@@ -28,19 +28,19 @@ operations:
   write: { http: "PUT /\${key}", body: "\${value}" }
 `;
   const folder = t.testdir({ "store.cjs": gatedStore, "system.yaml": text });
-  const system = readSystem(join(folder, "system.yaml"), new Map(Object.entries(models)));
-  const { cluster, subject, env, down } = await bootSystem(system, driver);
+  const systemFile = readSystem(join(folder, "system.yaml"), new Map(Object.entries(models)));
+  const { cluster, system, env, down } = await bootSystem(systemFile, driver);
   t.teardown(down);
   const { control } = cluster;
   const status = (node: string) =>
-    new Promise<StatusProbe>((resolve) => subject.status(env, node, 20_000, resolve));
+    new Promise<StatusProbe>((resolve) => system.status(env, node, 20_000, resolve));
 
   t.same(await status("n1"), { kind: "answers", status: { role: "leader", group: "meta" } });
   t.same(await status("n3"), { kind: "answers", status: {} });
   const asked = new Set<string>();
   const { signal } = new AbortController();
   await checkSystem({
-    system,
+    system: systemFile,
     env,
     signal,
     nodes: control.nodes,

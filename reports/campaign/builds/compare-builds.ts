@@ -5,7 +5,7 @@ import { mayBe, namesById } from "../findings/name-finding.ts";
 import { type Figure, figures, wasExecuted } from "../run-figures.ts";
 import { isShareBeyondChance, pairsMin, type Share, trendBeyondChance } from "./significance.ts";
 
-/** Two builds that ran the same cells and seeds: two images of a system, or a subject with and without a planted bug. */
+/** Two builds that ran the same cells and seeds: two images of a system, or a system with and without a planted bug. */
 export type BuildComparison = {
   /** The build that the campaign lists first. */
   readonly old: string;

@@ -182,7 +182,7 @@ function validRuns({ cells }: CampaignSummary): ValidRuns {
 }
 
 /**
- * The workload, schedule and subject of a `cellKey`. If a build is no longer tested, such as one with a planted bug, its
+ * The workload, schedule and system of a `cellKey`. If a build is no longer tested, such as one with a planted bug, its
  * replacement determines whether the defect is gone.
  */
 function anyBuild(key: string): string {

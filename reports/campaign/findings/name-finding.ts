@@ -120,7 +120,7 @@ const idsByTitle: ReadonlyMap<string, string> = new Map(
 
 /**
  * Returns the name of a run's defect, then the distinct names for its other symptoms. Empty if nothing was found. A name has
- * the subject, the anomaly, and the violated invariant if there is one: `raft-kv, invariant violation, election-safety`.
+ * the system, the anomaly, and the violated invariant if there is one: `raft-kv, invariant violation, election-safety`.
  *
  * Names omit seeds, faults, nodes, keys, values, times and workloads, which vary randomly or would give one defect several
  * names. Users store these names in files, so `findingId` has to accept every name that a release has produced.

@@ -9,7 +9,7 @@ import {
   runInWords,
   scheduleName,
   showsFinding,
-  subjectName,
+  systemName,
 } from "../../campaign/cells.ts";
 import { type CampaignPlace, reproduceCommand } from "../../campaign/findings/finding-steps.ts";
 import type { ListedRun } from "../../campaign/page-data.ts";
@@ -148,11 +148,11 @@ function findRuns(runs: readonly CampaignRun[], state: HashState): PlacedRun[] {
 
 function namesOf(run: CampaignRun): Record<string, string[]> {
   const schedule = [scheduleName(run.schedule)];
-  return { workload: [run.workload], system: [subjectName(cellName(run))], schedule };
+  return { workload: [run.workload], system: [systemName(cellName(run))], schedule };
 }
 
 function subjectOf(run: CampaignRun): string {
-  return withVariantName(subjectName(cellName(run)), run.variant);
+  return withVariantName(systemName(cellName(run)), run.variant);
 }
 
 function textOf(run: CampaignRun): string {

@@ -1,6 +1,6 @@
 import type { VNode } from "preact";
 import { type CampaignSummary, cellsOverCampaigns } from "../../campaign/campaign-summary.ts";
-import { cellKey, scheduleName, subjectName } from "../../campaign/cells.ts";
+import { cellKey, scheduleName, systemName } from "../../campaign/cells.ts";
 import { formatDay, formatDuration } from "../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../wording/describe.ts";
 import { outcomeMarks } from "../../wording/verdict-mark.ts";
@@ -75,7 +75,7 @@ function CellHistory({ nights }: { nights: readonly CampaignSummary[] }): VNode 
           <tr key={key}>
             <th scope="row">{name.workload}</th>
             <td>{scheduleName(name.schedule)}</td>
-            <td>{subjectName(name)}</td>
+            <td>{systemName(name)}</td>
             {byCampaign.map((cells, at) => {
               const counts = cells.get(key) ?? {};
               const worst = present(counts)[0];

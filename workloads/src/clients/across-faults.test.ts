@@ -1,6 +1,6 @@
 import { checkers, type Op } from "porcupine-ts";
 import t from "tap";
-import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import { createRng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { createVirtualClock } from "../../../nemesis/testing/virtual-clock.ts";
 import { type ModelName, models } from "../models/models.ts";

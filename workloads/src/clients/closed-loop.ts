@@ -1,5 +1,5 @@
 import type { Clock } from "../../../cluster/interfaces/node-env.ts";
-import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import type { Worker, Workers } from "./workers.ts";
 
 /** A period of client operations that finishes on its own unless it is stopped. */

@@ -1,4 +1,4 @@
-import type { Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Invocation } from "../../../cluster/interfaces/system.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import type { Generator } from "./generator.ts";

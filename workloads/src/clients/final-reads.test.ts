@@ -1,5 +1,5 @@
 import t from "tap";
-import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import { createVirtualClock } from "../../../nemesis/testing/virtual-clock.ts";
 import { runFinalReads } from "./final-reads.ts";
 import type { Generator } from "./generator.ts";

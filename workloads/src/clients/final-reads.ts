@@ -1,5 +1,5 @@
 import { isReadOnly, isServed } from "porcupine-ts";
-import type { Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Invocation } from "../../../cluster/interfaces/system.ts";
 import { Deadline } from "../../../cluster/interfaces/utilities/deadline.ts";
 import { type ClosedLoopOptions, type Loop, runClosedLoop } from "./closed-loop.ts";
 import type { FinalReadsOutcome } from "./run-lines.ts";

@@ -1,4 +1,4 @@
-import type { Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Invocation } from "../../../cluster/interfaces/system.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import type { Loop } from "./closed-loop.ts";
 import type { FinalReadsOptions } from "./final-reads.ts";

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import t from "tap";
-import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import { createRng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { models } from "../models/models.ts";
 import type { KeyChoice, OperationSpec } from "../operation-spec.ts";

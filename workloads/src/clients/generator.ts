@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { isReadOnly } from "porcupine-ts";
 import type { CustomOperations } from "../../../cluster/interfaces/custom-operations.ts";
-import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { type ModelName, models } from "../models/models.ts";
 import { everyStep, type OperationSpec } from "../operation-spec.ts";

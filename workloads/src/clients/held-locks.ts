@@ -1,6 +1,6 @@
 import { isServed } from "porcupine-ts";
 import type { Clock, NodeName, Timer } from "../../../cluster/interfaces/node-env.ts";
-import type { Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Invocation } from "../../../cluster/interfaces/system.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import type { Generator } from "./generator.ts";
 import { abandon, pinnedGroup, type Worker, type Workers } from "./workers.ts";

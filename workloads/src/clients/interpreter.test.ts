@@ -1,5 +1,5 @@
 import t from "tap";
-import type { Client, Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Client, Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import { createRng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { createVirtualClock, type VirtualClock } from "../../../nemesis/testing/virtual-clock.ts";
 import { createGenerator } from "./generator.ts";

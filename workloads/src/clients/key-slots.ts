@@ -1,5 +1,5 @@
 import { isServed } from "porcupine-ts";
-import type { Completion } from "../../../cluster/interfaces/subject.ts";
+import type { Completion } from "../../../cluster/interfaces/system.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import type { Workload } from "../workload.ts";

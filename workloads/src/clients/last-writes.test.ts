@@ -1,7 +1,7 @@
 import type { Op } from "porcupine-ts";
 import t from "tap";
 import type { CustomOperation } from "../../../cluster/interfaces/custom-operations.ts";
-import type { Completion } from "../../../cluster/interfaces/subject.ts";
+import type { Completion } from "../../../cluster/interfaces/system.ts";
 import { createRng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { Interpreter as Routines } from "../../../nemesis/actor/interpreter.ts";
 import { models } from "../models/models.ts";

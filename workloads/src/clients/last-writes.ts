@@ -1,5 +1,5 @@
 import { isServed } from "porcupine-ts";
-import type { Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Invocation } from "../../../cluster/interfaces/system.ts";
 import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { everyStep, type OperationSpec } from "../operation-spec.ts";
 import { type ClosedLoopOptions, runClosedLoop } from "./closed-loop.ts";

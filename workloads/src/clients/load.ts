@@ -1,5 +1,5 @@
 import type { NodeName, Timer } from "../../../cluster/interfaces/node-env.ts";
-import type { Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Invocation } from "../../../cluster/interfaces/system.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { type EpisodeLoad, lastingLoads } from "../../../nemesis/plan/nemesis-spec.ts";
 import type { FaultLine } from "../../../nemesis/verdict/fault-records.ts";

@@ -1,5 +1,5 @@
 import type { Clock, Timer } from "../../../cluster/interfaces/node-env.ts";
-import type { Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Invocation } from "../../../cluster/interfaces/system.ts";
 import { exponential, type Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import type { Range } from "../../../nemesis/plan/nemesis-spec.ts";
 import type { Contention } from "../groups-and-phases.ts";

@@ -7,7 +7,7 @@ import {
   type Round,
 } from "porcupine-ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
-import type { Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Invocation } from "../../../cluster/interfaces/system.ts";
 import { backlogLimits, behindExcuse } from "../../../cluster/interfaces/timeouts.ts";
 import { Deadline } from "../../../cluster/interfaces/utilities/deadline.ts";
 import type { CheckSpec } from "../workload.ts";

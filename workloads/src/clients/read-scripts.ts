@@ -1,4 +1,4 @@
-import type { Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Invocation } from "../../../cluster/interfaces/system.ts";
 import type { Loop } from "./closed-loop.ts";
 import { addReaders, type FinalReadsOptions, runFinalReads } from "./final-reads.ts";
 import type { ReadScript } from "./generators/model-generator.ts";

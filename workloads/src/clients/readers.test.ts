@@ -1,5 +1,5 @@
 import t from "tap";
-import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import { Deadline } from "../../../cluster/interfaces/utilities/deadline.ts";
 import { createRng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { Interpreter as Routines } from "../../../nemesis/actor/interpreter.ts";

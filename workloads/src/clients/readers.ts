@@ -1,6 +1,6 @@
 import { isServed } from "porcupine-ts";
 import type { Clock, NodeName } from "../../../cluster/interfaces/node-env.ts";
-import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import type { Deadline } from "../../../cluster/interfaces/utilities/deadline.ts";
 import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { Generator } from "./generator.ts";

@@ -1,6 +1,6 @@
 import type { Op, OpType } from "porcupine-ts";
 import type { Clock } from "../../../cluster/interfaces/node-env.ts";
-import type { Attempt, Completion } from "../../../cluster/interfaces/subject.ts";
+import type { Attempt, Completion } from "../../../cluster/interfaces/system.ts";
 import type { RunValues } from "./run-lines.ts";
 
 /**

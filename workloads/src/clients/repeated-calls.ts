@@ -1,6 +1,6 @@
 import { isServed } from "porcupine-ts";
 import type { Clock } from "../../../cluster/interfaces/node-env.ts";
-import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import type { Generator } from "./generator.ts";
 import type { Caller } from "./generators/model-generator.ts";

@@ -1,5 +1,5 @@
 import { isReadOnly, isServed } from "porcupine-ts";
-import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import { backlogLimits } from "../../../cluster/interfaces/timeouts.ts";
 
 /** A read's result as text. A set may list its elements in a different order each time. */

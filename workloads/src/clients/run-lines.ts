@@ -51,7 +51,7 @@ export type ServedLine = {
   readonly excuse?: string | undefined;
 };
 
-/** The end of one execution of a suite. `failure` completes a sentence whose subject is the round. */
+/** The end of one execution of a suite. `failure` completes a sentence whose system is the round. */
 export type RoundLine = Pick<SuiteRound, "number" | "stage"> & {
   readonly ms: number;
   readonly requests: number;

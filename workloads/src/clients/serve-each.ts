@@ -1,6 +1,6 @@
 import { isServed } from "porcupine-ts";
 import type { Clock, NodeName } from "../../../cluster/interfaces/node-env.ts";
-import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import { everyStep, type OperationSpec } from "../operation-spec.ts";
 import type { Generator } from "./generator.ts";
 import type { Demand } from "./run-lines.ts";

@@ -2,7 +2,7 @@ import { gzipSync } from "node:zlib";
 import * as fc from "fast-check";
 import type { Op } from "porcupine-ts";
 import t from "tap";
-import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import { oneGroup } from "../../../cluster/interfaces/topology.ts";
 import { createRng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { bytesOf, compact, expand } from "../../../cluster/interfaces/utilities/sized-values.ts";

@@ -1,4 +1,4 @@
-import type { Client } from "../../../cluster/interfaces/subject.ts";
+import type { Client } from "../../../cluster/interfaces/system.ts";
 import {
   compact,
   compactWithin,

@@ -1,4 +1,4 @@
-import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import { mappingIn } from "../yaml/yaml-source.ts";
 import { eventsIn, isGone, type Position, positionAfter } from "./generators/feed-events.ts";
 import type { KeyValues } from "./key-values.ts";

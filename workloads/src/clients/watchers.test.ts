@@ -1,6 +1,6 @@
 import { checkers, type Op } from "porcupine-ts";
 import t from "tap";
-import type { Completion } from "../../../cluster/interfaces/subject.ts";
+import type { Completion } from "../../../cluster/interfaces/system.ts";
 import type { Behavior } from "../testing/matrix/behaviors.ts";
 import { historyOf } from "../testing/matrix/run-cells.ts";
 import { runClients, type Sent } from "../testing/run-clients.ts";

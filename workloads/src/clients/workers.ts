@@ -1,5 +1,5 @@
 import type { Clock, NodeName, Timer } from "../../../cluster/interfaces/node-env.ts";
-import type { Client, Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Client, Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import type { ClientGroup } from "../groups-and-phases.ts";
 import type { Generator } from "./generator.ts";
 import { type JournalLine, nemesisLine, newLine } from "./recorder.ts";

@@ -87,7 +87,7 @@ export type ModelEntry = {
   /**
    * The steps that test a system file on an unused key before the load: reads of the missing key, writes and rejections. They
    * end with the read that every node must serve. A step is skipped if the system lacks its operation. `v` makes unique values.
-   * For `amount`, see `Subject.amount`.
+   * For `amount`, see `System.amount`.
    */
   readonly preflight: (
     v: (number: number) => string,

@@ -49,7 +49,7 @@ export function checkCounts(written: unknown): Diagnostic[] {
 /** Takes the file's unvalidated value. `isSimulated`: the workload is known to run in the simulator. */
 export function* checkLoadLimits(
   written: unknown,
-  { subjects, systemFiles }: Registries,
+  { systems, systemFiles }: Registries,
   isSimulated: boolean,
 ): Generator<Diagnostic> {
   const load = withDefaults<Mapping>(mappingIn(written), loadKeys);
@@ -60,8 +60,7 @@ export function* checkLoadLimits(
   const durationMs = durationIn(duration) ?? defaultDurationMs;
   if (durationMs === 0 || durationMs > dayMs) return;
   const isBuiltIn =
-    subjects.has(system as string) &&
-    ![...(systemFiles?.values() ?? [])].includes(system as string);
+    systems.has(system as string) && ![...(systemFiles?.values() ?? [])].includes(system as string);
   if ("groups" in load || "phases" in load) {
     yield* checkTotal(
       load,

@@ -46,13 +46,13 @@ t.test("sizes and distributions that cannot work are refused with their position
   t.match(problemsOf(workload("{ f: get }", phase(50))), [/^w.yaml:2:\d+: size: .* about 500MB/]);
   t.same(problemsOf(workload("{ f: get }", phase(5))), []);
 
-  const limited = [...registries.subjects].map(
+  const limited = [...registries.systems].map(
     ([name, one]) => [name, { ...one, valueBytesMax: 50 }] as const,
   );
   const options = {
     file: "w.yaml",
     text: workload(put),
-    registries: { ...registries, subjects: new Map(limited) },
+    registries: { ...registries, systems: new Map(limited) },
   };
   t.throws(() => loadWorkload(options), { message: /at most 50B, the maxValueSize of raft-kv/ });
 });
@@ -77,12 +77,12 @@ t.test("simulated runs verify large values, and trace none of them", async (t) =
   const observe = (_node: string, record: unknown) => lengths.push(JSON.stringify(record).length);
   const judge = () => ({ verdict: "valid", summary: "", anomalies: [] }) as const;
   const protocol = { checker: "lengths", steps: [], watch: () => ({ observe, judge }) };
-  const { judged } = simulateAndCheck({ ...plan, subject: { ...plan.subject, protocol } }, 1);
+  const { judged } = simulateAndCheck({ ...plan, system: { ...plan.system, protocol } }, 1);
   t.has(judged.checks.at(-1), { checker: "integrity", verdict: "valid" });
   t.ok(lengths.length > 50 && Math.max(...lengths) < 300);
 
-  const openClient: SimPlan["subject"]["openClient"] = (...args) => {
-    const { invoke, close } = plan.subject.openClient(...args);
+  const openClient: SimPlan["system"]["openClient"] = (...args) => {
+    const { invoke, close } = plan.system.openClient(...args);
     const cut = (value: unknown) =>
       JSON.parse(JSON.stringify(value).replace(/(_\w{99})[\w-]+/, "$1"));
     return {
@@ -93,7 +93,7 @@ t.test("simulated runs verify large values, and trace none of them", async (t) =
       close,
     };
   };
-  const damaged = simulateAndCheck({ ...plan, subject: { ...plan.subject, openClient } }, 1).judged;
+  const damaged = simulateAndCheck({ ...plan, system: { ...plan.system, openClient } }, 1).judged;
   t.equal(damaged.verdict, "invalid");
   t.match(damaged.sentence, /^Corrupt data on k\d: .* truncated \(expected 10,240 bytes, got 100,/);
 });

@@ -48,8 +48,8 @@ function* checkSize(
 ): Generator<Diagnostic> {
   const { f, shape, size } = operation;
   const model = modelOf(workload);
-  const subject = registries.subjects.get(workload.subject);
-  const { customOperations = [], valueBytesMax: systemMax = valueBytesMax } = subject ?? {};
+  const system = registries.systems.get(workload.subject);
+  const { customOperations = [], valueBytesMax: systemMax = valueBytesMax } = system ?? {};
   const custom = [...customOperations].filter(([, { args }]) =>
     Object.values(args).some(({ kind }) => kind === "unique"),
   );

@@ -13,7 +13,7 @@ import { findModel, isCustom } from "./clients-model.ts";
 import { checkClientsMax } from "./load/check.ts";
 import { loadKeys } from "./load/schema.ts";
 import { operationsIn, type WrittenOperation } from "./operation-lists.ts";
-import { nodesMax, type RegisteredSubject, type Registries } from "./registries.ts";
+import { nodesMax, type RegisteredSystem, type Registries } from "./registries.ts";
 import { checkEventKinds } from "./trigger.ts";
 
 /**
@@ -25,18 +25,18 @@ import { checkEventKinds } from "./trigger.ts";
 export function* checkWorkload(written: unknown, registries: Registries): Generator<Diagnostic> {
   const load = withDefaults<Mapping>(mappingIn(written), loadKeys);
   const { system: name, duration, timeout } = load;
-  const subject = registries.subjects.get(name as string);
-  yield* checkModel(load, subject, registries);
+  const system = registries.systems.get(name as string);
+  yield* checkModel(load, system, registries);
   yield* checkService(load, registries);
   yield* checkLogPatterns(load);
-  yield* checkRules(load["check"], [...new Set(Object.values(subject?.models ?? {}).flat())]);
-  if (subject !== undefined) yield* checkSubject(load, subject);
+  yield* checkRules(load["check"], [...new Set(Object.values(system?.models ?? {}).flat())]);
+  if (system !== undefined) yield* checkSystem(load, system);
   for (const [at, { until }] of listIn(load["phases"]).map(mappingIn).entries())
-    yield* checkEventKinds(until, ["phases", at, "until"], subject?.events);
-  if (subject?.openSuite) yield* checkSuiteLoad(mappingIn(written));
+    yield* checkEventKinds(until, ["phases", at, "until"], system?.events);
+  if (system?.openSuite) yield* checkSuiteLoad(mappingIn(written));
   yield* checkRate(load);
   yield* checkHeldLocks(load);
-  yield* checkTransactions(load, registries, subject?.transactionKeysMax);
+  yield* checkTransactions(load, registries, system?.transactionKeysMax);
   const durationMs = durationIn(duration);
   if (durationMs === 0 || Number(durationMs) > 24 * 3_600_000) {
     yield unexpected(["duration"], "more than 0s, at most 24h", duration);
@@ -70,16 +70,16 @@ function* checkRate({ rate, check, groups, phases }: Mapping): Generator<Diagnos
   }
 }
 
-/** The subject and the operations must match the clients' model: `model`, or the first built-in model of a check. */
+/** The system and the operations must match the clients' model: `model`, or the first built-in model of a check. */
 function* checkModel(
   written: Mapping,
-  subject: RegisteredSubject | undefined,
+  system: RegisteredSystem | undefined,
   { models }: Registries,
 ): Generator<Diagnostic> {
   const checks = listIn(written["check"]).map(mappingIn);
   const at = findModel(checks);
   const isOwn = typeof written["model"] === "string";
-  const supported = Object.keys(subject?.models ?? {});
+  const supported = Object.keys(system?.models ?? {});
   const isCustomOnly = supported.includes(customModel);
   if (at < 0 && !isOwn && !isCustomOnly) {
     const message =
@@ -90,22 +90,22 @@ function* checkModel(
   }
   const model = String((isOwn ? written["model"] : checks[at]?.["model"]) ?? customModel);
   const path = isOwn ? ["model"] : ["check", at, "model"];
-  if (subject !== undefined && !supported.includes(model) && models.has(model)) {
+  if (system !== undefined && !supported.includes(model) && models.has(model)) {
     const expected = isCustomOnly
-      ? `the path of a custom model, because ${subject.name} has no built-in model`
-      : `a model that ${subject.name} supports: ${supported.join(", ")}`;
+      ? `the path of a custom model, because ${system.name} has no built-in model`
+      : `a model that ${system.name} supports: ${supported.join(", ")}`;
     yield unexpected(path, expected, model, supported);
   }
-  const functions = subject?.models[model] ?? models.get(model)?.functions;
+  const functions = system?.models[model] ?? models.get(model)?.functions;
   if (functions === undefined) return;
-  const owner = isCustomOnly ? `system ${subject?.name}` : `model ${model}`;
+  const owner = isCustomOnly ? `system ${system?.name}` : `model ${model}`;
   for (const { operation, path } of operationsIn(written)) {
     const { f } = operation;
     if (typeof f !== "string" || functions.includes(f)) continue;
     yield unexpected([...path, "f"], `one of ${functions.join(", ")} (${owner})`, f, functions);
   }
   const { readEveryKey } = mappingIn(written["after"]);
-  if (readEveryKey === true && !hasFinalReads(model, functions, subject?.customOperations)) {
+  if (readEveryKey === true && !hasFinalReads(model, functions, system?.customOperations)) {
     const why = isCustomOnly
       ? "no operation of the system has final: true"
       : `model ${model} has no read operation on this system`;
@@ -125,9 +125,9 @@ function* checkService({ check }: Mapping, { checkers }: Registries): Generator<
   }
 }
 
-function* checkSubject(
+function* checkSystem(
   { options: given, nodes, groups }: Mapping,
-  { name, nodeCounts, options: schemas, findOptionProblem, takesMode }: RegisteredSubject,
+  { name, nodeCounts, options: schemas, findOptionProblem, takesMode }: RegisteredSystem,
 ): Generator<Diagnostic> {
   for (const [at, { mode }] of listIn(groups).map(mappingIn).entries()) {
     const message = `mode: no request of the system ${name} uses the variable \`mode\``;

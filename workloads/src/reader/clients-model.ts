@@ -6,15 +6,15 @@ import type { Registries } from "./registries.ts";
 
 /**
  * Separates a model file from the clients' model. A file at the top becomes a `linearizable` check. If the workload names
- * no built-in model, the clients get the subject's only model or, with custom checks, its first that has all of their operations.
+ * no built-in model, the clients get the system's only model or, with custom checks, its first that has all of their operations.
  */
-export function withClientsModel(source: YamlSource, { subjects }: Registries): YamlSource {
+export function withClientsModel(source: YamlSource, { systems }: Registries): YamlSource {
   const { model, check: listed = [], ...others } = mappingIn(source.value);
   if (!isMapping(source.value) || !Array.isArray(listed)) return source;
   if (model !== undefined && !isPath(model)) return source;
   const isImplied = isPath(model) && !listed.some((one) => mappingIn(one)["model"] === model);
   const check = isImplied ? [...listed, { checker: "linearizable", model }] : listed;
-  const supported = Object.entries(subjects.get(others["system"] as string)?.models ?? {});
+  const supported = Object.entries(systems.get(others["system"] as string)?.models ?? {});
   const isOnlyModel = supported.length === 1 && "check" in mappingIn(source.value);
   if (!check.some(isCustom) && !isOnlyModel) return source;
   const used = operationsIn(source.value).map(({ operation }) => operation["f"] as string);

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import type { Route } from "../../../cluster/interfaces/subject.ts";
+import type { Route } from "../../../cluster/interfaces/system.ts";
 import { nodeNames } from "../../../cluster/interfaces/topology.ts";
 import type { NemesisSpec } from "../../../nemesis/plan/nemesis-spec.ts";
 import { contentionOf, defaultClientsMax } from "../groups-and-phases.ts";
@@ -51,11 +51,11 @@ type WrittenAfter = {
 export function parseWorkload(
   written: WorkloadConfig,
   nemesis: NemesisSpec,
-  { subjects, checkers }: Registries,
+  { systems, checkers }: Registries,
 ): Workload {
-  const subject = subjects.get(written.system);
-  const nodes = written.nodes ?? subject?.nodesDefault ?? 1;
-  const entries = subject?.topology?.(nodeNames(nodes), {}).entry?.length ?? nodes;
+  const system = systems.get(written.system);
+  const nodes = written.nodes ?? system?.nodesDefault ?? 1;
+  const entries = system?.topology?.(nodeNames(nodes), {}).entry?.length ?? nodes;
   // A client stays with one node, so a large cluster needs more than the default to load every node.
   const load =
     entries > Number(loadKeys["clients"]?.["default"]) ? { clients: entries, ...written } : written;
@@ -63,7 +63,7 @@ export function parseWorkload(
     load,
     loadKeys,
   );
-  const { operationMs, recoveryMs } = subject?.timeouts ?? {};
+  const { operationMs, recoveryMs } = system?.timeouts ?? {};
   const after = withDefaults<WrittenAfter>(written.after, afterKeys);
   const durationMs =
     duration === undefined
@@ -94,7 +94,7 @@ export function parseWorkload(
     ...(rate === undefined ? {} : { ratePerSecond: parseRate(rate) }),
   });
   const isListed = check.some(({ checker }) => checker === "eventually");
-  if (!isListed && !written.trials && hasLookups(operations, subject?.customOperations))
+  if (!isListed && !written.trials && hasLookups(operations, system?.customOperations))
     check.unshift({ checker: "eventually", options: {} });
   // The order of the keys is part of a simulated run's id.
   return {
@@ -102,7 +102,7 @@ export function parseWorkload(
     summary: written.summary ?? "",
     subject: written.system,
     nodes,
-    options: withDefaults(written.options, subject?.options ?? {}),
+    options: withDefaults(written.options, system?.options ?? {}),
     ...groups,
     durationMs,
     ...(endsWithSchedule && { endsWithSchedule }),
@@ -123,8 +123,7 @@ export function parseWorkload(
       heal: true,
       settleMs: parseDurationMs(after.settle),
       readEveryKey:
-        after.readEveryKey ??
-        hasFinalReads(model, subject?.models[model], subject?.customOperations),
+        after.readEveryKey ?? hasFinalReads(model, system?.models[model], system?.customOperations),
       ...(after.lastWrite && { lastWrite: true }),
     },
     check,

@@ -4,7 +4,7 @@ import type { ImageConfig } from "./image.ts";
 import type { RawKeep } from "./keep.ts";
 import type { Overrides } from "./load-workload.ts";
 
-/** A campaign file as it is written: a matrix of workloads, subjects, schedules, bugs, images and seeds. */
+/** A campaign file as it is written: a matrix of workloads, systems, schedules, bugs, images and seeds. */
 export type RawCampaign = {
   readonly name: string;
   readonly summary?: string;
@@ -94,7 +94,7 @@ export type Setup = {
 /** The maximum number of runs. More than this indicates a mistake in `seeds`. */
 export const runsMax = 100_000;
 
-/** Combines each subject and system with each schedule. The maps hold the paths of files next to the campaign. */
+/** Combines each system and system with each schedule. The maps hold the paths of files next to the campaign. */
 export function setupsOf(
   { subjects = [], systems = [], schedules = ["own"], duration }: RawCampaign,
   files: {

@@ -24,7 +24,7 @@ import { type ImageConfig, imageName } from "./image.ts";
 import { convertKeep, type Keep } from "./keep.ts";
 import { loadWorkload, withOverrides } from "./load-workload.ts";
 import { systemOfFile, unknownSystem } from "./named-system.ts";
-import type { RegisteredSubject, Registries } from "./registries.ts";
+import type { RegisteredSystem, Registries } from "./registries.ts";
 import { sampleVariants, type VariantSampler } from "./sample-variants.ts";
 import { type Canary, takeCanaries } from "./take-canaries.ts";
 
@@ -50,7 +50,7 @@ export type CampaignContext = {
 type SystemVariant = {
   readonly dimensions: Dimensions;
   readonly variant: Variant;
-  readonly subject: RegisteredSubject;
+  readonly system: RegisteredSystem;
   /** The text of its default workload. */
   readonly text: string;
 };
@@ -126,8 +126,8 @@ export function loadCampaign(
     throw new WorkloadError([source.locate(unexpected(["seeds"], expected, raw.seeds))]);
   }
   const variants = (options.variants ?? [])
-    .filter(({ subject }) => tested.some(({ workload }) => workload.subject === subject.name))
-    .map(({ subject, dimensions }) => [subject.name, dimensions]);
+    .filter(({ system }) => tested.some(({ workload }) => workload.subject === system.name))
+    .map(({ system, dimensions }) => [system.name, dimensions]);
   return {
     name: raw.name,
     summary: raw.summary ?? "",
@@ -179,13 +179,13 @@ function unknownFiles(
     });
   const schedules = new Set(["own", ...scheduleFiles.keys(), ...registries.schedules.keys()]);
   const { subjects: former = [], systems: listed = [] } = raw;
-  const isBuiltIn = (name: string) => registries.subjects.has(name) && !systems.has(name);
+  const isBuiltIn = (name: string) => registries.systems.has(name) && !systems.has(name);
   const defaults = listed.every(isBuiltIn) ? [] : [defaultWorkload];
   return [
     ...unknown("workloads", [...defaults, ...workloads.keys()]),
     ...former.flatMap((name, at) => {
       const path = [aliases.keys.systems, at];
-      if (!registries.subjects.has(name)) return unknownSystem(path, name, registries);
+      if (!registries.systems.has(name)) return unknownSystem(path, name, registries);
       const message = `${path[0]}: this is the old name of systems, and both list ${name}; remove it here`;
       return isBuiltIn(name) && listed.includes(name) ? { path, message } : [];
     }),
@@ -200,7 +200,7 @@ function unknownFiles(
 const defaultWorkload = "default";
 
 /**
- * Resolves a workload entry for one subject. Returns null if the subject has no default workload. `isWritten` means that the
+ * Resolves a workload entry for one system. Returns null if the system has no default workload. `isWritten` means that the
  * user wrote the workload, and so can act on a warning.
  */
 function resolveEntry(
@@ -224,7 +224,7 @@ function resolveEntry(
   };
 }
 
-/** Yields a workload with each subject and schedule. A default workload also gets the system's schedules, unless the campaign lists some. */
+/** Yields a workload with each system and schedule. A default workload also gets the system's schedules, unless the campaign lists some. */
 function* resolveSetups(entry: string, raw: RawCampaign, context: CampaignContext) {
   const { registries, scheduleFiles = new Map(), systems = new Map() } = context;
   for (const setup of setupsOf(raw, { schedules: scheduleFiles, systems })) {
@@ -233,7 +233,7 @@ function* resolveSetups(entry: string, raw: RawCampaign, context: CampaignContex
     yield found;
     const { resolved, isWritten } = found;
     if (isWritten || raw.schedules !== undefined) continue;
-    for (const schedule of registries.subjects.get(resolved.name)?.schedules ?? []) {
+    for (const schedule of registries.systems.get(resolved.name)?.schedules ?? []) {
       const overrides = { ...resolved.overrides, nemesis: schedule };
       yield { ...found, resolved: { ...resolved, schedule, overrides } };
     }
@@ -263,22 +263,22 @@ function loadVariants(
   source: YamlSource,
 ): VariantSampler {
   const { registries, variants = [] } = context;
-  const defaultOf = (name: string) => variants.find(({ subject }) => subject.name === name);
+  const defaultOf = (name: string) => variants.find(({ system }) => system.name === name);
   const first = loadCombinations(raw, context, source).map((cell) => {
     const { variant } = defaultOf(cell.workload.subject) ?? {};
     return variant === undefined ? cell : { ...cell, variant };
   });
   const others = variants
-    .filter((one) => one !== defaultOf(one.subject.name))
+    .filter((one) => one !== defaultOf(one.system.name))
     .flatMap((one) => {
-      const { subject, variant } = one;
-      const subjects = new Map([...registries.subjects, [subject.name, subject]]);
-      const own = { ...context, registries: { ...registries, subjects }, onWarning: () => {} };
+      const { system, variant } = one;
+      const systems = new Map([...registries.systems, [system.name, system]]);
+      const own = { ...context, registries: { ...registries, systems }, onWarning: () => {} };
       return loadCombinations(raw, own, source, one)
-        .filter(({ workload }) => workload.subject === subject.name)
+        .filter(({ workload }) => workload.subject === system.name)
         .map((cell) => ({ ...cell, variant }));
     });
-  const sizes = new Map(variants.map(({ variant, subject }) => [variant, subject.nodesDefault]));
+  const sizes = new Map(variants.map(({ variant, system }) => [variant, system.nodesDefault]));
   return sampleVariants(first, others, ({ variant = {} }) => sizes.get(variant));
 }
 
@@ -305,7 +305,7 @@ function loadCombinations(
       try {
         const workload = loadWorkload({
           file,
-          text: !isWritten && other?.subject.name === resolved.name ? other.text : text,
+          text: !isWritten && other?.system.name === resolved.name ? other.text : text,
           registries,
           overrides,
           ...(isWritten && { onWarning: (warning) => warnings.add(warning) }),

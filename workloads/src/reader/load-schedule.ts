@@ -48,12 +48,12 @@ export function scheduleAt(
 }
 
 /** Replaces a workload's `nemesis: default` with the faults of its system's default run. */
-export function withDefaultFaults(source: YamlSource, { subjects }: Registries): YamlSource {
+export function withDefaultFaults(source: YamlSource, { systems }: Registries): YamlSource {
   const workload = mappingIn(source.value);
-  const subject = subjects.get(workload["system"] as string);
-  if (workload["nemesis"] !== "default" || subject === undefined) return source;
-  const nemesis = subject.defaults?.().workload["nemesis"];
-  const message = `nemesis: only a system file has default faults. Name a schedule for ${subject.name}`;
+  const system = systems.get(workload["system"] as string);
+  if (workload["nemesis"] !== "default" || system === undefined) return source;
+  const nemesis = system.defaults?.().workload["nemesis"];
+  const message = `nemesis: only a system file has default faults. Name a schedule for ${system.name}`;
   if (nemesis === undefined) throwIfAny([source.locate({ path: ["nemesis"], message })]);
   return { ...source, value: { ...workload, nemesis } };
 }

@@ -6,7 +6,7 @@ import { formatWorkload } from "./convert-workload.ts";
 import { loadSchedule } from "./load-schedule.ts";
 
 const optionsDefault = Object.fromEntries(
-  Object.entries(registries.subjects.get("raft-kv")?.options ?? {}).map(([name, schema]) => [
+  Object.entries(registries.systems.get("raft-kv")?.options ?? {}).map(([name, schema]) => [
     name,
     schema.default,
   ]),

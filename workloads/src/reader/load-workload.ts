@@ -38,7 +38,7 @@ import { workloadSchema } from "./workload-schema.ts";
 
 /** Flags of `whitewater run` that replace a key of the file, as they were typed. */
 export type Overrides = {
-  /** The subject's name, or the path of a system file. */
+  /** The system's name, or the path of a system file. */
   readonly subject?: string | undefined;
   readonly nodes?: number | undefined;
   /** A schedule in the registries: a name from `nemesis/schedules`, or the path of a file. */

@@ -11,21 +11,21 @@ const templates =
   /^(etcd|jetstream|redis-cluster|redis-streams|redis|postgres|patroni|zookeeper|nats|mariadb|rabbitmq)[^./]*$/i;
 
 /** Any string can be a path, so the readers check the name. Editors offer the `examples` as completions. */
-export function systemNameSchema({ subjects }: Registries): Schema {
+export function systemNameSchema({ systems }: Registries): Schema {
   const title = "the name of a built-in system, or the path of a system file";
-  return { title, type: "string", examples: [...subjects.keys()] };
+  return { title, type: "string", examples: [...systems.keys()] };
 }
 
 /** Whether a value of `system` is a path, relative to `folder`, rather than a name. */
 export function isSystemPath(
   name: unknown,
   folder: string,
-  { subjects }: Registries,
+  { systems }: Registries,
 ): name is string {
   if (typeof name !== "string") return false;
   if (/[./]/.test(name)) return true;
   const entry = statSync(resolve(folder, name), { throwIfNoEntry: false });
-  return !subjects.has(name) && entry?.isFile() === true;
+  return !systems.has(name) && entry?.isFile() === true;
 }
 
 /** Replaces the path or the keys of a workload's system with the name of that system. */
@@ -50,10 +50,10 @@ export function systemOfFile(
 }
 
 /** Reports a system that is neither built in nor in a file. For a name such as `etcd`, it suggests the template. */
-export function unknownSystem(path: Path, name: string, { subjects }: Registries): Diagnostic {
+export function unknownSystem(path: Path, name: string, { systems }: Registries): Diagnostic {
   const where = path[0] === aliases.keys.systems ? " under systems" : "";
-  const expected = `one of ${[...subjects.keys()].join(", ")}, or the path of a system file${where}`;
-  const finding = unexpected(path, expected, name, subjects.keys());
+  const expected = `one of ${[...systems.keys()].join(", ")}, or the path of a system file${where}`;
+  const finding = unexpected(path, expected, name, systems.keys());
   const template = templates.exec(name)?.[1]?.toLowerCase();
   if (template === undefined) return finding;
   const usage = path.length === 1 ? "set system to that file" : "list that file in systems";
@@ -68,7 +68,7 @@ export function checkSystem(workload: unknown, registries: Registries): Diagnost
     const message = "system: this command runs only built-in systems. Use `whitewater run`";
     return [{ path: ["system"], message, at: "key" }];
   }
-  if (typeof system !== "string" || registries.subjects.has(system)) return [];
+  if (typeof system !== "string" || registries.systems.has(system)) return [];
   if (!/[./]/.test(system)) return [unknownSystem(["system"], system, registries)];
   const message = `system: this command runs only built-in systems. To test ${system}, use \`whitewater run\``;
   return [{ path: ["system"], message }];

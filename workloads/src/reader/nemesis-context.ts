@@ -22,27 +22,27 @@ export type NemesisContext = {
   readonly orders?: readonly string[];
   /** The names that `upgrade` can switch to. Absent if the system file defines no versions. */
   readonly versions?: readonly string[];
-  /** The protocol steps at which the subject's nodes can crash. Absent if the subject names none. */
+  /** The protocol steps at which the system's nodes can crash. Absent if the system names none. */
   readonly steps?: readonly string[];
-  /** The kinds of protocol event that the subject declares. */
+  /** The kinds of protocol event that the system declares. */
   readonly events?: readonly string[] | undefined;
 };
 
 /** Takes a workload's unvalidated value, which may be malformed. */
-export function nemesisContext(written: unknown, { subjects, faults }: Registries): NemesisContext {
+export function nemesisContext(written: unknown, { systems, faults }: Registries): NemesisContext {
   const workload = mappingIn(written);
-  const subject = subjects.get(workload["system"] as string);
-  const { duration, nodes = subject?.nodesDefault } = workload;
-  const { protocol, deployment, adminCommands: orders } = subject ?? {};
+  const system = systems.get(workload["system"] as string);
+  const { duration, nodes = system?.nodesDefault } = workload;
+  const { protocol, deployment, adminCommands: orders } = system ?? {};
   const versions = deployment && containersOf({ deployment })?.versions;
   const names =
-    typeof nodes === "number" ? nodeNames(Math.min(nodes, nodesMax), subject) : undefined;
-  const topology = names && subject?.topology?.(names, {});
+    typeof nodes === "number" ? nodeNames(Math.min(nodes, nodesMax), system) : undefined;
+  const topology = names && system?.topology?.(names, {});
   return {
     ...(versions !== undefined && { versions: [...Object.keys(versions), initialVersion] }),
     ...(orders !== undefined && { orders }),
     ...(protocol !== undefined && { steps: protocol.steps }),
-    events: subject?.events,
+    events: system?.events,
     faults,
     nodes: names && faultableNodes(names, topology),
     topology,

@@ -1,10 +1,10 @@
 import type { Checker, Model } from "porcupine-ts";
-import type { Subject } from "../../../cluster/interfaces/subject.ts";
+import type { System } from "../../../cluster/interfaces/system.ts";
 import type { Fault } from "../../../nemesis/fault.ts";
 
-/** What a workload file needs to know of a subject. */
-export type RegisteredSubject = Pick<
-  Subject,
+/** What a workload file needs to know of a system. */
+export type RegisteredSystem = Pick<
+  System,
   | "name"
   | "nodeNames"
   | "nodeCounts"
@@ -24,7 +24,7 @@ export type RegisteredSubject = Pick<
 > &
   Partial<
     Pick<
-      Subject,
+      System,
       | "deployment"
       | "schedules"
       | "adminCommands"
@@ -37,7 +37,7 @@ export type RegisteredSubject = Pick<
 
 /** Everything that a workload file can refer to, by name. */
 export type Registries = {
-  readonly subjects: ReadonlyMap<string, RegisteredSubject>;
+  readonly systems: ReadonlyMap<string, RegisteredSystem>;
   readonly faults: ReadonlyMap<string, Fault>;
   readonly checkers: ReadonlyMap<
     string,
@@ -55,11 +55,11 @@ export type Registries = {
   readonly models: ReadonlyMap<string, Pick<Model, "name" | "functions">>;
   /** YAML text of the named schedules in `nemesis/schedules`. */
   readonly schedules: ReadonlyMap<string, string>;
-  /** The subjects that system files describe, keyed by absolute path, because a workload names the file. */
+  /** The systems that system files describe, keyed by absolute path, because a workload names the file. */
   readonly systemFiles?: ReadonlyMap<string, string>;
   /** Those of these paths that are workloads, with the keys of their system in `system`. */
   readonly workloadSystems?: ReadonlySet<string>;
 };
 
-/** The largest cluster. A system file may use any size up to this; built-in subjects list their own sizes. */
+/** The largest cluster. A system file may use any size up to this; built-in systems list their own sizes. */
 export const nodesMax = 50;

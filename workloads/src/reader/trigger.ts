@@ -67,7 +67,7 @@ export function* checkTrigger(written: unknown, path: Path): Generator<Diagnosti
   }
 }
 
-/** `kinds` is undefined if the subject is unknown or declares none. Takes the unvalidated value. */
+/** `kinds` is undefined if the system is unknown or declares none. Takes the unvalidated value. */
 export function* checkEventKinds(
   written: unknown,
   path: Path,

@@ -22,7 +22,7 @@ import { systemNameSchema } from "./named-system.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { keysSchema, operationSchema } from "./operation-schema.ts";
 import { phaseFaultKeys } from "./phase-faults.ts";
-import { nodesMax, type RegisteredSubject, type Registries } from "./registries.ts";
+import { nodesMax, type RegisteredSystem, type Registries } from "./registries.ts";
 
 /** The entries of `after`. */
 export const afterKeys: KeySchemas = {
@@ -119,7 +119,7 @@ const hasModelFile = {
 
 /** The JSON Schema of a workload file. The registries provide the names that it accepts. */
 export function workloadSchema(registries: Registries): Schema {
-  const { subjects, models } = registries;
+  const { systems, models } = registries;
   const items = operationSchema(registries);
   const operations = { title: "a list of operations", type: "array", minItems: 1, items };
   const keys = {
@@ -188,7 +188,7 @@ export function workloadSchema(registries: Registries): Schema {
         if: { anyOf: [isSearch, hasModelFile] },
         else: { required: ["check"], properties: { check: { title: keys.check.title } } },
       },
-      ...[...subjects.values()].flatMap(subjectOptions),
+      ...[...systems.values()].flatMap(systemOptions),
     ],
     definitions: { nemesis: nemesisSchema(registries) },
   };
@@ -215,8 +215,8 @@ function nemesisKey({ schedules }: Registries): Schema {
   };
 }
 
-/** The available options depend on the subject. */
-function subjectOptions({ name, options }: RegisteredSubject): Schema[] {
+/** The available options depend on the system. */
+function systemOptions({ name, options }: RegisteredSystem): Schema[] {
   const none = { title: `no options, because ${name} has none`, maxProperties: 0 };
   const known = { additionalProperties: false, properties: options };
   const keys = { options: Object.keys(options).length === 0 ? none : known };

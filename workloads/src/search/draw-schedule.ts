@@ -16,7 +16,7 @@ export type Setting = Pick<
   readonly snapshotsOften: boolean;
   /** Whether this run concentrates on leases, which matter only while their holder is cut off. */
   readonly testsLeases: boolean;
-  /** The subject's protocol steps and admin commands. */
+  /** The system's protocol steps and admin commands. */
   readonly steps: readonly string[];
   readonly orders: readonly string[];
 };

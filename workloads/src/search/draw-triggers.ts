@@ -2,7 +2,7 @@ import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { type FaultStep, inject, isolate } from "../situations/step.ts";
 import { ms, type Setting } from "./draw-schedule.ts";
 
-/** Chooses a few faults that follow protocol events. `kinds` are the subject's kinds of event. */
+/** Chooses a few faults that follow protocol events. `kinds` are the system's kinds of event. */
 export function drawTriggers(setting: Setting, kinds: readonly string[], rng: Rng): FaultStep[] {
   const { failoverMs, faults, voters } = setting;
   if (kinds.length === 0) return [];

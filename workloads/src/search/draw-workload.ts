@@ -10,7 +10,7 @@ import { mapValues } from "../../../cluster/interfaces/utilities/callbacks.ts";
 import { projectRoot } from "../../../cluster/interfaces/utilities/project.ts";
 import { createRng, type Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { defaultContention } from "../groups-and-phases.ts";
-import type { RegisteredSubject } from "../reader/registries.ts";
+import type { RegisteredSystem } from "../reader/registries.ts";
 import { durationIn } from "../yaml/units.ts";
 import { type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 import { drawLoad, drawModel, readsOf } from "./draw-load.ts";
@@ -18,7 +18,7 @@ import { drawRests } from "./draw-rests.ts";
 import { drawSchedule, type Setting } from "./draw-schedule.ts";
 import { drawTriggers } from "./draw-triggers.ts";
 
-type Searchable = RegisteredSubject & { readonly search: SearchSpace };
+type Searchable = RegisteredSystem & { readonly search: SearchSpace };
 
 /** A schedule that the user chose was written for the default cluster size, and for a longer run. */
 type Fixed = { readonly given: Mapping; readonly hasOwnSchedule: boolean };
@@ -35,12 +35,12 @@ const randomStreams = "separate";
 
 /** Completes the keys that the user has `given` to the value of a workload file. Returns null if the given options never work. */
 export function drawWorkload(
-  subject: Searchable,
+  system: Searchable,
   { given, hasOwnSchedule }: Fixed,
   seed: number,
 ): Mapping | null {
   const rng = createRng(seed).fork("search");
-  const { search, nodeCounts, models, protocol } = subject;
+  const { search, nodeCounts, models, protocol } = system;
   const isOpen = Object.keys(given).every((key) => keysOfAnyWorkload.includes(key));
   if (isOpen && rng.fork("generic").chance(1, genericOneIn)) {
     const file = join(projectRoot, "workloads", `${rng.pick(search.workloads)}.yaml`);
@@ -52,8 +52,8 @@ export function drawWorkload(
   );
   const nodes =
     nodeCounts.find((size) => size === given["nodes"]) ??
-    (hasOwnSchedule ? subject.nodesDefault : rng.fork("nodes").pick(sizes));
-  const chosen = drawOptions(subject, nodes, given, rng.fork("options"));
+    (hasOwnSchedule ? system.nodesDefault : rng.fork("nodes").pick(sizes));
+  const chosen = drawOptions(system, nodes, given, rng.fork("options"));
   if (chosen === null) return null;
   const { options, timing } = chosen;
   const { failoverMs, hasLeases = false } = timing;
@@ -81,7 +81,7 @@ export function drawWorkload(
   const { check, ...course } =
     mayRest && rng.fork("resting").chance(1, restingOneIn)
       ? drawRests(setting, reads, rng.fork("rests"))
-      : drawConstantFaults(setting, subject.events ?? [], rng);
+      : drawConstantFaults(setting, system.events ?? [], rng);
   return {
     nodes,
     randomStreams,
@@ -97,20 +97,20 @@ export function drawWorkload(
 
 /** The same for a real cluster, whose faults come from episodes. It keeps its timeouts, which must suit a real machine. */
 export function drawRealCluster(
-  subject: Searchable,
+  system: Searchable,
   given: Mapping,
   seed: number,
 ): { readonly workload: Mapping; readonly shape: Shape } | null {
   const rng = createRng(seed).fork("search");
-  const { search, nodeCounts, nodesDefault, models } = subject;
+  const { search, nodeCounts, nodesDefault, models } = system;
   const sizes = [nodesDefault, ...nodeCounts.filter((size) => size === 3)];
   const nodes = nodeCounts.find((size) => size === given["nodes"]) ?? rng.pick(sizes);
-  const kept = Object.entries(subject.options).flatMap(([name, schema]) =>
+  const kept = Object.entries(system.options).flatMap(([name, schema]) =>
     /Ms$|^initialVoters$/.test(name) ? [[name, schema.default]] : [],
   );
   const fixed = { ...Object.fromEntries(kept), ...mappingIn(given["options"]) };
   const milder = {
-    ...subject,
+    ...system,
     search: { ...search, options: mapValues(search.options, upperHalf) },
   };
   const chosen = drawOptions(milder, nodes, { options: fixed }, rng.fork("options"));
@@ -118,13 +118,13 @@ export function drawRealCluster(
   const { options, timing } = chosen;
   const model = String(given["model"] ?? drawModel(Object.keys(models), false, rng.fork("model")));
   const load = drawLoad(model, { ...search, ...timing, testsLeases: false }, rng.fork("load"));
-  const names = nodeNames(nodes, subject);
+  const names = nodeNames(nodes, system);
   const recoveryMs = Math.max(timing.recoveryMs, recoveryDefaultMs);
   const general = [{ checker: "recovery", within: `${recoveryMs}ms` }, { checker: "stats" }];
   return {
     workload: { nodes, options, ...load, ...defaultContention, check: [...load.check, ...general] },
     shape: {
-      ...(subject.topology?.(names, options) ?? oneGroup(names)),
+      ...(system.topology?.(names, options) ?? oneGroup(names)),
       nodes: names,
       timeouts: { failoverMs: recoveryMs, recoveryMs },
       hasFailover: nodes > 1,

@@ -31,17 +31,17 @@ function drawKeys(
   const reject = (key: string, message: string): WorkloadError =>
     new WorkloadError([source.locate({ path: [key], message: `${key}: ${message}`, at: "key" })]);
   const { search: _, ...given } = mappingIn(source.value);
-  const subject = registries.subjects.get(String(given["system"]));
-  if (subject?.drawWorkload) return { ...source, value: subject.drawWorkload(given, seed) };
+  const system = registries.systems.get(String(given["system"]));
+  if (system?.drawWorkload) return { ...source, value: system.drawWorkload(given, seed) };
   if ("phases" in given) throw reject("phases", "cannot be combined with search");
   const schedule = (): Mapping => mappingIn(scheduleAt(source, "nemesis", registries).value);
-  if (subject?.defaults) {
-    const { shape, workload: usual } = subject.defaults();
+  if (system?.defaults) {
+    const { shape, workload: usual } = system.defaults();
     const varied = drawBootLoad(usual, shape, given, createRng(seed).fork("load"));
     const workload = replaysDamage(schedule()) ? loadForDamage(shape, varied, given) : varied;
     return { ...source, ...drawBoot({ shape, workload }, given, seed, bootLoadMs) };
   }
-  if (subject?.search === undefined) throw reject("search", `${subject?.name} has no search`);
+  if (system?.search === undefined) throw reject("search", `${system?.name} has no search`);
   for (const key of ["operations", "check", "groups"])
     if (key in given && given["model"] === undefined)
       throw reject(key, "in a search, set model too. Otherwise, each seed chooses its own model");
@@ -51,7 +51,7 @@ function drawKeys(
       "search",
       "with `node`, set nodes too. Otherwise, each seed chooses its own number",
     );
-  const searchable = { ...subject, search: subject.search };
+  const searchable = { ...system, search: system.search };
   // The replay of a run's schedule needs the cluster that the seed chose for that run.
   const { script } = schedule();
   const isReplay = script !== undefined && listIn(script).every((step) => "at" in mappingIn(step));
@@ -66,6 +66,6 @@ function drawKeys(
   }
   throw reject(
     "options",
-    `${subject.name} promises no progress with these options and those that seed ${seed} can choose. Set fewer options, or set nodes and the related options too`,
+    `${system.name} promises no progress with these options and those that seed ${seed} can choose. Set fewer options, or set nodes and the related options too`,
   );
 }

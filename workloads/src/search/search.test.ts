@@ -1,5 +1,5 @@
 import t from "tap";
-import { loadSubjects } from "../../../cluster/simulation/registry/subjects.ts";
+import { loadSystems } from "../../../cluster/simulation/registry/systems.ts";
 import { faultKinds } from "../../../nemesis/plan/fault-kinds.ts";
 import { formatWorkload } from "../reader/convert-workload.ts";
 import { workloadOfSeed } from "../reader/load-workload.ts";
@@ -8,7 +8,7 @@ import { modelOf } from "../workload-model.ts";
 import { listIn, mappingIn } from "../yaml/yaml-source.ts";
 import { drawWorkload } from "./draw-workload.ts";
 
-const subjects = await loadSubjects();
+const systems = await loadSystems();
 const searchOf = (subject: string, keys = ""): string =>
   `name: s\nsubject: ${subject}\nsearch: true\n${keys}`;
 const seeds = (count: number): number[] => Array.from({ length: count }, (_, at) => at + 1);
@@ -17,15 +17,15 @@ const distinct = <T>(values: readonly T[]): T[] => [...new Set(values)].sort();
 /** A timeout of a few milliseconds is legal, but shorter than a round trip, so it promises no progress. */
 const timeouts = ["electionTimeoutMinMs", "electionTimeoutMaxMs"];
 
-for (const subject of subjects) {
-  const { name, search, options, nodeCounts, models } = subject;
+for (const system of systems) {
+  const { name, search, options, nodeCounts, models } = system;
 
   t.test(`the search of ${name} reaches everything that it declares`, async (t) => {
     if (search === undefined) return void t.fail("declares a search");
     t.same(Object.keys(search.options).sort(), Object.keys(options).sort(), "every option");
     const fixed = { given: {}, hasOwnSchedule: false };
     const files = seeds(400)
-      .map((seed) => mappingIn(drawWorkload({ ...subject, search }, fixed, seed)))
+      .map((seed) => mappingIn(drawWorkload({ ...system, search }, fixed, seed)))
       .filter((file) => !search.workloads.includes(String(file["name"])));
     t.ok(files.length > 300 && files.length < 400, "some seeds run a hand-written workload");
     t.same(distinct(files.map((file) => file["nodes"])), nodeCounts);

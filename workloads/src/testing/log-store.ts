@@ -1,4 +1,4 @@
-import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import { ReplicatedStore } from "./matrix/replicated-store.ts";
 
 /** Returns what to change in a response, if anything. */

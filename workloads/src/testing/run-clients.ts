@@ -1,6 +1,6 @@
 import type { Op } from "porcupine-ts";
 import type { CustomOperations } from "../../../cluster/interfaces/custom-operations.ts";
-import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import { createRng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { createVirtualClock, type VirtualClock } from "../../../nemesis/testing/virtual-clock.ts";
 import { createGenerator, type Generator } from "../clients/generator.ts";

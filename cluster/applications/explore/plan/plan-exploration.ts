@@ -12,7 +12,7 @@ import {
 } from "../../../../workloads/src/yaml/yaml-source.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { type ExploreSpec, trialNeeds, whyNotReplayable } from "../../../interfaces/exploration.ts";
-import type { Subject } from "../../../interfaces/subject.ts";
+import type { System } from "../../../interfaces/system.ts";
 import { nodeNames } from "../../../interfaces/topology.ts";
 import { pairsOf } from "./pairs.ts";
 import { withoutStarts } from "./plan-starts.ts";
@@ -47,14 +47,14 @@ export function explorationOf(
 }
 
 /** Undefined if trials can test something in this system. */
-export function whyNotExplorable(subject: Subject): string | undefined {
-  const { explorable, effectRoutes = [], commandChecks } = subject;
-  if (subject.deployment.kind === "external")
+export function whyNotExplorable(system: System): string | undefined {
+  const { explorable, effectRoutes = [], commandChecks } = system;
+  if (system.deployment.kind === "external")
     return "races can damage data, so Whitewater must start the application itself";
-  const [pair] = pairsIn(subject);
+  const [pair] = pairsIn(system);
   if (explorable === undefined || pair === undefined)
     return "it has no custom writes. Add `journeys` or `operations` to a system file, or test it with `whitewater run`";
-  const misnamed = [...subject.customOperations.keys()].map(whyNotReplayable).find(Boolean);
+  const misnamed = [...system.customOperations.keys()].map(whyNotReplayable).find(Boolean);
   if (misnamed) return misnamed;
   const sources = [
     explorable.reads,
@@ -72,7 +72,7 @@ export function whyNotExplorable(subject: Subject): string | undefined {
 }
 
 export function pairsIn(
-  { explorable, customOperations, openSuite }: Subject,
+  { explorable, customOperations, openSuite }: System,
   only?: readonly string[],
 ): PlannedPair[] {
   return explorable && !openSuite
@@ -83,31 +83,31 @@ export function pairsIn(
 /** Throws an `InputError` unless the trials of a workload can test something. */
 export function checkExploration(
   { trials, nemesis, check, nodes, options }: Workload,
-  subject: Subject,
+  system: System,
 ): void {
-  const refuse = (problem: string) => new InputError(`cannot explore ${subject.name}: ${problem}`);
+  const refuse = (problem: string) => new InputError(`cannot explore ${system.name}: ${problem}`);
   const others = withoutStarts(trials ?? {});
-  const problem = others && whyNotExplorable(subject);
+  const problem = others && whyNotExplorable(system);
   if (problem !== undefined) throw refuse(problem);
   if (faultKinds(nemesis).length > 0 || !check.every(isOfTrials))
     throw refuse(
       "a workload with `trials` has no faults, and only the checkers `trials` and `starts`",
     );
-  const services = Object.keys(subject.topology(nodeNames(nodes, subject), options).roles ?? {});
+  const services = Object.keys(system.topology(nodeNames(nodes, system), options).roles ?? {});
   const ends = trials?.edge?.split(":");
   if (ends && (ends.length !== 2 || !ends.every((end) => services.includes(end))))
     throw refuse(
       `expected an edge CALLER:CALLEE between two services (${firstFew(services)}), got ${trials?.edge}`,
     );
-  const names = pairsIn(subject).map((pair) => pair.name);
+  const names = pairsIn(system).map((pair) => pair.name);
   for (const wanted of others?.only ?? [])
-    if (pairsIn(subject, [wanted]).length === 0)
+    if (pairsIn(system, [wanted]).length === 0)
       throw refuse(
         `expected a write or a pair (${firstFew(names)}), got ${wanted}${didYouMean(wanted, names)}`,
       );
   const isPossible = ({ kind }: PlannedPair) =>
     kind === "sweep" ? trialNeeds(trials).length > 0 && !trials?.races : !ends;
-  if (others && !pairsIn(subject, others.only).some(isPossible))
+  if (others && !pairsIn(system, others.only).some(isPossible))
     throw refuse(
       "no trial is left. `--edge` excludes races, and `--races`, `--serial` and `--no-calls` exclude faults",
     );

@@ -2,7 +2,7 @@ import { type Routine, resultOf, sleep } from "../../../../nemesis/actor/interpr
 import type { Done } from "../../../interfaces/control.ts";
 import type { CallLog, CallProxy } from "../../../interfaces/named-calls.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import type { Subject } from "../../../interfaces/subject.ts";
+import type { System } from "../../../interfaces/system.ts";
 import { Deadline } from "../../../interfaces/utilities/deadline.ts";
 import type { StagesOptions, TrialAccess } from "../../../run/lifecycle/stages/stages-options.ts";
 import type { CallAccess } from "../explorer-options.ts";
@@ -11,7 +11,7 @@ const pollMs = 100;
 
 /** Undefined if the boot has no proxy. */
 export function callAccess(
-  options: TrialAccess & Pick<StagesOptions, "subject" | "terms" | "clock" | "isOver">,
+  options: TrialAccess & Pick<StagesOptions, "system" | "terms" | "clock" | "isOver">,
   restartMs: number,
 ): CallAccess | undefined {
   const { control, duringFault, clock, isOver } = options;
@@ -27,7 +27,7 @@ export function callAccess(
   const setAim: CallAccess["setAim"] = (aim, isArmed) =>
     attempt("aim at a call", (done) => proxy().setAim(aim, isArmed, done));
 
-  const stores = storesOf(options.subject);
+  const stores = storesOf(options.system);
   let [isBoot, isStoreUsed] = [true, false];
 
   /** The first log has the calls of the boot, which say nothing about where the operations go. */
@@ -75,7 +75,7 @@ export function callAccess(
 }
 
 /** A container cannot get past its proxy, but a local process may have another address of its store. */
-function storesOf({ deployment }: Subject): string[] {
+function storesOf({ deployment }: System): string[] {
   if (deployment.kind !== "local") return [];
   const { callees, processes, standIns } = deployment;
   return callees.filter((name) => !(name in processes || name in standIns));

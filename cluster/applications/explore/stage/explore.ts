@@ -19,7 +19,7 @@ import { callAccess } from "./call-access.ts";
 import { findStatement, sourceFolderOf } from "./find-statement.ts";
 
 export type ExploreOptions = DrainOptions &
-  Pick<StagesOptions, "subject" | "terms"> &
+  Pick<StagesOptions, "system" | "terms"> &
   TrialAccess & {
     readonly workload: Pick<
       StagesOptions["workload"],
@@ -31,19 +31,19 @@ const pollMs = 100;
 
 /** The only stage of an exploration. It replaces the warm-up, the load and the final checks. */
 export function* explore(options: ExploreOptions): Routine {
-  const { subject, workload, actors } = options;
-  const { explorable, customOperations, commandChecks, timeouts } = subject;
+  const { system, workload, actors } = options;
+  const { explorable, customOperations, commandChecks, timeouts } = system;
   assert(explorable !== undefined, "planning accepts only a system file");
   const { drained = [], invariants = [] } = commandChecks ?? {};
   const { drainMs = drainDefaultMs, restartMs = 0 } = timeouts ?? {};
   const commands = explorable.commands.map((one) => ({ ...one, place: one.name, expect: "" }));
-  const values = new TrialValues(distinctionOf(subject));
+  const values = new TrialValues(distinctionOf(system));
   let checked: CommandRecord[] = [];
   /** Of earlier boots. */
   let exitCount = 0;
   let restartCount = 0;
   const { baseline = [] } = workload.trials ?? {};
-  const prefix = `${subject.name}, `;
+  const prefix = `${system.name}, `;
   const effects = new Effects(explorable.effectRoutes, options.readLedger);
 
   function* readShared(): Routine<Snapshot> {
@@ -95,7 +95,7 @@ export function* explore(options: ExploreOptions): Routine {
       return { ...Object.fromEntries(outputs), ...(yield* effects.countUnassigned(values)) };
     },
     findStatement({ node, text }) {
-      const folder = sourceFolderOf(subject.deployment, node);
+      const folder = sourceFolderOf(system.deployment, node);
       return folder && findStatement(folder, text);
     },
     takeRestarts() {
@@ -112,7 +112,7 @@ export function* explore(options: ExploreOptions): Routine {
 }
 
 /** The stores of a local application may keep their data. A repeat has the same seed, so this cannot come from that. */
-function distinctionOf({ deployment, source }: ExploreOptions["subject"]): Distinction | undefined {
+function distinctionOf({ deployment, source }: ExploreOptions["system"]): Distinction | undefined {
   if (deployment.kind !== "local") return undefined;
   // A file that takes its values apart may need their numbers to fit into 32 bits.
   const least = /\.(slice|substr\w*|replace\w*|match|split)\(/.test(source?.text ?? "") ? 10 : 1000;
@@ -147,13 +147,13 @@ function* drain(
   drainMs: number,
   crash: () => unknown,
 ): Routine<string | undefined> {
-  const { subject, clock } = options;
+  const { system, clock } = options;
   const longest = new Deadline(clock, backlogLimits.periods * drainMs);
   const outputs = new Set<string>();
   let deadline = longest;
   for (;;) {
     const isLast = deadline.isDue() || longest.isDue() || crash();
-    const busy = (yield* runAll(options, subject.commandChecks?.drained ?? [])).find(
+    const busy = (yield* runAll(options, system.commandChecks?.drained ?? [])).find(
       (one) => !holds(one),
     );
     const text = busy && describeCommand(busy);

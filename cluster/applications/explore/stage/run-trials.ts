@@ -20,7 +20,7 @@ export async function runTrials(
   actors: ClientsAndNemesis,
   exits: ClassifiedExit[],
 ): Promise<void> {
-  const { workload, subject, terms, seed, drainSignal } = options.request;
+  const { workload, system, terms, seed, drainSignal } = options.request;
   const { clock } = options.env;
   const onProgress = withTimestamps(clock, options.request.onProgress);
   const isOver = (): boolean =>
@@ -28,10 +28,10 @@ export async function runTrials(
     actors.failure.error !== null ||
     exits.some(({ blame }) => blame === "host");
   const { trials: spec = {}, durationMs: budgetMs } = workload;
-  const [trials, wanted] = [withoutStarts(spec), wantedStarts(spec, subject)];
+  const [trials, wanted] = [withoutStarts(spec), wantedStarts(spec, system)];
   const shareMs = wanted.length > 0 ? budgetMs / 3 : 0;
   const rest = trials && { ...workload, trials, durationMs: budgetMs - shareMs };
-  const stage = rest && { actors, workload: rest, subject, terms, clock, isOver, onProgress };
+  const stage = rest && { actors, workload: rest, system, terms, clock, isOver, onProgress };
   const watched = new TrialExits(options, exits);
   const watcher = setInterval(() => watched.update(), 500);
   await new Promise((resolve, reject) => {

@@ -34,7 +34,7 @@ async function explored(t: Test, failing = 0) {
       keep: async () => events.push(`keep ${id}`),
     };
   }
-  const subject = {
+  const system = {
     status: (...args: Reply[]) => args[3]?.({ kind: "answers", status: {} }),
     openClient: (_: string, { env }: { env: { addresses: number } }) => ({
       invoke: (_: unknown, done: Reply) => done({ value: env.addresses }),
@@ -43,7 +43,7 @@ async function explored(t: Test, failing = 0) {
   };
   const { signal } = new AbortController();
   const request = {
-    ...{ runDir, subject, drainSignal: signal, abortSignal: signal, keep: "always" },
+    ...{ runDir, system, drainSignal: signal, abortSignal: signal, keep: "always" },
     workload: { nodes: 1, nemesis: { faults: [] }, trials: {} },
     terms: { topology: { roles, application: {} }, recoveryMs: 60_000 },
     onProgress: (line: string) => /^(collecting|removing)/.test(line) && events.push(line),

@@ -2,7 +2,7 @@ import { type Routine, resultOf } from "../../../../nemesis/actor/interpreter.ts
 import type { RunCheck } from "../../../interfaces/command-checks.ts";
 import { ClusterError, InputError } from "../../../interfaces/errors.ts";
 import { locatesCalls } from "../../../interfaces/exploration.ts";
-import type { Client } from "../../../interfaces/subject.ts";
+import type { Client } from "../../../interfaces/system.ts";
 import type { Boot, Boots } from "../../../run/lifecycle/boots.ts";
 import type { TrialAccess } from "../../../run/lifecycle/stages/stages-options.ts";
 import type { LoadOptions, RunRequest } from "../../../run/run-request.ts";
@@ -68,7 +68,7 @@ export function trialAccess(
 
 /** Trials use the replicas of the first entry service, because another service may not know its objects. */
 function clientOf(
-  { subject, model, workload, terms }: RunRequest,
+  { system, model, workload, terms }: RunRequest,
   live: () => Boot | undefined,
   numbers: { readonly thread: number; readonly process: number },
 ): Client {
@@ -79,7 +79,7 @@ function clientOf(
     const nodes = Object.values(roles).find((all) => all.includes(entry[0] ?? "")) ?? entry;
     const timeoutMs = Math.max(workload.timeoutMs, timeoutMinMs);
     const place = { ...numbers, env, nodes, timeoutMs };
-    return subject.openClient(model, { ...place, route: "pinned", seed: "" });
+    return system.openClient(model, { ...place, route: "pinned", seed: "" });
   }
 
   return {

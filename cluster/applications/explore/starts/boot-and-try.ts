@@ -28,7 +28,7 @@ export async function bootAndTry(
   write: StartWrite | undefined,
   usual: Outlines,
 ): Promise<{ readonly line: StartLine; readonly log: CallLog }> {
-  const { subject, drainSignal: signal } = request;
+  const { system, drainSignal: signal } = request;
   const watch = new StartWatch(write);
   let problem: string | undefined;
   let isOfHost = false;
@@ -38,9 +38,9 @@ export async function bootAndTry(
       beforeStart: (early) => watch.begin(early),
       claimsExit: (exit) => watch.claimsExit(exit),
     });
-    await untilHealthy({ cluster, subject, env, signal });
+    await untilHealthy({ cluster, system, env, signal });
     await watch.end(write ? lateWriteMs : 0);
-    if (watch.killed) await untilHealthy({ cluster, subject, env, signal });
+    if (watch.killed) await untilHealthy({ cluster, system, env, signal });
     watch.hasRecovered = true;
     const failed = watch.error ? undefined : await failedCheck(request, { cluster, env }, usual);
     problem = watch.error
@@ -75,15 +75,15 @@ async function failedCheck(
   boot: Boot,
   usual: Outlines,
 ): Promise<Failure | undefined> {
-  const { subject, model, workload, drainSignal } = request;
+  const { system, model, workload, drainSignal } = request;
   const output = { say: () => undefined, progress: () => undefined };
   let failed: Failure[] = [];
   await whileAllLive(boot.cluster, drainSignal, async (signal) => {
     const { timeoutMs } = workload;
-    const trial = { ...boot, subject, model, timeoutMs, output, signal };
+    const trial = { ...boot, system, model, timeoutMs, output, signal };
     const [checks, open] = [createTrialChecks(trial), clientOpener(trial, () => undefined)];
-    const reads = new StartReads(subject.explorable, () => open(0), usual, lateReadMs);
-    await subject.runPreflight?.(boot.env, boot.cluster.control.nodes, signal, async (...call) => {
+    const reads = new StartReads(system.explorable, () => open(0), usual, lateReadMs);
+    await system.runPreflight?.(boot.env, boot.cluster.control.nodes, signal, async (...call) => {
       await checks.afterCall(...call);
       await reads.afterCall(...call);
     });

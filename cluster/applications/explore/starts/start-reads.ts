@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LookupResponse } from "../../../interfaces/custom-operations.ts";
 import type { Explorable } from "../../../interfaces/exploration.ts";
-import type { Client, Completion, Invocation } from "../../../interfaces/subject.ts";
+import type { Client, Completion, Invocation } from "../../../interfaces/system.ts";
 import { itemsIn } from "../trials/snapshots.ts";
 
 /** What `explore.reads` show in one boot, by request. Only a read that names no object has a `count` of items. */

@@ -1,5 +1,5 @@
 import type { Clock } from "../../../interfaces/node-env.ts";
-import type { Completion, Invocation } from "../../../interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../interfaces/system.ts";
 import type { Rng } from "../../../interfaces/utilities/rng.ts";
 import { apply, type Doc, type Write } from "./model.ts";
 

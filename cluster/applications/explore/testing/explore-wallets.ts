@@ -4,7 +4,7 @@ import { Interpreter, resultOf } from "../../../../nemesis/actor/interpreter.ts"
 import { createVirtualClock } from "../../../../nemesis/testing/virtual-clock.ts";
 import type { Control, Done } from "../../../interfaces/control.ts";
 import type { ExploreSpec } from "../../../interfaces/exploration.ts";
-import type { Subject } from "../../../interfaces/subject.ts";
+import type { System } from "../../../interfaces/system.ts";
 import type { ClassifiedExit } from "../../../run/verdict/exits/classify-exit.ts";
 import type { ExploreOptions } from "../stage/explore.ts";
 import { documentStore, exploreVirtually } from "./survey.ts";
@@ -13,7 +13,7 @@ import { type WalletShape, Wallets } from "./wallets.ts";
 export function walletStore(
   t: Test,
   { accept = ["state=failed"], required = false }: { accept?: string[]; required?: boolean } = {},
-): Subject {
+): System {
   const path = `/wallets/\${open.name}`;
   const wallet = [
     { name: "open", args: { name: "unique" }, http: "POST /wallets", value: `\${body}` },
@@ -31,7 +31,7 @@ export function walletStore(
 
 /** `spared` is the `application` of the topology. */
 export function exploreWallets(
-  subject: Subject,
+  system: System,
   shape: WalletShape,
   trials: ExploreSpec,
   spared: object = {},
@@ -55,11 +55,11 @@ export function exploreWallets(
   const { result, ops } = exploreVirtually(
     clock,
     () => ({
-      subject: {
-        ...subject,
+      system: {
+        ...system,
         ...(!shape.hasDrained && { commandChecks: undefined }),
         ...(shape.charges && {
-          explorable: { ...Object(subject.explorable), effectRoutes: [route] },
+          explorable: { ...Object(system.explorable), effectRoutes: [route] },
         }),
       },
       readLedger(_standIn, done) {

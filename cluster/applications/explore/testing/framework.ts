@@ -5,7 +5,7 @@ import { Interpreter, type Routine, sleep } from "../../../../nemesis/actor/inte
 import { createVirtualClock } from "../../../../nemesis/testing/virtual-clock.ts";
 import type { Control } from "../../../interfaces/control.ts";
 import type { ExploreSpec } from "../../../interfaces/exploration.ts";
-import type { Completion, Invocation, Subject } from "../../../interfaces/subject.ts";
+import type { Completion, Invocation, System } from "../../../interfaces/system.ts";
 import type { ExploreOptions } from "../stage/explore.ts";
 import { Connection, Database, type Row, SqlError } from "./database.ts";
 import { FakeProxy } from "./fake-proxy.ts";
@@ -60,7 +60,7 @@ export function* show({ sql, id }: Request): Routine<Reply> {
   return { body: { ...thing, parts: parts.map(({ owner, text }) => ({ owner, text })) } };
 }
 
-function subjectOf(t: Test, { steps, routes }: Feature): Subject {
+function systemOf(t: Test, { steps, routes }: Feature): System {
   const create = { ...hasText, value: `\${body.id}` };
   const thing = Object.entries({ create: {}, ...steps }).map(([name, keys]) => ({
     name,
@@ -83,13 +83,13 @@ class Server {
   isRunning = true;
   onLog: ((node: string, line: string) => void) | undefined;
   readonly #feature: Feature;
-  readonly #subject: Subject;
+  readonly #system: System;
   readonly #db: Database;
   readonly #memories = replicas.api.map(() => new Map());
   #connections = 0;
 
-  constructor(feature: Feature, subject: Subject, proxy: FakeProxy) {
-    [this.#feature, this.#subject, this.proxy] = [feature, subject, proxy];
+  constructor(feature: Feature, system: System, proxy: FakeProxy) {
+    [this.#feature, this.#system, this.proxy] = [feature, system, proxy];
     this.#db = new Database(proxy, feature.indexes);
     this.#db.location = feature.location;
   }
@@ -97,7 +97,7 @@ class Server {
   *serve(invocation: Invocation, replica: number): Routine<Completion> {
     const { f, lookup, observes, onlyLogsIn, onlySignsUp } = invocation;
     const { value, journey, user = 0, namedUsers = {} } = lookup ?? invocation;
-    const as = this.#subject.customOperations.get(f)?.as;
+    const as = this.#system.customOperations.get(f)?.as;
     const request = {
       sql: this.#connect("api", replica),
       id: Number(journey?.results["create"]),
@@ -169,8 +169,8 @@ export function exploreFeature(
   trials: ExploreSpec,
   durationMs = 3_600_000,
 ): CheckResult & { readonly ops: readonly Op[] } {
-  const [clock, subject] = [createVirtualClock(), subjectOf(t, feature)];
-  const server = new Server(feature, subject, new FakeProxy(clock, replicas));
+  const [clock, system] = [createVirtualClock(), systemOf(t, feature)];
+  const server = new Server(feature, system, new FakeProxy(clock, replicas));
   const control = { calls: { proxy: server.proxy }, capabilities: new Set() };
   const interpreter = new Interpreter(clock);
   function* respond(serving: Routine<Completion>, done: (end: Completion) => void): Routine {
@@ -180,7 +180,7 @@ export function exploreFeature(
   const { result, ops } = exploreVirtually(
     clock,
     () => ({
-      subject: { ...subject, commandChecks: undefined },
+      system: { ...system, commandChecks: undefined },
       workload: { trials: { races: true, ...trials }, durationMs },
       terms: {
         topology: { application: { excluded: feature.excluded } },

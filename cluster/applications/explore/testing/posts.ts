@@ -7,7 +7,7 @@ import type { Control } from "../../../interfaces/control.ts";
 import type { ExploreSpec } from "../../../interfaces/exploration.ts";
 import type { SeenCall } from "../../../interfaces/named-calls.ts";
 import type { Clock } from "../../../interfaces/node-env.ts";
-import type { Completion, Invocation, Subject } from "../../../interfaces/subject.ts";
+import type { Completion, Invocation, System } from "../../../interfaces/system.ts";
 import type { ExploreOptions } from "../stage/explore.ts";
 import { FakeProxy } from "./fake-proxy.ts";
 import { documentStore, exploreVirtually } from "./survey.ts";
@@ -30,7 +30,7 @@ type Row = { title: string; stars: number; commentCount: number; isArchived: boo
 type Post = { row: Row; comments: string[]; lockedBy?: number | undefined; hasRaced?: boolean };
 
 /** `archive` makes all later writes of a post fail. `rate` names no post, but changes the latest one, and `login` changes none. */
-export function postStore(t: Test): Subject {
+export function postStore(t: Test): System {
   const step = (name: string, args?: object) => ({
     name,
     http: `POST /posts/\${create}/${name}`,
@@ -161,7 +161,7 @@ const commit = {
 } as const;
 
 export function explorePosts(
-  subject: Subject,
+  system: System,
   shape: PostsShape,
   trials: ExploreSpec,
 ): CheckResult & { readonly ops: readonly Op[] } {
@@ -172,7 +172,7 @@ export function explorePosts(
     done(yield* posts.serve(invocation));
   }
   const { result, ops } = exploreVirtually(clock, () => ({
-    subject: { ...subject, commandChecks: undefined },
+    system: { ...system, commandChecks: undefined },
     workload: { trials: { races: true, ...trials }, durationMs: 3_600_000 },
     terms: { topology: {} } as ExploreOptions["terms"],
     control: () => control as unknown as Control,

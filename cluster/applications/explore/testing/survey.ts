@@ -4,10 +4,10 @@ import { Interpreter, resultOf } from "../../../../nemesis/actor/interpreter.ts"
 import { createVirtualClock } from "../../../../nemesis/testing/virtual-clock.ts";
 import { createRecorder } from "../../../../workloads/src/clients/recorder.ts";
 import { runLines } from "../../../../workloads/src/clients/run-lines.ts";
-import type { Subject } from "../../../interfaces/subject.ts";
+import type { System } from "../../../interfaces/system.ts";
 import { mapValues } from "../../../interfaces/utilities/callbacks.ts";
 import { createRng } from "../../../interfaces/utilities/rng.ts";
-import { systemSubject } from "../../../systems/system-subject.ts";
+import { systemFromFile } from "../../../systems/system-from-file.ts";
 import { readKeys } from "../../../systems/testing/web-application.ts";
 import { type ExploreOptions, explore } from "../stage/explore.ts";
 import { choices, drainMs, ExploredApplication, type Shape } from "./application.ts";
@@ -15,7 +15,7 @@ import { hasServerError, isLegal, type Write, writes } from "./model.ts";
 
 const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 
-export function documentStore(t: Test, more: object = {}): Subject {
+export function documentStore(t: Test, more: object = {}): System {
   const steps = ["create", ...writes].map((name) => ({
     name,
     http: name === "create" ? "POST /docs" : `POST /docs/\${create}/${name}`,
@@ -26,7 +26,7 @@ export function documentStore(t: Test, more: object = {}): Subject {
   const reads = [`GET /docs/\${create}`, `GET /docs?page=\${page}`, `GET /comments/\${comment}`];
   const drained = { in: "n1", run: "jobs", expect: 0 };
   const keys = { compose: "compose.yaml", journeys: { doc: steps }, explore: { reads }, drained };
-  return systemSubject(readKeys(t, { ...keys, timeouts: { drain: `${drainMs}ms` }, ...more }));
+  return systemFromFile(readKeys(t, { ...keys, timeouts: { drain: `${drainMs}ms` }, ...more }));
 }
 
 export type Explored = {
@@ -41,7 +41,7 @@ export type Explored = {
 
 /** Explores one pair of the application that the seed chooses. `amend` changes the options of the stage. */
 export function exploreGenerated(
-  subject: Subject,
+  system: System,
   seed: number,
   given: Partial<Shape> & { readonly only?: string[] } = {},
   amend: (options: ExploreOptions) => Partial<ExploreOptions> = () => ({}),
@@ -54,10 +54,8 @@ export function exploreGenerated(
   const { ops, result } = exploreVirtually(clock, (defaults) => {
     const options: ExploreOptions = {
       ...defaults,
-      subject:
-        shape.work === "background with drained"
-          ? subject
-          : { ...subject, commandChecks: undefined },
+      system:
+        shape.work === "background with drained" ? system : { ...system, commandChecks: undefined },
       workload: { trials: { only }, durationMs: 600_000 },
       seed,
       bootAgain: () => resultOf((done) => done(void application.boot())),
@@ -107,10 +105,10 @@ export function exploreVirtually(
 }
 
 /** The seeds of each outcome, such as `legal: valid`. Server errors have their own words, so that they cannot stand in for a state. */
-export function survey(subject: Subject, first: number, last: number): Record<string, number[]> {
+export function survey(system: System, first: number, last: number): Record<string, number[]> {
   const seeds: Record<string, number[]> = {};
   for (let seed = first; seed <= last; seed++) {
-    const { isExposed, isFailing, result } = exploreGenerated(subject, seed);
+    const { isExposed, isFailing, result } = exploreGenerated(system, seed);
     const { results = [] } = result.stats as ExplorationStats;
     const codes = new Set(
       results.flatMap(({ outcome, code }) => (outcome === "finding" ? code : [])),

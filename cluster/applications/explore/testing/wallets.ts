@@ -1,7 +1,7 @@
 // A generated application whose calls can fail. `buy` adds an order to a wallet and lowers its balance, and a worker ships the order.
 import { Interpreter, type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import type { Clock } from "../../../interfaces/node-env.ts";
-import type { Completion, Invocation } from "../../../interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../interfaces/system.ts";
 import { type CallEnd, FakeProxy } from "./fake-proxy.ts";
 
 export const walletChoices = {

@@ -2,7 +2,7 @@
 import type { Exploration, FollowUp, PlannedPair } from "porcupine-ts";
 import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../../../../workloads/src/clients/recorder.ts";
-import type { Invocation } from "../../../interfaces/subject.ts";
+import type { Invocation } from "../../../interfaces/system.ts";
 import { mapValues } from "../../../interfaces/utilities/callbacks.ts";
 import { Deadline } from "../../../interfaces/utilities/deadline.ts";
 import type { SentTrial } from "./send-trials.ts";

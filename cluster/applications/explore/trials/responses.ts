@@ -1,6 +1,6 @@
 import type { Observation } from "porcupine-ts";
 import type { LookupResponse } from "../../../interfaces/custom-operations.ts";
-import type { Completion, Invocation } from "../../../interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../interfaces/system.ts";
 
 /** By read. */
 export type Snapshot = Record<string, Observation>;

@@ -58,7 +58,7 @@ export type SentTrial = {
 };
 
 /** A trial that is being sent. */
-type Trial = {
+type TrialInProgress = {
   readonly objects: TrialObjects;
   readonly scenario: Scenario;
   readonly staging: Staging | undefined;
@@ -115,7 +115,7 @@ export class TrialSender {
     most: number,
   ): Routine<{ count: number; refused?: TrialCall | undefined }> {
     const objects = new TrialObjects(++this.count, pair, this.#options);
-    const trial: Trial = { objects, scenario, staging: undefined, setup: [] };
+    const trial: TrialInProgress = { objects, scenario, staging: undefined, setup: [] };
     if ((yield* this.#setUp(trial, objects.main, scenario.setup)) !== undefined)
       return { count: 0 };
     for (let count = 0; count <= most; count++)
@@ -124,7 +124,7 @@ export class TrialSender {
     return { count: most };
   }
 
-  *#prepare(trial: Trial): Routine<Player[] | string> {
+  *#prepare(trial: TrialInProgress): Routine<Player[] | string> {
     const { objects, scenario, staging } = trial;
     let problem = yield* this.#setUp(trial, objects.main, scenario.setup);
     for (let count = 0; count < (scenario.fillers ?? 0); count++)
@@ -140,14 +140,18 @@ export class TrialSender {
     return (staging && (yield* staging.before())) ?? players;
   }
 
-  #fill(trial: Trial, count: number): Routine<string | undefined> {
+  #fill(trial: TrialInProgress, count: number): Routine<string | undefined> {
     const { f, user, steps = [] } = trial.scenario.actors[1] as Actor;
     const party = trial.objects.partyOf(f, user && user + 1 + count, true);
     return this.#setUp(trial, party, [...steps, f]);
   }
 
   /** Returns why a step failed. */
-  *#setUp(trial: Trial, party: Party, steps: readonly string[]): Routine<string | undefined> {
+  *#setUp(
+    trial: TrialInProgress,
+    party: Party,
+    steps: readonly string[],
+  ): Routine<string | undefined> {
     const { objects, staging, setup } = trial;
     const refusal = yield* this.#logIn(trial, party);
     if (refusal !== undefined) return refusal;
@@ -162,7 +166,7 @@ export class TrialSender {
   }
 
   /** `first` is the actor whose request it repeats. */
-  #playerOf(trial: Trial, slot: number, party: Party, first?: Player): Player | string {
+  #playerOf(trial: TrialInProgress, slot: number, party: Party, first?: Player): Player | string {
     const { objects, staging } = trial;
     const { pair } = objects;
     const { calls } = this;
@@ -198,7 +202,12 @@ export class TrialSender {
     return sent;
   }
 
-  *#play(trial: Trial, players: Player[], action: Action, conduct: Conduct): Routine<SentTrial> {
+  *#play(
+    trial: TrialInProgress,
+    players: Player[],
+    action: Action,
+    conduct: Conduct,
+  ): Routine<SentTrial> {
     const { objects, scenario, setup } = trial;
     const { id, pair } = objects;
     const { isControl, ...schedule } = action;
@@ -237,7 +246,7 @@ export class TrialSender {
   }
 
   /** The calls of a sign-up must not count as those of the first operation. */
-  *#logIn({ objects, scenario }: Trial, party: Party): Routine<string | undefined> {
+  *#logIn({ objects, scenario }: TrialInProgress, party: Party): Routine<string | undefined> {
     const { explorable, values } = this.#options;
     if (!explorable.hasSessions || (party !== objects.main && party.number === 0)) return undefined;
     const named = this.#hasNamedUsers([...scenario.setup, ...objects.pair.operations]);

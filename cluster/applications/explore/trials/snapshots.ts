@@ -9,7 +9,7 @@ import { groupBy } from "../../../../reports/group-by.ts";
 import { evaluate } from "../../../../workloads/src/clients/application/examine-object.ts";
 import { dealt } from "../../../../workloads/src/clients/application/lookup-sender.ts";
 import type { LookupResponse } from "../../../interfaces/custom-operations.ts";
-import type { Client, Completion, Invocation } from "../../../interfaces/subject.ts";
+import type { Client, Completion, Invocation } from "../../../interfaces/system.ts";
 import { mapValues } from "../../../interfaces/utilities/callbacks.ts";
 import { Deadline } from "../../../interfaces/utilities/deadline.ts";
 import { observationOf, responseOf, type Snapshot } from "./responses.ts";

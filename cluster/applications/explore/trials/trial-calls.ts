@@ -3,7 +3,7 @@ import type { Observation, PlannedPair, TrialCall } from "porcupine-ts";
 import { type Routine, resultOf } from "../../../../nemesis/actor/interpreter.ts";
 import { newLine, type Recorder } from "../../../../workloads/src/clients/recorder.ts";
 import type { Clock } from "../../../interfaces/node-env.ts";
-import type { Client, Completion, Invocation } from "../../../interfaces/subject.ts";
+import type { Client, Completion, Invocation } from "../../../interfaces/system.ts";
 import { observationOf, responseOf } from "./responses.ts";
 import type { OwnCall, TrialContext } from "./trial-objects.ts";
 import type { TrialRead } from "./trial-reads.ts";

@@ -3,7 +3,7 @@ import { suggests } from "porcupine-ts/internal";
 import type { CustomArgument, CustomOperation } from "../../../interfaces/custom-operations.ts";
 import type { ExploreSpec } from "../../../interfaces/exploration.ts";
 import { isSecretField } from "../../../interfaces/secrets/secret-names.ts";
-import type { Invocation } from "../../../interfaces/subject.ts";
+import type { Invocation } from "../../../interfaces/system.ts";
 import { mapValues } from "../../../interfaces/utilities/callbacks.ts";
 import { createRng } from "../../../interfaces/utilities/rng.ts";
 import type { Application } from "../plan/steps.ts";

@@ -1,5 +1,5 @@
 import type { SnapshotRead } from "../../../interfaces/exploration.ts";
-import type { Invocation } from "../../../interfaces/subject.ts";
+import type { Invocation } from "../../../interfaces/system.ts";
 import type { Application } from "../plan/steps.ts";
 import { labelOf, type OwnCall, type Party, type TrialObjects } from "./trial-objects.ts";
 

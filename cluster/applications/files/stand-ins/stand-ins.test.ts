@@ -8,7 +8,7 @@ import { LostSessions } from "../../../../workloads/src/clients/application/lost
 import { createRecorder, newLine } from "../../../../workloads/src/clients/recorder.ts";
 import { drawEpisodes } from "../../../../workloads/src/search/episodes/draw-episodes.ts";
 import type { ContainerPlan } from "../../../interfaces/container.ts";
-import type { Invocation, ProbeResponse } from "../../../interfaces/subject.ts";
+import type { Invocation, ProbeResponse } from "../../../interfaces/system.ts";
 import { createRng } from "../../../interfaces/utilities/rng.ts";
 import { checkEffects } from "../../../run/verdict/checks/check-effects.ts";
 import { defaultWorkload, shapeOf } from "../../../systems/default-workload.ts";
@@ -91,13 +91,13 @@ function openShop(t: Test, declared?: object, probe: Probe = () => "needless") {
   const check = () => {
     const actors = { recorder, effects, lostSessions, recoveryMs: 0 };
     new Interpreter(clock).spawn(
-      drainAndCheck({ clock, actors, subject: {}, onProgress: null, isOver: () => false }, "end"),
+      drainAndCheck({ clock, actors, system: {}, onProgress: null, isOver: () => false }, "end"),
     );
     clock.run(400_000);
     return checkEffects(ops, "end");
   };
   const resumes = () => {
-    const options = { clock, actors: { effects, recoveryMs: 0 }, subject: {}, isOver: () => false };
+    const options = { clock, actors: { effects, recoveryMs: 0 }, system: {}, isOver: () => false };
     let result: unknown;
     function* run() {
       result = yield* resumesWork(options as never);

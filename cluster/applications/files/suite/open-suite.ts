@@ -8,7 +8,7 @@ import { outputSummary } from "../../../interfaces/utilities/output-summary.ts";
 import { plainText } from "../../../interfaces/utilities/plain-text.ts";
 import { boundedLog } from "../../../systems/clients/bounded-log.ts";
 import { launchLocally } from "../../../systems/clients/launch-locally.ts";
-import type { System } from "../../../systems/system.ts";
+import type { SystemFile } from "../../../systems/system-file.ts";
 import { RecordingProxy } from "./recording-proxy.ts";
 
 /** Test runners print their failures last. */
@@ -18,7 +18,7 @@ const urlVariables = ["BASE_URL", "PYTEST_BASE_URL", "PLAYWRIGHT_TEST_BASE_URL"]
 
 /** Runs the command of `load` on this machine, with a recording proxy in front of each entry service. */
 export function openSuite(
-  { suite, tls, topology }: Pick<System, "suite" | "tls" | "topology">,
+  { suite, tls, topology }: Pick<SystemFile, "suite" | "tls" | "topology">,
   { addresses = {}, logFolder }: Pick<ClientEnv, "addresses" | "logFolder">,
 ): Suite {
   assert(suite !== undefined, "the system has `load`");

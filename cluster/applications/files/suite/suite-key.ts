@@ -4,8 +4,8 @@ import type { Mapping } from "../../../../workloads/src/yaml/yaml-source.ts";
 import { suiteOperation } from "../../../interfaces/suite.ts";
 import type { Context } from "../../../systems/converter.ts";
 import { isApplication } from "../../../systems/roles/application.ts";
-import type { System } from "../../../systems/system.ts";
 import type { SystemConfig } from "../../../systems/system-config.ts";
+import type { SystemFile } from "../../../systems/system-file.ts";
 
 export const loadSchema: Schema = mapping(
   "a mapping with run, such as { run: k6 run shop.js }",
@@ -44,7 +44,7 @@ export function* checkLoad(written: Partial<SystemConfig>): Generator<Diagnostic
 export function convertSuite(
   { load, entry = [] }: SystemConfig,
   { folderOf, topology }: Context,
-): Partial<System> {
+): Partial<SystemFile> {
   if (load === undefined) return {};
   const operation = { args: {}, hasKey: false, isReadOnly: false, isFinal: false, weight: 1 };
   return {

@@ -14,8 +14,8 @@ import { Sessions } from "../../../systems/clients/sessions.ts";
 import { compileTemplate, variablesIn } from "../../../systems/compile-template.ts";
 import { Converter } from "../../../systems/converter.ts";
 import { requestValues } from "../../../systems/place-values.ts";
-import type { System } from "../../../systems/system.ts";
 import type { RequestConfig } from "../../../systems/system-config.ts";
+import type { SystemFile } from "../../../systems/system-file.ts";
 import { embed } from "../quote.ts";
 import type { Request, Step } from "../steps.ts";
 
@@ -43,7 +43,7 @@ const limitMs = 10_000;
 
 /** Sends requests that are not yet in the system file, with the templates, the session and the redirects of a run. `signal` closes it. */
 export function openLiveClient(
-  system: System,
+  system: SystemFile,
   { addresses = {} }: Pick<ClientEnv, "addresses">,
   signal: AbortSignal,
 ): LiveClient {

@@ -3,13 +3,13 @@ import { join } from "node:path";
 import { writeWhole } from "../../../../reports/write-whole.ts";
 import { hideSecrets } from "../../../interfaces/secrets/secrets.ts";
 import { sha256 } from "../../../systems/archive/archived-system.ts";
-import type { Trial, TrialResult } from "../trial.ts";
+import type { RunCandidate, TrialResult } from "../trial.ts";
 
 /**
  * Records each run's outcome in `folder`, and returns the outcomes of a killed process instead of repeating its runs. The same
  * outcomes lead the search to the same candidates, so it continues where it was killed. No outcome is returned twice.
  */
-export function journaled(trial: Trial, folder: string): Trial {
+export function journaled(trial: RunCandidate, folder: string): RunCandidate {
   const counts = new Map<string, number>();
   return async (candidate) => {
     // The caller needs the files of this run, which the journal does not have.

@@ -6,7 +6,7 @@ import type { FaultResult, RunResult } from "../../../../reports/result.ts";
 import { parseDurationMs } from "../../../../workloads/src/yaml/units.ts";
 import { type Mapping, mappingIn } from "../../../../workloads/src/yaml/yaml-source.ts";
 import type { Failure } from "../failure.ts";
-import { onlyCompleteRuns, type Trial } from "../trial.ts";
+import { onlyCompleteRuns, type RunCandidate } from "../trial.ts";
 import { dockerPolicy } from "./docker-policy.ts";
 import { entriesIn } from "./failing-run.ts";
 import { journaled } from "./journal.ts";
@@ -54,7 +54,7 @@ const failure = {
 } satisfies Failure;
 
 /** A system that fails if its old leader is killed after a partition, with three nodes and two clients. */
-const trial: Trial = async ({ workload, seed, keepIn }) => {
+const trial: RunCandidate = async ({ workload, seed, keepIn }) => {
   if (keepIn !== undefined) mkdirSync(keepIn);
   const entries = entriesIn(workload);
   const cut = entries.findIndex(({ shape }) => shape === "isolate-leader");
@@ -88,7 +88,7 @@ t.test("replaces phases with the load of one phase, and then shortens the run", 
     { name: "read", duration: "20s", rate: "1/s..9/s", operations: [{ f: "get" }] },
   ];
   const check = [{ checker: "service", phase: "read" }];
-  const needsGet: Trial = async (one) =>
+  const needsGet: RunCandidate = async (one) =>
     JSON.stringify(one.workload).includes('"get"') ? trial(one) : { outcome: "clean", reason: "" };
   const phased = { ...failure, phasesMs: 30_000, workload: { ...rest, phases, check } };
   const { workload, before, after } = await shrink({
@@ -117,7 +117,7 @@ t.test("an interrupt keeps the best result, and the budget ends the search", asy
   });
   t.match(interrupted, { stopped: "interrupted", after: { faults: 2, nodes: 5 } });
   let nowMs = 0;
-  const slow: Trial = async () => {
+  const slow: RunCandidate = async () => {
     nowMs += 100;
     return { outcome: "undecided", reason: "" };
   };
@@ -127,13 +127,13 @@ t.test("an interrupt keeps the best result, and the budget ends the search", asy
 
 t.test("a fruitless search leaves time for the rate of the original, and reports it", async (t) => {
   let nowMs = 0;
-  const brief: Trial = async () => {
+  const brief: RunCandidate = async () => {
     nowMs += 10;
     return { outcome: "clean", reason: "" };
   };
   const stop = new AbortController();
   let runs = 0;
-  const storedTrial: Trial = async () => {
+  const storedTrial: RunCandidate = async () => {
     if (++runs < 3) return { outcome: "clean", reason: "" };
     stop.abort();
     return { outcome: "undecided", reason: "", error: new Error("stopped while booting") };
@@ -154,7 +154,7 @@ t.test("a killed search continues without repeating or reusing a run", async (t)
   const folder = t.testdir();
   const search = async (name: string, runsMax = Number.POSITIVE_INFINITY) => {
     let runs = 0;
-    const mortal: Trial = ({ workload, seed }) =>
+    const mortal: RunCandidate = ({ workload, seed }) =>
       ++runs > runsMax ? Promise.reject(new Error("killed")) : trial({ workload, seed });
     const recorded = journaled(mortal, join(folder, name));
     return { ...(await shrink({ ...options, policy: dockerPolicy(null), trial: recorded })), runs };
@@ -181,7 +181,7 @@ t.test("falls back to the recorded faults if no role reproduces the failure", as
     { at: `${Number(injectedAt) / 1e6}ms`, action: "inject", id },
     { at: `${Number(injectedAt) / 1e6 + 1000}ms`, action: "heal", id },
   ]);
-  const pinned: Trial = async ({ workload }) => {
+  const pinned: RunCandidate = async ({ workload }) => {
     const text = JSON.stringify(workload["nemesis"]);
     const kept = faults.filter(({ id }) => text.includes(`"${id}"`));
     const outcome = text.includes('"pause-2000"') ? "same" : "clean";
@@ -195,7 +195,7 @@ t.test("falls back to the recorded faults if no role reproduces the failure", as
 
 t.test("stores a result only if the failure recurred, and says if it is unconfirmed", async (t) => {
   const runDir = t.testdir();
-  const clean: Trial = async () => ({ outcome: "clean", reason: "" });
+  const clean: RunCandidate = async () => ({ outcome: "clean", reason: "" });
   const policy = { ...simulatorPolicy, rounds: 1, finalRuns: 30 };
   const stored = {
     ...options,
@@ -226,14 +226,14 @@ t.test(
   async (t) => {
     const runDir = t.testdir();
     const stored = { ...options, failure: { ...failure, resultsDir: runDir }, policy: noSearch };
-    const same: Trial = async ({ keepIn = "" }) => {
+    const same: RunCandidate = async ({ keepIn = "" }) => {
       mkdirSync(keepIn);
       return { outcome: "same", reason: "" };
     };
     t.match(await shrinkAndStore({ ...stored, storedTrial: same }), { isSmaller: false });
     t.match(readFileSync(join(runDir, "shrunk/workload.yaml"), "utf8"), "okAtLeast: 1 ");
 
-    const broken: Trial = async () => ({
+    const broken: RunCandidate = async () => ({
       outcome: "undecided",
       reason: "",
       error: new Error("bad"),
@@ -259,7 +259,7 @@ t.test("only a smaller result that failed again replaces an earlier one", async 
     storedTrial: trial,
   };
   const read = (name: string) => readFileSync(join(runDir, name), "utf8");
-  const clean: Trial = async ({ keepIn = "" }) => {
+  const clean: RunCandidate = async ({ keepIn = "" }) => {
     mkdirSync(keepIn);
     writeFileSync(join(keepIn, "report.html"), "passed");
     return { outcome: "clean", reason: "" };
@@ -313,7 +313,7 @@ t.test("the budget also limits the runs of the finished file", async (t) => {
     [200, 0, 300],
   ] as const) {
     let nowMs = 0;
-    const slow: Trial = async ({ keepIn }) => {
+    const slow: RunCandidate = async ({ keepIn }) => {
       if (keepIn !== undefined) mkdirSync(keepIn);
       nowMs += 300;
       return { outcome: "same", reason: "", result: resultWith(faults.slice(0, 1)) };

@@ -5,7 +5,7 @@ import { type Mapping, mappingIn } from "../../../../workloads/src/yaml/yaml-sou
 import { createRng } from "../../../interfaces/utilities/rng.ts";
 import type { Failure } from "../failure.ts";
 import { allRuns, noRuns, type Tally, withOutcome } from "../rate.ts";
-import type { Trial, TrialResult } from "../trial.ts";
+import type { RunCandidate, TrialResult } from "../trial.ts";
 import { type FailingRun, isListed, sizeOf, type Variation } from "./failing-run.ts";
 import { randomFaults, recordedFaults, systematicFaults } from "./fault-candidates.ts";
 import { loadPasses } from "./load-candidates.ts";
@@ -21,7 +21,7 @@ export type ShrinkOptions = {
   readonly failure: Failure;
   /** A smaller workload that an earlier search could not confirm. It is the first candidate. */
   readonly unconfirmed?: Mapping | null;
-  readonly trial: Trial;
+  readonly trial: RunCandidate;
   readonly policy: Policy;
   /** Includes the time that the policy's final runs will need. */
   readonly budgetMs: number;

@@ -18,7 +18,7 @@ import { environmentOfRun, findArchivedSystem } from "../../../systems/archive/a
 import { type Failure, readMapping } from "../failure.ts";
 import { describeFinding } from "../finding.ts";
 import { addToRate, allRuns, describeRate, noRuns, type Tally, withOutcome } from "../rate.ts";
-import type { Trial, TrialResult } from "../trial.ts";
+import type { RunCandidate, TrialResult } from "../trial.ts";
 import { withRelaxedChecks } from "./fault-candidates.ts";
 import { formatShrunk, scheduleLines, trimmed } from "./format-shrunk.ts";
 import { type ShrinkOptions, shrink } from "./shrink.ts";
@@ -49,7 +49,7 @@ export type ShrinkRecord = ShrinkSummary & {
 };
 
 type StoreOptions = ShrinkOptions & {
-  readonly storedTrial: Trial;
+  readonly storedTrial: RunCandidate;
   readonly access?: ClusterAccess | undefined;
   /** The confirmed result in `shrunk/`, from which the search continues. */
   readonly earlier?: (ShrinkSummary & { readonly run: Failure }) | null;

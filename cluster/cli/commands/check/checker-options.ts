@@ -67,7 +67,7 @@ async function parseOptions(
     checkSchema({
       checkers: new Map([[checker.name, { ...checker, required: [] }]]),
       models: new Map(Object.entries(models)),
-      subjects: new Map(),
+      systems: new Map(),
       faults: new Map(),
       schedules: new Map(),
     }),

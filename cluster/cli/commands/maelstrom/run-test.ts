@@ -60,7 +60,7 @@ async function runFiles(files: Translation, flags: Flags): Promise<number> {
   await writeFiles(files, folder);
   if (seeds !== undefined && out === undefined) {
     createOutput(flags).progress(`building ${flags.bin}`);
-    const prepared = await hostedOf(readProgram(join(folder, "system.yaml")).subject)?.prepare();
+    const prepared = await hostedOf(readProgram(join(folder, "system.yaml")).system)?.prepare();
     if (!prepared?.isRealTime)
       return simCommand(workload, { ...shown, seeds, ...(jobs && { jobs }) });
   }

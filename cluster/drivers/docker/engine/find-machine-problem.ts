@@ -19,7 +19,7 @@ import { ensureNodeImage, type ImageChoice } from "./node-image.ts";
 import { removeBoot } from "./remove-leftovers.ts";
 import { runOnce } from "./run-once.ts";
 
-type Trial = {
+type MachineTest = {
   /** The name of the cache file that records success. A stricter test needs a new name. */
   readonly name: string;
   readonly covers: readonly MachineNeed[];
@@ -35,7 +35,7 @@ const diskNeeds =
   "disk faults need an engine that runs as root on Linux 5.8 or later, with loop devices and ext4, and the node image needs perl and e2fsprogs";
 
 /** Features that need more than an engine. */
-const trials: readonly Trial[] = [
+const trials: readonly MachineTest[] = [
   {
     name: "slow-links",
     covers: ["shape-links", "reset-links", "calls", "named-calls", "dns"],
@@ -98,7 +98,7 @@ export async function findMachineProblems(
 }
 
 async function findProblem(
-  { name, covers, question, needs, run }: Trial,
+  { name, covers, question, needs, run }: MachineTest,
   choice: ImageChoice,
   progress: MachineCheck,
 ): Promise<string | null> {
@@ -123,7 +123,7 @@ async function findProblem(
 }
 
 /** A trial that runs a module, which exits with 0 if the feature works. */
-function runModule(module: string, capabilities: readonly string[]): Trial["run"] {
+function runModule(module: string, capabilities: readonly string[]): MachineTest["run"] {
   return async (engine, { image, labels }) => {
     const { code } = await bundleModule(module);
     const command = ["node", "-e", Buffer.from(code).toString("utf8")];

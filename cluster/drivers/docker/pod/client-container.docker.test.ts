@@ -49,7 +49,7 @@ async function boot(t: Test, run: string): Promise<Cluster> {
   const script = `exec node -e '${server}'`;
   const cluster = await dockerDriver().boot({
     run,
-    subject: "echo",
+    systemName: "echo",
     nodes: ["n1"],
     seed: 1,
     ...progress,

@@ -21,7 +21,7 @@ const program = `
 
 const options: BootOptions = {
   run: `foreign-clock-test-${process.pid}`,
-  subject: "clock",
+  systemName: "clock",
   nodes: ["n1"],
   deployment: {
     kind: "containers",

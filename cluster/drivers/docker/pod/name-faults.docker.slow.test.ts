@@ -67,7 +67,7 @@ t.test("names, cuts and clients follow a node that moves, and lookups fail", doc
   const { control, addresses, down } = await dockerDriver().boot({
     ...progress,
     run: `names-${process.pid}`,
-    subject: "notes",
+    systemName: "notes",
     nodes: ["api", "db"],
     deployment: readSystem(file, new Map(Object.entries(models))).deployment,
     needs: new Set(["kill", "cut", "exec", "calls", "named-calls", "dns", "new-address"]),

@@ -48,7 +48,7 @@ export type PodPlan = {
   /** The Docker host address on which ports are published. Null: the clients are inside the network. */
   readonly publishOn: string | null;
   readonly agentCode: Uint8Array;
-  /** The bundled program of a built-in subject; null if the nodes bring their own software. */
+  /** The bundled program of a built-in system; null if the nodes bring their own software. */
   readonly nodeCode: Uint8Array | null;
   /** A node's ports for clients and for an HTTP `ready` probe. 0: it has none. */
   readonly portsOf: (node: string) => { readonly client: number; readonly ready: number };

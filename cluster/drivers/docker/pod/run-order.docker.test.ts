@@ -13,7 +13,7 @@ const order = (text: string) => ({ place: "system.yaml:9:3", script: () => text 
 
 const options: BootOptions = {
   run,
-  subject: "shell",
+  systemName: "shell",
   nodes: ["n1"],
   deployment: {
     kind: "containers",

@@ -10,7 +10,7 @@ const script = "trap 'echo ended in order; exit 0' TERM; echo up; while :; do sl
 
 const options: BootOptions = {
   run: `terminate-test-${process.pid}`,
-  subject: "shell",
+  systemName: "shell",
   nodes: ["n1"],
   deployment: {
     kind: "containers",

@@ -8,7 +8,7 @@ export function bootEcho(
   options: Partial<BootOptions> & { readonly run: string },
 ): Promise<Cluster> {
   return dockerDriver().boot({
-    subject: "echo",
+    systemName: "echo",
     deployment: {
       kind: "program",
       programFile: fileURLToPath(new URL("./echo-program.ts", import.meta.url)),

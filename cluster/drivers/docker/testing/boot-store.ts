@@ -36,7 +36,7 @@ export function bootStore(
     });
   return dockerDriver().boot({
     run,
-    subject: "store",
+    systemName: "store",
     nodes: ["n1"],
     deployment: {
       kind: "containers",

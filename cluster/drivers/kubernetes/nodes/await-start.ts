@@ -86,14 +86,14 @@ function requireFit({ pods }: Run): void {
   for (const node of pods.nodes) {
     const [pod, { place, container }] = [pods.podOf(node), pods.roleOf(node)];
     if (pod === null) continue;
-    const subject = `${place}: the pod ${pod.metadata.name}`;
+    const thePod = `${place}: the pod ${pod.metadata.name}`;
     if (sharesHost(pod))
       throw new InputError(
-        `${subject} has hostNetwork or hostPID, so its faults would hit its Kubernetes node`,
+        `${thePod} has hostNetwork or hostPID, so its faults would hit its Kubernetes node`,
       );
     const names = pod.spec.containers.map(({ name }) => name).join(", ");
     if (containerOf(pod, container) === undefined)
-      throw new InputError(`${subject} has no container ${container}. It has ${names}`);
+      throw new InputError(`${thePod} has no container ${container}. It has ${names}`);
   }
 }
 

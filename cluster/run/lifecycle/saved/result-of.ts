@@ -18,7 +18,7 @@ type Plan = Pick<
   RunRequest,
   | "run"
   | "workload"
-  | "subject"
+  | "system"
   | "driver"
   | "terms"
   | "seed"
@@ -43,10 +43,10 @@ export async function resultOf(
     readonly clockErrorNs: number;
   },
 ): Promise<RunResult> {
-  const { workload, subject } = plan;
+  const { workload, system } = plan;
   const { clockErrorNs: errorNs } = of;
   const { roles, zones } = labelsOf(plan.terms.topology);
-  const variant = subject.source?.variant;
+  const variant = system.source?.variant;
   const { vacuousCodes: _, ...judged } = maskResult(of.judged);
   const findings = trialFindings(judged.checks);
   const broken = [...new Set(findings.flatMap(({ pairs }) => pairs))];
@@ -70,7 +70,7 @@ export async function resultOf(
       plan,
     ),
     workload: workload.name,
-    subject: subject.name,
+    subject: system.name,
     ...(variant && { variant: effectiveVariant(variant, workload.nodes) }),
     driver: plan.driver.name,
     ...(plan.driver.access && { access: plan.driver.access }),
@@ -91,7 +91,7 @@ export async function resultOf(
       ...(errorNs > 0 && {
         "clock of the nodes": `differs from the history's clock; node times are accurate to ${(errorNs / 1e6).toFixed(1)} ms`,
       }),
-      "reads the wall clock": wallClockWords(subject.readsWallClock),
+      "reads the wall clock": wallClockWords(system.readsWallClock),
     },
   };
 }

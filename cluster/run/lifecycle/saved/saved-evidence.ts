@@ -22,11 +22,11 @@ export const checkLimits: { timeoutMs: number; memoryBytes: number } = {
 
 /** The evidence that a driver returned, and that it saved in the run's folder. */
 export async function evidenceOf(request: RunRequest, result: DriverResult): Promise<RunEvidence> {
-  const { workload, subject, runDir } = request;
+  const { workload, system, runDir } = request;
   const { load, checks, loadAtMs: startedMs = Number.NaN, collectedNs: endNs = 0 } = result;
   const run = { workload, load, ...request.terms, isInterrupted: request.drainSignal.aborted };
   if (checks !== undefined) return { ...run, checks };
-  const hasAssertions = containersOf(subject)?.hasAssertions === true;
+  const hasAssertions = containersOf(system)?.hasAssertions === true;
   return {
     ...run,
     ...traceChecks(request, result),
@@ -60,7 +60,7 @@ export async function checkHistory(
 }
 
 function traceChecks(
-  { subject: { checkTraces, protocol }, runDir, abortSignal }: RunRequest,
+  { system: { checkTraces, protocol }, runDir, abortSignal }: RunRequest,
   { load: { nodes, ops }, collectedNs, clockErrorNs = 0 }: DriverResult,
 ): Pick<RunEvidence, "checkInvariants" | "checkProtocol"> {
   if (collectedNs === undefined) return {};

@@ -19,14 +19,14 @@ import { saveEpisodes } from "./saved-episodes.ts";
 export async function writeInputs({
   runDir,
   workload,
-  subject,
+  system,
   faults,
 }: RunRequest): Promise<Copies> {
   const copies = await keepFaults(workload, runDir);
   // A repeat does not measure again. `recordRate` adds the result.
   const { fitRate: _, ...kept } = withCopies(await keepChecks(workload, runDir), copies);
   let text = formatWorkload(kept, { faults });
-  const { source } = subject;
+  const { source } = system;
   if (source !== null) {
     text += `system: ${JSON.stringify(source.path)}\n`;
     await writeFile(join(runDir, "system.yaml"), source.text);

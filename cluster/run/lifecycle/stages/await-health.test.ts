@@ -1,5 +1,5 @@
 import t from "tap";
-import type { StatusProbe } from "../../../interfaces/subject.ts";
+import type { StatusProbe } from "../../../interfaces/system.ts";
 import { createHostClock } from "../../../interfaces/utilities/host-clock.ts";
 import { awaitHealth } from "./await-health.ts";
 
@@ -9,7 +9,7 @@ function told(probe: StatusProbe, isOurs: boolean): Promise<string> {
     awaitHealth(
       {
         nodes: ["n1", "n2"],
-        subject: { status: (_env, _node, _timeoutMs, done) => done(probe) },
+        system: { status: (_env, _node, _timeoutMs, done) => done(probe) },
         env: { clock: createHostClock(0), requester: { request: () => t.fail("asked") } },
         withinMs: 0,
         isOurs,

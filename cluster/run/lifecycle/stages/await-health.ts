@@ -2,7 +2,7 @@ import { electorateName } from "porcupine-ts";
 import type { Cluster } from "../../../interfaces/control.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import type { ClientEnv, NodeName } from "../../../interfaces/node-env.ts";
-import type { StatusProbe, Subject } from "../../../interfaces/subject.ts";
+import type { StatusProbe, System } from "../../../interfaces/system.ts";
 import { durationText, raiseTimeout } from "../../../interfaces/timeouts.ts";
 import { collect } from "../../../interfaces/utilities/callbacks.ts";
 import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
@@ -15,17 +15,17 @@ const pollMs = 40;
 /** Third-party stores may block a client that keeps connecting without sending a request. */
 const pollOthersMs = 500;
 const probeTimeoutMs = 500;
-/** The start limit of built-in subjects. A system file has `timeouts.start`. */
+/** The start limit of built-in systems. A system file has `timeouts.start`. */
 const ownStartMs = scaled(30_000);
 
 export type HealthOptions = {
   readonly nodes: readonly NodeName[];
-  readonly subject: Pick<Subject, "status">;
+  readonly system: Pick<System, "status">;
   readonly env: ClientEnv;
   readonly withinMs: number;
   /** The timeout of one status request. Default: 500 ms. */
   readonly probeMs?: number;
-  /** Whether the nodes run a built-in subject. Default: true. */
+  /** Whether the nodes run a built-in system. Default: true. */
   readonly isOurs?: boolean;
   /** Called between probes. Returns an error if the wait should stop. */
   readonly giveUp: (probes?: readonly StatusProbe[]) => ClusterError | null;
@@ -57,20 +57,20 @@ export function awaitHealth(
 /**
  * Waits for the `ready` probe of a booted cluster, and then for `awaitHealth`.
  *
- * Resolves with the exits of nodes that crashed during startup, if any: those are the subject's fault. For a third-party
+ * Resolves with the exits of nodes that crashed during startup, if any: those are the system's fault. For a third-party
  * system such an exit throws instead, because the system file may be wrong. Throws a `ClusterError` if the host killed a node,
  * on timeout, and when the signal is aborted.
  */
 export async function untilHealthy(options: {
   readonly cluster: Cluster;
-  readonly subject: Subject;
+  readonly system: System;
   readonly env: ClientEnv;
-  /** Overrides the subject's start limit. */
+  /** Overrides the system's start limit. */
   readonly withinMs?: number;
   readonly signal: AbortSignal;
 }): Promise<readonly ClassifiedExit[]> {
-  const { cluster, subject, env, signal } = options;
-  const { timeouts, source } = subject;
+  const { cluster, system, env, signal } = options;
+  const { timeouts, source } = system;
   const { withinMs = timeouts?.startMs ?? ownStartMs } = options;
   const probeMs = Math.max(scaled(probeTimeoutMs), timeouts?.operationMs ?? 0);
   const exits: ClassifiedExit[] = [];
@@ -84,7 +84,7 @@ export async function untilHealthy(options: {
     if (!signal.aborted) return null;
     return new ClusterError("E_INTERRUPTED", "interrupted while the nodes were starting");
   };
-  const health = { nodes, subject, env, withinMs, probeMs, giveUp, isOurs: source === null };
+  const health = { nodes, system, env, withinMs, probeMs, giveUp, isOurs: source === null };
   const { checkReady } = cluster;
   const check =
     checkReady &&
@@ -93,7 +93,7 @@ export async function untilHealthy(options: {
       if (readiness.isReady) up.add(node);
       return readiness;
     });
-  const place = subject.ready?.place;
+  const place = system.ready?.place;
   const unready =
     check && place !== undefined ? await awaitReady({ ...health, check, place }) : null;
   const error =
@@ -106,8 +106,8 @@ export async function untilHealthy(options: {
     if (error !== null) throw error;
     return [];
   }
-  const isSubjects = exits.length > 0 && !exits.some(isOfMachine);
-  if (error !== null && !isSubjects) throw error;
+  const isCausedBySystem = exits.length > 0 && !exits.some(isOfMachine);
+  if (error !== null && !isCausedBySystem) throw error;
   return exits;
 }
 
@@ -121,23 +121,19 @@ function exitedAtStart({ node, reason, lastLines }: ClassifiedExit): ClusterErro
   return new ClusterError("E_NODE_EXITED", message, { node });
 }
 
-export function probeStatus(
-  subject: Subject,
-  env: ClientEnv,
-  node: NodeName,
-): Promise<StatusProbe> {
-  return new Promise((resolve) => subject.status(env, node, probeTimeoutMs, resolve));
+export function probeStatus(system: System, env: ClientEnv, node: NodeName): Promise<StatusProbe> {
+  return new Promise((resolve) => system.status(env, node, probeTimeoutMs, resolve));
 }
 
 /** Probes each node once. The results are in the order of `nodes`. */
 export function probeAll(
-  options: Pick<HealthOptions, "nodes" | "subject" | "env" | "probeMs">,
+  options: Pick<HealthOptions, "nodes" | "system" | "env" | "probeMs">,
   done: (probes: readonly StatusProbe[]) => void,
 ): void {
-  const { nodes, subject, env, probeMs = probeTimeoutMs * (env.clock.timeoutScale ?? 1) } = options;
+  const { nodes, system, env, probeMs = probeTimeoutMs * (env.clock.timeoutScale ?? 1) } = options;
   collect<NodeName, StatusProbe>(
     nodes,
-    (node, next) => subject.status(env, node, probeMs, (probe) => next(null, probe)),
+    (node, next) => system.status(env, node, probeMs, (probe) => next(null, probe)),
     (_error, probes) => done(probes.map((probe) => probe ?? { kind: "silent" })),
   );
 }

@@ -80,18 +80,18 @@ type Options = SimulatedEnvs & {
 /** Creates the clients and the nemesis. The caller starts the clients, and the nemesis of an application. Any other starts immediately. */
 export function createClientsAndNemesis(options: Options): ClientsAndNemesis {
   const { context, control, env, nemesisEnv = env } = options;
-  const { workload, subject, seed, terms } = context;
+  const { workload, system, seed, terms } = context;
   const { topology, recoveryMs } = terms;
   const rng = createRng(seed);
   const failure: ClientsAndNemesis["failure"] = { error: null };
-  const [isSimulated, isPolled] = [!terms.isRealCluster, subject.leaderFrom !== "traces"];
+  const [isSimulated, isPolled] = [!terms.isRealCluster, system.leaderFrom !== "traces"];
   const leadership = new Leadership(control.nodes.length, topology);
   const onFailure = (error: Error): void => {
     failure.error = error;
     interpreter.stop();
   };
   const roster = control.members && new Roster(control.nodes, topology);
-  const { status } = requestsOf(subject, options.eventsEnv ?? env);
+  const { status } = requestsOf(system, options.eventsEnv ?? env);
   const { entry = control.nodes } = topology;
   const custom = createCustomCalls(context, options, entry, (line) => recorder.record(line));
   const { generator = custom.generator } = context;
@@ -116,7 +116,7 @@ export function createClientsAndNemesis(options: Options): ClientsAndNemesis {
     journal: isPolled || hasSequence(workload.nemesis) ? alsoTo(leadership, observed) : observed,
     onFailure,
   });
-  const { interpreter, suite } = createLoad(subject.openSuite?.(env), {
+  const { interpreter, suite } = createLoad(system.openSuite?.(env), {
     workload,
     ...placesOf(entry, roster, leadership, options),
     generator,
@@ -150,7 +150,7 @@ export function createClientsAndNemesis(options: Options): ClientsAndNemesis {
     topology,
     electorates: () => roster?.electorates(leadership.seats()) ?? leadership.seats(),
     clock: env.clock,
-    ...requestsOf(subject, nemesisEnv, options.runOrder),
+    ...requestsOf(system, nemesisEnv, options.runOrder),
     simulated: simulatedOf(context, options),
     record: (line) => recordFault(line, recorder, interpreter),
     onProgress: context.onProgress && withTimestamps(env.clock, context.onProgress),
@@ -185,15 +185,15 @@ function recordFault(line: FaultLine, recorder: Recorder, interpreter: Interpret
   interpreter.followFault(line);
 }
 
-function faultPlan({ workload, subject, faults }: RunContext) {
+function faultPlan({ workload, system, faults }: RunContext) {
   return {
     spec: workload.nemesis,
     faults,
     durationMs: loadLimitMs(workload),
-    operationMs: subject.source === null ? undefined : workload.timeoutMs,
-    restartMs: subject.timeouts?.restartMs,
-    survivesDataLoss: subject.guarantees.survivesDataLoss,
-    hasFailover: subject.guarantees.hasFailover,
+    operationMs: system.source === null ? undefined : workload.timeoutMs,
+    restartMs: system.timeouts?.restartMs,
+    survivesDataLoss: system.guarantees.survivesDataLoss,
+    hasFailover: system.guarantees.hasFailover,
   };
 }
 

@@ -6,7 +6,7 @@ import { type JournalLine, newLine } from "../../../../workloads/src/clients/rec
 import type { Workload } from "../../../../workloads/src/workload.ts";
 import type { CustomOperation } from "../../../interfaces/custom-operations.ts";
 import type { ClientEnv } from "../../../interfaces/node-env.ts";
-import type { Completion, Invocation, Subject } from "../../../interfaces/subject.ts";
+import type { Completion, Invocation, System } from "../../../interfaces/system.ts";
 import { createRng } from "../../../interfaces/utilities/rng.ts";
 import { createCustomCalls } from "./custom-calls.ts";
 
@@ -23,7 +23,7 @@ function run(
   const customOperations = new Map(
     Object.entries(declared).map(([f, one]) => [f, { ...write, ...one }]),
   );
-  const subject = { customOperations, topology: () => topology } as unknown as Subject;
+  const system = { customOperations, topology: () => topology } as unknown as System;
   const workload = {
     ...{
       after: {},
@@ -44,7 +44,7 @@ function run(
   };
   const env = { clock } as unknown as ClientEnv;
   const { generator, push } = createCustomCalls(
-    { workload, subject, model: "custom", seed: 1, terms: { topology: subject.topology([], {}) } },
+    { workload, system, model: "custom", seed: 1, terms: { topology: system.topology([], {}) } },
     { env },
     [],
     record,
@@ -144,13 +144,13 @@ t.test(
 
 t.test("lookups go to the replicas of the service that acknowledged the operation", async (t) => {
   const asked = new Set<string>();
-  const subject = {
+  const system = {
     customOperations: new Map([["book", { ...write, eventually: { requestOf: () => "GET /" } }]]),
     topology: () => ({ application: {}, roles: { web: ["web"], api: ["api-1", "api-2"] } }),
     openClient: (_: string, { nodes }: { nodes: string[] }) => ({
       invoke: () => asked.add(nodes.join()),
     }),
-  } as unknown as Subject;
+  } as unknown as System;
   const workload = {
     nodes: 3,
     keys: { count: 1 },
@@ -159,10 +159,10 @@ t.test("lookups go to the replicas of the service that acknowledged the operatio
   } as unknown as Workload;
   const context = {
     workload,
-    subject,
+    system,
     model: "custom",
     seed: 1,
-    terms: { topology: subject.topology([], {}) },
+    terms: { topology: system.topology([], {}) },
   };
   const { push, lookups } = createCustomCalls(
     context,

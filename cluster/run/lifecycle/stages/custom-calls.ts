@@ -12,7 +12,7 @@ import { hasLookups } from "../../../../workloads/src/workload-model.ts";
 import type { RunCheck } from "../../../interfaces/command-checks.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import type { ClientEnv, NodeName } from "../../../interfaces/node-env.ts";
-import type { Client, Subject } from "../../../interfaces/subject.ts";
+import type { Client, System } from "../../../interfaces/system.ts";
 import { createRng } from "../../../interfaces/utilities/rng.ts";
 import type { RunTerms } from "../../verdict/run-terms.ts";
 
@@ -24,7 +24,7 @@ const lookupTimeoutMinMs = 2000;
  * the run with an `InputError` if a login is refused before the first fault.
  */
 export function createCustomCalls(
-  context: { workload: Workload; subject: Subject; model: string; seed: number; terms: RunTerms },
+  context: { workload: Workload; system: System; model: string; seed: number; terms: RunTerms },
   { env, runCheck }: { readonly env: ClientEnv; readonly runCheck?: RunCheck | undefined },
   nodes: readonly NodeName[],
   record: Recorder["record"],
@@ -34,14 +34,14 @@ export function createCustomCalls(
   lostSessions: LostSessions;
   push(op: Op): void;
 } {
-  const { workload, subject, model, seed } = context;
-  const { customOperations: operations } = subject;
+  const { workload, system, model, seed } = context;
+  const { customOperations: operations } = system;
   const rng = createRng(seed);
   // A built-in system must repeat the run of a seed. With shards, the next keys may be available.
   const load = {
     ...workload,
-    amount: subject.amount,
-    keepsKeysInOutages: subject.source !== null && !context.terms.topology.shards,
+    amount: system.amount,
+    keepsKeysInOutages: system.source !== null && !context.terms.topology.shards,
   };
   const generator = createGenerator(load, model, rng.fork("workload"), operations);
   const { application, roles = {} } = context.terms.topology;
@@ -51,11 +51,11 @@ export function createCustomCalls(
   const place = { env, timeoutMs, process: 0, route: "pinned", seed: "" } as const;
   const openClient = (thread: number, node = ""): Client => {
     const replicas = application && Object.values(roles).find((all) => all.includes(node));
-    return subject.openClient(model, { ...place, thread, nodes: replicas ?? nodes });
+    return system.openClient(model, { ...place, thread, nodes: replicas ?? nodes });
   };
   // The other replicas may never have known the session.
   const lostSessions = new LostSessions((node) =>
-    subject.openClient(model, { ...place, thread: 0, nodes, ...(node && { home: node }) }),
+    system.openClient(model, { ...place, thread: 0, nodes, ...(node && { home: node }) }),
   );
   const lookups = hasLookups(workload.operations, operations)
     ? new Lookups({

@@ -1,7 +1,7 @@
 import { checkers, type Op } from "porcupine-ts";
 import t from "tap";
 import type { ClientEnv } from "../../../interfaces/node-env.ts";
-import type { NodeStatus } from "../../../interfaces/subject.ts";
+import type { NodeStatus } from "../../../interfaces/system.ts";
 import { oneGroup } from "../../../interfaces/topology.ts";
 import { createSchedule } from "../../../simulation/built-in/node-runtime/testing/fake-schedule.ts";
 import { demandLiveness } from "./demand-liveness.ts";
@@ -33,7 +33,7 @@ function demand(
       topology,
       isDivided,
       idle,
-      subject: {
+      system: {
         status: (_env, node, _withinMs, done) => {
           const base = { role: "follower", term: 3, leader: "n1", wallMs: 0 } as const;
           const status = {

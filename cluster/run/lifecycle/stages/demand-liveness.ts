@@ -3,7 +3,7 @@ import type { Interpreter } from "../../../../workloads/src/clients/interpreter.
 import { type JournalLine, nemesisLine } from "../../../../workloads/src/clients/recorder.ts";
 import type { Workload } from "../../../../workloads/src/workload.ts";
 import type { ClientEnv, NodeName } from "../../../interfaces/node-env.ts";
-import type { NodeStatus, StatusProbe, Subject } from "../../../interfaces/subject.ts";
+import type { NodeStatus, StatusProbe, System } from "../../../interfaces/system.ts";
 import type { Topology } from "../../../interfaces/topology.ts";
 import { Deadline } from "../../../interfaces/utilities/deadline.ts";
 import { leaderless, probeAll } from "./await-health.ts";
@@ -28,7 +28,7 @@ export type LivenessOptions = {
   readonly others?: string | null;
   /** Set if the other nodes have been kept out since the load ended. */
   readonly heal?: "majority";
-  readonly subject: Pick<Subject, "status">;
+  readonly system: Pick<System, "status">;
   readonly env: ClientEnv;
   readonly interpreter: Pick<Interpreter, "runUntilWritten" | "stop">;
   readonly record: (line: JournalLine) => void;
@@ -77,7 +77,7 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
   }
 
   function whenCaughtUp(next: (afterMs: number, statuses: Statuses) => void): void {
-    probeAll({ nodes: core, subject: options.subject, env }, (probes) => {
+    probeAll({ nodes: core, system: options.system, env }, (probes) => {
       const missing = whatIsMissing(options, probes);
       if (missing === null && !isOver()) next(sinceStartMs(), statusesOf(core, probes));
       else if (isOver() || deadline.leftMs() < 0) finish(null, missing);
@@ -92,7 +92,7 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
       return;
     }
     clock.setTimer(steadyMs, () =>
-      probeAll({ nodes: core, subject: options.subject, env }, (probes) => {
+      probeAll({ nodes: core, system: options.system, env }, (probes) => {
         const after = statusesOf(core, probes);
         const deposition = inAnyGroup(options, (nodes) => howDeposed(nodes, before, after));
         finish(caughtUpMs, null, deposition);

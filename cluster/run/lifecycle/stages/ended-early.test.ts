@@ -52,7 +52,7 @@ t.test("a failed assertion at the first start is a finding only if the node was 
     const status = (_env: unknown, node: string, _ms: number, done: (probe: object) => void) =>
       done({ kind: node === up ? "answers" : "silent" });
     const env = { clock: { now: () => 0 } };
-    const options = { cluster, subject: { source: {}, status, ready }, env, signal: never };
+    const options = { cluster, system: { source: {}, status, ready }, env, signal: never };
     const error = await untilHealthy(options as never).catch((thrown) => thrown);
     t.equal(error.code, "E_NODE_EXITED");
     return crashBehind(error);

@@ -1,7 +1,7 @@
 import t from "tap";
 import { describeFittedRate } from "../../../../reports/wording/fitted-rate.ts";
 import { runLines } from "../../../../workloads/src/clients/run-lines.ts";
-import type { System } from "../../../systems/system.ts";
+import type { SystemFile } from "../../../systems/system-file.ts";
 import { type Behavior, runVirtualSystem } from "../../testing/virtual-system.ts";
 
 /** Takes the time at which a piece of work arrives, and returns when it is done. */
@@ -22,7 +22,7 @@ const short = { duration: "3s", nemesis: { faults: [pause] } };
 /** With this minimum, a load of three seconds has no floor of its own. */
 const fewWrites = { ...short, check: [{ checker: "stats", okAtLeast: 1 }] };
 
-function store(pace: Pace, keys: object = fewWrites, file: Partial<System> = {}) {
+function store(pace: Pace, keys: object = fewWrites, file: Partial<SystemFile> = {}) {
   const serves: Behavior["serves"] = (_, nowMs) => ({ afterMs: pace(nowMs) - nowMs });
   return runVirtualSystem({ serves }, file, keys);
 }

@@ -58,10 +58,10 @@ export function* fitRate(options: StagesOptions): Routine {
 
 /** Measures the workers and the replicas, if the run can see their backlog. Adds each burst to `bursts`. */
 function* findBacklog(options: StagesOptions, bursts: Timed[]): Routine<Bottleneck | undefined> {
-  const { actors, clock, subject, workload, isOver } = options;
+  const { actors, clock, system, workload, isOver } = options;
   const endNs = clock.now() + measureMsMax * 1e6;
   const mayLag =
-    actors.lookups ?? actors.effects ?? actors.replicas ?? subject.commandChecks?.drained[0];
+    actors.lookups ?? actors.effects ?? actors.replicas ?? system.commandChecks?.drained[0];
   let previousMs = 0;
   for (let size = firstBurst; clock.now() < endNs && !isOver(); size *= 2) {
     const burst = yield* runBurst(options, size);

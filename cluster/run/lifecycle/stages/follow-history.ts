@@ -34,7 +34,7 @@ export type Followers = {
 
 /** The observers of the history's lines, and the journal that feeds them. */
 export function followHistory(
-  { workload, subject, terms, generator }: RunContext & { readonly generator: Generator },
+  { workload, system, terms, generator }: RunContext & { readonly generator: Generator },
   custom: ReturnType<typeof createCustomCalls>,
   { control, journal }: { readonly control: Control; readonly journal: Journal },
 ): Followers & { readonly followed: Journal } {
@@ -42,7 +42,7 @@ export function followHistory(
   const writesLast = workload.after.lastWrite && whyNoLastWrite({ ...terms, workload }) === null;
   const interrupted = writesLast ? followInterruptedWrites(generator) : undefined;
   const base = interrupted ? alsoTo(interrupted, journal) : journal;
-  const effects = followEffects(subject.explorable?.effectRoutes, control.calls);
+  const effects = followEffects(system.explorable?.effectRoutes, control.calls);
   const real = alsoTo(
     meter,
     alsoTo(outages, alsoTo(custom, effects ? alsoTo(effects, base) : base)),

@@ -9,26 +9,25 @@ const probeTimeoutMs = 500;
 const orderTimeoutMs = 1000;
 
 export function requestsOf(
-  subject: RunContext["subject"],
+  system: RunContext["system"],
   env: ClientEnv,
   runOrder?: RunScript,
 ): Requests {
   const { timeoutScale = 1 } = env.clock;
   return {
     status: (node, done, limitMs = 0) =>
-      subject.status(env, node, Math.max(limitMs, probeTimeoutMs * timeoutScale), done),
+      system.status(env, node, Math.max(limitMs, probeTimeoutMs * timeoutScale), done),
     order: (node, order, done) => {
-      if (subject.order !== null)
-        subject.order(env, node, order, orderTimeoutMs * timeoutScale, done);
+      if (system.order !== null)
+        system.order(env, node, order, orderTimeoutMs * timeoutScale, done);
       else done({ kind: "refused", reason: "the system does not support admin commands" });
     },
     runOrder:
-      (subject.protocol === undefined && runOrder) ||
-      postOrders(env, orderTimeoutMs * timeoutScale),
+      (system.protocol === undefined && runOrder) || postOrders(env, orderTimeoutMs * timeoutScale),
   };
 }
 
-/** Built-in subjects receive admin commands as requests. */
+/** Built-in systems receive admin commands as requests. */
 function postOrders({ requester }: ClientEnv, timeoutMs: number): RunScript {
   return (node, order, done) => {
     const request = { method: "POST", path: `/orders/${order}` } as const;
@@ -48,17 +47,17 @@ export type SimulatedEnvs = {
 };
 
 export function simulatedOf(
-  { subject, seed }: RunContext,
+  { system, seed }: RunContext,
   { openFaultEnv, eventsEnv }: SimulatedEnvs,
 ): Simulated | undefined {
   if (openFaultEnv === undefined || eventsEnv === undefined) return undefined;
   return {
     seed,
     state: eventsEnv.state,
-    direct: { ...requestsOf(subject, eventsEnv), draws: () => "", isQueued: false },
+    direct: { ...requestsOf(system, eventsEnv), draws: () => "", isQueued: false },
     open: (draws) => {
       const own = openFaultEnv(draws);
-      return { ...requestsOf(subject, own), draws: own.draws, isQueued: own.isQueued };
+      return { ...requestsOf(system, own), draws: own.draws, isQueued: own.isQueued };
     },
   };
 }

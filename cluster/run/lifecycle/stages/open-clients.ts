@@ -6,17 +6,17 @@ import { withSizedValues } from "../../../../workloads/src/clients/sized-client.
 import type { WorkersOptions } from "../../../../workloads/src/clients/workers.ts";
 import type { Control } from "../../../interfaces/control.ts";
 import type { ClientEnv } from "../../../interfaces/node-env.ts";
-import type { Client, Invocation } from "../../../interfaces/subject.ts";
+import type { Client, Invocation } from "../../../interfaces/system.ts";
 import type { RunContext } from "../../run-request.ts";
 import { openObserved } from "../watch/observe-client.ts";
 
 export function clientOpener(
-  { workload, model, subject, bug, seed }: RunContext,
+  { workload, model, system, bug, seed }: RunContext,
   envOf: (process: number) => ClientEnv,
   nodes: Control["nodes"],
   roster: Roster | undefined,
 ): WorkersOptions["openClient"] {
-  const open = bug?.openClient ?? subject.openClient;
+  const open = bug?.openClient ?? system.openClient;
   return (process, thread, timeoutMs, { group: { route }, home }) => {
     const serving = roster?.serving(nodes);
     const place = { env: envOf(process), nodes, serving, process, thread, home, route, timeoutMs };
@@ -39,7 +39,7 @@ export type Replicas = {
 };
 
 export function replicasOf(
-  { workload: { check, timeoutMs }, subject, model }: RunContext,
+  { workload: { check, timeoutMs }, system, model }: RunContext,
   env: ClientEnv,
   nodes: Control["nodes"],
   generator: Generator,
@@ -54,7 +54,7 @@ export function replicasOf(
     reads: () => generator.finalReads("main").filter((read) => isReadOnly(read) && !read.custom),
     open: () =>
       nodes.map((home, thread) =>
-        subject.openClient(model, { ...place, home, thread, process: replicaReaders + thread }),
+        system.openClient(model, { ...place, home, thread, process: replicaReaders + thread }),
       ),
   };
 }

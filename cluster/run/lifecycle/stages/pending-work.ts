@@ -4,7 +4,7 @@ import { countMissing } from "../../../../workloads/src/clients/application/effe
 import type { Round } from "../../../../workloads/src/clients/application/lookups.ts";
 import { stateOf } from "../../../../workloads/src/clients/replica-progress.ts";
 import { runAll } from "../../../applications/stages/drain.ts";
-import type { Client } from "../../../interfaces/subject.ts";
+import type { Client } from "../../../interfaces/system.ts";
 import { collect } from "../../../interfaces/utilities/callbacks.ts";
 import { holds } from "../../verdict/checks/check-commands.ts";
 import type { StagesOptions } from "./stages-options.ts";
@@ -53,7 +53,7 @@ export function* watchCatchUp(options: StagesOptions): Routine<CatchUp> {
 /** A command that fails shows no backlog. The warm-up reports it. */
 function* pendingJobs(options: StagesOptions): Routine<unknown[]> {
   const { lookups, effects } = options.actors;
-  const records = yield* runAll(options, options.subject.commandChecks?.drained ?? []);
+  const records = yield* runAll(options, options.system.commandChecks?.drained ?? []);
   const outputs = records.flatMap((one) => (holds(one) ? [] : (one.output ?? [])));
   const missing = countMissing(effects && (yield* effects.read()));
   if (missing > 0) outputs.push(String(missing));

@@ -38,7 +38,7 @@ t.test("the history has the probes for a lost session before the final reads", a
   };
   const context = {
     terms: { topology: { groups: [] } },
-    subject: {},
+    system: {},
     isOver: () => false,
     demandLiveness: proceed,
   };

@@ -72,7 +72,7 @@ export async function runUntilEnd(
         done();
       }),
     workload,
-    subject: request.subject,
+    system: request.system,
     terms: request.terms,
     clock: env.clock,
     isOver,
@@ -97,8 +97,8 @@ export async function runUntilEnd(
 }
 
 /** An operator would restart a store's node, and the next bug often shows only then. Other systems declare their own restarts. */
-function restartsCrashes({ request: { subject, terms } }: LoadOptions): boolean {
-  return subject.source !== null && !terms.topology.application && !terms.hasPods;
+function restartsCrashes({ request: { system, terms } }: LoadOptions): boolean {
+  return system.source !== null && !terms.topology.application && !terms.hasPods;
 }
 
 /** Adds the new exits to `exits`, and restarts their nodes. Returns the nodes that it has given up, because they always crash again. */
@@ -204,13 +204,13 @@ function printOutcomes({ request, env }: LoadOptions, { interpreter }: ClientsAn
 }
 
 export type Session = {
-  readonly request: Pick<RunRequest, "workload" | "subject" | "terms">;
+  readonly request: Pick<RunRequest, "workload" | "system" | "terms">;
   readonly env: ClientEnv;
 };
 
 /** A node with damaged files may stay away, so the liveness check leaves it out. */
 export function demandOfIntactNodes(
-  { request: { workload, subject, terms }, env }: Session,
+  { request: { workload, system, terms }, env }: Session,
   { interpreter, recorder, nemesis, leadership }: ClientsAndNemesis,
   isOver: () => boolean,
   done: () => void,
@@ -223,5 +223,5 @@ export function demandOfIntactNodes(
   const limits = livenessTerms(workload);
   const { record } = recorder;
   const cluster = { core, topology, isDivided: leadership.isDivided };
-  demandLiveness({ ...cluster, ...limits, subject, env, interpreter, record, isOver }, done);
+  demandLiveness({ ...cluster, ...limits, system, env, interpreter, record, isOver }, done);
 }

@@ -5,7 +5,7 @@ import type { RunCheck } from "../../../interfaces/command-checks.ts";
 import type { CallControl, Control } from "../../../interfaces/control.ts";
 import type { Clock, NodeName } from "../../../interfaces/node-env.ts";
 import type { NodeListener } from "../../../interfaces/run-events.ts";
-import type { Client, Subject } from "../../../interfaces/subject.ts";
+import type { Client, System } from "../../../interfaces/system.ts";
 import type { ClassifiedExit } from "../../verdict/exits/classify-exit.ts";
 import type { PlanTerms } from "../../verdict/run-terms.ts";
 import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
@@ -41,7 +41,7 @@ export type TrialAccess = {
 export type StagesOptions = {
   readonly actors: ClientsAndNemesis;
   readonly workload: Workload;
-  readonly subject: Subject;
+  readonly system: System;
   readonly terms: PlanTerms;
   readonly clock: Clock;
   /** Called at the planned end of the load. It may run more load before it calls back. */

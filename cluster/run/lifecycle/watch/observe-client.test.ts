@@ -1,7 +1,7 @@
 import t from "tap";
 import { createVirtualClock } from "../../../../nemesis/testing/virtual-clock.ts";
 import type { Outcome, Request } from "../../../interfaces/node-env.ts";
-import type { ClientContext, Completion } from "../../../interfaces/subject.ts";
+import type { ClientContext, Completion } from "../../../interfaces/system.ts";
 import { openKvClient } from "../../../simulation/built-in/clients/kv-client.ts";
 import { openObserved } from "./observe-client.ts";
 

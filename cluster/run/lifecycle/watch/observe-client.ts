@@ -5,7 +5,7 @@ import type {
   ClientContext,
   Completion,
   OpenClient,
-} from "../../../interfaces/subject.ts";
+} from "../../../interfaces/system.ts";
 
 /** Models whose operations consist of several requests: reads of a key, and puts that depend on them. */
 const locks: ReadonlySet<string> = new Set(["mutex", "fenced-lock"]);

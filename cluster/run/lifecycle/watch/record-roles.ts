@@ -13,12 +13,12 @@ const termsEveryMs = 200;
 
 /** Writes each change of a node's role to the history, unless the nodes' traces have the roles. Episodes need them during the run. */
 export function recordRoles(
-  { request: { subject, workload }, env }: Session,
+  { request: { system, workload }, env }: Session,
   { nemesis, recorder, leadership }: ClientsAndNemesis,
   control: Pick<Control, "nodes" | "isReady">,
 ): { stop(): void } {
   const status: FaultContext["status"] = (node, done) =>
-    subject.status(env, node, statusTimeoutMs, done);
+    system.status(env, node, statusTimeoutMs, done);
   const { roster } = nemesis;
   const { nodes } = roster ?? control;
   const onProbe = confirmTerms({
@@ -29,11 +29,11 @@ export function recordRoles(
     onConfirmed: (report) => recorder.record(nemesisLine("term", report)),
   });
   return watchRoles({
-    nodes: subject.leaderFrom === "traces" && !workload.nemesis.episodes ? [] : nodes,
+    nodes: system.leaderFrom === "traces" && !workload.nemesis.episodes ? [] : nodes,
     clock: env.clock,
     status: roster?.ofMembers(status) ?? status,
     isPaused: () => nemesis.needsQuiet(),
     onChange: (report) => recorder.record(nemesisLine("role", report)),
-    ...(subject.guarantees.hasDurableTerms && { everyMs: termsEveryMs, onProbe }),
+    ...(system.guarantees.hasDurableTerms && { everyMs: termsEveryMs, onProbe }),
   });
 }

@@ -2,7 +2,7 @@ import { promisify } from "node:util";
 import t from "tap";
 import { requireDocker } from "../../../drivers/docker/testing/require-docker.ts";
 import type { RunEvent, Trigger } from "../../../interfaces/run-events.ts";
-import { systemSubject } from "../../../systems/system-subject.ts";
+import { systemFromFile } from "../../../systems/system-from-file.ts";
 import { readProjectSystem } from "../../../tools/bench/compare-writes.ts";
 import { bootHealthy } from "../../../tools/testing/raft-kv-cluster.ts";
 import { watchEvents } from "./watch-events.ts";
@@ -10,8 +10,8 @@ import { watchEvents } from "./watch-events.ts";
 const docker = await requireDocker();
 
 t.test("a failover of etcd produces each event of a node", docker, async (t) => {
-  const subject = systemSubject(readProjectSystem("workloads/systems/etcd/system.yaml"));
-  const { cluster, env } = await bootHealthy(`events-slow-test-${process.pid}`, subject, {
+  const system = systemFromFile(readProjectSystem("workloads/systems/etcd/system.yaml"));
+  const { cluster, env } = await bootHealthy(`events-slow-test-${process.pid}`, system, {
     nodes: ["n1", "n2", "n3"],
     followsLogs: true,
   });
@@ -20,14 +20,14 @@ t.test("a failover of etcd produces each event of a node", docker, async (t) => 
     triggers: [{ kind: "new leader" }],
     control,
     clock: env.clock,
-    status: (node, done) => subject.status(env, node, 5000, done),
+    status: (node, done) => system.status(env, node, 5000, done),
     isSimulated: false,
     needsQuiet: () => false,
     onFailure: t.error.bind(t),
   });
   t.teardown(async () => {
     events.stop();
-    subject.endClients?.(env);
+    system.endClients?.(env);
     await cluster.down();
   });
   const next = (trigger: Trigger, isWanted = (_event: RunEvent) => true) =>

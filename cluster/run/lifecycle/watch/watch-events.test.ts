@@ -4,7 +4,7 @@ import { withDefaults } from "../../../../workloads/src/yaml/schema.ts";
 import type { Control } from "../../../interfaces/control.ts";
 import type { NodeListener, RunEvent, Trigger } from "../../../interfaces/run-events.ts";
 import { program } from "../../../simulation/built-in/raft-kv/program.ts";
-import { subject } from "../../../simulation/built-in/raft-kv/subject.ts";
+import { system } from "../../../simulation/built-in/raft-kv/system.ts";
 import { calm } from "../../../simulation/simulator/world/background-faults.ts";
 import { createWorld } from "../../../simulation/simulator/world/world.ts";
 import { trackLeader } from "./track-leader.ts";
@@ -15,7 +15,7 @@ const ignore = (): void => undefined;
 
 /** Three simulated raft-kv nodes and the source of their events. */
 function boot(triggers: readonly Trigger[] = [], more: Partial<Control> = {}) {
-  const options = withDefaults({ snapshotEntriesMax: 5 }, subject.options);
+  const options = withDefaults({ snapshotEntriesMax: 5 }, system.options);
   const { rules } = program;
   const world = createWorld({
     program,
@@ -34,7 +34,7 @@ function boot(triggers: readonly Trigger[] = [], more: Partial<Control> = {}) {
     clock: clientEnv.clock,
     status: (node, done) => {
       state.requests += 1;
-      subject.status(eventsEnv, node, 500, done);
+      system.status(eventsEnv, node, 500, done);
     },
     isSimulated: true,
     needsQuiet: () => state.needsQuiet,

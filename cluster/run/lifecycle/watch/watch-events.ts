@@ -4,7 +4,7 @@ import type { Control } from "../../../interfaces/control.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import type { Clock, NodeName } from "../../../interfaces/node-env.ts";
 import type { RunEvent, RunEvents, Trigger } from "../../../interfaces/run-events.ts";
-import type { StatusProbe } from "../../../interfaces/subject.ts";
+import type { StatusProbe } from "../../../interfaces/system.ts";
 import { createRng, type Rng } from "../../../interfaces/utilities/rng.ts";
 import { sampleEvents } from "./sample-events.ts";
 import { trackLeader, trackPromotions } from "./track-leader.ts";

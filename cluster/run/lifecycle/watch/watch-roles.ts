@@ -1,6 +1,6 @@
 import { electorateName, type RoleReport } from "porcupine-ts";
 import type { Clock, NodeName, Timer } from "../../../interfaces/node-env.ts";
-import type { NodeStatus, StatusProbe } from "../../../interfaces/subject.ts";
+import type { NodeStatus, StatusProbe } from "../../../interfaces/system.ts";
 
 /** One lost status request does not mean that a node is gone. */
 const missesMax = 2;

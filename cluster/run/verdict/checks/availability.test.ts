@@ -2,11 +2,11 @@ import t from "tap";
 import { fiveNodes } from "../../../../nemesis/testing/fake-cluster.ts";
 import type { RunResult } from "../../../../reports/result.ts";
 import { exercisedLines } from "../../../../reports/wording/exercised.ts";
-import type { System } from "../../../systems/system.ts";
+import type { SystemFile } from "../../../systems/system-file.ts";
 import { type Behavior, runVirtualSystem } from "../../testing/virtual-system.ts";
 
 /** Twenty seconds without faults; the final reads start at 25 s. */
-function run(behavior: Behavior, keys: object = {}, file: Partial<System> = {}) {
+function run(behavior: Behavior, keys: object = {}, file: Partial<SystemFile> = {}) {
   const check = [{ checker: "stats" }];
   const base = { duration: "20s", keys: { count: 4 }, nemesis: { faults: [] }, check, after: {} };
   const result = runVirtualSystem(behavior, file, { ...base, ...keys });

@@ -6,7 +6,7 @@ import type { CheckerResult } from "../../../../reports/result.ts";
 import { loadWorkload } from "../../../../workloads/src/reader/load-workload.ts";
 import type { Driver } from "../../../interfaces/control.ts";
 import { endingOf, processExit } from "../../../interfaces/exits.ts";
-import type { Subject } from "../../../interfaces/subject.ts";
+import type { System } from "../../../interfaces/system.ts";
 import { oneGroup } from "../../../interfaces/topology.ts";
 import { loadRegistries } from "../../../simulation/registry/registry.ts";
 import { termsOf } from "../../planning/resolve-terms.ts";
@@ -215,9 +215,9 @@ t.test("durability does not hold next to a failed check", async (t) => {
 });
 
 t.test("a real run without a power loss says that durability was not tested", async (t) => {
-  const subject = registries.subjects.get("raft-kv") as Subject;
+  const system = registries.systems.get("raft-kv") as System;
   const judged = (driver: object, faults: Line[] = []) => {
-    const terms = termsOf({ workload, subject, driver: driver as Driver });
+    const terms = termsOf({ workload, system, driver: driver as Driver });
     return verdictOf(loadFrom([put(1, 0), faults, call(7, "get", null)]), passed, terms);
   };
   const why = (driver: object, faults?: Line[]) =>

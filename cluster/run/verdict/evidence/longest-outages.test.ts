@@ -2,12 +2,17 @@ import t from "tap";
 import { fiveNodes } from "../../../../nemesis/testing/fake-cluster.ts";
 import { describeLateOutage, describeOutage } from "../../../../reports/wording/outage.ts";
 import { oneGroup } from "../../../interfaces/topology.ts";
-import type { System } from "../../../systems/system.ts";
+import type { SystemFile } from "../../../systems/system-file.ts";
 import { type Behavior, runVirtualSystem } from "../../testing/virtual-system.ts";
 import { longestOutages } from "./longest-outages.ts";
 
 /** Seventy seconds with a limit of 10 s. n1 leads, and `timeouts.failover` is 30 s. */
-function run(behavior: Behavior, faults: object[], keys: object = {}, file: Partial<System> = {}) {
+function run(
+  behavior: Behavior,
+  faults: object[],
+  keys: object = {},
+  file: Partial<SystemFile> = {},
+) {
   const base = { duration: "70s", rate: "10/s", keys: { count: 4 }, after: { settle: "0s" } };
   const check = [{ checker: "recovery", within: "10s" }];
   const nemesis = { overlap: true, faults };

@@ -1,7 +1,7 @@
 import t from "tap";
 import { createVirtualClock } from "../../../../nemesis/testing/virtual-clock.ts";
 import type { Outcome, Request } from "../../../interfaces/node-env.ts";
-import type { AdminCommand, OrderAnswer } from "../../../interfaces/subject.ts";
+import type { AdminCommand, OrderAnswer } from "../../../interfaces/system.ts";
 import { giveKvOrder } from "./admin-client.ts";
 
 function give(order: AdminCommand, outcome: Outcome): { request: Request; answer: OrderAnswer } {

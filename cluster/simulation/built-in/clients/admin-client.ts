@@ -1,8 +1,8 @@
 import type { Outcome, Request } from "../../../interfaces/node-env.ts";
-import type { AdminCommand, GiveOrder, OrderAnswer } from "../../../interfaces/subject.ts";
+import type { AdminCommand, GiveOrder, OrderAnswer } from "../../../interfaces/system.ts";
 import { fieldsOf } from "../body-fields.ts";
 
-/** Implements `Subject.order` with `POST /transfer` and `POST /members`. */
+/** Implements `System.order` with `POST /transfer` and `POST /members`. */
 export const giveKvOrder: GiveOrder = (env, to, order, timeoutMs, done) => {
   env.requester.request(to, formatOrder(order), timeoutMs, (outcome) =>
     done(adminOutcome(outcome)),

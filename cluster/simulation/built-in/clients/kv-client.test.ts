@@ -1,7 +1,7 @@
 import t from "tap";
 import { createVirtualClock } from "../../../../nemesis/testing/virtual-clock.ts";
 import type { Json, Outcome, Request } from "../../../interfaces/node-env.ts";
-import type { Completion, Invocation } from "../../../interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../interfaces/system.ts";
 import { openKvClient } from "./kv-client.ts";
 
 /** Runs one operation against a node that gives the same response to every request. */

@@ -1,6 +1,6 @@
 import { parseJsonOr } from "porcupine-ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import type { Client, ClientContext, Completion } from "../../../interfaces/subject.ts";
+import type { Client, ClientContext, Completion } from "../../../interfaces/system.ts";
 import { type Guarded, leaseMs, openResource } from "../fenced-resource.ts";
 import type { CallCompletion } from "./clerk-rules.ts";
 import { type ClientRules, clientRules } from "./client-rules.ts";
@@ -12,7 +12,7 @@ type Functions = {
   readonly [f: string]: (key: string, value: unknown, done: Done) => void;
 };
 
-/** Opens a client of a versioned store for one model. A subject lists the models that it supports. */
+/** Opens a client of a versioned store for one model. A system lists the models that it supports. */
 type Opener = (context: ClientContext, clerk: Clerk, rules: ClientRules) => Functions;
 
 const openers: Readonly<Record<string, Opener>> = {

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import t from "tap";
 import { createVirtualClock } from "../../../../nemesis/testing/virtual-clock.ts";
-import type { Client, ClientContext, Completion, Invocation } from "../../../interfaces/subject.ts";
+import type { Client, ClientContext, Completion, Invocation } from "../../../interfaces/system.ts";
 import { createRng } from "../../../interfaces/utilities/rng.ts";
 import { startKvsrv } from "../testing/kvsrv-node.ts";
 import { createVirtualNetwork, type Fate } from "../testing/virtual-network.ts";

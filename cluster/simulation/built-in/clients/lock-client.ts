@@ -1,5 +1,5 @@
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import type { ClientContext, Completion } from "../../../interfaces/subject.ts";
+import type { ClientContext, Completion } from "../../../interfaces/system.ts";
 import type { Clerk, OnCompletion } from "./retrying-clerk.ts";
 
 /** Receives the completion of an operation, in the format of a history. */

@@ -1,10 +1,10 @@
 import type { ClientEnv, Json, NodeName, Request } from "../../../interfaces/node-env.ts";
-import type { Membership, NodeStatus, StatusProbe } from "../../../interfaces/subject.ts";
+import type { Membership, NodeStatus, StatusProbe } from "../../../interfaces/system.ts";
 import { type Fields, fieldsOf } from "../body-fields.ts";
 
 const request: Request = { method: "GET", path: "/status" };
 
-/** Implements `Subject.status` with `GET /status`. A response that is not a status counts as silence. */
+/** Implements `System.status` with `GET /status`. A response that is not a status counts as silence. */
 export function probeStatus(
   env: ClientEnv,
   node: NodeName,

@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import t from "tap";
 import { createVirtualClock } from "../../../../nemesis/testing/virtual-clock.ts";
 import type { Json, NodeName, Outcome, Request, Requester } from "../../../interfaces/node-env.ts";
-import type { ClientContext, Route } from "../../../interfaces/subject.ts";
+import type { ClientContext, Route } from "../../../interfaces/system.ts";
 import type { CallCompletion } from "./clerk-rules.ts";
 import { openClerk } from "./retrying-clerk.ts";
 

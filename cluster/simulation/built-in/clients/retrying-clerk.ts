@@ -1,5 +1,5 @@
 import type { NodeName, Outcome, Request } from "../../../interfaces/node-env.ts";
-import type { ClientContext } from "../../../interfaces/subject.ts";
+import type { ClientContext } from "../../../interfaces/system.ts";
 import { createRng, type Rng } from "../../../interfaces/utilities/rng.ts";
 import {
   type Call,

@@ -1,5 +1,5 @@
 import type { NodeName, Outcome, Request } from "../../../interfaces/node-env.ts";
-import type { ClientContext, Completion } from "../../../interfaces/subject.ts";
+import type { ClientContext, Completion } from "../../../interfaces/system.ts";
 import { type Fields, fieldsOf } from "../body-fields.ts";
 
 /** The backoff when no node is left to try. */

@@ -1,5 +1,5 @@
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import type { Client, ClientContext, Completion, Invocation } from "../../../interfaces/subject.ts";
+import type { Client, ClientContext, Completion, Invocation } from "../../../interfaces/system.ts";
 import { type Answer, answerOf, OnceClerk } from "../clients/send-once.ts";
 import { type ChunkCall, chunkSize, type MasterCall, type Placement } from "./messages.ts";
 

@@ -1,5 +1,5 @@
 import type { NodeOptions } from "../../../interfaces/program.ts";
-import type { OptionProblem, OptionSchema } from "../../../interfaces/subject.ts";
+import type { OptionProblem, OptionSchema } from "../../../interfaces/system.ts";
 import type { RaftOptions } from "../raft/core/raft-options.ts";
 import { raftOptionsDefault } from "../raft/core/raft-options.ts";
 import { sessionsMaxDefault } from "../versioned-store/state-machine.ts";

@@ -1,6 +1,6 @@
 import t from "tap";
 import { type NodeOptions, plantBug } from "../../../interfaces/program.ts";
-import type { Completion } from "../../../interfaces/subject.ts";
+import type { Completion } from "../../../interfaces/system.ts";
 import { openKvClient } from "../clients/kv-client.ts";
 import { createFakeWorld, type FakeWorld } from "../node-runtime/testing/fake-env.ts";
 import { M28 } from "./bugs/reads.ts";

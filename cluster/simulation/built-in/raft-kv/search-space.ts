@@ -4,7 +4,7 @@ import { raftOptionsOf } from "./options.ts";
 
 export const snapshotSizes: readonly number[] = [1, 2, 5, 5, 12, 12, 40, 40, 1000];
 
-/** The timing of a subject that runs Raft with the default timeouts. */
+/** The timing of a system that runs Raft with the default timeouts. */
 export const defaultTiming: Timing = {
   failoverMs: raftOptionsOf({}).electionTimeoutMaxMs,
   recoveryMs: 20_000,

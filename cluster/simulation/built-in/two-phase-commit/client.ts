@@ -1,5 +1,5 @@
 import { accounts, type Transfer } from "../../../interfaces/bank.ts";
-import type { Invocation, OpenClient } from "../../../interfaces/subject.ts";
+import type { Invocation, OpenClient } from "../../../interfaces/system.ts";
 import { OnceClerk } from "../clients/send-once.ts";
 import type { Step } from "./messages.ts";
 

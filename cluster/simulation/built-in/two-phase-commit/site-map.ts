@@ -1,5 +1,5 @@
 import type { NodeOptions } from "../../../interfaces/program.ts";
-import type { OptionProblem, OptionSchema } from "../../../interfaces/subject.ts";
+import type { OptionProblem, OptionSchema } from "../../../interfaces/system.ts";
 import { hashText } from "../raft/hash.ts";
 import { type Site, sites } from "./messages.ts";
 

@@ -1,4 +1,4 @@
-import type { Client, ClientContext, Completion, Invocation } from "../../../interfaces/subject.ts";
+import type { Client, ClientContext, Completion, Invocation } from "../../../interfaces/system.ts";
 import { type Answer, OnceClerk } from "../clients/send-once.ts";
 import type { Call, Result, WatchEvent } from "./api.ts";
 

@@ -2,7 +2,7 @@ import t from "tap";
 import type { BugRepro } from "../../../interfaces/bug-repro.ts";
 import { runRepro } from "../../simulator/bug-reproductions/run-repro.ts";
 import { repros } from "./repros.ts";
-import { subject } from "./subject.ts";
+import { system } from "./system.ts";
 
 t.test("repeats of old messages do not keep a session alive", async (t) => {
   const dropSession = repros["Z4"] as BugRepro;
@@ -14,5 +14,5 @@ t.test("repeats of old messages do not keep a session alive", async (t) => {
     },
   };
   for (const seed of [1, 2, 3])
-    t.same(runRepro({ repro, subject, bug: null, seed }), { isSetUp: true, findings: [] });
+    t.same(runRepro({ repro, system, bug: null, seed }), { isSetUp: true, findings: [] });
 });

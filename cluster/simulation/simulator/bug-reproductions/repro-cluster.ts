@@ -4,7 +4,7 @@ import type { ClockSetting, MessageLoss } from "../../../interfaces/control.ts";
 import { type DiskShape, plainDisk, type Unsynced } from "../../../interfaces/disks.ts";
 import { type LinkShape, plainLink } from "../../../interfaces/link-shape.ts";
 import type { Json, NodeName, TraceRecord } from "../../../interfaces/node-env.ts";
-import type { OpenClient } from "../../../interfaces/subject.ts";
+import type { OpenClient } from "../../../interfaces/system.ts";
 import { openObserved } from "../../../run/lifecycle/watch/observe-client.ts";
 import type { TraceJudge } from "../observe-nodes.ts";
 import { check, linksBetween, ScriptedCluster } from "../scripted-cluster.ts";

@@ -1,15 +1,15 @@
 import t from "tap";
-import { loadSubjects } from "../../registry/subjects.ts";
+import { loadSystems } from "../../registry/systems.ts";
 import { runRepro } from "./run-repro.ts";
 import { reprosOf, runRepros, seeds } from "./run-repros.ts";
 
 /** The maximum number of a system's bugs without a repro. Each needs an argument for why it is equivalent. */
 const equivalentMax = 4;
 
-for (const subject of await loadSubjects()) {
-  const { name, bugs } = subject;
+for (const system of await loadSystems()) {
+  const { name, bugs } = system;
   const repros = reprosOf[name] ?? {};
-  const isExposed = runRepros(new Map([[name, subject]]));
+  const isExposed = runRepros(new Map([[name, system]]));
 
   for (const bug of bugs) {
     const repro = repros[bug.id];
@@ -17,7 +17,7 @@ for (const subject of await loadSubjects()) {
     t.test(
       `${name} ${bug.id}: its repro exposes it, and passes on the correct build`,
       async (t) => {
-        const runs = seeds.map((seed) => runRepro({ repro, subject, bug: null, seed }));
+        const runs = seeds.map((seed) => runRepro({ repro, system, bug: null, seed }));
         for (const [at, { findings }] of runs.entries()) t.same(findings, [], `seed ${seeds[at]}`);
         const isComplete = runs.some(({ isSetUp }) => isSetUp);
         t.ok(isComplete, "the correct build runs the whole script");

@@ -4,7 +4,7 @@ import { withDefaults } from "../../../../workloads/src/yaml/schema.ts";
 import type { BugRepro, FindingKind } from "../../../interfaces/bug-repro.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import { plantBug } from "../../../interfaces/program.ts";
-import type { BugInfo, ProgramSubject } from "../../../interfaces/subject.ts";
+import type { BugInfo, ProgramSystem } from "../../../interfaces/system.ts";
 import { nodeNames } from "../../../interfaces/topology.ts";
 import type { RaftRules } from "../../built-in/raft/core/raft-state.ts";
 import { traceJudgeOf } from "../observe-nodes.ts";
@@ -22,7 +22,7 @@ export type ReproRun = {
 
 type ReproRequest = {
   readonly repro: BugRepro;
-  readonly subject: ProgramSubject;
+  readonly system: ProgramSystem;
   /** Null for the correct build. */
   readonly bug: BugInfo | null;
   readonly seed: number;
@@ -33,23 +33,23 @@ const recoverWithinMs = 10_000;
 const budget = { stepsMax: 1e6, configurationsMax: 1e6, shouldStop: () => false };
 
 /** Runs one repro with one seed, heals the cluster, requires it to recover, and checks the observations. */
-export function runRepro({ repro, subject, bug, seed }: ReproRequest): ReproRun {
+export function runRepro({ repro, system, bug, seed }: ReproRequest): ReproRun {
   const model = repro.model ?? "append-list";
   const program = bug?.bug
-    ? plantBug(subject.deployment.program, bug.bug)
-    : subject.deployment.program;
-  const watch = subject.protocol?.watch();
+    ? plantBug(system.deployment.program, bug.bug)
+    : system.deployment.program;
+  const watch = system.protocol?.watch();
   const stage: ReproCluster = new ReproCluster({
     program,
     rules: chooseElectionTimeouts(program.rules, (node) => stage.isFavoured(node)),
     nodes: nodeNames(repro.nodes),
-    options: withDefaults(repro.options ?? {}, subject.options),
+    options: withDefaults(repro.options ?? {}, system.options),
     seed,
     background: calm,
     codecs: false,
     model,
-    openClient: bug?.openClient ?? subject.openClient,
-    judge: traceJudgeOf(subject, watch),
+    openClient: bug?.openClient ?? system.openClient,
+    judge: traceJudgeOf(system, watch),
   });
 
   let isSetUp = true;

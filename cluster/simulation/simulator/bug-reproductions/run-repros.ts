@@ -1,5 +1,5 @@
 import type { BugRepro } from "../../../interfaces/bug-repro.ts";
-import type { BugInfo, ProgramSubject } from "../../../interfaces/subject.ts";
+import type { BugInfo, ProgramSystem } from "../../../interfaces/system.ts";
 import { repros as gfs } from "../../built-in/gfs/repros.ts";
 import * as kvsrv from "../../built-in/kvsrv/repros.ts";
 import * as primaryBackup from "../../built-in/primary-backup/repros.ts";
@@ -11,7 +11,7 @@ import { runRepro } from "./run-repro.ts";
 /** A repro relies on timing, so it may need another seed. */
 export const seeds: readonly number[] = [1, 2, 3, 4, 5, 6, 7, 8];
 
-/** The repros of each subject that has any. */
+/** The repros of each system that has any. */
 export const reprosOf: Readonly<Record<string, Readonly<Record<string, BugRepro>>>> = {
   kvsrv,
   "raft-kv": raftKv,
@@ -21,16 +21,16 @@ export const reprosOf: Readonly<Record<string, Readonly<Record<string, BugRepro>
   gfs,
 };
 
-/** Runs the subjects' repros. The result for a bug is whether one of a few seeds exposes it, or null if it has no repro. */
+/** Runs the systems' repros. The result for a bug is whether one of a few seeds exposes it, or null if it has no repro. */
 export function runRepros(
-  subjects: ReadonlyMap<string, ProgramSubject>,
+  systems: ReadonlyMap<string, ProgramSystem>,
 ): (bug: BugInfo) => boolean | null {
   return (bug) => {
-    const subject = [...subjects.values()].find(({ bugs }) => bugs.includes(bug));
-    const repro = subject && reprosOf[subject.name]?.[bug.id];
-    if (subject === undefined || repro === undefined) return null;
+    const system = [...systems.values()].find(({ bugs }) => bugs.includes(bug));
+    const repro = system && reprosOf[system.name]?.[bug.id];
+    if (system === undefined || repro === undefined) return null;
     return seeds.some((seed) =>
-      runRepro({ repro, subject, bug, seed }).findings.some(({ kind }) => kind === repro.shows),
+      runRepro({ repro, system, bug, seed }).findings.some(({ kind }) => kind === repro.shows),
     );
   };
 }

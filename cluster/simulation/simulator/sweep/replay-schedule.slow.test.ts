@@ -2,7 +2,7 @@ import t from "tap";
 import { firstDifference, run, type Setup, schedules } from "./testing/replay.ts";
 
 const seeds = 10;
-/** Workloads that have their own schedule or subject. */
+/** Workloads that have their own schedule or system. */
 const workloads = [
   ...["quickstart", "sim-members", "sim-gfs", "sim-lease-lock"],
   ...["sim-primary-backup", "sim-two-phase-commit", "sim-znodes", "kvsrv-unreliable"],

@@ -34,7 +34,7 @@ export function runSeed(
   if (isRepeated && isRepeatable(plan, checks)) verify(plan, seed, simulated);
   const untilNs = judged.checkedUntilNs ?? Number.POSITIVE_INFINITY;
   const { ok, fail, info } = countOutcomes(simulated.load.ops.filter(({ time }) => time < untilNs));
-  const kinds = plan.subject.events ?? [];
+  const kinds = plan.system.events ?? [];
   return {
     seed,
     verdict,

@@ -4,7 +4,7 @@ import { plainLink } from "../../../interfaces/link-shape.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import { createRng } from "../../../interfaces/utilities/rng.ts";
 import { program } from "../../built-in/raft-kv/program.ts";
-import { subject } from "../../built-in/raft-kv/subject.ts";
+import { system } from "../../built-in/raft-kv/system.ts";
 import type { BackgroundFaults } from "../world/background-faults.ts";
 import { createWorld, type World } from "../world/world.ts";
 
@@ -41,7 +41,7 @@ export function runRaftKv(seed: number, codecs: boolean, seconds: number): RaftK
   const world: World = createWorld({
     program,
     rules: program.rules,
-    options: withDefaults(options, subject.options),
+    options: withDefaults(options, system.options),
     nodes,
     seed,
     background,
@@ -52,7 +52,7 @@ export function runRaftKv(seed: number, codecs: boolean, seconds: number): RaftK
   });
   const rng = createRng(seed).fork("test");
   for (let thread = 0; thread < 4; thread++) {
-    const client = subject.openClient("append-list", {
+    const client = system.openClient("append-list", {
       env: world.clientEnv,
       nodes,
       process: thread,

@@ -15,8 +15,8 @@ function fakePool() {
   });
   const { signal } = new AbortController();
   const run = (seed: number, durationMs = 1000, hasDetails = true) => {
-    const subject = { deployment: { kind: "program", module: "" } };
-    const what = { subject, workload: { durationMs }, drainSignal: signal, abortSignal: signal };
+    const system = { deployment: { kind: "program", module: "" } };
+    const what = { system, workload: { durationMs }, drainSignal: signal, abortSignal: signal };
     return pool.run(what as SimRun, { kind: "memory", seed, hasDetails });
   };
   return { pool, threads, run };

@@ -41,7 +41,7 @@ export class ThreadPool {
     job: Of,
     onEvent?: (event: JobEvent) => void,
   ): Promise<ResultOf<Of>> {
-    const hosted = hostedOf(run.subject);
+    const hosted = hostedOf(run.system);
     const task = this.#taskOf(run, hosted && (await hosted.prepare()));
     const isLong = run.workload.durationMs > longRunMs;
     // A thread returns its memory only when it ends. In a sweep, the next seed needs that memory again.
@@ -84,7 +84,7 @@ export class ThreadPool {
 
   /** A thread keeps its plan for as long as it gets the same object. */
   #taskOf(
-    { workload, subject: { deployment }, bug: planted }: SimRun,
+    { workload, system: { deployment }, bug: planted }: SimRun,
     prepared: SimTask["prepared"],
   ): SimTask {
     assert(deployment.kind === "program", "the simulator supports only programs");

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { on } from "node:events";
 import { type MessagePort, parentPort } from "node:worker_threads";
-import type { ProgramSubject } from "../../../interfaces/subject.ts";
+import type { ProgramSystem } from "../../../interfaces/system.ts";
 import { openHost } from "../../registry/program-host.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { simulateRun } from "../driver/simulate-run.ts";
@@ -26,17 +26,17 @@ for await (const [message] of on(parentPort as MessagePort, "message")) {
 
 async function plansOf(task: SimTask): Promise<(seed: number) => SimPlan> {
   const own = task.prepared && openHost(task.prepared);
-  const subject = own?.subject ?? (await importSubject(task.module));
-  const subjects = new Map([[subject.name, subject]]);
-  const known = { ...registries, subjects, ...(own && { systemFiles: own.systemFiles }) };
+  const system = own?.system ?? (await importSystem(task.module));
+  const systems = new Map([[system.name, system]]);
+  const known = { ...registries, systems, ...(own && { systemFiles: own.systemFiles }) };
   const planOf = createPlans(task, known);
   return own ? (seed) => ({ ...planOf(seed), host: own.host }) : planOf;
 }
 
-/** A build bundles the built-in subjects with this file. Importing their modules would load a second copy. */
-async function importSubject(url: string): Promise<ProgramSubject> {
-  const loaded = [...registries.subjects.values()];
-  return loaded.find(({ deployment }) => deployment.module === url) ?? (await import(url)).subject;
+/** A build bundles the built-in systems with this file. Importing their modules would load a second copy. */
+async function importSystem(url: string): Promise<ProgramSystem> {
+  const loaded = [...registries.systems.values()];
+  return loaded.find(({ deployment }) => deployment.module === url) ?? (await import(url)).system;
 }
 
 function runJob(plan: SimPlan, job: Job): ResultOf<Job> {

@@ -1,5 +1,5 @@
 import type { Json, Network, NodeName, TraceRecord } from "../../../interfaces/node-env.ts";
-import type { NodeStatus } from "../../../interfaces/subject.ts";
+import type { NodeStatus } from "../../../interfaces/system.ts";
 
 /** Called in the middle of the node's step, so it must not act on the world. */
 export type OnProtocolEvent = (node: NodeName, kind: string) => void;

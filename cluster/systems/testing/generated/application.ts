@@ -1,5 +1,5 @@
 import { validateHeaderValue } from "node:http";
-import type { Invocation } from "../../../interfaces/subject.ts";
+import type { Invocation } from "../../../interfaces/system.ts";
 import type { TextOutcome, TextRequest } from "../../clients/exchange-text.ts";
 import { hasServerIds, type Shape, type Step } from "./scenarios.ts";
 import { apply, type Stored, type Write } from "./truth.ts";

@@ -1,7 +1,7 @@
 import type { CheckResult, Op } from "porcupine-ts";
 import { nemesisLine, newLine } from "../../../../workloads/src/clients/recorder.ts";
-import type { Completion, Invocation } from "../../../interfaces/subject.ts";
-import type { System } from "../../system.ts";
+import type { Completion, Invocation } from "../../../interfaces/system.ts";
+import type { SystemFile } from "../../system-file.ts";
 import { connectLookups, type LookupRun } from "../open-lookups.ts";
 import { probeQuickly } from "../web-application.ts";
 import { type GeneratedApplication, type Order, writeOf } from "./application.ts";
@@ -32,7 +32,7 @@ export class Player {
   readonly #sent: Sent[] = [];
   #isLockedOut = false;
 
-  constructor(shape: Shape, system: System, application: GeneratedApplication) {
+  constructor(shape: Shape, system: SystemFile, application: GeneratedApplication) {
     this.#shape = shape;
     this.#application = application;
     this.#run = connectLookups(system, 1);

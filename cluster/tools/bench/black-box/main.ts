@@ -2,7 +2,7 @@ import { parseArgs } from "node:util";
 import { messageOf } from "porcupine-ts";
 import { parseInteger, parseTime } from "../../../cli/terminal/inputs.ts";
 import { InputError } from "../../../interfaces/errors.ts";
-import type { BugInfo } from "../../../interfaces/subject.ts";
+import type { BugInfo } from "../../../interfaces/system.ts";
 import { errorKind } from "../../../run/execute/error-kind.ts";
 import { failedCheckers } from "../../../run/execute/sim-summary.ts";
 import type { RunPlan } from "../../../run/planning/plan-run.ts";

@@ -4,18 +4,18 @@ import type { Control, Done, RunScript } from "../../../interfaces/control.ts";
 import { containersOf } from "../../../interfaces/deployment.ts";
 import type { MemberControl } from "../../../interfaces/members.ts";
 import type { ClientEnv } from "../../../interfaces/node-env.ts";
-import type { AdminCommand, ProgramSubject } from "../../../interfaces/subject.ts";
+import type { AdminCommand, ProgramSystem } from "../../../interfaces/system.ts";
 import { requestsOf } from "../../../run/lifecycle/stages/nemesis-requests.ts";
 import type { RunPlan } from "../../../run/planning/plan-run.ts";
 
 /** Adds the commands of `systems/raft-kv-maintenance.yaml`, as an operator's tool would implement them with the nodes' API. */
 export function withOperator(
   control: Control,
-  { subject }: RunPlan,
-  builtIn: ProgramSubject,
+  { system }: RunPlan,
+  builtIn: ProgramSystem,
   env: ClientEnv,
 ): { readonly control: Control; readonly runOrder?: RunScript } {
-  const { membership, spares = [] } = containersOf(subject) ?? {};
+  const { membership, spares = [] } = containersOf(system) ?? {};
   if (membership === undefined) return { control };
   const { status, order } = requestsOf(builtIn, env);
   const findLead = (on: string, done: (lead: Lead | null) => void): void =>

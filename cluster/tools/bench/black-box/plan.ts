@@ -5,7 +5,7 @@ import { planCell } from "../../../campaign/plan-campaign.ts";
 import { readCampaign } from "../../../cli/read-campaign.ts";
 import { dockerDriver } from "../../../drivers/docker/docker-driver.ts";
 import type { Driver } from "../../../interfaces/control.ts";
-import type { NodeStatus, ProgramSubject } from "../../../interfaces/subject.ts";
+import type { NodeStatus, ProgramSystem } from "../../../interfaces/system.ts";
 import { mapValues } from "../../../interfaces/utilities/callbacks.ts";
 import { projectRoot } from "../../../interfaces/utilities/project.ts";
 import type { RunPlan } from "../../../run/planning/plan-run.ts";
@@ -14,7 +14,7 @@ import { loadRegistries } from "../../../simulation/registry/registry.ts";
 import { capabilities } from "../../../simulation/simulator/world/control.ts";
 
 const registries = await loadRegistries();
-export const builtInSystems: readonly ProgramSubject[] = [...registries.subjects.values()];
+export const builtInSystems: readonly ProgramSystem[] = [...registries.systems.values()];
 
 const docker = dockerDriver();
 /** It only plans runs. The simulator's other faults are out of reach of a system file. */
@@ -28,7 +28,7 @@ export type Settings = Pick<RunSettings, "variant" | "nemesis" | "duration">;
 
 /** Plans `whitewater run systems/NAME.yaml` for Docker. Only the nodes' options and their status come from the built-in system. */
 export async function planDefaultRun(
-  builtIn: ProgramSubject,
+  builtIn: ProgramSystem,
   seed: number,
   settings: Settings = {},
 ): Promise<RunPlan> {
@@ -37,7 +37,7 @@ export async function planDefaultRun(
     fileOf(builtIn.name),
     { ...settings, driver: driver.name, seed },
     {
-      registries: { ...registries, subjects: new Map() },
+      registries: { ...registries, systems: new Map() },
       driverFor: async () => driver,
       drainSignal: signal,
       abortSignal: signal,
@@ -52,13 +52,13 @@ export type PlanBoot = (seed: number) => RunPlan;
 
 /** The same for the boots of `whitewater campaign systems/NAME.yaml`, whose seeds choose the variants. */
 export async function planSearch(
-  builtIn: ProgramSubject,
+  builtIn: ProgramSystem,
   name: string = builtIn.name,
 ): Promise<PlanBoot> {
   const file = fileOf(name);
   const read = await readCampaign(
     { file, text: readFileSync(file, "utf8") },
-    { ...registries, subjects: new Map() },
+    { ...registries, systems: new Map() },
     {},
   );
   const { runs, withSeed = (cell, seed) => ({ ...cell, seed }) } = read.campaign;
@@ -70,18 +70,18 @@ function fileOf(name: string): string {
   return join(projectRoot, "cluster/tools/bench/black-box/systems", `${name}.yaml`);
 }
 
-function withNodesOf(builtIn: ProgramSubject, plan: RunPlan): RunPlan {
-  const variant = plan.subject.source?.variant ?? {};
+function withNodesOf(builtIn: ProgramSystem, plan: RunPlan): RunPlan {
+  const variant = plan.system.source?.variant ?? {};
   const options = mapValues(builtIn.options, (schema, name) =>
     JSON.parse(variant[name] ?? `${schema.default}`),
   );
   const { spares = [] } = plan.terms.topology;
   if (spares.length > 0) options["initialVoters"] = plan.workload.nodes - spares.length;
-  const status: ProgramSubject["status"] = (env, node, timeoutMs, done) =>
+  const status: ProgramSystem["status"] = (env, node, timeoutMs, done) =>
     builtIn.status(env, node, timeoutMs, (probe) =>
       done(probe.kind === "answers" ? { ...probe, status: leadershipIn(probe.status) } : probe),
     );
-  return { ...plan, workload: { ...plan.workload, options }, subject: { ...plan.subject, status } };
+  return { ...plan, workload: { ...plan.workload, options }, system: { ...plan.system, status } };
 }
 
 /** What the `leader` request of `replicated.yaml` reads. A single server has no such request. */

@@ -1,5 +1,5 @@
 import t from "tap";
-import type { ProgramSubject } from "../../../interfaces/subject.ts";
+import type { ProgramSystem } from "../../../interfaces/system.ts";
 import { failedCheckers } from "../../../run/execute/sim-summary.ts";
 import { builtInSystems, planDefaultRun, planSearch, type Settings } from "./plan.ts";
 import { searchVirtually } from "./search.ts";
@@ -53,7 +53,7 @@ t.test(
 );
 
 t.test("the search finds bugs that need another variant or a script", async (t) => {
-  const builtIn = builtInSystems.find(({ name }) => name === "raft-kv") as ProgramSubject;
+  const builtIn = builtInSystems.find(({ name }) => name === "raft-kv") as ProgramSystem;
   const planBoot = await planSearch(builtIn);
   // This shows that the bugs are within reach. `npm run bench -- black-box` measures how soon they are found.
   const settings = { budgetMs: 3_600_000, firstSeed: 1 } as const;
@@ -66,7 +66,7 @@ t.test("the search finds bugs that need another variant or a script", async (t) 
 });
 
 t.test("the search finds a follower that never serves again", async (t) => {
-  const builtIn = builtInSystems.find(({ name }) => name === "raft-kv") as ProgramSubject;
+  const builtIn = builtInSystems.find(({ name }) => name === "raft-kv") as ProgramSystem;
   const planted = { builtIn, bug: builtIn.bugs.find(({ id }) => id === "M53") ?? null };
   const settings = { budgetMs: 1_800_000, firstSeed: 1 };
 
@@ -74,7 +74,7 @@ t.test("the search finds a follower that never serves again", async (t) => {
 });
 
 t.test("with `maintenance`, the search finds bugs of membership and of transfers", async (t) => {
-  const builtIn = builtInSystems.find(({ name }) => name === "raft-kv") as ProgramSubject;
+  const builtIn = builtInSystems.find(({ name }) => name === "raft-kv") as ProgramSystem;
   const planBoot = await planSearch(builtIn, "raft-kv-maintenance");
   const settings = { budgetMs: 5_400_000, firstSeed: 1 } as const;
 

@@ -3,7 +3,7 @@ import type { Op } from "porcupine-ts";
 import type { Control } from "../../../interfaces/control.ts";
 import { lastLinesOfLog } from "../../../interfaces/exits.ts";
 import { plantBug } from "../../../interfaces/program.ts";
-import type { BugInfo, ProgramSubject } from "../../../interfaces/subject.ts";
+import type { BugInfo, ProgramSystem } from "../../../interfaces/system.ts";
 import { nodeNames } from "../../../interfaces/topology.ts";
 import { awaitHealth } from "../../../run/lifecycle/stages/await-health.ts";
 import { createClientsAndNemesis } from "../../../run/lifecycle/stages/clients-and-nemesis.ts";
@@ -26,7 +26,7 @@ import {
 import { createWorld, type World } from "../../../simulation/simulator/world/world.ts";
 import { withOperator } from "./operator.ts";
 
-export type Planted = { readonly builtIn: ProgramSubject; readonly bug: BugInfo | null };
+export type Planted = { readonly builtIn: ProgramSystem; readonly bug: BugInfo | null };
 
 export type VirtualRun = {
   readonly load: Load;
@@ -49,8 +49,8 @@ export function runVirtually(
   { builtIn, bug }: Planted,
   onProgress: RunContext["onProgress"] = null,
 ): VirtualRun {
-  const { workload, seed, subject } = plan;
-  const nodes = nodeNames(workload.nodes, subject);
+  const { workload, seed, system } = plan;
+  const nodes = nodeNames(workload.nodes, system);
   const { program: correct } = builtIn.deployment;
   const program = bug?.bug ? plantBug(correct, bug.bug) : correct;
   const { begin, onLog, logs } = observeNodes(nodes, undefined, null);
@@ -59,7 +59,7 @@ export function runVirtually(
   begin(world);
   const env = world.clientEnv;
   let isUp = false;
-  awaitHealth({ nodes, subject, env, withinMs: 30_000, giveUp: () => null }, (error) => {
+  awaitHealth({ nodes, system, env, withinMs: 30_000, giveUp: () => null }, (error) => {
     assert.ifError(error);
     isUp = true;
   });
@@ -70,7 +70,7 @@ export function runVirtually(
   // It also knows the spares, because one of them may become the leader.
   const openClient: typeof open = (model, context) => open(model, { ...context, env, nodes });
   const load = recordLoad(
-    { ...plan, onProgress, subject: { ...subject, openClient } },
+    { ...plan, onProgress, system: { ...system, openClient } },
     builtIn,
     world,
     logs,
@@ -80,7 +80,7 @@ export function runVirtually(
 
 function recordLoad(
   plan: RunPlan & RunContext,
-  builtIn: ProgramSubject,
+  builtIn: ProgramSystem,
   world: World,
   logs: VirtualRun["logs"],
 ): Load {

@@ -5,7 +5,7 @@ import { parseArgs } from "node:util";
 import { median } from "../../../../reports/median.ts";
 import { parseInteger } from "../../../cli/terminal/inputs.ts";
 import { projectRoot } from "../../../interfaces/utilities/project.ts";
-import { loadSubjects } from "../../../simulation/registry/subjects.ts";
+import { loadSystems } from "../../../simulation/registry/systems.ts";
 import { openSearch, type SoughtBug, seedsPerSearch } from "./planted-copy.ts";
 
 const { values: flags, positionals } = parseArgs({
@@ -21,9 +21,9 @@ const [baseline] = positionals;
 if (baseline === undefined) throw new Error("pass the folder of the checkout to compare with");
 const rounds = parseInteger("--rounds", flags.rounds, 1, 1000);
 const runsMax = parseInteger("--runs", flags.runs, 1, seedsPerSearch);
-const subjects = await loadSubjects();
+const systems = await loadSystems();
 const bugs = flags.bugs.split(",").map((id) => {
-  const subject = subjects.find(({ bugs }) => bugs.some((bug) => bug.id === id))?.name;
+  const subject = systems.find(({ bugs }) => bugs.some((bug) => bug.id === id))?.name;
   if (subject === undefined) throw new Error(`--bugs must list IDs such as M8, got ${id}`);
   return { id, subject };
 });

@@ -1,5 +1,5 @@
 // Measures how quickly the search of `scorecard` catches bugs that nobody tuned it for. A language model wrote the bugs in
-// unseen-bugs.json from the subjects' code, without seeing the schedules or the generic workloads.
+// unseen-bugs.json from the systems' code, without seeing the schedules or the generic workloads.
 // If you work on the search, do not open that file or use --reveal: a bug that you have seen no longer measures anything.
 //
 //   npm run bench -- search [--runs 1000] [--only U01,U02] [--searches 1] [--checkout DIR] [--out FILE] [--reveal]
@@ -12,7 +12,7 @@ import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { parseInteger } from "../../../cli/terminal/inputs.ts";
 import { projectRoot } from "../../../interfaces/utilities/project.ts";
-import { loadSubjects } from "../../../simulation/registry/subjects.ts";
+import { loadSystems } from "../../../simulation/registry/systems.ts";
 import { openSearch, type SoughtBug, seedsPerSearch } from "./planted-copy.ts";
 import { unseenBugs } from "./unseen-bugs.ts";
 
@@ -38,7 +38,7 @@ const { values: flags } = parseArgs({
 const runsMax = parseInteger("--runs", flags.runs, 1, seedsPerSearch);
 const searches = parseInteger("--searches", flags.searches, 1, 1000);
 const known: readonly SoughtBug[] = flags.catalogue
-  ? (await loadSubjects()).flatMap(({ name: subject, bugs }) =>
+  ? (await loadSystems()).flatMap(({ name: subject, bugs }) =>
       bugs.flatMap(({ id, equivalent }) => (equivalent === null ? { id, subject } : [])),
     )
   : unseenBugs;

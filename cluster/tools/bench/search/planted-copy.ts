@@ -63,9 +63,9 @@ export async function openSearch(checkout: string): Promise<Search> {
     rmSync(proof, { force: true });
     const undo = bug !== null && "file" in bug ? plant(copy, bug, proof) : null;
     await bundleThreads(join(copy, "dist"));
-    const system = findByName("subject", subject, registries.subjects);
-    const planted = bug === null || undo !== null ? null : findBug(system, bug.id);
-    const run = { ...signals, workload, subject: system, bug: planted };
+    const found = findByName("system", subject, registries.systems);
+    const planted = bug === null || undo !== null ? null : findBug(found, bug.id);
+    const run = { ...signals, workload, system: found, bug: planted };
     const before = process.cpuUsage();
     let isCaught = false;
     const report = (result: SeedResult | null): void => {

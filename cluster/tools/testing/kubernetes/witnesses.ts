@@ -70,7 +70,7 @@ export async function bootWitnesses(
       version: null,
     },
     run: "witnesses",
-    subject: "witnesses",
+    systemName: "witnesses",
     nodes,
     needs: new Set([...driver.capabilities].filter((need) => need !== "named-calls")),
     originNs: Number(process.hrtime.bigint()),

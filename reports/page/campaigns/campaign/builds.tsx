@@ -13,7 +13,7 @@ import {
 import { plural } from "../../../wording/describe.ts";
 import { DataTable, numeric, Section } from "../../shared/table.tsx";
 
-/** Compares a system's images, or a subject with and without a planted bug. Renders nothing for a single build. */
+/** Compares a system's images, or a system with and without a planted bug. Renders nothing for a single build. */
 export function BuildsSection(props: {
   readonly comparisons: readonly BuildComparison[];
 }): VNode | null {

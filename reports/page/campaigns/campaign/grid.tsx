@@ -1,11 +1,11 @@
 import type { VNode } from "preact";
-import { type Grid, type GridCell, scheduleName, subjectName } from "../../../campaign/cells.ts";
+import { type Grid, type GridCell, scheduleName, systemName } from "../../../campaign/cells.ts";
 import { classNamed } from "../../../explanation/anomaly-classes.ts";
 import { plural } from "../../../wording/describe.ts";
 import { Section, Table } from "../../shared/table.tsx";
 import { Counts, countsInWords, present, ShareBar } from "../marks.tsx";
 
-/** Workloads and subjects by schedules. Selecting a cell filters the runs listed below. */
+/** Workloads and systems by schedules. Selecting a cell filters the runs listed below. */
 export function GridSection(props: {
   readonly grid: Grid;
   readonly chosen: string | null;
@@ -18,8 +18,7 @@ export function GridSection(props: {
         {grid.rows.map((row) => (
           <tr key={`${row.workload} ${row.subject} ${row.bug}`}>
             <th scope="row">
-              {row.workload}{" "}
-              {subjectName(row) !== row.workload && <small>{subjectName(row)}</small>}
+              {row.workload} {systemName(row) !== row.workload && <small>{systemName(row)}</small>}
             </th>
             {row.cells.map((cell, at) => (
               <td key={grid.schedules[at]} class="cell">

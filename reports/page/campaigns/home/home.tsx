@@ -1,6 +1,6 @@
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
-import { namesIn, subjectName } from "../../../campaign/cells.ts";
+import { namesIn, systemName } from "../../../campaign/cells.ts";
 import type { HomeData, ListedCampaign, ListedRun } from "../../../campaign/page-data.ts";
 import { trendsOf } from "../../../campaign/trend.ts";
 import { classNamed } from "../../../explanation/anomaly-classes.ts";
@@ -108,7 +108,7 @@ function RunList(
 }
 
 const runColumns: readonly Column<ListedRun>[] = [
-  { id: "subject", title: "System", by: subjectName },
+  { id: "subject", title: "System", by: systemName },
   { id: "driver", title: "Driver", by: ({ driver }) => driver },
   { id: "seed", title: "Seed", isNumber: true, by: ({ seed }) => seed },
   { id: "sentence", title: "What happened", show: Summary },
@@ -127,7 +127,7 @@ function factsOf(
   if ("outcome" in row) {
     const { outcome, workload, subject, bug, path, sentence, seed } = row;
     const names = { campaign: [], workload: [workload], subject: [subject], bug: bug ? [bug] : [] };
-    return [[outcome], names, [path, sentence, workload, subjectName(row), seed].join(" ")];
+    return [[outcome], names, [path, sentence, workload, systemName(row), seed].join(" ")];
   }
   const { name, path, counts, workloads, subjects, bugs, sightings } = row;
   const found = sightings.flatMap(({ cell, symptoms }) => [

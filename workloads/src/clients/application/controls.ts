@@ -1,6 +1,6 @@
 import type { LookupRule, Op } from "porcupine-ts";
 import type { Call, CustomOperations } from "../../../../cluster/interfaces/custom-operations.ts";
-import type { Completion } from "../../../../cluster/interfaces/subject.ts";
+import type { Completion } from "../../../../cluster/interfaces/system.ts";
 import type { Rng } from "../../../../cluster/interfaces/utilities/rng.ts";
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
 import { type CustomGenerator, withCustomOperations } from "../generators/custom.ts";

@@ -1,5 +1,5 @@
 import type { CustomOperations } from "../../../../cluster/interfaces/custom-operations.ts";
-import type { Completion, Invocation } from "../../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../../cluster/interfaces/system.ts";
 import type { StepSpec } from "../../operation-spec.ts";
 import type { Caller } from "../generators/model-generator.ts";
 

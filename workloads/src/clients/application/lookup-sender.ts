@@ -1,6 +1,6 @@
 import type { Call, LookupResponse } from "../../../../cluster/interfaces/custom-operations.ts";
 import type { Clock } from "../../../../cluster/interfaces/node-env.ts";
-import type { Client, Completion, Invocation } from "../../../../cluster/interfaces/subject.ts";
+import type { Client, Completion, Invocation } from "../../../../cluster/interfaces/system.ts";
 import {
   Interpreter,
   inParallel,

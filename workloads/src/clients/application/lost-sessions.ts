@@ -4,7 +4,7 @@ import type {
   Completion,
   Invocation,
   ProbeResponse,
-} from "../../../../cluster/interfaces/subject.ts";
+} from "../../../../cluster/interfaces/system.ts";
 import { type Routine, resultOf, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import { type JournalLine, newLine } from "../recorder.ts";
 

@@ -3,7 +3,7 @@ import type {
   CustomOperation,
   CustomOperations,
 } from "../../../../cluster/interfaces/custom-operations.ts";
-import type { Invocation } from "../../../../cluster/interfaces/subject.ts";
+import type { Invocation } from "../../../../cluster/interfaces/system.ts";
 import { everyStep } from "../../operation-spec.ts";
 import type { Workload } from "../../workload.ts";
 import { customModel, modelOf } from "../../workload-model.ts";

@@ -1,10 +1,10 @@
 import type { Clock } from "../../../../cluster/interfaces/node-env.ts";
-import type { Completion } from "../../../../cluster/interfaces/subject.ts";
 import {
   type SuiteRequest,
   type SuiteResponse,
   suiteMethods,
 } from "../../../../cluster/interfaces/suite.ts";
+import type { Completion } from "../../../../cluster/interfaces/system.ts";
 import { newLine, type Recorder } from "../recorder.ts";
 
 /** What the requests of one round showed. */
@@ -39,7 +39,7 @@ export function errorsIn({ routes }: Tally): string[] {
 
 /**
  * How a round did worse than the `usual` ones, which had no faults. A load tool without thresholds exits with code 0 whatever the
- * responses are. The result completes a sentence whose subject is the round.
+ * responses are. The result completes a sentence whose system is the round.
  */
 export function hiddenFailure(round: Tally, usual: readonly Tally[]): string | undefined {
   const tolerated = usual.flatMap(errorsIn);

@@ -3,7 +3,7 @@ import type {
   CustomOperation,
   CustomOperations,
 } from "../../../../cluster/interfaces/custom-operations.ts";
-import type { Completion, Invocation } from "../../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../../cluster/interfaces/system.ts";
 import { mappingIn } from "../../yaml/yaml-source.ts";
 import { isLaterStep, Journeys, type Step } from "../application/journeys.ts";
 import type { Caller, Draws, ModelGenerator, Target } from "./model-generator.ts";

@@ -1,4 +1,4 @@
-import type { Completion } from "../../../../cluster/interfaces/subject.ts";
+import type { Completion } from "../../../../cluster/interfaces/system.ts";
 import { listIn, mappingIn } from "../../yaml/yaml-source.ts";
 
 /** A revision, or an opaque token. */

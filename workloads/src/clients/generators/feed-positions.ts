@@ -1,4 +1,4 @@
-import type { Completion, Invocation } from "../../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../../cluster/interfaces/system.ts";
 import type { Rng } from "../../../../cluster/interfaces/utilities/rng.ts";
 import { mappingIn } from "../../yaml/yaml-source.ts";
 import { eventsIn, isGone, type Position } from "./feed-events.ts";

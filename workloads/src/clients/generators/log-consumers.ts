@@ -1,5 +1,5 @@
 import { compareOffsets } from "porcupine-ts";
-import type { Completion, Invocation } from "../../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../../cluster/interfaces/system.ts";
 import { listIn, mappingIn } from "../../yaml/yaml-source.ts";
 
 export type Offset = number | string;

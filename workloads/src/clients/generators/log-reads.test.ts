@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Op } from "porcupine-ts";
 import { checkers } from "porcupine-ts";
 import t from "tap";
-import type { Completion, Invocation } from "../../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../../cluster/interfaces/system.ts";
 import { ReplicatedStore } from "../../testing/matrix/replicated-store.ts";
 import { LogConsumers } from "./log-consumers.ts";
 import { finalLogReads } from "./log-reads.ts";

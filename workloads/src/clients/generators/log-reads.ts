@@ -1,4 +1,4 @@
-import type { Invocation } from "../../../../cluster/interfaces/subject.ts";
+import type { Invocation } from "../../../../cluster/interfaces/system.ts";
 import { mappingIn } from "../../yaml/yaml-source.ts";
 import { entriesIn, isOffset, type LogConsumers, type Offset, reaches } from "./log-consumers.ts";
 import type { Draws, ReadScript } from "./model-generator.ts";

@@ -1,4 +1,4 @@
-import type { Invocation } from "../../../../cluster/interfaces/subject.ts";
+import type { Invocation } from "../../../../cluster/interfaces/system.ts";
 import type { OperationSpec } from "../../operation-spec.ts";
 import { lengthOf } from "../../transaction-length.ts";
 import { LogConsumers } from "./log-consumers.ts";

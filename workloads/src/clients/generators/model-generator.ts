@@ -1,4 +1,4 @@
-import type { Completion, Invocation } from "../../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../../cluster/interfaces/system.ts";
 import type { Rng } from "../../../../cluster/interfaces/utilities/rng.ts";
 import type { OperationSpec } from "../../operation-spec.ts";
 
@@ -21,7 +21,7 @@ export type Draws = {
   readonly drawKey: (operation: OperationSpec) => string;
   /** The names of the workload's operations. */
   readonly functions: readonly string[];
-  /** See `Subject.amount`. */
+  /** See `System.amount`. */
   readonly amount?: number | undefined;
   /** The options of the checker that is named after the model. */
   readonly guarantees?: Readonly<Record<string, unknown>> | undefined;

@@ -1,4 +1,4 @@
-import type { Invocation } from "../../../../cluster/interfaces/subject.ts";
+import type { Invocation } from "../../../../cluster/interfaces/system.ts";
 import type { Draws, ModelGenerator } from "./model-generator.ts";
 
 /**

@@ -2,7 +2,7 @@ import type {
   CustomOperation,
   CustomOperations,
 } from "../../../../cluster/interfaces/custom-operations.ts";
-import type { Invocation } from "../../../../cluster/interfaces/subject.ts";
+import type { Invocation } from "../../../../cluster/interfaces/system.ts";
 import { isMapping, mappingIn } from "../../yaml/yaml-source.ts";
 import { objectNamed, takenValues } from "../application/objects.ts";
 import type { Target } from "./model-generator.ts";

@@ -1,4 +1,4 @@
-import type { Route } from "../../../../cluster/interfaces/subject.ts";
+import type { Route } from "../../../../cluster/interfaces/system.ts";
 import type { Range } from "../../../../nemesis/plan/nemesis-spec.ts";
 import {
   type ClientGroup,

@@ -4,7 +4,7 @@ import { oneGroup } from "../../../../cluster/interfaces/topology.ts";
 import { createRng } from "../../../../cluster/interfaces/utilities/rng.ts";
 import { loadRegistries } from "../../../../cluster/simulation/registry/registry.ts";
 import { loadWorkload } from "../../reader/load-workload.ts";
-import type { RegisteredSubject } from "../../reader/registries.ts";
+import type { RegisteredSystem } from "../../reader/registries.ts";
 import { drawBoot } from "./draw-boot.ts";
 import { drawEpisodes } from "./draw-episodes.ts";
 import { injectionsIn, type Plot } from "./plot.ts";
@@ -47,19 +47,19 @@ t.test("every boot is a valid workload", async (t) => {
       operations: [{ f: "write" }],
       check: [{ checker: "stats" }],
     };
-    const subject = {
-      ...registries.subjects.get("raft-kv"),
+    const system = {
+      ...registries.systems.get("raft-kv"),
       ...{ name: "own", models: { register: ["write"] }, options: {}, protocol: undefined },
       ...{ nodesDefault: shape.nodes.length, nodeCounts: [shape.nodes.length] },
       adminCommands: maintenance.admin,
       findOptionProblem: () => null,
       topology: () => shape,
       defaults: () => ({ shape, workload }),
-    } as unknown as RegisteredSubject;
+    } as unknown as RegisteredSystem;
     const boot = (seed: number) =>
       loadWorkload({
         ...{ file: "own.yaml", text: "{ name: own, system: own, search: true }", seed },
-        registries: { ...registries, subjects: new Map([["own", subject]]) },
+        registries: { ...registries, systems: new Map([["own", system]]) },
         bootLoadMs: 450_000,
       }).nemesis;
     const nemesis = boot(2);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { isReadOnly } from "porcupine-ts";
-import type { Completion, Invocation } from "../../../../cluster/interfaces/subject.ts";
+import type { Completion, Invocation } from "../../../../cluster/interfaces/system.ts";
 import { type ModelName, models } from "../../models/models.ts";
 import { dataTypes } from "./data-types.ts";
 

@@ -1,4 +1,4 @@
-import type { Completion } from "../../../../cluster/interfaces/subject.ts";
+import type { Completion } from "../../../../cluster/interfaces/system.ts";
 
 /** A response, and the change that the operation adds to the log of its key. */
 export type Step = Completion & { readonly change?: unknown };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { checkers, type Op } from "porcupine-ts";
 import type { Clock } from "../../../../cluster/interfaces/node-env.ts";
-import type { Client, Completion, Invocation } from "../../../../cluster/interfaces/subject.ts";
+import type { Client, Completion, Invocation } from "../../../../cluster/interfaces/system.ts";
 import { createRng, type Rng } from "../../../../cluster/interfaces/utilities/rng.ts";
 import { createVirtualClock } from "../../../../nemesis/testing/virtual-clock.ts";
 import { createGenerator } from "../../clients/generator.ts";
@@ -15,7 +15,7 @@ import { nodes, ReplicatedStore, resurrectsAfterMs } from "./replicated-store.ts
 const budget = { stepsMax: 20_000_000, configurationsMax: 4_000_000, shouldStop: () => false };
 const recoveryMs = 500;
 
-export type Trial = {
+export type CellRun = {
   readonly behavior: Behavior;
   readonly model: ModelName;
   readonly seed: number;
@@ -26,7 +26,7 @@ export type Trial = {
 };
 
 /** Runs a behavior at every level of a model, and describes each cell whose verdict is not the expected one. */
-export function wrongCells(trial: Trial): string[] {
+export function wrongCells(trial: CellRun): string[] {
   let wrong = compare(trial);
   if (!trial.behavior.missedBy?.includes(trial.model)) return wrong;
   // A run may detect a missed defect by luck. The gap counts as closed only if many runs in a row do.
@@ -35,7 +35,7 @@ export function wrongCells(trial: Trial): string[] {
   return wrong;
 }
 
-function compare(trial: Trial): string[] {
+function compare(trial: CellRun): string[] {
   const { behavior, model, seed, isQuick } = trial;
   const named: readonly string[] = Object.values(behavior.isolation ?? {}).flat();
   /** Levels share a run if the same checks steer its final reads. */
@@ -83,7 +83,7 @@ function checksAt(model: ModelName, level: string): readonly CheckSpec[] {
 
 /** The model's default load and the final reads, in virtual time. */
 export function historyOf(
-  { behavior, model, seed, durationMs }: Trial,
+  { behavior, model, seed, durationMs }: CellRun,
   check: readonly CheckSpec[],
 ): Op[] {
   const clock = createVirtualClock();

@@ -1,6 +1,6 @@
 import { checkLinearizable, type Model, models, type Op, operationsOf } from "porcupine-ts";
 import type { ClientEnv, NodeName, Outcome } from "../../../../../interfaces/node-env.ts";
-import type { Client, Completion, Invocation, Subject } from "../../../../../interfaces/subject.ts";
+import type { Client, Completion, Invocation, System } from "../../../../../interfaces/system.ts";
 import { Lab, type LabOptions } from "../lab.ts";
 
 /** The lab's clerks wait forever, so these clerks wait longer than any scenario lasts. */
@@ -8,7 +8,7 @@ const timeoutMsDefault = 600_000;
 /** labrpc reports a lost message to its caller promptly, so the scenarios' time limits do not allow for timeouts. */
 const lossNoticedMs = 13;
 
-export type KvLabOptions = LabOptions & { readonly subject: Subject };
+export type KvLabOptions = LabOptions & { readonly system: System };
 
 export type LabClientOptions = {
   /** The nodes that the client can reach. The default is all nodes. */
@@ -29,14 +29,14 @@ export type LabClient = {
 export class KvLab extends Lab {
   /** Keyed by the clients' model. */
   readonly #histories = new Map<string, Op[]>();
-  readonly #subject: Subject;
+  readonly #system: System;
   readonly #isUnreliable: boolean;
   #processes = 0;
   #clients = 0;
 
   constructor(options: KvLabOptions) {
     super(options);
-    this.#subject = options.subject;
+    this.#system = options.system;
     this.#isUnreliable = options.isUnreliable === true;
   }
 
@@ -71,7 +71,7 @@ export class KvLab extends Lab {
     };
     const reopen = (): Client => {
       process = this.#processes++;
-      return this.#subject.openClient(model, {
+      return this.#system.openClient(model, {
         env,
         nodes: this.nodes,
         process,

@@ -1,7 +1,7 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { program } from "../../../../built-in/kvsrv/program.ts";
-import { subject } from "../../../../built-in/kvsrv/subject.ts";
+import { system } from "../../../../built-in/kvsrv/system.ts";
 import type { Scenario } from "../scenario.ts";
 import { KvLab } from "./kv-lab.ts";
 
@@ -12,7 +12,7 @@ const bytesPerClientMax = 200;
 export const memory: Scenario = {
   name: "2 MemPutManyClientsReliable",
   run: (seed) => {
-    const lab = new KvLab({ subject, program, nodeCount: 1, seed });
+    const lab = new KvLab({ system, program, nodeCount: 1, seed });
     putInTurn(lab, 0, 1);
     const before = heapBytes();
     putInTurn(lab, 1, clientCount);
@@ -28,7 +28,7 @@ function putInTurn(lab: KvLab, first: number, count: number): void {
   const end = first + count;
   let version = first;
   const put = (): void => {
-    const client = subject.openClient("versioned-kv", {
+    const client = system.openClient("versioned-kv", {
       env: lab.world.clientEnv,
       nodes: lab.nodes,
       process: version,

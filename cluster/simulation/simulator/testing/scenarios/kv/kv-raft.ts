@@ -1,6 +1,6 @@
 import type { NodeName } from "../../../../../interfaces/node-env.ts";
 import { program } from "../../../../built-in/raft-kv/program.ts";
-import { subject } from "../../../../built-in/raft-kv/subject.ts";
+import { system } from "../../../../built-in/raft-kv/system.ts";
 import type { Scenario } from "../scenario.ts";
 import { KvLab, type LabClient } from "./kv-lab.ts";
 import { checkCounts, PutLoop, stopLoops } from "./put-loop.ts";
@@ -56,7 +56,7 @@ export function mixed(name: string, mix: Mix): Scenario {
 }
 
 export function openKv({ servers, ...mix }: Omit<Mix, "clients">, seed: number): KvLab {
-  return new KvLab({ subject, program, nodeCount: servers, seed, ...mix });
+  return new KvLab({ system, program, nodeCount: servers, seed, ...mix });
 }
 
 /** Runs three rounds. In each, clients put and get for a second under partitions, and then all nodes may crash. */
@@ -165,7 +165,7 @@ function leaderOf(lab: KvLab): NodeName {
   const leading = new Map<number, NodeName>();
   for (let tries = 0; tries < 10 && leading.size === 0; tries++) {
     for (const node of lab.nodes) {
-      subject.status(lab.world.clientEnv, node, 500, (probe) => {
+      system.status(lab.world.clientEnv, node, 500, (probe) => {
         if (probe.kind !== "answers" || probe.status.role !== "leader") return;
         leading.set(probe.status.term ?? 0, node);
       });

@@ -1,5 +1,5 @@
 import { program } from "../../../../built-in/kvsrv/program.ts";
-import { subject } from "../../../../built-in/kvsrv/subject.ts";
+import { system } from "../../../../built-in/kvsrv/system.ts";
 import { type Scenario, scenario } from "../scenario.ts";
 import { type Found, KvLab } from "./kv-lab.ts";
 import { memory } from "./kv-memory.ts";
@@ -59,7 +59,7 @@ export const kvServer: readonly Scenario[] = [
 ];
 
 function open(seed: number, isUnreliable = false): KvLab {
-  return new KvLab({ subject, program, nodeCount: 1, seed, isUnreliable });
+  return new KvLab({ system, program, nodeCount: 1, seed, isUnreliable });
 }
 
 /** For 2 s, clients take a lock, write their name to a key that must be empty, clear it after 10 ms and release the lock. */

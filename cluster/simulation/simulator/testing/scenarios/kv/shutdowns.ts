@@ -1,5 +1,5 @@
 import type { NodeName } from "../../../../../interfaces/node-env.ts";
-import { subject } from "../../../../built-in/raft-kv/subject.ts";
+import { system } from "../../../../built-in/raft-kv/system.ts";
 import { type Scenario, scenario } from "../scenario.ts";
 import type { KvLab } from "./kv-lab.ts";
 import { openKv } from "./kv-raft.ts";
@@ -56,7 +56,7 @@ function expectAll(lab: KvLab): void {
   const applied = new Map<NodeName, number>();
   const agree = (): boolean => {
     for (const node of lab.nodes) {
-      subject.status(lab.world.clientEnv, node, 500, (probe) => {
+      system.status(lab.world.clientEnv, node, 500, (probe) => {
         if (probe.kind === "answers") applied.set(node, probe.status.lastApplied ?? 0);
       });
     }

@@ -5,7 +5,7 @@ import { ofPrograms } from "../../../workloads/src/situations/of-programs.ts";
 import { lastFault } from "../../../workloads/src/situations/situation.ts";
 import { parseDurationMs } from "../../../workloads/src/yaml/units.ts";
 import type { Mapping } from "../../../workloads/src/yaml/yaml-source.ts";
-import type { ProgramSubject } from "../../interfaces/subject.ts";
+import type { ProgramSystem } from "../../interfaces/system.ts";
 import { nodeNames, oneGroup } from "../../interfaces/topology.ts";
 import { createRng, type Rng } from "../../interfaces/utilities/rng.ts";
 import { probeStatus } from "./client.ts";
@@ -13,7 +13,10 @@ import type { Config, PreparedSystem } from "./config.ts";
 import { capabilities, faultsOf, scheduleOf } from "./faults.ts";
 import { loadOf, workloads } from "./workloads.ts";
 
-export function subjectOf(config: Config, prepare: () => Promise<PreparedSystem>): ProgramSubject {
+export function programSystem(
+  config: Config,
+  prepare: () => Promise<PreparedSystem>,
+): ProgramSystem {
   const { model, weights } = workloads[config.workload];
   return {
     name: config.system,

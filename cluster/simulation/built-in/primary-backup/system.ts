@@ -1,6 +1,6 @@
-import type { ProgramSubject } from "../../../interfaces/subject.ts";
+import type { ProgramSystem } from "../../../interfaces/system.ts";
 import { openKvClient } from "../clients/kv-client.ts";
-import { defineSubject } from "../define-subject.ts";
+import { defineSystem } from "../define-system.ts";
 import { sent } from "../raft-events.ts";
 import { outages } from "../tolerated-faults.ts";
 import * as elections from "./bugs/elections.ts";
@@ -12,7 +12,7 @@ import { steps } from "./view.ts";
 import { TakeOverWatch } from "./watch-failovers.ts";
 
 /** The store of raft-kv, replicated by a primary and its backup. */
-export const subject: ProgramSubject = defineSubject(import.meta.url, {
+export const system: ProgramSystem = defineSystem(import.meta.url, {
   name: "primary-backup",
   summary: "versioned key-value store with a primary, a hot standby and an arbiter",
   nodeCounts: [3],

@@ -1,5 +1,5 @@
-import type { OptionSchema, ProgramSubject } from "../../../interfaces/subject.ts";
-import { defineSubject } from "../define-subject.ts";
+import type { OptionSchema, ProgramSystem } from "../../../interfaces/system.ts";
+import { defineSystem } from "../define-system.ts";
 import { raftEvents, sent } from "../raft-events.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
 import { defaultTiming, snapshotSizes } from "../raft-kv/search-space.ts";
@@ -12,7 +12,7 @@ import { SessionClient } from "./client.ts";
 import { program } from "./program.ts";
 
 /** A built-in coordination service. Like a third-party service, it is checked only by what its clients observe. */
-export const subject: ProgramSubject = defineSubject(import.meta.url, {
+export const system: ProgramSystem = defineSystem(import.meta.url, {
   name: "znodes",
   summary:
     "ZooKeeper-style service on Raft with sessions, watches, ephemeral znodes and follower reads",

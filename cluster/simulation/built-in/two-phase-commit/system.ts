@@ -1,7 +1,7 @@
-import type { OptionSchema, ProgramSubject } from "../../../interfaces/subject.ts";
+import type { OptionSchema, ProgramSystem } from "../../../interfaces/system.ts";
 import { oneGroup } from "../../../interfaces/topology.ts";
 import { mapValues } from "../../../interfaces/utilities/callbacks.ts";
-import { defineSubject } from "../define-subject.ts";
+import { defineSystem } from "../define-system.ts";
 import { raftEvents, sent } from "../raft-events.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
 import { defaultTiming, snapshotSizes } from "../raft-kv/search-space.ts";
@@ -16,7 +16,7 @@ import { findMapProblem, mapOptions } from "./site-map.ts";
 import { watchCommits } from "./watch-commits.ts";
 
 /** Strictly serializable transactions over three sites. */
-export const subject: ProgramSubject = defineSubject(import.meta.url, {
+export const system: ProgramSystem = defineSystem(import.meta.url, {
   name: "two-phase-commit",
   summary: "two-phase commit across three sites, each a Raft group",
   nodeCounts: [3, 5],

@@ -1,6 +1,6 @@
-import type { OptionSchema, ProgramSubject } from "../../../interfaces/subject.ts";
+import type { OptionSchema, ProgramSystem } from "../../../interfaces/system.ts";
 import { oneGroup } from "../../../interfaces/topology.ts";
-import { defineSubject } from "../define-subject.ts";
+import { defineSystem } from "../define-system.ts";
 import { raftEvents, sent } from "../raft-events.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
 import { defaultTiming, snapshotSizes } from "../raft-kv/search-space.ts";
@@ -14,7 +14,7 @@ import { program } from "./program.ts";
 import { ChunkWatch } from "./watch-chunks.ts";
 
 /** A file system modelled on the GFS paper. */
-export const subject: ProgramSubject = defineSubject(import.meta.url, {
+export const system: ProgramSystem = defineSystem(import.meta.url, {
   name: "gfs",
   summary:
     "GFS-style file system with a master, three replicas per chunk, leases and record append",

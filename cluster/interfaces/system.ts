@@ -142,7 +142,7 @@ export type NodeStatus = {
   readonly lastApplied?: number;
   /** The wall clock as the node reads it. */
   readonly wallMs?: number;
-  /** Present if the subject supports membership changes. */
+  /** Present if the system supports membership changes. */
   readonly members?: Membership;
 };
 
@@ -201,7 +201,7 @@ export type BugInfo = {
   readonly file: string;
   /** The bug in the nodes' program, or null if the bug is in the client. */
   readonly bug: Bug<unknown> | null;
-  /** The subject's client with the bug in it; null when the bug is in the nodes' program. */
+  /** The system's client with the bug in it; null when the bug is in the nodes' program. */
   readonly openClient: OpenClient | null;
 };
 
@@ -236,7 +236,7 @@ type Guarantees = {
   readonly hasDurableTerms?: boolean;
 };
 
-/** The system file that describes a subject. Each run saves a copy. */
+/** The system file that describes a system. Each run saves a copy. */
 type Source = {
   /** The text of the file, including the files that it extends. */
   readonly text: string;
@@ -259,7 +259,7 @@ type Source = {
 export type UsedEnvironment = Readonly<Record<string, string | null>>;
 
 /** A system under test: what runs on its nodes, what it guarantees, and how a client talks to it. */
-export type Subject = NamedNodes & {
+export type System = NamedNodes & {
   /** In kebab-case. */
   readonly name: string;
   readonly summary: string;
@@ -267,9 +267,9 @@ export type Subject = NamedNodes & {
   readonly guarantees: Guarantees;
   /** Divides the nodes of a run into groups. */
   readonly topology: (nodes: readonly NodeName[], options: NodeOptions) => Topology;
-  /** Null if code defines the subject. */
+  /** Null if code defines the system. */
   readonly source: Source | null;
-  /** The limits that the subject states. */
+  /** The limits that the system states. */
   readonly timeouts?: Timeouts;
   readonly ready?: ReadyProbes;
   /** How a run learns who leads: from the nodes' traces, only by polling `status`, or not at all. */
@@ -289,7 +289,7 @@ export type Subject = NamedNodes & {
   /** The supported cluster sizes. */
   readonly nodeCounts: readonly number[];
   readonly nodesDefault: number;
-  /** Absent if a workload cannot set `search` for this subject. */
+  /** Absent if a workload cannot set `search` for this system. */
   readonly search?: SearchSpace;
   /** For a system file: its default workload, and what decides its faults. A search starts from them. */
   readonly defaults?: () => {
@@ -307,7 +307,7 @@ export type Subject = NamedNodes & {
   readonly protocol?: Protocol;
   /** The kinds of protocol event that a trigger can wait for in the simulator, as `ProtocolEvents` names them. */
   readonly events?: readonly string[];
-  /** The maximum number of keys in a transaction. Absent if the subject states no limit. */
+  /** The maximum number of keys in a transaction. Absent if the system states no limit. */
   readonly transactionKeysMax?: number;
   /** The size of the largest value that the system accepts. Absent if it accepts every `size`. */
   readonly states?: States | undefined;
@@ -345,7 +345,7 @@ export type Subject = NamedNodes & {
   ): void;
   /**
    * Checks before the load that each operation behaves as the model specifies. A rejection points to a mistake in the
-   * subject's description. Absent if the subject has no such description.
+   * system's description. Absent if the system has no such description.
    */
   readonly runPreflight?: (
     env: ClientEnv,
@@ -356,12 +356,12 @@ export type Subject = NamedNodes & {
     /** The modes of the workload's groups. */
     modes?: readonly string[],
   ) => Promise<void>;
-  /** Sends an admin command to a node, or is null if the subject has none. Calls `done` as `status` does. */
+  /** Sends an admin command to a node, or is null if the system has none. Calls `done` as `status` does. */
   readonly order: GiveOrder | null;
 };
 
-/** A subject that the simulator can run. */
-export type ProgramSubject = Subject & { readonly deployment: Program };
+/** A system that the simulator can run. */
+export type ProgramSystem = System & { readonly deployment: Program };
 
 export type GiveOrder = (
   env: ClientEnv,

@@ -1,13 +1,13 @@
 import type { Program } from "../../interfaces/deployment.ts";
 import type { Bug, BugFamily, ClientBug } from "../../interfaces/program.ts";
-import type { BugInfo, ProgramSubject, Subject } from "../../interfaces/subject.ts";
+import type { BugInfo, ProgramSystem, System } from "../../interfaces/system.ts";
 import { oneGroup } from "../../interfaces/topology.ts";
 import { siblingModule } from "../../interfaces/utilities/project.ts";
 import { type ClientRules, clientRules } from "./clients/client-rules.ts";
 import { openKvClient } from "./clients/kv-client.ts";
 import { probeStatus } from "./clients/probe-status.ts";
 
-/** The exports of a subject's bug files, by family and ID. */
+/** The exports of a system's bug files, by family and ID. */
 type Families = {
   readonly [family in BugFamily]?: Readonly<Record<string, Bug<unknown> | ClientBug<ClientRules>>>;
 };
@@ -15,12 +15,12 @@ type Families = {
 type Optional =
   "guarantees" | "topology" | "checkTraces" | "options" | "findOptionProblem" | "status" | "order";
 type Derived = "deployment" | "source" | "leaderFrom" | "customOperations" | "schedules" | "bugs";
-type Definition = Omit<Subject, Optional | Derived> &
-  Partial<Pick<Subject, Optional>> &
+type Definition = Omit<System, Optional | Derived> &
+  Partial<Pick<System, Optional>> &
   Pick<Program, "program"> & { readonly bugs: Families };
 
-/** Completes the subject that the module at `url` defines. `program.ts` and `bugs/FAMILY.ts` are next to that module. */
-export function defineSubject(url: string, { program, ...definition }: Definition): ProgramSubject {
+/** Completes the system that the module at `url` defines. `program.ts` and `bugs/FAMILY.ts` are next to that module. */
+export function defineSystem(url: string, { program, ...definition }: Definition): ProgramSystem {
   return {
     guarantees: { unpromisedFaults: [], survivesDataLoss: false, allowsRestartAll: true },
     topology: oneGroup,

@@ -1,13 +1,13 @@
-import type { ProgramSubject } from "../../../interfaces/subject.ts";
+import type { ProgramSystem } from "../../../interfaces/system.ts";
 import { openKvClient } from "../clients/kv-client.ts";
-import { defineSubject } from "../define-subject.ts";
+import { defineSystem } from "../define-system.ts";
 import * as clients from "./bugs/clients.ts";
 import * as locks from "./bugs/locks.ts";
 import * as server from "./bugs/server.ts";
 import { program } from "./program.ts";
 
 /** A single in-memory, versioned key-value server. It is linearizable as long as it is never killed. */
-export const subject: ProgramSubject = defineSubject(import.meta.url, {
+export const system: ProgramSystem = defineSystem(import.meta.url, {
   name: "kvsrv",
   summary: "single in-memory key-value server with versioned conditional puts",
   nodeCounts: [1],

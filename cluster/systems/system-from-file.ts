@@ -4,7 +4,7 @@ import { InputError } from "../interfaces/errors.ts";
 import type { ClientEnv, NodeName } from "../interfaces/node-env.ts";
 import { adminCommandsAmong } from "../interfaces/running.ts";
 import { learnGuesses, redactText } from "../interfaces/secrets/guess-secrets.ts";
-import type { ClientContext, StatusProbe, Subject } from "../interfaces/subject.ts";
+import type { ClientContext, StatusProbe, System } from "../interfaces/system.ts";
 import { plainText, quotable } from "../interfaces/utilities/plain-text.ts";
 import { keepSystem } from "./archive/archived-system.ts";
 import { trustRun } from "./archive/trusted-runs.ts";
@@ -22,17 +22,17 @@ import {
 import type { Answered, FirstCheck, Numbering } from "./preflight/first-check.ts";
 import { operationLimitMs, runPreflight } from "./preflight/run-preflight.ts";
 import { sendSetup } from "./statements/send-setup.ts";
-import { operationsOf, type System } from "./system.ts";
+import { operationsOf, type SystemFile } from "./system-file.ts";
 import { environmentOf } from "./used-environment.ts";
 
 /**
- * Turns a system file into a subject. Anything that its nodes do not report stays unknown. `runs` holds the clients of each run,
+ * Turns a system file into a system. Anything that its nodes do not report stays unknown. `runs` holds the clients of each run,
  * by the addresses that they share.
  */
-export function systemSubject(
-  system: System,
+export function systemFromFile(
+  system: SystemFile,
   runs: Map<ClientEnv["addresses"], RunClients> = new Map(),
-): Subject {
+): System {
   const clientsOf = (env: ClientEnv): RunClients => {
     const clients = runs.get(env.addresses) ?? new RunClients(system, env);
     runs.set(env.addresses, clients);
@@ -106,7 +106,7 @@ export function systemSubject(
 }
 
 function extrasOf(
-  afterCall?: Parameters<Required<Subject>["runPreflight"]>[3],
+  afterCall?: Parameters<Required<System>["runPreflight"]>[3],
   modes: readonly string[] = [],
 ) {
   const onStep: FirstCheck["onStep"] = (_question, _node, invocation, { completion }) =>
@@ -114,7 +114,7 @@ function extrasOf(
   return { modes, ...(afterCall && { sendsCustomWrites: true, onStep }) };
 }
 
-function clientPlaceOf(system: System, context: ClientContext): ClientPlace {
+function clientPlaceOf(system: SystemFile, context: ClientContext): ClientPlace {
   const { env, nodes, thread, home, process, route, timeoutMs, seed, serving } = context;
   return {
     ...userOf(system, nodes, thread, home, serving),
@@ -135,7 +135,7 @@ function clientPlaceOf(system: System, context: ClientContext): ClientPlace {
   };
 }
 
-function functionsByModel(system: System): Subject["models"] {
+function functionsByModel(system: SystemFile): System["models"] {
   const functionsOf = (name: string) =>
     operationsOf(system).filter(
       (f) => system.customOperations.has(f) || f in models[name as ModelName].operations,
@@ -147,7 +147,7 @@ function failedProbe(error: unknown): StatusProbe {
   return { kind: "silent", ...(error instanceof ShardsError && { unread: error.message }) };
 }
 
-function sourceOf(system: System): Subject["source"] {
+function sourceOf(system: SystemFile): System["source"] {
   return {
     text: system.text,
     file: system.file,
@@ -162,14 +162,14 @@ function sourceOf(system: System): Subject["source"] {
   };
 }
 
-function adminCommandsOf({ deployment }: System): readonly string[] {
+function adminCommandsOf({ deployment }: SystemFile): readonly string[] {
   if (deployment.kind === "external") return adminCommandsAmong(deployment.commands);
   return deployment.kind === "local" ? [] : Object.keys(deployment.orders ?? {});
 }
 
 /** Maps a thread to a user of the client program. */
 function userOf(
-  { client }: System,
+  { client }: SystemFile,
   nodes: readonly NodeName[],
   thread: number,
   pinned?: NodeName,
@@ -183,7 +183,7 @@ function userOf(
   return { name: `client-${program}`, number: thread, home: nodes[program % nodes.length] ?? "" };
 }
 
-function refuseOnWindows({ client, suite, deployment, placeOf }: System): void {
+function refuseOnWindows({ client, suite, deployment, placeOf }: SystemFile): void {
   if (process.platform !== "win32") return;
   if (suite) throw new InputError(`${placeOf(["load"])}: load: needs sh. Run Whitewater in WSL 2`);
   const isInContainer = deployment.kind === "containers" && deployment.client !== null;
@@ -195,7 +195,7 @@ function refuseOnWindows({ client, suite, deployment, placeOf }: System): void {
 
 /** Runs the preflight check once a system's nodes respond. Each operation uses a new client, unless clients keep consumers. */
 export async function checkSystem(options: {
-  readonly system: System;
+  readonly system: SystemFile;
   readonly env: ClientEnv;
   readonly nodes: readonly NodeName[];
   readonly signal: AbortSignal;

@@ -5,18 +5,18 @@ import t from "tap";
 import { createVirtualClock } from "../../../nemesis/testing/virtual-clock.ts";
 import type { Outcome } from "../../interfaces/node-env.ts";
 import type { Bug, ClientBug, NodeProgram } from "../../interfaces/program.ts";
-import type { Client, Completion, Invocation, ProgramSubject } from "../../interfaces/subject.ts";
+import type { Client, Completion, Invocation, ProgramSystem } from "../../interfaces/system.ts";
 import { clientRules } from "./clients/client-rules.ts";
 
-// Tests the contract of a subject for every folder that has a subject.ts.
+// Tests the contract of a system for every folder that has a system.ts.
 
 const folder = fileURLToPath(new URL(".", import.meta.url));
-const subjects: ProgramSubject[] = [];
+const systems: ProgramSystem[] = [];
 for (const name of readdirSync(folder)) {
   if (!existsSync(`${folder}/${name}/subject.ts`)) continue;
-  const module: { subject: ProgramSubject } = await import(`./${name}/subject.ts`);
-  t.equal(module.subject.name, name, "a subject has its folder's name");
-  subjects.push(module.subject);
+  const module: { system: ProgramSystem } = await import(`./${name}/subject.ts`);
+  t.equal(module.system.name, name, "a subject has its folder's name");
+  systems.push(module.system);
 }
 
 /** A value that the functions of every model accept. */
@@ -29,7 +29,7 @@ function leavesOf(rules: unknown, path = ""): Map<string, unknown> {
   return new Map(parts.flatMap((part) => [...part]));
 }
 
-function open(subject: ProgramSubject, model: string, outcome: Outcome | null) {
+function open(system: ProgramSystem, model: string, outcome: Outcome | null) {
   const clock = createVirtualClock();
   const requester = {
     request: (
@@ -42,8 +42,8 @@ function open(subject: ProgramSubject, model: string, outcome: Outcome | null) {
       else clock.setTimer(timeoutMs, () => done({ kind: "lost", error: "timeout" }));
     },
   };
-  const nodes = Array.from({ length: subject.nodesDefault }, (_, at) => `n${at + 1}`);
-  const client: Client = subject.openClient(model, {
+  const nodes = Array.from({ length: system.nodesDefault }, (_, at) => `n${at + 1}`);
+  const client: Client = system.openClient(model, {
     env: { clock, requester },
     nodes,
     process: 12,
@@ -55,15 +55,15 @@ function open(subject: ProgramSubject, model: string, outcome: Outcome | null) {
   return { clock, client, nodes };
 }
 
-for (const subject of subjects) {
-  t.test(`${subject.name} matches its subject.ts`, async (t) => {
-    t.ok(subject.nodeCounts.includes(subject.nodesDefault));
-    t.ok(Object.keys(subject.models).length > 0);
+for (const system of systems) {
+  t.test(`${system.name} matches its subject.ts`, async (t) => {
+    t.ok(system.nodeCounts.includes(system.nodesDefault));
+    t.ok(Object.keys(system.models).length > 0);
     const module: { program: NodeProgram<unknown> } = await import(
-      pathToFileURL(subject.deployment.programFile).href
+      pathToFileURL(system.deployment.programFile).href
     );
     t.type(module.program.start, "function");
-    for (const { id, family, file } of subject.bugs) {
+    for (const { id, family, file } of system.bugs) {
       const exported: Record<string, Bug<unknown> & ClientBug<unknown>> = await import(
         pathToFileURL(file).href
       );
@@ -82,15 +82,15 @@ for (const subject of subjects) {
     }
   });
 
-  t.test(`${subject.name}'s clients report unanswered requests truthfully`, async (t) => {
+  t.test(`${system.name}'s clients report unanswered requests truthfully`, async (t) => {
     const refused: Outcome = { kind: "not-sent", error: "ECONNREFUSED" };
     const broken: Outcome = { kind: "response", status: 500, body: null };
     const outcomes: readonly (Outcome | null)[] = [refused, broken, null];
-    for (const [model, functions] of Object.entries(subject.models)) {
+    for (const [model, functions] of Object.entries(system.models)) {
       for (const f of functions) {
         const invocation: Invocation = { f, key: "k", value };
         for (const outcome of outcomes) {
-          const { clock, client, nodes } = open(subject, model, outcome);
+          const { clock, client, nodes } = open(system, model, outcome);
           const completions: Completion[] = [];
           client.invoke(invocation, (completion) => completions.push(completion));
           clock.run();
@@ -103,7 +103,7 @@ for (const subject of subjects) {
           const isNode = completion?.node === undefined || nodes.includes(completion.node);
           t.ok(isNode && clock.now() <= 501e6);
         }
-        const { clock, client } = open(subject, model, broken);
+        const { clock, client } = open(system, model, broken);
         client.invoke(invocation, ({ error }) => {
           if (error !== "not-held") t.fail(`${f} calls back after close`);
         });
@@ -113,7 +113,7 @@ for (const subject of subjects) {
     }
   });
 
-  t.test(`${subject.name}'s probe distinguishes refused from silent`, async (t) => {
+  t.test(`${system.name}'s probe distinguishes refused from silent`, async (t) => {
     const probes: string[] = [];
     const outcomes: readonly Outcome[] = [
       { kind: "not-sent", error: "ECONNREFUSED" },
@@ -125,10 +125,10 @@ for (const subject of subjects) {
         request: (...args: [string, unknown, number, (outcome: Outcome) => void]) =>
           args[3](outcome),
       };
-      subject.status({ clock, requester }, "n1", 100, ({ kind }) => probes.push(kind));
+      system.status({ clock, requester }, "n1", 100, ({ kind }) => probes.push(kind));
     }
     t.same(probes, ["refused", "silent"]);
   });
 }
 
-t.ok(subjects.length >= 2, "the contract was tried");
+t.ok(systems.length >= 2, "the contract was tried");

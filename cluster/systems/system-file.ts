@@ -13,8 +13,8 @@ import type { RunningCluster } from "../interfaces/running.ts";
 import type { Maintenance } from "../interfaces/shape.ts";
 import type { EffectRoute } from "../interfaces/stand-ins.ts";
 import type { States } from "../interfaces/states.ts";
-import type { UsedEnvironment } from "../interfaces/subject.ts";
 import { suiteOperation } from "../interfaces/suite.ts";
+import type { UsedEnvironment } from "../interfaces/system.ts";
 import type { Timeouts } from "../interfaces/timeouts.ts";
 import type { NamedNodes, Topology } from "../interfaces/topology.ts";
 import type { Dimensions, Variant } from "../interfaces/variants.ts";
@@ -184,7 +184,7 @@ export type SystemPart = {
 };
 
 /** A parsed system file: how to run an unmodified store and send it requests. */
-export type System = NamedNodes & {
+export type SystemFile = NamedNodes & {
   readonly name: string;
   readonly summary: string;
   /** Absolute path of the file. */
@@ -274,7 +274,7 @@ export type System = NamedNodes & {
 export function operationsOf({
   client,
   suite,
-}: Pick<System, "client" | "suite">): readonly string[] {
+}: Pick<SystemFile, "client" | "suite">): readonly string[] {
   if (suite !== undefined) return [suiteOperation];
   return client.kind === "http" ? Object.keys(client.operations) : client.operations;
 }

@@ -1,8 +1,8 @@
-import type { ProgramSubject } from "../../../interfaces/subject.ts";
+import type { ProgramSystem } from "../../../interfaces/system.ts";
 import { oneGroup } from "../../../interfaces/topology.ts";
 import { giveKvOrder } from "../clients/admin-client.ts";
 import { openKvClient } from "../clients/kv-client.ts";
-import { defineSubject } from "../define-subject.ts";
+import { defineSystem } from "../define-system.ts";
 import { raftEvents } from "../raft-events.ts";
 import * as clients from "./bugs/clients.ts";
 import * as elections from "./bugs/elections.ts";
@@ -17,7 +17,7 @@ import { program } from "./program.ts";
 import { search } from "./search-space.ts";
 
 /** The versioned store of kvsrv, and exactly-once appends, replicated by Raft. */
-export const subject: ProgramSubject = defineSubject(import.meta.url, {
+export const system: ProgramSystem = defineSystem(import.meta.url, {
   name: "raft-kv",
   summary: "versioned key-value store replicated by Raft, reads through ReadIndex",
   nodeCounts: [1, 2, 3, 4, 5, 6, 7],
