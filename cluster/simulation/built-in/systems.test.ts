@@ -13,9 +13,9 @@ import { clientRules } from "./clients/client-rules.ts";
 const folder = fileURLToPath(new URL(".", import.meta.url));
 const systems: ProgramSystem[] = [];
 for (const name of readdirSync(folder)) {
-  if (!existsSync(`${folder}/${name}/subject.ts`)) continue;
-  const module: { system: ProgramSystem } = await import(`./${name}/subject.ts`);
-  t.equal(module.system.name, name, "a subject has its folder's name");
+  if (!existsSync(`${folder}/${name}/system.ts`)) continue;
+  const module: { system: ProgramSystem } = await import(`./${name}/system.ts`);
+  t.equal(module.system.name, name, "a system has its folder's name");
   systems.push(module.system);
 }
 

@@ -18,9 +18,11 @@ function makeCheckout(t) {
     ...{ checker: {}, workloads: {}, nemesis: {}, reports: {}, ".build": {} },
     node_modules: { typescript: { "package.json": "{}", bin: { tsc } } },
     cluster: {
-      build: {
-        "bundle-threads.mjs": "export function bundleThreads() {}",
-        "bundle-command.mjs": "export function bundleCommand() {}",
+      tools: {
+        build: {
+          "bundle-threads.mjs": "export function bundleThreads() {}",
+          "bundle-command.mjs": "export function bundleCommand() {}",
+        },
       },
     },
   });
