@@ -33,20 +33,15 @@ console.log(checkLinearizable(maximum, operationsOf(ops), budget).verdict);`;
   t.equal(await run(t, model + use), "invalid\n");
 });
 
-t.test("every exported value is either documented or marked as internal", async (t) => {
+t.test("every exported value is documented", async (t) => {
   const checkers = readFileSync(new URL("./docs/checkers.md", import.meta.url), "utf8");
   const manual = [readme, checkers.match(/`\w+\(/g)].join();
   for (const entry of ["./index.ts", "./node/index.ts"]) {
-    const source = readFileSync(new URL(entry, import.meta.url), "utf8");
-    const internal = source
-      .match(/(?<=@internal.*\nexport \{)[^}]+|(?<=@internal.*\nexport function )\w+/g)
-      ?.join()
-      .split(/\W+/);
     const isDocumented = (name: string) => new RegExp(`\`${name}[\`(]|\\b${name}[(<]`).test(manual);
     const names = Object.keys(await import(entry));
 
     t.same(
-      names.filter((name) => isDocumented(name) === (internal ?? []).includes(name)),
+      names.filter((name) => !isDocumented(name)),
       [],
       entry,
     );

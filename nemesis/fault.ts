@@ -1,4 +1,4 @@
-import type { Electorate } from "porcupine-ts";
+import type { Electorate } from "porcupine-ts/internal";
 import type { ObservedEdge } from "../cluster/interfaces/calls.ts";
 import type { Capability, Control, Done } from "../cluster/interfaces/control.ts";
 import type { Clock, Json, NodeName } from "../cluster/interfaces/node-env.ts";

@@ -1,4 +1,5 @@
-import { type Verdict, verdictsWorstFirst } from "porcupine-ts";
+import type { Verdict } from "porcupine-ts";
+import { verdictsWorstFirst } from "porcupine-ts/internal";
 
 /** What a run amounts to. It decides the exit code, the test case in JUnit and CTRF, and how a campaign counts the run. */
 export type RunEnding = Verdict | "interrupted" | "environment";

@@ -10,10 +10,3 @@ export type { Check, CheckedResult, CheckProgress, RunChecksInput } from "./run-
 export { runChecks } from "./run-checks.ts";
 export type { StreamedHistory, StreamHistoryInput, StreamProgress } from "./stream-history.ts";
 export { streamHistory } from "./stream-history.ts";
-
-// Only Whitewater needs the exports below. Those that were released must keep working.
-
-/** @internal */
-export { withClientNames } from "../formats/processes.ts";
-/** @internal */
-export { type Reading, readInto, withFile } from "./read-operations.ts";

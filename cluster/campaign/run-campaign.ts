@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import {
   type CampaignResult,
   type CampaignRun,

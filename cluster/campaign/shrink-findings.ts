@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { Notes, ShrunkTest } from "../../reports/campaign/campaign.ts";
 import { summaryOf } from "../../reports/campaign/campaign-summary.ts";
 import { cellKey, cellName } from "../../reports/campaign/cells.ts";

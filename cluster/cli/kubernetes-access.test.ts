@@ -1,7 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { formatHeader, formatOp, models } from "porcupine-ts";
+import { models } from "porcupine-ts";
+import { formatHeader, formatOp } from "porcupine-ts/internal";
 import t, { type Test } from "tap";
 import { writeResult } from "../../reports/store/run-folder.ts";
 import { syntheticRun } from "../../reports/testing/synthetic-run.ts";

@@ -1,6 +1,6 @@
 // What the `test` command and the library's `runTests` share.
 import { join } from "node:path";
-import { mergeVerdicts } from "porcupine-ts";
+import { mergeVerdicts } from "porcupine-ts/internal";
 import type { RunResult } from "../../reports/result.ts";
 import { durationIn } from "../../workloads/src/yaml/units.ts";
 import { pairNameOf } from "../applications/explore/plan/pairs.ts";

@@ -1,5 +1,5 @@
 import { join, relative } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { ShrunkTest } from "../../reports/campaign/campaign.ts";
 import { driverTraits } from "../../reports/drivers.ts";
 import {

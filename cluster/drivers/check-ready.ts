@@ -1,4 +1,4 @@
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { BootOptions } from "../interfaces/control.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
 import {

@@ -1,4 +1,4 @@
-import { countWhile } from "porcupine-ts";
+import { countWhile } from "porcupine-ts/internal";
 
 /** One reading of another clock, with the local times of the request and the response, in nanoseconds. */
 export type ClockPing = {

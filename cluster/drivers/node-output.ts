@@ -1,6 +1,6 @@
 import { StringDecoder } from "node:string_decoder";
 import { stripVTControlCharacters } from "node:util";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { matchLines } from "porcupine-ts/node";
 import type { BootOptions } from "../interfaces/control.ts";
 import { InputError } from "../interfaces/errors.ts";

@@ -1,4 +1,4 @@
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { CommandCheck, CommandOutcome } from "../interfaces/command-checks.ts";
 import { outputSummary } from "../interfaces/utilities/output-summary.ts";
 import { commandWithinMs, describeFailure } from "./command-end.ts";

@@ -1,6 +1,6 @@
 // Finds the report of a crash in a program's output, and names the crash so that it has the same name in every run.
 
-import { signatureOf } from "porcupine-ts";
+import { signatureOf } from "porcupine-ts/internal";
 
 export type CrashKind = "panic" | "assertion" | "signal" | "fatal" | "exception";
 /** `at` is the index of its first line. The same crash always has the same signature. */

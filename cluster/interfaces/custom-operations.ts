@@ -1,4 +1,5 @@
-import type { LookupRule, Mismatch, Op } from "porcupine-ts";
+import type { Mismatch, Op } from "porcupine-ts";
+import type { LookupRule } from "porcupine-ts/internal";
 import type { CommandCheck } from "./command-checks.ts";
 
 /** How clients generate one argument of a custom operation. */

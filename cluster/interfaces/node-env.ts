@@ -4,7 +4,7 @@
  * incarnation of a node: after a kill, the old incarnation's callbacks never fire.
  */
 
-import type { Stalls } from "porcupine-ts";
+import type { Stalls } from "porcupine-ts/internal";
 import type { LaunchProgram } from "./client-launcher.ts";
 import type { RunCheck } from "./command-checks.ts";
 

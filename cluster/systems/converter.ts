@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { type ImageConfig, imageSource } from "../../workloads/src/reader/image.ts";
 import type { Diagnostic, Path } from "../../workloads/src/yaml/diagnostic.ts";
 import { TemplateError } from "../../workloads/src/yaml/expressions.ts";

@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { checkers, isReadOnly, isServed, type Op, skipCustom } from "porcupine-ts";
+import { checkers, type Op } from "porcupine-ts";
+import { isReadOnly, isServed, skipCustom } from "porcupine-ts/internal";
 import t, { type Test } from "tap";
 import { stringify } from "yaml";
 import { createGenerator } from "../../workloads/src/clients/generator.ts";

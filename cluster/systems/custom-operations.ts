@@ -1,4 +1,5 @@
-import { isReadOnly, models as sequentialModels } from "porcupine-ts";
+import { models as sequentialModels } from "porcupine-ts";
+import { isReadOnly } from "porcupine-ts/internal";
 import { isPath } from "../../workloads/src/custom-check.ts";
 import { type ModelName, models } from "../../workloads/src/models/models.ts";
 import { type Diagnostic, didYouMean, unexpected } from "../../workloads/src/yaml/diagnostic.ts";

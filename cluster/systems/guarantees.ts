@@ -1,4 +1,4 @@
-import { isolationLevels } from "porcupine-ts";
+import { isolationLevels } from "porcupine-ts/internal";
 import { type ConsistencyLevel, models } from "../../workloads/src/models/models.ts";
 import { sizeSchema } from "../../workloads/src/reader/operation-schema.ts";
 import { withAlias } from "../../workloads/src/yaml/aliases.ts";

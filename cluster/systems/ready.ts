@@ -1,4 +1,4 @@
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { type Diagnostic, type Path, unexpected } from "../../workloads/src/yaml/diagnostic.ts";
 import { parseDurationMs } from "../../workloads/src/yaml/units.ts";
 import type { CommandConfig, NodePlace } from "../interfaces/container.ts";

@@ -1,4 +1,4 @@
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { Diagnostic } from "../../workloads/src/yaml/diagnostic.ts";
 import { kebabCase, key, mapping, type Schema } from "../../workloads/src/yaml/schema.ts";
 import type { States } from "../interfaces/states.ts";

@@ -1,4 +1,4 @@
-import type { Outages } from "porcupine-ts";
+import type { Outages } from "porcupine-ts/internal";
 import type { Control } from "../../cluster/interfaces/control.ts";
 import type { Clock, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { RunEvents } from "../../cluster/interfaces/run-events.ts";

@@ -1,4 +1,4 @@
-import { type Electorate, electorateName, partitionSides } from "porcupine-ts";
+import { type Electorate, electorateName, partitionSides } from "porcupine-ts/internal";
 import { currentName } from "../../cluster/interfaces/aliases.ts";
 import { type Edge, edgeName } from "../../cluster/interfaces/calls.ts";
 import type { Effect } from "../effect.ts";

@@ -1,4 +1,4 @@
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { Interpreter, type Routine, sleep } from "../actor/interpreter.ts";
 import type { Effect } from "../effect.ts";

@@ -1,4 +1,4 @@
-import { type Electorate, electorateName, type RoleReport } from "porcupine-ts";
+import { type Electorate, electorateName, type RoleReport } from "porcupine-ts/internal";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Effect } from "../effect.ts";
 import { Claimants } from "./claimants.ts";

@@ -1,5 +1,11 @@
-import type { Electorate, Op } from "porcupine-ts";
-import { type CheckedValues, type LineReader, lineReader, type NamedLine } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import type { Electorate } from "porcupine-ts/internal";
+import {
+  type CheckedValues,
+  type LineReader,
+  lineReader,
+  type NamedLine,
+} from "porcupine-ts/internal";
 import type { CallsLine } from "../../cluster/interfaces/calls.ts";
 import type { Group } from "../../cluster/interfaces/topology.ts";
 import type { Effect } from "../effect.ts";

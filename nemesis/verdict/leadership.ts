@@ -1,11 +1,11 @@
+import type { Op } from "porcupine-ts";
 import {
   electorateName,
   isReadOnly,
   isServed,
-  type Op,
   type RoleReport,
   ShardMap,
-} from "porcupine-ts";
+} from "porcupine-ts/internal";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Topology } from "../../cluster/interfaces/topology.ts";
 import { Election } from "./election.ts";

@@ -1,4 +1,4 @@
-import { electorateName } from "porcupine-ts";
+import { electorateName } from "porcupine-ts/internal";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import {
   type Group,

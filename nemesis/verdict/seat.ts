@@ -1,4 +1,4 @@
-import type { Electorate } from "porcupine-ts";
+import type { Electorate } from "porcupine-ts/internal";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Instance } from "../fault.ts";
 

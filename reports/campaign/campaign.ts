@@ -1,4 +1,5 @@
-import { mergeVerdicts, type Verdict } from "porcupine-ts";
+import type { Verdict } from "porcupine-ts";
+import { mergeVerdicts } from "porcupine-ts/internal";
 import { groupBy } from "../group-by.ts";
 import { type RunEnding, runOutcome, runOutcomes } from "../outcome.ts";
 import type { RunResult } from "../result.ts";

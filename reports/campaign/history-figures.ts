@@ -1,4 +1,5 @@
-import { checkedLines, type Op, type UnservedTimes, unservedTimes } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { checkedLines, type UnservedTimes, unservedTimes } from "porcupine-ts/internal";
 import { quantile } from "../median.ts";
 
 /** Quantiles of a measurement. Null is used if nothing was measured. */

@@ -1,4 +1,5 @@
-import { mergeVerdicts, type Verdict } from "porcupine-ts";
+import type { Verdict } from "porcupine-ts";
+import { mergeVerdicts } from "porcupine-ts/internal";
 
 // These types are part of result.schema.json, like those in result.ts.
 

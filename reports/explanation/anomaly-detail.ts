@@ -1,4 +1,5 @@
-import { type Anomaly, type AnomalyDetail, type AnsweredCopy, parseJsonOr } from "porcupine-ts";
+import type { Anomaly, AnomalyDetail, AnsweredCopy } from "porcupine-ts";
+import { parseJsonOr } from "porcupine-ts/internal";
 import { withClients } from "../wording/describe.ts";
 
 /**

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Anomaly, Dependency, IsolationAnomaly, Story } from "porcupine-ts";
+import type { Anomaly, Dependency, IsolationAnomaly } from "porcupine-ts";
+import type { Story } from "porcupine-ts/internal";
 import type { PairedOperation } from "../operations/operation.ts";
 import { type RecordedAttempt, versionStated } from "../operations/request-attempts.ts";
 import type { CheckerResult } from "../result.ts";

@@ -1,4 +1,5 @@
-import { type Anomaly, severities, severityOf, worstFirst } from "porcupine-ts";
+import { type Anomaly, worstFirst } from "porcupine-ts";
+import { severities, severityOf } from "porcupine-ts/internal";
 import type { CheckerResult } from "../result.ts";
 import { formatCount } from "../wording/describe.ts";
 import { classNamed } from "./anomaly-classes.ts";

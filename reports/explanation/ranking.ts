@@ -1,4 +1,5 @@
-import { type Anomaly, countedAs, severities, severityOf, worstFirst } from "porcupine-ts";
+import { type Anomaly, worstFirst } from "porcupine-ts";
+import { countedAs, severities, severityOf } from "porcupine-ts/internal";
 import { groupBy } from "../group-by.ts";
 import type { CheckerResult } from "../result.ts";
 import { isOfExits, isOfOutput } from "./nodes/node-checks.ts";

@@ -1,4 +1,5 @@
-import { type OperationSink, outcomes as readOutcomes, type SinkEvent } from "porcupine-ts";
+import type { OperationSink, SinkEvent } from "porcupine-ts";
+import { outcomes as readOutcomes } from "porcupine-ts/internal";
 import type { FileFacts } from "porcupine-ts/node";
 import { OperationTable } from "../operations/operation-table.ts";
 import { TableBuilder } from "../operations/table-builder.ts";

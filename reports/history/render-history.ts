@@ -1,5 +1,6 @@
 import { checkers } from "porcupine-ts";
-import { type FileFacts, withClientNames } from "porcupine-ts/node";
+import { withClientNames } from "porcupine-ts/internal";
+import type { FileFacts } from "porcupine-ts/node";
 import { lookupOf } from "../explanation/anomaly-analysis.ts";
 import { headlineOf } from "../explanation/anomaly-classes.ts";
 import { explainAnomaly } from "../explanation/explain-anomaly.ts";

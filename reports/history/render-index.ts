@@ -1,4 +1,5 @@
-import { mergeVerdicts, type Verdict, verdictsWorstFirst } from "porcupine-ts";
+import type { Verdict } from "porcupine-ts";
+import { mergeVerdicts, verdictsWorstFirst } from "porcupine-ts/internal";
 import { bundlePage } from "../html/bundle-page.ts";
 import { pageFrame } from "../html/page-frame.ts";
 import { verdictHeader } from "../html/report-page.ts";

@@ -1,4 +1,4 @@
-import { parseJsonOr } from "porcupine-ts";
+import { parseJsonOr } from "porcupine-ts/internal";
 
 // Lines are handled as bytes, because most are skipped and need no decoding. The page imports this too.
 

@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { formatOp, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { formatOp } from "porcupine-ts/internal";
 import t from "tap";
 import { sentenceFor } from "../explanation/run-sentence.ts";
 import { leaderChanges } from "../page/timeline/lanes/leader-changes.ts";

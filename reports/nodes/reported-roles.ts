@@ -1,4 +1,4 @@
-import { electorateName } from "porcupine-ts";
+import { electorateName } from "porcupine-ts/internal";
 import type { PairedOperation } from "../operations/operation.ts";
 import type { NodeReport } from "../result.ts";
 import { fieldsOf, isRecord } from "../schema/shapes.ts";

@@ -1,4 +1,5 @@
-import { checkedLines, isServed, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { checkedLines, isServed } from "porcupine-ts/internal";
 import { printable } from "../wording/describe.ts";
 import { latencyAt } from "./series.ts";
 

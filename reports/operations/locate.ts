@@ -1,4 +1,5 @@
-import { electorateName, type Op, ShardMap } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { electorateName, ShardMap } from "porcupine-ts/internal";
 import { type ReportedRoles, reportAt, reportedRoles } from "../nodes/reported-roles.ts";
 import type { CheckerResult } from "../result.ts";
 import type { ClusterShape } from "../wording/node-list.ts";

@@ -1,5 +1,6 @@
 import * as fc from "fast-check";
-import { forms, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { forms } from "porcupine-ts/internal";
 import t from "tap";
 import { codePoint } from "../../checker/testing/code-point.ts";
 import { rowsOf } from "../testing/rows-of.ts";

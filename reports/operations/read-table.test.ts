@@ -1,6 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { formatHeader, formatOp, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { formatHeader, formatOp } from "porcupine-ts/internal";
 import t, { type Test } from "tap";
 import { rowsOf } from "../testing/rows-of.ts";
 import { syntheticRun } from "../testing/synthetic-run.ts";

@@ -1,5 +1,6 @@
 import { createReadStream } from "node:fs";
-import { formats, HistoryError, type Op, parseHeader, parseOp } from "porcupine-ts";
+import { formats, HistoryError, type Op } from "porcupine-ts";
+import { parseHeader, parseOp } from "porcupine-ts/internal";
 import { parseJsonLine, type TakeLine } from "../nodes/byte-lines.ts";
 import { eachLine } from "../nodes/file-lines.ts";
 import type { OperationTable } from "./operation-table.ts";

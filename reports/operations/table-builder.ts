@@ -1,12 +1,5 @@
-import {
-  Names,
-  type Op,
-  type OperationSink,
-  outcomes as readOutcomes,
-  type SinkEvent,
-  takeApart,
-  ValueTable,
-} from "porcupine-ts";
+import type { Op, OperationSink, SinkEvent } from "porcupine-ts";
+import { Names, outcomes as readOutcomes, takeApart, ValueTable } from "porcupine-ts/internal";
 import { outcomes } from "./operation.ts";
 import { allocate, columnsOf, listColumns, type NumberColumns } from "./operation-columns.ts";
 import { OperationTable } from "./operation-table.ts";

@@ -1,6 +1,6 @@
 import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { formatHeader, formatOp } from "porcupine-ts";
+import { formatHeader, formatOp } from "porcupine-ts/internal";
 import t from "tap";
 import { parse } from "yaml";
 import type { CheckerResult } from "../result.ts";

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { mkdir, readdir, readFile, stat } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { hasCode, ReportError } from "../errors.ts";
 import { anomalyKeys } from "../explanation/anomaly-sentence.ts";
 import { type Focus, focuses } from "../explanation/anomaly-view.ts";

@@ -1,4 +1,5 @@
-import type { Op, RoleReport } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import type { RoleReport } from "porcupine-ts/internal";
 import { sentenceFor } from "../explanation/run-sentence.ts";
 import { noMessages } from "../nodes/messages.ts";
 import { reportedRoles } from "../nodes/reported-roles.ts";

@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { formatHeader, formatOp } from "porcupine-ts";
+import { formatHeader, formatOp } from "porcupine-ts/internal";
 import { Output } from "../../checker/testing/write-history.ts";
 import type { FaultResult, RunResult, TraceLine } from "../result.ts";
 import { LargeHistory } from "./large-history.ts";

@@ -1,4 +1,5 @@
-import { type CheckResult, groupsOfCheck } from "porcupine-ts";
+import type { CheckResult } from "porcupine-ts";
+import { groupsOfCheck } from "porcupine-ts/internal";
 import { printable } from "./describe.ts";
 
 /** The phase to which a check was limited, or null. */

@@ -1,4 +1,5 @@
-import { ignoredNil, isServed, type MicroOperation } from "porcupine-ts";
+import type { MicroOperation } from "porcupine-ts";
+import { ignoredNil, isServed } from "porcupine-ts/internal";
 import type { PairedOperation } from "../operations/operation.ts";
 import type { RecordedAttempt } from "../operations/request-attempts.ts";
 import { isByPosition, nsPerPosition } from "./notation.ts";

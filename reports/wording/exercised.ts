@@ -1,4 +1,4 @@
-import { electorateName } from "porcupine-ts";
+import { electorateName } from "porcupine-ts/internal";
 import type { ApplicationResult } from "../application-result.ts";
 import type { Exercised, RunResult } from "../result.ts";
 import { describeCoverage } from "./accounting.ts";

@@ -1,4 +1,4 @@
-import { partitionSides } from "porcupine-ts";
+import { partitionSides } from "porcupine-ts/internal";
 import type { Place } from "../application-result.ts";
 import { groupBy } from "../group-by.ts";
 import type { FaultResult, RunResult } from "../result.ts";

@@ -1,5 +1,6 @@
 import { basename, resolve } from "node:path";
-import { checkers, groupsOfCheck } from "porcupine-ts";
+import { checkers } from "porcupine-ts";
+import { groupsOfCheck } from "porcupine-ts/internal";
 import { splitWords } from "../../cluster/interfaces/utilities/split-words.ts";
 import type { CheckSpec } from "./workload.ts";
 

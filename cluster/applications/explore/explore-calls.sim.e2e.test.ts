@@ -1,4 +1,5 @@
-import { type CheckResult, checkers, type ExplorationStats } from "porcupine-ts";
+import { type CheckResult, checkers } from "porcupine-ts";
+import type { ExplorationStats } from "porcupine-ts/internal";
 import t from "tap";
 import { acceptedCrashes } from "../../run/verdict/checks/node-exits.ts";
 import { exploreWallets, walletStore } from "./testing/explore-wallets.ts";

@@ -1,4 +1,4 @@
-import type { ExplorationStats } from "porcupine-ts";
+import type { ExplorationStats } from "porcupine-ts/internal";
 import t from "tap";
 import { untestedTrials } from "../../../reports/explanation/by-checker/trial-view.ts";
 import { documentStore, exploreGenerated, survey } from "./testing/survey.ts";

@@ -1,7 +1,6 @@
 // An exploration learns what each write does on its own. It then sends two writes at once (`race.ts`), and fails the calls of one
 // write (`calls/sweep.ts`). Each trial has fresh objects. This file divides the budget, and the checker `trials` decides.
-import { causeOf, type TrialLine } from "porcupine-ts";
-import { describePair } from "porcupine-ts/internal";
+import { causeOf, describePair, type TrialLine } from "porcupine-ts/internal";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../../../workloads/src/clients/recorder.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";

@@ -1,4 +1,4 @@
-import type { ExplorationStats } from "porcupine-ts";
+import type { ExplorationStats } from "porcupine-ts/internal";
 import t from "tap";
 import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
 import { createVirtualClock } from "../../../nemesis/testing/virtual-clock.ts";

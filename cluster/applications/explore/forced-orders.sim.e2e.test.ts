@@ -1,4 +1,5 @@
-import type { CheckResult, ExplorationStats, TrialLine } from "porcupine-ts";
+import type { CheckResult } from "porcupine-ts";
+import type { ExplorationStats, TrialLine } from "porcupine-ts/internal";
 import t from "tap";
 import { exploredAfter } from "../../campaign/explored-calls.ts";
 import { explorePosts, type PostsShape, postStore } from "./testing/posts.ts";

@@ -1,6 +1,6 @@
 // The pair `edit+rename` starts with the controls `edit, rename` and `rename, edit`, which also show the calls of both. Each of those
 // calls is then held in a trial of its own. If a trial leaves a third state, more trials and controls show whether it recurs.
-import type { PlannedPair, TrialLine } from "porcupine-ts";
+import type { PlannedPair, TrialLine } from "porcupine-ts/internal";
 import { describePair, orderName, writesOf } from "porcupine-ts/internal";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import type { Rng } from "../../interfaces/utilities/rng.ts";

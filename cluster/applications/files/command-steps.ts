@@ -1,5 +1,5 @@
 // A step with `in` and `run` prepares an object that no route creates.
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { CommandOutcome, RunCheck } from "../../interfaces/command-checks.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import type { Completion } from "../../interfaces/system.ts";

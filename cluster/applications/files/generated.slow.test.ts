@@ -1,4 +1,4 @@
-import type { Lookup, LookupRule } from "porcupine-ts";
+import type { Lookup, LookupRule } from "porcupine-ts/internal";
 import t from "tap";
 import { casesOf, seedsUpTo, survey } from "../../systems/testing/generated/survey.ts";
 

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { exchangesIn, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { exchangesIn } from "porcupine-ts/internal";
 import t, { type Test } from "tap";
 import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
 import { groupBy } from "../../../reports/group-by.ts";

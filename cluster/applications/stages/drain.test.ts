@@ -1,5 +1,5 @@
 import type { Op } from "porcupine-ts";
-import { Stalls } from "porcupine-ts";
+import { Stalls } from "porcupine-ts/internal";
 import t from "tap";
 import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
 import { createFakeCluster } from "../../../nemesis/testing/fake-cluster.ts";

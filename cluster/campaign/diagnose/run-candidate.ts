@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { RoleTurns } from "../../../reports/campaign/coverage.ts";
 import { faultFilesIn } from "../../../workloads/src/fault-files.ts";
 import { loadWorkload } from "../../../workloads/src/reader/load-workload.ts";

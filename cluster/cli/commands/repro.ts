@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { driverTraits } from "../../../reports/drivers.ts";
 import { writeReport } from "../../../reports/store/run-folder.ts";
 import { plural } from "../../../reports/wording/describe.ts";

@@ -1,6 +1,6 @@
 import { rmdir } from "node:fs/promises";
 import { type Command, Option } from "commander";
-import { isServed } from "porcupine-ts";
+import { isServed } from "porcupine-ts/internal";
 import { driverTraits } from "../../../reports/drivers.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import { createRunDir } from "../../../reports/store/run-folder.ts";

@@ -1,6 +1,6 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { ScoredRun } from "../../../reports/campaign/scorecard.ts";
 import { executeRun, executeSeed, withFolder } from "../../run/execute/executor.ts";
 import { range, runMany } from "../../run/execute/run-many.ts";

@@ -1,4 +1,4 @@
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { codeOf, errorKind, systemErrorAdvice } from "../../run/execute/error-kind.ts";
 import { exitCodes } from "./exit-code.ts";
 import { visible, visiblePath } from "./output.ts";

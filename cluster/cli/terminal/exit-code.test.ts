@@ -1,4 +1,4 @@
-import { verdictsWorstFirst } from "porcupine-ts";
+import { verdictsWorstFirst } from "porcupine-ts/internal";
 import t from "tap";
 import { type CampaignRun, outcomeOf } from "../../../reports/campaign/campaign.ts";
 import { campaignOutcome } from "../../../reports/campaign/headline.ts";

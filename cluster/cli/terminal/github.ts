@@ -1,5 +1,5 @@
 import { appendFileSync, statSync } from "node:fs";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { annotations, stepSummaryBytesMax } from "../../../reports/exports/github-annotations.ts";
 import type { Suite } from "../../../reports/exports/suite.ts";
 import type { Output } from "./output.ts";

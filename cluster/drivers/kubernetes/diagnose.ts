@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { defaultAgentImage, type KubernetesAccess } from "../../interfaces/kubernetes.ts";
 import { openMachine } from "./agents/open-machine.ts";
 import { openKubectl } from "./api/kubectl.ts";

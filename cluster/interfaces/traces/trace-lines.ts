@@ -1,6 +1,6 @@
 import { open } from "node:fs/promises";
 import { StringDecoder } from "node:string_decoder";
-import { parseJsonOr } from "porcupine-ts";
+import { parseJsonOr } from "porcupine-ts/internal";
 import type { TraceLine } from "../node-env.ts";
 
 const chunkBytes = 256 * 1024;

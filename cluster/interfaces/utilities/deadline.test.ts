@@ -1,4 +1,5 @@
-import { type Op, Stalls } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { Stalls } from "porcupine-ts/internal";
 import t from "tap";
 import { createFakeCluster } from "../../../nemesis/testing/fake-cluster.ts";
 import { Deadline } from "./deadline.ts";

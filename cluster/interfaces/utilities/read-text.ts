@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { decodeText, messageOf } from "porcupine-ts";
+import { decodeText, messageOf } from "porcupine-ts/internal";
 import { InputError } from "../errors.ts";
 
 export function readText(path: string): string {

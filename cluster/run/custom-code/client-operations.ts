@@ -1,4 +1,5 @@
-import { exchangesIn, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { exchangesIn } from "porcupine-ts/internal";
 import type { ClientOperation } from "./api.ts";
 
 /** The operation of each client line, by the line's index. Unlike `pairOperations`, it keeps failed operations. */

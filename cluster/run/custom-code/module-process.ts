@@ -1,15 +1,7 @@
 import { text } from "node:stream/consumers";
 import { setImmediate } from "node:timers/promises";
-import {
-  beginWith,
-  checkLinearizable,
-  checkWithoutCustom,
-  type Model,
-  type Op,
-  type Operation,
-  pairOperations,
-  toColumns,
-} from "porcupine-ts";
+import { beginWith, checkLinearizable, type Model, type Op, type Operation } from "porcupine-ts";
+import { checkWithoutCustom, pairOperations, toColumns } from "porcupine-ts/internal";
 import type { CustomCheck } from "../../../workloads/src/custom-check.ts";
 import type { CustomChecker, Rejections } from "./api.ts";
 import { operationsByLine } from "./client-operations.ts";

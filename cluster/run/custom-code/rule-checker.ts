@@ -1,4 +1,5 @@
-import { messageOf, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { type Rule, ruleNames } from "../../../workloads/src/custom-check.ts";
 import { clipped } from "../../interfaces/utilities/output-summary.ts";
 import { compileTemplate, variablesIn } from "../../systems/compile-template.ts";

@@ -1,5 +1,6 @@
 import { dirname, join } from "node:path";
-import { type CheckResult, formatOp, hideOtherGroups, messageOf, type Op } from "porcupine-ts";
+import type { CheckResult, Op } from "porcupine-ts";
+import { formatOp, hideOtherGroups, messageOf } from "porcupine-ts/internal";
 import type { CheckedResult } from "porcupine-ts/node";
 import { type CustomCheck, customCheckOf } from "../../../workloads/src/custom-check.ts";
 import { faultFilesIn } from "../../../workloads/src/fault-files.ts";

@@ -1,4 +1,4 @@
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { Exec } from "../../interfaces/control.ts";
 import type { FaultJob } from "./fault-process.ts";
 import { moduleCommand, replyOf } from "./run-custom-checks.ts";

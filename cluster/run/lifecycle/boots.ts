@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { pinnedNodes } from "../../../workloads/src/groups-and-phases.ts";
 import type { BootOptions, Cluster, Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";

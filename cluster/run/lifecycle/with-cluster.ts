@@ -1,4 +1,4 @@
-import { Stalls } from "porcupine-ts";
+import { Stalls } from "porcupine-ts/internal";
 import type { WrongData } from "../../../workloads/src/clients/run-lines.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import { ClusterError, WrongResponseError } from "../../interfaces/errors.ts";

@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { basename, join, relative } from "node:path";
-import { decodeText, HistoryError } from "porcupine-ts";
+import { HistoryError } from "porcupine-ts";
+import { decodeText } from "porcupine-ts/internal";
 import { nearestName } from "../../../workloads/src/yaml/nearest-name.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";

@@ -1,4 +1,5 @@
-import { checkers, type Op, Stalls } from "porcupine-ts";
+import { checkers, type Op } from "porcupine-ts";
+import { Stalls } from "porcupine-ts/internal";
 import { stringify } from "yaml";
 import type { Nemesis } from "../../../nemesis/actor/nemesis.ts";
 import { createFakeCluster, fiveNodes } from "../../../nemesis/testing/fake-cluster.ts";

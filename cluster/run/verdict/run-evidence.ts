@@ -1,4 +1,5 @@
-import type { CheckedLog, Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import type { CheckedLog } from "porcupine-ts/internal";
 import { type Expectations, expectationsOf } from "../../../nemesis/verdict/survivable.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import type { CheckSpec, Workload } from "../../../workloads/src/workload.ts";

@@ -1,4 +1,5 @@
-import type { Anomaly, CheckResult, Op, Story, StoryEvent } from "porcupine-ts";
+import type { Anomaly, CheckResult, Op } from "porcupine-ts";
+import type { Story, StoryEvent } from "porcupine-ts/internal";
 import type { NodeName } from "../../interfaces/node-env.ts";
 
 const anomaliesMax = 10;

@@ -1,11 +1,5 @@
-import {
-  type CheckResult,
-  checkers,
-  checkForGroups,
-  checkWithoutCustom,
-  models,
-  type Op,
-} from "porcupine-ts";
+import { type CheckResult, checkers, models, type Op } from "porcupine-ts";
+import { checkForGroups, checkWithoutCustom } from "porcupine-ts/internal";
 import { matchLines } from "porcupine-ts/node";
 import type { CheckerResult } from "../../../reports/result.ts";
 import { customCheckOf } from "../../../workloads/src/custom-check.ts";

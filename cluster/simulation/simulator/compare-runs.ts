@@ -1,4 +1,5 @@
-import { formatOp, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { formatOp } from "porcupine-ts/internal";
 import type { CheckerResult } from "../../../reports/result.ts";
 import type { NodeOutput } from "./observe-nodes.ts";
 import { drawSimulation, type SimPlan } from "./sim-plan.ts";

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { hasHistory } from "../../interfaces/secrets/history-secrets.ts";
 import { hideSecretBytes } from "../../interfaces/secrets/secrets.ts";
 import type { SystemFile, SystemPart } from "../system-file.ts";

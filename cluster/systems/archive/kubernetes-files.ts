@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { basename, relative } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { decodeText } from "porcupine-ts";
+import { decodeText } from "porcupine-ts/internal";
 import { hideSecretValues } from "../../interfaces/secrets/secret-objects.ts";
 import { hideSecretBytes } from "../../interfaces/secrets/secrets.ts";
 import { globToRegExp } from "../../interfaces/utilities/glob.ts";

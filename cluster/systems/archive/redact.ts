@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { decodeText } from "porcupine-ts";
+import { decodeText } from "porcupine-ts/internal";
 import {
   isAlias,
   isMap,

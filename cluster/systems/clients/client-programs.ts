@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { clientNotReady } from "porcupine-ts";
+import { clientNotReady } from "porcupine-ts/internal";
 import type { LaunchProgram } from "../../interfaces/client-launcher.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import type { Address, ClientEnv, NodeName } from "../../interfaces/node-env.ts";

@@ -1,4 +1,4 @@
-import { parseJsonOr } from "porcupine-ts";
+import { parseJsonOr } from "porcupine-ts/internal";
 import type { Call } from "../../interfaces/custom-operations.ts";
 import { plainText, unlessBinary } from "../../interfaces/utilities/plain-text.ts";
 import type { Template } from "../compile-template.ts";

@@ -1,4 +1,4 @@
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { redactStrictly } from "../../interfaces/secrets/guess-secrets.ts";
 import { addSecret, hideSecrets } from "../../interfaces/secrets/secrets.ts";

@@ -1,4 +1,4 @@
-import { isReadOnly, messageOf } from "porcupine-ts";
+import { isReadOnly, messageOf } from "porcupine-ts/internal";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import type { Completion } from "../../interfaces/system.ts";
 import type { ReplyError } from "../statements/protocol.ts";

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { decodeText, messageOf } from "porcupine-ts";
+import { decodeText, messageOf } from "porcupine-ts/internal";
 import { type Problem, WorkloadError } from "../../../workloads/src/yaml/workload-error.ts";
 import { entriesIn, itemsIn, mapEntries, type Scope, type Tree, treeAt } from "./compose-tree.ts";
 import { parseComposeYaml } from "./compose-yaml.ts";

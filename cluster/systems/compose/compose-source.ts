@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve, sep } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { Path } from "../../../workloads/src/yaml/diagnostic.ts";
 import type { Problem } from "../../../workloads/src/yaml/workload-error.ts";
 import { type Mapping, mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { accessSync, constants, existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { extname, join, posix, relative } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { Path } from "../../../workloads/src/yaml/diagnostic.ts";
 import { listIn, type Mapping, mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
 import type { ContainerSettings, Disk, FileCopy } from "../../interfaces/container.ts";

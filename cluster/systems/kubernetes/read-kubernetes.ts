@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { Diagnostic, Path } from "../../../workloads/src/yaml/diagnostic.ts";
 import {
   type Problem,

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { nearestName } from "../../../workloads/src/yaml/nearest-name.ts";
 import { findDeepText, findDeepValue } from "../../../workloads/src/yaml/nesting.ts";
 import { mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";

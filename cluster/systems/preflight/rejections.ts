@@ -1,4 +1,4 @@
-import { isReadOnly, isServed } from "porcupine-ts";
+import { isReadOnly, isServed } from "porcupine-ts/internal";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Invocation } from "../../interfaces/system.ts";
 import { isTransient, tooEarly } from "../clients/http-messages.ts";

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { isReadOnly, isServed } from "porcupine-ts";
+import { isReadOnly, isServed } from "porcupine-ts/internal";
 import { withCustomOperations } from "../../../workloads/src/clients/generators/custom.ts";
 import type { PreflightStep } from "../../../workloads/src/models/model-entry.ts";
 import { type ModelEntry, type ModelName, models } from "../../../workloads/src/models/models.ts";

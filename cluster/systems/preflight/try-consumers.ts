@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { checkers, messageOf, type Op } from "porcupine-ts";
+import { checkers, type Op } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { isGone } from "../../../workloads/src/clients/generators/feed-events.ts";
 import { LogConsumers } from "../../../workloads/src/clients/generators/log-consumers.ts";
 import { finalLogReads } from "../../../workloads/src/clients/generators/log-reads.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { execa } from "execa";
-import type { TrialLine } from "porcupine-ts";
+import type { TrialLine } from "porcupine-ts/internal";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { check } from "./soak/requirements.ts";
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { loadWorkload } from "../../../workloads/src/reader/load-workload.ts";
 import type { Workload } from "../../../workloads/src/workload.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";

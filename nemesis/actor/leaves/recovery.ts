@@ -1,4 +1,4 @@
-import type { Outage } from "porcupine-ts";
+import type { Outage } from "porcupine-ts/internal";
 import { nameFaults } from "../../../cluster/interfaces/names.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import { Deadline } from "../../../cluster/interfaces/utilities/deadline.ts";

@@ -1,4 +1,4 @@
-import { verdictsWorstFirst } from "porcupine-ts";
+import { verdictsWorstFirst } from "porcupine-ts/internal";
 import { driverTraits } from "../../drivers.ts";
 import { classOfKind, isAnomalyClass } from "../../explanation/anomaly-classes.ts";
 import type { ClusterAccess } from "../../result.ts";

@@ -1,4 +1,4 @@
-import type { ExplorationStats } from "porcupine-ts";
+import type { ExplorationStats } from "porcupine-ts/internal";
 import { groupBy } from "../../group-by.ts";
 import { printable } from "../../wording/describe.ts";
 import { type ResultView, type ShownStatus, shownStatus, statusWords } from "./trial-view.ts";

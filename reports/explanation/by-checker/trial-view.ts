@@ -1,4 +1,5 @@
-import type { Anomaly, ExplorationStats } from "porcupine-ts";
+import type { Anomaly } from "porcupine-ts";
+import type { ExplorationStats } from "porcupine-ts/internal";
 import { groupBy } from "../../group-by.ts";
 import type { CheckerResult, RunResult } from "../../result.ts";
 import { asSentence, plural, printable, truncated } from "../../wording/describe.ts";

@@ -1,4 +1,4 @@
-import { parseJsonOr } from "porcupine-ts";
+import { parseJsonOr } from "porcupine-ts/internal";
 import { isRedirect, type RecordedAttempt } from "../../operations/request-attempts.ts";
 import { formatValue } from "../../wording/describe.ts";
 import { isFree, type LockChanges } from "./lock-changes.ts";

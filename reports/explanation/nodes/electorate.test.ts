@@ -1,4 +1,5 @@
-import { formatOp, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { formatOp } from "porcupine-ts/internal";
 import t from "tap";
 import { symptomsOf } from "../../campaign/files/digest.ts";
 import { nameFinding } from "../../campaign/findings/name-finding.ts";

@@ -1,4 +1,4 @@
-import { electorateName } from "porcupine-ts";
+import { electorateName } from "porcupine-ts/internal";
 import { type FaultBand, nodesHit } from "../../nodes/fault-bands.ts";
 import { hasElectorates, reportAt } from "../../nodes/reported-roles.ts";
 import type { PairedOperation } from "../../operations/operation.ts";

@@ -1,11 +1,5 @@
-import {
-  certify,
-  checkLinearizable,
-  type Model,
-  type Op,
-  operationsOf,
-  pairOperations,
-} from "porcupine-ts";
+import { certify, checkLinearizable, type Model, type Op, operationsOf } from "porcupine-ts";
+import { pairOperations } from "porcupine-ts/internal";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { truncated } from "../../wording/describe.ts";
 

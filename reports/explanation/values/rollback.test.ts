@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { checkers, formatHeader, formatOp, type Op } from "porcupine-ts";
+import { checkers, type Op } from "porcupine-ts";
+import { formatHeader, formatOp } from "porcupine-ts/internal";
 import t from "tap";
 import { callCli } from "../../../cluster/cli/testing/call-cli.ts";
 import { symptomsOf } from "../../campaign/files/digest.ts";

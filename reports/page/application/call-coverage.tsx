@@ -1,4 +1,4 @@
-import type { ExplorationStats } from "porcupine-ts";
+import type { ExplorationStats } from "porcupine-ts/internal";
 import type { VNode } from "preact";
 import { type Fault, tallyOf } from "../../explanation/by-checker/trial-view.ts";
 import { groupBy } from "../../group-by.ts";

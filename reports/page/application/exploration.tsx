@@ -1,4 +1,4 @@
-import type { ExplorationStats } from "porcupine-ts";
+import type { ExplorationStats } from "porcupine-ts/internal";
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { pairInWords, pairMatrix } from "../../explanation/by-checker/pair-matrix.ts";

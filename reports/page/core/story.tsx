@@ -1,4 +1,4 @@
-import type { Story } from "porcupine-ts";
+import type { Story } from "porcupine-ts/internal";
 import type { VNode } from "preact";
 import { formatPlace, printable } from "../../wording/describe.ts";
 import { LogLink } from "../address/links.tsx";

@@ -1,4 +1,5 @@
-import { checkers, type Op, storyOf } from "porcupine-ts";
+import { checkers, type Op } from "porcupine-ts";
+import { storyOf } from "porcupine-ts/internal";
 import t from "tap";
 import { tableOf } from "../../operations/table-builder.ts";
 import { findings } from "../../testing/axe.ts";

@@ -1,4 +1,4 @@
-import { isReadOnly, isServed } from "porcupine-ts";
+import { isReadOnly, isServed } from "porcupine-ts/internal";
 import type { Invocation } from "../../../cluster/interfaces/system.ts";
 import { Deadline } from "../../../cluster/interfaces/utilities/deadline.ts";
 import { type ClosedLoopOptions, type Loop, runClosedLoop } from "./closed-loop.ts";

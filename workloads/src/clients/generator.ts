@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { isReadOnly } from "porcupine-ts";
+import { isReadOnly } from "porcupine-ts/internal";
 import type { CustomOperations } from "../../../cluster/interfaces/custom-operations.ts";
 import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";

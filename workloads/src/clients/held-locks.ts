@@ -1,4 +1,4 @@
-import { isServed } from "porcupine-ts";
+import { isServed } from "porcupine-ts/internal";
 import type { Clock, NodeName, Timer } from "../../../cluster/interfaces/node-env.ts";
 import type { Invocation } from "../../../cluster/interfaces/system.ts";
 import type { OperationSpec } from "../operation-spec.ts";

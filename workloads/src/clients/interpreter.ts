@@ -1,4 +1,4 @@
-import { isReadOnly, isServed } from "porcupine-ts";
+import { isReadOnly, isServed } from "porcupine-ts/internal";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import { Deadline } from "../../../cluster/interfaces/utilities/deadline.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { countWhile } from "porcupine-ts";
+import { countWhile } from "porcupine-ts/internal";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import type { KeysSpec } from "../operation-spec.ts";
 import { power } from "./power.ts";

@@ -1,4 +1,4 @@
-import { isServed } from "porcupine-ts";
+import { isServed } from "porcupine-ts/internal";
 import type { Completion } from "../../../cluster/interfaces/system.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import type { OperationSpec } from "../operation-spec.ts";

@@ -1,4 +1,4 @@
-import { isServed } from "porcupine-ts";
+import { isServed } from "porcupine-ts/internal";
 import type { Invocation } from "../../../cluster/interfaces/system.ts";
 import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { everyStep, type OperationSpec } from "../operation-spec.ts";

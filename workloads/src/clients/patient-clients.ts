@@ -1,4 +1,4 @@
-import { isReadOnly } from "porcupine-ts";
+import { isReadOnly } from "porcupine-ts/internal";
 import type { Clock } from "../../../cluster/interfaces/node-env.ts";
 import type { Generator } from "./generator.ts";
 import { abandon, type Worker, type Workers } from "./workers.ts";

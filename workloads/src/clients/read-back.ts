@@ -1,4 +1,4 @@
-import { groupsOfCheck } from "porcupine-ts";
+import { groupsOfCheck } from "porcupine-ts/internal";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { CheckSpec } from "../workload.ts";
 import type { Loop } from "./closed-loop.ts";

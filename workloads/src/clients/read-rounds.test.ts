@@ -1,4 +1,5 @@
-import { checkers, type Op, Stalls } from "porcupine-ts";
+import { checkers, type Op } from "porcupine-ts";
+import { Stalls } from "porcupine-ts/internal";
 import t from "tap";
 import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import { createRng } from "../../../cluster/interfaces/utilities/rng.ts";

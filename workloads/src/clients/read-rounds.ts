@@ -1,11 +1,5 @@
-import {
-  checkers,
-  type EndOfRounds,
-  isReadOnly,
-  isServed,
-  type Op,
-  type Round,
-} from "porcupine-ts";
+import { checkers, type Op } from "porcupine-ts";
+import { type EndOfRounds, isReadOnly, isServed, type Round } from "porcupine-ts/internal";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Invocation } from "../../../cluster/interfaces/system.ts";
 import { backlogLimits, behindExcuse } from "../../../cluster/interfaces/timeouts.ts";

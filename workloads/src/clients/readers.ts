@@ -1,4 +1,4 @@
-import { isServed } from "porcupine-ts";
+import { isServed } from "porcupine-ts/internal";
 import type { Clock, NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import type { Deadline } from "../../../cluster/interfaces/utilities/deadline.ts";

@@ -1,4 +1,4 @@
-import { isReadOnly, isServed } from "porcupine-ts";
+import { isReadOnly, isServed } from "porcupine-ts/internal";
 import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import { backlogLimits } from "../../../cluster/interfaces/timeouts.ts";
 

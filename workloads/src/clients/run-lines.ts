@@ -4,7 +4,7 @@ import {
   lineReader,
   type RoleReport,
   type Stretch,
-} from "porcupine-ts";
+} from "porcupine-ts/internal";
 import type { CommandCheck, CommandOutcome } from "../../../cluster/interfaces/command-checks.ts";
 import type { EffectRoute } from "../../../cluster/interfaces/stand-ins.ts";
 import type { SuiteRound } from "../../../cluster/interfaces/suite.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { parse } from "acorn";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { faultFilesIn } from "../fault-files.ts";
 import type { YamlSource } from "../yaml/yaml-source.ts";
 import { typeOf } from "./check-entries.ts";

@@ -1,4 +1,5 @@
-import { checkers, messageOf } from "porcupine-ts";
+import { checkers } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { Diagnostic } from "../yaml/diagnostic.ts";
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 

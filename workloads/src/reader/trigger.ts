@@ -1,4 +1,4 @@
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { Trigger } from "../../../cluster/interfaces/run-events.ts";
 import { orListOf } from "../../../nemesis/targets/draw-words.ts";
 import { type Diagnostic, didYouMean, type Path, unexpected } from "../yaml/diagnostic.ts";

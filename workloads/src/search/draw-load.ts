@@ -1,4 +1,4 @@
-import { isReadOnly } from "porcupine-ts";
+import { isReadOnly } from "porcupine-ts/internal";
 import type { SearchSpace, Timing } from "../../../cluster/interfaces/search-space.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import type { Mapping } from "../yaml/yaml-source.ts";

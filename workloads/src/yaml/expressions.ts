@@ -1,5 +1,5 @@
 import { type AnyNode, type Expression, type Node, parseExpressionAt } from "acorn";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 
 // The syntax of `${...}`. Nothing here executes an expression.
 

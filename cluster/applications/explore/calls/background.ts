@@ -1,7 +1,6 @@
 // Finds the background work that a write causes, and the call with which a worker starts it. A gate at that call makes the worker
 // an actor (`pause-workers.ts`).
-import type { PlannedPair } from "porcupine-ts";
-import type { Scenario } from "porcupine-ts/internal";
+import type { PlannedPair, Scenario } from "porcupine-ts/internal";
 import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import type { SeenCall } from "../../../interfaces/named-calls.ts";
 import { isWrite, mayUseWritesOf } from "../plan/conflicts.ts";

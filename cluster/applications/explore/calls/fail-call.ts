@@ -1,4 +1,4 @@
-import type { FaultMethod, TracedCall } from "porcupine-ts";
+import type { FaultMethod, TracedCall } from "porcupine-ts/internal";
 import { inParallel, type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import { edgeName } from "../../../interfaces/calls.ts";
 import type { SeenCall } from "../../../interfaces/named-calls.ts";

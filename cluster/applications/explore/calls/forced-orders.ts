@@ -1,4 +1,4 @@
-import type { TrialLine } from "porcupine-ts";
+import type { TrialLine } from "porcupine-ts/internal";
 import { exactName, orderName, partsOfName, replaysOf } from "porcupine-ts/internal";
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
 import { isWrite, labelOf } from "../plan/conflicts.ts";

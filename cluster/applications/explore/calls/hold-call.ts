@@ -1,6 +1,6 @@
 // A forced order holds one request at a call, and runs the other until it ends or is blocked. If that one waits for a lock of the
 // first, the first goes on, and the response to the blocked call is withheld until the first ends or is blocked in turn.
-import type { PlannedPair, TrialLine } from "porcupine-ts";
+import type { PlannedPair, TrialLine } from "porcupine-ts/internal";
 import { actorName, type Hold, roleOf } from "porcupine-ts/internal";
 import { inParallel, type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import type { Aim, SeenCall } from "../../../interfaces/named-calls.ts";

@@ -1,5 +1,5 @@
 // A worker becomes an actor by waiting at a gate. To send that actor, a trial lets one call through, and waits for the work to end.
-import type { PlannedPair } from "porcupine-ts";
+import type { PlannedPair } from "porcupine-ts/internal";
 import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import type { Aim, SeenCall } from "../../../interfaces/named-calls.ts";
 import type { Clock } from "../../../interfaces/node-env.ts";

@@ -1,4 +1,4 @@
-import type { PlannedPair, TracedCall } from "porcupine-ts";
+import type { PlannedPair, TracedCall } from "porcupine-ts/internal";
 import { actorName } from "porcupine-ts/internal";
 import type { SeenCall } from "../../../interfaces/named-calls.ts";
 import { isCommit, isWrite, labelOf, targetsOf } from "../plan/conflicts.ts";

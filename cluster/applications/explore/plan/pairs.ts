@@ -1,5 +1,5 @@
 // Which writes can meet at one object.
-import type { PlannedPair } from "porcupine-ts";
+import type { PlannedPair } from "porcupine-ts/internal";
 import type { ExploreSpec } from "../../../interfaces/exploration.ts";
 import { scenarioPairs } from "./scenarios.ts";
 import { type Application, isNeeded, neededBy, writesIn } from "./steps.ts";

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import type { PlannedPair } from "porcupine-ts";
+import type { PlannedPair } from "porcupine-ts/internal";
 import { faultKinds } from "../../../../nemesis/plan/fault-kinds.ts";
 import { isOfTrials } from "../../../../reports/explanation/by-checker/trial-view.ts";
 import { firstFew } from "../../../../reports/wording/describe.ts";

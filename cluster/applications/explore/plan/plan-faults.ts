@@ -1,4 +1,4 @@
-import type { FaultMethod, PlannedFault } from "porcupine-ts";
+import type { FaultMethod, PlannedFault } from "porcupine-ts/internal";
 import { type Edge, edgeName } from "../../../interfaces/calls.ts";
 import type { ExploreSpec } from "../../../interfaces/exploration.ts";
 import { canHit } from "../../../interfaces/named-calls.ts";

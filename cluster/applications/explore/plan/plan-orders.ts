@@ -1,4 +1,4 @@
-import type { PlannedPair } from "porcupine-ts";
+import type { PlannedPair } from "porcupine-ts/internal";
 import { orderName, roleOf, type Schedule } from "porcupine-ts/internal";
 import type { NumberedCall } from "../calls/own-calls.ts";
 import { isCommit, isWrite, startOfTransaction, usesWritesOf } from "./conflicts.ts";

@@ -1,6 +1,6 @@
 // The races that are more than two plain writes. Each generator derives its pairs from the journeys. Many of them turn out not to
 // apply, such as the last place of a write that is never refused. `trials/casts.ts` finds that out.
-import type { PlannedPair } from "porcupine-ts";
+import type { PlannedPair } from "porcupine-ts/internal";
 import { type Role, requestName, type ScenarioName } from "porcupine-ts/internal";
 import type { SnapshotRead } from "../../../interfaces/exploration.ts";
 import { nameOfRead } from "../trials/trial-reads.ts";

@@ -1,4 +1,5 @@
-import { type ExplorationStats, mergeVerdicts, type Verdict } from "porcupine-ts";
+import type { Verdict } from "porcupine-ts";
+import { type ExplorationStats, mergeVerdicts } from "porcupine-ts/internal";
 import {
   explorationIn,
   isOfTrials,

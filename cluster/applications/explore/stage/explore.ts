@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { randomInt } from "node:crypto";
-import type { Observation } from "porcupine-ts";
+import type { Observation } from "porcupine-ts/internal";
 import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import type { CommandRecord } from "../../../../workloads/src/clients/run-lines.ts";
 import { backlogLimits, drainDefaultMs } from "../../../interfaces/timeouts.ts";

@@ -1,4 +1,4 @@
-import { messageOf, type StartLine, type StartWrite } from "porcupine-ts";
+import { messageOf, type StartLine, type StartWrite } from "porcupine-ts/internal";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { truncated } from "../../../../reports/wording/describe.ts";
 import { ClusterError, InputError } from "../../../interfaces/errors.ts";

@@ -1,4 +1,5 @@
-import { checkers, type Op, type StartLine } from "porcupine-ts";
+import { checkers, type Op } from "porcupine-ts";
+import type { StartLine } from "porcupine-ts/internal";
 import t from "tap";
 import { testedShare } from "../../../../reports/explanation/by-checker/trial-view.ts";
 import { selectChecks } from "../../../run/verdict/checks/select-checks.ts";

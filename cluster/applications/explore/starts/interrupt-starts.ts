@@ -5,7 +5,7 @@ import {
   type StartWrite,
   type StartWritesLine,
   standingOfStart,
-} from "porcupine-ts";
+} from "porcupine-ts/internal";
 import { type JournalLine, nemesisLine } from "../../../../workloads/src/clients/recorder.ts";
 import { edgeName } from "../../../interfaces/calls.ts";
 import type { ExploreSpec } from "../../../interfaces/exploration.ts";

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import type { StartWrite } from "porcupine-ts";
+import type { StartWrite } from "porcupine-ts/internal";
 import type { EarlyControl } from "../../../interfaces/control.ts";
 import type { ProcessExit } from "../../../interfaces/exits.ts";
 import type { Aim, CallLog, SeenCall } from "../../../interfaces/named-calls.ts";

@@ -1,4 +1,4 @@
-import type { ExplorationStats, TrialLine } from "porcupine-ts";
+import type { ExplorationStats, TrialLine } from "porcupine-ts/internal";
 import type { Test } from "tap";
 import { exploreFeature, type Feature } from "./framework.ts";
 

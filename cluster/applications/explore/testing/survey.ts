@@ -1,4 +1,5 @@
-import { type CheckResult, checkers, type ExplorationStats, type Op } from "porcupine-ts";
+import { type CheckResult, checkers, type Op } from "porcupine-ts";
+import type { ExplorationStats } from "porcupine-ts/internal";
 import type { Test } from "tap";
 import { Interpreter, resultOf } from "../../../../nemesis/actor/interpreter.ts";
 import { createVirtualClock } from "../../../../nemesis/testing/virtual-clock.ts";

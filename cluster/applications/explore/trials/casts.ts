@@ -1,5 +1,5 @@
 // Finds the setup and the actors for each pair of `plan/scenarios.ts`.
-import type { PlannedPair } from "porcupine-ts";
+import type { PlannedPair } from "porcupine-ts/internal";
 import { type Actor, type Scenario, writesOf } from "porcupine-ts/internal";
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
 import type { Background } from "../calls/background.ts";

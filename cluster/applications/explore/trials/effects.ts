@@ -1,5 +1,5 @@
 // What the stand-ins have recorded, as the reads of a snapshot.
-import type { Observation } from "porcupine-ts";
+import type { Observation } from "porcupine-ts/internal";
 import { type Routine, resultOf } from "../../../../nemesis/actor/interpreter.ts";
 import type { EffectRoute, Ledger } from "../../../interfaces/stand-ins.ts";
 import type { Snapshot } from "./responses.ts";

@@ -1,5 +1,5 @@
 // A fault can leave a lock or a folder behind that no read shows. So each trial ends with a write, after its last snapshot.
-import type { Exploration, FollowUp, PlannedPair } from "porcupine-ts";
+import type { Exploration, FollowUp, PlannedPair } from "porcupine-ts/internal";
 import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../../../../workloads/src/clients/recorder.ts";
 import type { Invocation } from "../../../interfaces/system.ts";

@@ -1,4 +1,4 @@
-import type { Observation } from "porcupine-ts";
+import type { Observation } from "porcupine-ts/internal";
 import type { LookupResponse } from "../../../interfaces/custom-operations.ts";
 import type { Completion, Invocation } from "../../../interfaces/system.ts";
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { PlannedPair, TrialCall, TrialLine } from "porcupine-ts";
+import type { PlannedPair, TrialCall, TrialLine } from "porcupine-ts/internal";
 import {
   type Actor,
   responsePrefix,

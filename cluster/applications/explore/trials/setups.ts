@@ -1,7 +1,6 @@
 // A step may rely on an earlier one without naming it, as `unstar` does on `star`. An earlier step may also make it impossible, as a
 // rename does. Only the application can tell, so Whitewater finds the setup of each operation by trying it.
-import type { PlannedPair } from "porcupine-ts";
-import type { Scenario } from "porcupine-ts/internal";
+import type { PlannedPair, Scenario } from "porcupine-ts/internal";
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
 import { Deadline } from "../../../interfaces/utilities/deadline.ts";
 import { keyOf } from "../calls/call-watch.ts";

@@ -1,7 +1,6 @@
 // A number that all trials share, such as a global total, is the same in all final snapshots. Only its change during a trial says
 // what that trial did.
-import { hasFailed, type PlannedPair } from "porcupine-ts";
-import { changeOf, hasTime } from "porcupine-ts/internal";
+import { changeOf, hasFailed, hasTime, type PlannedPair } from "porcupine-ts/internal";
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
 import type { ExplorerOptions } from "../explorer-options.ts";
 import type { Snapshot } from "./responses.ts";

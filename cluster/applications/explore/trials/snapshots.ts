@@ -1,4 +1,4 @@
-import { hasFailed, type Observation, type PlannedPair, resultRead } from "porcupine-ts";
+import { hasFailed, type Observation, type PlannedPair, resultRead } from "porcupine-ts/internal";
 import {
   inParallel,
   type Routine,

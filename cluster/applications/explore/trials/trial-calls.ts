@@ -1,5 +1,5 @@
 // Sends single calls for trials, and records them in the history.
-import type { Observation, PlannedPair, TrialCall } from "porcupine-ts";
+import type { Observation, PlannedPair, TrialCall } from "porcupine-ts/internal";
 import { type Routine, resultOf } from "../../../../nemesis/actor/interpreter.ts";
 import { newLine, type Recorder } from "../../../../workloads/src/clients/recorder.ts";
 import type { Clock } from "../../../interfaces/node-env.ts";

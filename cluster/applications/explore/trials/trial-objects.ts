@@ -1,5 +1,4 @@
-import { type PlannedPair, placedLeaves, type TrialCall } from "porcupine-ts";
-import { suggests } from "porcupine-ts/internal";
+import { type PlannedPair, placedLeaves, suggests, type TrialCall } from "porcupine-ts/internal";
 import type { CustomArgument, CustomOperation } from "../../../interfaces/custom-operations.ts";
 import type { ExploreSpec } from "../../../interfaces/exploration.ts";
 import { isSecretField } from "../../../interfaces/secrets/secret-names.ts";

@@ -1,5 +1,7 @@
 // A batch is the trials of one pair that are observed together. Its controls come both before and after its tests, so that
 // anything which changes with a trial's age also varies among the controls.
+
+import type { Scenario } from "porcupine-ts/internal";
 import {
   causeOf,
   Exploration,
@@ -7,8 +9,7 @@ import {
   type OutageLine,
   type PlannedPair,
   type TrialLine,
-} from "porcupine-ts";
-import type { Scenario } from "porcupine-ts/internal";
+} from "porcupine-ts/internal";
 import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import { type JournalLine, nemesisLine } from "../../../../workloads/src/clients/recorder.ts";
 import { Deadline } from "../../../interfaces/utilities/deadline.ts";

@@ -1,4 +1,4 @@
-import { placeholder } from "porcupine-ts";
+import { placeholder } from "porcupine-ts/internal";
 import { redactValue } from "../../../interfaces/secrets/guess-secrets.ts";
 import { maskName } from "../../../interfaces/secrets/mask-data.ts";
 import { hashed, hideInField, secretLengthMin } from "../../../interfaces/secrets/secrets.ts";

@@ -1,6 +1,5 @@
 // Every snapshot of a trial follows the work of its worker, so only an extra control can show whether any read sees that work.
-import type { PlannedPair } from "porcupine-ts";
-import type { Scenario } from "porcupine-ts/internal";
+import type { PlannedPair, Scenario } from "porcupine-ts/internal";
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../../../../workloads/src/clients/recorder.ts";
 import type { Staging } from "./send-trials.ts";

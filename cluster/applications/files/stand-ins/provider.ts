@@ -1,4 +1,4 @@
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { Failure, TrapState } from "../../../interfaces/calls.ts";
 import { markPattern } from "../../../interfaces/named-calls.ts";
 import {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { LaunchedProgram } from "../../../interfaces/client-launcher.ts";
 import type { ClientEnv } from "../../../interfaces/node-env.ts";
 import type { Suite, SuiteRound } from "../../../interfaces/suite.ts";

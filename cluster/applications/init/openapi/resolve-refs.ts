@@ -1,4 +1,4 @@
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { isMapping, listIn, mappingIn } from "../../../../workloads/src/yaml/yaml-source.ts";
 
 type Node = Record<string, unknown>;

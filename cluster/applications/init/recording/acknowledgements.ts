@@ -1,4 +1,4 @@
-import { parseJsonOr } from "porcupine-ts";
+import { parseJsonOr } from "porcupine-ts/internal";
 import { evaluate } from "../learn/live-client.ts";
 import { embed } from "../quote.ts";
 import type { Step } from "../steps.ts";

@@ -1,5 +1,5 @@
 import { unescape as decode } from "node:querystring";
-import { parseJsonOr } from "porcupine-ts";
+import { parseJsonOr } from "porcupine-ts/internal";
 import { InputError } from "../../../interfaces/errors.ts";
 import { embed, literal, urlText } from "../quote.ts";
 import type { Request } from "../steps.ts";

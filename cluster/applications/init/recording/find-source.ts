@@ -1,4 +1,4 @@
-import { parseJsonOr } from "porcupine-ts";
+import { parseJsonOr } from "porcupine-ts/internal";
 import { fieldValues } from "../../../systems/html-forms.ts";
 import { type Leaf, leavesOf } from "../find-value.ts";
 import { member } from "../quote.ts";

@@ -1,4 +1,4 @@
-import { parseJsonOr } from "porcupine-ts";
+import { parseJsonOr } from "porcupine-ts/internal";
 import { member } from "../quote.ts";
 import { wordsOf } from "../words.ts";
 import type { Exchange } from "./read-har.ts";

@@ -1,4 +1,4 @@
-import { parseJsonOr } from "porcupine-ts";
+import { parseJsonOr } from "porcupine-ts/internal";
 import { variablesIn } from "../../../systems/compile-template.ts";
 import { findValue } from "../find-value.ts";
 import { embed, identifier, member } from "../quote.ts";

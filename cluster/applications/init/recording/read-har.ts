@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { unescape as decode } from "node:querystring";
-import { parseJsonOr } from "porcupine-ts";
+import { parseJsonOr } from "porcupine-ts/internal";
 import { listIn, mappingIn } from "../../../../workloads/src/yaml/yaml-source.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { readText } from "../../../interfaces/utilities/read-text.ts";

@@ -1,6 +1,6 @@
 // Sends the requests of a plan to the running application, and compares each response with the recorded one.
 
-import { parseJsonOr } from "porcupine-ts";
+import { parseJsonOr } from "porcupine-ts/internal";
 import { mapValues } from "../../../interfaces/utilities/callbacks.ts";
 import type { Values } from "../../../systems/clients/http-messages.ts";
 import { secretsUsedIn, secretValue } from "../../../systems/system-secrets.ts";

@@ -1,4 +1,4 @@
-import { parseJsonOr } from "porcupine-ts";
+import { parseJsonOr } from "porcupine-ts/internal";
 import { InputError } from "../../../interfaces/errors.ts";
 import { secretLengthMin } from "../../../interfaces/secrets/secrets.ts";
 import { asksForPassword, passwordNames } from "../../../systems/html-forms.ts";

@@ -1,4 +1,4 @@
-import { electorateName } from "porcupine-ts";
+import { electorateName } from "porcupine-ts/internal";
 import { stringify } from "yaml";
 import { driverTraits } from "../../../../reports/drivers.ts";
 import {

@@ -10,7 +10,8 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { inflateRawSync } from "node:zlib";
-import { formatHeader, formatOp, models } from "porcupine-ts";
+import { models } from "porcupine-ts";
+import { formatHeader, formatOp } from "porcupine-ts/internal";
 import t, { type Test } from "tap";
 import { writeResult } from "../../../../reports/store/run-folder.ts";
 import { syntheticRun } from "../../../../reports/testing/synthetic-run.ts";

@@ -1,6 +1,6 @@
 // Explores a store in ordinary runs. The first learns its file operations. Each further run crashes it at some of them. After a
 // failure, runs with fewer points find the one that suffices.
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { FaultResult, RunResult } from "../../../../reports/result.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { ClusterError, InputError } from "../../../interfaces/errors.ts";

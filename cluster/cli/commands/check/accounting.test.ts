@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { formatHeader, formatOp } from "porcupine-ts";
+import { formatHeader, formatOp } from "porcupine-ts/internal";
 import { runChecks } from "porcupine-ts/node";
 import t from "tap";
 import { sequentialHistory } from "../../../run/testing/sequential-history.ts";

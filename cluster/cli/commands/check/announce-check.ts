@@ -1,5 +1,6 @@
 import type { CheckResult } from "porcupine-ts";
-import { type FileFacts, withClientNames } from "porcupine-ts/node";
+import { withClientNames } from "porcupine-ts/internal";
+import type { FileFacts } from "porcupine-ts/node";
 import { describeAccounting, totalOf } from "../../../../reports/wording/accounting.ts";
 import { checkName } from "../../../../reports/wording/check-name.ts";
 import { formatCount, printable, withClients } from "../../../../reports/wording/describe.ts";

@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
-import { type Op, pairOperations } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { pairOperations } from "porcupine-ts/internal";
 import { readHistory } from "porcupine-ts/node";
 import {
   type CustomCheck,

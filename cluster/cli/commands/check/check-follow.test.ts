@@ -1,6 +1,7 @@
 import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { formatOp, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { formatOp } from "porcupine-ts/internal";
 import t from "tap";
 import { startCli } from "../../../tools/testing/cli.ts";
 import { callCli } from "../../testing/call-cli.ts";

@@ -1,5 +1,6 @@
 import type { CheckResult } from "porcupine-ts";
-import { type FileFacts, withClientNames } from "porcupine-ts/node";
+import { withClientNames } from "porcupine-ts/internal";
+import type { FileFacts } from "porcupine-ts/node";
 import { notesOnReading } from "./describe-reading.ts";
 
 /** The result of a check in any mode. A field is null if that mode does not provide it. */

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { formatOp } from "porcupine-ts";
+import { formatOp } from "porcupine-ts/internal";
 import t from "tap";
 import { checkedHistory, staleRead } from "../../../../reports/testing/checked-history.ts";
 import { sequentialHistory } from "../../../run/testing/sequential-history.ts";

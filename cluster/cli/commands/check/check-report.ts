@@ -1,5 +1,5 @@
 import { dirname, relative, sep } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { CheckedHistory } from "../../../../reports/history/render-history.ts";
 import type { IndexEntry } from "../../../../reports/history/render-index.ts";
 import { exitCodes, worstExitCode } from "../../terminal/exit-code.ts";

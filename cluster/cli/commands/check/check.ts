@@ -1,13 +1,6 @@
 import { type Command, Option } from "commander";
-import {
-  type ColumnNames,
-  checkers,
-  formats,
-  isolationLevels,
-  keyAssumptions,
-  type NilReading,
-  recordFields,
-} from "porcupine-ts";
+import { type ColumnNames, checkers, formats, type NilReading } from "porcupine-ts";
+import { isolationLevels, keyAssumptions, recordFields } from "porcupine-ts/internal";
 import { runsFolder } from "../../../../reports/store/runs-folder.ts";
 import { isPath } from "../../../../workloads/src/custom-check.ts";
 import { InputError } from "../../../interfaces/errors.ts";

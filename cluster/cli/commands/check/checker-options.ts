@@ -1,4 +1,5 @@
-import { type Checker, type CheckOptions, checkers, models, parseJsonOr } from "porcupine-ts";
+import { type Checker, type CheckOptions, checkers, models } from "porcupine-ts";
+import { parseJsonOr } from "porcupine-ts/internal";
 import { isPath } from "../../../../workloads/src/custom-check.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { type CheckOptions, checkers, keyAssumptions, models } from "porcupine-ts";
+import { type CheckOptions, checkers, models } from "porcupine-ts";
+import { keyAssumptions } from "porcupine-ts/internal";
 import {
   customCheckOf,
   isPath,

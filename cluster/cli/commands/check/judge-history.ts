@@ -1,12 +1,7 @@
-import { mergeVerdicts, type Verdict } from "porcupine-ts";
-import {
-  checkFile,
-  type FileFacts,
-  type ReadingProgress,
-  readHistory,
-  readInto,
-  withFile,
-} from "porcupine-ts/node";
+import type { Verdict } from "porcupine-ts";
+import { mergeVerdicts } from "porcupine-ts/internal";
+import { checkFile, type FileFacts, type ReadingProgress, readHistory } from "porcupine-ts/node";
+import { readInto, withFile } from "porcupine-ts/node/internal";
 import type { CheckedHistory } from "../../../../reports/history/render-history.ts";
 import { checkName } from "../../../../reports/wording/check-name.ts";
 import { formatMoment, plural } from "../../../../reports/wording/describe.ts";

@@ -1,4 +1,5 @@
-import { mergeVerdicts, type Verdict } from "porcupine-ts";
+import type { Verdict } from "porcupine-ts";
+import { mergeVerdicts } from "porcupine-ts/internal";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { errorExitCode, formatError } from "../../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../../terminal/exit-code.ts";

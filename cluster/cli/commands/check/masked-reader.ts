@@ -1,4 +1,5 @@
-import { type Format, formatHeader, formatOp, formats, type History } from "porcupine-ts";
+import { type Format, formats, type History } from "porcupine-ts";
+import { formatHeader, formatOp } from "porcupine-ts/internal";
 import { maskOp } from "../../../interfaces/secrets/mask-data.ts";
 import type { NamedCheck } from "./check-request.ts";
 

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { formatHeader, formatOp } from "porcupine-ts";
+import { formatHeader, formatOp } from "porcupine-ts/internal";
 import t from "tap";
 import { readResult } from "../../../../reports/store/run-folder.ts";
 import { sequentialHistory } from "../../../run/testing/sequential-history.ts";

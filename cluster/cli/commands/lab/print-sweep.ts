@@ -1,4 +1,5 @@
-import { type Verdict, verdictsWorstFirst } from "porcupine-ts";
+import type { Verdict } from "porcupine-ts";
+import { verdictsWorstFirst } from "porcupine-ts/internal";
 import { firstFew } from "../../../../reports/campaign/unreached-events.ts";
 import { runOutcome } from "../../../../reports/outcome.ts";
 import { formatCount, plural } from "../../../../reports/wording/describe.ts";

@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto";
 import { existsSync } from "node:fs";
 import { mkdir, open, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join, relative } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { stringify } from "yaml";
 import { trafficFile } from "../../../../reports/traffic/traffic-log.ts";
 import { hostedOf } from "../../../interfaces/deployment.ts";

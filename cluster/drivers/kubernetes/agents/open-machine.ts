@@ -1,5 +1,5 @@
 import { createInterface } from "node:readline";
-import { parseJsonOr } from "porcupine-ts";
+import { parseJsonOr } from "porcupine-ts/internal";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { bundleModule } from "../../bundle-program.ts";

@@ -1,5 +1,6 @@
 import { closeSync, ftruncateSync, openSync, writeSync } from "node:fs";
-import { formatHeader, formatOp, type HistoryHeader, messageOf } from "porcupine-ts";
+import type { HistoryHeader } from "porcupine-ts";
+import { formatHeader, formatOp, messageOf } from "porcupine-ts/internal";
 import type { Journal } from "../../../../workloads/src/clients/recorder.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import { withoutTokens } from "../../../interfaces/secrets/mask-data.ts";

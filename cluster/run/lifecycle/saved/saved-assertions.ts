@@ -1,6 +1,6 @@
 import { readdir, readFile } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { assertionFolder } from "../../../interfaces/assertions.ts";
 import type { SourcedRecord } from "../../verdict/checks/check-assertions.ts";
 

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import type { CheckedLog } from "porcupine-ts";
+import type { CheckedLog } from "porcupine-ts/internal";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { type LoggedRun, logsToCheck } from "../../verdict/checks/logs-to-check.ts";
 

@@ -1,6 +1,6 @@
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { parseDocument } from "yaml";
 import type { RunResult } from "../../../../reports/result.ts";
 import { writeReport, writeResult } from "../../../../reports/store/run-folder.ts";

@@ -1,4 +1,4 @@
-import { electorateName } from "porcupine-ts";
+import { electorateName } from "porcupine-ts/internal";
 import type { Cluster } from "../../../interfaces/control.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import type { ClientEnv, NodeName } from "../../../interfaces/node-env.ts";

@@ -1,4 +1,5 @@
-import { isReadOnly, isServed, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { isReadOnly, isServed } from "porcupine-ts/internal";
 
 /** What the clients did in one period of load. */
 export type Burst = {

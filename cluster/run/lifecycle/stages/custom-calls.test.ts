@@ -1,4 +1,5 @@
-import { type Op, pairOperations } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { pairOperations } from "porcupine-ts/internal";
 import t from "tap";
 import { createVirtualClock } from "../../../../nemesis/testing/virtual-clock.ts";
 import { createInterpreter } from "../../../../workloads/src/clients/interpreter.ts";

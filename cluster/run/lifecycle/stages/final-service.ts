@@ -1,4 +1,4 @@
-import { clientNotReady, isServed } from "porcupine-ts";
+import { clientNotReady, isServed } from "porcupine-ts/internal";
 import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../../../../workloads/src/clients/recorder.ts";
 import type { EndOfRun } from "../../../../workloads/src/clients/run-lines.ts";

@@ -1,4 +1,4 @@
-import { isReadOnly, Outages } from "porcupine-ts";
+import { isReadOnly, Outages } from "porcupine-ts/internal";
 import type { Leadership } from "../../../../nemesis/verdict/leadership.ts";
 import {
   type Effects,

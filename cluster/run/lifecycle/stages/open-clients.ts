@@ -1,4 +1,5 @@
-import { isReadOnly, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { isReadOnly } from "porcupine-ts/internal";
 import type { Roster } from "../../../../nemesis/admin/roster.ts";
 import type { Generator } from "../../../../workloads/src/clients/generator.ts";
 import { awaitedBy } from "../../../../workloads/src/clients/read-rounds.ts";

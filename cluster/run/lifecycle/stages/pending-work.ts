@@ -1,4 +1,4 @@
-import { isServed } from "porcupine-ts";
+import { isServed } from "porcupine-ts/internal";
 import { type Routine, resultOf, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import { countMissing } from "../../../../workloads/src/clients/application/effects.ts";
 import type { Round } from "../../../../workloads/src/clients/application/lookups.ts";

@@ -1,7 +1,7 @@
 // One status response proves little. A node that starts may not have loaded its term yet, and a new leader may report its role
 // before its term. So a report counts only if the node is ready, and repeats it in a later probe.
 
-import { electorateName, type RoleReport } from "porcupine-ts";
+import { electorateName, type RoleReport } from "porcupine-ts/internal";
 import type { RunValues } from "../../../../workloads/src/clients/run-lines.ts";
 import type { Control } from "../../../interfaces/control.ts";
 import type { Clock, NodeName } from "../../../interfaces/node-env.ts";

@@ -1,12 +1,5 @@
-import {
-  type Anomaly,
-  checkers,
-  groupsOfCheck,
-  HistoryStream,
-  hideOtherGroups,
-  models,
-  OpFeed,
-} from "porcupine-ts";
+import { type Anomaly, checkers, HistoryStream, models, OpFeed } from "porcupine-ts";
+import { groupsOfCheck, hideOtherGroups } from "porcupine-ts/internal";
 import type { Nemesis } from "../../../../nemesis/actor/nemesis.ts";
 import {
   classNamed,

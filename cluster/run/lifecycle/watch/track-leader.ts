@@ -1,4 +1,4 @@
-import { electorateName, type RoleReport } from "porcupine-ts";
+import { electorateName, type RoleReport } from "porcupine-ts/internal";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 
 /**

@@ -1,4 +1,4 @@
-import type { RoleReport } from "porcupine-ts";
+import type { RoleReport } from "porcupine-ts/internal";
 import t from "tap";
 import { withDefaults } from "../../../../workloads/src/yaml/schema.ts";
 import type { Control } from "../../../interfaces/control.ts";

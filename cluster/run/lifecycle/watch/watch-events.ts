@@ -1,4 +1,5 @@
-import { isReadOnly, messageOf, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { isReadOnly, messageOf } from "porcupine-ts/internal";
 import { matchLines } from "porcupine-ts/node";
 import type { Control } from "../../../interfaces/control.ts";
 import { InputError } from "../../../interfaces/errors.ts";

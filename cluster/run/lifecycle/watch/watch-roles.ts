@@ -1,4 +1,4 @@
-import { electorateName, type RoleReport } from "porcupine-ts";
+import { electorateName, type RoleReport } from "porcupine-ts/internal";
 import type { Clock, NodeName, Timer } from "../../../interfaces/node-env.ts";
 import type { NodeStatus, StatusProbe } from "../../../interfaces/system.ts";
 

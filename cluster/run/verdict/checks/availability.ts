@@ -1,4 +1,5 @@
-import { type Anomaly, checkers, isServed, type Op, Stalls } from "porcupine-ts";
+import { type Anomaly, checkers, type Op } from "porcupine-ts";
+import { isServed, Stalls } from "porcupine-ts/internal";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { expectationsOf } from "../../../../nemesis/verdict/survivable.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";

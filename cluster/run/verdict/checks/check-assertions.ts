@@ -1,4 +1,5 @@
-import { type Anomaly, part, withParts } from "porcupine-ts";
+import type { Anomaly } from "porcupine-ts";
+import { part, withParts } from "porcupine-ts/internal";
 import { assertionDetails } from "../../../../reports/explanation/nodes/failed-assertion.ts";
 import type { AssertionResult, CheckerResult } from "../../../../reports/result.ts";
 import { formatCount, plural, printable, truncated } from "../../../../reports/wording/describe.ts";

@@ -1,4 +1,5 @@
-import { type Anomaly, isServed, type Op } from "porcupine-ts";
+import type { Anomaly, Op } from "porcupine-ts";
+import { isServed } from "porcupine-ts/internal";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { firstFew, formatMoment, printable } from "../../../../reports/wording/describe.ts";
 import {

@@ -1,7 +1,8 @@
 // Checks two rules of Raft from the nodes' own reports: a term has at most one leader, and a node's term never decreases.
 // Terms are compared only within one shard, and only while the data that stores them is intact.
 
-import { type Anomaly, electorateName, type Op, storyOf } from "porcupine-ts";
+import type { Anomaly, Op } from "porcupine-ts";
+import { electorateName, storyOf } from "porcupine-ts/internal";
 import { type FaultRecord, faultLines } from "../../../../nemesis/verdict/fault-records.ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";

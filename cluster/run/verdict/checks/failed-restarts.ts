@@ -1,4 +1,5 @@
-import { type Anomaly, askedNs, type Op, Stalls, type Stretch } from "porcupine-ts";
+import type { Anomaly, Op } from "porcupine-ts";
+import { askedNs, Stalls, type Stretch } from "porcupine-ts/internal";
 import type { Stuck } from "../../../../nemesis/faults/rollout.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";

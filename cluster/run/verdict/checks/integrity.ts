@@ -1,4 +1,5 @@
-import { type Anomaly, type Exchange, type Op, type StoryEvent, storyOf } from "porcupine-ts";
+import type { Anomaly, Op } from "porcupine-ts";
+import { type Exchange, type StoryEvent, storyOf } from "porcupine-ts/internal";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { everyStep, type OperationSpec } from "../../../../workloads/src/operation-spec.ts";

@@ -1,4 +1,4 @@
-import type { CheckedLog } from "porcupine-ts";
+import type { CheckedLog } from "porcupine-ts/internal";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { stampOf } from "../../../../reports/nodes/log-lines.ts";
 import { formatMoment } from "../../../../reports/wording/describe.ts";

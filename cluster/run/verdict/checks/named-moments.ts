@@ -1,4 +1,5 @@
-import { exchangesIn, type Op, worstFirst } from "porcupine-ts";
+import { type Op, worstFirst } from "porcupine-ts";
+import { exchangesIn } from "porcupine-ts/internal";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import type { Moment } from "../../../interfaces/trace-check.ts";
 

@@ -19,7 +19,8 @@ registerHooks({
   },
 });
 
-const { checkers, formatOp } = await import("porcupine-ts");
+const { checkers } = await import("porcupine-ts");
+const { formatOp } = await import("porcupine-ts/internal");
 const { readResult, writeReport, writeResult } = await import(
   "../../../../reports/store/run-folder.ts"
 );

@@ -1,4 +1,5 @@
-import { type Anomaly, type AnomalyDetail, signatureOf } from "porcupine-ts";
+import type { Anomaly, AnomalyDetail } from "porcupine-ts";
+import { signatureOf } from "porcupine-ts/internal";
 import { exitDetail } from "../../../../reports/explanation/anomaly-detail.ts";
 import { explorationIn } from "../../../../reports/explanation/by-checker/trial-view.ts";
 import { groupBy } from "../../../../reports/group-by.ts";

@@ -1,4 +1,5 @@
-import { type Anomaly, type Exchange, type Op, signatureOf, storyOf } from "porcupine-ts";
+import type { Anomaly, Op } from "porcupine-ts";
+import { type Exchange, signatureOf, storyOf } from "porcupine-ts/internal";
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { plural, printable } from "../../../../reports/wording/describe.ts";

@@ -1,4 +1,4 @@
-import { exchangesIn } from "porcupine-ts";
+import { exchangesIn } from "porcupine-ts/internal";
 import t from "tap";
 import { contentionClaims } from "./contention.ts";
 import type { Evidence } from "./family.ts";

@@ -1,4 +1,4 @@
-import { isServed } from "porcupine-ts";
+import { isServed } from "porcupine-ts/internal";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { objectsOf, writesObjects } from "../../../../workloads/src/clients/application/objects.ts";
 import type { ClaimRun, Entry, Family } from "./family.ts";

@@ -1,4 +1,4 @@
-import { type Exchange, isReadOnly, Outages } from "porcupine-ts";
+import { type Exchange, isReadOnly, Outages } from "porcupine-ts/internal";
 import { firstFew, plural, printable } from "../../../../reports/wording/describe.ts";
 import { checkOption } from "../../../../workloads/src/check-option.ts";
 import { owedMsOf } from "../evidence/longest-outages.ts";

@@ -1,4 +1,4 @@
-import { electorateName } from "porcupine-ts";
+import { electorateName } from "porcupine-ts/internal";
 import { schedulesOf } from "../../../../nemesis/plan/fault-kinds.ts";
 import { failoverLimitMs } from "../../../../nemesis/plan/sequence.ts";
 import { isSubset } from "../../../../nemesis/targets/subsets.ts";

@@ -1,5 +1,5 @@
 // Why a fault does not count as evidence, although it took effect: the clients did too little meanwhile.
-import type { Exchange } from "porcupine-ts";
+import type { Exchange } from "porcupine-ts/internal";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { hasSequence } from "../../../../nemesis/plan/sequence.ts";
 import { firstPlace } from "../../../../reports/first-place.ts";

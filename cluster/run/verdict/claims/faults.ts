@@ -1,4 +1,4 @@
-import { Stalls } from "porcupine-ts";
+import { Stalls } from "porcupine-ts/internal";
 import { linksIn } from "../../../../nemesis/effect.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { entriesOf, kindsRequested } from "../../../../nemesis/plan/fault-kinds.ts";

@@ -1,4 +1,5 @@
-import { checkers, clientNotReady, type Exchange, isServed, type Op, ShardMap } from "porcupine-ts";
+import { checkers, type Op } from "porcupine-ts";
+import { clientNotReady, type Exchange, isServed, ShardMap } from "porcupine-ts/internal";
 import { entriesOf } from "../../../../nemesis/plan/fault-kinds.ts";
 import { isSubset } from "../../../../nemesis/targets/subsets.ts";
 import type { Leadership } from "../../../../nemesis/verdict/leadership.ts";

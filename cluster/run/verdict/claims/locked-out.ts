@@ -1,4 +1,5 @@
-import { isServed, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { isServed } from "porcupine-ts/internal";
 import { formatMoment, printable, truncated } from "../../../../reports/wording/describe.ts";
 import type { ClaimRun, Gap } from "./family.ts";
 

@@ -1,4 +1,4 @@
-import { exchangesIn } from "porcupine-ts";
+import { exchangesIn } from "porcupine-ts/internal";
 import t from "tap";
 import type { Evidence } from "./family.ts";
 import { operationClaims } from "./operations.ts";

@@ -1,4 +1,4 @@
-import { type Exchange, isReadOnly, isServed } from "porcupine-ts";
+import { type Exchange, isReadOnly, isServed } from "porcupine-ts/internal";
 import { groupBy } from "../../../../reports/group-by.ts";
 import { firstFew, formatCount, plural, printable } from "../../../../reports/wording/describe.ts";
 import { checkOption } from "../../../../workloads/src/check-option.ts";

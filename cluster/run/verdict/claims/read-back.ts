@@ -1,4 +1,5 @@
-import { isReadOnly, isServed, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { isReadOnly, isServed } from "porcupine-ts/internal";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { entriesOf, kindsRequested } from "../../../../nemesis/plan/fault-kinds.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";

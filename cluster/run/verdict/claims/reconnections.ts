@@ -1,4 +1,4 @@
-import { isReadOnly, isServed } from "porcupine-ts";
+import { isReadOnly, isServed } from "porcupine-ts/internal";
 import { faultLines } from "../../../../nemesis/verdict/fault-records.ts";
 import { firstFew, formatMoment } from "../../../../reports/wording/describe.ts";
 import { nameFaults } from "../../../interfaces/names.ts";

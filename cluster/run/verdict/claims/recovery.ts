@@ -1,4 +1,4 @@
-import { Stalls } from "porcupine-ts";
+import { Stalls } from "porcupine-ts/internal";
 import { faultLines } from "../../../../nemesis/verdict/fault-records.ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { LongestOutage } from "../../../../reports/result.ts";

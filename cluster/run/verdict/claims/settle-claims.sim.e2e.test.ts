@@ -1,5 +1,6 @@
 import * as fc from "fast-check";
-import { isReadOnly, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { isReadOnly } from "porcupine-ts/internal";
 import t from "tap";
 import type { SettledClaim } from "../../../../reports/claims/claim.ts";
 import { guaranteeKeys } from "../../../systems/guarantees.ts";

@@ -1,4 +1,4 @@
-import { isReadOnly } from "porcupine-ts";
+import { isReadOnly } from "porcupine-ts/internal";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { callsOf } from "../../../../nemesis/plan/fault-kinds.ts";
 import { aimsAtLeader } from "../../../../nemesis/plan/leader-use.ts";

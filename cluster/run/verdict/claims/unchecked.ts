@@ -1,4 +1,5 @@
-import { checkers, groupsOfCheck } from "porcupine-ts";
+import { checkers } from "porcupine-ts";
+import { groupsOfCheck } from "porcupine-ts/internal";
 import { customCheckOf, isCustomCheck } from "../../../../workloads/src/custom-check.ts";
 import type { ClientGroup } from "../../../../workloads/src/groups-and-phases.ts";
 import { models } from "../../../../workloads/src/models/models.ts";

@@ -1,4 +1,5 @@
-import { exchangesIn, isReadOnly, isServed, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { exchangesIn, isReadOnly, isServed } from "porcupine-ts/internal";
 import type { WriteAccounting } from "../../../../reports/result.ts";
 import { runLines } from "../../../../workloads/src/clients/run-lines.ts";
 import { uniqueValuesIn } from "../../../../workloads/src/clients/unique-values.ts";

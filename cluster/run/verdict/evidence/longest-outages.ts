@@ -8,7 +8,7 @@ import {
   owedNs,
   Stalls,
   type Stretch,
-} from "porcupine-ts";
+} from "porcupine-ts/internal";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { Seat } from "../../../../nemesis/verdict/seat.ts";
 import { reportedRoles, reportsAt } from "../../../../reports/nodes/reported-roles.ts";

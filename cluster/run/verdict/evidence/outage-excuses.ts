@@ -1,4 +1,10 @@
-import { type Exchange, owedBetween, quorumLossesIn, Stalls, type Stretch } from "porcupine-ts";
+import {
+  type Exchange,
+  owedBetween,
+  quorumLossesIn,
+  Stalls,
+  type Stretch,
+} from "porcupine-ts/internal";
 import { failoverLimitMs } from "../../../../nemesis/plan/sequence.ts";
 import { hitsAll, hitsLeader, type Strike } from "../../../../nemesis/verdict/excusing-faults.ts";
 import { Leadership } from "../../../../nemesis/verdict/leadership.ts";

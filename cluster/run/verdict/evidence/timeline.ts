@@ -1,4 +1,5 @@
-import { type Exchange, exchangesIn, isServed, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { type Exchange, exchangesIn, isServed } from "porcupine-ts/internal";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { hasQuorums } from "../../../../nemesis/verdict/quorums.ts";
 import { lastingOf } from "../../../../nemesis/verdict/survivable.ts";

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import type { Anomaly, CheckedLog, Op } from "porcupine-ts";
+import type { Anomaly, Op } from "porcupine-ts";
+import type { CheckedLog } from "porcupine-ts/internal";
 import t from "tap";
 import { symptomsOf } from "../../../../reports/campaign/files/digest.ts";
 import { findingId, nameFinding } from "../../../../reports/campaign/findings/name-finding.ts";

@@ -1,4 +1,5 @@
-import { type Anomaly, type CheckedLog, countedAs } from "porcupine-ts";
+import type { Anomaly } from "porcupine-ts";
+import { type CheckedLog, countedAs } from "porcupine-ts/internal";
 import type { Attribution, FailedCall, Place } from "../../../../reports/application-result.ts";
 import { worstAnomaly } from "../../../../reports/explanation/ranking.ts";
 import { groupBy } from "../../../../reports/group-by.ts";

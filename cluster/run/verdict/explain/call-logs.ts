@@ -1,4 +1,4 @@
-import { type CheckedLog, signatureOf } from "porcupine-ts";
+import { type CheckedLog, signatureOf } from "porcupine-ts/internal";
 import type { FailedCall, ServiceError } from "../../../../reports/application-result.ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import { isWithin, merged } from "../../../../reports/nodes/anomaly-windows.ts";

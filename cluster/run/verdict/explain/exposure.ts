@@ -1,4 +1,5 @@
-import type { CheckedLog, Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import type { CheckedLog } from "porcupine-ts/internal";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { Place } from "../../../../reports/application-result.ts";
 import { runLines } from "../../../../workloads/src/clients/run-lines.ts";

@@ -1,4 +1,5 @@
-import { type Anomaly, exchangesIn, isReadOnly, isServed, type Op } from "porcupine-ts";
+import type { Anomaly, Op } from "porcupine-ts";
+import { exchangesIn, isReadOnly, isServed } from "porcupine-ts/internal";
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 

@@ -1,4 +1,5 @@
-import { exchangesIn, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { exchangesIn } from "porcupine-ts/internal";
 import { shownAnomalies } from "../../../../reports/explanation/ranking.ts";
 import type { CheckerResult, KeptResponse, SentRequest } from "../../../../reports/result.ts";
 import { truncated } from "../../../../reports/wording/describe.ts";

@@ -1,4 +1,4 @@
-import { stallsIn } from "porcupine-ts";
+import { stallsIn } from "porcupine-ts/internal";
 import { isOfRestarts } from "../../../../reports/explanation/nodes/node-checks.ts";
 import type { CpuShortage, RunResult } from "../../../../reports/result.ts";
 import { runLines } from "../../../../workloads/src/clients/run-lines.ts";

@@ -1,4 +1,4 @@
-import { parseJsonOr } from "porcupine-ts";
+import { parseJsonOr } from "porcupine-ts/internal";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { Client, ClientContext, Completion } from "../../../interfaces/system.ts";
 import { type Guarded, leaseMs, openResource } from "../fenced-resource.ts";

@@ -1,4 +1,5 @@
-import { type CheckResult, type Op, part, type StoryEvent, storyOf, withParts } from "porcupine-ts";
+import type { CheckResult, Op } from "porcupine-ts";
+import { part, type StoryEvent, storyOf, withParts } from "porcupine-ts/internal";
 import type { NodeName, TraceRecord } from "../../../interfaces/node-env.ts";
 import type { ProtocolWatch } from "../../../interfaces/protocol.ts";
 import { type Breach, healedAt, resultOfWatch } from "../invariant-violations.ts";

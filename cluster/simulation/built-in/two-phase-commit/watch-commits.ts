@@ -1,4 +1,5 @@
-import { type Op, type Story, type StoryEvent, storyOf } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { type Story, type StoryEvent, storyOf } from "porcupine-ts/internal";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { ProtocolWatch } from "../../../interfaces/protocol.ts";
 import { formatCount } from "../../../interfaces/utilities/format-count.ts";

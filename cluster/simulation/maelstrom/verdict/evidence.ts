@@ -1,11 +1,5 @@
-import {
-  type Anomaly,
-  type CheckOptions,
-  type Exchange,
-  exchangesIn,
-  type Op,
-  type Verdict,
-} from "porcupine-ts";
+import type { Anomaly, CheckOptions, Op, Verdict } from "porcupine-ts";
+import { type Exchange, exchangesIn } from "porcupine-ts/internal";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import type { Config } from "../config.ts";
 

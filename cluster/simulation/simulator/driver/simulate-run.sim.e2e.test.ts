@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { formatOp, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { formatOp } from "porcupine-ts/internal";
 import t, { type Test } from "tap";
 import { loadWorkload } from "../../../../workloads/src/reader/load-workload.ts";
 import type { NodeProgram } from "../../../interfaces/program.ts";

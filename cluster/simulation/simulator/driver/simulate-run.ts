@@ -1,4 +1,5 @@
-import { type Anomaly, formatHeader, formatOp, type HistoryHeader, type Op } from "porcupine-ts";
+import type { Anomaly, HistoryHeader, Op } from "porcupine-ts";
+import { formatHeader, formatOp } from "porcupine-ts/internal";
 import { faultRecords } from "../../../../nemesis/verdict/fault-records.ts";
 import { type LiveCheck, watchJournal } from "../../../run/lifecycle/watch/live-check.ts";
 import type { DriverResult } from "../../../run/run-request.ts";

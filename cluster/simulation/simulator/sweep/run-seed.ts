@@ -1,4 +1,5 @@
-import { type Anomaly, formatOp, type Op } from "porcupine-ts";
+import type { Anomaly, Op } from "porcupine-ts";
+import { formatOp } from "porcupine-ts/internal";
 import { eventCoverageOf } from "../../../../reports/campaign/event-coverage.ts";
 import { createFigureReader } from "../../../../reports/campaign/history-figures.ts";
 import {

@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { parseInteger, parseTime } from "../../../cli/terminal/inputs.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import type { BugInfo } from "../../../interfaces/system.ts";

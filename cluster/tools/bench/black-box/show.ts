@@ -1,4 +1,4 @@
-import { formatHeader, formatOp } from "porcupine-ts";
+import { formatHeader, formatOp } from "porcupine-ts/internal";
 import { announceRun } from "../../../cli/terminal/announce-run.ts";
 import { createOutput } from "../../../cli/terminal/output.ts";
 import { executeRun, withFolder } from "../../../run/execute/executor.ts";

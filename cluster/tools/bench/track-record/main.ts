@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { exitCodes } from "../../../cli/terminal/exit-code.ts";
 import { parseInteger } from "../../../cli/terminal/inputs.ts";
 import { runCli } from "../../testing/cli.ts";

@@ -1,4 +1,5 @@
-import { isReadOnly, leavesOf, mayDelete, type Op, type RecordedCall } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { isReadOnly, leavesOf, mayDelete, type RecordedCall } from "porcupine-ts/internal";
 import type {
   Call,
   CustomOperations,

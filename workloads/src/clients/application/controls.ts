@@ -1,4 +1,5 @@
-import type { LookupRule, Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import type { LookupRule } from "porcupine-ts/internal";
 import type { Call, CustomOperations } from "../../../../cluster/interfaces/custom-operations.ts";
 import type { Completion } from "../../../../cluster/interfaces/system.ts";
 import type { Rng } from "../../../../cluster/interfaces/utilities/rng.ts";

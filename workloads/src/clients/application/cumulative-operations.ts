@@ -1,4 +1,4 @@
-import { namedFields } from "porcupine-ts";
+import { namedFields } from "porcupine-ts/internal";
 import type { Call } from "../../../../cluster/interfaces/custom-operations.ts";
 import { type MadeCall, unusedValue } from "./called-objects.ts";
 

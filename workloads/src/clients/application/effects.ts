@@ -1,4 +1,5 @@
-import { messageOf, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { CallControl } from "../../../../cluster/interfaces/control.ts";
 import {
   type EffectRoute,

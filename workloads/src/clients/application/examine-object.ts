@@ -5,7 +5,7 @@ import {
   namedFields,
   precedes,
   standingOf,
-} from "porcupine-ts";
+} from "porcupine-ts/internal";
 import type { LookupResponse } from "../../../../cluster/interfaces/custom-operations.ts";
 import {
   areCopies,

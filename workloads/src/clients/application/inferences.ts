@@ -1,4 +1,5 @@
-import type { Lookup, LookupRule, Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import type { Lookup, LookupRule } from "porcupine-ts/internal";
 import { runLines } from "../run-lines.ts";
 import type { CalledObject } from "./called-objects.ts";
 

@@ -1,4 +1,4 @@
-import type { LookupRule } from "porcupine-ts";
+import type { LookupRule } from "porcupine-ts/internal";
 import type { Eventually } from "../../../../cluster/interfaces/custom-operations.ts";
 
 /** What the history keeps of an `eventually`. */

@@ -3,7 +3,9 @@
 //
 // For example, calls 4 and 9 both rename show k1, and `GET /shows/k1` returns the title of call 4. The history gets
 // `{ request: "GET /shows/k1", calls: [4, 9], holds: [4] }`. That is wrong if call 9 was acknowledged, and began after call 4 ended.
-import { failedCalls, type Lookup, type LookupRule, type Op, standingOf } from "porcupine-ts";
+
+import type { Op } from "porcupine-ts";
+import { failedCalls, type Lookup, type LookupRule, standingOf } from "porcupine-ts/internal";
 import type { RunCheck } from "../../../../cluster/interfaces/command-checks.ts";
 import type {
   CustomOperations,

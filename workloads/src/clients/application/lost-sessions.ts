@@ -1,4 +1,5 @@
-import { isReadOnly, type Op } from "porcupine-ts";
+import type { Op } from "porcupine-ts";
+import { isReadOnly } from "porcupine-ts/internal";
 import type {
   Client,
   Completion,

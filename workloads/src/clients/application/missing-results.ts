@@ -1,5 +1,5 @@
 // A call with an unknown outcome has no result, so an `eventually` that uses the result cannot be evaluated for it.
-import { type Lookup, type LookupsLine, mayDelete } from "porcupine-ts";
+import { type Lookup, type LookupsLine, mayDelete } from "porcupine-ts/internal";
 import type { LookupResponse } from "../../../../cluster/interfaces/custom-operations.ts";
 import {
   type CalledObject,

@@ -1,4 +1,4 @@
-import { type Lookup, type LookupRule, namedFields } from "porcupine-ts";
+import { type Lookup, type LookupRule, namedFields } from "porcupine-ts/internal";
 import type { LookupResponse } from "../../../../cluster/interfaces/custom-operations.ts";
 import type { CalledObject } from "./called-objects.ts";
 

@@ -1,4 +1,4 @@
-import { isReadOnly } from "porcupine-ts";
+import { isReadOnly } from "porcupine-ts/internal";
 import type {
   CustomOperation,
   CustomOperations,

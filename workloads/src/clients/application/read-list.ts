@@ -1,4 +1,4 @@
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import type { CommandOutcome, RunCheck } from "../../../../cluster/interfaces/command-checks.ts";
 import type { Find, LookupResponse } from "../../../../cluster/interfaces/custom-operations.ts";
 import { plainText } from "../../../../cluster/interfaces/utilities/plain-text.ts";

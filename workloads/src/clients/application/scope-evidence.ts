@@ -1,4 +1,4 @@
-import { type Lookup, type LookupRule, type LookupsLine, standingOf } from "porcupine-ts";
+import { type Lookup, type LookupRule, type LookupsLine, standingOf } from "porcupine-ts/internal";
 import type { LookupResponse } from "../../../../cluster/interfaces/custom-operations.ts";
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
 import {

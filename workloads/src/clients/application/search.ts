@@ -3,7 +3,7 @@
 // For example, `publish {"title":"v7"}` times out, and the list has `{"id":31,"title":"v7"}`. The call then counts as if it had
 // returned 31. The acknowledged calls are the control: they show which field has the value, and a list that lacks one of their
 // objects proves no absence.
-import { type Lookup, type LookupRule, objectExists } from "porcupine-ts";
+import { type Lookup, type LookupRule, objectExists } from "porcupine-ts/internal";
 import type { Find } from "../../../../cluster/interfaces/custom-operations.ts";
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
 import {

@@ -1,4 +1,4 @@
-import { placedLeaves } from "porcupine-ts";
+import { placedLeaves } from "porcupine-ts/internal";
 
 /** A unique value in an item. `place` is its field and position there, and `form` is the text of that field without numbers. */
 export type Mention = {

@@ -1,4 +1,4 @@
-import { compareOffsets } from "porcupine-ts";
+import { compareOffsets } from "porcupine-ts/internal";
 import type { Completion, Invocation } from "../../../../cluster/interfaces/system.ts";
 import { listIn, mappingIn } from "../../yaml/yaml-source.ts";
 

@@ -1,4 +1,4 @@
-import { isReadOnly } from "porcupine-ts";
+import { isReadOnly } from "porcupine-ts/internal";
 import { groupRoles } from "../../groups-and-phases.ts";
 import { type Diagnostic, type Path, unexpected } from "../../yaml/diagnostic.ts";
 import { listIn, type Mapping, mappingIn } from "../../yaml/yaml-source.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { isReadOnly } from "porcupine-ts";
+import { isReadOnly } from "porcupine-ts/internal";
 import type { Completion, Invocation } from "../../../../cluster/interfaces/system.ts";
 import { type ModelName, models } from "../../models/models.ts";
 import { dataTypes } from "./data-types.ts";

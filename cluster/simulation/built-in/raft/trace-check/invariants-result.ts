@@ -1,4 +1,5 @@
-import { type Anomaly, withParts } from "porcupine-ts";
+import type { Anomaly } from "porcupine-ts";
+import { withParts } from "porcupine-ts/internal";
 import type { CheckedResult } from "porcupine-ts/node";
 import { type Moment, traceChecker } from "../../../../interfaces/trace-check.ts";
 import { formatCount } from "../../../../interfaces/utilities/format-count.ts";

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { formatOp } from "porcupine-ts";
+import { formatOp } from "porcupine-ts/internal";
 import { projectRoot } from "../../../../interfaces/utilities/project.ts";
 import { createPlan, drawSimulation } from "../../sim-plan.ts";
 import { simulate } from "../../simulate.ts";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { formatOp } from "porcupine-ts";
+import { formatOp } from "porcupine-ts/internal";
 import { projectRoot } from "../../../../interfaces/utilities/project.ts";
 import { simulateAndCheck } from "../../check-simulated.ts";
 import { createPlans } from "../../sim-plan.ts";

@@ -1,4 +1,4 @@
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { type Flags, parseFlags } from "./flags.ts";
 import { runScenario } from "./scenarios.ts";
 

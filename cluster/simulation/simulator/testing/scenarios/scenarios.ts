@@ -1,4 +1,4 @@
-import { messageOf } from "porcupine-ts";
+import { messageOf } from "porcupine-ts/internal";
 import { kvRaft } from "./kv/kv-raft.ts";
 import { kvServer } from "./kv/kv-server.ts";
 import { kvSnapshots } from "./kv/kv-snapshots.ts";
