@@ -6,7 +6,7 @@ import { plannedCells, runFolders } from "./campaign-records.ts";
 const registries = await loadRegistries();
 const text = `
 name: puts
-subject: raft-kv
+system: raft-kv
 duration: 20s
 operations: [{ f: get }]
 check: [{ checker: linearizable, model: versioned-kv }]

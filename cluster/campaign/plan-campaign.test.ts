@@ -8,7 +8,7 @@ const registries = await loadRegistries();
 
 const workload = (fault: string): string => `
 name: tiny
-subject: raft-kv
+system: raft-kv
 duration: 45s
 operations: [{ f: get }]
 nemesis: { faults: [{ fault: ${fault}, for: 1s }] }

@@ -7,7 +7,7 @@ import { prioritizeRuns } from "./prioritize-runs.ts";
 
 const text = `
 name: one
-subject: raft-kv
+system: raft-kv
 duration: 20s
 operations: [{ f: get }]
 check: [{ checker: linearizable, model: versioned-kv }]

@@ -12,7 +12,7 @@ const registries = await loadRegistries();
 const workloads = new Map([
   [
     "tiny",
-    "{ name: tiny, subject: raft-kv, duration: 10s, operations: [{ f: get }], check: [{ checker: linearizable, model: versioned-kv }] }",
+    "{ name: tiny, system: raft-kv, duration: 10s, operations: [{ f: get }], check: [{ checker: linearizable, model: versioned-kv }] }",
   ],
 ]);
 const campaignOf = (more: string) =>

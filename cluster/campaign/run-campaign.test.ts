@@ -32,7 +32,7 @@ const fake = {
 } as const;
 const workload = `
 name: tiny
-subject: raft-kv
+system: raft-kv
 duration: 10s
 operations: [{ f: get }]
 check: [{ checker: linearizable, model: versioned-kv }]

@@ -7,7 +7,7 @@ import { runCanaries } from "./run-canaries.ts";
 
 const workload = `
 name: puts
-subject: raft-kv
+system: raft-kv
 duration: 20s
 operations: [{ f: get }]
 check: [{ checker: linearizable, model: versioned-kv }]

@@ -89,12 +89,3 @@ t.test("duplicate shards and shards of other campaigns are errors", async (t) =>
     t.notOk(existsSync(join(root, `${folders}`, "merged")), "nothing is written");
   }
 });
-
-t.test("a search has the same fingerprint with either name of the key `system`", async (t) => {
-  const [former, current] = ["subject", "system"].map((key) => {
-    const workloads = new Map([["any", `name: any\n${key}: kvsrv\nsearch: true\n`]]);
-    const text = "{ name: night, workloads: [any], seeds: 1..2 }";
-    return shardOf(loadCampaign({ file: "night.yaml", text, registries, workloads }), "1/2").shard;
-  });
-  t.same(current, former);
-});

@@ -7,7 +7,6 @@ import {
 import { plural } from "../../reports/wording/describe.ts";
 import { withoutFolders } from "../../workloads/src/fault-files.ts";
 import type { Campaign } from "../../workloads/src/reader/load-campaign.ts";
-import { aliases } from "../interfaces/aliases.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { cellNameOf, pairKey } from "./campaign-records.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
@@ -52,11 +51,8 @@ function fingerprintOf({
   if (variants !== undefined) hash.update(JSON.stringify(variants));
   for (const run of runs) hash.update(JSON.stringify([cellNameOf(run), run.seed]));
   for (const workload of new Set(runs.map((run) => run.workload))) {
-    // A search includes the text of its file. In stored shards, the built-in searches have the former key.
-    const text = workload.search?.text.replace(/^system:/m, `${aliases.keys.system}:`);
     // The search of a system file has that file's path among its flags.
-    const search =
-      workload.episodeCount !== undefined ? text : workload.search && { ...workload.search, text };
+    const search = workload.episodeCount === undefined ? workload.search : workload.search?.text;
     hash.update(JSON.stringify({ ...withoutFolders(workload), search }));
   }
   return hash.digest("hex").slice(0, 16);

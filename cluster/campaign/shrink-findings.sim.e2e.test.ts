@@ -20,7 +20,7 @@ import { shardOf } from "./shards.ts";
 import type { ShrinkRun } from "./shrink-findings.ts";
 
 const registries = await loadRegistries();
-const tiny = `{ name: tiny, subject: raft-kv, duration: 10s, operations: [{ f: get }],
+const tiny = `{ name: tiny, system: raft-kv, duration: 10s, operations: [{ f: get }],
   check: [{ checker: linearizable, model: versioned-kv }] }`;
 const sample = syntheticCampaign({ startedAt: "2026-11-01T01:00:00.000Z", seeds: 1 }).runs.find(
   ({ verdict }) => verdict === "invalid",

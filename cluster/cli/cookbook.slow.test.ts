@@ -28,7 +28,7 @@ t.test("the cookbook has ten workloads of at most 30 lines", async (t) => {
 });
 
 for (const { title = "" } of recipes.filter(
-  ({ text }) => /^(subject|system): [\w-]+$/m.test(text) && /^name: /m.test(text),
+  ({ text }) => /^system: [\w-]+$/m.test(text) && /^name: /m.test(text),
 )) {
   t.test(`${title} is valid`, async (t) => {
     const { verdict, sentence, read } = await run(t, title, ...simulated);

@@ -22,8 +22,6 @@ export type InlineWorkload = Readonly<Record<string, unknown>>;
 export type RunOptions = {
   /** A built-in system, or the path of a system file; default: the workload's. */
   readonly system?: string;
-  /** The former name of `system`. */
-  readonly subject?: string;
   /** Default `auto`: Docker if it is available, and otherwise local processes. */
   readonly driver?: "auto" | "docker" | "process" | "sim";
   /** Size of the cluster; default: the workload's. */
@@ -104,7 +102,7 @@ function withVariables<Result>(env: RunOptions["env"], work: () => Result): Resu
 /** The flags of `whitewater explore`, with the same defaults. */
 export type ExploreOptions = Omit<
   RunOptions,
-  "system" | "subject" | "nemesis" | "duration" | "bug" | "skipUnsupported" | "keepGoing"
+  "system" | "nemesis" | "duration" | "bug" | "skipUnsupported" | "keepGoing"
 > & {
   /** The time for the trials, e.g. `3m`; default: `10m`, or longer if the first tier of all pairs needs it. */
   readonly budget?: string;
@@ -191,13 +189,12 @@ function watcherOf(
 }
 
 async function runOnce(given: string | InlineWorkload, options: RunOptions): Promise<RunOutcome> {
-  const { system, signal, trust, onProgress, ...named } = options;
+  const { signal, trust, onProgress, ...named } = options;
   const workload = typeof given === "string" ? given : "inline workload";
   const inline = typeof given === "string" ? undefined : { name: "inline", ...given };
-  if (system !== undefined && named.subject !== undefined) {
-    throw new InputError("subject is the old name of system, and both are set; remove subject");
-  }
-  const flags = { driver: "auto", ...named, inline, subject: system ?? named.subject };
+  // If it were ignored, the run would test another system than the caller meant.
+  if ("subject" in named) throw new InputError("subject: unknown option. Use `system`");
+  const flags = { driver: "auto", ...named, inline };
   if (trust !== true)
     await reviewRun(
       workload,

@@ -10,7 +10,7 @@ import { callCli } from "./testing/call-cli.ts";
 const workload = `
 name: tiny
 summary: a few puts
-subject: raft-kv
+system: raft-kv
 nodes: 3
 clients: 2
 duration: 3s
@@ -44,7 +44,7 @@ t.test("bad input is rejected with 64, and the error says what was expected", as
   await execa("mkfifo", [at("pipe")]);
   const cases: { args: string[]; says: RegExp }[] = [
     { args: ["run", "quikstart"], says: /cannot read quikstart.*did you mean quickstart/ },
-    { args: ["run", at("alias.yaml")], says: /alias\.yaml:4:10: .*zz/ },
+    { args: ["run", at("alias.yaml")], says: /alias\.yaml:4:9: .*zz/ },
     {
       args: ["run", at("tiny.yaml"), "--driver", "process", "--image", "x"],
       says: /--image and --base are for --driver docker/,
@@ -67,7 +67,7 @@ t.test("bad input is rejected with 64, and the error says what was expected", as
     { args: ["run", at("type.yaml")], says: /type\.yaml:6:10: .*many/ },
     { args: ["run", at("fault.yaml")], says: /fault\.yaml:11:.*partion.*partition/ },
     { args: ["run", at("model.yaml")], says: /versioned-vk.*versioned-kv/ },
-    { args: ["run", at("tiny.yaml"), "--subject", "raft-vk"], says: /raft-vk.*raft-kv/ },
+    { args: ["run", at("tiny.yaml"), "--system", "raft-vk"], says: /raft-vk.*raft-kv/ },
     { args: ["run", at("tiny.yaml"), "--bug", "M999", "--driver", "process"], says: /M20.*M999/ },
     { args: ["run", at("tiny.yaml"), "--nodes", "8"], says: /--nodes.*8/ },
     { args: ["run", at("tiny.yaml"), "--seed", "x"], says: /--seed takes a whole number.*x/ },

@@ -4,7 +4,6 @@ import { projectRoot, projectVersion } from "../interfaces/utilities/project.ts"
 import { checkTimeoutScale } from "../interfaces/utilities/timeout-scale.ts";
 import { commandGroups } from "./command-table.ts";
 import { exitCodes, worstExitCode } from "./terminal/exit-code.ts";
-import { acceptFormerFlags, withTypedFlags } from "./terminal/former-flags.ts";
 import { visible } from "./terminal/output.ts";
 
 const exitCodeHelp = `
@@ -53,7 +52,6 @@ export async function runArguments(args: readonly string[]): Promise<void> {
       command.usage(["[options]", ...usage].join(" "));
       // Load only the named command. Loading all of them takes ten times as long as starting Node.
       if (args.includes(name)) (await load())(command);
-      acceptFormerFlags(command);
       command.addHelpText("after", manualHelp(manual));
     }
   }
@@ -62,15 +60,15 @@ export async function runArguments(args: readonly string[]): Promise<void> {
   try {
     await program.parseAsync(args, { from: "user" });
   } catch (error) {
-    process.exitCode = await fail(error, args);
+    process.exitCode = await fail(error);
   }
 }
 
 /** Prints the error, and returns its exit code. */
-async function fail(error: unknown, args: readonly string[]): Promise<number> {
+async function fail(error: unknown): Promise<number> {
   // Commander has printed its message; help and version are no errors.
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : exitCodes.badInput;
   const { errorExitCode, formatError } = await import("./terminal/errors.ts");
-  process.stderr.write(`${withTypedFlags(formatError(error), args)}\n`);
+  process.stderr.write(`${formatError(error)}\n`);
   return errorExitCode(error);
 }

@@ -187,7 +187,7 @@ t.test(
 );
 
 t.test("a lab", { ...requireGo, timeout }, async (t) => {
-  const kills = "faults: [{ fault: kill, nodes: all, every: 2s, restartAfter: 300ms }]";
+  const kills = "faults: [{ fault: kill, nodes: all, every: 2s, for: 300ms }]";
   const desk = openDesk(t, { "my kills.yaml": kills });
   useOwnCache(join(desk.folder, "../cache"));
   writeLab(join(desk.folder, "my lab"), "a persist() that saves nothing");

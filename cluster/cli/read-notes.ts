@@ -77,7 +77,7 @@ export function strayEntries(baseline: Notes, { runs }: Campaign): string[] {
 
 /** Whether a file looks like a baseline, whose keys are the names of findings. It is only scanned. */
 export function isBaseline({ file, text }: NamedFile): boolean {
-  const names = Object.keys(mappingIn(parseYamlSource(file, text, { mayRepeat: true }).value));
+  const names = Object.keys(mappingIn(parseYamlSource(file, text, "findings").value));
   return names.some((name) => name.includes(", ")) || basename(file) === notesFile;
 }
 
@@ -88,7 +88,7 @@ async function read(name: string): Promise<Notes> {
 /** Throws a `WorkloadError`. */
 export function parseNotes({ file, text }: NamedFile): Notes {
   // Users append the results of several runs to this file.
-  const source = parseYamlSource(file, text, { mayRepeat: true });
+  const source = parseYamlSource(file, text, "findings");
   throwIfAny(source.problems);
   throwIfAny(findSchemaProblems(source.value, schema).map(source.locate));
   const notes = Object.entries((source.value ?? {}) as Record<string, string | null>);

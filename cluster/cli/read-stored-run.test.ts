@@ -20,5 +20,5 @@ t.test("a run's folder is run again with its driver, seed and bug", async (t) =>
   const stored = join(folder, "first");
   t.same(await play(stored, "again"), first);
   t.not((await play(stored, "other", { seed: 4 })).history, first.history, "a flag goes first");
-  await t.rejects(run(stored, { subject: "other.yaml" }), { message: /first\/workload\.yaml/ });
+  await t.rejects(run(stored, { system: "other.yaml" }), { message: /first\/workload\.yaml/ });
 });

@@ -3,29 +3,11 @@
  * name. Results, histories and JSON output keep the names that they always had.
  */
 export const aliases = {
-  /** YAML keys. A schema marks the places where each applies with `withAlias`. */
-  keys: {
-    admin: "orders",
-    consistency: "promise",
-    faultLimits: "atlas",
-    for: "restartAfter",
-    isLeader: "leads",
-    maxOutage: "goneAtMost",
-    rejected: "refused",
-    system: "subject",
-    systems: "subjects",
-    template: "fill",
-    tryNextNode: "elsewhere",
-  },
   /** A fault keeps its former name in `Fault.name`, because records and random streams are named after it. */
   faults: { admin: "order" },
-  /** By command. */
-  flags: { run: { system: "subject" }, repro: { runs: "times" } },
-  /** The argument of `whitewater list`. */
-  lists: { systems: "subjects" },
 } as const;
 
-type Kind = "faults" | "lists";
+type Kind = "faults";
 
 /** Returns any value that is not a former name unchanged. */
 export function currentName<Value>(kind: Kind, name: Value): Value | string {

@@ -152,7 +152,7 @@ t.test("a mistake is reported at its line and column", async (t) => {
   ] as const) {
     t.throws(() => open(t, text), says);
   }
-  const workload = "name: w\nsubject: s\noperations: [{ f: plac }]\ncheck: [{ checker: stats }]";
+  const workload = "name: w\nsystem: s\noperations: [{ f: plac }]\ncheck: [{ checker: stats }]";
   t.throws(() => open(t, orders).load(workload), /:3:19: .*\(system s\).*did you mean place/);
 });
 

@@ -176,21 +176,24 @@ t.test("campaigns run durability if all nodes may lose power", async (t) => {
   t.same(defaultSchedules({ ...system, survives: null }), []);
 });
 
-t.test("campaigns run late-answers if the leader is known and the system survives pauses", (t) => {
-  const leader = {} as NonNullable<SystemFile["leader"]>;
-  const cases = [
-    [{}, ["late-answers"]],
-    [{ leader: null }, []],
-    [{ nodesDefault: 1 }, []],
-    [{ survives: ["kill", "partition", "slow-links"] }, []],
-    [{ survives: ["pause", "slow-links"] }, ["late-answers"]],
-  ] as const;
-  for (const [changes, schedules] of cases) {
-    const system = { leader, nodesDefault: 3, survives: null, ...changes };
-    t.same(defaultSchedules(system), schedules, JSON.stringify(changes));
-  }
-  t.end();
-});
+t.test(
+  "campaigns run delayed-messages if the leader is known and the system survives pauses",
+  (t) => {
+    const leader = {} as NonNullable<SystemFile["leader"]>;
+    const cases = [
+      [{}, ["delayed-messages"]],
+      [{ leader: null }, []],
+      [{ nodesDefault: 1 }, []],
+      [{ survives: ["kill", "partition", "slow-links"] }, []],
+      [{ survives: ["pause", "slow-links"] }, ["delayed-messages"]],
+    ] as const;
+    for (const [changes, schedules] of cases) {
+      const system = { leader, nodesDefault: 3, survives: null, ...changes };
+      t.same(defaultSchedules(system), schedules, JSON.stringify(changes));
+    }
+    t.end();
+  },
+);
 
 t.test("every node of a large cluster gets a client", async (t) => {
   const nodeCounts = [3, 15];

@@ -123,7 +123,7 @@ export function unpromisedFaults({ survives }: Pick<SystemFile, "survives">): re
 }
 
 /**
- * The schedules that a campaign runs with the default workload, in addition to its own faults. `late-answers` targets a leader
+ * The schedules that a campaign runs with the default workload, in addition to its own faults. `delayed-messages` targets a leader
  * and needs three nodes, so it proves nothing if the leader is unknown. `durability` stops all nodes at once.
  */
 export function defaultSchedules(
@@ -137,7 +137,7 @@ export function defaultSchedules(
   const hasLeader = Object.values(system.leaders ?? [system.leader]).some(Boolean);
   const canStopAll = system.allowsRestartAll !== false || system.nodesDefault === 1;
   return [
-    ...(hasLeader && system.nodesDefault >= 3 && isOwed ? ["late-answers"] : []),
+    ...(hasLeader && system.nodesDefault >= 3 && isOwed ? ["delayed-messages"] : []),
     ...(promises(system, "power-loss") && canStopAll ? ["durability"] : []),
   ];
 }

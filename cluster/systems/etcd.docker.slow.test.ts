@@ -10,7 +10,7 @@ nemesis:
   overlap: true
   faults:
     - { fault: partition, shape: halves, every: 4s, for: 3s }
-    - { fault: kill, nodes: random, every: 7s, restartAfter: 4s }`;
+    - { fault: kill, nodes: random, every: 7s, for: 4s }`;
 
 t.test(
   "linearizable reads of etcd are valid while nodes are partitioned and killed",

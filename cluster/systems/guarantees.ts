@@ -1,9 +1,7 @@
 import { isolationLevels } from "porcupine-ts/internal";
 import { type ConsistencyLevel, models } from "../../workloads/src/models/models.ts";
 import { sizeSchema } from "../../workloads/src/reader/operation-schema.ts";
-import { withAlias } from "../../workloads/src/yaml/aliases.ts";
 import { boolean, integer, type KeySchemas, key, oneOf } from "../../workloads/src/yaml/schema.ts";
-import { aliases } from "../interfaces/aliases.ts";
 import { readBytes } from "../interfaces/utilities/sizes.ts";
 import { variablesIn } from "./compile-template.ts";
 import { builtInModels } from "./custom-operations.ts";
@@ -14,12 +12,9 @@ import type { SystemFile } from "./system-file.ts";
 
 /** What the system guarantees, and under which faults. */
 export const guaranteeKeys: KeySchemas = {
-  consistency: withAlias(
-    aliases.keys.consistency,
-    key(
-      oneOf(["linearizable", "session", "eventual", ...isolationLevels]),
-      "The guaranteed consistency or isolation level. Default: `linearizable`, or `strict-serializable` for transactions.",
-    ),
+  consistency: key(
+    oneOf(["linearizable", "session", "eventual", ...isolationLevels]),
+    "The guaranteed consistency or isolation level. Default: `linearizable`, or `strict-serializable` for transactions.",
   ),
   delivery: key(
     oneOf(["exactly-once", "at-least-once"]),

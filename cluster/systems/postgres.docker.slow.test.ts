@@ -26,7 +26,7 @@ t.test(
     const folder = join(projectRoot, "workloads/systems/postgres-isolation");
     const out = join(t.testdir({}), "out");
     const flags = [
-      "--subject",
+      "--system",
       "repeatable-read.yaml",
       "--nemesis",
       "none",

@@ -49,7 +49,7 @@ t.test("a pattern that treats a possibly applied write as rejected causes a warn
     return warnings;
   };
   const wrong = ["leadership lost", "^5", "timed out", "40003", '"error_code":20', "WriteConcern"];
-  for (const key of ["fail", "tryNextNode", "elsewhere"]) {
+  for (const key of ["fail", "tryNextNode", "tryNextNode"]) {
     for (const pattern of wrong) {
       const [warning, ...others] = warningsOf(`${key}: ["^400", '${pattern}']`);
       t.match(
@@ -184,8 +184,8 @@ t.test("a mistake is reported with its location, the actual value and a remedy",
     ["model: versioned-kv", "model: kvv", /model: expected one of .*, got "kvv"/],
     [
       "model: versioned-kv",
-      "model: mutex\npromise: session",
-      /promise: expected linearizable with model mutex \(a lock .*\), got "session"/,
+      "model: mutex\nconsistency: session",
+      /consistency: expected linearizable with model mutex \(a lock .*\), got "session"/,
     ],
     ["http: POST /v3/kv/txn", "http: /v3/kv/txn", /expected a method and a path such as GET/],
     ["http: POST /v3/kv/txn\n    body:", "tcp: PUT\n    body:", /put: `body` applies only to http/],

@@ -1,6 +1,5 @@
 import { basename, dirname, extname, resolve } from "node:path";
 import { stringify } from "yaml";
-import { resolveAliases } from "../../workloads/src/yaml/aliases.ts";
 import type { Diagnostic, Path } from "../../workloads/src/yaml/diagnostic.ts";
 import type { Schema } from "../../workloads/src/yaml/schema.ts";
 import { findSchemaProblems } from "../../workloads/src/yaml/schema-problems.ts";
@@ -37,7 +36,6 @@ import { convertSystem } from "./convert-system.ts";
 import type { Context } from "./converter.ts";
 import { checkCustomOperations, checkOperationNames } from "./custom-operations.ts";
 import { checkData, type DataConfig, dataOf } from "./data-directory.ts";
-import { isIsolationLevel } from "./guarantees.ts";
 import { systemInWorkload, withoutFormerModel } from "./in-workload.ts";
 import { checkKubernetesKeys, withoutContainers } from "./kubernetes/kubernetes-keys.ts";
 import { type Kubernetes, readKubernetes } from "./kubernetes/read-kubernetes.ts";
@@ -312,14 +310,13 @@ export function readExtended(
   const whole = { ...parseYamlSource(path, readText(path)), files: [path] };
   const parsed = systemInWorkload(whole) ?? whole;
   const { extends: name } = mappingIn(parsed.value);
-  if (parsed.problems.length > 0 || typeof name !== "string") return withCurrentKeys(parsed);
+  if (parsed.problems.length > 0 || typeof name !== "string") return parsed;
   if (depth === 0) {
     const message = `extends: the chain is circular, or longer than ${extendsMax} files`;
     return { ...parsed, problems: [parsed.locate({ path: ["extends"], message })] };
   }
   const base = readExtended(resolve(dirname(path), name), depth - 1);
-  const source = withCurrentKeys(parsed, mappingIn(base.value)["consistency"]);
-  const { extends: _, ...part } = mappingIn(source.value);
+  const { extends: _, ...part } = mappingIn(parsed.value);
   const [inherited, stem] = [mappingIn(base.value), basename(path, extname(path))];
   const value =
     parsed === whole
@@ -330,9 +327,9 @@ export function readExtended(
         });
   return {
     value,
-    problems: [...source.problems, ...base.problems],
+    problems: base.problems,
     files: [path, ...base.files],
-    locate: (finding) => (has(part, finding.path) ? source : base).locate(finding),
+    locate: (finding) => (has(part, finding.path) ? parsed : base).locate(finding),
   };
 }
 
@@ -366,17 +363,6 @@ function withoutReplaced(base: Mapping, own: Mapping): Mapping {
   const keptOf = (role: unknown, name: string) =>
     withoutReplaced(mappingIn(role), mappingIn(ownRoles[name]));
   return { ...others, roles: mapValues(mappingIn(roles), keptOf) };
-}
-
-/**
- * Renames old keys, file by file, so that a file can extend one with other spellings. `promise` and `consistency` used to be
- * separate keys, so `promise: linearizable` is still accepted in addition to an isolation level, and leaves that level in force.
- */
-function withCurrentKeys<Source extends YamlSource>(source: Source, inherited?: unknown): Source {
-  const { promise, ...others } = mappingIn(source.value);
-  const isImplied =
-    promise === "linearizable" && isIsolationLevel(others["consistency"] ?? inherited);
-  return resolveAliases(isImplied ? { ...source, value: others } : source, systemSchema([]));
 }
 
 /** Mappings are merged key by key. Everything else is replaced. */

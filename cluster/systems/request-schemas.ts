@@ -1,4 +1,3 @@
-import { withAlias } from "../../workloads/src/yaml/aliases.ts";
 import {
   boolean,
   duration,
@@ -10,7 +9,6 @@ import {
   type Schema,
   when,
 } from "../../workloads/src/yaml/schema.ts";
-import { aliases } from "../interfaces/aliases.ts";
 import { runKey } from "./command-checks.ts";
 import { customKeys } from "./custom-operations.ts";
 import { labelsSchema } from "./kubernetes/kubernetes-keys.ts";
@@ -149,12 +147,9 @@ const eventually = mapping(
 const requestKeys: KeySchemas = {
   ...asked,
   ...statements,
-  rejected: withAlias(
-    aliases.keys.rejected,
-    key(
-      text,
-      "An expression that returns one of the model's rejections, such as `ErrVersion`, or null. A custom operation can use any short name. A rejected operation had no effect.",
-    ),
+  rejected: key(
+    text,
+    "An expression that returns one of the model's rejections, such as `ErrVersion`, or null. A custom operation can use any short name. A rejected operation had no effect.",
   ),
   ok: key(
     text,
@@ -331,10 +326,7 @@ export const leader: Schema = mapping(
   {
     ...asked,
     ...statements,
-    isLeader: withAlias(
-      aliases.keys.isLeader,
-      key(text, "An expression that is true if the responding node is the leader."),
-    ),
+    isLeader: key(text, "An expression that is true if the responding node is the leader."),
     term: key(
       text,
       "An expression for the leader's term or epoch: a number that increases with each new leader.",

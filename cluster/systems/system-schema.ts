@@ -2,7 +2,6 @@ import { pathPattern } from "../../workloads/src/custom-check.ts";
 import { transactionModels } from "../../workloads/src/models/transaction-models.ts";
 import { imageForms, imageSchema } from "../../workloads/src/reader/image.ts";
 import { nodesMax } from "../../workloads/src/reader/registries.ts";
-import { withAlias } from "../../workloads/src/yaml/aliases.ts";
 import {
   boolean,
   integer,
@@ -19,7 +18,6 @@ import {
 import { localSchema, storesSchema } from "../applications/files/local/local-keys.ts";
 import { standInsSchema } from "../applications/files/stand-ins/stand-in-schema.ts";
 import { loadSchema } from "../applications/files/suite/suite-key.ts";
-import { aliases } from "../interfaces/aliases.ts";
 import { drainedSchema, invariantSchema } from "./command-checks.ts";
 import { dataSchema } from "./data-directory.ts";
 import { guaranteeKeys } from "./guarantees.ts";
@@ -55,10 +53,7 @@ const file = mapping(
   "a file",
   {
     from: key(text, "The file to copy, relative to this file."),
-    template: withAlias(
-      aliases.keys.template,
-      key(boolean, "Whether to evaluate the `${...}` expressions in the file.", false),
-    ),
+    template: key(boolean, "Whether to evaluate the `${...}` expressions in the file.", false),
   },
   "from",
 );
@@ -193,12 +188,9 @@ const clientKeys: KeySchemas = {
     text,
     "An expression that is true if a response reports an error despite a status from 200 to 299. The operation's outcome is then unknown.",
   ),
-  tryNextNode: withAlias(
-    aliases.keys.tryNextNode,
-    key(
-      patterns,
-      "Like `fail`, but another node may accept the operation, so the client tries that node next.",
-    ),
+  tryNextNode: key(
+    patterns,
+    "Like `fail`, but another node may accept the operation, so the client tries that node next.",
   ),
 };
 
@@ -281,12 +273,9 @@ export function systemSchema(
       "For an existing cluster: `kill`, `start`, `pause`, `resume` and admin commands, which run on this machine.",
     ),
     maintenance: maintenanceSchema,
-    admin: withAlias(
-      aliases.keys.admin,
-      key(
-        scripts("a mapping of commands"),
-        "Commands by name, which the `admin` fault runs in a node.",
-      ),
+    admin: key(
+      scripts("a mapping of commands"),
+      "Commands by name, which the `admin` fault runs in a node.",
     ),
     port: key(
       integer(1, 65_535),

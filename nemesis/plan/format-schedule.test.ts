@@ -34,7 +34,7 @@ const skewed = {
 function loadScript(text: string): readonly ScriptStep[] | undefined {
   const indented = text.replaceAll(/^/gm, "  ");
   const workload = `name: w
-subject: raft-kv
+system: raft-kv
 duration: 60s
 operations: [{ f: get }]
 check: [{ checker: linearizable, model: versioned-kv }]

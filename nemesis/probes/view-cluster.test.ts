@@ -64,7 +64,7 @@ t.test("the voters are those that the leader reports, if it reports any", async 
   t.equal(look({ n1: answer("leader", 3) }).voters, null);
 });
 
-t.test("the single node of a subject without elections counts as the leader", async (t) => {
+t.test("the single node of a system without elections counts as the leader", async (t) => {
   t.equal(look({ n1: answer("single", 0) }).leader, "n1");
 });
 

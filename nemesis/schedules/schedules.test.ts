@@ -3,19 +3,12 @@ import { remoteDriver } from "../../cluster/cli/choose-driver.ts";
 import type { System } from "../../cluster/interfaces/system.ts";
 import { splitFaults } from "../../cluster/run/planning/supported-faults.ts";
 import { loadRegistries } from "../../cluster/simulation/registry/registry.ts";
-import { loadSchedule } from "../../workloads/src/reader/load-schedule.ts";
 import { loadWorkload } from "../../workloads/src/reader/load-workload.ts";
 import { faultKinds } from "../plan/fault-kinds.ts";
 
 const registries = await loadRegistries();
 const driver = await remoteDriver("docker");
 const system = registries.systems.get("raft-kv") as System;
-
-t.test("late-answers is the same schedule as delayed-messages", async (t) => {
-  const load = (file: string) =>
-    loadSchedule({ file, text: registries.schedules.get(file) ?? "" }, registries);
-  t.same(load("late-answers"), load("delayed-messages"));
-});
 
 t.test(
   "every named schedule loads without a warning, and says if Docker cannot run it",
@@ -26,7 +19,7 @@ t.test(
       const workload = loadWorkload({
         file: "w.yaml",
         text: `name: w
-subject: raft-kv
+system: raft-kv
 duration: 60s
 operations: [{ f: get }]
 check: [{ checker: linearizable, model: versioned-kv }]

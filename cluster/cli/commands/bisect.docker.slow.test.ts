@@ -66,7 +66,7 @@ t.test("bisect names the fourth of six images in at least 9 of 10 trials", docke
     await buildFolder(engine, { build: join(folder, "store") }, { name, ...quietly });
     t.teardown(() => engine.getImage(name).remove());
   }
-  const rate = await cli("repro", "failed", "--times=20");
+  const rate = await cli("repro", "failed", "--runs=20");
   t.match(rate, { code: 1, stdout: /recurred in \d+ of \d+ runs \(\d+%, 95% CI/ }, rate.stdout);
   let right = 0;
   for (let trial = 1; trial <= 10; trial++) {

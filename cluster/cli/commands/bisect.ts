@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { driverTraits } from "../../../reports/drivers.ts";
 import { plural } from "../../../reports/wording/describe.ts";
+import { systemPathIn } from "../../../workloads/src/reader/named-system.ts";
 import { type Bisection, bisect } from "../../campaign/diagnose/bisect.ts";
 import { decidedRuns, describeRate, noRuns, readRate } from "../../campaign/diagnose/rate.ts";
 import { InputError } from "../../interfaces/errors.ts";
@@ -49,7 +50,7 @@ function parseImages(text: string): string[] {
 
 async function search(session: Session, images: readonly string[]): Promise<number> {
   const { failure, output, signal, confidence, kept } = session;
-  if (!driverTraits(failure.driver).hasImages || failure.workload["system"] === undefined) {
+  if (!driverTraits(failure.driver).hasImages || systemPathIn(failure.workload) === undefined) {
     throw new InputError(
       `bisect needs a run of a system file in Docker or on Kubernetes, but this run tested ${failure.result.subject} with the ${failure.driver} driver. ` +
         "To search commits, use `git bisect run` with `whitewater repro`",

@@ -246,7 +246,7 @@ t.test("each workload runs on each system, including the system's default worklo
     result.cells,
     [
       { workload: "strong", subject: "strong", schedule: "own" },
-      { workload: "strong", subject: "strong", schedule: "late-answers" },
+      { workload: "strong", subject: "strong", schedule: "delayed-messages" },
       { workload: "strong", subject: "strong", schedule: "durability" },
       { workload: "on-keys", subject: "strong", schedule: "own", loadMs: 5_000 },
     ],
@@ -275,7 +275,7 @@ t.test("a system file next to a campaign acts as a workload that suits its model
   const skipped = /^own .*Docker/;
   t.match(result.cells, [
     { workload: "own", subject: "own", skipped },
-    { workload: "own", subject: "own", schedule: "late-answers", skipped },
+    { workload: "own", subject: "own", schedule: "delayed-messages", skipped },
     { workload: "own", subject: "own", schedule: "durability", skipped },
     { workload: "on-keys", subject: "own", loadMs: 5_000, skipped },
   ]);

@@ -41,9 +41,8 @@ export function declareList(command: Command): void {
     )
     .option("--json", "print the result as JSON")
     .addHelpText("after", "\nExample:\n  whitewater list faults\n  whitewater list faults kill")
-    .action(async (typed: string, only: string | undefined, flags: { readonly json?: boolean }) => {
+    .action(async (what: string, only: string | undefined, flags: { readonly json?: boolean }) => {
       const output = createOutput(flags);
-      const what = currentName("lists", typed);
       if (what === "faults" && only !== undefined) {
         const { describeFault, faultText } = await import("../reference/describe-fault.ts");
         const fault = await describeFault(only);

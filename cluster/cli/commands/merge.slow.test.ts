@@ -10,7 +10,7 @@ bugs: [none, M1]
 seeds: 1..3
 `;
 const workload = `name: two-keys
-subject: raft-kv
+system: raft-kv
 clients: 3
 duration: 5s
 keys: { count: 2 }

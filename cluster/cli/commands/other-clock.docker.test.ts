@@ -14,7 +14,7 @@ const isPossible = spawnSync("env", [...elsewhere, "true"]).status === 0;
 const launcher = fileURLToPath(new URL("../whitewater.mjs", import.meta.url));
 
 const workload = `name: calm
-subject: raft-kv
+system: raft-kv
 nodes: 3
 clients: 4
 duration: 2s

@@ -3,6 +3,7 @@ import { messageOf } from "porcupine-ts/internal";
 import { driverTraits } from "../../../reports/drivers.ts";
 import { writeReport } from "../../../reports/store/run-folder.ts";
 import { plural } from "../../../reports/wording/describe.ts";
+import { systemPathIn } from "../../../workloads/src/reader/named-system.ts";
 import {
   addTallies,
   addToRate,
@@ -109,7 +110,7 @@ Examples:
 async function reproduce(repro: Repro): Promise<number> {
   const { failure, flags, output, signal, isInGit, kept } = repro;
   const { hasImages, isDeterministic } = driverTraits(failure.driver);
-  const isSystem = typeof failure.workload["system"] === "string";
+  const isSystem = systemPathIn(failure.workload) !== undefined;
   if (flags.image !== undefined && !hasImages)
     throw new InputError(
       `--image needs a run in Docker or on Kubernetes, but this run used ${failure.driver}`,
@@ -237,7 +238,8 @@ async function testVersion(repro: Repro): Promise<Conclusion> {
 /** A seed gives the same run, unless Whitewater has changed. Then one clean seed proves little, so more are tried. */
 async function simulate(repro: Repro): Promise<Conclusion> {
   const { failure, times = 1, signal, output, flags, isInGit } = repro;
-  const isCurrent = "system" in failure.workload && (flags.current === true || isInGit);
+  const isCurrent =
+    systemPathIn(failure.workload) !== undefined && (flags.current === true || isInGit);
   let difference = null as string | null;
   const run = async (seed = failure.seed) => {
     const trial = await repro.run("simulator", { seed, isCurrent });

@@ -12,7 +12,7 @@ import { callCli } from "../testing/call-cli.ts";
 const workload = `
 name: tiny
 summary: conditional puts while a leader is cut off and frozen
-subject: raft-kv
+system: raft-kv
 nodes: 3
 clients: 4
 duration: DURATION

@@ -23,7 +23,6 @@ type CommandFlags = RunFlags & OutputFlags & { readonly trust?: boolean };
 /** The value after `--keep` may have been meant as the argument. */
 type TypedFlags = Omit<CommandFlags, "keep"> & {
   readonly keep?: true | string;
-  readonly system?: string;
 };
 
 export function declareRun(command: Command): void {
@@ -75,14 +74,14 @@ cleans up. A second Ctrl-C only cleans up.
 Example:
   whitewater run kv-contended --seed 7`,
     )
-    .action(async (argument: string | undefined, { keep, system, ...flags }: TypedFlags) => {
+    .action(async (argument: string | undefined, { keep, ...flags }: TypedFlags) => {
       const workload = argument ?? (typeof keep === "string" ? keep : undefined);
       if (workload === undefined) command.error("error: missing required argument 'workload'");
       const when = argument === undefined ? keep !== undefined : (keep ?? false);
       if (typeof when === "string" && when !== "failed") {
         throw new InputError(`--keep takes "failed" or nothing, got ${when}`);
       }
-      process.exitCode = await runCommand(workload, { ...flags, subject: system, keep: when });
+      process.exitCode = await runCommand(workload, { ...flags, keep: when });
     });
   addAccessFlags(command);
   addOutputFlags(command);

@@ -109,7 +109,7 @@ t.test(
     const folder = t.testdir({
       "staging.yaml": system(port, "commands: { promote: 'echo no standby; exit 1' }"),
       "promote.yaml": workload(
-        "{ script: [{ after: 100ms, fault: order, order: promote, nodes: n1 }] }",
+        "{ script: [{ after: 100ms, fault: admin, order: promote, nodes: n1 }] }",
       ),
     });
     const args = ["run", "promote.yaml", "--duration", "1s", "--json"];

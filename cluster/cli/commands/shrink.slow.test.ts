@@ -5,7 +5,7 @@ import { readShrunk } from "../../../reports/store/diagnosis.ts";
 import { startCli } from "../../tools/testing/cli.ts";
 
 const workload = `name: stale
-subject: raft-kv
+system: raft-kv
 nodes: 5
 duration: 20s
 rate: 100/s
@@ -15,7 +15,7 @@ nemesis:
   overlap: true
   faults:
     - { fault: partition, shape: isolate-leader, every: 4s, for: 2s }
-    - { fault: kill, nodes: follower, every: 3s, restartAfter: 500ms }
+    - { fault: kill, nodes: follower, every: 3s, for: 500ms }
     - { fault: clock, offset: -5s..5s, every: 5s, for: 1s }
 check: [{ checker: linearizable, model: versioned-kv }]
 `;

@@ -17,7 +17,7 @@ import { declareSim } from "./sim.ts";
 
 /** Kills and cuts only, so that a few seconds are enough. */
 const workload = `name: short
-subject: raft-kv
+system: raft-kv
 options: { heartbeatMs: 50 }
 duration: 5s
 rate: 50/s

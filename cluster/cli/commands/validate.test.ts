@@ -6,7 +6,7 @@ import { callCli } from "../testing/call-cli.ts";
 const files = {
   "workload.yaml": `name: workload
 summary: a few puts
-subject: raft-kv
+system: raft-kv
 duration: 3s
 operations: [{ f: put }]
 check: [{ checker: linearizable, model: versioned-kv }]

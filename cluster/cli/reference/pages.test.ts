@@ -53,7 +53,7 @@ t.test("every fault has an example, and every example is valid", async (t) => {
   for (const { name, examples = [] } of registries.faults.values()) {
     const text = `
 name: example
-subject: ${name === "crash" ? "two-phase-commit" : "raft-kv"}
+system: ${name === "crash" ? "two-phase-commit" : "raft-kv"}
 operations: [{ f: ${name === "crash" ? "txn" : "read"} }]
 model: ${name === "crash" ? "list-append" : "append-list"}
 check: [{ checker: stats }]

@@ -120,7 +120,7 @@ t.test("an ablation names the bugs that are not detected without a family of fau
   t.same([...stops], [undefined, true], "whoever is caught without it needs no more runs");
 });
 
-t.test("an ablation runs nothing for a fault family that a subject's schedules lack", async (t) => {
+t.test("an ablation runs nothing for a fault family that a system's schedules lack", async (t) => {
   const { entrants } = await chooseEntrants(await loadRegistries(), ["M20", "K1"], true);
   const without = (name: string): boolean =>
     entrants.some(({ faults }) => faults?.includes(name) === false);

@@ -8,7 +8,7 @@ import { trialRunner } from "./run-trials.ts";
 import type { Limits } from "./trials.ts";
 
 const text = `name: short
-subject: raft-kv
+system: raft-kv
 duration: DURATION
 rate: 50/s
 keys: { count: 3 }
@@ -59,7 +59,7 @@ t.test("a run lasts as long as its clients wait", async (t) => {
   const locks = loadWorkload({
     file: "w.yaml",
     text: `name: patient
-subject: kvsrv
+system: kvsrv
 duration: 1s
 clients: 4
 timeout: 11m

@@ -13,7 +13,7 @@ import { createOutput } from "./output.ts";
 /** Puts conflict with each other, and fail for another reason while the nodes are down. */
 const folder = t.testdir({
   "puts.yaml": `name: puts
-subject: raft-kv
+system: raft-kv
 nodes: 3
 duration: 4s
 rate: 200/s

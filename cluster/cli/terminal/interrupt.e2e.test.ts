@@ -8,7 +8,7 @@ import { callCli } from "../testing/call-cli.ts";
 // Tests Ctrl-C during a simulation, which runs in virtual time and never waits.
 
 const workload = `name: long
-subject: raft-kv
+system: raft-kv
 duration: DURATION
 rate: 5/s
 keys: { count: 3 }

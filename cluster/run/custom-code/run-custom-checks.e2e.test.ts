@@ -155,7 +155,7 @@ t.test("a module that cannot be loaded is bad input, with its line", async (t) =
 const load = (file: string, text: string) =>
   loadWorkload({ file: join(folder, file), text, registries });
 const workloadWith = (...checks: string[]): string =>
-  `name: w\nsubject: kvsrv\nmodel: mutex\noperations: [{ f: acquire }]\ncheck:\n${checks.map((one) => `  - { ${one} }\n`).join("")}`;
+  `name: w\nsystem: kvsrv\nmodel: mutex\noperations: [{ f: acquire }]\ncheck:\n${checks.map((one) => `  - { ${one} }\n`).join("")}`;
 
 t.test("mistakes in custom checks are reported with line and column", async (t) => {
   for (const [check, message] of [

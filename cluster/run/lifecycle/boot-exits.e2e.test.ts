@@ -13,7 +13,7 @@ import { runLifecycle } from "./run-lifecycle.ts";
 
 const text = `
 name: tiny
-subject: raft-kv
+system: raft-kv
 nodes: 3
 duration: 5s
 operations: [{ f: get }, { f: put, value: unique, version: last-seen }]

@@ -13,7 +13,7 @@ import { runLifecycle } from "./run-lifecycle.ts";
 /** The load is longer than any test may take. */
 const text = `
 name: long
-subject: raft-kv
+system: raft-kv
 nodes: 3
 duration: 1h
 rate: 50/s

@@ -177,7 +177,7 @@ t.test("a node that responds after a pause, but stays unready, is no pass", asyn
 t.test("in a timed schedule, a slow restart holds up only faults that need the node", async (t) => {
   const nemesis = {
     faults: [
-      { fault: "kill", nodes: "n5", every: "100s", restartAfter: "1s" },
+      { fault: "kill", nodes: "n5", every: "100s", for: "1s" },
       { fault: "pause", nodes: "n4", every: "10s", for: "2s" },
       { fault: "pause", nodes: [["n2", "n3"]], every: "10s", for: "2s" },
     ],

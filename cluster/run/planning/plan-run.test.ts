@@ -23,7 +23,7 @@ function plan(
   const file = "tiny.yaml";
   const text = `
 name: tiny
-subject: ${subject}
+system: ${subject}
 duration: 10s
 operations: [{ f: get }, { f: put, value: unique, version: last-seen }]
 nemesis: ${faults.startsWith("{ at:") ? `{ script: [${faults}] }` : `{ faults: [${faults}] }`}
@@ -36,10 +36,10 @@ check: [{ checker: linearizable, model: versioned-kv }]
 const transfer = "{ fault: transfer, for: 1s }";
 const membership = "{ fault: membership, for: 1s }";
 const reset = "{ fault: reset, for: 1s }";
-const kill = "{ fault: kill, restartAfter: 1s }";
+const kill = "{ fault: kill, for: 1s }";
 
 t.test(
-  "a run that the driver or subject does not support is rejected before anything boots",
+  "a run that the driver or system does not support is rejected before anything boots",
   async (t) => {
     const cases: readonly [string, string, AnyDriver, RegExp][] = [
       ["raft-kv", reset, processDriver(), /reset: not supported by the process driver$/],
@@ -62,7 +62,7 @@ t.test(
   },
 );
 
-t.test("heal: majority needs the simulator, and a subject that any majority can run", async (t) => {
+t.test("heal: majority needs the simulator, and a system that any majority can run", async (t) => {
   const planWith = (subject: string, driver: AnyDriver) => () => {
     const check = [{ checker: "liveness", options: { heal: "majority" } }];
     const workload = { ...plan(subject, kill, driver).workload, model: "versioned-kv", check };
@@ -87,7 +87,7 @@ t.test("a fault that does not work on this machine is reported with the reason",
 });
 
 t.test(
-  "if clock faults work only on built-in subjects, other systems get an error with the reason",
+  "if clock faults work only on built-in systems, other systems get an error with the reason",
   async (t) => {
     const own = registries.systems.get("raft-kv") as System;
     const others = { ...own, deployment: { kind: "containers" }, source: {} } as System;
@@ -164,8 +164,8 @@ const withDisks: AnyDriver = {
 
 t.test("a disk fault or a power loss needs only what its parameters ask for", async (t) => {
   const needsOf = (faults: string) => [...plan("raft-kv", faults, withDisks).needs];
-  t.same(needsOf("{ fault: power-loss, restartAfter: 1s }"), ["power-loss"]);
-  t.same(needsOf("{ fault: power-loss, survives: [none, torn], restartAfter: 1s }"), [
+  t.same(needsOf("{ fault: power-loss, for: 1s }"), ["power-loss"]);
+  t.same(needsOf("{ fault: power-loss, survives: [none, torn], for: 1s }"), [
     "power-loss",
     "torn-writes",
   ]);

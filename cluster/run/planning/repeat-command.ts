@@ -10,7 +10,7 @@ import type { UsedEnvironment } from "../../interfaces/system.ts";
 
 /** Flags that define a run, and therefore appear in its reproduce command. */
 export type PlanFlags = {
-  readonly subject?: string | undefined;
+  readonly system?: string | undefined;
   readonly nodes?: number;
   readonly variant?: string;
   readonly nemesis?: string | undefined;
@@ -45,7 +45,7 @@ export function repeatCommand(options: {
   const words = [trials ? "explore" : "run", options.source.replace(/^-/, "./-")];
   if (!driverTraits(driver.name).isChosenBySystem) words.push("--driver", driver.name);
   words.push(...accessWords(driver.access));
-  if (flags.subject !== undefined) words.push("--system", flags.subject);
+  if (flags.system !== undefined) words.push("--system", flags.system);
   for (const flag of valueFlags) {
     const value = flags[flag];
     if (value !== undefined && !(trials && flag === "base"))

@@ -63,7 +63,7 @@ export async function prepareRun(
   checkTimeoutScale();
   const read = await readWorkload(name, settings, testbed);
   const { file, text, registries, flags, isWritten } = withVariant(name, read);
-  const { subject, nemesis, duration, nodes, seed = randomInt(seedMax) } = flags;
+  const { system, nemesis, duration, nodes, seed = randomInt(seedMax) } = flags;
   const workload = loadWorkload({
     file,
     text,
@@ -72,7 +72,7 @@ export async function prepareRun(
       settings.inline ??
       (flags.trials && withoutDuration(explorationOf({ file, text }, registries, flags.trials))),
     registries,
-    overrides: { subject, nemesis, duration, nodes },
+    overrides: { system, nemesis, duration, nodes },
     isSimulated: driverTraits(flags.driver).isDeterministic,
     onWarning: isWritten ? onNote : () => undefined,
     seed,
@@ -114,11 +114,11 @@ async function readWorkload(
   { registries: builtIn, onNote }: Testbed,
 ) {
   const loaded = await withScheduleFile(builtIn, flags.nemesis);
-  const { subject = "" } = flags;
-  const isFile = isSystemPath(subject, ".", loaded);
+  const { system = "" } = flags;
+  const isFile = isSystemPath(system, ".", loaded);
   if (isStoredRun(name)) {
     if (isFile) {
-      const other = typedCommand("run", join(name, "workload.yaml"), "--system", subject);
+      const other = typedCommand("run", join(name, "workload.yaml"), "--system", system);
       throw new InputError(
         `${name} is a stored run, which includes its system. To run its workload on another system: ${other}`,
       );
@@ -134,7 +134,7 @@ async function readWorkload(
     throw new InputError(
       `${name}: expected a workload, got a system. Write the system to a file, and set \`system\` to its path`,
     );
-  const known = isFile ? addSystem(subject, loaded).registries : loaded;
+  const known = isFile ? addSystem(system, loaded).registries : loaded;
   const { text, registries } = withSystem(named, known, onNote);
   return {
     file: named.file,

@@ -2,6 +2,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { isAbsolute, join, resolve, sep } from "node:path";
 import { driverTraits } from "../../../reports/drivers.ts";
 import { readResult } from "../../../reports/store/run-folder.ts";
+import { systemPathIn } from "../../../workloads/src/reader/named-system.ts";
 import { isMapping, mappingIn, parseYamlSource } from "../../../workloads/src/yaml/yaml-source.ts";
 import { containersOf } from "../../interfaces/deployment.ts";
 import { InputError } from "../../interfaces/errors.ts";
@@ -62,8 +63,8 @@ export async function readStoredRun(
   };
   requireFiles(runDir, checksFolder);
   const { file, text } = await readNamed(join(runDir, "workload.yaml"), "workloads");
-  const { system: original } = mappingIn(parseYamlSource(file, text).value);
-  if (typeof original !== "string") return { file, text, registries, flags };
+  const original = systemPathIn(mappingIn(parseYamlSource(file, text).value));
+  if (original === undefined) return { file, text, registries, flags };
 
   const recorded = resolve(runDir, original);
   const own = isOutsideRun(original) ? findOwnSystem(recorded, name, runDir) : undefined;

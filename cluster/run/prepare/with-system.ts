@@ -5,7 +5,6 @@ import { isSystemPath } from "../../../workloads/src/reader/named-system.ts";
 import type { Registries as ReaderRegistries } from "../../../workloads/src/reader/registries.ts";
 import type { OnWarning } from "../../../workloads/src/yaml/workload-error.ts";
 import { isMapping, mappingIn, parseYamlSource } from "../../../workloads/src/yaml/yaml-source.ts";
-import { aliases } from "../../interfaces/aliases.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { System } from "../../interfaces/system.ts";
 import { readText } from "../../interfaces/utilities/read-text.ts";
@@ -39,8 +38,8 @@ export function withSystem(
 ): { readonly text: string; readonly registries: WithSystems } {
   if (isSystemFile({ file, text })) return addSystem(file, registries, onWarning);
   const written = mappingIn(parseYamlSource(file, text).value);
-  const named = written["system"] ?? written[aliases.keys.system];
-  if (isMapping(written["system"])) {
+  const named = written["system"];
+  if (isMapping(named)) {
     const workloadSystems = new Set(registries.workloadSystems).add(resolve(file));
     return { ...addSystem(file, { ...registries, workloadSystems }, onWarning), text };
   }

@@ -21,9 +21,9 @@ type ReadWorkload = {
 export function withVariant<Read extends ReadWorkload>(name: string, read: Read): Read {
   const { registries, flags } = read;
   const isStored = isStoredRun(name);
-  const tested = [...(registries.systemFiles ?? [])].find(([file, system]) => {
-    const { subject = system } = flags;
-    return subject === system || resolve(subject) === file;
+  const tested = [...(registries.systemFiles ?? [])].find(([file, name]) => {
+    const { system = name } = flags;
+    return system === name || resolve(system) === file;
   });
   if (isStored || tested === undefined) {
     if (flags.variant === undefined) return read;

@@ -11,7 +11,7 @@ import { writeLab } from "./testing/write-lab.ts";
 
 const kills = `name: kills
 summary: all servers at once
-faults: [{ fault: kill, nodes: all, every: 2s, restartAfter: 300ms }]
+faults: [{ fault: kill, nodes: all, every: 2s, for: 300ms }]
 `;
 
 t.test(

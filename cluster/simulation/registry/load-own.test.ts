@@ -25,13 +25,13 @@ t.test("a user's file next to the built-in ones is found, and nothing else", asy
 t.test("a user's folder is recognized by its required file", async (t) => {
   const folder = pathToFileURL(
     `${t.testdir({
-      mine: { "subject.ts": `export const thing = "mine";` },
-      testing: { "clock.ts": `throw new Error("no subject");` },
+      mine: { "system.ts": `export const thing = "mine";` },
+      testing: { "clock.ts": `throw new Error("no system");` },
       "readme.md": "",
     })}/`,
   );
 
-  const found = await loadOwn<Module>(folder, (name) => `${name}/subject`, []);
+  const found = await loadOwn<Module>(folder, (name) => `${name}/system`, []);
 
   t.same(
     found.map(({ thing }) => thing),

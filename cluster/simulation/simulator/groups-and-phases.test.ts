@@ -5,7 +5,7 @@ import { createPlan } from "./sim-plan.ts";
 import { registries } from "./testing/shipped-workload.ts";
 
 const head = `name: w
-subject: raft-kv
+system: raft-kv
 nodes: 3
 after: { settle: 500ms }
 `;

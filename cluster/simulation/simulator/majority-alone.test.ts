@@ -11,7 +11,7 @@ const seed = 1;
 
 function livenessOf(heal: string, rules: Rules): unknown {
   const text = `name: alone
-subject: raft-kv
+system: raft-kv
 nodes: 3
 model: versioned-kv
 options: { heartbeatMs: 50, electionTimeoutMinMs: 300, electionTimeoutMaxMs: 700 }

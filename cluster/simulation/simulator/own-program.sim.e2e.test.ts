@@ -12,7 +12,7 @@ import { registries as builtIn } from "./testing/shipped-workload.ts";
 
 /** Counters on n1. The other nodes only report their status, and each group has its own term. */
 const source = `
-import { defineSubject } from "${new URL("../built-in/define-system.ts", import.meta.url)}";
+import { defineSystem } from "${new URL("../built-in/define-system.ts", import.meta.url)}";
 
 function start(env) {
   const counts = {};
@@ -28,7 +28,7 @@ function start(env) {
 
 const send = (env, node, path, body, done) => env.requester.request(node, { method: "POST", path, body }, 200, done);
 
-export const subject = defineSubject(import.meta.url, {
+export const system = defineSystem(import.meta.url, {
   name: "tally",
   summary: "a counter",
   nodeCounts: [4],
@@ -57,13 +57,13 @@ const folder = mkdtempSync(join(tmpdir(), "whitewater-program-"));
 t.teardown(() => rmSync(folder, { recursive: true }));
 const file = pathToFileURL(join(folder, "tally.mjs"));
 writeFileSync(file, source);
-const system: ProgramSystem = (await import(file.href)).subject;
+const system: ProgramSystem = (await import(file.href)).system;
 const registries = { ...builtIn, systems: new Map([["tally", system]]) };
 
 function workloadWith(fault: string) {
   const text = `
 name: tally
-subject: tally
+system: tally
 model: counter
 duration: 8s
 rate: 40/s

@@ -13,7 +13,7 @@ import { firstDifference } from "./sweep/testing/replay.ts";
 import { registries } from "./testing/shipped-workload.ts";
 
 const head = `name: w
-subject: raft-kv
+system: raft-kv
 nodes: 3
 options: { snapshotEntriesMax: 10 }
 clients: 3
@@ -56,7 +56,7 @@ function repeatable(test: Test, text: string) {
 }
 
 t.test("a log line triggers a verified fault on its node at once", async (t) => {
-  const entry = "fault: kill, when: { log: taking snap }, nodes: event-node, restartAfter: 200ms";
+  const entry = "fault: kill, when: { log: taking snap }, nodes: event-node, for: 200ms";
   const { injected, progress, load } = repeatable(
     t,
     lasting("5s", `quiet: { first: 1s }, faults: [{ ${entry}, every: 2s }]`),
@@ -97,8 +97,8 @@ t.test("a script sees the events that its previous step caused", async (t) => {
 t.test("faults of a few milliseconds follow protocol events, and are proven", async (t) => {
   const when = "when: { event: any, oncePer: 3s }, after: 0ms..2ms";
   const faults = [
-    "fault: kill, nodes: event-node, restartAfter: 3ms",
-    "fault: power-loss, nodes: event-node, restartAfter: 3ms",
+    "fault: kill, nodes: event-node, for: 3ms",
+    "fault: power-loss, nodes: event-node, for: 3ms",
     "fault: pause, nodes: event-node, for: 3ms",
     "fault: clog, nodes: event-node, for: 3ms",
     "fault: partition, shape: isolate, nodes: event-node, for: 3ms",
@@ -127,8 +127,7 @@ t.test("a triggered fault that changed nothing is not effective", async (t) => {
 });
 
 t.test("only a swarm may leave out an entry, and only if another took effect", async (t) => {
-  const kill = (event: string) =>
-    `{ fault: kill, when: { event: ${event} }, restartAfter: 1ms, every: 1h }`;
+  const kill = (event: string) => `{ fault: kill, when: { event: ${event} }, for: 1ms, every: 1h }`;
   const idle = "{ fault: pause, when: { event: truncate }, for: 1ms }";
   const verdicts = [
     `swarm: true, faults: [${kill("commit")}, ${idle}]`,
@@ -170,7 +169,7 @@ t.test("only the simulator accepts protocol events", async (t) => {
   t.throws(() => checkTriggers(workload, system, "w.yaml", {}), /Use --driver sim/);
 });
 
-const rolling = "faults: [{ fault: kill, nodes: each, restartAfter: 500ms }]";
+const rolling = "faults: [{ fault: kill, nodes: each, for: 500ms }]";
 for (const [kind, nemesis, duration] of [
   ["timed schedule", rolling, "3s"],
   ["sequential schedule", `sequential: true, ${rolling}`, "7s"],
@@ -190,7 +189,7 @@ for (const [kind, nemesis, duration] of [
 }
 
 t.test("a trigger that never fires makes the run vacuous despite other kills", async (t) => {
-  const kill = "fault: kill, restartAfter: 200ms";
+  const kill = "fault: kill, for: 200ms";
   for (const nemesis of [
     `faults: [{ ${kill} }, { ${kill}, when: { log: no such line } }]`,
     "script: [{ fault: kill }, { until: { log: no such line } }, { fault: kill, id: second }]",
@@ -231,7 +230,7 @@ t.test("the faults of a phase stay within it, next to those of the whole load", 
   const text = `nemesis: { faults: [{ fault: clock, nodes: n1, offset: 5s, for: 1h }] }
 phases:
   - { name: load, until: { writes: 5 } }
-  - { name: timed, duration: 900ms, faults: [{ fault: kill, nodes: follower, restartAfter: 1h }] }
+  - { name: timed, duration: 900ms, faults: [{ fault: kill, nodes: follower, for: 1h }] }
   - { name: scripted, until: { writes: 20 }, script: [{ fault: kill, nodes: follower }] }
   - { name: named, duration: 4s, faults: crashes }`;
   const { injected, load: run } = repeatable(t, text);
@@ -257,7 +256,7 @@ t.test("a phase that ends before its fault makes the run vacuous", async (t) => 
 });
 
 t.test("one entry or step of a phase does not stand in for another", async (t) => {
-  const kill = "fault: kill, nodes: follower, restartAfter: 100ms";
+  const kill = "fault: kill, nodes: follower, for: 100ms";
   for (const keys of [
     `until: { writes: 15 }, duration: 1h, faults: [{ ${kill}, every: 300ms }, { ${kill} }]`,
     "duration: 900ms, script: [{ fault: kill }, { after: 9s, fault: kill, id: late }]",
@@ -268,7 +267,7 @@ t.test("one entry or step of a phase does not stand in for another", async (t) =
 });
 
 t.test("mistakes are refused at their position", async (t) => {
-  const kill = "fault: kill, restartAfter: 1s";
+  const kill = "fault: kill, for: 1s";
   const phase = (keys: string): string => `phases: [{ name: a, duration: 5s, ${keys} }]`;
   for (const [text, says] of [
     [`nemesis: { faults: [{ ${kill}, when: { log: "(" } }] }`, /^w.yaml:10:67: log: Invalid reg/],
@@ -307,7 +306,7 @@ t.test("mistakes are refused at their position", async (t) => {
 t.test("an entry with `at` is injected once, and can target the old leader", async (t) => {
   const faults = [
     "{ at: 500ms, fault: partition, shape: isolate-leader, for: 1500ms }",
-    "{ at: 2500ms, when: { event: apply }, fault: kill, nodes: old-leader, restartAfter: 100ms }",
+    "{ at: 2500ms, when: { event: apply }, fault: kill, nodes: old-leader, for: 100ms }",
   ];
   const { injected, load } = repeatable(t, lasting("4s", `swarm: true, faults: [${faults}]`));
   const tenths = injected.map(({ injectedAt }) =>
@@ -315,7 +314,7 @@ t.test("an entry with `at` is injected once, and can target the old leader", asy
   );
   t.same(tenths, [5, 25]);
   t.same(injected[1]?.targets, injected[0]?.targets);
-  const kill = "fault: kill, nodes: old-leader, restartAfter: 1s";
+  const kill = "fault: kill, nodes: old-leader, for: 1s";
   const problems = (nemesis: string) => String(problemsOf(head + lasting("4s", nemesis)));
   t.match(problems(`faults: [{ at: 4s, ${kill} }]`), "expected a time before the end of the load");
   t.match(problems(`faults: [{ ${kill} }]`), /nodes: expected one of .*old-leader/);

@@ -6,6 +6,7 @@ import { basename, dirname, isAbsolute, join, relative, sep } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { decodeText } from "porcupine-ts/internal";
 import { parseDocument } from "yaml";
+import { systemPathIn } from "../../../workloads/src/reader/named-system.ts";
 import { parseYamlSource } from "../../../workloads/src/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { isHistoryMasked, notedSecrets } from "../../interfaces/secrets/history-secrets.ts";
@@ -217,7 +218,7 @@ function withLocalPaths(
     document.commentBefore = null; // it has a command for this machine
     if (isAbsolute(bin)) document.set("bin", `./system/${basename(bin)}`);
     else if (name === "system.yaml") document.set("image", { build: "./image" });
-    else if (document.has("system")) document.set("system", system);
+    else if (systemPathIn(document.toJS()) !== undefined) document.set("system", system);
     return document.toString({ lineWidth: 0 });
   }
   // Anywhere else, the same path could also be one inside a container.

@@ -32,7 +32,7 @@ export class UnquotedDate {
  * where it is written. Throws a `WorkloadError` for invalid YAML.
  */
 export function parseComposeYaml(file: string, text: string, scope: Scope): Tree {
-  throwIfAny(parseYamlSource(file, text, { merge: true }).problems);
+  throwIfAny(parseYamlSource(file, text, "compose").problems);
   const lineCounter = new LineCounter();
   // The failsafe schema leaves every scalar a string.
   const options = { schema: "failsafe", lineCounter };

@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { generateResultSchema } from "../../../reports/schema/generate-result-schema.ts";
 import { campaignSchema } from "../../../workloads/src/reader/campaign-schema.ts";
 import { workloadSchema } from "../../../workloads/src/reader/workload-schema.ts";
-import { formatSchema } from "../../../workloads/src/yaml/aliases.ts";
 import { generatePages } from "../../cli/reference/pages.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { loadRegistries, programSchema } from "../../simulation/registry/registry.ts";
@@ -21,7 +20,7 @@ const schemas = {
   "workloads/systems/program.schema.json": programSchema,
 };
 for (const [file, schema] of Object.entries(schemas)) {
-  publish(file, shareSchemas(JSON.parse(formatSchema(schema))));
+  publish(file, shareSchemas(JSON.parse(JSON.stringify(schema))));
 }
 publish("reports/result.schema.json", generateResultSchema());
 for (const [page, text] of await generatePages()) writeFileSync(join(projectRoot, page), text);

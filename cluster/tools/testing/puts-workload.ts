@@ -2,7 +2,7 @@
 export function putsWorkload(duration: string): string {
   return `
 name: puts
-subject: raft-kv
+system: raft-kv
 nodes: 3
 duration: ${duration}
 rate: 100/s

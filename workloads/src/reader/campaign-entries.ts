@@ -50,7 +50,7 @@ type Named = Pick<Combination, "name" | "entry" | "system" | "schedule" | "overr
 export function namesOf(cell: Named): Readonly<Record<string, (string | undefined)[]>> {
   return {
     workload: [cell.name, cell.entry],
-    system: [cell.system, cell.workload?.subject ?? cell.overrides.subject],
+    system: [cell.system, cell.workload?.subject ?? cell.overrides.system],
     schedule: [cell.schedule],
     image: [cell.image?.name],
     bug: cell.bug === null ? ["none"] : [cell.bug, cell.bug?.toLowerCase()],

@@ -1,5 +1,3 @@
-import { aliases } from "../../../cluster/interfaces/aliases.ts";
-import { withMergedAlias } from "../yaml/aliases.ts";
 import {
   duration,
   integer,
@@ -155,12 +153,12 @@ export function campaignSchema(registries: Registries): Schema {
       "The workloads to run. An entry is the name or path of a file, relative to this file, or the name of a built-in workload. `default` is the default run of each system file in `systems`. An entry with settings of its own is a mapping with `file`.",
     ),
     systems: key(
-      withMergedAlias(aliases.keys.systems, listOf("systems", systemNameSchema(registries))),
+      listOf("systems", systemNameSchema(registries)),
       "The names of built-in systems, or the paths of system files. Each workload runs on each system. Default: the workload's system.",
     ),
     schedules: key(
       listOf("schedules", schedule),
-      "Fault schedules, by name or path. Each workload runs with each schedule. `own` is the workload's `nemesis`. Without this key, the default run of a system file also gets `delayed-messages` if the system reports its leader, and `durability` if its `survives` lists `power-loss`. Reports show `delayed-messages` under its older name, `late-answers`. Default: `[own]`.",
+      "Fault schedules, by name or path. Each workload runs with each schedule. `own` is the workload's `nemesis`. Without this key, the default run of a system file also gets `delayed-messages` if the system reports its leader, and `durability` if its `survives` lists `power-loss`. Default: `[own]`.",
     ),
     bugs: key(
       listOf("planted bugs", bug),

@@ -1,11 +1,9 @@
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { checkers } from "porcupine-ts";
-import { aliases } from "../../../cluster/interfaces/aliases.ts";
 import { customCheckOf, mapPath, pathPattern, requiredFiles } from "../custom-check.ts";
 import { hasOwnChecker } from "../models/models.ts";
 import type { CheckSpec, Workload } from "../workload.ts";
-import { withAlias } from "../yaml/aliases.ts";
 import { type Diagnostic, unexpected } from "../yaml/diagnostic.ts";
 import {
   duration,
@@ -118,8 +116,7 @@ function optionSchema(name: string, schema: Schema, models: Iterable<string> | n
     const title = `one of ${[...models].join(", ")}, or the path of a custom model`;
     return { ...when(anyPath, modulePath, oneOf(models)), title, description };
   }
-  if (name === "goneAtMostMs")
-    return withAlias(aliases.keys.maxOutage, { ...duration, description });
+  if (name === "goneAtMostMs") return { ...duration, description };
   if (name.endsWith("PerSecond")) return { ...rate, description };
   return name.endsWith("Ms") ? { ...duration, description } : schema;
 }

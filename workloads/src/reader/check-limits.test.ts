@@ -8,7 +8,7 @@ const registries = await loadRegistries();
 function load(lines: readonly string[], options: Partial<LoadOptions> = {}): string {
   const text = [
     "name: w",
-    "subject: raft-kv",
+    "system: raft-kv",
     "operations: [{ f: get }]",
     "check: [{ checker: linearizable, model: versioned-kv }]",
     ...lines,

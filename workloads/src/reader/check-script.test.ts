@@ -4,7 +4,7 @@ import { loadWorkload } from "./load-workload.ts";
 
 const registries = await loadRegistries();
 const small = `name: small
-subject: raft-kv
+system: raft-kv
 duration: 10s
 operations: [{ f: get }]
 check: [{ checker: linearizable, model: versioned-kv }]

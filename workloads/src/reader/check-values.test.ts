@@ -14,7 +14,7 @@ function workload(
   subject = "raft-kv",
 ): string {
   const checker = model === "list-append" ? "transactions" : `linearizable, model: ${model}`;
-  return `operations: [${operations}]\n${more}\nname: w\nsubject: ${subject}\nmodel: ${model}\ncheck: [{ checker: ${checker} }]`;
+  return `operations: [${operations}]\n${more}\nname: w\nsystem: ${subject}\nmodel: ${model}\ncheck: [{ checker: ${checker} }]`;
 }
 
 t.test("sizes and distributions that cannot work are refused with their position", async (t) => {

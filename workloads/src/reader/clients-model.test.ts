@@ -3,7 +3,7 @@ import t from "tap";
 import { load, problemsOf } from "../testing/small-workload.ts";
 
 const model = join(t.testdir({ "lock.mjs": "" }), "lock.mjs");
-const start = "name: w\nsubject: kvsrv\noperations: [{ f: acquire }]\n";
+const start = "name: w\nsystem: kvsrv\noperations: [{ f: acquire }]\n";
 
 t.test("a model file is a check, and the operations choose the clients' model", async (t) => {
   const expected = { model: "mutex", check: [{ checker: "linearizable", options: { model } }] };

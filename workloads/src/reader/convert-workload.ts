@@ -139,9 +139,19 @@ function defaultDurationMs({ script = [], endMs }: NemesisSpec): number {
   return script.reduce((ms, { atMs }) => Math.max(ms, Math.ceil(atMs) + 2000), 60_000);
 }
 
-/** Formats a run's `workload.yaml`, with every default written out. It loads as the same `Workload`. */
-export function formatWorkload(workload: Workload, registries: Pick<Registries, "faults">): string {
+/**
+ * Formats a run's `workload.yaml`, with every default written out. It loads as the same `Workload`. `system` is the path of the
+ * system file, if there is one.
+ */
+export function formatWorkload(
+  workload: Workload,
+  registries: Pick<Registries, "faults">,
+  system: string = workload.subject,
+): string {
   const {
+    name,
+    summary,
+    subject: _subject,
     durationMs,
     endsWithSchedule,
     ratePerSecond,
@@ -155,6 +165,9 @@ export function formatWorkload(workload: Workload, registries: Pick<Registries, 
     ...asWritten
   } = workload;
   return stringify({
+    name,
+    summary,
+    system,
     ...asWritten,
     duration: endsWithSchedule ? undefined : formatDuration(durationMs),
     rate: ratePerSecond && `${ratePerSecond}/s`,

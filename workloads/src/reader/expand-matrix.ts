@@ -10,8 +10,6 @@ export type RawCampaign = {
   readonly summary?: string;
   readonly workloads: readonly (string | RawEntry)[];
   readonly exclude?: readonly Readonly<Record<string, string>>[];
-  /** The former key for the built-in entries of `systems`. */
-  readonly subjects?: readonly string[];
   readonly systems?: readonly string[];
   readonly schedules?: readonly string[];
   readonly bugs?: readonly string[];
@@ -94,27 +92,22 @@ export type Setup = {
 /** The maximum number of runs. More than this indicates a mistake in `seeds`. */
 export const runsMax = 100_000;
 
-/** Combines each system and system with each schedule. The maps hold the paths of files next to the campaign. */
+/** Combines each system with each schedule. The maps hold the paths of files next to the campaign. */
 export function setupsOf(
-  { subjects = [], systems = [], schedules = ["own"], duration }: RawCampaign,
+  { systems = [], schedules = ["own"], duration }: RawCampaign,
   files: {
     readonly schedules: ReadonlyMap<string, string>;
     readonly systems: ReadonlyMap<string, { readonly file: string }>;
   },
 ): Setup[] {
-  const tested = [
-    ...subjects.map((subject) => ({ subject })),
-    ...systems.map((system) => {
-      const file = files.systems.get(system)?.file;
-      return file === undefined ? { subject: system } : { system, subject: file };
-    }),
-  ];
-  return (tested.length === 0 ? [{ subject: undefined }] : tested).flatMap(({ subject, ...rest }) =>
-    schedules.map((schedule) => {
+  return (systems.length === 0 ? [undefined] : systems).flatMap((system) => {
+    const file = files.systems.get(system ?? "")?.file;
+    return schedules.map((schedule) => {
       const nemesis = schedule === "own" ? undefined : (files.schedules.get(schedule) ?? schedule);
-      return { ...rest, schedule, overrides: { subject, nemesis, duration } };
-    }),
-  );
+      const overrides = { system: file ?? system, nemesis, duration };
+      return { ...(file !== undefined && { system }), schedule, overrides };
+    });
+  });
 }
 
 /** Returns no seeds if the range is reversed or implausibly long. A `count` gives 1..count. */

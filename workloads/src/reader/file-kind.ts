@@ -8,22 +8,22 @@ export type FileKind = "workload" | "campaign" | "schedule" | "system";
 /** `keys` are those that no other kind has, except that a workload and a system both have `check`, `rate` and `groups`. */
 const kinds = {
   workload: {
-    keys: "subject search trials randomStreams options clients clientsMax groups phases repeat route rate fitRate arrivals collisions timeout patientClients heldLocks readers pauses keys nemesis after check",
+    keys: "search trials randomStreams options clients clientsMax groups phases repeat route rate fitRate arrivals collisions timeout patientClients heldLocks readers pauses keys nemesis after check",
     needs: "name, system, operations and check",
     command: "whitewater run FILE",
   },
   campaign: {
-    keys: "workloads subjects systems images schedules bugs exclude seeds budget exploreParts maxVacuous keep expect ping notify shrink reportUrl",
+    keys: "workloads systems images schedules bugs exclude seeds budget exploreParts maxVacuous keep expect ping notify shrink reportUrl",
     needs: "name, workloads and seeds",
     command: "whitewater campaign FILE",
   },
   schedule: {
-    keys: "faults script every quiet overlap sequential gap episodes swarm faultLimits atlas end",
+    keys: "faults script every quiet overlap sequential gap episodes swarm faultLimits end",
     needs: "faults or script",
     command: "whitewater run WORKLOAD --nemesis FILE",
   },
   system: {
-    keys: "bin image compose kubernetes ignore extends command local consistency auth users journeys commands admin orders user env files data versions variants port setup restart leader promise delivery order changes isolation groups retention compaction processing compareReplicas conflicts permits amount survives failover durableTerms states restartAll maintenance timeouts ready headers connection tls client fail errorIf tryNextNode elsewhere logs version maxValueSize assertions network check rate roles entry load drained explore learn stores standIns services needs zones zoneLatency shards spares join leave members joinCommand",
+    keys: "bin image compose kubernetes ignore extends command local consistency auth users journeys commands admin user env files data versions variants port setup restart leader delivery order changes isolation groups retention compaction processing compareReplicas conflicts permits amount survives failover durableTerms states restartAll maintenance timeouts ready headers connection tls client fail errorIf tryNextNode logs version maxValueSize assertions network check rate roles entry load drained explore learn stores standIns services needs zones zoneLatency shards spares join leave members joinCommand",
     needs: "system, image, port, model and operations",
     command: "whitewater run FILE",
   },

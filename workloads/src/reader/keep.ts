@@ -29,7 +29,7 @@ export const keepSchema: Schema = {
       {
         title: "a count such as 14 campaigns",
         type: "string",
-        pattern: "^[1-9][0-9]* (campaign|night)s?$",
+        pattern: "^[1-9][0-9]* campaigns?$",
       },
       "How long the folders of the other runs are kept, such as `14 campaigns`. The count includes the current campaign. Default: forever.",
     ),

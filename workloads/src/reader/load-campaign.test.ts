@@ -6,7 +6,7 @@ import { type Campaign, loadCampaign } from "./load-campaign.ts";
 
 const registries = await loadRegistries();
 const workload = (name: string, more = ""): string => `name: ${name}
-subject: raft-kv
+system: raft-kv
 duration: 20s
 operations: [{ f: get }]
 check: [{ checker: linearizable, model: versioned-kv }]
@@ -86,9 +86,9 @@ t.test("a canary is separated from the tested runs, and has five seeds", async (
   t.throws(() => load(text("{ one: invalid, two: invalid }")), /one run that is not a canary/);
 });
 
-t.test("subjects and duration replace the workloads' own", async (t) => {
+t.test("systems and duration replace the workloads' own", async (t) => {
   const { runs, budgetMs } = load(
-    "{ name: c, workloads: [one], subjects: [kvsrv, raft-kv], duration: 9s, seeds: [1, 8] }",
+    "{ name: c, workloads: [one], systems: [kvsrv, raft-kv], duration: 9s, seeds: [1, 8] }",
   );
 
   t.equal(budgetMs, undefined);
@@ -105,7 +105,7 @@ t.test("subjects and duration replace the workloads' own", async (t) => {
 
 t.test("files next to a campaign take precedence over built-in files", async (t) => {
   const storm = (every: string): string =>
-    `faults: [{ fault: kill, nodes: leader, every: ${every}, restartAfter: 1s }]\n`;
+    `faults: [{ fault: kill, nodes: leader, every: ${every}, for: 1s }]\n`;
   const folder = t.testdir({
     "one.yaml": workload("one", "nemesis: crashes").replace("20s", "33s"),
     "crashes.yaml": storm("7s"),
@@ -214,7 +214,7 @@ t.test("keep.valid counts campaigns, and still accepts nights", async (t) => {
   }
 });
 
-t.test("a third-party system in subjects suggests its template", async (t) => {
-  const text = "name: c\nworkloads: [one]\nseeds: [1]\nsubjects: [etcd]\n";
+t.test("a third-party system in systems suggests its template", async (t) => {
+  const text = "name: c\nworkloads: [one]\nseeds: [1]\nsystems: [etcd]\n";
   t.throws(() => load(text), /init system --from etcd`.*list that file in systems/);
 });

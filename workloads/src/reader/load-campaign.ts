@@ -1,7 +1,5 @@
 import { dirname, isAbsolute, join } from "node:path";
-import { aliases } from "../../../cluster/interfaces/aliases.ts";
 import type { Dimensions, Variant } from "../../../cluster/interfaces/variants.ts";
-import { acceptAliases } from "../yaml/aliases.ts";
 import { type Diagnostic, didYouMean, expectedGot, unexpected } from "../yaml/diagnostic.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { parseDurationMs } from "../yaml/units.ts";
@@ -155,8 +153,7 @@ export function addressesIn({ ping, notify, reportUrl }: RawCampaign): Addresses
 export function rawCampaign(source: YamlSource, registries: Registries): RawCampaign {
   throwIfAny(source.problems);
   throwIfAny(findOtherKind(source.value, "campaign").map(source.locate));
-  const schema = acceptAliases(campaignSchema(registries));
-  throwIfAny(findSchemaProblems(source.value, schema).map(source.locate));
+  throwIfAny(findSchemaProblems(source.value, campaignSchema(registries)).map(source.locate));
   return source.value as RawCampaign;
 }
 
@@ -178,17 +175,11 @@ function unknownFiles(
       return [{ path: [key, at], message }];
     });
   const schedules = new Set(["own", ...scheduleFiles.keys(), ...registries.schedules.keys()]);
-  const { subjects: former = [], systems: listed = [] } = raw;
+  const { systems: listed = [] } = raw;
   const isBuiltIn = (name: string) => registries.systems.has(name) && !systems.has(name);
   const defaults = listed.every(isBuiltIn) ? [] : [defaultWorkload];
   return [
     ...unknown("workloads", [...defaults, ...workloads.keys()]),
-    ...former.flatMap((name, at) => {
-      const path = [aliases.keys.systems, at];
-      if (!registries.systems.has(name)) return unknownSystem(path, name, registries);
-      const message = `${path[0]}: this is the old name of systems, and both list ${name}; remove it here`;
-      return isBuiltIn(name) && listed.includes(name) ? { path, message } : [];
-    }),
     ...listed.flatMap((name, at) =>
       isBuiltIn(name) || systems.has(name) ? [] : unknownSystem(["systems", at], name, registries),
     ),
@@ -215,7 +206,7 @@ function resolveEntry(
   // A system file is a workload, too.
   const systemName = systemOfFile(path ?? "", registries);
   const shown = { entry, name: systemName ?? entry, source: path ?? entry };
-  const replaced = own === undefined ? overrides : { ...overrides, subject: undefined };
+  const replaced = own === undefined ? overrides : { ...overrides, system: undefined };
   return {
     file: path ?? `workloads/${entry}.yaml`,
     text: own?.text ?? workloads.get(entry) ?? "",

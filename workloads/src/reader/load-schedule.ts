@@ -1,7 +1,6 @@
 import { reservedNames, selectors } from "../../../cluster/interfaces/selector-words.ts";
 import type { NemesisSpec } from "../../../nemesis/plan/nemesis-spec.ts";
 import { nodeKeysOf } from "../../../nemesis/targets/roles.ts";
-import { resolveAliases } from "../yaml/aliases.ts";
 import type { Diagnostic } from "../yaml/diagnostic.ts";
 import { nearestName } from "../yaml/nearest-name.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
@@ -25,10 +24,8 @@ function readSchedule({ file, text }: NamedText, registries: Registries): YamlSo
   if (source.problems.length > 0) return source;
   const other = findOtherKind(source.value, "schedule");
   if (other.length > 0) return { ...source, value: undefined, problems: other.map(source.locate) };
-  const schema = nemesisSchema(registries);
-  const { value, problems, locate } = resolveAliases(source, schema);
-  const all = [...problems, ...findSchemaProblems(value, schema).map(locate)];
-  return inStoredForm({ value, problems: all, locate });
+  const problems = findSchemaProblems(source.value, nemesisSchema(registries)).map(source.locate);
+  return inStoredForm({ ...source, problems });
 }
 
 /** The schedule under a key of a mapping: a part of this file, or the schedule file that it names. */

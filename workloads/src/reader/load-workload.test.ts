@@ -43,7 +43,7 @@ timeout: 500ms
 nemesis:
   quiet: { first: 1s, last: 500ms }
   faults:
-    - { fault: kill, nodes: [[n1, n2]], every: 10s..20s, restartAfter: 0s..5s }
+    - { fault: kill, nodes: [[n1, n2]], every: 10s..20s, for: 0s..5s }
     - { fault: clock, nodes: minority, for: 5s, offset: -90s..90s, rate: 0.5..2 }
     - { fault: lose-messages, for: 60s, requests: 10%, replies: 0.5% }
 `);
@@ -102,7 +102,7 @@ t.test("clients use the workload's model, or that of the first check that has on
   t.match(problemsOf(lists).join(), /the workload has no model/);
 });
 
-t.test("options combine the given values with the subject's defaults", async (t) => {
+t.test("options combine the given values with the system's defaults", async (t) => {
   const workload = load(`${small}options: { heartbeatMs: 50 }\n`);
 
   t.same(workload.options, { ...optionsDefault, heartbeatMs: 50 });
@@ -134,7 +134,10 @@ t.test("a stored check and a schedule file can use old key names", async (t) => 
 
   t.same(options, { goneAtMostMs: 3000 });
   t.equal(schedule("atlas: beyond\nfaults: []").atlas, "beyond");
-  t.throws(() => schedule("faultLimits: beyond\natlas: beyond\nfaults: []"), /s\.yaml:2:1: atlas/);
+  t.throws(
+    () => schedule("faultLimits: beyond\natlas: beyond\nfaults: []"),
+    /s\.yaml:2:1: unknown key atlas/,
+  );
 });
 
 t.test("a flag replaces a key, and a mistake in it names the flag", async (t) => {

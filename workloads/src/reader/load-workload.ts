@@ -4,7 +4,6 @@ import { mapFaultFiles } from "../fault-files.ts";
 import { bootLoadMsMin } from "../search/episodes/draw-boot.ts";
 import { withDrawnKeys } from "../search/read-search.ts";
 import type { Workload } from "../workload.ts";
-import { resolveAliases } from "../yaml/aliases.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { type OnWarning, printWarnings, throwIfAny } from "../yaml/workload-error.ts";
 import {
@@ -39,7 +38,7 @@ import { workloadSchema } from "./workload-schema.ts";
 /** Flags of `whitewater run` that replace a key of the file, as they were typed. */
 export type Overrides = {
   /** The system's name, or the path of a system file. */
-  readonly subject?: string | undefined;
+  readonly system?: string | undefined;
   readonly nodes?: number | undefined;
   /** A schedule in the registries: a name from `nemesis/schedules`, or the path of a file. */
   readonly nemesis?: string | undefined;
@@ -75,7 +74,7 @@ export function loadWorkload(options: LoadOptions): Workload {
   throwIfAny(findOtherKind(written.value, "workload").map(written.locate));
   throwIfAny(checkCounts(written.value).map(written.locate));
   const schema = workloadSchema(registries);
-  const own = resolveAliases(withSystemName(written, file, registries), schema);
+  const own = withSystemName(written, file, registries);
   const asked = withFlags(withRepeatedPhases(own), overrides, registries);
   const flagged = withDefaultFaults(asked, registries);
   const isSearch = mappingIn(written.value)["search"] === true;
@@ -88,8 +87,7 @@ export function loadWorkload(options: LoadOptions): Workload {
   const drawn = isSearch
     ? withDrawnKeys(flagged, registries, options.seed ?? 0, options.bootLoadMs)
     : null;
-  const complete = drawn ? resolveAliases(drawn, schema) : flagged;
-  const source = withClientsModel(complete, registries);
+  const source = withClientsModel(drawn ?? flagged, registries);
   const nemesis = scheduleAt(source, "nemesis", registries);
   const context = nemesisContext(source.value, registries);
   // A schedule from a flag or a campaign replaces all of the workload's faults.
@@ -160,10 +158,10 @@ export function workloadOfSeed(
 /** A workload with phases has no `duration` to replace, so that flag scales its phases. */
 function withFlags(
   source: YamlSource,
-  { subject, ...others }: Overrides,
+  { system, ...others }: Overrides,
   { systemFiles }: Registries,
 ): YamlSource {
-  const flags = { ...others, system: subject && (systemFiles?.get(resolve(subject)) ?? subject) };
+  const flags = { ...others, system: system && (systemFiles?.get(resolve(system)) ?? system) };
   const phases = scaledPhases(source.value, flags.duration);
   if (phases === null) return withOverrides(source, flags);
   const value = { ...mappingIn(source.value), phases };

@@ -1,9 +1,8 @@
 import { statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { aliases } from "../../../cluster/interfaces/aliases.ts";
 import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
 import type { Schema } from "../yaml/schema.ts";
-import { isMapping, mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
+import { isMapping, type Mapping, mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
 import type { Registries } from "./registries.ts";
 
 /** The third-party systems that `whitewater init system --from` has a template for. */
@@ -28,17 +27,23 @@ export function isSystemPath(
   return !systems.has(name) && entry?.isFile() === true;
 }
 
+/** The path of the system file in a run's `workload.yaml`. Undefined for a built-in system. */
+export function systemPathIn({ system }: Mapping): string | undefined {
+  return typeof system === "string" && /[./]/.test(system) ? system : undefined;
+}
+
 /** Replaces the path or the keys of a workload's system with the name of that system. */
 export function withSystemName(
   source: YamlSource,
   file: string,
   { systemFiles }: Registries,
 ): YamlSource {
-  // A run's `workload.yaml` has both keys: the system's name under the former key, and its path.
-  const { [aliases.keys.system]: former, system = former, ...others } = mappingIn(source.value);
+  const { system } = mappingIn(source.value);
   const path = typeof system === "string" ? resolve(dirname(file), system) : resolve(file);
   const name = typeof system === "string" || isMapping(system) ? systemFiles?.get(path) : undefined;
-  return name === undefined ? source : { ...source, value: { ...others, system: name } };
+  return name === undefined
+    ? source
+    : { ...source, value: { ...mappingIn(source.value), system: name } };
 }
 
 /** The name of the system whose file this is. Such a file stands for its default workload, unless it is a workload itself. */
@@ -51,8 +56,7 @@ export function systemOfFile(
 
 /** Reports a system that is neither built in nor in a file. For a name such as `etcd`, it suggests the template. */
 export function unknownSystem(path: Path, name: string, { systems }: Registries): Diagnostic {
-  const where = path[0] === aliases.keys.systems ? " under systems" : "";
-  const expected = `one of ${[...systems.keys()].join(", ")}, or the path of a system file${where}`;
+  const expected = `one of ${[...systems.keys()].join(", ")}, or the path of a system file`;
   const finding = unexpected(path, expected, name, systems.keys());
   const template = templates.exec(name)?.[1]?.toLowerCase();
   if (template === undefined) return finding;

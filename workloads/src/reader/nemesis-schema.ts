@@ -1,8 +1,7 @@
-import { aliases, currentName } from "../../../cluster/interfaces/aliases.ts";
+import { currentName } from "../../../cluster/interfaces/aliases.ts";
 import { customFault } from "../../../nemesis/custom-fault.ts";
 import type { Fault } from "../../../nemesis/fault.ts";
 import { episodeLoads } from "../../../nemesis/plan/nemesis-spec.ts";
-import { withAlias } from "../yaml/aliases.ts";
 import {
   boolean,
   duration,
@@ -117,7 +116,7 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
       "Swarm testing: whether each run uses a random variation of the schedule. The seed decides which entries are omitted, how often the others occur, and which parts of their lists and ranges are used. Default: `false`.",
     ),
     faultLimits: key(
-      withAlias(aliases.keys.faultLimits, oneOf(["within", "beyond"])),
+      oneOf(["within", "beyond"]),
       "`within` skips the faults that a correct Raft cluster need not tolerate, such as data loss on a majority. `beyond` injects them, and relaxes the checks that such damage would fail. Default: `within` for timed schedules. Sequential schedules and scripts without `at` default to `within` only if they inject disk faults in Docker. Other schedules have no limits.",
     ),
     faults: {
@@ -168,7 +167,7 @@ export function faultSchema({ name, parameters, required, defaultFor }: Fault): 
       ...inSequence,
       outage,
       for: key(
-        withAlias(aliases.keys.for, durationRange),
+        durationRange,
         "How long each injection lasts, such as the time until a killed node restarts. It may be longer than the run.",
         defaultFor,
       ),

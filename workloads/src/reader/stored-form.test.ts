@@ -3,7 +3,7 @@ import { loadRegistries } from "../../../cluster/simulation/registry/registry.ts
 import { loadWorkload } from "./load-workload.ts";
 
 const registries = await loadRegistries();
-const head = "name: w\nsubject: two-phase-commit\nmodel: list-append\noperations: [{ f: txn }]\n";
+const head = "name: w\nsystem: two-phase-commit\nmodel: list-append\noperations: [{ f: txn }]\n";
 const tail = "duration: 30s\ncheck: [{ checker: transactions }]\n";
 const load = (nemesis: string) =>
   loadWorkload({ file: "w.yaml", text: `${head}nemesis:\n  ${nemesis}\n${tail}`, registries })

@@ -54,9 +54,9 @@ function isEntry(name: string, cell: Combination): boolean {
 
 function notThere(name: string, raw: RawCampaign): Diagnostic {
   const workloads = entriesOf(raw).map(({ file }) => file);
-  const { subjects = [], systems = [], schedules = [], bugs = [] } = raw;
+  const { systems = [], schedules = [], bugs = [] } = raw;
   const images = (raw.images ?? []).map(imageName);
-  const known = [...workloads, ...subjects, ...systems, ...schedules, ...bugs, ...images];
+  const known = [...workloads, ...systems, ...schedules, ...bugs, ...images];
   const expected = `an entry of this campaign that has runs without another canary (${known.join(", ")})`;
   return unexpected(["expect", name], expected, name, known);
 }

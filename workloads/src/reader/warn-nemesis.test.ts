@@ -4,7 +4,7 @@ import { loadWorkload } from "./load-workload.ts";
 
 const registries = await loadRegistries();
 const small = `name: small
-subject: raft-kv
+system: raft-kv
 duration: 10s
 operations: [{ f: get }]
 check: [{ checker: linearizable, model: versioned-kv }]
@@ -25,7 +25,7 @@ t.test(
       },
       {
         nemesis:
-          "{ faults: [{ fault: kill, every: 2s, restartAfter: 1s }, { fault: pause, every: 2s, for: 1s }] }",
+          "{ faults: [{ fault: kill, every: 2s, for: 1s }, { fault: pause, every: 2s, for: 1s }] }",
         says: "w.yaml:6:20: faults: without overlap, .* recovery is never tested",
       },
       {

@@ -22,22 +22,22 @@ const mistakes: readonly { name: string; from: string; to: string; says: string 
     says: "w.yaml:1:1: missing key name: expected a name in kebab-case",
   },
   {
-    name: "unknown subject",
+    name: "unknown system",
     from: "raft-kv",
     to: "raft-kw",
-    says: 'w.yaml:2:10: subject: expected one of kvsrv, raft-kv, primary-backup, two-phase-commit, znodes, gfs, or the path of a system file, got "raft-kw"; did you mean raft-kv',
+    says: 'w.yaml:2:9: system: expected one of kvsrv, raft-kv, primary-backup, two-phase-commit, znodes, gfs, or the path of a system file, got "raft-kw"; did you mean raft-kv',
   },
   {
-    name: "a third-party subject",
+    name: "a third-party system",
     from: "raft-kv",
     to: "PostgreSQL",
-    says: "w.yaml:2:10: subject: expected one of .*whitewater init system --from postgres`",
+    says: "w.yaml:2:9: system: expected one of .*whitewater init system --from postgres`",
   },
   {
-    name: "an invalid value under an old key",
+    name: "a duration without a unit",
     from: "check: [",
-    to: "check: [{ checker: service, goneAtMost: 3 }, ",
-    says: "w.yaml:5:41: check.0..goneAtMost: expected a duration",
+    to: "check: [{ checker: service, maxOutage: 3 }, ",
+    says: "w.yaml:5:40: check.0..maxOutage: expected a duration",
   },
   {
     name: "a number without its unit",
@@ -64,7 +64,7 @@ const mistakes: readonly { name: string; from: string; to: string; says: string 
     says: 'w.yaml:4:19: f: expected one of get, put \\(model versioned-kv\\), got "read"',
   },
   {
-    name: "model that the subject does not support",
+    name: "model that the system does not support",
     from: "model: versioned-kv",
     to: "model: register",
     says: 'w.yaml:5:41: model: expected a model that raft-kv supports: .*, got "register"',
@@ -88,10 +88,10 @@ const mistakes: readonly { name: string; from: string; to: string; says: string 
     says: "w.yaml:5:9: missing key checker: expected one of .*linearizable",
   },
   {
-    name: "subject that is a mapping",
+    name: "system that is a mapping",
     from: "raft-kv",
     to: "{ toString: 7 }",
-    says: "w.yaml:2:1: subject: this command runs only built-in systems",
+    says: "w.yaml:2:1: system: this command runs only built-in systems",
   },
   {
     name: "more nodes than memory",
@@ -112,7 +112,7 @@ const mistakes: readonly { name: string; from: string; to: string; says: string 
     says: "w.yaml:5:86: check\\[1\\].okAtLeast: expected an integer of at least 0, got -3",
   },
   {
-    name: "node count of another subject",
+    name: "node count of another system",
     from: "duration",
     to: "nodes: 8\nduration",
     says: "w.yaml:3:8: nodes: expected 1 to 7 for system raft-kv, got 8",
@@ -124,25 +124,25 @@ const mistakes: readonly { name: string; from: string; to: string; says: string 
     says: "w.yaml:3:13: clientsMax: expected at least clients \\(10\\), got 4",
   },
   {
-    name: "unknown option of the subject",
+    name: "unknown option of the system",
     from: "duration",
     to: "options: { heartbeat: 50 }\nduration",
     says: "w.yaml:3:12: unknown key heartbeat: expected one of .*; did you mean heartbeatMs",
   },
   {
-    name: "option of the subject out of bounds",
+    name: "option of the system out of bounds",
     from: "duration",
     to: "options: { heartbeatMs: 0 }\nduration",
     says: "w.yaml:3:25: options.heartbeatMs: expected an integer from 1 to 60000, got 0",
   },
   {
-    name: "options of the subject that do not fit each other",
+    name: "options of the system that do not fit each other",
     from: "duration",
     to: "options: { electionTimeoutMinMs: 1200 }\nduration",
     says: "w.yaml:3:10: electionTimeoutMaxMs: expected more than electionTimeoutMinMs .1200., got 1200",
   },
   {
-    name: "options of a subject that has none",
+    name: "options of a system that has none",
     from: "raft-kv",
     to: "kvsrv\noptions: { heartbeatMs: 50 }",
     says: "w.yaml:3:10: options: expected no options, because kvsrv has none, got a mapping",
@@ -156,8 +156,8 @@ const mistakes: readonly { name: string; from: string; to: string; says: string 
   {
     name: "duplicate key",
     from: "duration",
-    to: "subject: kvsrv\nduration",
-    says: "w.yaml:3:1: subject: duplicate key",
+    to: "system: kvsrv\nduration",
+    says: "w.yaml:3:1: system: duplicate key",
   },
   {
     name: "service without a bound",
@@ -172,7 +172,7 @@ const mistakes: readonly { name: string; from: string; to: string; says: string 
     says: "w.yaml:5:42: check.0..errorsBelow: expected a \\w+ such as 1% or 0.5%, got 0.01",
   },
   {
-    name: "a model that the subject does not support",
+    name: "a model that the system does not support",
     from: "duration",
     to: "model: queue\nduration",
     says: 'w.yaml:3:8: model: expected a model that raft-kv supports: .*, got "queue"',
@@ -196,10 +196,13 @@ for (const { name, from, to, says } of mistakes) {
 
 const nemesisMistakes: readonly { nemesis: string; says: string }[] = [
   { nemesis: "partition", says: "w.yaml:6:10: nemesis: .*did you mean partitions" },
-  { nemesis: "{ atlas: far, faults: [] }", says: "w.yaml:6:19: nemesis.atlas: expected one of" },
+  {
+    nemesis: "{ faultLimits: far, faults: [] }",
+    says: "w.yaml:6:25: nemesis.faultLimits: expected one of",
+  },
   {
     nemesis: "{ atlas: within, faultLimits: within, faults: [] }",
-    says: "w.yaml:6:12: atlas: this is the old name of faultLimits",
+    says: "w.yaml:6:12: unknown key atlas",
   },
   { nemesis: "{ overlap: true }", says: "w.yaml:6:10: expected faults or script, got neither" },
   { nemesis: "{ faults: [], toString: 7 }", says: "w.yaml:6:24: unknown key toString: expected" },
@@ -220,8 +223,8 @@ const nemesisMistakes: readonly { nemesis: string; says: string }[] = [
     says: "w.yaml:6:21: missing key shape",
   },
   {
-    nemesis: "{ faults: [{ fault: kill, nodes: all, restartAfter: 3 }] }",
-    says: "w.yaml:6:62: nemesis.faults.0..restartAfter: expected a duration",
+    nemesis: "{ faults: [{ fault: kill, nodes: all, for: 3 }] }",
+    says: "w.yaml:6:53: nemesis.faults.0..for: expected a duration",
   },
   {
     nemesis: "{ faults: [{ fault: pause, nodes: leeder, for: 3s }] }",
@@ -257,7 +260,7 @@ t.test("all mistakes in a file are reported at once, in line order", async (t) =
 
   t.same(
     problemsOf(`${text}nemesis: nun\n`).map((problem) => problem.split(" ")[0]),
-    ["w.yaml:2:10:", "w.yaml:3:11:", "w.yaml:4:19:", "w.yaml:6:10:"],
+    ["w.yaml:2:9:", "w.yaml:3:11:", "w.yaml:4:19:", "w.yaml:6:10:"],
   );
 });
 

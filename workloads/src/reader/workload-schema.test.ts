@@ -6,7 +6,6 @@ import { projectRoot } from "../../../cluster/interfaces/utilities/project.ts";
 import { programSchema } from "../../../cluster/simulation/registry/registry.ts";
 import { systemSchema } from "../../../cluster/systems/system-schema.ts";
 import { load, registries } from "../testing/small-workload.ts";
-import { formatSchema } from "../yaml/aliases.ts";
 import { campaignSchema } from "./campaign-schema.ts";
 import { formatWorkload } from "./convert-workload.ts";
 import { loadCampaign } from "./load-campaign.ts";
@@ -40,7 +39,7 @@ t.test(
     };
     for (const [file, schema] of Object.entries(published)) {
       const text = readFileSync(join(folder, file), "utf8");
-      t.same(expand(text), { definitions: {}, ...JSON.parse(formatSchema(schema)) }, file);
+      t.same(expand(text), { definitions: {}, ...JSON.parse(JSON.stringify(schema)) }, file);
       const ajv = new Ajv({
         strict: false,
         discriminator: true,

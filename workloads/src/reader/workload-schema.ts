@@ -1,7 +1,5 @@
-import { aliases } from "../../../cluster/interfaces/aliases.ts";
 import { seedMax } from "../../../cluster/interfaces/utilities/rng.ts";
 import { pathPattern } from "../custom-check.ts";
-import { withMergedAlias } from "../yaml/aliases.ts";
 import {
   boolean,
   duration,
@@ -188,7 +186,7 @@ export function workloadSchema(registries: Registries): Schema {
         if: { anyOf: [isSearch, hasModelFile] },
         else: { required: ["check"], properties: { check: { title: keys.check.title } } },
       },
-      ...[...systems.values()].flatMap(systemOptions),
+      ...[...systems.values()].map(systemOptions),
     ],
     definitions: { nemesis: nemesisSchema(registries) },
   };
@@ -196,10 +194,10 @@ export function workloadSchema(registries: Registries): Schema {
 
 function systemKey(registries: Registries): Schema {
   return key(
-    withMergedAlias(aliases.keys.system, {
+    {
       ...systemNameSchema(registries),
       type: ["string", "object"],
-    }),
+    },
     "The system to test: a name from `whitewater list systems`, or the path of a system file, relative to this file. It can also be a mapping that `extends` a system file, such as one with another `model` and its `operations`.",
   );
 }
@@ -216,9 +214,9 @@ function nemesisKey({ schedules }: Registries): Schema {
 }
 
 /** The available options depend on the system. */
-function systemOptions({ name, options }: RegisteredSystem): Schema[] {
+function systemOptions({ name, options }: RegisteredSystem): Schema {
   const none = { title: `no options, because ${name} has none`, maxProperties: 0 };
   const known = { additionalProperties: false, properties: options };
   const keys = { options: Object.keys(options).length === 0 ? none : known };
-  return ["system", aliases.keys.system].map((tag) => whenTagIs(tag, name, keys));
+  return whenTagIs("system", name, keys);
 }

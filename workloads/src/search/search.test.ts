@@ -10,7 +10,7 @@ import { drawWorkload } from "./draw-workload.ts";
 
 const systems = await loadSystems();
 const searchOf = (subject: string, keys = ""): string =>
-  `name: s\nsubject: ${subject}\nsearch: true\n${keys}`;
+  `name: s\nsystem: ${subject}\nsearch: true\n${keys}`;
 const seeds = (count: number): number[] => Array.from({ length: count }, (_, at) => at + 1);
 const distinct = <T>(values: readonly T[]): T[] => [...new Set(values)].sort();
 

@@ -8,7 +8,7 @@ export const registries: Registries = await loadRegistries();
 
 /** A workload of five lines. */
 export const small = `name: small
-subject: raft-kv
+system: raft-kv
 duration: 10s
 operations: [{ f: get }, { f: put, weight: 2, value: unique }]
 check: [{ checker: linearizable, model: versioned-kv }]

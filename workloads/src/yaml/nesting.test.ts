@@ -1,7 +1,7 @@
 import t from "tap";
 import { parseYamlSource } from "./yaml-source.ts";
 
-const problemsOf = (text: string) => parseYamlSource("f.yaml", text, { merge: true }).problems;
+const problemsOf = (text: string) => parseYamlSource("f.yaml", text, "compose").problems;
 const lists = (levels: number) => `${"[".repeat(levels)}1${"]".repeat(levels)}`;
 const lines = (count: number, line: (at: number) => string) =>
   Array.from({ length: count }, (_, at) => line(at)).join("\n");

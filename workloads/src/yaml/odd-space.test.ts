@@ -8,7 +8,7 @@ const problemsOf = (text: string): string[] =>
 
 t.test("a no-break space is the only error, and is reported at its position", async (t) => {
   const told = "expected a space, got a no-break space (U+00A0); replace it with a normal space";
-  t.same(problemsOf("name:\u00a0 orders\nsummary: three\nsubject: x\n"), [`1:6 ${told}`]);
+  t.same(problemsOf("name:\u00a0 orders\nsummary: three\nsystem: x\n"), [`1:6 ${told}`]);
   t.same(problemsOf("a: 1\nkeys: { count:\u00a02 }\n"), [`2:15 ${told}`]);
   t.same(problemsOf("a: 1\n\u00a0\u00a0b: 2\n"), [`2:1 ${told}`]);
   t.same(problemsOf("ops:\n  -\u00a0{ f: get }\n  - { f: put }\n"), [`2:4 ${told}`]);

@@ -12,6 +12,7 @@ import {
   visit,
 } from "yaml";
 import type { Diagnostic, Path } from "./diagnostic.ts";
+import { replaceFormerNames } from "./former-names.ts";
 import { findDeepText, findDeepValue } from "./nesting.ts";
 import { oddSpace } from "./odd-space.ts";
 import type { Problem } from "./workload-error.ts";
@@ -28,30 +29,31 @@ export type YamlSource = {
 /** A command reads a file several times to find its kind and its system, and parsing a megabyte takes seconds. */
 let latest: ReturnType<typeof parseText> | undefined;
 
-function parseText(text: string, merge: boolean) {
+function parseText(text: string, dialect: Dialect) {
   const deep = findDeepText(text);
   const lines = new LineCounter();
-  const options = { lineCounter: lines, prettyErrors: false, merge };
+  const options = { lineCounter: lines, prettyErrors: false, merge: dialect === "compose" };
   const document = parseDocument(text.slice(0, deep?.offset), options);
   const odd = deep ?? oddSpace(document, text) ?? findDeepValue(document);
-  return { text, merge, document, lines, odd };
+  if (dialect === "test" && odd === null) replaceFormerNames(document);
+  return { text, dialect, document, lines, odd };
 }
 
-type Dialect = {
-  /** Enables the `<<` key, which merges one mapping into another as defaults. */
-  readonly merge?: boolean;
-  /** Lets a mapping have a key twice. The last value counts. */
-  readonly mayRepeat?: boolean;
-};
+/**
+ * - `test`: a workload, campaign, schedule or system file.
+ * - `compose`: enables the `<<` key, which merges one mapping into another as defaults.
+ * - `findings`: lets a mapping have a key twice. The last value counts.
+ */
+type Dialect = "test" | "compose" | "findings";
 
 export function parseYamlSource(
   file: string,
   written: string,
-  { merge = false, mayRepeat = false }: Dialect = {},
+  dialect: Dialect = "test",
 ): YamlSource {
   // In YAML, a lone carriage return ends a line, but the parser does not implement that.
   const text = written.replace(/\r(?!\n)/g, "\n");
-  if (latest?.text !== text || latest.merge !== merge) latest = parseText(text, merge);
+  if (latest?.text !== text || latest.dialect !== dialect) latest = parseText(text, dialect);
   const { document, lines, odd } = latest;
 
   function problem(offset: number, message: string): Problem {
@@ -81,6 +83,7 @@ export function parseYamlSource(
     return offset;
   }
 
+  const mayRepeat = dialect === "findings";
   const errors = document.errors.filter(({ code }) => !(mayRepeat && code === "DUPLICATE_KEY"));
   const problems =
     odd === null
@@ -91,7 +94,8 @@ export function parseYamlSource(
   let value: unknown;
   try {
     // Large Compose files merge nested anchors into dozens of services.
-    if (problems.length === 0) value = document.toJS({ maxAliasCount: merge ? 10_000 : 100 });
+    const maxAliasCount = dialect === "compose" ? 10_000 : 100;
+    if (problems.length === 0) value = document.toJS({ maxAliasCount });
   } catch (error) {
     // Aliases without an anchor, and aliases of aliases that would fill the memory.
     problems.push(

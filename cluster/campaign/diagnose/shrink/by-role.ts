@@ -4,11 +4,10 @@ import { faultFilesIn } from "../../../../workloads/src/fault-files.ts";
 import { sequenceKeys } from "../../../../workloads/src/reader/nemesis-schema.ts";
 import { durationIn } from "../../../../workloads/src/yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../../../workloads/src/yaml/yaml-source.ts";
-import { aliases } from "../../../interfaces/aliases.ts";
 import { majoritySize } from "../../../interfaces/topology.ts";
 import { type FailingRun, type Injection, without } from "./failing-run.ts";
 
-const timingKeys = ["at", "every", "when", "after", ...sequenceKeys, "for", aliases.keys.for, "id"];
+const timingKeys = ["at", "every", "when", "after", ...sequenceKeys, "for", "id"];
 
 /** The entry or step of the schedule that most likely caused this injection. */
 export function sourceOf({ workload }: FailingRun, injection: Injection): Mapping {

@@ -4,7 +4,7 @@ import { listIn, type Mapping, mappingIn } from "../../../../workloads/src/yaml/
 import { without } from "./failing-run.ts";
 
 /** The keys in reading order. Other keys come before `nemesis`. */
-const firstKeys = ["name", "subject", "system", "nodes", "options", "duration", "clients", "rate"];
+const firstKeys = ["name", "system", "nodes", "options", "duration", "clients", "rate"];
 const defaults: Mapping = { route: "pinned", choose: "uniform", heal: true, settle: "5s" };
 
 /** The workload without its summary, which describes the original, and without defaults. */

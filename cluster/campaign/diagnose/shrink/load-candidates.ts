@@ -2,7 +2,6 @@ import { plural } from "../../../../reports/wording/describe.ts";
 import { contentionOf, defaultClientsMax } from "../../../../workloads/src/groups-and-phases.ts";
 import { durationIn } from "../../../../workloads/src/yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../../../workloads/src/yaml/yaml-source.ts";
-import { aliases } from "../../../interfaces/aliases.ts";
 import {
   entriesIn,
   type FailingRun,
@@ -65,11 +64,9 @@ function shorter(run: FailingRun): Variation[] {
   const entries = isListed(workload) ? entriesIn(workload) : [];
   const retimed = (move: (ms: number) => number, factor: number, endMs = move(loadMs)) => {
     const faults = entries.map((entry) => {
-      // An earlier release may have stored the run.
-      const key = aliases.keys.for in entry ? aliases.keys.for : "for";
       const at = rounded(move(Number(durationIn(entry["at"]))));
-      const lastsMs = Math.min(Number(durationIn(entry[key])) * factor, endMs);
-      return { ...entry, at, [key]: rounded(Math.max(1, lastsMs)) };
+      const lastsMs = Math.min(Number(durationIn(entry["for"])) * factor, endMs);
+      return { ...entry, at, for: rounded(Math.max(1, lastsMs)) };
     });
     const duration = rounded(Math.ceil(Math.max(endMs, 2 * margin) / 100) * 100);
     const moved = entries.length > 0 ? withEntries(workload, faults) : workload;

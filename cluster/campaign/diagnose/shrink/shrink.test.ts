@@ -48,7 +48,7 @@ const failure = {
   workload: {
     ...{ name: "w", summary: "many faults", nodes: 5, clients: 10, keys: { count: 8 } },
     duration: "30s",
-    nemesis: { faults: [{ fault: "kill", nodes: "random", every: "5s", restartAfter: "1s" }] },
+    nemesis: { faults: [{ fault: "kill", nodes: "random", every: "5s", for: "1s" }] },
     check: [{ checker: "stats" }],
   },
 } satisfies Failure;

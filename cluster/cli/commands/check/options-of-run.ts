@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type CheckOptions, checkers } from "porcupine-ts";
 import { isPath } from "../../../../workloads/src/custom-check.ts";
+import type { WorkloadConfig } from "../../../../workloads/src/reader/convert-workload.ts";
 
 type Named = { readonly checker?: unknown; readonly phase?: unknown; readonly model?: unknown };
 
@@ -33,12 +34,15 @@ async function optionsOfWorkload(
   phase: unknown,
   place: number,
 ): Promise<CheckOptions> {
-  const text = readFileSync(join(folder, "workload.yaml"), "utf8");
+  const file = join(folder, "workload.yaml");
   // Loaded lazily, so that checking a plain history starts quickly.
-  const { parse } = await import("yaml");
+  const { parseYamlSource } = await import("../../../../workloads/src/yaml/yaml-source.ts");
   const { parseCheck } = await import("../../../../workloads/src/reader/check-entries.ts");
   const { parseDurationMs } = await import("../../../../workloads/src/yaml/units.ts");
-  const { check, duration } = parse(text);
+  const { check = [], duration } = parseYamlSource(file, readFileSync(file, "utf8")).value as Pick<
+    WorkloadConfig,
+    "check" | "duration"
+  >;
   const named = check.filter((one: Named) => one.checker === checker && !isPath(one.model));
   const written = named.filter((one: Named) => one.phase === phase)[place] ?? named[0];
   if (written === undefined) return {};

@@ -25,10 +25,9 @@ export async function writeInputs({
   const copies = await keepFaults(workload, runDir);
   // A repeat does not measure again. `recordRate` adds the result.
   const { fitRate: _, ...kept } = withCopies(await keepChecks(workload, runDir), copies);
-  let text = formatWorkload(kept, { faults });
   const { source } = system;
+  const text = formatWorkload(kept, { faults }, source?.path);
   if (source !== null) {
-    text += `system: ${JSON.stringify(source.path)}\n`;
     await writeFile(join(runDir, "system.yaml"), source.text);
     await source.keepFiles(runDir, source.otherImage);
   }

@@ -19,7 +19,7 @@ import type { RunTerms } from "../run-terms.ts";
 
 const text = `
 name: durable
-subject: raft-kv
+system: raft-kv
 nodes: 3
 duration: 20s
 nemesis: { faultLimits: beyond, faults: [{ fault: power-loss, nodes: all, every: 5s, for: 1s }] }

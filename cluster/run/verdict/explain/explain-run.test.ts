@@ -8,7 +8,7 @@ import { explainRun } from "./explain-run.ts";
 
 const text = `
 name: reads
-subject: raft-kv
+system: raft-kv
 nodes: 3
 duration: 4s
 operations: [{ f: get }]

@@ -4,7 +4,7 @@ import { startCli } from "../../../tools/testing/cli.ts";
 import { runUntilVerified } from "../../../tools/testing/run-until-verified.ts";
 
 function run(t: Test, ...flags: string[]): Promise<{ verdict: string; sentence: string }> {
-  const kills = "sequential: true\nfaults: [{ fault: kill, nodes: all, restartAfter: 1s }]";
+  const kills = "sequential: true\nfaults: [{ fault: kill, nodes: all, for: 1s }]";
   const folder = t.testdir({ "kills.yaml": `name: kills\n${kills}` });
   return runUntilVerified(async () => {
     const args = ["run", "quickstart", "--driver", "docker", "--nodes", "3", "--json", ...flags];

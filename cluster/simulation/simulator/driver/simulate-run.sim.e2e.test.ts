@@ -16,7 +16,7 @@ import { RunFiles } from "./run-files.ts";
 import { simulateRun } from "./simulate-run.ts";
 
 const text = `name: short
-subject: raft-kv
+system: raft-kv
 duration: 5s
 rate: 50/s
 keys: { count: 3 }

@@ -61,7 +61,7 @@ t.test("a kind or a pair is unreached if no run reached it", async (t) => {
 
 t.test("a fault that is triggered by an event meets that event", async (t) => {
   const text = `name: coverage
-subject: raft-kv
+system: raft-kv
 nodes: 3
 options: { snapshotEntriesMax: 40 }
 duration: 6s
@@ -70,7 +70,7 @@ operations: [{ f: put, value: unique, version: latest }]
 nemesis:
   quiet: { first: 100ms, last: 1s }
   faults:
-    - { fault: kill, nodes: event-node, when: { event: snapshot }, restartAfter: 500ms }
+    - { fault: kill, nodes: event-node, when: { event: snapshot }, for: 500ms }
 check: [{ checker: linearizable, model: versioned-kv }]
 `;
   const registries = await loadRegistries();

@@ -4,7 +4,7 @@ import { runCli } from "../../../tools/testing/cli.ts";
 
 t.test("nodes that catch up through snapshots of one character per message are live", async (t) => {
   const text = `name: tiny-chunks
-subject: raft-kv
+system: raft-kv
 search: true
 nodes: 7
 options: { snapshotChunkChars: 1, snapshotEntriesMax: 5 }`;

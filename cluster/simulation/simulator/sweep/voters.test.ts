@@ -8,7 +8,7 @@ import { simulate } from "../simulate.ts";
 // Three of the five nodes are voters. The other two wait to become members, and nothing is required of them.
 
 const text = `name: voters
-subject: raft-kv
+system: raft-kv
 nodes: 5
 options: { initialVoters: 3, heartbeatMs: 50, electionTimeoutMinMs: 300, electionTimeoutMaxMs: 700 }
 duration: 12s
@@ -18,7 +18,7 @@ operations: [{ f: get }, { f: put, value: unique, version: latest }]
 nemesis:
   quiet: { first: 1s, last: 3s }
   faults:
-    - { fault: kill, nodes: majority, every: 4s, restartAfter: 1500ms }
+    - { fault: kill, nodes: majority, every: 4s, for: 1500ms }
 after: { settle: 500ms }
 check:
   - { checker: linearizable, model: versioned-kv }

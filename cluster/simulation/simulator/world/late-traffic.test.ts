@@ -99,7 +99,7 @@ quiet: { first: 500ms, last: 500ms }
 faults:
   - { fault: late-messages, withhold: 30%, every: 2s, for: 1500ms }
   - { fault: late-requests, chance: 30%, every: 3s, for: 2s }
-  - { fault: kill, nodes: leader, every: 2s, restartAfter: 300ms }`;
+  - { fault: kill, nodes: leader, every: 2s, for: 300ms }`;
     const setup = { seed: 1, duration: "6s", rate: 20 };
     const one = run({ ...setup, schedule });
 

@@ -2,7 +2,7 @@ import t from "tap";
 import { load, problemsOf, registries } from "../../testing/small-workload.ts";
 import { formatWorkload } from "../convert-workload.ts";
 
-const head = "name: w\nsubject: raft-kv\ncheck: [{ checker: linearizable, model: versioned-kv }]\n";
+const head = "name: w\nsystem: raft-kv\ncheck: [{ checker: linearizable, model: versioned-kv }]\n";
 const groups = `groups:
   - { name: writers, clients: 5, route: leader, operations: [{ f: put }] }
   - { name: readers, clients: 2, node: follower, rate: 50/s, operations: [{ f: get }] }

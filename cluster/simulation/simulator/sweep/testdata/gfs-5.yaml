@@ -1,6 +1,6 @@
 name: gk30
 summary: ""
-subject: gfs
+system: gfs
 nodes: 5
 options:
   snapshotEntriesMax: 1
