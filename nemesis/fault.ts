@@ -209,6 +209,10 @@ export type FaultTraits = {
   display?(detail: Observation): FaultDisplay;
 };
 
+export function isCapability(need: Fault["needs"] | undefined): need is Capability {
+  return need !== undefined && need !== "orders" && need !== "written-orders";
+}
+
 export type Fault = FaultTraits & {
   /** In kebab case, and the same as the file's name. */
   readonly name: string;

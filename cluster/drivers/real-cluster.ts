@@ -25,6 +25,9 @@ export type Sidecar = FileSource & {
 /** The container of the client programs. It cannot reach this machine's loopback, so its proxy runs next to it. */
 export type ClientContainer = ClientLauncher & { readonly startProxy: StartProxy };
 
+/** Returns the actions that it adds to `inner`, the control with all earlier layers, and those that it replaces. */
+export type ControlLayer = (inner: Control) => Partial<Control>;
+
 /** The driver-specific part of a cluster. */
 export type RealCluster = {
   readonly nodes: ReadonlyMap<NodeName, RealNode>;
@@ -50,8 +53,8 @@ export type RealCluster = {
   readonly starts?: Cluster["starts"];
   /** See `Cluster.clockErrorNs`. Absent: there is no clock error. */
   readonly clockErrorNs?: () => number;
-  /** Adds the faults that only this driver has. */
-  readonly extendControl?: (control: Control) => Control;
+  /** The actions that only this driver has. */
+  readonly controls?: readonly ControlLayer[];
   /** See `Cluster.syncDisks`. */
   readonly syncDisks?: () => Promise<void>;
   /** See `Cluster.keep`. */
@@ -100,19 +103,19 @@ export async function bootCluster(
       watchOutput: output.watch,
       onExit: (exit) => crashes.count(exit) || exits.push(exit),
     });
-    const { nodes, links, clients, provenance, runOrder, extendControl, syncDisks } = cluster;
+    const { nodes, links, clients, provenance, runOrder, controls = [], syncDisks } = cluster;
     signal.throwIfAborted();
     const { proxy, addresses, ...launcher } = await routeClients(boot, cluster);
     const requester = createHttpRequester(addresses);
     const direct = createHttpRequester(clients);
     detachers.push(requester.close, direct.close, ...(proxy === null ? [] : [proxy.close]));
-    const control = crashes.addTo(createRealControl(nodes, links, proxy), direct);
+    const common = crashes.addTo(createRealControl(nodes, links, proxy), direct);
     const { control: readyControl, ...ready } = readinessOf(boot, cluster, output, detachers);
     // Once more at the end of the list, so that the clients disconnect before the nodes are removed.
     cleanUps.push(detach);
     signal.throwIfAborted();
     return {
-      control: { ...(extendControl?.(control) ?? control), ...readyControl, listen },
+      control: { ...controls.reduce(addLayer, common), ...readyControl, listen },
       ...(syncDisks !== undefined && { syncDisks }),
       ...ready,
       ...(runOrder !== undefined && {
@@ -145,6 +148,11 @@ export async function bootCluster(
     await explainFailure(error);
     throw await undoBoot(error, cleanUps, signal, explain);
   }
+}
+
+function addLayer(inner: Control, layer: ControlLayer): Control {
+  const own = layer(inner);
+  return { ...inner, ...own, settings: { ...inner.settings, ...own.settings } };
 }
 
 async function collect(folder: string, cluster: RealCluster, sources: Creation["sources"]) {

@@ -9,6 +9,7 @@ import type {
 import { type Counters, noCounters } from "../interfaces/counters.ts";
 import type { LinkShape } from "../interfaces/link-shape.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
+import type { NodeSetting } from "../interfaces/node-settings.ts";
 import type { ClientProxy } from "./proxy/client-proxy.ts";
 import type { RealNode } from "./real-node.ts";
 
@@ -20,12 +21,6 @@ export const capabilities: ReadonlySet<Capability> = new Set([
   "clock",
   "lose-messages",
   "crash-step",
-]);
-
-/** Their capabilities if links can also be lossy and slow. */
-export const shapingCapabilities: ReadonlySet<Capability> = new Set([
-  ...capabilities,
-  "shape-links",
 ]);
 
 export type RealLinks = {
@@ -59,7 +54,7 @@ export function createRealControl(
     crashAt: (_node, _point, done) => done(unsupported("crash a node at a crash point")),
     wipe: (_node, done) => done(unsupported("wipe a disk")),
     counters: (_node, done) => done(null, noCounters),
-    capabilities: shaping === undefined ? capabilities : shapingCapabilities,
+    capabilities,
     ...(shaping !== undefined && {
       shapeLinks: (shaped, shape, done) => finish(shaping.shape(shaped, shape), done),
       counters: (node, done) => deliver(shaping.counters(node), noCounters, done),
@@ -86,6 +81,17 @@ export function createRealControl(
       clientTraffic: (node, done) => deliver(count(node), undefined, done),
     }),
     probeLinks: (probed, done) => deliver(links.probe(probed), [], done),
+  };
+}
+
+/** A setting whose driver works with promises. */
+export function realSetting<Value, State>(
+  set: (node: NodeName, value: Value | null) => Promise<unknown>,
+  probe: (node: NodeName) => Promise<State>,
+): NodeSetting<Value, State> {
+  return {
+    set: (node, value, done) => finish(set(node, value), done),
+    probe: (node, done) => deliver(probe(node), undefined, done),
   };
 }
 

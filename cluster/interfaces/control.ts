@@ -10,13 +10,13 @@ import type { KubernetesAccess } from "./kubernetes.ts";
 import type { LinkShape } from "./link-shape.ts";
 import type { MemberControl } from "./members.ts";
 import type { CallProxy, TlsChoice } from "./named-calls.ts";
-import type { AddressControl, LookupControl } from "./names.ts";
+import type { AddressControl } from "./names.ts";
 import type { Address, ClientLauncher, NodeName, ProbeProcess, Requester } from "./node-env.ts";
+import type { NodeSettings, SettingName } from "./node-settings.ts";
 import type { NodeStart } from "./node-start.ts";
 import type { PodControl } from "./pods.ts";
 import type { BugModule, NodeOptions } from "./program.ts";
 import type { Readiness, ReadyProbes } from "./ready.ts";
-import type { ResourceControl } from "./resources.ts";
 import type { NodeListener } from "./run-events.ts";
 import type { Ledger } from "./stand-ins.ts";
 import type { Timeouts } from "./timeouts.ts";
@@ -50,36 +50,27 @@ export const simulatedCapabilities = [
 ] as const;
 
 /** The actions that need real nodes. */
-const realCapabilities = [
+type RealCapability =
   // A stall, and damage to files.
-  "file-system",
+  | "file-system"
   // Flush errors, and an error at the n-th operation.
-  "block-device",
-  "throttle-cpu",
-  "limit-memory",
-  "upgrade",
-  "exec",
+  | "block-device"
+  | "upgrade"
+  | "exec"
   // Observing file operations, and crashing a node at one.
-  "trace-io",
+  | "trace-io"
   // Observing the calls between services, and faults on them.
-  "calls",
+  | "calls"
   // Reading those calls in a proxy, and failing one of them.
-  "named-calls",
+  | "named-calls"
   // Deleting or evicting a pod.
-  "replace-pod",
+  | "replace-pod"
   // Cutting a pod off from the Kubernetes API server.
-  "cut-api",
-  "dns",
-  "new-address",
-] as const;
+  | "cut-api"
+  | "new-address";
 
 /** A schedule that needs a capability that its driver lacks is rejected before anything boots. */
-export type Capability = (typeof simulatedCapabilities | typeof realCapabilities)[number];
-
-export const allCapabilities: readonly Capability[] = [
-  ...simulatedCapabilities,
-  ...realCapabilities,
-];
+export type Capability = (typeof simulatedCapabilities)[number] | RealCapability | SettingName;
 
 /** `foreign-clock` is the ability to skew the clocks of third-party programs. */
 export type MachineNeed = Capability | "foreign-clock";
@@ -88,10 +79,6 @@ export type MachineNeed = Capability | "foreign-clock";
 export type MachineCheck = Pick<BootOptions, "signal" | "onProgress"> & {
   readonly retest?: MachineNeed;
 };
-
-export function isCapability(need: string | undefined): need is Capability {
-  return allCapabilities.some((capability) => capability === need);
-}
 
 /** Called exactly once. */
 export type Done = (error: Error | null) => void;
@@ -231,8 +218,8 @@ export type Control = {
     node: NodeName,
     done: (error: Error | null, state?: DiskState) => void,
   ) => void;
-  /** Present with `throttle-cpu` or `limit-memory`. */
-  readonly resources?: ResourceControl;
+  /** Each is present with the capability of its name. */
+  readonly settings?: Partial<NodeSettings>;
   /** Present with `upgrade`. */
   readonly versions?: VersionControl;
   /** Present if the system file has `join` and `leave`. */
@@ -243,8 +230,6 @@ export type Control = {
   readonly calls?: CallControl;
   /** Present with `replace-pod`. */
   readonly pods?: PodControl;
-  /** Present with `dns`. */
-  readonly lookups?: LookupControl;
   /** Present with `new-address`. */
   readonly addresses?: AddressControl;
   /** Present with `exec`. */

@@ -21,16 +21,8 @@ export type LookupState = {
 /** The address on the node's interface, and what its name resolves to in another container. */
 export type AddressState = { readonly own: string; readonly resolved: string };
 
-type Probe<State> = (node: NodeName, done: (error: Error | null, state?: State) => void) => void;
-
-export type LookupControl = {
-  /** Fails every DNS lookup that the node makes. Null heals the fault. */
-  fail(node: NodeName, failure: LookupFailure | null, done: (error: Error | null) => void): void;
-  readonly probe: Probe<LookupState>;
-};
-
 export type AddressControl = {
   /** Gives a stopped node another address. Its names, its faults and Whitewater's clients follow it. */
   move(node: NodeName, done: (error: Error | null) => void): void;
-  readonly probe: Probe<AddressState>;
+  probe(node: NodeName, done: (error: Error | null, state?: AddressState) => void): void;
 };

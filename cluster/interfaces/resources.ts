@@ -1,5 +1,3 @@
-import type { NodeName } from "./node-env.ts";
-
 /** A size, or a share of the node's current memory use in thousandths. */
 export type MemoryLimit = { readonly bytes: number } | { readonly permille: number };
 
@@ -24,23 +22,4 @@ export type ResourceState = {
   readonly oomKills: number;
   /** Set while the limit is higher than requested, because the kernel or the engine refused a lower one. */
   readonly requestedBytes?: number;
-};
-
-/** Limits the resources of nodes. A limit persists across restarts. Null restores the node's own limit. */
-export type ResourceControl = {
-  readonly limitCpu: (
-    node: NodeName,
-    cpus: number | null,
-    done: (error: Error | null) => void,
-  ) => void;
-  /** An exit under the limit does not count as unexpected. */
-  readonly limitMemory: (
-    node: NodeName,
-    limit: MemoryLimit | null,
-    done: (error: Error | null) => void,
-  ) => void;
-  readonly probe: (
-    node: NodeName,
-    done: (error: Error | null, state?: ResourceState) => void,
-  ) => void;
 };

@@ -227,17 +227,20 @@ t.test("files are damaged only after the kill of their node has finished", async
 t.test("a node's CPU and memory each belong to one instance at a time", async (t) => {
   const { cluster, effects, errors, run } = setUp();
   const done = (error: Error | null) => errors.push(error);
-  const [one, other] = ["one", "other"].map((id) => effects.forInstance(id).resources);
-  one?.limitCpu("n1", 0.1, done);
-  other?.limitCpu("n1", 0.2, done);
-  other?.limitCpu("n1", null, done);
-  other?.limitMemory("n1", { permille: 500 }, done);
-  one?.limitMemory("n1", { permille: 500 }, done);
+  const [one, other] = ["one", "other"].map((id) => effects.forInstance(id).settings);
+  one?.["throttle-cpu"]?.set("n1", 0.1, done);
+  other?.["throttle-cpu"]?.set("n1", 0.2, done);
+  other?.["throttle-cpu"]?.set("n1", null, done);
+  other?.["limit-memory"]?.set("n1", { permille: 500 }, done);
+  one?.["limit-memory"]?.set("n1", { permille: 500 }, done);
   run();
   t.same(cluster.calls, ["limitCpu n1", "limitMemory n1"]);
   t.same(
     errors.flatMap((error) => error?.message ?? []),
-    ["one already controls the CPU of n1", "other already controls the memory of n1"],
+    [
+      "one already controls the throttle-cpu setting of n1",
+      "other already controls the limit-memory setting of n1",
+    ],
   );
 });
 

@@ -6,6 +6,7 @@ import {
 } from "../../cluster/interfaces/control.ts";
 import type { LinkShape } from "../../cluster/interfaces/link-shape.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import type { NodeSetting } from "../../cluster/interfaces/node-settings.ts";
 import { forEach } from "../../cluster/interfaces/utilities/callbacks.ts";
 
 /**
@@ -22,23 +23,17 @@ export type SharedControl = {
 
 type Call = (next: Done) => void;
 type Turns = (target: string, done: Done, call: Call) => void;
+type Setting = NodeSetting<unknown, unknown>;
 type OnStart = (node: NodeName, id: string) => void;
 
 /** Calls `onStart` when the start of a node reaches the driver. */
 export function createSharedControl(control: Control, onStart?: OnStart): SharedControl {
   const inTurn = createTurns();
-  const nodeCalls = shareNodes(control, inTurn, onStart);
-  const linkCalls = shareLinks(control, inTurn);
-  const engineCalls = shareEngine(control, inTurn);
-  const podCalls = sharePods(control, inTurn);
+  const shares = [shareNodes, shareLinks, shareSettings, shareEngine, sharePods].map((share) =>
+    share(control, inTurn, onStart),
+  );
   return {
-    forInstance: (id) => ({
-      ...control,
-      ...nodeCalls(id),
-      ...linkCalls(id),
-      ...engineCalls(id),
-      ...podCalls(id),
-    }),
+    forInstance: (id) => Object.assign({ ...control }, ...shares.map((share) => share(id))),
   };
 }
 
@@ -50,7 +45,7 @@ type Share = (id: string) => Partial<Control>;
  * clock or disk. The highest message loss rate applies.
  */
 function shareNodes(control: Control, inTurn: Turns, onStart?: OnStart): Share {
-  const [down, paused, clocks, disks] = [new Claims(), new Claims(), new Claims(), new Claims()];
+  const [down, paused, owned] = [new Claims(), new Claims(), new Claims()];
   const losses = new Claims<MessageLoss>();
   /** A heal repeats its start until the node is ready, and only the first request is news. */
   const started = new Set<NodeName>();
@@ -64,7 +59,6 @@ function shareNodes(control: Control, inTurn: Turns, onStart?: OnStart): Share {
       });
     const release = (claims: Claims, node: NodeName, done: Done, call: Call): void =>
       inTurn(node, done, (next) => (claims.release(node, id) ? call(next) : next(null)));
-    const set = exclusiveFor(id);
     return {
       kill: (node, done) => stop(down, node, done, (next) => control.kill(node, next)),
       terminate: (node, done) => stop(down, node, done, (next) => control.terminate(node, next)),
@@ -93,11 +87,11 @@ function shareNodes(control: Control, inTurn: Turns, onStart?: OnStart): Share {
       setClock: (node, setting, done) => {
         const isTrue = setting.offsetMs === 0 && setting.rate === 1;
         const call: Call = (next) => control.setClock(node, setting, next);
-        inTurn(node, done, set(clocks, "clock", node, isTrue, call));
+        inTurn(node, done, exclusive(owned, id, `clock of ${node}`, isTrue, call));
       },
       setDisk: (node, shape, done) => {
         const call: Call = (next) => control.setDisk(node, shape, next);
-        inTurn(node, done, set(disks, "disk", node, shape === null, call));
+        inTurn(node, done, exclusive(owned, id, `disk of ${node}`, shape === null, call));
       },
       loseMessages: (node, loss, done) =>
         inTurn(node, done, (next) => {
@@ -109,67 +103,57 @@ function shareNodes(control: Control, inTurn: Turns, onStart?: OnStart): Share {
   };
 }
 
-/** Wraps a call that changes a resource which only one instance may control. The heal of another instance does nothing. */
-function exclusiveFor(id: string) {
-  return (claims: Claims, what: string, node: NodeName, isHeal: boolean, call: Call): Call =>
-    (next) => {
-      const holder = [...claims.of(node).keys()].find((one) => one !== id);
-      if (holder !== undefined) {
-        next(isHeal ? null : new Error(`${holder} already controls the ${what} of ${node}`));
-        return;
-      }
-      claims.want(node, id, isHeal ? null : true);
-      call(next);
-    };
+/** Wraps a call that changes something which only one instance may control. The heal of another instance does nothing. */
+function exclusive(claims: Claims, id: string, what: string, isHeal: boolean, call: Call): Call {
+  return (next) => {
+    const holder = [...claims.of(what).keys()].find((one) => one !== id);
+    if (holder !== undefined)
+      return next(isHeal ? null : new Error(`${holder} already controls the ${what}`));
+    claims.want(what, id, isHeal ? null : true);
+    call(next);
+  };
 }
 
-/** Only one instance at a time controls a node's CPU, memory or lookups, or one side of an edge. */
-function shareEngine({ resources, versions, calls, lookups }: Control, inTurn: Turns): Share {
-  const [cpus, memories, traps, dns] = [new Claims(), new Claims(), new Claims(), new Claims()];
-  return (id) => {
-    const set = exclusiveFor(id);
-    return {
-      ...(resources !== undefined && {
-        resources: {
-          probe: resources.probe,
-          limitCpu: (node, share, done) => {
-            const call: Call = (next) => resources.limitCpu(node, share, next);
-            inTurn(node, done, set(cpus, "CPU", node, share === null, call));
-          },
-          limitMemory: (node, limit, done) => {
-            const call: Call = (next) => resources.limitMemory(node, limit, next);
-            inTurn(node, done, set(memories, "memory", node, limit === null, call));
-          },
+/** Only one instance at a time controls each setting of a node. */
+function shareSettings({ settings = {} }: Control, inTurn: Turns): Share {
+  const claims = new Claims();
+  const share = (id: string, name: string, setting: Setting): Setting => ({
+    probe: setting.probe,
+    set(node, value, done) {
+      const call: Call = (next) => setting.set(node, value, next);
+      const what = `${name} setting of ${node}`;
+      const turn = setting.isOnNetwork ? what : node;
+      inTurn(turn, done, exclusive(claims, id, what, value === null, call));
+    },
+  });
+  const all = Object.entries<Setting>(settings);
+  return (id) => ({
+    settings: Object.fromEntries(all.map(([name, setting]) => [name, share(id, name, setting)])),
+  });
+}
+
+/** Only one instance at a time controls one side of an edge. A version changes in turn with the node's kills and starts. */
+function shareEngine({ versions, calls }: Control, inTurn: Turns): Share {
+  const traps = new Claims();
+  return (id) => ({
+    ...(calls !== undefined && {
+      calls: {
+        ...calls,
+        setTrap: (links, trap, isSet, done) => {
+          const call: Call = (next) => calls.setTrap(links, trap, isSet, next);
+          const side = `${links.map(linkKey).join(", ")} (${trap.side})`;
+          inTurn(side, done, exclusive(traps, id, `calls of ${side}`, !isSet, call));
         },
-      }),
-      ...(lookups !== undefined && {
-        lookups: {
-          probe: lookups.probe,
-          fail: (node, failure, done) => {
-            const call: Call = (next) => lookups.fail(node, failure, next);
-            inTurn(`${node}>dns`, done, set(dns, "lookups", node, failure === null, call));
-          },
-        },
-      }),
-      ...(calls !== undefined && {
-        calls: {
-          ...calls,
-          setTrap: (links, trap, isSet, done) => {
-            const call: Call = (next) => calls.setTrap(links, trap, isSet, next);
-            const side = `${links.map(linkKey).join(", ")} (${trap.side})`;
-            inTurn(side, done, set(traps, "calls", side, !isSet, call));
-          },
-        },
-      }),
-      ...(versions !== undefined && {
-        versions: {
-          ...versions,
-          select: (node, version, done) =>
-            inTurn(node, done, (next) => versions.select(node, version, next)),
-        },
-      }),
-    };
-  };
+      },
+    }),
+    ...(versions !== undefined && {
+      versions: {
+        ...versions,
+        select: (node, version, done) =>
+          inTurn(node, done, (next) => versions.select(node, version, next)),
+      },
+    }),
+  });
 }
 
 /** A pod reaches the API server again when its last holder releases it. */

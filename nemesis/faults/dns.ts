@@ -1,24 +1,18 @@
 import { type LookupState, lookupFailures } from "../../cluster/interfaces/names.ts";
-import { forEach } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault } from "../fault.ts";
 import { drawWord, wordsSchema } from "../targets/draw-words.ts";
 import { drawNodes, nodesSchema } from "../targets/select-nodes.ts";
-import {
-  allSeen,
-  coursesOf,
-  describeCourses,
-  partOf,
-  probeStates,
-} from "./shared/engine-states.ts";
+import { allSeen, changesSetting, coursesOf, describeCourses } from "./shared/engine-states.ts";
 
 const kindOf = (kind: unknown) => (kind === "timeout" ? kind : "nxdomain");
+const lookups = changesSetting("dns", ({ kind }) => kindOf(kind));
 
 /** Fails every DNS lookup of its targets. Open connections keep working, so it matters when a program reconnects or starts. */
 export const fault: Fault = {
   name: "dns",
   summary: "Make the DNS lookups of nodes fail or time out",
   examples: ["{ fault: dns, nodes: all, kind: timeout, every: 20s, for: 8s }"],
-  needs: "dns",
+  ...lookups,
   isExclusive: true,
   failsLookups: true,
   display({ kind }) {
@@ -50,18 +44,9 @@ export const fault: Fault = {
 
   effectOf: ({ targets }) => ({ impaired: targets }),
 
-  inject({ control }, { targets, detail }, done) {
-    const kind = kindOf(detail["kind"]);
-    forEach(targets, (node, next) => partOf(control, "lookups").fail(node, kind, next), done);
-  },
-
-  heal({ control }, { targets }, done) {
-    forEach(targets, (node, next) => partOf(control, "lookups").fail(node, null, next), done);
-  },
-
   // The probe also sees the targets that another fault has stopped.
   probe: (context, instance, done) =>
-    probeStates("lookups")(context, { ...instance, targets: instance.effect.impaired ?? [] }, done),
+    lookups.probe(context, { ...instance, targets: instance.effect.impaired ?? [] }, done),
 
   judge({ targets, detail }, looks) {
     const courses = coursesOf<LookupState>(targets, looks);

@@ -1,4 +1,5 @@
 import type { Done } from "../../cluster/interfaces/control.ts";
+import { settingOf } from "../../cluster/interfaces/node-settings.ts";
 import type { MemoryLimit, ResourceState } from "../../cluster/interfaces/resources.ts";
 import { forEach, inTurn, mapValues } from "../../cluster/interfaces/utilities/callbacks.ts";
 import { readBytes } from "../../cluster/interfaces/utilities/sizes.ts";
@@ -10,11 +11,10 @@ import { drawNodes, nodesSchema } from "../targets/select-nodes.ts";
 import {
   allSeen,
   type Course,
+  changesSetting,
   coursesOf,
   describeCourses,
   growth,
-  partOf,
-  probeStates,
 } from "./shared/engine-states.ts";
 import { ifTooMild } from "./shared/too-mild.ts";
 
@@ -28,6 +28,8 @@ function limitIn({ bytes, permille = defaultPermille }: Observation): MemoryLimi
   return bytes === undefined ? { permille: Number(permille) } : { bytes: Number(bytes) };
 }
 
+const memory = changesSetting("limit-memory", limitIn);
+
 /**
  * Lowers the memory limit of its targets. They lose their file cache first, and then the kernel's out-of-memory killer ends a
  * process, which may be only one of a node's processes. A node may exit under the limit, and the heal starts it again.
@@ -39,7 +41,7 @@ export const fault: Fault = {
     "{ fault: limit-memory, nodes: leader, to: 50%, every: 20s, for: 5s }",
     "{ fault: limit-memory, to: 64MiB, every: 20s, for: 10s }",
   ],
-  needs: "limit-memory",
+  ...memory,
   restarted: restartedUnderLimit,
   hasOwnTo: true,
   adviceIfIneffective: ifTooMild(
@@ -72,20 +74,15 @@ export const fault: Fault = {
 
   effectOf: ({ targets }) => ({ down: targets, memoryLimited: targets }),
 
-  inject({ control }, { targets, detail }, done) {
-    const { limitMemory } = partOf(control, "resources");
-    forEach(targets, (node, next) => limitMemory(node, limitIn(detail), next), done);
-  },
-
   heal({ control }, { targets }, done) {
-    const { limitMemory } = partOf(control, "resources");
+    const { set } = settingOf(control, "limit-memory");
     const restore = (node: string, next: Done): void =>
-      inTurn([(on) => limitMemory(node, null, on), (on) => control.start(node, on)], next);
+      inTurn([(on) => set(node, null, on), (on) => control.start(node, on)], next);
     forEach(targets, restore, done);
   },
 
   probe(context, instance, done) {
-    probeStates("resources")(context, instance, (error, states) => {
+    memory.probe(context, instance, (error, states) => {
       if (error !== null) return done(error, {});
       // A restarted node has recovered only when it responds.
       probeStatus(context, instance, (_, answers) => done(null, { states, answers }));

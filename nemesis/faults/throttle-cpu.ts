@@ -1,5 +1,4 @@
 import type { ResourceState } from "../../cluster/interfaces/resources.ts";
-import { forEach } from "../../cluster/interfaces/utilities/callbacks.ts";
 import { marked } from "../effect.ts";
 import type { Fault, Observation } from "../fault.ts";
 import { drawNumber } from "../targets/draw-numbers.ts";
@@ -7,11 +6,10 @@ import { orListOf } from "../targets/draw-words.ts";
 import { drawNodes, nodesSchema, whyAsleep } from "../targets/select-nodes.ts";
 import {
   allSeen,
+  changesSetting,
   coursesOf,
   describeCourses,
   growth,
-  partOf,
-  probeStates,
 } from "./shared/engine-states.ts";
 import { ifTooMild } from "./shared/too-mild.ts";
 
@@ -34,7 +32,7 @@ export const fault: Fault = {
   name: "throttle-cpu",
   summary: "Limit nodes to a share of one CPU core",
   examples: ["{ fault: throttle-cpu, nodes: leader, cpus: 0.02..0.1, every: 15s, for: 5s }"],
-  needs: "throttle-cpu",
+  ...changesSetting("throttle-cpu", cpusIn),
   display: ({ cpus }) => ({
     clause: `was limited to ${cpus} CPUs`,
     participle: `limited to ${cpus} CPUs`,
@@ -67,17 +65,6 @@ export const fault: Fault = {
   detail: () => ({ cpus: cpusSchema }),
 
   effectOf: ({ targets }) => ({ throttled: targets }),
-
-  inject({ control }, { targets, detail }, done) {
-    const { limitCpu } = partOf(control, "resources");
-    forEach(targets, (node, next) => limitCpu(node, cpusIn(detail), next), done);
-  },
-
-  heal({ control }, { targets }, done) {
-    forEach(targets, (node, next) => partOf(control, "resources").limitCpu(node, null, next), done);
-  },
-
-  probe: probeStates("resources"),
 
   judge({ targets, detail }, looks) {
     const courses = coursesOf<ResourceState>(targets, looks);

@@ -1,4 +1,4 @@
-import { allCapabilities, type Capability } from "../../cluster/interfaces/control.ts";
+import type { Capability } from "../../cluster/interfaces/control.ts";
 import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import { Nemesis } from "../actor/nemesis.ts";
 import type { NemesisOptions } from "../actor/nemesis-options.ts";
@@ -6,6 +6,7 @@ import type { Fault, Observation } from "../fault.ts";
 import type { FaultSpec, NemesisSpec } from "../plan/nemesis-spec.ts";
 import type { NemesisLine } from "../verdict/fault-records.ts";
 import { type FaultRecord, faultRecords } from "../verdict/fault-records.ts";
+import { allCapabilities } from "./all-capabilities.ts";
 import { createFakeCluster, type FakeCluster } from "./fake-cluster.ts";
 import { type FakeDiskOptions, withFakeDisks } from "./fake-disks.ts";
 import { loadFaults } from "./load-faults.ts";

@@ -1,5 +1,4 @@
 import {
-  allCapabilities,
   type ClockSetting,
   type Control,
   type Done,
@@ -18,6 +17,7 @@ import { createRng } from "../../cluster/interfaces/utilities/rng.ts";
 import { createAdmin, type SendOrder, wordsOf } from "../admin/admin.ts";
 import type { Standing } from "../admin/change-member.ts";
 import type { FaultContext } from "../fault.ts";
+import { allCapabilities } from "./all-capabilities.ts";
 import { createFakeCalls, type FakeCalls } from "./fake-calls.ts";
 import { createFakeCounters } from "./fake-counters.ts";
 import { createFakeEngine } from "./fake-engine.ts";
@@ -154,6 +154,7 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
       ...engine.control,
       calls: traffic,
       ...fakeNames.control,
+      settings: { ...engine.control.settings, ...fakeNames.control.settings },
       pods,
       nodes: names,
       capabilities: new Set(allCapabilities),

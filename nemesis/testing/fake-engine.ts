@@ -1,6 +1,13 @@
 import type { Control, Done } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import type { NodeSettings } from "../../cluster/interfaces/node-settings.ts";
 import { initialVersion } from "../../cluster/interfaces/versions.ts";
+
+type Resources = {
+  readonly limitCpu: NodeSettings["throttle-cpu"]["set"];
+  readonly limitMemory: NodeSettings["limit-memory"]["set"];
+  readonly probe: NodeSettings["throttle-cpu"]["probe"];
+};
 
 const machineBytes = 2 ** 33;
 const usedBytes = 2 ** 27;
@@ -18,14 +25,14 @@ export function createFakeEngine(
   call: (text: string, done: Done, effect: () => void) => void,
   processOf: (node: NodeName) => { isDown: boolean },
   crash: (node: NodeName) => void,
-): { readonly control: Pick<Control, "resources" | "versions" | "io">; isWhole(): boolean } {
+): { readonly control: Pick<Control, "settings" | "versions" | "io">; isWhole(): boolean } {
   const nodes = new Map<NodeName, typeof plainNode>();
   const nodeOf = (name: NodeName): typeof plainNode => {
     const node = nodes.get(name) ?? { ...plainNode };
     nodes.set(name, node);
     return node;
   };
-  const resources: Control["resources"] = {
+  const resources: Resources = {
     limitCpu: (name, cpus, done) =>
       call(`limitCpu ${name}`, done, () => {
         nodeOf(name).cpus = cpus;
@@ -68,7 +75,14 @@ export function createFakeEngine(
     probe: (name, done) => done(null, { isTracing: traced.has(name), counts: {} }),
   };
   return {
-    control: { resources, versions, io },
+    control: {
+      settings: {
+        "throttle-cpu": { set: resources.limitCpu, probe: resources.probe },
+        "limit-memory": { set: resources.limitMemory, probe: resources.probe },
+      },
+      versions,
+      io,
+    },
     isWhole: () =>
       traced.size === 0 &&
       [...nodes.values()].every(

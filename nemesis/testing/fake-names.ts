@@ -3,7 +3,7 @@ import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 
 /** The lookups and addresses of a fake cluster. */
 export function createFakeNames(call: (text: string, done: Done, effect: () => void) => void): {
-  readonly control: Required<Pick<Control, "lookups" | "addresses">>;
+  readonly control: Required<Pick<Control, "settings" | "addresses">>;
   isWhole(): boolean;
 } {
   const failures = new Map<NodeName, string>();
@@ -12,15 +12,17 @@ export function createFakeNames(call: (text: string, done: Done, effect: () => v
   return {
     isWhole: () => failures.size === 0,
     control: {
-      lookups: {
-        fail: (node, failure, done) =>
-          call(`failLookups ${node}`, done, () =>
-            failure === null ? failures.delete(node) : failures.set(node, failure),
-          ),
-        probe(node, done) {
-          const isSet = failures.has(node);
-          if (isSet) failed += 1;
-          done(null, { result: failures.get(node) ?? "resolved", isSet, failed });
+      settings: {
+        dns: {
+          set: (node, failure, done) =>
+            call(`failLookups ${node}`, done, () =>
+              failure === null ? failures.delete(node) : failures.set(node, failure),
+            ),
+          probe(node, done) {
+            const isSet = failures.has(node);
+            if (isSet) failed += 1;
+            done(null, { result: failures.get(node) ?? "resolved", isSet, failed });
+          },
         },
       },
       addresses: {

@@ -181,9 +181,7 @@ async function checkFaults(driver: Driver, output: Output, progress: Progress): 
     try {
       output.progress("testing each fault");
       const order = Object.keys(faults);
-      // A cluster offers all resource faults or none, including those that the engine lacks.
-      const control = { ...cluster.control, capabilities: here.capabilities };
-      return [...(await tryFaults({ ...cluster, control })), ...checked]
+      return [...(await tryFaults(cluster)), ...checked]
         .sort((one, other) => order.indexOf(one.fault) - order.indexOf(other.fault))
         .map(describe);
     } finally {

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Cluster } from "../../interfaces/control.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
-import type { ResourceControl, ResourceState } from "../../interfaces/resources.ts";
+import { settingOf } from "../../interfaces/node-settings.ts";
+import type { ResourceState } from "../../interfaces/resources.ts";
 import { call, type NodeTrial, query, restart, showsWithinMs } from "./observe-node.ts";
 
 const cpus = 0.05;
@@ -13,7 +14,7 @@ export const resourceTrials: readonly NodeTrial[] = [
 ];
 
 async function tryThrottling(cluster: Cluster, node: NodeName): Promise<void> {
-  const { limitCpu } = resourcesOf(cluster);
+  const { set: limitCpu } = settingOf(cluster.control, "throttle-cpu");
   const before = await probe(cluster, node);
   try {
     await call((done) => limitCpu(node, cpus, done));
@@ -28,7 +29,7 @@ async function tryThrottling(cluster: Cluster, node: NodeName): Promise<void> {
 }
 
 async function tryMemoryLimit(cluster: Cluster, node: NodeName): Promise<void> {
-  const { limitMemory } = resourcesOf(cluster);
+  const { set: limitMemory } = settingOf(cluster.control, "limit-memory");
   const before = await probe(cluster, node);
   try {
     await call((done) => limitMemory(node, { bytes: before.usedBytes + spareBytes }, done));
@@ -68,11 +69,7 @@ async function loadUntil(
   } while (!hasEffect(await probe(cluster, node)));
 }
 
-function resourcesOf({ control }: Cluster): ResourceControl {
-  if (control.resources === undefined) throw new Error("the driver cannot limit its nodes");
-  return control.resources;
-}
-
+/** Both resources have the same probe. */
 function probe(cluster: Cluster, node: NodeName): Promise<ResourceState> {
-  return query((done) => resourcesOf(cluster).probe(node, done));
+  return query((done) => settingOf(cluster.control, "limit-memory").probe(node, done));
 }

@@ -1,21 +1,21 @@
 import { randomBytes } from "node:crypto";
 import type { ComposeTopology } from "../../interfaces/container.ts";
-import type { BootOptions, Driver } from "../../interfaces/control.ts";
+import type { BootOptions, Capability, Driver } from "../../interfaces/control.ts";
 import { containersOf } from "../../interfaces/deployment.ts";
 import { InputError, interruptible } from "../../interfaces/errors.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
-import { nameFaults } from "../../interfaces/names.ts";
 import { probeOf } from "../../interfaces/ready.ts";
 import { defaultStartMs } from "../../interfaces/timeouts.ts";
 import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import { allSettled } from "../all-settled.ts";
 import { bundleModule } from "../bundle-program.ts";
 import { bootCluster, type Creation, type RealCluster } from "../real-cluster.ts";
-import { memberOf, shapingCapabilities } from "../real-control.ts";
+import { capabilities as commonCapabilities, memberOf } from "../real-control.ts";
 import { runCheck } from "../run-check.ts";
 import { bootLabel, ownerLabels, runLabel } from "../run-labels.ts";
 import { currentOwner } from "../run-owner.ts";
-import { createClusterDisks, fuseCapabilities, loopCapabilities } from "./disk/cluster-disks.ts";
+import { createClusterDisks } from "./disk/cluster-disks.ts";
+import { diskFaults } from "./disk/disk-faults.ts";
 import { type Engine, requireEngine, unavailable } from "./engine/engine.ts";
 import { engineError } from "./engine/engine-error.ts";
 import { findMachineProblems } from "./engine/find-machine-problem.ts";
@@ -32,11 +32,12 @@ import { startCollector } from "./pod/assertion-volume.ts";
 import { findClientAddresses } from "./pod/client-addresses.ts";
 import { startClientContainer } from "./pod/client-container.ts";
 import { openEngineClock } from "./pod/engine-clock.ts";
-import { engineCapabilities, withEngineFaults } from "./pod/engine-faults.ts";
-import { holderImage, withIoFaults } from "./pod/io-faults.ts";
+import { engineFaults } from "./pod/engine-faults.ts";
+import { withExtensions } from "./pod/extension.ts";
+import { ioFaults } from "./pod/io-faults.ts";
 import { keepPods } from "./pod/keep-pods.ts";
-import { startingPods, withMemberCommands } from "./pod/member-control.ts";
-import { startFronts, withNameFaults } from "./pod/name-faults.ts";
+import { memberCommands, startingPods } from "./pod/member-control.ts";
+import { holderImage, nameFaults, startFronts } from "./pod/name-faults.ts";
 import { createNodeContainer } from "./pod/node-container.ts";
 import {
   type Holder,
@@ -55,17 +56,17 @@ import { programSoftware } from "./pod/program-software.ts";
 import { startContainers } from "./pod/start-containers.ts";
 import { thirdPartySoftware } from "./pod/third-party-software.ts";
 
-const capabilities = [
-  ...shapingCapabilities,
-  ...loopCapabilities,
-  ...fuseCapabilities,
-  ...engineCapabilities,
+/** Each wraps those before it. */
+const extensions = [ioFaults, nameFaults, engineFaults, diskFaults, memberCommands];
+
+const allCapabilities: readonly Capability[] = [
+  ...commonCapabilities,
+  "shape-links",
   "reset-links",
   "calls",
   "named-calls",
-  "trace-io",
-  ...nameFaults,
-] as const;
+  ...extensions.flatMap(({ capabilities }) => capabilities),
+];
 
 /**
  * Runs each node in a real container. A one-way cut drops the packets of one direction, which include the acknowledgements for
@@ -75,11 +76,12 @@ export function dockerDriver(
   choice: ImageChoice = {},
   missing: ReadonlyMap<string, string> = new Map(),
 ): Driver {
+  const capabilities = new Set(allCapabilities.filter((can) => !missing.has(can)));
   return {
     name: "docker",
     hasContainers: true,
     supports: ({ kind }) => kind === "program" || kind === "containers",
-    capabilities: new Set(capabilities.filter((can) => !missing.has(can))),
+    capabilities,
     missing,
     unavailable,
     async onThisMachine(needs, progress) {
@@ -99,7 +101,7 @@ export function dockerDriver(
     boot: (options) =>
       bootCluster(
         options,
-        (creation) => createContainers(options, choice, creation),
+        (creation) => createContainers(options, choice, capabilities, creation),
         (error) =>
           error instanceof InputError ? error : engineError("cannot start the cluster", error),
       ),
@@ -179,6 +181,7 @@ async function startHolders(engine: Engine, plan: PodPlan, boot: BootOptions, cr
 async function createContainers(
   boot: BootOptions,
   choice: ImageChoice,
+  capabilities: ReadonlySet<Capability>,
   creation: Creation,
 ): Promise<RealCluster> {
   const { cleanUps } = creation;
@@ -217,6 +220,7 @@ async function createContainers(
   const cluster: RealCluster = {
     nodes: containers,
     sidecars: others,
+    controls: [() => ({ capabilities })],
     clockErrorNs: clock.errorNs,
     links: linksOf(podOf, plan, boot, proxies),
     runCheck: (node, run, done) => runCheck(shellOf(memberOf(podOf, node)), run, signal).then(done),
@@ -249,10 +253,8 @@ async function createContainers(
       clients: describeClients(boot, clients.described),
     },
   };
-  const traced = await withIoFaults(cluster, boot, podOf, containers);
-  const named = withNameFaults(traced, plan, parts);
-  const extended = await withEngineFaults(named, engine, { ...parts, containers });
-  return withMemberCommands(disks.addTo(extended, containers), boot, podOf, containers);
+  const started = { ...parts, engine, plan, pods: podOf, containers, disks };
+  return withExtensions(cluster, extensions, started);
 }
 
 function linksOf(

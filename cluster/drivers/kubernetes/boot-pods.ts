@@ -25,7 +25,7 @@ import { awaitStart, startLimitMs } from "./nodes/await-start.ts";
 import { createEarlyControl } from "./nodes/early-control.ts";
 import { NodePods } from "./nodes/node-pods.ts";
 import { createPodCommands } from "./nodes/pod-commands.ts";
-import { withPodControl } from "./nodes/pod-control.ts";
+import { podControl } from "./nodes/pod-control.ts";
 import { PodLogs } from "./nodes/pod-logs.ts";
 import { createPodNode, reportLives } from "./nodes/pod-nodes.ts";
 import { Restarts } from "./nodes/restarts.ts";
@@ -92,11 +92,10 @@ export async function bootPods(
     runOrder: commands.runOrder,
     askCpuWaits: () => askAgents().set("", measureDelay()),
     hasLeaderLabels: (node) => pods.hasLeaderLabels(node),
-    extendControl: (control) => ({
-      ...withPodControl(control, run, restarts, faults?.api),
-      capabilities: settings.capabilities,
-      exec: commands.exec,
-    }),
+    controls: [
+      (control) => podControl(control, run, restarts, faults?.api),
+      () => ({ capabilities: settings.capabilities, exec: commands.exec }),
+    ],
     save,
     starts: pods.nodes.map(commands.describeStart),
     provenance: { ...(await describeCluster(run)), ...(await commands.readVersion()) },

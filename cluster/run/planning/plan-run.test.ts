@@ -1,8 +1,8 @@
 import { resolve } from "node:path";
 import t from "tap";
+import { allCapabilities } from "../../../nemesis/testing/all-capabilities.ts";
 import { loadWorkload } from "../../../workloads/src/reader/load-workload.ts";
 import { processDriver } from "../../drivers/process/process-driver.ts";
-import { allCapabilities } from "../../interfaces/control.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { System } from "../../interfaces/system.ts";
 import { loadRegistries } from "../../simulation/registry/registry.ts";

@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import type { Fault, Observation } from "../../../nemesis/fault.ts";
+import { type Fault, isCapability, type Observation } from "../../../nemesis/fault.ts";
 import { faultNamed } from "../../../nemesis/known-faults.ts";
 import { type Entry, entriesOf, narrowEntries } from "../../../nemesis/plan/fault-kinds.ts";
 import { hasLimits, whyAlwaysBeyond } from "../../../nemesis/plan/fault-limits.ts";
@@ -7,7 +7,7 @@ import type { NemesisSpec } from "../../../nemesis/plan/nemesis-spec.ts";
 import { variantsOf } from "../../../nemesis/plan/variants.ts";
 import type { Workload } from "../../../workloads/src/workload.ts";
 import { currentName } from "../../interfaces/aliases.ts";
-import { type Capability, isCapability } from "../../interfaces/control.ts";
+import type { Capability } from "../../interfaces/control.ts";
 import { containersOf, hostedOf } from "../../interfaces/deployment.ts";
 import { hasMemberCommands } from "../../interfaces/members.ts";
 import { nameFaults } from "../../interfaces/names.ts";
@@ -104,7 +104,7 @@ function hasFixedAddresses(system: Run["system"]): boolean {
 
 /** What is missing depends on the cluster and on the user's consent, and not on this machine. */
 function whyNotOnPods(
-  need: string | undefined,
+  need: Fault["needs"] | undefined,
   { capabilities, missing }: Run["driver"],
 ): string | null {
   if (isCapability(need) && capabilities.has(need)) return null;

@@ -1,12 +1,16 @@
 import type { Control } from "../../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
-import { byName, collect } from "../../../cluster/interfaces/utilities/callbacks.ts";
+import {
+  type NodeSetting,
+  type SettingName,
+  type SettingValue,
+  settingOf,
+} from "../../../cluster/interfaces/node-settings.ts";
+import { byName, collect, forEach } from "../../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault, Observation, Observations } from "../../fault.ts";
 
-type Part = "resources" | "versions" | "io" | "lookups" | "addresses";
-
 /** A schedule that needs a missing part is rejected before anything boots. */
-export function partOf<Name extends Part | "calls" | "pods">(
+export function partOf<Name extends keyof Control>(
   control: Control,
   name: Name,
 ): NonNullable<Control[Name]> {
@@ -15,18 +19,44 @@ export function partOf<Name extends Part | "calls" | "pods">(
   return part;
 }
 
-/** A probe that reads each target's state from the container engine. */
-export function probeStates(name: Part): Fault["probe"] {
+type Probed = Pick<NodeSetting<never, Observation>, "probe">;
+
+type ProbedPart = {
+  [Name in keyof Control]-?: NonNullable<Control[Name]> extends Probed ? Name : never;
+}[keyof Control];
+
+/** A probe that reads each target's state from a part of the driver. */
+export function probeStates(name: ProbedPart): Fault["probe"] {
+  return probeTargets((control) => partOf(control, name));
+}
+
+function probeTargets(partIn: (control: Control) => Probed): Fault["probe"] {
   return ({ control }, { targets }, done) =>
-    collect<NodeName, Observation | undefined>(
-      targets,
-      partOf(control, name).probe,
-      (error, states) =>
-        done(
-          error,
-          byName(targets, (_, at) => states[at] ?? null),
-        ),
+    collect<NodeName, Observation | undefined>(targets, partIn(control).probe, (error, states) =>
+      done(
+        error,
+        byName(targets, (_, at) => states[at] ?? null),
+      ),
     );
+}
+
+/** The actions of a fault that gives a setting of its targets the value in its detail. */
+export function changesSetting<Name extends SettingName>(
+  name: Name,
+  valueIn: (detail: Observation) => SettingValue<Name>,
+): Pick<Fault, "needs" | "inject" | "heal" | "probe"> {
+  return {
+    needs: name,
+    inject: ({ control }, { targets, detail }, done) =>
+      forEach(
+        targets,
+        (node, next) => settingOf(control, name).set(node, valueIn(detail), next),
+        done,
+      ),
+    heal: ({ control }, { targets }, done) =>
+      forEach(targets, (node, next) => settingOf(control, name).set(node, null, next), done),
+    probe: probeTargets((control) => settingOf(control, name)),
+  };
 }
 
 /** What the three probes saw of one node. A probe that failed, or from which another fault hid the node, saw nothing. */

@@ -1,5 +1,6 @@
 import t from "tap";
 import type { Cluster } from "../../../interfaces/control.ts";
+import { settingOf } from "../../../interfaces/node-settings.ts";
 import { requestOnce, settled } from "../testing/boot-echo.ts";
 import { bootStore, probeUntil, readStarts } from "../testing/boot-store.ts";
 import { requireDocker } from "../testing/require-docker.ts";
@@ -8,41 +9,43 @@ const docker = await requireDocker();
 const run = `engine-slow-test-${process.pid}`;
 
 function controlsOf({ control }: Cluster) {
-  const { resources, versions, terminate, start } = control;
-  if (resources === undefined || versions === undefined) throw new Error("no controls");
+  const { versions, terminate, start } = control;
+  const cpu = settingOf(control, "throttle-cpu");
+  const memory = settingOf(control, "limit-memory");
+  if (versions === undefined) throw new Error("no controls");
   const moveTo = async (version: string): Promise<void> => {
     await settled((done) => terminate("n1", done));
     await settled((done) => versions.select("n1", version, done));
     await settled((done) => start("n1", done));
   };
-  return { resources, versions, moveTo };
+  return { cpu, memory, versions, moveTo };
 }
 
 t.test("limits outlast an upgrade, and the heal restores the node's own", docker, async (t) => {
   const own = { cpus: 0.8, memoryBytes: 2 ** 29 };
   const cluster = await bootStore(run, ["throttle-cpu", "limit-memory"], own);
   t.teardown(() => cluster.down());
-  const { resources, moveTo } = controlsOf(cluster);
+  const { cpu, memory, moveTo } = controlsOf(cluster);
   await readStarts(cluster);
-  await settled((done) => resources.limitCpu("n1", 0.5, done));
-  await settled((done) => resources.limitMemory("n1", { bytes: 2 ** 28 }, done));
+  await settled((done) => cpu.set("n1", 0.5, done));
+  await settled((done) => memory.set("n1", { bytes: 2 ** 28 }, done));
   await moveTo("next");
   await readStarts(cluster);
-  t.has(await probeUntil(resources.probe), { cpus: 0.5, limitBytes: 2 ** 28 });
-  await settled((done) => resources.limitCpu("n1", null, done));
-  await settled((done) => resources.limitMemory("n1", null, done));
-  t.has(await probeUntil(resources.probe), { cpus: 0.8, limitBytes: 2 ** 29 });
+  t.has(await probeUntil(memory.probe), { cpus: 0.5, limitBytes: 2 ** 28 });
+  await settled((done) => cpu.set("n1", null, done));
+  await settled((done) => memory.set("n1", null, done));
+  t.has(await probeUntil(memory.probe), { cpus: 0.8, limitBytes: 2 ** 29 });
 });
 
 t.test("a limit far below the memory in use leads to the OOM killer", docker, async (t) => {
   const cluster = await bootStore(run, ["limit-memory"]);
   t.teardown(() => cluster.down());
-  const { resources } = controlsOf(cluster);
+  const { memory } = controlsOf(cluster);
   await readStarts(cluster);
   const grow = () => requestOnce(cluster, "n1", "/grow");
-  await probeUntil(resources.probe, ({ usedBytes }) => usedBytes > 2 ** 26, grow);
-  await settled((done) => resources.limitMemory("n1", { permille: 100 }, done));
-  const killed = await probeUntil(resources.probe, ({ isRunning }) => !isRunning);
+  await probeUntil(memory.probe, ({ usedBytes }) => usedBytes > 2 ** 26, grow);
+  await settled((done) => memory.set("n1", { permille: 100 }, done));
+  const killed = await probeUntil(memory.probe, ({ isRunning }) => !isRunning);
   t.equal(killed.oomKills, 1);
   t.same(cluster.unexpectedExits(), []);
 });

@@ -1,37 +1,18 @@
-import type { BootOptions, Capability, Control } from "../../../interfaces/control.ts";
+import type { BootOptions, Control } from "../../../interfaces/control.ts";
 import { containersOf } from "../../../interfaces/deployment.ts";
 import { hasMemberCommands } from "../../../interfaces/members.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { commandError } from "../../command-end.ts";
-import type { Creation, RealCluster } from "../../real-cluster.ts";
-import { deliver, finish, memberOf } from "../../real-control.ts";
+import { deliver, memberOf, realSetting } from "../../real-control.ts";
 import type { RealNode } from "../../real-node.ts";
-import type { Engine } from "../engine/engine.ts";
 import { runScript } from "../engine/run-script.ts";
-import type { NodeContainer } from "./node-container.ts";
+import type { Addition, Extension, Started } from "./extension.ts";
 import { NodeResources } from "./node-resources.ts";
 import { NodeVersions } from "./node-versions.ts";
 import type { Pod } from "./pod.ts";
-import type { PodSoftware } from "./pod-software.ts";
-
-/** The faults that need only a node's container. */
-export const engineCapabilities: readonly Capability[] = [
-  "throttle-cpu",
-  "limit-memory",
-  "upgrade",
-  "exec",
-];
 
 const restartDefaultMs = scaled(60_000);
-
-type Parts = {
-  readonly boot: BootOptions;
-  readonly pods: readonly Pod[];
-  readonly containers: ReadonlyMap<NodeName, NodeContainer>;
-  readonly software: PodSoftware;
-  readonly creation: Creation;
-};
 
 type Member = {
   readonly pod: Pod;
@@ -39,18 +20,19 @@ type Member = {
   readonly versions: NodeVersions;
 };
 
-/** Adds resource limits, upgrades and commands to a cluster, if the schedule needs them. */
-export async function withEngineFaults(
-  cluster: RealCluster,
-  engine: Engine,
-  { boot, pods, containers, software, creation }: Parts,
-): Promise<RealCluster> {
-  const isNeeded = engineCapabilities.some((need) => boot.needs.has(need));
-  if (!isNeeded && !hasMemberCommands(containersOf(boot))) return cluster;
+/** Resource limits, upgrades and commands, which need only a node's container. A member that joins gets a new container too. */
+export const engineFaults: Extension = {
+  capabilities: ["throttle-cpu", "limit-memory", "upgrade", "exec"],
+  isAlsoFor: (boot) => hasMemberCommands(containersOf(boot)),
+  extend,
+};
+
+async function extend(started: Started): Promise<Addition> {
+  const { engine, boot, pods, containers, software, creation } = started;
   const { MemTotal: machineBytes } = await engine.info();
   const members = new Map<NodeName, Member>();
   const nodes = new Map<NodeName, RealNode>();
-  for (const pod of pods) {
+  for (const pod of pods.values()) {
     const node = memberOf(containers, pod.node);
     const resources = new NodeResources(pod, node, machineBytes);
     const versions = new NodeVersions(pod, {
@@ -68,30 +50,25 @@ export async function withEngineFaults(
       pid: () => (resources.isThrottled ? null : node.pid()),
     });
   }
-  const extendControl = (control: Control): Control =>
-    withMembers(cluster.extendControl?.(control) ?? control, members, boot);
-  return { ...cluster, nodes, extendControl };
+  return { nodes, control: () => controlOf(members, boot) };
 }
 
-function withMembers(
-  control: Control,
+function controlOf(
   members: ReadonlyMap<NodeName, Member>,
   { timeouts }: BootOptions,
-): Control {
+): Partial<Control> {
   const of = (node: NodeName): Member => memberOf(members, node);
+  const probe = (node: NodeName) => of(node).resources.probe();
   return {
-    ...control,
-    capabilities: new Set([...control.capabilities, ...engineCapabilities]),
     async exec(node, argv, signal) {
       const end = await runScript(of(node).pod.container, argv, { signal });
       const error = commandError({ place: "exec", name: argv.join(" "), node }, end);
       if (error !== null) throw error;
       return end.said;
     },
-    resources: {
-      limitCpu: (node, cpus, done) => finish(of(node).resources.limitCpu(cpus), done),
-      limitMemory: (node, limit, done) => finish(of(node).resources.limitMemory(limit), done),
-      probe: (node, done) => deliver(of(node).resources.probe(), undefined, done),
+    settings: {
+      "throttle-cpu": realSetting((node, cpus) => of(node).resources.limitCpu(cpus), probe),
+      "limit-memory": realSetting((node, limit) => of(node).resources.limitMemory(limit), probe),
     },
     versions: {
       restartMs: timeouts?.restartMs ?? restartDefaultMs,

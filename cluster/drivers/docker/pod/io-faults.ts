@@ -1,37 +1,19 @@
-import type { BootOptions, Control } from "../../../interfaces/control.ts";
 import { containersOf } from "../../../interfaces/deployment.ts";
 import type { IoPoint } from "../../../interfaces/file-operations.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import type { RealCluster } from "../../real-cluster.ts";
+import type { ControlLayer } from "../../real-cluster.ts";
 import { deliver, finish, memberOf } from "../../real-control.ts";
-import type { Engine } from "../engine/engine.ts";
-import type { NodeImage } from "../engine/node-image.ts";
-import { ensurePackages } from "../engine/system-image.ts";
 import { chooseDataPath, readVolumes } from "./data-path.ts";
-import type { NodeContainer } from "./node-container.ts";
-import type { Pod } from "./pod.ts";
+import type { Addition, Extension, Started } from "./extension.ts";
 
 const waitMs = 500;
 
-/** Only some boots need more tools, so the others still work offline. */
-export async function holderImage(
-  engine: Engine,
-  base: NodeImage,
-  boot: BootOptions,
-): Promise<string> {
-  const packages = boot.needs.has("new-address") ? ["conntrack", "iproute2"] : [];
-  return (await ensurePackages(engine, { packages }, { ...boot, base })).id;
-}
+/** Crashes at file operations. */
+export const ioFaults: Extension = { capabilities: ["trace-io"], extend };
 
-/** Adds crashes at file operations to a cluster, if the schedule needs them. */
-export async function withIoFaults(
-  cluster: RealCluster,
-  boot: BootOptions,
-  pods: ReadonlyMap<NodeName, Pod>,
-  containers: ReadonlyMap<NodeName, NodeContainer>,
-): Promise<RealCluster> {
+async function extend({ boot, pods, containers }: Started): Promise<Addition> {
   const described = containersOf(boot);
-  if (!boot.needs.has("trace-io") || !described) return cluster;
+  if (!described) return { control: () => ({}) };
   const agentOf = (node: NodeName) => memberOf(pods, node).agent;
   const crashes = new Map<NodeName, number>();
   const dataOf = new Map<NodeName, string>();
@@ -78,11 +60,9 @@ export async function withIoFaults(
     return true;
   }
 
-  const extendControl = (control: Control): Control => ({
-    ...control,
-    capabilities: new Set([...control.capabilities, "trace-io"]),
+  const control: ControlLayer = (inner) => ({
     counters: (node, done) =>
-      control.counters(node, (error, all) =>
+      inner.counters(node, (error, all) =>
         done(error, { ...all, crashes: crashes.get(node) ?? 0 }),
       ),
     io: {
@@ -92,5 +72,5 @@ export async function withIoFaults(
       probe: (node, done) => deliver(agentOf(node).ask("readIo", {}), undefined, done),
     },
   });
-  return { ...cluster, extendControl };
+  return { control };
 }

@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { type ContainerPlan, type NodePlace, planOf } from "../../../interfaces/container.ts";
 import type { BootOptions, Control } from "../../../interfaces/control.ts";
 import { containersOf } from "../../../interfaces/deployment.ts";
@@ -11,9 +12,9 @@ import type { NodeName } from "../../../interfaces/node-env.ts";
 import { hideSecrets } from "../../../interfaces/secrets/secrets.ts";
 import { mapValues } from "../../../interfaces/utilities/callbacks.ts";
 import { commandError, commandWithinMs } from "../../command-end.ts";
-import type { RealCluster } from "../../real-cluster.ts";
 import { deliver, finish, memberOf } from "../../real-control.ts";
 import { runScript } from "../engine/run-script.ts";
+import type { Extension, Started } from "./extension.ts";
 import { type NodeContainer, outside } from "./node-container.ts";
 import type { Pod } from "./pod.ts";
 
@@ -28,28 +29,24 @@ export function startingPods(boot: BootOptions, pods: readonly Pod[], nodes: Con
   );
 }
 
-/** Adds the `join` and `leave` commands of a system file, and takes the spares out of `Control.nodes`. */
-export function withMemberCommands(
-  cluster: RealCluster,
-  boot: BootOptions,
-  pods: ReadonlyMap<NodeName, Pod>,
-  containers: Containers,
-): RealCluster {
-  const plan = containersOf(boot);
-  if (!plan || !hasMemberCommands(plan)) return cluster;
-  const extendControl = (inner: Control): Control => {
-    const control = cluster.extendControl?.(inner) ?? inner;
-    const nodes = control.nodes.filter((node) => !plan.spares?.includes(node));
-    return { ...control, nodes, members: memberControl(plan, control, pods, containers) };
-  };
-  return { ...cluster, extendControl };
-}
+/** The `join` and `leave` commands of a system file. It also takes the spares out of `Control.nodes`. */
+export const memberCommands: Extension = {
+  capabilities: [],
+  isAlsoFor: (boot) => hasMemberCommands(containersOf(boot)),
+  extend: (started) => ({
+    control(inner) {
+      const plan = containersOf(started.boot);
+      assert(plan, "only a system file has member commands");
+      const nodes = inner.nodes.filter((node) => !plan.spares?.includes(node));
+      return { nodes, members: memberControl(plan, inner, started) };
+    },
+  }),
+};
 
 function memberControl(
   plan: ContainerPlan,
-  { nodes, capabilities, wipe }: Control,
-  pods: ReadonlyMap<NodeName, Pod>,
-  containers: Containers,
+  { nodes, wipe }: Control,
+  { pods, containers, disks }: Started,
 ): MemberControl {
   const placeOf = (move: Move) => ({ ...move, nodes, ip: memberOf(pods, move.node).address });
 
@@ -83,7 +80,7 @@ function memberControl(
     renew(move, done) {
       const { membership } = planOf(plan, move.node);
       memberOf(pods, move.node).joinCommand = membership?.joinCommand?.(placeOf(move));
-      if (!capabilities.has("wipe")) return done(null);
+      if (disks.dataVolume(move.node) === null) return done(null);
       // With disk faults, the next container mounts the same disk. This wipe is no excuse for a later exit.
       wipe(move.node, (error) => {
         memberOf(containers, move.node).allowExit("damage", false);

@@ -75,7 +75,8 @@ t.test("names, cuts and clients follow a node that moves, and lookups fail", doc
     originNs: Number(process.hrtime.bigint()),
   });
   t.teardown(down);
-  const { exec, lookups, calls, addresses: moves } = control;
+  const { exec, calls, addresses: moves } = control;
+  const lookups = control.settings?.dns;
   assert(exec && lookups && calls?.proxy && moves);
   const links = [
     { from: "db", to: "api" },
@@ -106,7 +107,7 @@ t.test("names, cuts and clients follow a node that moves, and lookups fail", doc
     ["timeout", "EAI_AGAIN"],
     [null, "resolved"],
   ] as const) {
-    await promisify(lookups.fail)("api", failure);
+    await promisify(lookups.set)("api", failure);
     const state = await promisify(lookups.probe)("api");
     t.has(state, { result: failure ?? "resolved", ...(failure === "nxdomain" && { failed: 0 }) });
     t.equal(await exec("api", glibc, signal), seen);

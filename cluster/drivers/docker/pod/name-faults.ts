@@ -1,10 +1,14 @@
-import type { BootOptions, Control } from "../../../interfaces/control.ts";
-import { type AddressState, nameFaults } from "../../../interfaces/names.ts";
+import type { BootOptions } from "../../../interfaces/control.ts";
+import type { AddressState, LookupFailure } from "../../../interfaces/names.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import { allSettled } from "../../all-settled.ts";
 import { createTurns } from "../../in-turn.ts";
 import type { Creation, RealCluster } from "../../real-cluster.ts";
-import { deliver, finish, memberOf, type RealLinks } from "../../real-control.ts";
+import { deliver, finish, memberOf, realSetting } from "../../real-control.ts";
+import type { Engine } from "../engine/engine.ts";
+import type { NodeImage } from "../engine/node-image.ts";
+import { ensurePackages } from "../engine/system-image.ts";
+import type { Addition, Extension, Started } from "./extension.ts";
 import {
   endpointOf,
   type Holder,
@@ -37,29 +41,30 @@ export async function startFronts(
   return allSettled(starting);
 }
 
-type Parts = {
-  readonly boot: BootOptions;
-  readonly pods: readonly Pod[];
-  readonly fronts: readonly Holder[] | null;
-  readonly creation: Creation;
-};
+/** Only some boots need more tools, so the others still work offline. */
+export async function holderImage(
+  engine: Engine,
+  base: NodeImage,
+  boot: BootOptions,
+): Promise<string> {
+  const packages = boot.needs.has("new-address") ? ["conntrack", "iproute2"] : [];
+  return (await ensurePackages(engine, { packages }, { ...boot, base })).id;
+}
 
-/** Adds DNS faults and new addresses to a cluster, if the schedule needs them. */
-export function withNameFaults(cluster: RealCluster, plan: PodPlan, parts: Parts): RealCluster {
-  const { boot, pods, fronts, creation } = parts;
-  const needed = nameFaults.filter((need) => boot.needs.has(need));
-  if (needed.length === 0) return cluster;
-  const podOf = new Map(pods.map((pod) => [pod.node, pod]));
-  const agentOf = (node: NodeName) => memberOf(podOf, node).agent;
+/** DNS faults and new addresses. */
+export const nameFaults: Extension = { capabilities: ["dns", "new-address"], extend };
+
+function extend({ boot, plan, pods, fronts, creation }: Started, { links }: RealCluster): Addition {
+  const agentOf = (node: NodeName) => memberOf(pods, node).agent;
   const inTurn = createTurns();
   let moveCount = 0;
 
   async function move(node: NodeName): Promise<void> {
-    const pod = memberOf(podOf, node);
+    const pod = memberOf(pods, node);
     moveCount += 1;
     try {
       await reconnect(pod, plan);
-      await introducePeers(pods);
+      await introducePeers([...pods.values()]);
       await fronts?.find((one) => one.node === node)?.agent.ask("forward", { to: pod.address });
     } catch (error) {
       // The node may have no network now, for which the system must not be blamed.
@@ -79,7 +84,7 @@ export function withNameFaults(cluster: RealCluster, plan: PodPlan, parts: Parts
 
   /** The engine resolves a container's short id, which the system does not know. */
   function probeLookups(node: NodeName) {
-    const name = memberOf(podOf, node).containerId.slice(0, 12);
+    const name = memberOf(pods, node).containerId.slice(0, 12);
     return agentOf(node).ask("probeLookups", { name });
   }
 
@@ -90,24 +95,20 @@ export function withNameFaults(cluster: RealCluster, plan: PodPlan, parts: Parts
     return before === moveCount ? result : betweenMoves(probe);
   }
 
-  const extendControl = (inner: Control): Control => {
-    const control = cluster.extendControl?.(inner) ?? inner;
-    return {
-      ...control,
-      capabilities: new Set([...control.capabilities, ...needed]),
-      lookups: {
-        fail: (node, failure, done) => finish(agentOf(node).ask("failLookups", { failure }), done),
-        probe: (node, done) =>
-          deliver(betweenMoves(probeLookups.bind(null, node)), undefined, done),
-      },
+  const dns = realSetting(
+    (node, failure: LookupFailure | null) => agentOf(node).ask("failLookups", { failure }),
+    (node) => betweenMoves(() => probeLookups(node)),
+  );
+  return {
+    links: { ...links, probe: (probed) => betweenMoves(() => links.probe(probed)) },
+    control: () => ({
+      settings: { dns: { ...dns, isOnNetwork: true } },
       addresses: {
         move: (node, done) => finish(inTurn(move.bind(null, node)), done),
         probe: (node, done) => deliver(probeAddress(node), undefined, done),
       },
-    };
+    }),
   };
-  const probe: RealLinks["probe"] = (links) => betweenMoves(() => cluster.links.probe(links));
-  return { ...cluster, links: { ...cluster.links, probe }, extendControl };
 }
 
 /** The engine updates its DNS records and /etc/hosts. The pod keeps its namespace, and so its firewall rules. */

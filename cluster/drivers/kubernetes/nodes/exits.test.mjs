@@ -3,7 +3,7 @@ import { isExcused } from "../../../interfaces/pods.ts";
 import { classifyExit } from "../../../run/verdict/exits/classify-exit.ts";
 import { fakeRun, podOf } from "../testing/fake-namespace.mjs";
 import { announceRestarts } from "./announce-restarts.ts";
-import { withPodControl } from "./pod-control.ts";
+import { podControl } from "./pod-control.ts";
 import { reportLives } from "./pod-nodes.ts";
 import { Restarts } from "./restarts.ts";
 
@@ -14,7 +14,7 @@ function watched(log = "", isRestarted = false) {
   const [restarts, exits] = [new Restarts(run, null), []];
   const logs = { lastLines: () => log };
   reportLives(run, { restarts, logs }, { onExit: (exit) => exits.push(exit), onStart() {} });
-  const { pods } = withPodControl({}, run, restarts, { setCut() {} });
+  const { pods } = podControl({}, run, restarts, { setCut() {} });
   const event = {
     metadata: { uid: "event" },
     involvedObject: { uid: "db-0" },
@@ -76,7 +76,7 @@ function crash(run, ...ids) {
 t.test("a back-off is excused until a node crashes twice without a cause", async (t) => {
   const run = fakeRun();
   const restarts = new Restarts(run, null);
-  const control = withPodControl({ cut() {}, join() {} }, run, restarts);
+  const control = podControl({ cut() {}, join() {} }, run, restarts);
   const links = [{ from: "n1", to: "n2" }];
   const isExcusedAfter = (...ids) => {
     crash(run, ...ids);
@@ -191,7 +191,7 @@ t.test("stalls are unseen if a pod has neither an agent nor a CPU request", asyn
     run.put(
       podOf("db-0", { spec: { containers: [{ name: "db", resources: { requests: { cpu } } }] } }),
     );
-    return withPodControl({}, run, new Restarts(run, agents)).pods.unseenStalls;
+    return podControl({}, run, new Restarts(run, agents)).pods.unseenStalls;
   };
 
   t.match(reasonOf(null), /starved n1 of CPU/);

@@ -7,13 +7,13 @@ import type { Run } from "../run.ts";
 import type { Restarts } from "./restarts.ts";
 import { volatileData } from "./volatile-data.ts";
 
-/** Adds the actions on pods. Each heal also waits for the containers that the kubelet holds back. */
-export function withPodControl(
+/** The actions on pods. Each heal also waits for the containers that the kubelet holds back. */
+export function podControl(
   control: Control,
   run: Run,
   restarts: Restarts,
   api: PodControl["api"],
-): Control {
+): Partial<Control> {
   const { pods } = run;
   const { probeKills } = restarts;
   const afterBackOffs =
@@ -26,7 +26,6 @@ export function withPodControl(
   };
   const { calls } = control;
   return {
-    ...control,
     start: (node, done) => control.start(node, afterBackOffs(done)),
     pause: (node, done) => control.pause(node, noting("pause", [node], true, done)),
     resume: (node, done) => control.resume(node, noting("pause", [node], false, done)),
