@@ -3,7 +3,7 @@
 export { messageOf } from "./base/errors.ts";
 export { isSameJson, parseJsonOr } from "./base/json.ts";
 export { countWhile } from "./base/numbers.ts";
-export { decodeText } from "./base/to-utf8.ts";
+export { decodeText } from "./base/utf8.ts";
 export {
   leavesOf,
   namedFields,

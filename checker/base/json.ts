@@ -1,3 +1,5 @@
+import { textOfUtf8 } from "./utf8.ts";
+
 /**
  * Returns a string that is equal for two JSON values iff the values are equal. The order of an object's fields does not
  * matter, and an absent value (`undefined`) is `null`.
@@ -57,5 +59,15 @@ export function parseJsonOr(text: string, fallback: unknown): unknown {
     return JSON.parse(text);
   } catch {
     return fallback;
+  }
+}
+
+/** Whether a last line was written completely, even if it has other problems. */
+export function isWholeJson(bytes: Uint8Array): boolean {
+  try {
+    JSON.parse(textOfUtf8(bytes));
+    return true;
+  } catch {
+    return false;
   }
 }

@@ -1,61 +1,63 @@
+// A file has the encoding that its byte order mark names, or else UTF-8. Invalid bytes are refused, because a replacement
+// character could make different keys or values equal.
 import { HistoryError } from "./errors.ts";
 
-const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+type Decoder = InstanceType<typeof TextDecoder>;
 
-/**
- * Decodes UTF-8. Throws `HistoryError` for invalid bytes, with the line if `bytes` is a whole file. A replacement character
- * could make different keys or values equal.
- */
-export function textOfUtf8(bytes: Uint8Array, isFile = false): string {
-  try {
-    return decoder.decode(bytes);
-  } catch {
-    const at = firstForeign(bytes);
-    const { line, column } = placeOf(bytes, at);
-    const message = `expected UTF-8, got ${foreign(bytes[at])}`;
-    if (!isFile) throw new HistoryError(message);
-    throw new HistoryError(`line ${line}, column ${column}: ${message}`, { line });
+const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+const utf8Mark = [0xef, 0xbb, 0xbf];
+
+/** Decodes a whole file. Throws `HistoryError` for invalid bytes. */
+export function decodeText(bytes: Uint8Array): string {
+  return decode(decoderOf(bytes), bytes);
+}
+
+/** Decodes a part of a file in UTF-8. Throws `HistoryError` for invalid bytes. */
+export function textOfUtf8(bytes: Uint8Array): string {
+  return decode(utf8, bytes);
+}
+
+/** Converts the chunks of a file to UTF-8 without a byte order mark, because the readers of histories work on bytes. */
+export class ToUtf8 {
+  /** The first bytes, until they are enough for a byte order mark. */
+  #start: Uint8Array = new Uint8Array(0);
+  #decoder: Decoder | undefined;
+
+  /** Returns the bytes that can be converted so far. Throws `HistoryError` for invalid UTF-16. */
+  push(chunk: Uint8Array, hasMore = true): Uint8Array {
+    let bytes = chunk;
+    if (this.#decoder === undefined) {
+      bytes = this.#start.length === 0 ? chunk : Uint8Array.from([...this.#start, ...chunk]);
+      if (hasMore && bytes.length < utf8Mark.length) {
+        this.#start = Uint8Array.from(bytes);
+        return new Uint8Array(0);
+      }
+      this.#decoder = decoderOf(bytes);
+      if (utf8Mark.every((byte, at) => bytes[at] === byte)) bytes = bytes.subarray(utf8Mark.length);
+    }
+    // The readers check UTF-8 themselves, and know the line.
+    if (this.#decoder.encoding === "utf-8") return bytes;
+    return new TextEncoder().encode(decode(this.#decoder, bytes, hasMore));
+  }
+
+  /** Returns the bytes that remain after the last chunk. */
+  end(): Uint8Array {
+    return this.push(new Uint8Array(0), false);
   }
 }
 
-/** Most files that are not UTF-8 are Windows-1252, so name that character, which users will recognise. */
-function foreign(byte: number | undefined): string {
-  if (byte === undefined) return "a truncated character";
-  const code = `byte 0x${byte.toString(16).toUpperCase()}`;
-  const letter = new TextDecoder("windows-1252").decode(Uint8Array.of(byte));
-  const isLetter = /^[^\p{C}]$/u.test(letter);
-  const cause = isLetter ? ` ("${letter}" in Windows-1252)` : "";
-  return `${code}${cause}: save the file as UTF-8`;
+function decoderOf([first, second]: Uint8Array): Decoder {
+  if (first === 0xff && second === 0xfe) return new TextDecoder("utf-16le", { fatal: true });
+  if (first === 0xfe && second === 0xff) return new TextDecoder("utf-16be", { fatal: true });
+  return new TextDecoder("utf-8", { fatal: true });
 }
 
-/** The position of the first byte that is not part of a valid character. */
-function firstForeign(bytes: Uint8Array): number {
-  const replaced = new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes);
-  const encoder = new TextEncoder();
-  let at = 0;
-  for (const part of replaced.split("\ufffd")) {
-    at += encoder.encode(part).length;
-    const isWritten = bytes[at] === 0xef && bytes[at + 1] === 0xbf && bytes[at + 2] === 0xbd;
-    if (!isWritten) return at;
-    at += 3;
-  }
-  return at;
-}
-
-function placeOf(
-  bytes: Uint8Array,
-  at: number,
-): { readonly line: number; readonly column: number } {
-  const lines = decoder.decode(bytes.subarray(0, at)).split("\n");
-  return { line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1 };
-}
-
-/** Whether a last line was written completely, even if it has other problems. */
-export function isWholeJson(bytes: Uint8Array): boolean {
+function decode(decoder: Decoder, bytes: Uint8Array, hasMore = false): string {
   try {
-    JSON.parse(textOfUtf8(bytes));
-    return true;
-  } catch {
-    return false;
+    // Options would make Node leave its fast path for UTF-8.
+    return hasMore ? decoder.decode(bytes, { stream: true }) : decoder.decode(bytes);
+  } catch (cause) {
+    const message = `the text is not valid ${decoder.encoding.toUpperCase()}: save the file as UTF-8`;
+    throw new HistoryError(message, {}, { cause });
   }
 }

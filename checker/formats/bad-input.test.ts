@@ -93,21 +93,18 @@ t.test("every format has a sample that is detected from its first bytes and read
 t.test("every format is read in UTF-16 too, as Notepad and PowerShell save it", async (t) => {
   for (const [name, text] of Object.entries(samples)) {
     const count = read(name, text);
-    for (const mark of ["", "\ufeff"]) {
-      const little = Buffer.from(`${mark}${text}`, "utf16le");
-      const big = Buffer.from(little).swap16();
-      for (const [order, bytes] of Object.entries({ little, big })) {
-        const what = `${name}, ${order} end first, ${mark === "" ? "without" : "with"} a mark`;
-        t.equal(detectFormat(bytes).name, name, what);
-        t.equal(read(name, bytes, 5), count, what);
-      }
+    const little = Buffer.from(`\ufeff${text}`, "utf16le");
+    for (const [order, bytes] of Object.entries({ little, big: Buffer.from(little).swap16() })) {
+      t.equal(detectFormat(bytes).name, name, `${name}, ${order} end first`);
+      t.equal(read(name, bytes, 5), count, `${name}, ${order} end first`);
     }
+    t.throws(() => detectFormat(little.subarray(2)), { message: /without a byte order mark/ });
   }
   const torn = Buffer.concat([
     Buffer.from("\ufeff{:type", "utf16le"),
     Buffer.of(0x00, 0xd8, 0x41, 0),
   ]);
-  t.throws(() => read("edn", torn), { message: /line 1: the file starts as UTF-16LE/ });
+  t.throws(() => read("edn", torn), { message: /line 1: the text is not valid UTF-16LE/ });
 });
 
 t.test("Clojure's printed forms of objects are accepted", async (t) => {
@@ -235,8 +232,7 @@ t.test("invalid UTF-8 is rejected with the line, unless it is a truncated ending
     Buffer.from(text).map((byte) => (byte === 64 ? 255 : byte));
   const refusal = {
     code: "E_HISTORY",
-    message:
-      /^line \d: expected UTF-8, got byte 0xFF \("ÿ" in Windows-1252\): save the file as UTF-8$/,
+    message: /^line \d: the text is not valid UTF-8: save the file as UTF-8$/,
   };
   t.throws(() => read("jsonl", broken(`${formatHeader(header)}\n${line}\n`)), refusal);
   t.throws(

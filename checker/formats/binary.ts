@@ -25,7 +25,9 @@ export function describeBinary(start: Uint8Array, text: Uint8Array): string | nu
   if (known !== undefined) return known[1];
   // A crash can leave zeros at the end of a text file.
   const sample = text.subarray(0, text.findLastIndex((byte) => byte !== 0) + 1 || text.length);
-  return sample.filter(isControl).length > 2 + sample.length / 50 ? "binary, not text" : null;
+  return sample.filter(isControl).length > 2 + sample.length / 50
+    ? "binary, or UTF-16 without a byte order mark"
+    : null;
 }
 
 /** White space and the escape that starts a colour code occur in text. */

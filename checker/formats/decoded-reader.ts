@@ -1,5 +1,5 @@
 import { HistoryError, refuse } from "../base/errors.ts";
-import { ToUtf8 } from "../base/to-utf8.ts";
+import { ToUtf8 } from "../base/utf8.ts";
 import type { HistoryHeader } from "../history/history.ts";
 import type { HistoryReader, ReadSummary } from "../history/operation-sink.ts";
 

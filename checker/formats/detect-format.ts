@@ -1,5 +1,5 @@
 import { HistoryError, refuse } from "../base/errors.ts";
-import { ToUtf8 } from "../base/to-utf8.ts";
+import { ToUtf8 } from "../base/utf8.ts";
 import type { HistoryReader, OperationSink } from "../history/operation-sink.ts";
 import { describeBinary, isControl, sampleBytes } from "./binary.ts";
 import { DecodedReader } from "./decoded-reader.ts";

@@ -1,6 +1,7 @@
 import { refuse } from "../base/errors.ts";
+import { isWholeJson } from "../base/json.ts";
 import { int32Max } from "../base/numbers.ts";
-import { isWholeJson, textOfUtf8 } from "../base/utf8.ts";
+import { textOfUtf8 } from "../base/utf8.ts";
 import type { HistoryHeader } from "../history/history.ts";
 import { parseHeader, parseObject, parseOp } from "../history/op-codec.ts";
 import type { HistoryReader, OperationSink, ReadSummary } from "../history/operation-sink.ts";

@@ -108,7 +108,7 @@ t.test("third-party lines are exported and counted the same way as they are chec
 t.test("no reader replaces an invalid UTF-8 byte with a replacement character", async (t) => {
   const named = text.replace('"process":0', '"node":"Ro\u00f3","process":0');
   const file = join(t.testdir({ latin: Buffer.from(named, "latin1") }), "latin");
-  const message = /^line 2: expected UTF-8, got byte 0xF3 \("ó" in Windows-1252\)/;
+  const message = /^line 2: the text is not valid UTF-8/;
   const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() });
   await t.rejects(readHistory(file), { message });
   await t.rejects(exportEdn(file, nowhere, { transactions: false }), { message });

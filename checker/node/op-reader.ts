@@ -1,5 +1,6 @@
 import { HistoryError, refuse } from "../base/errors.ts";
-import { isWholeJson, textOfUtf8 } from "../base/utf8.ts";
+import { isWholeJson } from "../base/json.ts";
+import { textOfUtf8 } from "../base/utf8.ts";
 import { EdnForms } from "../formats/edn/edn-forms.ts";
 import { ForeignOps, isForeign } from "../formats/foreign-ops.ts";
 import { jsonWords } from "../formats/json-reader.ts";

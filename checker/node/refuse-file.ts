@@ -1,6 +1,6 @@
 import { createReadStream, readSync, statSync } from "node:fs";
 import { HistoryError } from "../base/errors.ts";
-import { ToUtf8 } from "../base/to-utf8.ts";
+import { ToUtf8 } from "../base/utf8.ts";
 import { sampleBytes } from "../formats/binary.ts";
 import { whyNotText } from "../formats/detect-format.ts";
 

@@ -11,7 +11,7 @@ t.test("a user's file is read as it was saved, or one sentence says why not", as
   t.match(await read("utf16"), { text: "name: Rösten\n" });
   await t.rejects(read("old"), {
     name: "InputError",
-    message: /old, line 2, column 11: .*"ö" in Windows-1252\): save the file as UTF-8$/,
+    message: /old: the text is not valid UTF-8: save the file as UTF-8$/,
     cause: undefined,
   });
 });

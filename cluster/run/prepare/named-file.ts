@@ -43,7 +43,7 @@ export async function readNamed(name: string, folder: string): Promise<NamedFile
     return { file, text: decodeText(await readFile(file)) };
   } catch (error) {
     // This message is complete, and Node's own error would add nothing.
-    if (error instanceof HistoryError) throw new InputError(`${file}, ${error.message}`);
+    if (error instanceof HistoryError) throw new InputError(`${file}: ${error.message}`);
     const builtInNames = readdirSync(join(projectRoot, folder)).flatMap((entry) =>
       entry.endsWith(".yaml") ? [entry.slice(0, -".yaml".length)] : [],
     );
