@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { connect as connectTls, TLSSocket } from "node:tls";
+import { generate } from "selfsigned";
 import t, { type Test } from "tap";
-import { makeCertificate } from "./certificate.ts";
 import { startProxy } from "./testing/start-proxy.ts";
 
 const host = "127.0.0.1";
@@ -16,13 +16,14 @@ const query = packet(0, "\x03DELETE FROM a");
 
 /** A MySQL server that offers TLS, and accepts everything after it. */
 async function start(t: Test, issuer: string) {
-  const identity = makeCertificate(issuer);
+  const subject = [{ name: "commonName", value: issuer }];
+  const { cert, private: key } = await generate(subject, { algorithm: "sha256" });
   const server = createServer(async (socket) => {
     t.teardown(() => socket.destroy());
     socket.on("error", () => {}).write(greeting);
     socket.once("readable", () => {
       if (socket.read(36) === null) return;
-      const secured = new TLSSocket(socket, { isServer: true, ...identity });
+      const secured = new TLSSocket(socket, { isServer: true, cert, key });
       secured.on("error", () => {}).on("data", () => secured.write(ok));
     });
   }).listen(0, host);
@@ -39,7 +40,7 @@ async function start(t: Test, issuer: string) {
     const socket = await dial();
     const login = `${isMariadb ? "\0" : "\x01"}\x08${"\0".repeat(30)}`;
     socket.write(packet(1, login));
-    const trust = { ca: identity.cert, checkServerIdentity: () => undefined };
+    const trust = { ca: cert, checkServerIdentity: () => undefined };
     const client = connectTls({ socket, rejectUnauthorized: verifies, ...trust });
     client.write(packet(2, login));
     await once(client, "data");

@@ -1,14 +1,13 @@
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import { connect, createSecureContext, type SecureContext, TLSSocket } from "node:tls";
-import { makeCertificate } from "./certificate.ts";
 import type { TlsRequest } from "./protocol.ts";
 
 export type Sockets = { readonly caller: Socket; readonly callee: Socket };
 
 const probeTimeoutMs = 5000;
 /** It is made when the first connection needs it, and never leaves this process. */
-let ownIdentity: SecureContext | undefined;
+let ownIdentity: Promise<SecureContext> | undefined;
 
 /** Stands in the middle of the TLS connections to one destination. */
 export class Decryptor {
@@ -24,16 +23,12 @@ export class Decryptor {
     this.#issuer ??= this.#readIssuer(request.bytes);
     const issuer = await this.#issuer;
     if (issuer === undefined) this.#issuer = undefined;
-    const areOpen = [caller, callee].every((one) => one.readable && one.writable);
-    if (issuer === undefined || !request.isUnverified(issuer) || !areOpen) return undefined;
-    // The callee may accept old clients, so the proxy must too.
-    ownIdentity ??= createSecureContext({
-      ...makeCertificate("Whitewater call proxy"),
-      minVersion: "TLSv1",
-      ciphers: "DEFAULT:@SECLEVEL=0",
-    });
+    if (issuer === undefined || !request.isUnverified(issuer)) return undefined;
+    ownIdentity ??= makeIdentity();
+    const secureContext = await ownIdentity;
+    if (![caller, callee].every((one) => one.readable && one.writable)) return undefined;
     return {
-      caller: new TLSSocket(caller, { isServer: true, secureContext: ownIdentity }),
+      caller: new TLSSocket(caller, { isServer: true, secureContext }),
       callee: connect({ socket: callee, rejectUnauthorized: false }),
     };
   }
@@ -54,4 +49,13 @@ export class Decryptor {
       socket.destroy();
     }
   }
+}
+
+/** A self-signed certificate is enough, because only clients that verify nothing get it. */
+async function makeIdentity(): Promise<SecureContext> {
+  const { generate } = await import("selfsigned");
+  const subject = [{ name: "commonName", value: "Whitewater call proxy" }];
+  const { cert, private: key } = await generate(subject, { algorithm: "sha256" });
+  // The callee may accept old clients, so the proxy must too.
+  return createSecureContext({ cert, key, minVersion: "TLSv1", ciphers: "DEFAULT:@SECLEVEL=0" });
 }

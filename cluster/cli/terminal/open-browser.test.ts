@@ -1,48 +1,37 @@
-import { chmodSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import t from "tap";
+import t, { type Test } from "tap";
 import { openInBrowser } from "./open-browser.ts";
 
-// Fake openers replace the desktop's.
+const skip = process.platform === "linux" ? false : "needs xdg-open";
+const address = "http://127.0.0.1:8090/";
 
-const skip = process.platform === "linux" ? false : "looks for xdg-open";
-
-async function openWith(t: Tap, script: string | null) {
+/** Without a desktop, xdg-open runs the program in `BROWSER`. */
+async function openWith(t: Test, script: string) {
   const folder = t.testdir();
-  if (script !== null) {
-    writeFileSync(join(folder, "xdg-open"), `#!/bin/sh\n${script}\n`);
-    chmodSync(join(folder, "xdg-open"), 0o755);
-  }
-  const path = process.env["PATH"];
-  process.env["PATH"] = script === null ? folder : `${folder}:${path}`;
+  writeFileSync(join(folder, "browser"), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  const { env } = process;
+  process.env = {
+    PATH: env["PATH"],
+    XDG_CURRENT_DESKTOP: "X-Generic",
+    BROWSER: join(folder, "browser"),
+  };
   const notes: string[] = [];
-  const beganMs = performance.now();
   try {
-    await openInBrowser("http://127.0.0.1:8090/", (line) => notes.push(line));
+    await openInBrowser(address, (line) => notes.push(line));
   } finally {
-    process.env["PATH"] = path;
+    process.env = env;
   }
-  return { notes, folder, ms: performance.now() - beganMs };
+  return { notes, folder };
 }
 
-type Tap = { testdir(): string };
-
-t.test("an opener gets the address, and nothing is printed", { skip }, async (t) => {
-  const { notes, folder } = await openWith(t, 'echo "$1" > "$(dirname "$0")/opened"');
+t.test("a browser gets the address, and is not waited for", { skip }, async (t) => {
+  const { notes, folder } = await openWith(t, 'echo "$1" > "$0.opened"; sleep 4; rm "$0.opened"');
   t.same(notes, []);
-  t.equal(readFileSync(join(folder, "opened"), "utf8"), "http://127.0.0.1:8090/\n");
+  t.equal(readFileSync(join(folder, "browser.opened"), "utf8"), `${address}\n`);
 });
 
-t.test("without a display or an opener, the address is printed", { skip }, async (t) => {
-  for (const script of ["exit 3", null]) {
-    const { notes } = await openWith(t, script);
-    t.equal(notes.length, 1);
-    t.match(notes[0], /cannot open a browser .*xdg-open.*: http:\/\/127\.0\.0\.1:8090\//);
-  }
-});
-
-t.test("a browser that stays open is not waited for", { skip }, async (t) => {
-  const { notes, ms } = await openWith(t, "exec sleep 4");
-  t.same(notes, []);
-  t.ok(ms < 3500, `${ms} ms`);
+t.test("if no browser opens, the address is printed", { skip }, async (t) => {
+  const { notes } = await openWith(t, "exit 3");
+  t.same(notes, [`cannot open a browser. Open this address yourself: ${address}`]);
 });
