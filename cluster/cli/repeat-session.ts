@@ -9,6 +9,7 @@ import {
   writeReport,
   writeResult,
 } from "../../reports/store/run-folder.ts";
+import { verbatimRow } from "../../reports/summary/blocks.ts";
 import { type Failure, openFailure } from "../campaign/diagnose/failure.ts";
 import { describeFinding } from "../campaign/diagnose/finding.ts";
 import type { Tally } from "../campaign/diagnose/rate.ts";
@@ -24,7 +25,6 @@ import { openTestbed } from "./choose-driver.ts";
 import { type AccessFlags, addAccessFlags, checkAccessOfRepeat } from "./kubernetes-access.ts";
 import { reviewOnTerminal, trustFlag } from "./review-run.ts";
 import { type Interrupt, type InterruptWords, watchInterrupts } from "./terminal/interrupt.ts";
-import { verbatimRow } from "./terminal/layout.ts";
 import { addOutputFlags, createOutput, type Output, type OutputFlags } from "./terminal/output.ts";
 
 export type SessionFlags = OutputFlags &

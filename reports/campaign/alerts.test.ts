@@ -1,8 +1,8 @@
 import t from "tap";
-import { formatCampaignMarkdown } from "../exports/campaign-markdown.ts";
 import { campaignMessage, slackMessage } from "../exports/campaign-message.ts";
 import { formatCtrf } from "../exports/ctrf.ts";
 import { formatJUnit } from "../exports/junit.ts";
+import { formatCampaignMarkdown } from "../exports/markdown-reports.ts";
 import { suiteOfCampaign } from "../exports/suite.ts";
 import { campaignHead } from "../html/campaign-header.ts";
 import { syntheticCampaign } from "../testing/synthetic-campaign.ts";

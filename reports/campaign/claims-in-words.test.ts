@@ -1,6 +1,6 @@
 import t from "tap";
 import type { Need, SettledClaim } from "../claims/claim.ts";
-import { formatCampaignMarkdown } from "../exports/campaign-markdown.ts";
+import { formatCampaignMarkdown } from "../exports/markdown-reports.ts";
 import { syntheticCampaign } from "../testing/synthetic-campaign.ts";
 import { gapsOf } from "./alerts.ts";
 import type { CampaignResult, CampaignRun } from "./campaign.ts";
@@ -67,7 +67,7 @@ t.test("each claim has its number of runs, and the last campaign in which it hel
   ]);
   t.equal(claimsInWords(tonight), "1 of 4 claims tested (1 excluded)");
   t.match(
-    formatCampaignMarkdown(tonight, undefined, nights.slice(0, -1)),
+    formatCampaignMarkdown(tonight, { earlier: nights.slice(0, -1) }),
     "| a | pause faults | 0 of 2 runs | 2026-12-02 12:00 |",
   );
 });

@@ -1,6 +1,6 @@
 import t from "tap";
-import { formatCampaignMarkdown } from "../exports/campaign-markdown.ts";
 import { campaignMessage, slackMessage } from "../exports/campaign-message.ts";
+import { formatCampaignMarkdown } from "../exports/markdown-reports.ts";
 import { campaignHead } from "../html/campaign-header.ts";
 import { syntheticCampaign } from "../testing/synthetic-campaign.ts";
 import { type CampaignResult, type CampaignRun, skipReasons } from "./campaign.ts";
@@ -109,7 +109,7 @@ t.test("the page, Markdown and Slack open with the same headline", async (t) => 
 
     t.match(text, expected);
     t.match(campaignHead(result, earlier).header, `<h1>${text}</h1>`);
-    t.match(formatCampaignMarkdown(result, undefined, earlier).split("\n")[0], text);
+    t.match(formatCampaignMarkdown(result, { earlier }).split("\n")[0], text);
     t.equal(slackMessage(campaignMessage(result, earlier)).text.split("\n")[0], `*${text}*`);
   }
 });

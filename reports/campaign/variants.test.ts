@@ -1,5 +1,5 @@
 import t from "tap";
-import { formatCampaignMarkdown } from "../exports/campaign-markdown.ts";
+import { formatCampaignMarkdown } from "../exports/markdown-reports.ts";
 import { syntheticCampaign } from "../testing/synthetic-campaign.ts";
 import type { CampaignRun } from "./campaign.ts";
 import { findingsIn } from "./cells.ts";
@@ -31,7 +31,7 @@ t.test("a finding starts with the dimension that explains it", async (t) => {
     "nodes=3 in 1 of 2 runs, nodes=5 in 1 of 2 runs",
   ]);
   t.same(variantsOfFinding(variantValues(result), "other, stale read"), []);
-  t.match(formatCampaignMarkdown(result), /store.*Variants: .*local in 2 of 2 runs/);
+  t.match(formatCampaignMarkdown(result), /store.*\n\n- \*\*Variants:.*local in 2 of 2 runs/);
 });
 
 t.test("a value without a conclusive run is untested", async (t) => {

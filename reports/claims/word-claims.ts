@@ -20,14 +20,14 @@ export type WordedClaims = {
   readonly excluded: string | null;
 };
 
-/** A symbol for each status, so that none is identified by colour alone. */
-export const claimMarks: Readonly<Record<ClaimLine["status"], string>> = {
-  held: "✓",
-  violated: "✗",
-  undecided: "?",
-  untested: "○",
-  optional: "-",
-};
+/** The verdict whose mark and colour a status has. */
+export const claimTones = {
+  held: "valid",
+  violated: "invalid",
+  undecided: "unknown",
+  untested: "vacuous",
+  optional: "optional",
+} as const;
 
 type Held = Extract<SettledClaim, { status: "held" }>;
 type Untested = Extract<SettledClaim, { status: "untested" }>;

@@ -6,7 +6,7 @@ import { unlimited } from "../../checker/testing/script.ts";
 import { symptomsOf } from "../campaign/files/digest.ts";
 import { nameFinding } from "../campaign/findings/name-finding.ts";
 import { formatJUnit } from "../exports/junit.ts";
-import { formatRunMarkdown } from "../exports/run-markdown.ts";
+import { formatRunMarkdown } from "../exports/markdown-reports.ts";
 import { suiteOfRun } from "../exports/suite.ts";
 import { renderReport } from "../html/render-run.ts";
 import { tableOf } from "../operations/table-builder.ts";
@@ -47,7 +47,7 @@ t.test("lost writes lead every output, and the finding keeps its name", async (t
   t.ok(result.sentence.startsWith(headline), result.sentence);
   t.match(result.sentence, "; also found: diverged replica (25); anomalies were found on 26 keys");
   t.match(await renderReport(files), `<h1>${headline}`);
-  const markdown = formatRunMarkdown(result, viewModel(files));
+  const markdown = formatRunMarkdown({ ...viewModel(files), result });
   t.match(markdown, /## Lost write on `gone`.*## Diverged replica n3/s);
   t.match(formatJUnit(suiteOfRun(result)), /message="Lost write on gone[^>]*type="lost-write"/);
   t.same(namesOf(result), ["s, diverged replica", "s, lost write"]);

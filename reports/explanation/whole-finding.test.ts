@@ -1,6 +1,6 @@
 import type { Anomaly, Totals } from "porcupine-ts";
 import t from "tap";
-import { formatRunMarkdown } from "../exports/run-markdown.ts";
+import { formatRunMarkdown } from "../exports/markdown-reports.ts";
 import { renderReport } from "../html/render-run.ts";
 import type { CheckerResult } from "../result.ts";
 import { check, pieces, second } from "../testing/sentence-pieces.ts";
@@ -99,7 +99,7 @@ t.test("the report lists every key with an anomaly, and has their linearizations
   const [header = ""] = /<header.*<\/header>/s.exec(await renderReport(files, view)) ?? [];
   t.equal(header.match(/<a href="#key=/g)?.length, names.length);
   t.notMatch(header, "<b>");
-  t.match(formatRunMarkdown(files.result, view), "Keys with anomalies: ");
+  t.match(formatRunMarkdown(view), "Keys with anomalies: ");
   t.equal(findOrders(files.result, files.table)?.length, names.length - 1);
 });
 
@@ -117,5 +117,5 @@ t.test("many other anomalies do not hide a crash", async (t) => {
   t.match(header, "<b>n3 crashed at 13.00 s:</b> &lt;panic 0&gt;");
   t.match(header, "<b>n1 crashed at 15.00 s:</b> &lt;panic 2&gt;");
   t.equal(view.focuses[1]?.class, "gave-up");
-  t.match(formatRunMarkdown(files.result, view), "Node crash");
+  t.match(formatRunMarkdown(view), "Node crash");
 });

@@ -6,15 +6,16 @@ import type { CampaignResult, CampaignRun } from "../campaign/campaign.ts";
 import { claimDigest } from "../campaign/files/claim-digest.ts";
 import { digestOf, type RunDigest } from "../campaign/files/digest.ts";
 import type { SettledClaim } from "../claims/claim.ts";
+import { commands, kept, paragraph, present, section } from "../summary/blocks.ts";
 import { hostileRun, hostileText } from "../testing/hostile-run.ts";
 import { syntheticCampaign } from "../testing/synthetic-campaign.ts";
 import { syntheticRun } from "../testing/synthetic-run.ts";
 import { viewModel } from "../view-model.ts";
-import { formatCampaignMarkdown } from "./campaign-markdown.ts";
 import { formatCtrf } from "./ctrf.ts";
 import { annotations } from "./github-annotations.ts";
 import { formatJUnit } from "./junit.ts";
-import { formatRunMarkdown } from "./run-markdown.ts";
+import { formatMarkdown } from "./markdown.ts";
+import { formatCampaignMarkdown, formatRunMarkdown } from "./markdown-reports.ts";
 import { suiteOfCampaign, suiteOfRun } from "./suite.ts";
 
 const run: CampaignRun = {
@@ -34,7 +35,7 @@ function campaign(runs: readonly CampaignRun[]): CampaignResult {
 }
 
 function markdownOf(files: ReturnType<typeof syntheticRun>): string {
-  return formatRunMarkdown(files.result, viewModel(files));
+  return formatRunMarkdown(viewModel(files));
 }
 
 t.test("report.md has the verdict, the two operations, the faults and the command", async (t) => {
@@ -56,7 +57,10 @@ t.test("report.md ends with the log of a node that exited unexpectedly", async (
   const anomaly = { kind: "gave-up", related: [], time: 5e9, nodes: ["n3"] } as const;
   const exits = { checker: "exits", verdict: "invalid", summary: "n3 ended", tookMs: 0 } as const;
   const check = { ...exits, anomalies: [anomaly], stats: { lastLines } };
-  const markdown = formatRunMarkdown({ ...result, checks: [check] }, viewModel(files));
+  const markdown = formatRunMarkdown({
+    ...viewModel(files),
+    result: { ...result, checks: [check] },
+  });
   t.match(
     markdown,
     "## Last log lines of n3\n\n````\n4.1 leads term 3\n```\n5.0 fatal:  [31mthe log",
@@ -90,6 +94,23 @@ t.test("report.md stays under 60 kB, and says what it left out", async (t) => {
   });
   t.ok(Buffer.byteLength(markdown) < 60_000);
   t.match(markdown, "This report is truncated");
+});
+
+t.test("a truncated summary keeps its verdict and its commands, within the limit", async (t) => {
+  const filler = section("Checks", paragraph("ü".repeat(3000)));
+  const steps = Array.from({ length: 5 }, () => ({ label: "Run", command: "x".repeat(1900) }));
+  const sections = present([
+    kept(section("Verdict", paragraph("invalid"))),
+    ...Array.from({ length: 20 }, () => filler),
+    section("Environment", paragraph("small")),
+    kept(section("Next steps", commands(steps))),
+  ]);
+
+  const markdown = formatMarkdown(sections, "report.html");
+
+  t.ok(Buffer.byteLength(markdown) <= 60_000);
+  t.match(markdown, /^## Verdict.*ü\n\nThis report is truncated\.[^#]*## Next steps/s);
+  t.equal(markdown.match(/^x{1900}$/gm)?.length, steps.length);
 });
 
 t.test("Markdown from a history neither formats, nor links, nor notifies", async (t) => {
@@ -129,13 +150,15 @@ t.test("a pasted reproduce command has its original arguments and runs nothing e
 });
 
 t.test("a campaign's summary lists the worst runs first and respects its size limit", async (t) => {
-  const runs = Array.from({ length: 400 }, (_, seed) => ({ ...run, seed }));
-  const all = formatCampaignMarkdown(campaign([{ ...run, verdict: "vacuous" }, ...runs]), 1 << 20);
+  const runs = Array.from({ length: 1000 }, (_, seed) => ({ ...run, seed }));
+  const all = formatCampaignMarkdown(
+    campaign([{ ...run, verdict: "vacuous" }, ...runs.slice(0, 60)]),
+  );
   t.ok(all.indexOf("✕ invalid\n") < all.indexOf("vacuous\n"));
-  const short = formatCampaignMarkdown(campaign(runs), 20_000);
-  t.ok(Buffer.byteLength(short) <= 20_000);
+  const short = formatCampaignMarkdown(campaign(runs));
+  t.ok(Buffer.byteLength(short) <= 60_000);
   t.match(short, "This report is truncated");
-  t.match(short, "400 of 400 runs invalid");
+  t.match(short, "1,000 of 1,000 runs invalid");
 });
 
 t.test(
@@ -261,7 +284,7 @@ t.test("every export of a run lists its untested claims", async (t) => {
     );
     t.match(formatJUnit(suite), 'name="untested fault/kill" value="required: no &lt;b&gt; had');
   }
-  const markdown = formatRunMarkdown(result, viewModel({ ...files, result }));
+  const markdown = formatRunMarkdown(viewModel({ ...files, result }));
   t.match(
     markdown,
     `## Claims: 1 of 2 required claims held
@@ -273,7 +296,7 @@ t.test("every export of a run lists its untested claims", async (t) => {
   t.match(markdown, "**Excluded:** durability (`survives`)");
   t.notMatch(markdown, "stale text");
   const failed = syntheticRun({ verdict: "invalid", operations: 200 });
-  t.match(formatRunMarkdown(failed.result, viewModel(failed)), /## Stale read.*## Claims/s);
+  t.match(formatRunMarkdown(viewModel(failed)), /## Stale read.*## Claims/s);
 });
 
 t.test("annotations are limited to ten per kind, and values cannot inject commands", async (t) => {
@@ -315,6 +338,6 @@ t.test("repeated violations of one invariant form one section with a count", asy
 t.test("tildes in a text do not strike out what is between them", async (t) => {
   const files = syntheticRun({ verdict: "valid", operations: 200 });
   const result = { ...files.result, sentence: "redis 7.0.15-1~deb12 and etcd 3.4.23-4~deb12" };
-  const markdown = formatRunMarkdown(result, viewModel(files));
+  const markdown = formatRunMarkdown({ ...viewModel(files), result });
   t.match(markdown, "7.0.15-1\\~deb12 and etcd 3.4.23-4\\~deb12");
 });

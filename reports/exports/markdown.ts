@@ -1,143 +1,156 @@
-import type {
-  BlockContent,
-  DefinitionContent,
-  PhrasingContent,
-  RootContent,
-  TableCell,
-} from "mdast";
+// Prints a summary as Markdown. All text becomes a node of a syntax tree, so the library escapes it.
+import type { BlockContent, List, PhrasingContent, TableRow } from "mdast";
 import { gfmTableToMarkdown } from "mdast-util-gfm-table";
 import { toMarkdown } from "mdast-util-to-markdown";
+import {
+  type Block,
+  command,
+  marks,
+  plainText,
+  type Row,
+  type Section,
+  strong,
+  type Words,
+} from "../summary/blocks.ts";
 import { splitCode, truncated, unprintable } from "../wording/describe.ts";
 import { pasteable } from "../wording/pasteable.ts";
 
-// The Markdown building blocks of the exports. Text from a history goes through `text` or `code`, and the library escapes it.
-
-export type Block = BlockContent | DefinitionContent;
+/** Below GitHub's limit of 65,536 characters per comment, with room for a line around the report. */
+const bytesMax = 60_000;
+/** In characters, so that one long text does not displace the others. */
+const textMax = { heading: 400, cell: 600, paragraph: 4000 };
+/** Half a command is worse than none, so one that is too long is left out. */
+const commandMax = 2000;
 
 /** Invisibly separates `@` and `#` from what follows, so that Markdown does not notify people or link to issues. */
 export const joiner = "\u2060";
 
-/** Text that can neither format, link, nor notify anybody. */
-export function text(value: string): PhrasingContent {
-  return { type: "text", value: printable(value).replace(/([@#])(?=\w)/g, `$1${joiner}`) };
-}
-
-export function code(value: string): PhrasingContent {
-  return { type: "inlineCode", value: printable(value) || " " };
-}
-
-/** A message, with the parts between backticks as code. A `|` in code could end a table cell. */
-export function prose(value: string): PhrasingContent[] {
-  return splitCode(value).map((part, at) =>
-    at % 2 === 0 || part.includes("|") ? text(part) : code(part),
-  );
-}
-
-/** Code quotes for a single word, such as a value or a digest. Anything longer may contain prose. */
-export function codeOrText(value: string): PhrasingContent {
-  return /\s/.test(value) ? text(value) : code(value);
-}
-
-export function strong(value: string): PhrasingContent {
-  return { type: "strong", children: [text(value)] };
-}
-
-export function heading(depth: 1 | 2 | 3, ...children: PhrasingContent[]): Block {
-  return { type: "heading", depth, children };
-}
-
-export function paragraph(...children: PhrasingContent[]): Block {
-  return { type: "paragraph", children };
-}
-
-export function quote(...children: PhrasingContent[]): Block {
-  return { type: "blockquote", children: [paragraph(...children)] };
-}
-
-const commandMax = 2000;
-
-/** A command to paste. Half a command is worse than none, so one that is too long is left out. */
-export function shell(command: string): Block {
-  if (command.length > commandMax) return paragraph(text("The command is in result.json."));
-  return { type: "code", lang: "sh", value: pasteable(command) };
-}
-
-/** The same for a table cell, where `|` would end the cell. */
-export function shellInCell(command: string): PhrasingContent {
-  return command.length > commandMax ? text("see result.json") : code(pasteable(command, "|"));
-}
-
-/** The lines unchanged, except for control characters that a terminal or browser would interpret. */
-export function verbatim(lines: string, lang: string | null = null): Block {
-  return { type: "code", lang, value: lines.split("\n").map(printable).join("\n") };
-}
-
-export function list(items: readonly (readonly PhrasingContent[])[]): Block {
-  return {
-    type: "list",
-    spread: false,
-    children: items.map((children) => ({
-      type: "listItem",
-      spread: false,
-      children: [paragraph(...children)],
-    })),
-  };
-}
-
-type Cell = PhrasingContent | PhrasingContent[];
-
-/** The first row is the header. */
-export function table(rows: readonly (readonly Cell[])[]): Block {
-  const cell = (content: Cell): TableCell => ({
-    type: "tableCell",
-    children: [content].flat(),
-  });
-  return {
-    type: "table",
-    children: rows.map((row) => ({ type: "tableRow", children: row.map(cell) })),
-  };
-}
-
 /**
- * Joins the sections within `bytesMax` bytes of UTF-8. `leftOut` replaces the first section that does not fit and all later
- * sections. The first section and `end` are always kept.
+ * Joins the sections within `bytesMax` bytes of UTF-8. A note that points to `rest` replaces the first section that does not
+ * fit. Of the later sections, only those that are kept follow.
  */
-export function compose(
-  sections: readonly (readonly Block[])[],
-  options: { readonly bytesMax: number; readonly leftOut: string; readonly end?: readonly Block[] },
-): string {
-  const { bytesMax, leftOut, end = [] } = options;
-  const rest = format([paragraph(text(leftOut)), ...end]);
+export function formatMarkdown(sections: readonly Section[], rest: string): string {
+  const note = format([paragraph(`This report is truncated. See ${rest} for the rest.`)]);
+  const sizeOf = (markdown: string): number => Buffer.byteLength(markdown) + 1;
+  const reserved = sections.filter(({ isKept }) => isKept).map((one) => format(nodesOf(one)));
+  let room = bytesMax - sizeOf([note, ...reserved].join("\n"));
+  let isFull = false;
   const written: string[] = [];
-  let room = bytesMax - Buffer.byteLength(rest) - 1;
-  for (const [position, section] of sections.entries()) {
-    const markdown = format(section);
-    room -= Buffer.byteLength(markdown) + 1;
-    if (room < 0 && position > 0) return [...written, rest].join("\n");
-    written.push(markdown);
+  for (const section of sections) {
+    if (isFull && !section.isKept) continue;
+    const markdown = format(nodesOf(section));
+    if (!section.isKept) room -= sizeOf(markdown);
+    const fits = section.isKept || room >= 0;
+    written.push(fits ? markdown : note);
+    isFull ||= !fits;
   }
-  return [...written, ...(end.length > 0 ? [format(end)] : [])].join("\n");
+  return written.join("\n");
 }
 
-function format(blocks: readonly RootContent[]): string {
-  const root = { type: "root" as const, children: [...blocks] };
+function format(children: BlockContent[]): string {
   // Cells are not padded: one long value would widen every row.
   const tables = gfmTableToMarkdown({ tableCellPadding: true, tablePipeAlign: false });
   // GitHub strikes out the text between two tildes, which Debian's version numbers contain.
   const unsafe = [{ character: "~", inConstruct: "phrasing" as const }];
-  return toMarkdown(root, { bullet: "-", fences: true, rule: "-", unsafe, extensions: [tables] });
+  const options = { bullet: "-", fences: true, unsafe } as const;
+  return toMarkdown({ type: "root", children }, { ...options, extensions: [tables] });
 }
 
-const wordsMax = 400;
+export function nodesOf({ heading, blocks }: Section): BlockContent[] {
+  return [...(heading === null ? [] : [headingOf(2, heading)]), ...blocks.flatMap(blockNodes)];
+}
 
-/** Truncates a string to fit a line of a report. */
-export function short(words: string, charactersMax: number = wordsMax): string {
-  return truncated(words, charactersMax);
+function blockNodes(block: Block): BlockContent[] {
+  switch (block.kind) {
+    case "title":
+      return [headingOf(1, block.text)];
+    case "quote":
+      return [{ type: "blockquote", children: [paragraph(block.text)] }];
+    case "paragraph":
+      return [paragraph(block.text)];
+    case "list":
+    case "steps":
+      return [{ ...list(block.items), ordered: block.kind === "steps" }];
+    case "rows":
+      return [list(block.rows.map(rowWords))];
+    case "table":
+      return [{ type: "table", children: [block.head, ...block.rows].map(tableRow) }];
+    case "commands":
+      return block.steps.flatMap(({ label, command }) => [
+        ...(label === "" ? [] : [paragraph(`${label}:`)]),
+        command.length > commandMax
+          ? paragraph("The command is in result.json.")
+          : { type: "code", lang: "sh", value: pasteable(command) },
+      ]);
+    case "excerpt": {
+      const { caption, lines, language: lang = null } = block;
+      const fenced = { type: "code", lang, value: lines.map(oneLine).join("\n") } as const;
+      return [...(caption ? [paragraph(caption)] : []), ...(lines.length > 0 ? [fenced] : [])];
+    }
+    case "gap":
+      return [];
+  }
+}
+
+function headingOf(depth: 1 | 2, words: Words): BlockContent {
+  return { type: "heading", depth, children: phrasing(words, textMax.heading) };
+}
+
+function paragraph(words: Words): BlockContent {
+  return { type: "paragraph", children: phrasing(words, textMax.paragraph) };
+}
+
+function list(items: readonly Words[]): List {
+  return {
+    type: "list",
+    spread: false,
+    children: items.map((one) => ({ type: "listItem", spread: false, children: [paragraph(one)] })),
+  };
+}
+
+function rowWords({ mark, label, text, verbatim }: Row): Words {
+  const head = label === "" ? [] : [strong(`${label}:`), " "];
+  const words = verbatim ? command(plainText(text)) : text;
+  return [mark ? `${marks[mark]} ` : "", head, words].flat();
+}
+
+function tableRow(cells: readonly Words[]): TableRow {
+  return {
+    type: "tableRow",
+    children: cells.map((cell) => ({ type: "tableCell", children: phrasing(cell, textMax.cell) })),
+  };
+}
+
+/** Code is not truncated, because any part of a value may be the wrong one. A `|` in code could end a table cell. */
+function phrasing(words: Words, charactersMax: number): PhrasingContent[] {
+  return [words].flat().flatMap((one): PhrasingContent[] => {
+    const short = truncated(plainText(one), charactersMax);
+    if (typeof one === "string") return [text(short)];
+    if (one.kind === "code") return [code(one.text)];
+    if (one.kind === "command")
+      return [
+        one.text.length > commandMax ? text("see result.json") : code(pasteable(one.text, "|")),
+      ];
+    if (one.kind === "link") return [{ type: "link", url: one.url, children: [text(short)] }];
+    if (one.kind === "strong") return [{ type: "strong", children: [text(short)] }];
+    return splitCode(short).map((part, at) =>
+      at % 2 === 0 || part.includes("|") ? text(part) : code(part),
+    );
+  });
+}
+
+/** Text that can neither format, link, nor notify anybody. */
+function text(value: string): PhrasingContent {
+  return { type: "text", value: oneLine(value).replace(/([@#])(?=\w)/g, `$1${joiner}`) };
+}
+
+function code(value: string): PhrasingContent {
+  return { type: "inlineCode", value: oneLine(value) || " " };
 }
 
 const unprintableRun = new RegExp(`${unprintable.source}+`, unprintable.flags);
 
-/** A table row cannot contain line breaks or control characters. */
-function printable(value: string): string {
+/** A table row cannot contain line breaks, and a terminal or a browser would interpret control characters. */
+function oneLine(value: string): string {
   return value.replace(unprintableRun, " ");
 }

@@ -6,11 +6,11 @@ import { headlineOf } from "../explanation/anomaly-classes.ts";
 import { explainAnomaly } from "../explanation/explain-anomaly.ts";
 import { findOrders } from "../explanation/orders/find-orders.ts";
 import { withLoss } from "../explanation/values/lost-write.ts";
-import { anomalyBlocks } from "../exports/anomaly-blocks.ts";
-import { heading, list, text } from "../exports/markdown.ts";
 import { plainSections } from "../html/plain-page.ts";
 import { reportPage, verdictHeader } from "../html/report-page.ts";
 import { tableOf } from "../operations/table-builder.ts";
+import { wholeAnomaly } from "../summary/anomaly-summary.ts";
+import { list, section } from "../summary/blocks.ts";
 import type { ViewModel } from "../view-model.ts";
 import { capitalized, formatCount, plural, printable } from "../wording/describe.ts";
 import { escapeHtml } from "../wording/escape-html.ts";
@@ -151,12 +151,12 @@ function asNote(note: string): string {
 
 /** The page for a browser without scripts. */
 function plainOf({ focuses, result }: ViewModel, { facts, notes }: HistorySource): string {
-  const context = { bands: [], headline: result.sentence, again: "" };
+  const context = { bands: [], headline: result.sentence };
   const lines = [...facts.map(([label, value]) => `${label}: ${value}`), ...notes];
   return plainSections(
     [
-      ...focuses.map((focus) => anomalyBlocks(focus, context)),
-      [heading(2, text("How the file was read")), list(lines.map((line) => [text(line)]))],
+      ...focuses.map((focus) => wholeAnomaly(focus, context)),
+      section("How the file was read", list(lines)),
     ],
     "Enable JavaScript to see the timeline.",
   );

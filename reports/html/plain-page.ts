@@ -1,21 +1,20 @@
 import type { Nodes, TableRow } from "mdast";
-import { joiner, paragraph, text } from "../exports/markdown.ts";
-import { runBlocks } from "../exports/run-markdown.ts";
+import { joiner, nodesOf } from "../exports/markdown.ts";
+import { type Maybe, paragraph, present, type Section, section } from "../summary/blocks.ts";
+import { runSummary } from "../summary/run-summary.ts";
 import type { ViewModel } from "../view-model.ts";
 import { escapeHtml } from "../wording/escape-html.ts";
 
 /** The content of `report.md` as escaped HTML, shown below the verdict in a browser without scripts. */
 export function plainPage(view: ViewModel): string {
-  const { limits, anomalies, repeat, details, next } = runBlocks(view.result, view);
-  const end = "Enable JavaScript to see the timeline, logs and plots.";
-  return plainSections([limits, ...anomalies, repeat, ...details, next], end);
+  const [_verdict, ...sections] = runSummary(view);
+  return plainSections(sections, "Enable JavaScript to see the timeline, logs and plots.");
 }
 
-/** Sections of Markdown as escaped HTML, followed by the sentence `end`. */
-export function plainSections(sections: readonly (readonly Nodes[])[], end: string): string {
-  return [...sections, [paragraph(text(end))]]
-    .filter((section) => section.length > 0)
-    .map((section) => `<section>${section.map(htmlOf).join("\n")}</section>`)
+/** Sections as escaped HTML, followed by the sentence `end`. */
+export function plainSections(sections: readonly Maybe<Section>[], end: string): string {
+  return present([...sections, section(null, paragraph(end))])
+    .map((one) => `<section>${nodesOf(one).map(htmlOf).join("\n")}</section>`)
     .join("\n");
 }
 

@@ -1,5 +1,5 @@
 import t from "tap";
-import { formatRunMarkdown } from "../exports/run-markdown.ts";
+import { formatRunMarkdown } from "../exports/markdown-reports.ts";
 import { type Attempts, attemptsKey } from "../operations/request-attempts.ts";
 import { wideExploration } from "../testing/explored-run.ts";
 import { hostileRun, hostileText } from "../testing/hostile-run.ts";
@@ -83,7 +83,7 @@ t.test("the no-script page and the Markdown report show the page's finding", asy
   if (!focus?.rule || !focus.comparison) throw new Error("expected a rule and a comparison");
   const fault = view.bands.find(({ id }) => id === focus.fault);
 
-  const markdown = formatRunMarkdown(files.result, view);
+  const markdown = formatRunMarkdown(view);
   const page = plainPage(view);
 
   const at = formatMoment(call, 3);
@@ -108,7 +108,7 @@ t.test("clients are always called clients, even in the checks' text", async (t) 
   const checks = [{ ...check, summary: "no order explains op 7: process 189: get" }];
   const result = { ...files.result, checks };
   const view = viewModel({ ...files, result });
-  for (const page of [plainPage(view), formatRunMarkdown(result, view)]) {
+  for (const page of [plainPage(view), formatRunMarkdown({ ...view, result })]) {
     t.match(page, "client 189: get");
     t.notMatch(page, /process \d/);
   }

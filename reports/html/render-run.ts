@@ -13,7 +13,7 @@ import { plural, printable } from "../wording/describe.ts";
 import { escapeHtml, withCode } from "../wording/escape-html.ts";
 import { describeLoad } from "../wording/load.ts";
 import { uncheckedReason } from "../wording/unchecked.ts";
-import { withVariantName } from "../wording/variant.ts";
+import { systemInWords } from "../wording/variant.ts";
 import { plainPage } from "./plain-page.ts";
 import { projectRoot } from "./project-root.ts";
 import { reportPage, verdictHeader } from "./report-page.ts";
@@ -71,7 +71,7 @@ function crashLines({ checks }: RunResult): string {
 function header(result: RunResult, { evidence, claims }: ViewModel): string {
   const facts = [
     `workload ${result.workload}`,
-    `system ${withVariantName(result.subject, result.variant)}${result.bug === null ? "" : ` with planted bug ${result.bug}`}`,
+    `system ${systemInWords(result)}`,
     `${plural(result.nodes.length, "node")}, ${result.driver}`,
     `seed ${result.seed}`,
     describeLoad(result),

@@ -1,5 +1,5 @@
 import t from "tap";
-import { formatRunMarkdown } from "../exports/run-markdown.ts";
+import { formatRunMarkdown } from "../exports/markdown-reports.ts";
 import { plainPage } from "../html/plain-page.ts";
 import {
   eventLine,
@@ -82,7 +82,7 @@ t.test("a large run keeps its warnings and the lanes that changed", async (t) =>
 
 t.test("the reports state the overlap, and do not take a Service for a node", async (t) => {
   const view = viewModel(kubernetesRun());
-  t.match(formatRunMarkdown(view.result, view), /\\<i>primary normally .* two pods for 2.50 s/);
+  t.match(formatRunMarkdown(view), /\\<i>primary normally .* two pods for 2.50 s/);
   t.match(plainPage(view), "&lt;i&gt;primary normally");
   t.match(view.focuses[0]?.operations[0], { node: null, gateway: "primary" });
 });

@@ -5,7 +5,7 @@ import { symptomsOf } from "../campaign/files/digest.ts";
 import { nameFinding } from "../campaign/findings/name-finding.ts";
 import { sentenceFor } from "../explanation/run-sentence.ts";
 import { chromeTrace } from "../exports/chrome-trace.ts";
-import { formatRunMarkdown } from "../exports/run-markdown.ts";
+import { formatRunMarkdown } from "../exports/markdown-reports.ts";
 import { readNemesisLines } from "../nodes/read-recordings.ts";
 import { matchRows, noFilter } from "../page/filter/filter.ts";
 import { laneNames } from "../page/timeline/draw/lane-name.ts";
@@ -58,7 +58,7 @@ t.test("lanes, explanations and exports name groups and phases", async (t) => {
   t.match(laneNames(run.table, 0, { from: 0, to: 1 }, view.groups)[0], /^(writers|readers) \d+$/);
   t.match(view.focuses[0]?.sentence, /client \d+ is in group (writers|readers)/);
   t.match(sentenceFor({ ...run.result, ops: run.ops }), /client \d+ is in group/);
-  t.match(formatRunMarkdown(run.result, view), /\| \\<b>chaos\\<\/b> +\| 10\.00 s +\| 10\.00 s/);
+  t.match(formatRunMarkdown(view), /\| \\<b>chaos\\<\/b> +\| 10\.00 s +\| 10\.00 s/);
   const { traceEvents } = JSON.parse([...chromeTrace(view, run.table)].join(""));
   t.equal(traceEvents.filter(({ cat }: { cat?: string }) => cat === "phase").length, 4);
 });
@@ -67,7 +67,7 @@ t.test("a logged error has its time, fault, excerpt and finding name", async (t)
   const focus = view.focuses.find(({ logged }) => logged !== null);
   t.match(focus?.sentence, /^at 12\.00 s, n2 logged: panic: <i>index<\/i> 7; .* from \d/);
   t.type(focus?.fault, "string");
-  t.match(formatRunMarkdown(run.result, view), "panic: <i>index</i> 7\n  main.go:12");
+  t.match(formatRunMarkdown(view), "panic: <i>index</i> 7\n  main.go:12");
   t.equal(
     nameFinding("kv", symptomsOf(run.result))[1],
     "kv, logged error (logs), panic: <i>index</i> N",
@@ -78,7 +78,7 @@ t.test("a triggered fault names its event", async (t) => {
   const trigger = { event: "log /snapshot/", node: "n2", line: "sending snapshot", delayMs: 12 };
   const faults = run.result.faults.map((fault) => ({ ...fault, trigger }));
   t.match(
-    formatRunMarkdown({ ...run.result, faults }, view),
+    formatRunMarkdown({ ...view, result: { ...run.result, faults } }),
     'Triggered 12 ms after log /snapshot/ on n2: "sending snapshot". ',
   );
 });
@@ -96,7 +96,7 @@ t.test("the service checks of two phases have different names", async (t) => {
   });
   const result = { ...run.result, checks };
   t.equal(sentenceFor({ ...result, ops: [] }), "In phase load: slow.");
-  t.match(formatRunMarkdown(result, view), /service \(load\).*\n.*service \(read\)/);
+  t.match(formatRunMarkdown({ ...view, result }), /service \(load\).*\n.*service \(read\)/);
   t.same(nameFinding("kv", symptomsOf(result)), [
     "kv, liveness failure (service), phase load",
     "kv, liveness failure (service), phase read",

@@ -2,11 +2,10 @@ import { join } from "node:path";
 import type { CampaignResult } from "../campaign/campaign.ts";
 import type { CampaignSummary } from "../campaign/campaign-summary.ts";
 import { undecidedFile, undecidedLines } from "../explanation/by-checker/trial-view.ts";
-import { formatCampaignMarkdown } from "../exports/campaign-markdown.ts";
 import { formatCtrf } from "../exports/ctrf.ts";
 import { formatFindings } from "../exports/findings-yaml.ts";
 import { formatJUnit } from "../exports/junit.ts";
-import { formatRunMarkdown } from "../exports/run-markdown.ts";
+import { formatCampaignMarkdown, formatRunMarkdown } from "../exports/markdown-reports.ts";
 import { type Suite, suiteOfCampaign, suiteOfRun } from "../exports/suite.ts";
 import type { RunResult } from "../result.ts";
 import type { ViewModel } from "../view-model.ts";
@@ -18,7 +17,7 @@ export async function writeRunExports(
   result: RunResult,
   view: ViewModel,
 ): Promise<void> {
-  await writeWhole(join(folder, "report.md"), formatRunMarkdown(result, view));
+  await writeWhole(join(folder, "report.md"), formatRunMarkdown(view));
   await writeSuite(folder, suiteOfRun(result, view.focuses[0]?.class));
   const lines = undecidedLines(result);
   // Users append this file to a baseline, whose last line may lack its end.
@@ -32,7 +31,7 @@ export async function writeCampaignExports(
   earlier: readonly CampaignSummary[],
 ): Promise<void> {
   await writeWhole(join(folder, "findings.yaml"), formatFindings(campaign, earlier));
-  const markdown = formatCampaignMarkdown(campaign, undefined, earlier);
+  const markdown = formatCampaignMarkdown(campaign, { earlier });
   await writeWhole(join(folder, "report.md"), markdown);
   await writeSuite(folder, suiteOfCampaign(campaign));
 }

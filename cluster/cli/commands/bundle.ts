@@ -2,6 +2,7 @@ import { statSync } from "node:fs";
 import { relative } from "node:path";
 import type { Command } from "commander";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
+import { verbatimRow } from "../../../reports/summary/blocks.ts";
 import { accessWords } from "../../../reports/wording/access.ts";
 import { formatCount } from "../../../reports/wording/describe.ts";
 import { type Bundle, writeBundle } from "../../campaign/diagnose/bundle/write-bundle.ts";
@@ -13,7 +14,6 @@ import { shownAccess } from "../kubernetes-access.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
 import { parseInteger } from "../terminal/inputs.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
-import { verbatimRow } from "../terminal/layout.ts";
 import { createOutput, type Output, type OutputFlags, visiblePath } from "../terminal/output.ts";
 
 type BundleFlags = OutputFlags & {

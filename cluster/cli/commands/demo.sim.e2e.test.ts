@@ -15,7 +15,7 @@ t.test("demo finds its planted bug, and writes a report in the user's folder", a
   t.match(stdout.split("\n\n").slice(1), [
     /^quickstart · raft-kv with planted bug M28 · 5 nodes · sim driver · seed 56$/,
     /^( {2}✓ .*\n)+ {2}✓ faults +3 partition.*\n( {2}✓ .*\n)+ {2}✗ linearizable +Stale read on k2$/,
-    /^ {2}Stale read on k2 .*5 keys.*(\n {4}8\.\d+ s {2}client \d+ {2}get k2 → .*){2}\n {4}Expected .*\n.*deposed leader/,
+    /^ {2}Stale read on k2 .*5 keys.*(\n {4}8\.\d+ s {2}client \d+ {2}get k2 → .*){2}\n {4}Expected: .*\n.*deposed leader/,
     /^ {2}Verdict +INVALID, /,
   ]);
   const [, page = ""] = /\n {2}Report +(whitewater-runs\/\S+)/.exec(stdout) ?? [];

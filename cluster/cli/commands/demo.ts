@@ -65,10 +65,12 @@ async function demoCommand(options: DemoFlags): Promise<number> {
   assert.equal(result.verdict, "invalid", "the planted bug is found");
 
   const page = join(runDir, "report.html");
-  await announceRun(output, runDir, result, {
-    label: "Verdict",
-    text: "INVALID, as intended: Whitewater found the planted bug",
-  });
+  await announceRun(
+    output,
+    runDir,
+    result,
+    "INVALID, as intended: Whitewater found the planted bug",
+  );
   output.say("\nOther things to try:");
   for (const [words, what] of next) output.say(`  # ${what}\n  ${typedCommand(...words)}`);
   const { sentence } = result;

@@ -22,7 +22,7 @@ check: [{ checker: linearizable, model: versioned-kv }, { checker: logs, pattern
   const own = /logged: became leader/;
 
   t.match((await campaign("--out", "a/out")).stdout, /New .*Example.*became\s+leader.*Known/s);
-  t.match(read("report.md"), /## New findings\n\n- .*logged: became leader/);
+  t.match(read("report.md"), /## New findings\n\n.*\n\n- \*\*Example.*logged: became leader/);
   t.match(read("junit.xml"), /<failure message="[^"]*logged: became leader/);
   t.match(JSON.parse((await campaign("--out", "b/out", "--json")).stdout).findings, [
     { finding: /became leader/, isInBaseline: false, sentence: own },

@@ -28,8 +28,7 @@ export function declareReport(command: Command): void {
         repeat: folderCommand(runDir, access),
       };
       // The run's exit code is not this command's.
-      const verdict = { label: "Verdict", text: result.verdict.toUpperCase() };
-      await announceRun(output, runDir, result, verdict);
+      await announceRun(output, runDir, result, result.verdict.toUpperCase());
       output.json({ report: relative(".", page) });
       if (flags.open === true) await openInBrowser(resolve(page), output.note);
     });

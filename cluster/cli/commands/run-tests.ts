@@ -1,13 +1,14 @@
 import type { Command } from "commander";
 import { runOutcome } from "../../../reports/outcome.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
+import { verbatimRow } from "../../../reports/summary/blocks.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { testsFolder } from "../../applications/explore/saved/test-files.ts";
 import { systemDriverFlag } from "../choose-driver.ts";
 import { addAccessFlags } from "../kubernetes-access.ts";
 import { runSavedTests, type TestFlags } from "../saved-tests.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
-import { verbatimRow, verdictRow } from "../terminal/layout.ts";
+import { verdictRow } from "../terminal/layout.ts";
 import { addOutputFlags, type OutputFlags, visiblePath } from "../terminal/output.ts";
 import { annotate, checkBudget, onTerminal } from "../terminal-run.ts";
 

@@ -96,7 +96,7 @@ export function runCommand(name: string, flags: CommandFlags, amend?: Amend): Pr
       runOnce(one, own, amend),
     );
     const exitCode = exitCodes[runOutcome(result)];
-    const verdict = verdictRow(result.verdict, exitCode);
+    const verdict = verdictRow(result.verdict, exitCode).text;
     await announceRun(output, resolve(outcome.runDir), result, verdict);
     printCrashPoints(output, outcome);
     output.json(outcome);

@@ -2,6 +2,7 @@ import { join, relative } from "node:path";
 import type { Command } from "commander";
 import { driverTraits } from "../../../reports/drivers.ts";
 import { describeClients, readDiagnosis, type Size } from "../../../reports/store/diagnosis.ts";
+import { verbatimRow } from "../../../reports/summary/blocks.ts";
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
@@ -19,9 +20,8 @@ import { shrinkRun } from "../shrink-run.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
 import { parseTime } from "../terminal/inputs.ts";
 import { wordsOfRun } from "../terminal/interrupt.ts";
-import { verbatimRow } from "../terminal/layout.ts";
-import { printNextSteps } from "../terminal/next-steps.ts";
 import type { Output, OutputFlags } from "../terminal/output.ts";
+import { printNextSteps } from "../terminal/print-summary.ts";
 
 type ShrinkFlags = OutputFlags &
   AccessFlags & { readonly budget?: string; readonly finding?: string; readonly trust?: boolean };

@@ -8,6 +8,7 @@ import {
 } from "../../../reports/campaign/campaign.ts";
 import { firstFew, unreachedInWords } from "../../../reports/campaign/unreached-events.ts";
 import { launcher, runsFolder } from "../../../reports/store/runs-folder.ts";
+import { verbatimRow } from "../../../reports/summary/blocks.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
 import { shellCommand } from "../../../reports/wording/pasteable.ts";
@@ -35,9 +36,9 @@ import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import { parseInteger, parseSeeds } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfSweep } from "../terminal/interrupt.ts";
-import { verbatimRow, verdictRow } from "../terminal/layout.ts";
-import { printNextSteps } from "../terminal/next-steps.ts";
+import { verdictRow } from "../terminal/layout.ts";
 import { createOutput, type Output, type OutputFlags, quietFlag } from "../terminal/output.ts";
+import { printNextSteps } from "../terminal/print-summary.ts";
 
 type SimFlags = OutputFlags & {
   readonly seeds: string;

@@ -2,53 +2,35 @@ import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import { alertsOf } from "../../../reports/campaign/alerts.ts";
 import { compareBuilds } from "../../../reports/campaign/builds/compare-builds.ts";
-import { buildsInWords } from "../../../reports/campaign/builds/comparison-in-words.ts";
 import {
   type CampaignResult,
-  type CampaignRun,
   campaignVerdict,
   vacuousRuns,
 } from "../../../reports/campaign/campaign.ts";
 import type { CampaignSummary } from "../../../reports/campaign/campaign-summary.ts";
-import { canaryInWords } from "../../../reports/campaign/canary-in-words.ts";
-import { cellName, findingsIn, runInWords } from "../../../reports/campaign/cells.ts";
+import { cellName } from "../../../reports/campaign/cells.ts";
 import { tallyClaims } from "../../../reports/campaign/claim-tallies.ts";
-import { claimsInWords } from "../../../reports/campaign/claims-in-words.ts";
 import { countRuns, countsInWords } from "../../../reports/campaign/count-runs.ts";
 import { runTitle } from "../../../reports/campaign/evidence-gaps.ts";
-import {
-  type CampaignFinding,
-  campaignFindings,
-} from "../../../reports/campaign/findings/campaign-findings.ts";
-import {
-  type CampaignPlace,
-  findingSteps,
-  shrunkPath,
-} from "../../../reports/campaign/findings/finding-steps.ts";
-import { findingTitle, listFindings } from "../../../reports/campaign/findings/list-findings.ts";
+import { campaignFindings } from "../../../reports/campaign/findings/campaign-findings.ts";
+import { listFindings } from "../../../reports/campaign/findings/list-findings.ts";
 import { mayBe } from "../../../reports/campaign/findings/name-finding.ts";
-import { isKnown, isKnownRun } from "../../../reports/campaign/findings/notes.ts";
+import { isKnown } from "../../../reports/campaign/findings/notes.ts";
 import { campaignHeadline, campaignOutcome } from "../../../reports/campaign/headline.ts";
-import { searchesInWords } from "../../../reports/campaign/search-progress.ts";
-import { timeInWords, timeParts } from "../../../reports/campaign/spent-time.ts";
-import { statesInWords, tallyStates } from "../../../reports/campaign/states.ts";
-import { eventsBySystem, eventsInWords } from "../../../reports/campaign/unreached-events.ts";
-import { variantsOfFinding, variantValues } from "../../../reports/campaign/variants.ts";
-import { formatCampaignMarkdown } from "../../../reports/exports/campaign-markdown.ts";
+import { timeParts } from "../../../reports/campaign/spent-time.ts";
+import { tallyStates } from "../../../reports/campaign/states.ts";
+import { eventsBySystem } from "../../../reports/campaign/unreached-events.ts";
+import { formatCampaignMarkdown } from "../../../reports/exports/markdown-reports.ts";
 import { type Suite, suiteOfCampaign } from "../../../reports/exports/suite.ts";
 import { groupBy } from "../../../reports/group-by.ts";
 import { campaignPlace } from "../../../reports/store/campaign-folder.ts";
-import { formatDuration } from "../../../reports/wording/campaign-format.ts";
-import { plural } from "../../../reports/wording/describe.ts";
-import { withVariantName } from "../../../reports/wording/variant.ts";
+import { present } from "../../../reports/summary/blocks.ts";
+import { campaignSections } from "../../../reports/summary/campaign-sections.ts";
 import { exitCodes, worstExitCode } from "./exit-code.ts";
 import { writeGitHubAnnotations } from "./github.ts";
-import { type Row, verbatimRow, verdictRow } from "./layout.ts";
-import { type Output, visiblePath } from "./output.ts";
-
-const findingsShownMax = 20;
-const vacuousShownMax = 10;
-const blankRow: Row = { label: "", text: "" };
+import { verdictRow } from "./layout.ts";
+import type { Output } from "./output.ts";
+import { pathRow, printSummary } from "./print-summary.ts";
 
 type EndedCampaign = {
   readonly result: CampaignResult;
@@ -74,33 +56,26 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
   const written = (file: string): string | null =>
     existsSync(join(folder, file)) ? relative(".", join(folder, file)) : null;
   const [index, junit] = [written("index.html"), written("junit.xml")];
-  const news = alertsOf(result, earlier);
-  if (nothingRan) news.unshift({ text: nothingRanInWords[nothingRan], isAlarm: true });
-  const { runs, canaries, shrinks, seeds, shard, merged, stopped, durationMs } = result;
-  const counts = countsInWords(result) || "no runs";
+  const { runs, canaries, shrinks, seeds, shard, merged, stopped } = result;
   const headline = campaignHeadline(result, earlier, troubleOf(ended));
-  const sentences = [headline.text, `${counts}.`, ...news.map(({ text }) => text)];
-  if (output.isTerse) output.verdict(verdict, sentences.join(" "));
-  const rows: Row[] = [
-    ...findingRows(ended, campaignPlace(folder)),
-    ...vacuousRows(vacuousRuns(result).runs),
-    ...buildsInWords(result).map((text) => ({ label: "Builds", text })),
-    ...eventsInWords(result).map((text) => ({ label: "Coverage", text })),
-    ...statesInWords(result).map((text) => ({ label: "State", text })),
-    ...searchesInWords(result).map((text) => ({ label: "Search", text })),
-    // Warnings are next to the verdict that they qualify, where a long list of findings cannot push them off the screen.
-    ...news.map(({ text, isAlarm }) => ({ label: isAlarm ? "WARNING" : "Note", text })),
-    verdictRow(verdict, code),
-    { label: "Runs", text: `${counts}, in ${formatDuration(durationMs)}` },
-    ...timeInWords(result).map((text) => ({ label: "Time", text })),
-    ...[claimsInWords(result, earlier) ?? []].flat().map((text) => ({ label: "Claims", text })),
-    ...(canaries ?? []).map((canary) => ({ label: "Canary", text: canaryInWords(canary, "") })),
-    ...(seeds === undefined ? [] : [verbatimRow("Seeds", seeds)]),
-    ...(index === null ? [] : [verbatimRow("Report", visiblePath(index))]),
-    ...(junit === null ? [] : [verbatimRow("JUnit", visiblePath(junit))]),
-  ];
-  output.paragraph(`\n${headline.text}\n`);
-  output.rows(rows);
+  const warning = nothingRan && nothingRanInWords[nothingRan];
+  if (output.isTerse) {
+    const news = present([warning, ...alertsOf(result, earlier).map(({ text }) => text)]);
+    output.verdict(
+      verdict,
+      [headline.text, `${countsInWords(result) || "no runs"}.`, ...news].join(" "),
+    );
+  } else {
+    const files = [pathRow("Report", index), pathRow("JUnit", junit)];
+    const terminal = {
+      place: campaignPlace(folder),
+      warning,
+      verdict: verdictRow(verdict, code),
+      files,
+    };
+    output.say("");
+    printSummary(output, campaignSections({ result, earlier, headline, terminal }));
+  }
 
   const suite = suiteOfCampaign(result);
   const findings = findingsJson(ended, suite, written);
@@ -125,7 +100,7 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
     runs,
   });
   if (nothingRan !== "finished") {
-    const markdown = formatCampaignMarkdown(result, undefined, earlier, headline);
+    const markdown = formatCampaignMarkdown(result, { earlier, headline });
     writeGitHubAnnotations(suite, markdown, output);
   }
   return code;
@@ -141,75 +116,6 @@ export function troubleOf({ codes, nothingRan }: EndedCampaign): string | undefi
   if (nothingRan === "finished") return "nothing ran, because this campaign had already finished";
   if (codes.includes(exitCodes.interrupted)) return "the campaign was interrupted";
   return codes.length > 0 ? "the campaign ended with an error" : undefined;
-}
-
-function findingRows({ result, earlier }: EndedCampaign, place: CampaignPlace): Row[] {
-  const invalid = result.runs.filter(({ verdict }) => verdict === "invalid");
-  const lists = listFindings(result, earlier);
-  const found = [...lists.new, ...lists.known];
-  const values = variantValues(result);
-  const rows = found.slice(0, findingsShownMax).flatMap((finding, at) => {
-    const { name, note } = finding;
-    const text = `${findingTitle(finding)}${note ? `: ${note}` : ""}`;
-    const example = exampleOf(finding, invalid);
-    const variants = variantsOfFinding(values, name).map((text) => ({ label: "Variants", text }));
-    return [
-      { label: at < lists.new.length ? "New" : "Known", text },
-      ...variants,
-      ...(example ? runRows("Example", example) : []),
-      ...diagnosisRows(finding, place),
-      blankRow,
-    ];
-  });
-  const more = found.length - findingsShownMax;
-  if (more > 0) rows.push({ label: "", text: `The report has ${plural(more, "more finding")}.` });
-  for (const { name, goneSince } of lists.absent) {
-    if (goneSince === result.startedAt) rows.push({ label: "Gone", text: name });
-  }
-  const known = invalid.filter((run) => isKnownRun(run, result.baseline)).length;
-  const text = `covers ${known} of ${plural(invalid.length, "invalid run")}. Known findings do not affect the exit code.`;
-  return known === 0 ? rows : [...rows, { label: "Baseline", text }];
-}
-
-function exampleOf({ name, last, runsNow }: CampaignFinding, invalid: readonly CampaignRun[]) {
-  const { symptoms, sentence } = last.run;
-  if (runsNow > 0 && !symptoms.some((one) => (one.further ?? one.sentence) === sentence))
-    return invalid.find((run) => mayBe(findingsIn(run)[0] ?? "", name));
-  const run = invalid.find(({ runDir }) => runDir === last.run.runDir);
-  return run && { ...run, sentence };
-}
-
-function diagnosisRows(finding: CampaignFinding, place: CampaignPlace): Row[] {
-  const { shrunk, error } = finding.shrink ?? {};
-  const path = shrunkPath(finding, place.runDir);
-  return [
-    ...(error === undefined ? [] : [{ label: "Not shrunk", text: error }]),
-    ...(shrunk === undefined ? [] : [{ label: "Shrunk", text: shrunk.summary }]),
-    ...(shrunk?.steps ?? []).map((step, at) => ({ label: "", text: `${at + 1}. ${step}` })),
-    ...(path === null ? [] : [verbatimRow("", visiblePath(join(path, "workload.yaml")))]),
-    ...findingSteps(finding, place).map(({ command }, at) =>
-      verbatimRow(at === 0 ? "Next steps" : "", command),
-    ),
-  ];
-}
-
-function vacuousRows(runs: readonly CampaignRun[]): Row[] {
-  const rows = runs
-    .slice(0, vacuousShownMax)
-    .flatMap((run) => [...runRows("Vacuous", run), blankRow]);
-  const more = runs.length - vacuousShownMax;
-  const text = `The report has ${plural(more, "more vacuous run")}.`;
-  return more > 0 ? [...rows, { label: "", text }] : rows;
-}
-
-function runRows(label: string, run: CampaignRun): Row[] {
-  return [
-    {
-      label,
-      text: `${withVariantName(runInWords(run), run.variant)}: ${run.sentence.split("\n", 1)[0]}`,
-    },
-    ...(run.digest === undefined ? [] : [verbatimRow("Reproduce", run.digest.repeat)]),
-  ];
 }
 
 function findingsJson(

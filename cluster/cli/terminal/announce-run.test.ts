@@ -44,7 +44,7 @@ async function onTerminal(runDir: string): Promise<string> {
     createOutput({ json: false, stdout, stderr: stdout }),
     runDir,
     result,
-    verdictRow(result.verdict, 1),
+    verdictRow(result.verdict, 1).text,
   );
   return stripVTControlCharacters(text);
 }

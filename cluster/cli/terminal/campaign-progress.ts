@@ -7,11 +7,11 @@ import {
 import { canaryInWords } from "../../../reports/campaign/canary-in-words.ts";
 import { anomalyClassOf, cellName } from "../../../reports/campaign/cells.ts";
 import { classNamed, headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
+import { marks } from "../../../reports/summary/blocks.ts";
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import { cellNameOf, runLabel } from "../../campaign/campaign-records.ts";
 import type { CampaignRequest } from "../../campaign/run-campaign.ts";
-import { marks } from "./layout.ts";
 import type { Output } from "./output.ts";
 
 type Listeners = Required<Pick<CampaignRequest, "onRun" | "onCanary" | "onProgress">>;

@@ -129,7 +129,12 @@ for (const [name, id, need, { judged, workload }] of cases) {
 
     let terminal = "";
     const stdout = { write: (text: string) => (terminal += text) } as never;
-    await announceRun(createOutput({ stdout }), t.testdir(), result, verdictRow(result.verdict, 0));
+    await announceRun(
+      createOutput({ stdout }),
+      t.testdir(),
+      result,
+      verdictRow(result.verdict, 0).text,
+    );
     t.match(terminal, claim.reason);
 
     const page = viewModel({ ...files, result }).claims;

@@ -1,5 +1,6 @@
 import t from "tap";
-import { alignRows, verbatimRow, verdictRow, wrap } from "./layout.ts";
+import { verbatimRow } from "../../../reports/summary/blocks.ts";
+import { alignRows, verdictRow, wrap } from "./layout.ts";
 import { createOutput } from "./output.ts";
 
 t.test("wraps at spaces, and aligns the following lines with the first", async (t) => {

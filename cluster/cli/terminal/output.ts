@@ -2,9 +2,10 @@ import { relative } from "node:path";
 import { styleText } from "node:util";
 import type { Command } from "commander";
 import type { Verdict } from "porcupine-ts";
+import { marks, plainText, type Row } from "../../../reports/summary/blocks.ts";
 import { unprintable } from "../../../reports/wording/describe.ts";
 import { hideSecrets, unicodeEscape } from "../../interfaces/secrets/secrets.ts";
-import { alignRows, marks, type Row, wrap } from "./layout.ts";
+import { alignRows, wrap } from "./layout.ts";
 
 /** A command's output: results on stdout, and everything else on stderr. */
 export type Output = {
@@ -25,7 +26,7 @@ export type Output = {
   /** Like `say`, for prose: wrapped to the terminal, with `prefix` before the first line and as much indentation after it. */
   paragraph(text: string, prefix?: string): void;
   /** Like `say`, for a labelled block: aligned, wrapped to the terminal, and with coloured marks. */
-  rows(rows: readonly Row[]): void;
+  rows(rows: readonly Row[], indent?: string): void;
   /** The result for machines: exactly one JSON value on stdout, only with `--json`. */
   json(value: unknown): void;
 };
@@ -122,13 +123,13 @@ export function createOutput(options: OutputFlags & { stdout?: Stream; stderr?: 
     },
     say: (line) => say([line]),
     paragraph: (text, prefix = "") => say(wrap(prefix, visible(text), width())),
-    rows: (rows) => {
+    rows: (rows, indent) => {
       const safe = rows.map((row) => ({
         ...row,
         label: visible(row.label),
-        text: visible(row.text),
+        text: visible(plainText(row.text)),
       }));
-      for (const [index, lines] of alignRows(safe, width()).entries()) {
+      for (const [index, lines] of alignRows(safe, width(), indent).entries()) {
         const mark = rows[index]?.mark;
         const isPlain = mark === undefined || mark === "optional";
         say(

@@ -1,6 +1,6 @@
+import type { Row } from "../../../reports/summary/blocks.ts";
 import { firstFew, plural } from "../../../reports/wording/describe.ts";
 import type { RunOutcome } from "../../interfaces/run-outcome.ts";
-import type { Row } from "./layout.ts";
 import type { Output } from "./output.ts";
 
 /** Follows the summary of the run that decided the exploration of a store. */

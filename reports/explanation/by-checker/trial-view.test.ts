@@ -1,5 +1,5 @@
 import t from "tap";
-import { formatRunMarkdown } from "../../exports/run-markdown.ts";
+import { formatRunMarkdown } from "../../exports/markdown-reports.ts";
 import {
   type ExploredPair,
   exploredRun,
@@ -149,7 +149,7 @@ t.test("a cell of the matrix has a tick only if all of it was tested", async (t)
 
 t.test("report.md has the details of each of twenty findings", async (t) => {
   const files = wideExploration();
-  const markdown = formatRunMarkdown(files.result, viewModel(files));
+  const markdown = formatRunMarkdown(viewModel(files));
   const sections = markdown.split(/^## /m).filter((one) => one.startsWith("Finding "));
 
   t.match(markdown, /## Findings\n.*\| 1 \| Extra data .*## Finding 1: /s);

@@ -1,7 +1,8 @@
 import type { VNode } from "preact";
 import { claimsOf } from "../../claims/claims-of.ts";
-import { claimMarks, wordForHeld } from "../../claims/word-claims.ts";
+import { claimTones, wordForHeld } from "../../claims/word-claims.ts";
 import type { RunResult } from "../../result.ts";
+import { marks } from "../../summary/blocks.ts";
 import type { ViewModel } from "../../view-model.ts";
 import { plural } from "../../wording/describe.ts";
 import { overloadFirst } from "../../wording/overload.ts";
@@ -15,13 +16,7 @@ const meanings: Partial<Record<RunResult["verdict"], string>> = {
     "but it is not a pass either.",
 };
 
-const tones = {
-  held: "valid",
-  violated: "invalid",
-  undecided: "unknown",
-  untested: "vacuous",
-  optional: "vacuous",
-};
+const tones = { ...claimTones, optional: "vacuous" };
 
 /** What the run showed and what it did not, in the words of the terminal. */
 export function Claims({ view }: { view: ViewModel }): VNode {
@@ -41,7 +36,7 @@ export function Claims({ view }: { view: ViewModel }): VNode {
           <li key={label + text} class={`claim ${tones[status]}`}>
             <b class="chip">
               <span role="img" aria-label={wordFor(status)}>
-                {claimMarks[status]}
+                {marks[claimTones[status]]}
               </span>{" "}
               {label}
             </b>

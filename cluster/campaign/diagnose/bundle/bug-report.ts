@@ -2,28 +2,31 @@ import { dirname } from "node:path";
 import { checkers } from "porcupine-ts";
 import { driverTraits } from "../../../../reports/drivers.ts";
 import { lostWritesClause } from "../../../../reports/explanation/totals.ts";
-import { anomalyBlocks } from "../../../../reports/exports/anomaly-blocks.ts";
+import { formatMarkdown } from "../../../../reports/exports/markdown.ts";
+import type { RunFiles } from "../../../../reports/run-files.ts";
+import { anomalyBlocks, suspectSection } from "../../../../reports/summary/anomaly-summary.ts";
 import {
   type Block,
   code,
   codeOrText,
-  compose,
-  heading,
+  kept,
   list,
+  listing,
+  type Maybe,
   paragraph,
+  present,
   prose,
+  type Section,
+  section,
   short,
   table,
-  text,
-  verbatim,
-} from "../../../../reports/exports/markdown.ts";
-import type { RunFiles } from "../../../../reports/run-files.ts";
+} from "../../../../reports/summary/blocks.ts";
 import type { ViewModel } from "../../../../reports/view-model.ts";
 import { accessWords, agentWarning } from "../../../../reports/wording/access.ts";
 import { asSentence } from "../../../../reports/wording/describe.ts";
 import { describeNodes, nameIn } from "../../../../reports/wording/node-list.ts";
 import { shellCommand } from "../../../../reports/wording/pasteable.ts";
-import { withVariantName } from "../../../../reports/wording/variant.ts";
+import { systemInWords } from "../../../../reports/wording/variant.ts";
 import type { Mapping } from "../../../../workloads/src/yaml/yaml-source.ts";
 import type { SharedRun } from "../../../interfaces/shared-run.ts";
 import type { ImageNeed } from "./image-needs.ts";
@@ -61,56 +64,49 @@ const versionLabels: readonly (readonly [RegExp, string])[] = [
   [/^node$/, "Node.js"],
 ];
 
-const say = (sentence: string): Block => paragraph(text(sentence));
-const section = (title: string, ...blocks: Block[]) => [heading(2, text(title)), ...blocks];
-
 /** A GitHub issue for the maintainers of the system under test, who may never have heard of Whitewater. */
 export function formatBugReport(facts: BugFacts): string {
   const { view, steps, minimal, rate } = facts;
   const { result, bands } = view;
   const [focus] = view.focuses;
-  const system =
-    withVariantName(result.subject, result.variant) +
-    (result.bug === null ? "" : ` with planted bug ${result.bug}`);
   const kinds = [...new Set(bands.map(({ kind }) => kind))];
-  const title = `${focus?.title ?? "Anomaly"} in ${system}${kinds.length === 1 ? ` under a ${kinds[0]} fault` : ""}`;
+  const title = `${focus?.title ?? "Anomaly"} in ${systemInWords(result)}${kinds.length === 1 ? ` under a ${kinds[0]} fault` : ""}`;
   const observed = asSentence(focus?.sentence ?? result.sentence);
-  // The heading and the meaning are already at the top.
-  const context = { bands, headline: focus?.sentence ?? "", again: "" };
-  const evidence = focus === undefined ? [] : anomalyBlocks(focus, context).slice(2);
-  const numbered = { ...list(steps.map((step) => prose(short(step, 600)))), ordered: true };
+  const evidence = focus ? anomalyBlocks(focus, { bands, headline: focus.sentence }) : [];
   const lost = lostWritesClause(result.checks);
-  const sections = [
-    [
-      heading(1, text(title)),
-      say(`${focus?.meaning ?? ""} ${lost && `This run had ${lost}. `}${rate}`.trim()),
-      say(
-        "Whitewater found this. It is a Jepsen-style test tool: it runs concurrent clients against a cluster, injects faults, records each operation and its outcome, and checks that record. Times are in seconds since the start of the run, and ◆ marks the operation whose result is wrong.",
-      ),
-    ],
+  const head = section(
+    null,
+    { kind: "title", text: title },
+    paragraph(`${focus?.meaning ?? ""} ${lost && `This run had ${lost}. `}${rate}`.trim()),
+    paragraph(
+      "Whitewater found this. It is a Jepsen-style test tool: it runs concurrent clients against a cluster, injects faults, records each operation and its outcome, and checks that record. Times are in seconds since the start of the run, and ◆ marks the operation whose result is wrong.",
+    ),
+  );
+  const sections = present([
+    kept(head),
     section(
       "Steps to reproduce",
-      say(focus?.diff ? "The failure needs no other load." : minimal),
-      numbered,
-      ...(bands.length > 0 ? [say(aboutTimes)] : []),
+      paragraph(focus?.diff ? "The failure needs no other load." : minimal),
+      list(steps.map(prose), "steps"),
+      bands.length > 0 && paragraph(aboutTimes),
     ),
-    section("Expected result", say(expectedResult(view))),
-    section("Observed result", say(short(observed, 1200)), ...evidence),
+    section("Expected result", paragraph(expectedResult(view))),
+    section("Observed result", paragraph(observed), ...evidence),
+    suspectSection(focus?.suspect),
     section("Versions", versions(view)),
     section("Run the test", ...howToRun(facts)),
     addresses(facts, view),
     section("Log lines", ...logExcerpts(facts.files, view)),
     // One section each, so that a long file does not displace the others.
-    section("Configuration"),
+    { heading: "Configuration", blocks: [] },
     ...commands(facts, "command", "Start command"),
     ...commands(facts, "setup", "Setup, repeated until it succeeds,"),
-    ...facts.configuration.map(([title, value]) => [
-      paragraph(code(title)),
-      verbatim(value.trimEnd(), /\.ya?ml$/.test(title) ? "yaml" : null),
-    ]),
-  ];
-  // GitHub accepts 65,536 characters.
-  return compose(sections, { bytesMax: 60_000, leftOut: "The rest is in the archive." });
+    ...facts.configuration.map(([title, value]) => {
+      const language = /\.ya?ml$/.test(title) ? "yaml" : undefined;
+      return section(null, paragraph(code(title)), listing(value.trimEnd(), language));
+    }),
+  ]);
+  return formatMarkdown(sections, "the archive");
 }
 
 function expectedResult({ focuses: [focus] }: ViewModel): string {
@@ -122,38 +118,39 @@ function expectedResult({ focuses: [focus] }: ViewModel): string {
     : `No anomaly in the ${focus?.checker ?? "configured"} check of the workload below.`;
 }
 
-function addresses({ starts }: BugFacts, { result }: ViewModel): Block[] {
+function addresses({ starts }: BugFacts, { result }: ViewModel): Section | null {
   const label = (node: string): string => {
     const zone = nameIn(result.zones, node);
     return describeNodes([node], result) + (zone === undefined ? "" : ` in zone ${zone}`);
   };
-  const rows = starts.map(({ address, node }) => [
-    code(String(address)),
-    text(label(String(node))),
-  ]);
-  return rows.length === 0 ? [] : section("Nodes", table([["Address", "Node"].map(text), ...rows]));
+  const rows = starts.map(({ address, node }) => [code(String(address)), label(String(node))]);
+  return section("Nodes", table(["Address", "Node"], rows));
 }
 
 /** The commands as they ran, without templates. Nodes with the same command share a section. */
-function commands({ starts }: BugFacts, field: string, title: string): Block[][] {
+function commands({ starts }: BugFacts, field: string, title: string): Maybe<Section>[] {
   const scripts = [...new Set(starts.flatMap((start) => start[field] ?? []))];
   const sections = scripts.slice(0, commandsMax).map((script) => {
     const nodes = starts.filter((start) => start[field] === script).map(({ node }) => node);
-    return [say(`${title} on ${nodes.join(", ")}:`), verbatim(String(script), "sh")];
+    return section(
+      null,
+      paragraph(`${title} on ${nodes.join(", ")}:`),
+      listing(String(script), "sh"),
+    );
   });
-  const rest = paragraph(...prose("The commands of the other nodes are in `run/nodes.json`."));
-  return scripts.length > commandsMax ? [...sections, [rest]] : sections;
+  const rest = paragraph(prose("The commands of the other nodes are in `run/nodes.json`."));
+  return [...sections, scripts.length > commandsMax && section(null, rest)];
 }
 
-function versions({ result: { provenance, seed } }: ViewModel): Block {
+function versions({ result: { provenance, seed } }: ViewModel): Block | null {
   const facts = { ...("system" in provenance && { version: "not recorded" }), ...provenance };
   const rows = versionLabels.flatMap(([pattern, label]) =>
     Object.entries(facts)
       .filter(([key]) => pattern.test(key))
-      .map(([key, value]) => [text(key.replace(pattern, label)), codeOrText(short(value))]),
+      .map(([key, value]) => [key.replace(pattern, label), codeOrText(short(value))]),
   );
   const own = `${provenance["whitewater"]} (commit: ${provenance["commit"]}), seed ${seed}`;
-  return table([["Component", "Version"].map(text), ...rows, ["Whitewater", own].map(text)]);
+  return table(["Component", "Version"], [...rows, ["Whitewater", own]]);
 }
 
 function localNeeds(provenance: Readonly<Record<string, string>>): string[] {
@@ -170,7 +167,7 @@ function localNeeds(provenance: Readonly<Record<string, string>>): string[] {
   ];
 }
 
-function howToRun({ name, view: { result }, shared, images }: BugFacts): Block[] {
+function howToRun({ name, view: { result }, shared, images }: BugFacts): Maybe<Block>[] {
   const { driver, provenance, access } = result;
   const { requirement, isDeterministic } = driverTraits(driver);
   const version = provenance["whitewater"];
@@ -216,11 +213,11 @@ function howToRun({ name, view: { result }, shared, images }: BugFacts): Block[]
     `${result.repeat} --trust`,
   ];
   return [
-    paragraph(...prose(intro)),
+    paragraph(prose(intro)),
     list(needs.map(prose)),
-    verbatim(script.join("\n"), "sh"),
-    paragraph(...prose(exit)),
-    ...(shared.changed.length === 0 ? [] : [paragraph(...prose(changed))]),
+    listing(script.join("\n"), "sh"),
+    paragraph(prose(exit)),
+    shared.changed.length > 0 && paragraph(prose(changed)),
   ];
 }
 

@@ -1,15 +1,14 @@
-import {
-  type Block,
-  paragraph,
-  short,
-  strong,
-  text,
-  verbatim,
-} from "../../../../reports/exports/markdown.ts";
 import { logLines } from "../../../../reports/nodes/log-lines.ts";
 import type { RunFiles } from "../../../../reports/run-files.ts";
+import {
+  type Block,
+  excerpt,
+  type Maybe,
+  paragraph,
+  strong,
+} from "../../../../reports/summary/blocks.ts";
 import type { ViewModel } from "../../../../reports/view-model.ts";
-import { formatMoment } from "../../../../reports/wording/describe.ts";
+import { formatMoment, truncated } from "../../../../reports/wording/describe.ts";
 
 const linesMax = 15;
 const marginNs = 3e9;
@@ -18,7 +17,7 @@ const marginNs = 3e9;
 export function logExcerpts(
   { logs, around }: RunFiles,
   { focuses, bands, result }: ViewModel,
-): Block[] {
+): Maybe<Block>[] {
   const [focus] = focuses;
   const { from = Number.NaN, to = Number.NaN } = bands.find(({ id }) => id === focus?.fault) ?? {};
   const failovers = (result.exercised?.failovers ?? []).filter(
@@ -44,10 +43,9 @@ export function logExcerpts(
           .filter((line) => nearest.includes(line))
           .map((line) => `[${formatMoment(line.at, 3)}] ${line.text}`)
       : log.split("\n").filter(Boolean).slice(-linesMax);
-    const title = paragraph(strong(node), text(isTimed ? ", near the anomaly:" : ", last lines:"));
-    return lines.length === 0
-      ? []
-      : [title, verbatim(lines.map((line) => short(line, 300)).join("\n"))];
+    const caption = [strong(node), isTimed ? ", near the anomaly:" : ", last lines:"];
+    const shown = lines.map((line) => truncated(line, 300));
+    return shown.length === 0 ? [] : excerpt(shown, caption);
   });
-  return excerpts.length > 0 ? excerpts : [paragraph(text("The nodes logged nothing."))];
+  return excerpts.length > 0 ? excerpts : [paragraph("The nodes logged nothing.")];
 }

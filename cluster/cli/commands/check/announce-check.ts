@@ -1,13 +1,14 @@
 import type { CheckResult } from "porcupine-ts";
 import { withClientNames } from "porcupine-ts/internal";
 import type { FileFacts } from "porcupine-ts/node";
+import { resultSections } from "../../../../reports/summary/exploration-summary.ts";
 import { describeAccounting, totalOf } from "../../../../reports/wording/accounting.ts";
 import { checkName } from "../../../../reports/wording/check-name.ts";
 import { formatCount, printable, withClients } from "../../../../reports/wording/describe.ts";
 import { exitCodes } from "../../terminal/exit-code.ts";
 import { verdictRow } from "../../terminal/layout.ts";
 import type { Output } from "../../terminal/output.ts";
-import { printTrialResults } from "../../terminal/trial-results.ts";
+import { printSummary } from "../../terminal/print-summary.ts";
 import { explanationOf } from "./explanation.ts";
 import { type StoredVerdict, storedRows } from "./stored-verdict.ts";
 
@@ -58,11 +59,12 @@ export function announceCheck(output: Output, checked: Checked): void {
     output.paragraph(named(line.trimStart()), " ".repeat(line.search(/\S|$/)));
   }
   if (isNamed) return;
-  printTrialResults(output, {
+  const explored = {
     checks: [{ ...result, checker, tookMs: 0 }],
     subject: stored?.subject ?? "SYSTEM",
     seed: stored?.seed,
-  });
+  };
+  printSummary(output, resultSections(explored, true));
   // A reader may drop operations that its checker ignores, and only the accounting has those.
   const count = accounting ? totalOf(accounting) : facts?.operationCount;
   const took = checkMs === null ? "" : `, checked in ${formatCount(Math.round(checkMs))} ms`;

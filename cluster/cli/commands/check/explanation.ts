@@ -10,10 +10,17 @@ import {
   classByChecker,
   headOf,
 } from "../../../../reports/explanation/by-checker/explain-by-checker.ts";
-import { loggedErrorOf } from "../../../../reports/explanation/nodes/logged-error.ts";
+import {
+  aboutLoggedError,
+  loggedErrorOf,
+} from "../../../../reports/explanation/nodes/logged-error.ts";
+import {
+  anomalyHeading,
+  loggedLines,
+  operationsShownMax,
+} from "../../../../reports/summary/anomaly-summary.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { caveatOf } from "../../../../reports/wording/model-caveat.ts";
-import { anomalyHeading, logExcerpt, operationsShownMax } from "../../terminal/announce-run.ts";
 import { isolationLines, type PlaceOf } from "./isolation-lines.ts";
 import { witnessLines } from "./witness-lines.ts";
 
@@ -56,7 +63,8 @@ function anomalyLines(anomaly: Anomaly, isExplained: boolean, placeOf: PlaceOf):
   const why = reason === undefined ? [] : [`${reason}.`];
   if (isolation !== undefined) return isolationLines(isolation, { why, isExplained, placeOf });
   const logged = loggedErrorOf(anomaly);
-  if (logged !== null) return logExcerpt(logged);
+  if (logged !== null)
+    return [aboutLoggedError(logged), ...loggedLines(logged, true).map((line) => `  ${line}`)];
   if (core.length === 0 && anomaly.kind === "custom" && anomaly.operation !== undefined) {
     const named = [anomaly.operation, ...anomaly.related].map((at) => `op ${at}${placeOf(at)}`);
     return [...why, ...labelled("involved", named.join(", "))];

@@ -1,6 +1,6 @@
 import type { Dependency, IsolationAnomaly, IsolationCase, NamedTransaction } from "porcupine-ts";
+import { operationsShownMax } from "../../../../reports/summary/anomaly-summary.ts";
 import { formatValue, plural } from "../../../../reports/wording/describe.ts";
-import { operationsShownMax } from "../../terminal/announce-run.ts";
 
 /** Where the invocation with this index is in the file, such as ` (line 7)`; empty if the index says that. */
 export type PlaceOf = (index: number) => string;

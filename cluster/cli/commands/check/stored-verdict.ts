@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Verdict } from "porcupine-ts";
 import type { CheckerResult, RunResult } from "../../../../reports/result.ts";
+import type { Row } from "../../../../reports/summary/blocks.ts";
 import { checkName } from "../../../../reports/wording/check-name.ts";
 import { printable } from "../../../../reports/wording/describe.ts";
-import type { Row } from "../../terminal/layout.ts";
 
 /** The verdict of the run that wrote a history. It also rests on traces, logs and faults, which `check` does not read. */
 export type StoredVerdict = Pick<RunResult, "verdict" | "sentence"> & {

@@ -2,11 +2,12 @@ import type { Verdict } from "porcupine-ts";
 import { verdictsWorstFirst } from "porcupine-ts/internal";
 import { firstFew } from "../../../../reports/campaign/unreached-events.ts";
 import { runOutcome } from "../../../../reports/outcome.ts";
+import { type Row, verbatimRow } from "../../../../reports/summary/blocks.ts";
 import { formatCount, plural } from "../../../../reports/wording/describe.ts";
 import { excerptOf } from "../../../simulation/labs/seeds/judge-test.ts";
 import type { TestResult, TestTotals } from "../../../simulation/labs/seeds/sweep-tests.ts";
 import { exitCodes } from "../../terminal/exit-code.ts";
-import { type Row, verbatimRow, verdictRow } from "../../terminal/layout.ts";
+import { verdictRow } from "../../terminal/layout.ts";
 import { type Output, visible, visiblePath } from "../../terminal/output.ts";
 
 /** A run that did not pass, with the path of its output and the command that repeats it. */

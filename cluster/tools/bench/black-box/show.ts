@@ -27,5 +27,5 @@ export async function showRun(plan: RunPlan, planted: Planted): Promise<void> {
   const signals = { drainSignal: signal, abortSignal: signal };
   const request = await withFolder({ ...plan, driver, bug: planted.bug, repeat }, signals);
   const result = await executeRun(request);
-  await announceRun(output, request.runDir, result, { label: "Verdict", text: result.verdict });
+  await announceRun(output, request.runDir, result, result.verdict);
 }
