@@ -21,7 +21,7 @@ const layers = [
   ["workloads/", "workloads", "node checker interfaces nemesis"],
 
   // Stores. They reach `applications` and `simulation` only through the doors below.
-  ["cluster/systems/", "systems", "node checker interfaces workloads"],
+  ["cluster/systems/", "systems", "node checker interfaces nemesis workloads"],
   ["cluster/drivers/docker/", "drivers", "node checker interfaces dockerode"],
   ["cluster/drivers/", "drivers", "node checker interfaces"],
   ["cluster/run/custom-code/", "custom-code", "node checker interfaces workloads systems"],
@@ -210,5 +210,36 @@ forbid("only the Kubernetes driver talks to a cluster", {
     'execa("kubectl", ["apply", "--kustomize", a])',
     "$`kubectl get`",
     'from "../kubernetes/api/kubectl.ts"',
+  ],
+});
+
+const faultNames = readdirSync("nemesis/faults").flatMap(
+  (file) => /^[a-z-]+(?=\.ts$)/.exec(file) ?? [],
+);
+const anyFault = `"(${faultNames.join("|")})"`;
+/** The other names are also ordinary words, such as the `kind` of a signal. */
+const onlyFault = `"(${faultNames.filter((name) => /-|partition|membership|clog/.test(name)).join("|")})"`;
+
+// A `need` is a capability, which may be spelled like a fault. A schedule may name the faults that it injects.
+forbid("no code outside a fault compares fault names, instead of asking `traitsOf`", {
+  // The call proxy and Maelstrom have their own names for what they do.
+  outside: /^nemesis\/faults\/|\/call-proxy\/|\/maelstrom\/faults\.ts$/,
+  patterns: [
+    new RegExp(`(\\bfault|band\\.kind)("\\])?(\\.name)? [!=]== ${anyFault}`, "i"),
+    new RegExp(`((?<!\\bneeds?) [!=]==|case) ${onlyFault}`),
+    new RegExp(`${anyFault}[^\\]]*\\]\\.includes\\((String\\()?[\\w.]*(fault|kind)\\)`),
+    new RegExp(`(faultKinds\\(.*\\)\\.includes|(fault|kind)\\.startsWith)\\(${anyFault}`),
+    /switch \([\w.]*(fault|band\.kind)\)/,
+  ],
+  examples: [
+    'step.fault === "disk"',
+    'entry["fault"] !== "kill"',
+    'band.kind === "wipe"',
+    'name === "power-loss"',
+    'case "partition":',
+    '["kill", "pause"].includes(String(step.fault))',
+    'faultKinds(spec).includes("dns")',
+    'kind.startsWith("crash")',
+    "switch (record.fault) {",
   ],
 });

@@ -154,8 +154,25 @@ export type FaultDisplay = {
 /** `target`: every instance is aimed at the leader. `lookup`: choosing the targets may need to know the leader. */
 export type LeaderUse = "target" | "lookup" | null;
 
+/** An entry of a schedule, as written in YAML. */
+type Entry = Readonly<Record<string, unknown>>;
+
+/** An injection in a stored run. */
+type Injected = {
+  readonly targets: readonly string[];
+  readonly detail: Entry;
+  readonly leader?: string | undefined;
+  readonly leads?: readonly unknown[] | undefined;
+  /** The entry that caused it. */
+  readonly source: Entry;
+};
+
 /** What other code needs to know about a fault, so that it compares no names. All methods must be pure. */
 export type FaultTraits = {
+  /** Its color in reports. Related faults share one. Default: `olive`. */
+  readonly color?: "violet" | "gray" | "teal" | "amber" | "blue" | "brown" | "magenta" | "cyan";
+  /** The entry of `survives` that covers it, if it has none of its own. */
+  readonly promisedWith?: string;
   /** What the heal does to a node, for progress lines. Default: `heal NAME`. */
   readonly healVerb?: string;
   /** Set if the parameter `to` is a value, and not a node. */
@@ -172,6 +189,32 @@ export type FaultTraits = {
   readonly onStandIn?: true;
   /** Set if it only affects client requests that pass through Whitewater's proxy. */
   readonly onClientTraffic?: true;
+  /** Set if it shows whether a caller times out. */
+  readonly testsTimeouts?: true;
+  /** Set if it ends its targets' processes with a signal, and starts them again with the same files. */
+  readonly killsProcess?: true;
+  /** Set if it does nothing else. It may then last no time, and with SIGTERM it is a graceful restart. */
+  readonly onlyRestarts?: true;
+  /** Set if it freezes its targets' processes. */
+  readonly freezes?: true;
+  /** Set if its targets crash later, when they reach a step of their protocol or a call to a port. */
+  readonly armsAt?: "step" | "point";
+  /** Set if it gives each target a faulty disk, which has no effect until it is used. */
+  readonly breaksDisk?: true;
+  /** Set if it runs one of the system's admin commands, which may do anything. */
+  readonly runsCommand?: true;
+  /** Set if it hands the leadership to the node in `to`. */
+  readonly movesLeader?: true;
+  /** Set if it restarts its targets with the version in `to`. */
+  readonly switchesVersion?: true;
+  /** Set if nodes must look up names again afterwards, which their caches may delay. */
+  readonly outdatesNames?: true;
+  /** Set if it never restarts the nodes that it lists under `impaired`. */
+  readonly keepsRunning?: true;
+  /** Set if it takes effect without any requests. */
+  readonly needsNoLoad?: true;
+  /** What shows its effect in the simulator's state, so that it can follow a trigger without probes. */
+  readonly stateProof?: "links" | "down" | "paused" | "leader";
   /** Set if its targets lose all their data. */
   readonly erasesData?: true;
   /** Set if it stops its targets gracefully, and they return in new pods. They keep only their persistent volumes. */
@@ -207,6 +250,12 @@ export type FaultTraits = {
     },
   ): string | null;
   display?(detail: Observation): FaultDisplay;
+  /** The first mistake in an entry that its schema cannot express. The entry is not validated. */
+  checkEntry?(entry: Entry): { path: string[]; message: string; at?: "key" } | null;
+  /** Points an entry at the targets of an injection, which now have this `role`. Default: sets `nodes`. */
+  aimEntry?(entry: Entry, role: unknown, injection: Injected): Entry;
+  /** How a person repeats an instance, if that is simpler than its summary. Follows "At 3.2 s,". */
+  byHand?(words: Record<"targets" | "effects" | "healedAt", string>, detail: Entry): string;
 };
 
 export function isCapability(need: Fault["needs"] | undefined): need is Capability {

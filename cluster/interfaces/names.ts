@@ -3,9 +3,6 @@ import type { NodeName } from "./node-env.ts";
 export const lookupFailures = ["nxdomain", "timeout"] as const;
 export type LookupFailure = (typeof lookupFailures)[number];
 
-/** The faults on names. Each is also a capability, and an entry of `survives`. */
-export const nameFaults = ["dns", "new-address"] as const;
-
 /** How long a correct program may keep the result of a lookup. It is the JVM's default. */
 export const lookupCacheMs = 30_000;
 

@@ -1,4 +1,5 @@
 import { checkers } from "porcupine-ts";
+import { traitsOf } from "../../nemesis/known-faults.ts";
 import { awaitedBy } from "../../workloads/src/clients/read-rounds.ts";
 import { defaultContention, poissonRateMin } from "../../workloads/src/groups-and-phases.ts";
 import { loadOf } from "../../workloads/src/models/model-entry.ts";
@@ -11,7 +12,6 @@ import { ofClusters, ofOneNode } from "../../workloads/src/situations/of-cluster
 import { entriesFor } from "../../workloads/src/situations/situation.ts";
 import { customModel, plainReadOf } from "../../workloads/src/workload-model.ts";
 import { formatDuration, parseRate } from "../../workloads/src/yaml/units.ts";
-import { nameFaults } from "../interfaces/names.ts";
 import type { Shape } from "../interfaces/shape.ts";
 import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
 import { nodeNames, nodesBehind, type Topology } from "../interfaces/topology.ts";
@@ -32,24 +32,9 @@ export const optionalFaults: readonly string[] = [
   "clock",
   "disk-errors",
   "corruption",
-  ...nameFaults,
+  "dns",
+  "new-address",
 ];
-
-/** The entry of `survives` that covers each of the other faults. */
-const promisedWith: Readonly<Record<string, string>> = {
-  clog: "slow-links",
-  "lossy-links": "slow-links",
-  "kill-caller": "kill",
-  "delete-pod": "kill",
-  "evict-pod": "kill",
-  rollout: "kill",
-  "cut-api": "partition",
-  "refuse-requests": "partition",
-  "drop-requests": "partition",
-  "fail-requests": "lose-messages",
-  "lose-responses": "lose-messages",
-  "delay-responses": "slow-links",
-};
 
 /** The number of shards is unknown before the run. With a shard on every node, this leaves about 1 shard in 400 without a key. */
 const keysPerNode = 6;
@@ -78,7 +63,7 @@ export function shapeOf(system: SystemFile): Shape {
   const isPromised = (fault: string): boolean =>
     optionalFaults.includes(fault)
       ? system.survives?.includes(fault) === true
-      : !unpromised.includes(promisedWith[fault] ?? fault);
+      : !unpromised.includes(traitsOf(fault).promisedWith ?? fault);
   const nodes = all.filter((node) => !topology.spares?.includes(node));
   return {
     ...topology,

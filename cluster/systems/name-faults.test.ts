@@ -5,7 +5,6 @@ import { fault as dns } from "../../nemesis/faults/dns.ts";
 import { fault as newAddress } from "../../nemesis/faults/new-address.ts";
 import { movesOf } from "../../workloads/src/search/episodes/moves.ts";
 import type { Driver } from "../interfaces/control.ts";
-import { nameFaults } from "../interfaces/names.ts";
 import { whyNot } from "../run/planning/supported-faults.ts";
 import { shapeOf } from "./default-workload.ts";
 import { readSystem } from "./read-system.ts";
@@ -18,6 +17,8 @@ function read(t: Test, keys: string): SystemFile {
   const file = join(t.testdir({ "system.yaml": text }), "system.yaml");
   return readSystem(file, new Map(Object.entries(models)), () => {});
 }
+
+const nameFaults = ["dns", "new-address"];
 
 t.test("the default run and the search use only the listed faults on names", async (t) => {
   for (const listed of [[], ["dns"], ["new-address"]]) {

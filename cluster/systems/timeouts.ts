@@ -1,3 +1,4 @@
+import { traitsOf } from "../../nemesis/known-faults.ts";
 import { type Diagnostic, type Path, unexpected } from "../../workloads/src/yaml/diagnostic.ts";
 import {
   duration,
@@ -7,7 +8,7 @@ import {
   withDefaults,
 } from "../../workloads/src/yaml/schema.ts";
 import { parseDurationMs } from "../../workloads/src/yaml/units.ts";
-import { lookupCacheMs, nameFaults } from "../interfaces/names.ts";
+import { lookupCacheMs } from "../interfaces/names.ts";
 import {
   callDefaultMs,
   defaultStartMs,
@@ -97,7 +98,7 @@ export function allowForCaches(written: {
   readonly timeouts?: TimeoutsConfig;
   readonly survives?: readonly string[];
 }): Partial<Timeouts> {
-  if (!nameFaults.some((fault) => written.survives?.includes(fault))) return {};
+  if (!written.survives?.some((fault) => traitsOf(fault).outdatesNames)) return {};
   const usual = { ...parseTimeouts(), recoveryMs: recoveryDefaultMs, drainMs: drainDefaultMs };
   const names = ["recovery", "failover", "restart", "drain"] as const;
   const unset = names.filter((name) => written.timeouts?.[name] === undefined);

@@ -1,6 +1,7 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { type Effect, marked } from "../effect.ts";
 import type { Instance } from "../fault.ts";
+import { traitsOf } from "../known-faults.ts";
 import { lastingOf } from "../verdict/survivable.ts";
 import type { FaultRun } from "./fault-run.ts";
 
@@ -51,8 +52,8 @@ export class ActiveFaults {
     return effects;
   }
 
-  isUnproven(fault: string): boolean {
-    return [...this.#runs].some((run) => run.fault === fault && run.isUnproven);
+  hasUnprovenLoss(): boolean {
+    return [...this.#runs].some((run) => traitsOf(run.fault).onClientTraffic && run.isUnproven);
   }
 
   /** Links on which a round trip can take `timeoutMs` or longer. To a client, they are as good as cut. */

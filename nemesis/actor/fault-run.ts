@@ -5,7 +5,6 @@ import { Deadline } from "../../cluster/interfaces/utilities/deadline.ts";
 import type { Instance, Judgement, Observation } from "../fault.ts";
 import { triggered } from "../plan/triggers.ts";
 import { EffectProof } from "../probes/effect-proof.ts";
-import { hasStateProof } from "../probes/state-probe.ts";
 import { isHidden, withoutGone } from "../probes/visible-part.ts";
 import { type FaultValues, tooLate } from "../verdict/fault-records.ts";
 import { whyNotWithStall } from "../verdict/survivable.ts";
@@ -87,7 +86,7 @@ export class FaultRun {
 
   /** Whether its probes are synchronous, and see what other faults hide. */
   get #readsState(): boolean {
-    return this.#options.direct === true && hasStateProof(this.#options.fault);
+    return this.#options.direct === true && this.#options.fault.stateProof !== undefined;
   }
 
   start(): void {
@@ -194,6 +193,7 @@ export class FaultRun {
     const circumstances = {
       ...(leader && { leader }),
       ...(cause !== undefined && { trigger: triggered(cause, context.clock.now()) }),
+      ...(fault.keepsRunning && { keepsRunning: fault.keepsRunning }),
     };
     emit({
       f: "inject",

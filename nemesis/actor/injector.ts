@@ -141,7 +141,7 @@ export class Injector {
   readonly begun = (): Effect[] => this.active.effects({ isInjected: true });
 
   needsQuiet(): boolean {
-    return this.active.isUnproven("lose-messages");
+    return this.active.hasUnprovenLoss();
   }
 
   /** A start that fails shows in the checks of the node's service. */

@@ -4,7 +4,6 @@ import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import type { ClusterView } from "../fault.ts";
 import { injectsIn, kindsRequested } from "../plan/fault-kinds.ts";
 import type { FaultCall } from "../plan/nemesis-spec.ts";
-import { hasStateProof } from "../probes/state-probe.ts";
 import { findLeader, viewCluster, wholeView } from "../probes/view-cluster.ts";
 import { nodesOf, type Subset } from "../targets/subsets.ts";
 import { tooLate, type Unmet } from "../verdict/fault-records.ts";
@@ -145,7 +144,7 @@ export class Scope {
   /** Whether this fault needs no baseline when it follows a trigger. An admin command is proven by its result. */
   isDirect(call: FaultCall): boolean {
     const fault = this.admission.faultCalled(call.fault);
-    const isProvable = hasStateProof(fault) || fault.needs === "orders";
+    const isProvable = fault.stateProof !== undefined || fault.needs === "orders";
     return isProvable && this.options.simulated !== undefined;
   }
 

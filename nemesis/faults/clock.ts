@@ -43,6 +43,7 @@ export const fault: Fault = {
     "{ fault: clock, nodes: minority, offset: -90s..90s, rate: 0.5..2, every: 10s, for: 5s }",
     "{ fault: clock, nodes: leader, offset: 30s, strobe: 200ms, every: 15s, for: 3s }",
   ],
+  color: "amber",
   needs: "clock",
   parameters: {
     nodes: nodesSchema,

@@ -12,6 +12,9 @@ export const fault: Fault = linkFault({
   name: "clog",
   summary: "Hold back messages between nodes and deliver them late",
   examples: ["{ fault: clog, to: leader, drain: 100ms..500ms, every: 10s, for: 2s }"],
+  promisedWith: "slow-links",
+  needsNoLoad: true,
+  stateProof: "links",
   mark: "cut",
   parameters: {
     drain: {

@@ -13,6 +13,7 @@ export const fault: Fault = stopFault({
   examples: [
     "{ fault: crash-point, nodes: leader, point: [before-append, after-append], every: 8s, for: 1s }",
   ],
+  armsAt: "point",
   needs: "crash-point",
   words: {
     point: {

@@ -15,6 +15,7 @@ export const fault: Fault = {
     "{ fault: crash, nodes: coordinator, step: after-decision, for: 3s }",
     "crash: { node: coordinator, at: after-decision } # the same, in short form",
   ],
+  armsAt: "step",
   needs: "crash-step",
   adviceIfIneffective: ({ targets, detail }) =>
     `${targets.join(", ")} never reached ${detail["point"]}. Choose \`nodes\` whose role has that step, or set a longer \`for\``,

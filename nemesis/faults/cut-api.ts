@@ -15,6 +15,9 @@ export const fault: Fault = {
   name: "cut-api",
   summary: "Cut pods off from the Kubernetes API server",
   examples: ["{ fault: cut-api, nodes: leader, for: 40s }"],
+  color: "blue",
+  promisedWith: "partition",
+  keepsRunning: true,
   needs: "cut-api",
   isExclusive: true,
   display: () => ({

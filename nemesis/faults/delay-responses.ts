@@ -6,6 +6,9 @@ export const fault: Fault = edgeFault({
   name: "delay-responses",
   summary: "Delay the responses to a service beyond its timeout",
   examples: ["{ fault: delay-responses, caller: worker, callee: postgres, every: 15s, for: 6s }"],
+  color: "teal",
+  promisedWith: "slow-links",
+  testsTimeouts: true,
   trap: { side: "responses", action: "hold", passMax },
   evidence: (connections, { abandoned }) =>
     `responses were held on ${connections}, of which the caller closed ${abandoned}`,

@@ -10,4 +10,5 @@ export const fault: Fault = podFault("delete", {
   name: "delete-pod",
   summary: "Delete Kubernetes pods, so that their controllers replace them",
   examples: ["{ fault: delete-pod, nodes: leader, every: 30s, for: 1s }"],
+  color: "brown",
 });

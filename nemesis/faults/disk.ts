@@ -32,6 +32,8 @@ export const fault: Fault = {
     "{ fault: disk, nodes: random, kind: [full, write-errors], chance: 30%, for: 2s }",
     '{ fault: disk, nodes: follower, kind: rot, files: "*.wal", for: 1s }',
   ],
+  color: "brown",
+  breaksDisk: true,
   needs: "disk",
   damagesFiles: ({ kind }) => kind !== "slow" && kind !== "full" && kind !== "stall",
   variants: {

@@ -10,4 +10,5 @@ export const fault: Fault = podFault("evict", {
   name: "evict-pod",
   summary: "Evict Kubernetes pods, unless a disruption budget refuses it",
   examples: ["{ fault: evict-pod, nodes: random, every: 30s, for: 1s }"],
+  color: "magenta",
 });

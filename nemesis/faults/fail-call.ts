@@ -52,6 +52,7 @@ export const fault: Fault = {
   examples: [
     '{ fault: fail-call, caller: api, callee: postgres, call: "COMMIT 91bc", how: reset-after, every: 3s }',
   ],
+  color: "cyan",
   needs: "named-calls",
   onEdge: "traps",
   onNamedCall: true,

@@ -14,6 +14,8 @@ export const fault: Fault = edgeFault({
   name: "fail-requests",
   summary: "Make a stand-in respond with an error status, before or after the effect",
   examples: ["{ fault: fail-requests, callee: payments, with: 500-after, every: 5s, for: 1s }"],
+  color: "amber",
+  promisedWith: "lose-messages",
   onStandIn: true,
   choices: {
     with: {

@@ -9,6 +9,8 @@ export const fault: Fault = atFileOperation(
     examples: [
       "{ fault: kill-at-io, nodes: leader, operation: rename snapshot.tmp, moment: after, every: 20s }",
     ],
+    color: "gray",
+    killsProcess: true,
     needs: "kill",
     healVerb: "restart",
     stop: (control, node, done) => control.kill(node, done),

@@ -14,6 +14,8 @@ const hold = edgeFault({
   name: "kill-caller",
   summary: "Deliver a service's requests, hold the responses, and kill the service",
   examples: ["{ fault: kill-caller, caller: worker, callee: payments, every: 8s, for: 500ms }"],
+  color: "magenta",
+  promisedWith: "kill",
   onEdge: "kills-caller",
   trap: { side: "responses", action: "hold", passMax },
   evidence: (connections) => `responses were held on ${connections}`,

@@ -41,6 +41,7 @@ export const fault: Fault = {
     "{ fault: limit-memory, nodes: leader, to: 50%, every: 20s, for: 5s }",
     "{ fault: limit-memory, to: 64MiB, every: 20s, for: 10s }",
   ],
+  color: "magenta",
   ...memory,
   restarted: restartedUnderLimit,
   hasOwnTo: true,

@@ -10,6 +10,7 @@ export const fault: Fault = linkFault({
   examples: [
     "{ fault: lossy-links, nodes: all, direction: both, loss: 5%..30%, every: 10s, for: 3s }",
   ],
+  promisedWith: "slow-links",
   mark: "lossy",
   parameters: {
     loss: {

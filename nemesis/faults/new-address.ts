@@ -2,7 +2,7 @@ import type { AddressState } from "../../cluster/interfaces/names.ts";
 import { forEach } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault } from "../fault.ts";
 import { partOf as looksAt } from "../probes/stop-probe.ts";
-import { fault as kill } from "./kill.ts";
+import { killing } from "./kill.ts";
 import {
   allSeen,
   coursesOf,
@@ -13,22 +13,23 @@ import {
 
 /** Restarts its targets with their names and their data, but at other addresses. This finds peers that resolve a name only once. */
 export const fault: Fault = {
-  ...kill,
+  ...killing,
   name: "new-address",
   summary: "Stop nodes, and restart them with a new IP address",
   examples: ["{ fault: new-address, nodes: random, every: 40s, for: 1s }"],
+  outdatesNames: true,
   needs: "new-address",
   display: () => ({ shape: "new-address", stop: "moving to a new IP address" }),
 
   inject(context, instance, done) {
     const { move } = partOf(context.control, "addresses");
-    kill.inject(context, instance, (error) =>
+    killing.inject(context, instance, (error) =>
       error === null ? forEach(instance.targets, move, done) : done(error),
     );
   },
 
   probe(context, instance, done) {
-    kill.probe(context, instance, (_, answers) =>
+    killing.probe(context, instance, (_, answers) =>
       probeStates("addresses")(context, instance, (error, addresses) =>
         done(error, { answers, addresses }),
       ),
@@ -36,7 +37,7 @@ export const fault: Fault = {
   },
 
   judge(instance, looks) {
-    const stopped = kill.judge(instance, looksAt(looks, "answers"));
+    const stopped = killing.judge(instance, looksAt(looks, "answers"));
     const courses = coursesOf<AddressState>(instance.targets, looksAt(looks, "addresses"));
     const hasMoved = allSeen(
       courses,

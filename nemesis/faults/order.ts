@@ -19,6 +19,7 @@ export const fault: Fault = {
   name: "order",
   summary: "Run an admin command from the system file on nodes, such as a promotion",
   examples: ["{ fault: admin, order: promote, nodes: n2, for: 1s }"],
+  runsCommand: true,
   needs: "written-orders",
   isUnrepeatable: true,
   failsBySetup: true,

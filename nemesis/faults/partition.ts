@@ -16,6 +16,7 @@ import {
 import { drawNodes, namesIn, nodesSchema } from "../targets/select-nodes.ts";
 import { ledNodes } from "../targets/subsets.ts";
 import { unlessCut } from "./shared/link-fault.ts";
+import { aimEntry, checkEntry } from "./shared/partition-entries.ts";
 
 /** Explicit sides of the partition, instead of a shape. */
 const groupsSchema = {
@@ -59,6 +60,13 @@ export const fault: Fault = {
     "{ fault: partition, shape: [isolate-leader, halves], every: 10s..20s, for: 5s }",
     "{ fault: partition, groups: [[n1, n2], [n3, n4, n5]], every: 15s, for: 4s }",
   ],
+  color: "violet",
+  needsNoLoad: true,
+  stateProof: "links",
+  byHand: ({ effects, healedAt }) =>
+    `partition the network between the nodes: ${effects}. Clients still reach all nodes. Heal it at ${healedAt}.`,
+  checkEntry,
+  aimEntry,
   needs: "cut",
   parameters: {
     shape: {

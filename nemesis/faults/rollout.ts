@@ -24,6 +24,7 @@ const deletion = podFault("delete", {
   name: "rollout",
   summary: "Replace Kubernetes pods one at a time, each after the previous one is ready",
   examples: ["{ fault: rollout, for: 1s }"],
+  color: "cyan",
 });
 
 /**

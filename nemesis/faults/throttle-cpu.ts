@@ -32,6 +32,7 @@ export const fault: Fault = {
   name: "throttle-cpu",
   summary: "Limit nodes to a share of one CPU core",
   examples: ["{ fault: throttle-cpu, nodes: leader, cpus: 0.02..0.1, every: 15s, for: 5s }"],
+  color: "magenta",
   ...changesSetting("throttle-cpu", cpusIn),
   display: ({ cpus }) => ({
     clause: `was limited to ${cpus} CPUs`,

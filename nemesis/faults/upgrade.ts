@@ -42,6 +42,8 @@ export const fault: Fault = {
     "{ fault: upgrade, to: next, for: 20s }",
     "{ fault: upgrade, to: next, nodes: minority, rollback: false, for: 10s }",
   ],
+  color: "cyan",
+  switchesVersion: true,
   needs: "upgrade",
   isUnrepeatable: true,
   hasOwnTo: true,

@@ -8,6 +8,7 @@ const stop = stopFault({
   name: "wipe",
   summary: "Kill nodes and restart them with an empty disk, which Raft does not tolerate",
   examples: ["{ fault: wipe, nodes: minority, every: 12s, for: 1s }"],
+  color: "brown",
   needs: "wipe",
   healVerb: "restart",
   effect: (targets, hasRealDisks) => ({

@@ -80,22 +80,16 @@ const ofTransfer: Proof = (state) => ({
   },
 });
 
-const proofs: ReadonlyMap<string, Proof> = new Map([
-  ["partition", ofLinks],
-  ["clog", ofLinks],
-  ["kill", ofNodes("down")],
-  ["power-loss", ofNodes("down")],
-  ["pause", ofNodes("paused")],
-  ["transfer", ofTransfer],
-]);
-
-export function hasStateProof({ name }: Fault): boolean {
-  return proofs.has(name);
-}
+const proofs: Readonly<Record<NonNullable<Fault["stateProof"]>, Proof>> = {
+  links: ofLinks,
+  down: ofNodes("down"),
+  paused: ofNodes("paused"),
+  leader: ofTransfer,
+};
 
 /** The same fault, with probes that read the simulator's state and finish synchronously. */
 export function provenByState(fault: Fault, state: WorldState): Fault {
-  return { ...fault, ...proofs.get(fault.name)?.(state) };
+  return fault.stateProof ? { ...fault, ...proofs[fault.stateProof](state) } : fault;
 }
 
 /** The entries that both observations have. Another fault may have hidden the rest. */

@@ -9,7 +9,7 @@ import {
 import type { CallsLine } from "../../cluster/interfaces/calls.ts";
 import type { Group } from "../../cluster/interfaces/topology.ts";
 import type { Effect } from "../effect.ts";
-import type { FaultDisplay, Observation, Observations } from "../fault.ts";
+import type { FaultDisplay, FaultTraits, Observation, Observations } from "../fault.ts";
 import { traitsOf } from "../known-faults.ts";
 
 /**
@@ -107,7 +107,8 @@ export type FaultValues = Pick<CheckedValues, "healed" | "quorum"> & {
   readonly inject: Fields<
     "fault" | "targets" | "detail" | "effect" | "groups" | "leader" | "leads" | "trigger"
   > &
-    Fields<"situation" | "partOf">;
+    Fields<"situation" | "partOf"> &
+    Pick<FaultTraits, "keepsRunning">;
   /** The injection is complete, or failed (then the heal follows immediately). */
   readonly injected: CheckedValues["healed"];
   /** The heal begins, `lateNs` after it was due. */

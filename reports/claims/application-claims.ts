@@ -1,4 +1,5 @@
 import type { ApplicationResult, NotTested, Place } from "../application-result.ts";
+import { traitsOf } from "../nodes/fault-traits.ts";
 import { plural } from "../wording/describe.ts";
 import { placeName } from "../wording/node-list.ts";
 import type { SettledClaim } from "./claim.ts";
@@ -37,7 +38,8 @@ export function placeClaims({ services, edges, notTested }: ApplicationResult): 
   // A campaign must see that another run reached the timeout.
   const timeouts = edges.flatMap(({ faults, ...place }): SettledClaim[] => {
     const claim = claimAt(place, aspects["timeout-not-reached"]);
-    const { "delay-responses": witnesses = 0 } = faults;
+    const [, witnesses = 0] =
+      Object.entries(faults).find(([kind]) => traitsOf(kind).testsTimeouts) ?? [];
     const isReached = witnesses > 0 && !untested.some(({ id }) => id === claim.id);
     return isReached
       ? [{ ...claim, status: "held", witnesses, evidence: "the caller timed out" }]

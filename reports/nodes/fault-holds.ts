@@ -3,6 +3,7 @@ import { outcomes } from "../operations/operation.ts";
 import type { OperationTable } from "../operations/operation-table.ts";
 import type { TimeWindow } from "./anomaly-windows.ts";
 import type { FaultBand, NodeEffect } from "./fault-bands.ts";
+import { traitsOf } from "./fault-traits.ts";
 import type { NodeTrace } from "./trace-scan.ts";
 
 /** From the first to the last line that each incarnation of a node traced, in order, by node. */
@@ -41,7 +42,7 @@ export function asFelt(bands: readonly FaultBand[], signs: Signs): FaultBand[] {
       return timesDown(effect, band, silencesOf(lives, signs.endNs));
     }
     // Without a trace, the effect of a disk fault on a node is unknown.
-    if (state === "down" && band.kind === "disk") return [];
+    if (state === "down" && traitsOf(band.kind).breaksDisk) return [];
     if (state !== "down" && state !== "paused") return [effect];
     answers ??= answersOf(signs.table);
     const code = signs.table.codeOf(node);
@@ -75,7 +76,8 @@ function timesDown(
 ): readonly NodeEffect[] {
   const met = silences.filter(({ from, to }) => from < band.to && to > band.from);
   // A kill shortly before the end of the run leaves no visible gap.
-  if (met.length === 0) return band.effective === true && band.kind !== "disk" ? [effect] : [];
+  if (met.length === 0)
+    return band.effective === true && !traitsOf(band.kind).breaksDisk ? [effect] : [];
   const isRetired = band.touched.some(
     ({ node, state }) => node === effect.node && state === "retired",
   );

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
+import { declaredTraits } from "../../../reports/nodes/declared-traits.ts";
 import { campaignSchema } from "../../../workloads/src/reader/campaign-schema.ts";
 import { loadWorkload } from "../../../workloads/src/reader/load-workload.ts";
 import { nemesisSchema } from "../../../workloads/src/reader/nemesis-schema.ts";
@@ -11,6 +12,7 @@ import { systemSchema } from "../../systems/system-schema.ts";
 import { describeFault } from "./describe-fault.ts";
 import { keyRows } from "./key-rows.ts";
 import { generatePages } from "./pages.ts";
+import { reportedTraits } from "./reported-traits.ts";
 
 const registries = await loadRegistries();
 
@@ -18,6 +20,10 @@ t.test("the reference pages are current (if not, run npm run schemas)", async (t
   for (const [page, text] of await generatePages()) {
     t.equal(readFileSync(join(projectRoot, page), "utf8"), text, page);
   }
+});
+
+t.test("reports have the current traits of each fault (if not, run npm run schemas)", async (t) => {
+  t.strictSame(declaredTraits, reportedTraits());
 });
 
 t.test("every key of every file has a description", async (t) => {

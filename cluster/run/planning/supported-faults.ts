@@ -10,7 +10,6 @@ import { currentName } from "../../interfaces/aliases.ts";
 import type { Capability } from "../../interfaces/control.ts";
 import { containersOf, hostedOf } from "../../interfaces/deployment.ts";
 import { hasMemberCommands } from "../../interfaces/members.ts";
-import { nameFaults } from "../../interfaces/names.ts";
 import { podNeeds, whyNoDiskFaults } from "../../interfaces/pods.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import type { RunRequest } from "../run-request.ts";
@@ -22,6 +21,7 @@ type Run = Pick<RunRequest, "driver" | "system" | "faults">;
 type Unsupported = Map<string, { readonly reason: string; readonly need: string }>;
 
 const callNeeds = ["calls", "named-calls"];
+const nameNeeds = ["dns", "new-address"];
 
 /** Why the driver or the system does not support a kind of fault; null if both do. */
 export function whyNot(
@@ -50,7 +50,7 @@ export function whyNot(
     return `${system.name} defines no crash steps`;
   if (need === "trace-io" && deployment.kind === "program")
     return `${system.name} is built in. Use \`crash-point\` in the simulator`;
-  if ((need === "dns" || need === "new-address") && deployment.kind === "program")
+  if (nameNeeds.includes(need ?? "") && deployment.kind === "program")
     return `${system.name} is built in, and its nodes look up no names`;
   if (need === "new-address" && hasFixedAddresses(system))
     return `${system.name} has fixed addresses. Use names instead of \`ipv4_address\`, and of \`ip\` in a node's command, environment, files, setup or join`;
@@ -185,7 +185,7 @@ export function whyUnsupported(
   for (const [name, { reason, need }] of unsupported) {
     namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), currentName("faults", name)]);
     if (
-      ["orders", "written-orders", "crash-step", ...callNeeds, ...podNeeds, ...nameFaults].includes(
+      ["orders", "written-orders", "crash-step", ...callNeeds, ...podNeeds, ...nameNeeds].includes(
         need,
       )
     )

@@ -1,4 +1,5 @@
 import type { Op } from "porcupine-ts";
+import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { faultKinds } from "../../../nemesis/plan/fault-kinds.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import { TrafficLog } from "../../../reports/traffic/traffic-log.ts";
@@ -225,7 +226,7 @@ class MaelstromRun implements HostedRun {
   #silence(node: NodeName, what: string, isRestart: boolean): CheckerResult {
     const hint = this.#router.stray ?? "End each message with a line break, and flush the output";
     if (!isRestart) return this.#violation(node, `${what}. ${hint}`);
-    if (faultKinds(this.#request.workload.nemesis).every((kind) => kind === "kill"))
+    if (faultKinds(this.#request.workload.nemesis).every((kind) => traitsOf(kind).onlyRestarts))
       return this.#violation(node, `${what} of its restart`);
     const doubt = "Another fault may have delayed it, so test with kills alone";
     return outcome("protocol", "unknown", `${node} ${what} of its restart. ${doubt}`);

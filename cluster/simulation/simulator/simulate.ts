@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { Op } from "porcupine-ts";
+import { knownFaults } from "../../../nemesis/known-faults.ts";
 import { faultKinds } from "../../../nemesis/plan/fault-kinds.ts";
 import { faultRecords } from "../../../nemesis/verdict/fault-records.ts";
 import type { Burst } from "../../../reports/campaign/event-coverage.ts";
@@ -148,7 +149,8 @@ function simulateIn(create: typeof createWorld, simulation: Simulation): Simulat
   });
   observer.begin(world);
   const bursts = followEvents(world);
-  if (faultKinds(workload.nemesis).includes("late-messages")) world.control.keepFrames?.();
+  if (faultKinds(workload.nemesis).some((kind) => knownFaults.get(kind)?.needs === "repeat-frames"))
+    world.control.keepFrames?.();
   const ops: Op[] = [];
   const unhealthy = bringUp(simulation, world);
   const executed = unhealthy === null ? execute(simulation, world, ops, alone) : emptyRun;

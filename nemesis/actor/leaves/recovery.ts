@@ -1,8 +1,8 @@
 import type { Outage } from "porcupine-ts/internal";
-import { nameFaults } from "../../../cluster/interfaces/names.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import { Deadline } from "../../../cluster/interfaces/utilities/deadline.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
+import { traitsOf } from "../../known-faults.ts";
 import { faultKinds } from "../../plan/fault-kinds.ts";
 import { drawMs } from "../../plan/plan-faults.ts";
 import { podDeadline } from "../../probes/pod-deadline.ts";
@@ -192,7 +192,7 @@ export class Recovery {
   *#untilAllWrite(sinceNs: number, dueMs: () => number): Routine {
     const scope = this.#scope;
     const { spec, operationMs = 0 } = scope.options;
-    if (!nameFaults.some((name) => faultKinds(spec).includes(name))) return;
+    if (!faultKinds(spec).some((kind) => traitsOf(kind).outdatesNames)) return;
     const { leadership } = this.#load;
     const after = this.#latest?.id;
     if (after === undefined) return;

@@ -18,13 +18,14 @@ export const passMax = 7;
 
 export const service = { title: "the name of a service", type: "string" };
 
-type EdgeFault = Pick<Fault, "name" | "summary" | "examples" | "onEdge" | "onStandIn"> & {
-  /** Further parameters. An instance gets a random value for each one that is not set. */
-  readonly choices?: Readonly<Record<string, { enum: readonly string[]; description: string }>>;
-  readonly trap: Trap | ((detail: Observation) => Failure);
-  /** Describes the affected connections, such as `3 connections`, in a sentence. */
-  evidence(connections: string, state: Partial<TrapState>): string;
-};
+type EdgeFault = FaultTraits &
+  Pick<Fault, "name" | "summary" | "examples"> & {
+    /** Further parameters. An instance gets a random value for each one that is not set. */
+    readonly choices?: Readonly<Record<string, { enum: readonly string[]; description: string }>>;
+    readonly trap: Trap | ((detail: Observation) => Failure);
+    /** Describes the affected connections, such as `3 connections`, in a sentence. */
+    evidence(connections: string, state: Partial<TrapState>): string;
+  };
 
 /** A fault on the calls from one service to another. Its evidence is the traffic that it affected. */
 export function edgeFault({

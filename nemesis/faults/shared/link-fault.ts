@@ -42,6 +42,10 @@ export function linkFault({ mark, parameters, detail, draw, ...given }: LinkFaul
     },
     required: [],
     isExclusive: mark !== "cut",
+    checkEntry: ({ from, to, nodes, direction }) =>
+      (from ?? to) !== undefined && (nodes ?? direction) !== undefined
+        ? { path: [], message: "expected from and to, or nodes and direction, got both" }
+        : null,
 
     resolve(view, written, rng) {
       // A node's counters cannot distinguish two instances.

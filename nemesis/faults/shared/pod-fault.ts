@@ -28,12 +28,13 @@ export function removePod(
 /** A fault that removes the pods of its targets. A pod can return before any probe misses it, so its UID is the evidence. */
 export function podFault(
   how: "delete" | "evict",
-  named: Pick<Fault, "name" | "summary" | "examples">,
+  named: Pick<Fault, "name" | "summary" | "examples" | "color">,
 ): Fault {
   return {
     ...named,
     needs: "replace-pod",
     replacesPods: true,
+    promisedWith: "kill",
     healVerb: "await the pod of",
     parameters: { nodes: nodesSchema },
     required: [],

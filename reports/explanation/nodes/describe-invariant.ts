@@ -1,12 +1,12 @@
 import type { Anomaly } from "porcupine-ts";
 import type { FaultBand } from "../../nodes/fault-bands.ts";
+import { traitsOf } from "../../nodes/fault-traits.ts";
 import type { AnomalyAnalysis } from "../anomaly-analysis.ts";
 import { detailOf } from "../anomaly-detail.ts";
 import { joinClauses } from "../join-clauses.ts";
 import { invariantOf, recordClause, ruleOfInvariant } from "../raft/broken-invariant.ts";
 import { likely, type Rule } from "../raft/rules.ts";
 import type { Explained, RunFacts } from "../run-facts.ts";
-import { cutsPower } from "../values/lost-at-power-loss.ts";
 import { duringBand, faultNear, heldEffects, type NearFault } from "./nearest-fault.ts";
 
 /** Invariants that a node violates by losing state across a restart. */
@@ -47,7 +47,8 @@ export function describeExit(
       "a node must write its persistent state to disk completely before it responds (Raft paper, figure 2)";
     return explained(finding, fault, isCorrupt ? likely(whole, because) : null);
   }
-  const point = fault?.band.kind === "crash-point" ? (fault.band.shape ?? null) : null;
+  const point =
+    fault && traitsOf(fault.band.kind).armsAt === "point" ? (fault.band.shape ?? null) : null;
   const crashed = point === null ? "" : `, which had crashed ${point}`;
   const lost = `entries ${gap.from} to ${gap.to} are in neither the log nor the snapshot of ${node}${crashed}`;
   const text = `${lost}; ${finding.text}`;
@@ -75,7 +76,8 @@ export function describeFailedRestart(
   { bands }: RunFacts,
 ): Explained {
   const fault = heldEffects(bands).findLast(
-    ({ band, effect }) => cutsPower(band) && effect.node === node && band.from <= time,
+    ({ band, effect }) =>
+      traitsOf(band.kind).cutsPower && effect.node === node && band.from <= time,
   );
   const sentence = joinClauses([finding.text]);
   return { ...finding, sentence, rule: null, serving: null, fault: fault ?? null };
@@ -100,7 +102,8 @@ function explained(
 
 /** `crash-point after-replace`, `disk full`. */
 function nameOf({ kind, shape }: FaultBand): string {
-  return (kind.startsWith("crash") || kind === "disk") && shape != null ? `${kind} ${shape}` : kind;
+  const { armsAt, breaksDisk } = traitsOf(kind);
+  return (armsAt || breaksDisk) && shape != null ? `${kind} ${shape}` : kind;
 }
 
 /** The fault on the node that first showed the violation, or failing that on the nodes that it contradicts. */

@@ -1,5 +1,6 @@
 import { electorateName } from "porcupine-ts/internal";
 import { type FaultBand, nodesHit } from "../../nodes/fault-bands.ts";
+import { traitsOf } from "../../nodes/fault-traits.ts";
 import { hasElectorates, reportAt } from "../../nodes/reported-roles.ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { formatKey, formatMoment } from "../../wording/describe.ts";
@@ -41,7 +42,7 @@ export function bandsFor(finding: AnomalyAnalysis, facts: RunFacts): readonly Fa
     const matters = (node: string): boolean =>
       members.includes(node) || !reports.get(node)?.some(({ shard }) => shard !== undefined);
     // Any node may have received the command that moved the key.
-    const mayMoveKey = names.length > 1 && band.kind === "order";
+    const mayMoveKey = names.length > 1 && traitsOf(band.kind).runsCommand;
     const isCut = band.touched.some(({ node, state }) => state === "cut" && members.includes(node));
     return members.length === 0 || mayMoveKey || isCut || nodesHit(band).some(matters) ? band : [];
   });

@@ -1,5 +1,6 @@
 import type { TimeWindow } from "../../nodes/anomaly-windows.ts";
 import { type FaultBand, heldDuring, type NodeEffect } from "../../nodes/fault-bands.ts";
+import { traitsOf } from "../../nodes/fault-traits.ts";
 import { formatMoment } from "../../wording/describe.ts";
 
 /** A fault that ended up to this long ago may still explain a response, since a resumed leader serves stale state. */
@@ -68,9 +69,10 @@ const lateNs = 0.1e9;
 export function duringBand(band: FaultBand, effect: NodeEffect | null = null): string {
   const { from, to } = effect === null ? band : heldDuring(band, effect);
   const decimals = to - from < 1e7 ? 3 : to - from < 1e9 ? 2 : 1;
+  const { breaksDisk, armsAt } = traitsOf(band.kind);
   // A faulty disk has no effect until it is used.
-  const isLate = band.kind !== "disk" && from - band.from >= lateNs;
-  const verb = band.kind.startsWith("crash") ? "armed" : "requested";
+  const isLate = !breaksDisk && from - band.from >= lateNs;
+  const verb = armsAt ? "armed" : "requested";
   const late = isLate ? ` (${verb} at ${formatMoment(band.from, decimals)})` : "";
   const until = to === Number.POSITIVE_INFINITY ? " onward" : ` to ${formatMoment(to, decimals)}`;
   const proof = band.effective === null && effect?.from === undefined ? " (not verified)" : "";

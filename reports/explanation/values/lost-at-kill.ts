@@ -1,5 +1,6 @@
 import { type FaultBand, heldDuring } from "../../nodes/fault-bands.ts";
 import { holdsWithinNs } from "../../nodes/fault-holds.ts";
+import { traitsOf } from "../../nodes/fault-traits.ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { formatMoment, isRead } from "../../wording/describe.ts";
 import type { AnomalyAnalysis } from "../anomaly-analysis.ts";
@@ -7,8 +8,6 @@ import type { NearFault } from "../nodes/nearest-fault.ts";
 import type { RunFacts } from "../run-facts.ts";
 import { valueWritten } from "./value-written.ts";
 import { isSame, versionKnown } from "./versions.ts";
-
-const kills = ["kill", "kill-at-io", "new-address"];
 
 /**
  * Finds the kill in which the serving node lost its state for the key: it returned newer state before the kill, and older
@@ -36,7 +35,7 @@ export function lostAtKill(
       band.touched.find((one) => one.node === asked && one.state === "down"),
     );
     const [effect] = effects;
-    if (!kills.includes(band.kind) || band.effective !== true) continue;
+    if (!traitsOf(band.kind).killsProcess || band.effective !== true) continue;
     if (effect === undefined || effects.includes(undefined)) continue;
     if (lastNs > (band.stoppedAt ?? band.from) + holdsWithinNs || call < band.to) continue;
     // The data may have been lost at an earlier failover, long before a read showed it.
@@ -44,7 +43,7 @@ export function lostAtKill(
       (other) => other.from < band.from && other.to > lastNs && mayLoseState(other, nodes),
     );
     const hasCommand = bands.some(
-      ({ kind, from, to }) => kind === "order" && to > lastNs && from < call,
+      ({ kind, from, to }) => traitsOf(kind).runsCommand && to > lastNs && from < call,
     );
     return isFirst && !hasCommand ? { band, effect } : null;
   }

@@ -1,4 +1,5 @@
 import type { FaultBand } from "../../nodes/fault-bands.ts";
+import { traitsOf } from "../../nodes/fault-traits.ts";
 import { formatMoment } from "../../wording/describe.ts";
 import { type AnomalyAnalysis, endOf } from "../anomaly-analysis.ts";
 import { duringBand, type NearFault } from "../nodes/nearest-fault.ts";
@@ -11,14 +12,17 @@ export function lostAtOrder(
   if (kind !== "lost-write" || culprit === null || rival === null) return null;
   const band = bands.findLast(
     ({ kind, effective, from }) =>
-      kind === "order" && effective === true && from >= endOf(rival) && from <= culprit.call,
+      traitsOf(kind).runsCommand &&
+      effective === true &&
+      from >= endOf(rival) &&
+      from <= culprit.call,
   );
   return band === undefined ? null : { band, effect: null };
 }
 
 /** `partition halves was active from 9.2 s to 12.3 s`. An admin command has no duration. */
 export function activeClause(band: FaultBand): string {
-  if (band.kind !== "order") return `${band.label} was active ${duringBand(band)}`;
+  if (!traitsOf(band.kind).runsCommand) return `${band.label} was active ${duringBand(band)}`;
   const nodes = band.targets.join(" and ");
   return `${nodes} had received the admin command ${band.shape} at ${formatMoment(band.from, 1)}`;
 }

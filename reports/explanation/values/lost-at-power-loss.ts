@@ -1,5 +1,6 @@
 import type { FaultBand } from "../../nodes/fault-bands.ts";
 import { holdsWithinNs } from "../../nodes/fault-holds.ts";
+import { traitsOf } from "../../nodes/fault-traits.ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { formatMoment, isRead } from "../../wording/describe.ts";
 import { type AnomalyAnalysis, endOf } from "../anomaly-analysis.ts";
@@ -62,14 +63,10 @@ export function lostAtPowerLoss(
   return { band, effect, headline: `after ${name}`, clause: lossClause(band, who) };
 }
 
-export function cutsPower({ kind }: FaultBand): boolean {
-  return kind === "power-loss" || kind === "power-loss-at-io";
-}
-
 /** The power losses that discarded unsynced writes, each from the moment of its cut. */
 export function lossesOfWrites(bands: readonly FaultBand[]): FaultBand[] {
   return bands
-    .filter((band) => cutsPower(band) && band.effective && !band.keepsUnsynced)
+    .filter((band) => traitsOf(band.kind).cutsPower && band.effective && !band.keepsUnsynced)
     .map((band) => (band.stoppedAt ? { ...band, from: band.stoppedAt } : band));
 }
 
@@ -100,6 +97,7 @@ function lossClause({ unsyncedLostMs }: FaultBand, who: string): string {
 }
 
 function mayLoseData(band: FaultBand, nodes: readonly string[]): boolean {
-  const isOnFiles = band.kind === "wipe" || (band.kind === "disk" && band.shape !== "slow");
+  const { erasesData, breaksDisk } = traitsOf(band.kind);
+  const isOnFiles = erasesData || (breaksDisk && band.shape !== "slow");
   return isOnFiles ? band.effective === true : mayLoseState(band, nodes);
 }

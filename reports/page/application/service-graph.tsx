@@ -4,6 +4,7 @@ import type { RunResult } from "../../result.ts";
 import { plural } from "../../wording/describe.ts";
 import { clients, placeName } from "../../wording/node-list.ts";
 import { suspectedPlaces, suspectKind } from "../../wording/suspect.ts";
+import { hueOf } from "../shared/fault-color.ts";
 import { Section, Table } from "../shared/table.tsx";
 import { type Cell, layOutGraph } from "./graph-layout.ts";
 
@@ -40,7 +41,7 @@ export function Services({ result }: { result: RunResult }): VNode | null {
             <td>
               {Object.entries(part.faults).map(([kind, count]) => (
                 <span key={kind} class="tally">
-                  <i class={`swatch fault ${kind}`} /> {count} {kind}
+                  <i class="swatch fault" style={hueOf(kind)} /> {count} {kind}
                 </span>
               ))}
             </td>
@@ -76,7 +77,7 @@ function Graph({ application, stateOf }: { application: ApplicationResult; state
               {Object.keys(edge.faults).map((kind, place, { length }) => (
                 <circle
                   key={kind}
-                  class={kind}
+                  style={hueOf(kind)}
                   r={4}
                   cy={10}
                   cx={11 * (place - (length - 1) / 2)}

@@ -5,6 +5,7 @@ import { type NodeLane, roleName, type StateSpan } from "../../nodes/node-lanes.
 import { formatMoment, formatTook } from "../../wording/describe.ts";
 import { isByPosition } from "../../wording/notation.ts";
 import { Link, LogLink } from "../address/links.tsx";
+import { hueOf } from "../shared/fault-color.ts";
 import { percent, stretch } from "./core-place.ts";
 import { isSeen, placeOn, type Stretch } from "./core-scale.ts";
 import { statesSeen } from "./core-states.ts";
@@ -46,7 +47,7 @@ export function BandRow({ band, scale, isBlamed }: BandProps): VNode {
           {formatTimes(band)}
           {after}
         </span>
-        <i class={`band solid ${kind}`} style={stretch(scale, from, to)} />
+        <i class="band solid" style={{ ...stretch(scale, from, to), ...hueOf(kind) }} />
       </span>
     </div>
   );

@@ -2,6 +2,7 @@ import type { VNode } from "preact";
 import { isOverBefore } from "../../explanation/anomaly-analysis.ts";
 import type { NodeLane } from "../../nodes/node-lanes.ts";
 import { hasRealTime } from "../../wording/notation.ts";
+import { hueOf } from "../shared/fault-color.ts";
 import type { CoreRowPlaces } from "./core-rows.ts";
 import type { Stretch } from "./core-scale.ts";
 import { statesSeen } from "./core-states.ts";
@@ -45,7 +46,7 @@ export function CoreKey({ rows, lanes, scale, tint, isStuck }: Props): VNode {
     [kinds.has("done"), "copy done", `${copy} ${isLock ? "succeeded" : "acknowledged"}`],
     [kinds.has("refused"), "copy refused", `${copy} rejected`],
     [kinds.has("unknown"), "copy unknown", `${copy} with unknown outcome`],
-    [tint !== undefined, `tint ${tint}`, "related fault"],
+    [tint !== undefined, "tint", "related fault"],
     [
       states.has("cut") || states.has("partly-cut"),
       "",
@@ -54,7 +55,7 @@ export function CoreKey({ rows, lanes, scale, tint, isStuck }: Props): VNode {
     [states.has("retired"), "", "retired: permanently down, because its data is unreliable"],
   ];
   return (
-    <ul class="core-key" aria-label="Legend of the anomaly">
+    <ul class="core-key" aria-label="Legend of the anomaly" style={hueOf(tint ?? "")}>
       {entries.map(
         ([isShown, sign, text]) =>
           isShown && (

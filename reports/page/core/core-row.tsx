@@ -3,6 +3,7 @@ import { type FaultBand, heldFrom } from "../../nodes/fault-bands.ts";
 import { decimalsFor, formatMoment, formatResent, formatTook } from "../../wording/describe.ts";
 import { clientName, isByPosition } from "../../wording/notation.ts";
 import { LogLink } from "../address/links.tsx";
+import { hueOf } from "../shared/fault-color.ts";
 import { percent, stretch } from "./core-place.ts";
 import { type CoreRowPlaces, lineHeight } from "./core-rows.ts";
 import type { Stretch } from "./core-scale.ts";
@@ -35,8 +36,8 @@ export function CoreRow({ row, letter, scale, bands, isSelected, onSelect }: Pro
           {bands.map((band) => (
             <i
               key={band.id}
-              class={`band ${band.kind}`}
-              style={stretch(scale, heldFrom(band), band.to)}
+              class="band"
+              style={{ ...stretch(scale, heldFrom(band), band.to), ...hueOf(band.kind) }}
             />
           ))}
           <Bar row={row} scale={scale} />

@@ -10,6 +10,7 @@ import { faultEvidence } from "../../wording/fault-evidence.ts";
 import { describeTargets } from "../../wording/node-list.ts";
 import { Link, LogLink } from "../address/links.tsx";
 import { CopyButton } from "../shared/copy-button.tsx";
+import { hueOf } from "../shared/fault-color.ts";
 import { prose } from "../shared/prose.tsx";
 import { numeric, Section, Table } from "../shared/table.tsx";
 import { Figures } from "./figures.tsx";
@@ -115,7 +116,7 @@ function FaultRow({ fault, band, targets, met, isGone }: FaultRowProps) {
   return (
     <tr>
       <th scope="row">
-        <i class={`swatch fault ${fault.fault}`} />{" "}
+        <i class="swatch fault" style={hueOf(fault.fault)} />{" "}
         {band ? <Link to={({ toFault }) => toFault(band)}>{fault.id}</Link> : fault.id}
         {typeof shape === "string" && <small> {shape}</small>}
       </th>

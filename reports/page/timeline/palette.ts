@@ -1,3 +1,4 @@
+import { colorOf } from "../shared/fault-color.ts";
 import { isOnPaper } from "../shared/print-mode.ts";
 import type { Inks } from "./draw/lane-pixels.ts";
 
@@ -21,40 +22,6 @@ export type Palette = Readonly<Record<(typeof names)[number], string>> & {
   readonly fault: (kind: string) => string;
 };
 
-const faultHues = new Map([
-  ["partition", 1],
-  ["kill", 2],
-  ["kill-caller", 2],
-  ["refuse-requests", 1],
-  ["fail-requests", 1],
-  ["drop-requests", 1],
-  ["delay-responses", 3],
-  ["lose-responses", 4],
-  ["pause", 3],
-  ["clock", 4],
-  ["kill-at-io", 2],
-  ["power-loss", 6],
-  ["power-loss-at-io", 6],
-  ["disk", 7],
-  ["wipe", 7],
-  ["throttle-cpu", 8],
-  ["limit-memory", 8],
-  ["upgrade", 9],
-  ["delete-pod", 7],
-  ["evict-pod", 8],
-  ["rollout", 9],
-  ["cut-api", 6],
-  ["dns", 6],
-  ["new-address", 2],
-  ["drop-requests", 1],
-  ["delay-responses", 3],
-  ["refuse-requests", 4],
-  ["fail-requests", 4],
-  ["kill-caller", 8],
-  ["lose-responses", 9],
-  ["fail-call", 9],
-]);
-
 /** Reads the current colours, which depend on the colour scheme. */
 export function readPalette(): Palette {
   const styles = getComputedStyle(document.documentElement);
@@ -62,7 +29,7 @@ export function readPalette(): Palette {
   const colours = Object.fromEntries(names.map((name) => [name, read(name)]));
   return {
     ...(colours as Record<(typeof names)[number], string>),
-    fault: (kind) => read(`fault-${faultHues.get(kind) ?? 5}`),
+    fault: (kind) => read(colorOf(kind)),
   };
 }
 

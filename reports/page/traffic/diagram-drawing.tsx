@@ -1,5 +1,6 @@
 import type { VNode } from "preact";
 import type { FaultBand } from "../../nodes/fault-bands.ts";
+import { hueOf } from "../shared/fault-color.ts";
 import { type Arrow, clientLane, type Row } from "./diagram-rows.ts";
 
 export const rowPx = 24;
@@ -39,7 +40,11 @@ export function Drawing({ rows, first, arrows, lanes, lanePx, bands, selected }:
         const shaded = worst.length > 0 ? worst : touched;
         const line = (node: string) => `M${x(node)} ${y(first + top)}V${y(first + bottom)}`;
         return (
-          <path class={`under-fault ${kind}`} d={shaded.map(({ node }) => line(node)).join("")} />
+          <path
+            class="under-fault"
+            style={hueOf(kind)}
+            d={shaded.map(({ node }) => line(node)).join("")}
+          />
         );
       })}
       <path class="lifeline" d={lanes.map((lane) => `M${x(lane)} 0V${height}`).join("")} />

@@ -69,7 +69,7 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
   } else if (nodes !== undefined) {
     yield* checkScript(listIn(script), { ...context, nodes });
     for (const [at, { fault, instance }] of steps.entries()) {
-      if (fault !== "upgrade") continue;
+      if (!traitsOf(fault).switchesVersion) continue;
       const detail = mappingIn(mappingIn(instance)["detail"]);
       yield* checkVersion(detail, ["script", at, "instance", "detail"], context.versions);
     }
@@ -151,30 +151,24 @@ function* checkFault(
     }
   }
   const { every } = fault;
+  const traits = traitsOf(fault["fault"]);
   if (durationRangeIn(every)?.from === 0)
     yield unexpected([...path, "every"], "more than 0s", every);
-  if (fault["fault"] !== "kill" && durationRangeIn(fault["for"])?.to === 0) {
+  if (!traits.onlyRestarts && durationRangeIn(fault["for"])?.to === 0) {
     yield unexpected([...path, "for"], "more than 0s", fault["for"]);
   }
-  if (fault["fault"] === "partition") yield* checkPartition(fault, path);
-  if (fault["fault"] === "order" && orders.length > 0) {
+  const mistake = traits.checkEntry?.(fault);
+  if (mistake) yield { ...mistake, path: [...path, ...mistake.path] };
+  if (traits.runsCommand && orders.length > 0) {
     yield* checkNodes(fault["order"], [...path, "order"], orders, orders);
   }
   if (steps !== undefined) yield* checkNodes(fault["step"], [...path, "step"], steps, steps);
-  if (traitsOf(fault["fault"]).onEdge) yield* checkEdge(fault, path, topology);
-  if (fault["fault"] === "upgrade") yield* checkVersion(fault, path, versions);
-  const named: Mapping = traitsOf(fault["fault"]).hasOwnTo ? { nodes: fault["nodes"] } : fault;
-  const { from, to, nodes: some, direction } = named;
-  if (
-    fault["fault"] !== "partition" &&
-    (from ?? to) !== undefined &&
-    (some ?? direction) !== undefined
-  ) {
-    yield { path, message: "expected from and to, or nodes and direction, got both" };
-  }
+  if (traits.onEdge) yield* checkEdge(fault, path, topology);
+  if (traits.switchesVersion) yield* checkVersion(fault, path, versions);
+  const named: Mapping = traits.hasOwnTo ? { nodes: fault["nodes"] } : fault;
   if (nodes === undefined) return;
   const services = Object.keys((topology?.application && topology.roles) ?? {});
-  const places = traitsOf(fault["fault"]).onClientTraffic ? withServices(nodes, topology) : nodes;
+  const places = traits.onClientTraffic ? withServices(nodes, topology) : nodes;
   const names = [...new Set([...services, ...places])];
   const known = [...new Set([...selectors, ...others, ...names])];
   for (const key of nodeKeysOf(fault["fault"])) {
@@ -218,25 +212,6 @@ function* checkEdge(
       path,
       message: `${fault["fault"]} needs a callee that the system file lists under \`standIns\``,
     };
-}
-
-function* checkPartition(
-  { shape, groups, nodes, from }: Mapping,
-  path: Path,
-): Generator<Diagnostic> {
-  if (nodes !== undefined && shape !== "isolate" && shape !== "one-way") {
-    yield {
-      path: [...path, "nodes"],
-      message: "nodes: needs shape: isolate or one-way",
-      at: "key",
-    };
-  } else if (from !== undefined && (nodes === undefined || shape !== "isolate")) {
-    yield { path: [...path, "from"], message: "from: needs nodes and shape: isolate", at: "key" };
-  } else if (shape === undefined && groups === undefined) {
-    yield { path, message: "missing key shape (or groups, to name the sides)" };
-  } else if (shape !== undefined && groups !== undefined) {
-    yield { path: [...path, "groups"], message: "expected shape or groups, got both" };
-  }
 }
 
 /** A system without versions does not support the fault at all, which is reported when the run is planned. */

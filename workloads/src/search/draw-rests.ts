@@ -1,9 +1,8 @@
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
+import { traitsOf } from "../../../nemesis/known-faults.ts";
 import type { Mapping } from "../yaml/yaml-source.ts";
 import { ms, type Setting, timedFaults } from "./draw-schedule.ts";
 
-/** These faults take effect without requests. */
-const needNoLoad = ["kill", "power-loss", "pause", "partition", "clog", "transfer"];
 const rounds = [1, 2];
 
 /**
@@ -18,7 +17,7 @@ export function drawRests(
 ): Mapping & { readonly check: readonly Mapping[] } {
   const { failoverMs, recoveryMs, durationMs } = setting;
   const possible = timedFaults(setting).filter(
-    ({ fault }) => needNoLoad.includes(fault) && setting.faults.includes(fault),
+    ({ fault }) => traitsOf(fault).needsNoLoad && setting.faults.includes(fault),
   );
   const writeMs = Math.max(durationMs / 4, failoverMs * 5);
   const outageMs = Math.max(4000, failoverMs * 6);

@@ -53,11 +53,10 @@ export function drawSchedule(
     ? []
     : rng.shuffle(timedFaults(setting).filter(isTolerated)).slice(0, count);
   // Removed voters, corrupted replicas and lost nodes all use up the same redundancy.
-  const isWeakened = [...timed, ...reactions].some(({ fault }) =>
-    ["membership", "order"].includes(fault),
-  );
+  const traits = [...timed, ...reactions].map(({ fault }) => traitsOf(fault));
+  const isWeakened = traits.some((one) => one.usesMemberCommands || one.runsCommand);
   const losesNode = progress === "majority" && voters > 2 && !isWeakened && rng.chance(1, 8);
-  const losesWrites = [...timed, ...reactions].some(({ fault }) => traitsOf(fault).cutsPower);
+  const losesWrites = traits.some(({ cutsPower }) => cutsPower);
   const faults = [
     ...timed.map((entry) =>
       withTimes(entry, (count + reactions.length) * (voters > 2 ? 1 : 2), setting, rng),
@@ -92,14 +91,15 @@ function outlastLease({ failoverMs }: Setting, others: number, rng: Rng): FaultS
 /** A fault either ends before a failover or clearly outlasts it. In between, too few operations succeed to prove anything. */
 function withTimes(entry: FaultStep, count: number, { failoverMs }: Setting, rng: Rng): FaultStep {
   const longMs = Math.max(900, failoverMs * 3);
+  const { armsAt, usesMemberCommands, movesLeader, onlyRestarts, cutsPower } = traitsOf(
+    entry.fault,
+  );
   // A node needs time to reach a step of its protocol, and a cluster to change its members.
-  const isSlow = entry.fault === "crash" || (entry.fault === "membership" && rng.chance(1, 2));
-  const forMs = isSlow
-    ? longMs
-    : rng.pick(entry.fault === "transfer" ? [300] : [300, 600, 900, longMs]);
+  const isSlow = armsAt === "step" || (usesMemberCommands && rng.chance(1, 2));
+  const forMs = isSlow ? longMs : rng.pick(movesLeader ? [300] : [300, 600, 900, longMs]);
   // Together, the faults leave the clients some time to succeed.
   const everyMs = Math.max(forMs * 1.5, (Math.max(forMs, failoverMs) * count) / rng.pick([1, 2]));
-  const canRestartAtOnce = ["kill", "power-loss"].includes(entry.fault) && forMs <= 900;
+  const canRestartAtOnce = (onlyRestarts || cutsPower) && forMs <= 900;
   const lasting = range(canRestartAtOnce ? 0 : forMs * 0.7, forMs);
   return { ...entry, every: range(everyMs, everyMs * 1.5), for: lasting };
 }

@@ -9,6 +9,7 @@ import { nodeNames, oneGroup } from "../../../cluster/interfaces/topology.ts";
 import { mapValues } from "../../../cluster/interfaces/utilities/callbacks.ts";
 import { projectRoot } from "../../../cluster/interfaces/utilities/project.ts";
 import { createRng, type Rng } from "../../../cluster/interfaces/utilities/rng.ts";
+import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { defaultContention } from "../groups-and-phases.ts";
 import type { RegisteredSystem } from "../reader/registries.ts";
 import { durationIn } from "../yaml/units.ts";
@@ -72,7 +73,9 @@ export function drawWorkload(
   const snapshotsOften = Number(options["snapshotEntriesMax"]) <= 5;
   const cluster = { nodes, voters, snapshotsOften, testsLeases, steps, orders };
   // A membership change must leave a majority of all nodes as voters.
-  const faults = search.faults.filter((fault) => fault !== "membership" || voters - 1 > nodes / 2);
+  const faults = search.faults.filter(
+    (fault) => !traitsOf(fault).usesMemberCommands || voters - 1 > nodes / 2,
+  );
   const setting = { ...search, ...timing, ...cluster, faults, durationMs };
   const reads = readsOf(model);
   const isLoadOpen = !hasOwnSchedule && !keysOfRests.some((key) => key in given);
@@ -130,7 +133,7 @@ export function drawRealCluster(
       hasFailover: nodes > 1,
       entryLeads: "yes",
       allowsRestartAll: true,
-      isPromised: (fault) => search.faults.includes(fault === "disk-errors" ? "disk" : fault),
+      isPromised: (promise) => search.faults.includes(promise === "disk-errors" ? "disk" : promise),
     },
   };
 }
@@ -148,7 +151,7 @@ function drawConstantFaults(setting: Setting, events: readonly string[], rng: Rn
   const triggered = hasTriggers ? drawTriggers(setting, events, rng.fork("triggers")) : [];
   const nemesis = drawSchedule(setting, triggered, rng.fork("schedule"));
   // The only replica that a majority has may be the one that a command has corrupted.
-  const hasCommands = nemesis.faults.some(({ fault }) => fault === "order");
+  const hasCommands = nemesis.faults.some(({ fault }) => traitsOf(fault).runsCommand);
   const healsMajority =
     !hasCommands && progress === "majority" && voters > 2 && rng.fork("heal").chance(1, 3);
   // Faults that follow events can depose every new leader, so the limit must outlast them.

@@ -103,14 +103,17 @@ function cutIn(effects: readonly Effect[]): { lastLost: number; firstKept: numbe
   return { lastLost, firstKept };
 }
 
+/** The faults that restart no node, for histories whose `inject` lines do not say so yet. */
+const keptRunning = new Set(["dns", "cut-api"]);
+
 /** Between which lines each node was last restarted by each kind of fault. An earlier wipe would have happened again. */
 function lastRestartsIn(ops: readonly Op[]): { readonly from: number; readonly to: number }[] {
   const healed = checkedLines.named(ops, "healed");
   const all = checkedLines.named(ops, "inject").flatMap(({ index: from, value }) => {
-    const { fault, detail, effect } = Object(value);
+    const { fault, detail, effect, keepsRunning = keptRunning.has(fault) } = Object(value);
     const to = healed.find((one) => one.value.id === value.id)?.index ?? from;
     // A rollout or a custom fault may restart the nodes that it impairs.
-    const impaired = ["dns", "cut-api"].includes(fault) ? [] : effect?.impaired;
+    const impaired = keepsRunning ? [] : effect?.impaired;
     const nodes: unknown[] = [effect?.down ?? effect?.upgraded ?? impaired ?? []].flat();
     return nodes.map((node) => [`${node} ${fault} ${detail?.signal}`, { from, to }] as const);
   });

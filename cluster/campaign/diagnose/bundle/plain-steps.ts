@@ -1,5 +1,6 @@
 import { electorateName } from "porcupine-ts/internal";
 import { stringify } from "yaml";
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { driverTraits } from "../../../../reports/drivers.ts";
 import {
   explorationIn,
@@ -81,7 +82,7 @@ export function faultSteps({ table }: RunFiles, view: ViewModel, kinds: FaultSum
   // A reader needs the names of the nodes to repeat a partition, and the view abbreviates them.
   const exact = faultBands(view.result.faults, view.endNs);
   const steps = view.bands.slice(0, faultsMax).map((shown, place) => {
-    const band = shown.kind === "partition" ? (exact[place] ?? shown) : shown;
+    const band = traitsOf(shown.kind).byHand ? (exact[place] ?? shown) : shown;
     const gap = formatMoment(Math.abs(band.from - loadNs), 3);
     const side = band.from < loadNs ? "before" : "after";
     const inLoad = loadNs < 5e7 ? "" : ` (${gap} ${side} the first request)`;
@@ -127,12 +128,8 @@ function faultStep(band: FaultBand, { result }: ViewModel, summary: string, from
       return `${nodes} ${same.length > 1 ? clauseWith("were", same[0]) : same[0].clause}`;
     })
     .join("; ");
-  if (band.kind === "kill")
-    return `At ${from}, send ${detail["signal"] ?? "SIGKILL"} to ${targets}. Restart at ${to}.`;
-  if (band.kind === "pause")
-    return `At ${from}, freeze ${targets}, as with SIGSTOP. Resume at ${to}.`;
-  if (band.kind === "partition")
-    return `At ${from}, partition the network between the nodes: ${effects}. Clients still reach all nodes. Heal it at ${to}.`;
+  const byHand = traitsOf(band.kind).byHand?.({ targets, effects, healedAt: to }, detail);
+  if (byHand !== undefined) return `At ${from}, ${byHand}`;
   const settings = Object.keys(detail).length === 0 ? "" : ` Settings: ${asYaml(detail)}.`;
   return `From ${from} to ${to}: ${summary[0]?.toLowerCase()}${summary.slice(1)}. In this run, ${effects || `it targeted ${targets}`}.${settings}`;
 }

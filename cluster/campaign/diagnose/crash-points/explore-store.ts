@@ -1,6 +1,8 @@
 // Explores a store in ordinary runs. The first learns its file operations. Each further run crashes it at some of them. After a
 // failure, runs with fewer points find the one that suffices.
+
 import { messageOf } from "porcupine-ts/internal";
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { FaultResult, RunResult } from "../../../../reports/result.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { ClusterError, InputError } from "../../../interfaces/errors.ts";
@@ -98,7 +100,7 @@ export async function exploreStore<Run extends Ran>(
 function select(faults: readonly FaultResult[], { shape, only }: StoreOptions<Ran>): CrashPoint[] {
   // The first run has skipped its power loss if this machine has none.
   const isPromised = (crash: string): boolean =>
-    crash === "kill" || faults.some(({ fault }) => fault === crash);
+    !traitsOf(crash).cutsPower || faults.some(({ fault }) => fault === crash);
   const all = pointsOf(faults, { ...shape, isPromised });
   if (faults[0]?.effective === false)
     throw new ClusterError(

@@ -1,5 +1,6 @@
 import { posix } from "node:path";
 import { describePoint } from "../../../../nemesis/faults/shared/io-fault.ts";
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { FaultResult } from "../../../../reports/result.ts";
 import { formatDuration } from "../../../../workloads/src/yaml/units.ts";
 import { type IoPoint, partsOf } from "../../../interfaces/file-operations.ts";
@@ -16,7 +17,7 @@ export type CrashPoint = IoPoint & {
 const schedule = { sequential: true, gap: "200ms..600ms" };
 
 export function nameOf(point: CrashPoint): string {
-  return `${point.fault === "kill-at-io" ? "kill" : "power loss"} of ${point.nodes} ${describePoint(point)}`;
+  return `${traitsOf(point.fault).cutsPower ? "power loss" : "kill"} of ${point.nodes} ${describePoint(point)}`;
 }
 
 /** Whatever its plain crashes break needs no crash point. */
@@ -154,7 +155,11 @@ export function firedIn(
 
 /** The crash of this point at random moments. */
 export function controlSchedule({ fault, nodes, during }: CrashPoint): object {
-  const crash = { fault: fault === "kill-at-io" ? "kill" : "power-loss", nodes, outage: "allowed" };
+  const crash = {
+    fault: traitsOf(fault).cutsPower ? "power-loss" : "kill",
+    nodes,
+    outage: "allowed",
+  };
   const script = [{ heal: "kill" }, { after: "0ms..300ms", ...crash, id: "again" }];
   const inRestart = during === "restart" && { fault: "kill", for: "1s", script };
   return { ...schedule, faults: [{ ...crash, for: "200ms", ...inRestart }] };

@@ -55,11 +55,12 @@ export function byRole(run: FailingRun, injection: Injection, naming: Naming): M
 }
 
 function entryFor(run: FailingRun, injection: Injection, naming: Naming): Mapping {
-  const { fault, targets, leader } = injection;
+  const { fault } = injection;
+  const { armsAt = "point", onEdge, aimEntry } = traitsOf(fault);
   const source = sourceOf(run, injection);
   const { from: _, others, point, ...detail } = injection.detail;
   // A detail can also be derived from the parameters, and an entry cannot have that key.
-  const words = Object.entries({ ...detail, [fault === "crash" ? "step" : "point"]: point }).filter(
+  const words = Object.entries({ ...detail, [armsAt]: point }).filter(
     ([name]) => name in (knownFaults.get(fault)?.parameters ?? {}),
   );
   const entry: Mapping = {
@@ -68,7 +69,7 @@ function entryFor(run: FailingRun, injection: Injection, naming: Naming): Mappin
     ...without(source, ...timingKeys, "background", "signal"),
     ...Object.fromEntries(words.filter(([, value]) => /string|boolean/.test(typeof value))),
   };
-  if (traitsOf(fault).onEdge) return entry;
+  if (onEdge) return entry;
   const role = roleOf(run, injection, naming, source);
   const custom = faultFilesIn(run.workload).find(({ file }) => basename(file) === fault);
   if (custom !== undefined) {
@@ -84,27 +85,7 @@ function entryFor(run: FailingRun, injection: Injection, naming: Naming): Mappin
     const via = roleOf(run, { ...injection, targets: [String(detail["via"])] }, naming, {});
     return { ...entry, via };
   }
-  if (fault === "transfer") return { ...entry, to: role };
-  if (fault === "partition") {
-    const { shape } = entry;
-    if (shape === "groups") return without(entry, "shape");
-    // These shapes would choose any leader.
-    if (injection.leads !== undefined && /leader|halves/.test(String(shape)))
-      return { fault, shape: "isolate", nodes: role };
-    if (shape === "halves" && targets.includes(leader ?? ""))
-      return { fault, shape: "leader-in-minority" };
-    if (shape !== "isolate") return source["nodes"] ? { ...entry, nodes: role } : entry;
-    // Where `leader` may be that of another shard, its peers are named. The new leader loses the old one too.
-    if (Array.isArray(others))
-      return {
-        ...entry,
-        nodes: role,
-        ...(role !== "leader" && { from: [[...others, ...targets]] }),
-      };
-    return role === "leader"
-      ? { fault, shape: "isolate-leader" }
-      : { ...without(entry, "from"), nodes: role };
-  }
+  if (aimEntry !== undefined) return aimEntry(entry, role, { ...injection, source });
   if (Array.isArray(others)) {
     const to = roleOf(
       run,

@@ -72,7 +72,8 @@ const neverBegun = "no episode had the time or a target for it";
 function maintenanceIn(nemesis: NemesisSpec): Entry[] {
   return entriesOf(nemesis).flatMap(({ fault, given }) => {
     if (given["mayFail"] && typeof given["order"] === "string") return commandEntryOf(given);
-    return fault === "membership" || fault === "upgrade" ? entryOf(fault, false) : [];
+    const { usesMemberCommands, switchesVersion } = traitsOf(fault);
+    return usesMemberCommands || switchesVersion ? entryOf(fault, false) : [];
   });
 }
 

@@ -1,7 +1,7 @@
 import { isReadOnly, isServed } from "porcupine-ts/internal";
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { faultLines } from "../../../../nemesis/verdict/fault-records.ts";
 import { firstFew, formatMoment } from "../../../../reports/wording/describe.ts";
-import { nameFaults } from "../../../interfaces/names.ts";
 import { damagedNodes } from "../checks/failed-restarts.ts";
 import type { ClaimRun, Entry, Evidence, Gap } from "./family.ts";
 
@@ -17,7 +17,7 @@ export function reconnectionEntries(run: ClaimRun): Entry[] {
 
 function healsOfNames({ records }: ClaimRun): number[] {
   return records.flatMap(({ fault, healedAt }) =>
-    nameFaults.some((name) => name === fault) ? (healedAt ?? []) : [],
+    traitsOf(fault).outdatesNames ? (healedAt ?? []) : [],
   );
 }
 

@@ -79,7 +79,7 @@ export function applicationCoverage(topology: Topology, load: Load): Application
   const edges = [...entries, ...observed].map(({ caller, callee, perSecond, silentAfter }) => {
     const place = { caller, callee };
     const own = faultsOn(place);
-    const delays = own.filter(({ fault }) => fault === "delay-responses");
+    const delays = own.filter(({ fault }) => traitsOf(fault).testsTimeouts);
     const isExcluded = excluded.includes(caller) || excluded.includes(callee);
     const reason = isExcluded ? "excluded" : perSecond === 0 ? "seen-late" : "no-fault";
     const isHitElsewhere = observed.some(
@@ -94,5 +94,5 @@ export function applicationCoverage(topology: Topology, load: Load): Application
 }
 
 function kindOf({ fault, detail }: FaultRecord): string {
-  return fault === "kill" && detail["signal"] === "SIGTERM" ? "restart" : fault;
+  return traitsOf(fault).onlyRestarts && detail["signal"] === "SIGTERM" ? "restart" : fault;
 }

@@ -1,4 +1,5 @@
 // These fields of result.json are for programs that were written before claims. No output reads them.
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { faultKinds } from "../../../../nemesis/plan/fault-kinds.ts";
 import { subsetsIn } from "../../../../nemesis/targets/roles.ts";
 import { tooLate } from "../../../../nemesis/verdict/fault-records.ts";
@@ -28,7 +29,8 @@ export function leftOut(
     ...(run.topology.application ? [] : spared(evaluation)),
   ];
   const whyNoPowerLoss = run.topology.application ? undefined : run.whyNoPowerLoss;
-  const why = notTested.includes("power-loss") ? "the run stopped early" : whyNoPowerLoss;
+  const missesPowerLoss = remaining.some(({ fault }) => traitsOf(fault).cutsPower);
+  const why = missesPowerLoss ? "the run stopped early" : whyNoPowerLoss;
   const ofProgram = run.hasOwnChecks && verdict === "valid" ? claims : [];
   const notJudged = [
     uncheckedResults(run) ?? [],

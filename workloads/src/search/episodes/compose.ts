@@ -107,7 +107,7 @@ export class Composer {
 
   #fits({ step }: Move): boolean {
     // A node has one disk fault at a time.
-    if (step.fault === "disk") return !activeIn(this.steps).some(({ fault }) => fault === "disk");
+    if (isOnDisk(step)) return !activeIn(this.steps).some(isOnDisk);
     return !stopsTooMany([...this.steps, step], this.#shape);
   }
 
@@ -135,7 +135,7 @@ export class Composer {
 function stopsTooMany(steps: readonly Step[], { application, allowsRestartAll }: Shape): boolean {
   if (application === undefined) return false;
   const stopped = steps
-    .filter(({ fault }) => fault === "kill" || fault === "new-address")
+    .filter(({ fault }) => traitsOf(fault).killsProcess)
     .flatMap(({ nodes }) => [nodes].flat(2).map((one) => mappingIn(one)["role"]));
   return (
     (!allowsRestartAll && steps.filter(stops).length > 1) ||
@@ -152,26 +152,32 @@ function isAlike(one: Step, other: Step): boolean {
 }
 
 export function restarts({ fault }: Step): boolean {
-  return ["kill", "power-loss", "kill-caller", "new-address"].includes(String(fault));
+  const { killsProcess, cutsPower, onEdge } = traitsOf(fault);
+  return killsProcess || cutsPower || onEdge === "kills-caller";
 }
 
 function stops(step: Step): boolean {
-  return step.fault === "pause" || restarts(step);
+  return traitsOf(step.fault).freezes || restarts(step);
+}
+
+function isOnDisk({ fault }: Step): boolean {
+  return traitsOf(fault).breaksDisk === true;
 }
 
 function victimOf({ nodes, shape }: Step): unknown[] {
   return [leaderShapes.includes(String(shape)) ? "leader" : nodes];
 }
 
-function hitsLeader({ nodes, shape, fault }: Step): boolean {
+function hitsLeader(step: Step): boolean {
+  const { nodes, shape } = step;
   const isOnLeader = nodes === "leader" || nodes === "new-leader";
-  return (isOnLeader && fault !== "disk") || leaderShapes.includes(String(shape));
+  return (isOnLeader && !isOnDisk(step)) || leaderShapes.includes(String(shape));
 }
 
 /** Whether both may need the same process or the same calls. */
 function areRivals(one: Step, other: Step): boolean {
   if (traitsOf(one.fault).onEdge && traitsOf(other.fault).onEdge) return true;
-  if (![one, other].every((step) => stops(step) || step.fault === "disk")) return false;
+  if (![one, other].every((step) => stops(step) || isOnDisk(step))) return false;
   const [first, second] = [one, other].map(({ nodes }) => {
     const name = typeof nodes === "string" ? nodes : mappingIn(nodes)["role"];
     return name === "all" ? undefined : name;

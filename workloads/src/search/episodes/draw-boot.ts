@@ -1,5 +1,6 @@
 import type { Shape } from "../../../../cluster/interfaces/shape.ts";
 import { createRng } from "../../../../cluster/interfaces/utilities/rng.ts";
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { type Entry, inject } from "../../situations/step.ts";
 import { sizedOperations } from "../../value-size.ts";
 import { durationIn, formatDuration } from "../../yaml/units.ts";
@@ -111,7 +112,7 @@ function withLargeValues(
 /** These faults show how long a failover and a restart take, which limits the waits of the episodes. */
 function openingOf(table: readonly Entry[], { application }: Shape): Entry[] {
   const stops = table.filter(
-    ({ fault, signal, optional }) => fault === "kill" && signal && !optional,
+    ({ fault, signal, optional }) => traitsOf(fault).onlyRestarts && signal && !optional,
   );
   const first = table.filter(({ optional, until }) => !optional && until !== "end").slice(0, 1);
   return application ? stops : first;

@@ -1,5 +1,6 @@
 import type { Shape } from "../../../../cluster/interfaces/shape.ts";
 import type { Rng } from "../../../../cluster/interfaces/utilities/rng.ts";
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { inject, noService, type Step } from "../../situations/step.ts";
 import { formatDuration } from "../../yaml/units.ts";
 import { type Mapping, mappingIn } from "../../yaml/yaml-source.ts";
@@ -30,10 +31,13 @@ export function drawDense(shape: Shape, loadMs: number, rng: Rng): Mapping | und
     .map((step) => (step.nodes === "new-leader" ? { ...step, nodes: "leader" } : step));
   if (all.length === 0) return undefined;
   // Swarm testing: without one kind of fault, the others may do damage that it would have repaired.
-  const omitted = rng.chance(1, 2) ? [rng.pick(all).fault] : [];
-  // These give each node a file system of its own, which costs more CPU time than all other faults.
-  if (rng.chance(3, 4)) omitted.push("power-loss", "disk");
-  const kept = all.filter(({ fault }) => !omitted.includes(fault));
+  const omitted = rng.chance(1, 2) ? rng.pick(all).fault : undefined;
+  const omitsDisks = rng.chance(3, 4);
+  const kept = all.filter(({ fault }) => {
+    // These give each node a file system of its own, which costs more CPU time than all other faults.
+    const { cutsPower, breaksDisk } = traitsOf(fault);
+    return fault !== omitted && !(omitsDisks && (cutsPower || breaksDisk));
+  });
   const actions = actionsOf(shape);
   const percent = actions.length === 0 ? 0 : rng.pick([0, 20, 40]);
   const gap = rng.pick(gaps);

@@ -65,7 +65,7 @@ export function movesOf(shape: Shape): Moves {
 
 /** A slow disk destroys nothing, but it needs the disks that a power loss needs. */
 function promiseOf({ fault, kind }: Step): string {
-  if (fault !== "disk") return String(fault);
+  if (!traitsOf(fault).breaksDisk) return String(fault);
   return kind === "slow" ? "power-loss" : "disk-errors";
 }
 
@@ -145,7 +145,7 @@ function inApplication(shape: Shape): Moves {
     return on(faults, { role }, ...(roles[role].length > 1 ? [{ role, pick: "random" }] : []));
   };
   const calls = table
-    .filter(({ fault, situation }) => fault !== "kill" && situation === undefined)
+    .filter(({ fault, situation }) => !traitsOf(fault).onlyRestarts && situation === undefined)
     .map((entry) => ({ step: injectionOf(entry), lasts: String(entry.for) }));
   const onEdges = calls.filter(({ step }) => traitsOf(step.fault).onEdge);
   const services = Object.keys(roles).flatMap(ofService);

@@ -1,3 +1,4 @@
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { EpisodeLoad } from "../../../../nemesis/plan/nemesis-spec.ts";
 import { type Entry, inject, type Step } from "../../situations/step.ts";
 import { isMapping } from "../../yaml/yaml-source.ts";
@@ -76,7 +77,7 @@ function wordsOf(step: Step): string {
     return [String(role ?? zone ?? (peers ? `peers of ${peers}` : `callers of ${callers}`))];
   };
   const words = [
-    fault === "kill" && signal === "SIGTERM" ? "stop" : (shape ?? order ?? fault),
+    traitsOf(fault).onlyRestarts && signal === "SIGTERM" ? "stop" : (shape ?? order ?? fault),
     ...target(kind ?? as),
     ...target(nodes),
   ];
