@@ -86,7 +86,6 @@ const doors = {
     "applications/files/named-users.ts",
     "applications/files/program-lookups.ts",
     "applications/files/stand-ins/convert-stand-ins.ts",
-    "applications/files/stand-ins/stand-in-schema.ts",
     "applications/files/suite/open-suite.ts",
     "applications/files/suite/suite-key.ts",
     "applications/files/users.ts",

@@ -1,6 +1,8 @@
 import { randomInt } from "node:crypto";
 import type { CampaignResult } from "../../reports/campaign/campaign.ts";
-import { hasListedSeed, runsMax } from "../../workloads/src/reader/expand-matrix.ts";
+import { runsMax } from "../../workloads/src/reader/campaign-schema.ts";
+import { hasListedSeed } from "../../workloads/src/reader/expand-matrix.ts";
+
 import type { Campaign } from "../../workloads/src/reader/load-campaign.ts";
 
 /** A campaign as one folder holds it: possibly one shard, with the seeds that were chosen for it. */

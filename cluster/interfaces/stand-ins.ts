@@ -10,7 +10,7 @@ export type StandInRoute = {
   readonly idempotencyHeader?: string;
   readonly atMostOnce?: boolean;
   readonly status?: number;
-  readonly headers?: Readonly<Record<string, string>>;
+  readonly headers?: Readonly<Record<string, string | number | boolean>>;
   readonly body?: unknown;
 };
 

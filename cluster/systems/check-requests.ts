@@ -1,8 +1,9 @@
 import { type Diagnostic, type Path, unexpected } from "../../workloads/src/yaml/diagnostic.ts";
 import { checkLookupKind } from "../applications/files/program-lookups.ts";
 import { canBeVariable } from "./compile-template.ts";
-import { customKeys, parseCustomOperations, writtenOperations } from "./custom-operations.ts";
+import { parseCustomOperations, writtenOperations } from "./custom-operations.ts";
 import { runningPlaces } from "./running-nodes.ts";
+import { customKeys } from "./schema/custom-keys.ts";
 import type { OperationConfig, RequestConfig, SystemConfig } from "./system-config.ts";
 import { isBuiltInName, responseNames } from "./template-names.ts";
 import { requestsIn, writtenStatements } from "./written-requests.ts";

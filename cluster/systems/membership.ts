@@ -1,33 +1,10 @@
-import { nodesMax } from "../../workloads/src/reader/registries.ts";
 import { type Diagnostic, unexpected } from "../../workloads/src/yaml/diagnostic.ts";
-import { integer, type KeySchemas, key, sentence } from "../../workloads/src/yaml/schema.ts";
 import type { MemberPlan, NodePlace } from "../interfaces/container.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import { nodeNames } from "../interfaces/topology.ts";
 import { splitWords } from "../interfaces/utilities/split-words.ts";
 import { countOf, roleFiles } from "./roles/role-files.ts";
 import type { SystemConfig } from "./system-config.ts";
-
-/** The keys for membership changes, at the top level and in a role. */
-export const membershipKeys: KeySchemas = {
-  spares: key(integer(0, nodesMax), "How many of the last `nodes` start outside the cluster."),
-  join: key(
-    sentence,
-    "For the `membership` fault: a command that adds `${node}` to the cluster. The command runs on another member.",
-  ),
-  leave: key(
-    sentence,
-    "For the `membership` fault: a command that removes `${node}` from the cluster. The command runs on another member.",
-  ),
-  members: key(
-    sentence,
-    "A command that prints the cluster's members. Whitewater uses it to verify `join` and `leave`.",
-  ),
-  joinCommand: key(
-    sentence,
-    "Replaces `command` for a node that joins the cluster. That node starts without data.",
-  ),
-};
 
 /** The key that each key needs. No data may be erased on the word of an exit code. */
 const companions = {

@@ -45,12 +45,12 @@ import { entryPorts, isApplication, withServiceRoles } from "./roles/application
 import { checkTopology } from "./roles/check-topology.ts";
 import { roleFiles, withAllNodes } from "./roles/role-files.ts";
 import { checkRunningNodes, ownNodeKeys, runningPlaces } from "./running-nodes.ts";
+import { systemSchema } from "./schema/system-schema.ts";
 import { checkStates } from "./states.ts";
 import { learnSystemSecrets } from "./surrounding-secrets.ts";
 import { checkSystemChecks, readSystemChecks } from "./system-checks.ts";
 import type { RoleConfig, SystemConfig } from "./system-config.ts";
 import type { SystemFile, SystemPart } from "./system-file.ts";
-import { systemSchema } from "./system-schema.ts";
 import { textToKeep } from "./system-secrets.ts";
 import { checkTimeouts } from "./timeouts.ts";
 import { chooseVariant } from "./variants.ts";

@@ -10,11 +10,10 @@ import type { TextOutcome } from "./clients/exchange-text.ts";
 import { fillRequest, isSuccess, responseValues } from "./clients/http-messages.ts";
 import { commandValues, type PlaceValues, requestValues } from "./place-values.ts";
 import { runningPlaces } from "./running-nodes.ts";
+import { readyTimeoutDefault } from "./schema/request-schemas.ts";
 import type { OperationConfig, SystemConfig } from "./system-config.ts";
 import type { RequestOperation, SystemFile } from "./system-file.ts";
 import { checkLimit } from "./timeouts.ts";
-
-export const readyTimeoutDefault = "10s";
 
 const kinds = ["command", "http", "sql", "redis", "log"] as const;
 

@@ -1,26 +1,7 @@
 import { messageOf } from "porcupine-ts/internal";
 import type { Diagnostic } from "../../workloads/src/yaml/diagnostic.ts";
-import { kebabCase, key, mapping, type Schema } from "../../workloads/src/yaml/schema.ts";
 import type { States } from "../interfaces/states.ts";
-import { text } from "./request-schemas.ts";
 import type { SystemConfig } from "./system-config.ts";
-
-const state = mapping("a mapping with log or sometimes", {
-  log: key(text, "A regular expression for a line that a node prints in this state."),
-  sometimes: key(text, "The message of a `Sometimes` assertion that is true in this state."),
-});
-
-export const statesSchema: Schema = {
-  title: "a mapping from names to states",
-  description:
-    "The states that a campaign must reach, such as the installation of a snapshot. `false` removes an inherited state.",
-  type: "object",
-  propertyNames: kebabCase,
-  additionalProperties: {
-    title: "a mapping with log or sometimes, or false",
-    anyOf: [state, { enum: [false] }],
-  },
-};
 
 export function statesIn({ states = {} }: SystemConfig): States {
   return Object.fromEntries(

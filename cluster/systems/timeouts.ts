@@ -1,12 +1,7 @@
 import { traitsOf } from "../../nemesis/known-faults.ts";
 import { type Diagnostic, type Path, unexpected } from "../../workloads/src/yaml/diagnostic.ts";
-import {
-  duration,
-  key,
-  mapping,
-  type Schema,
-  withDefaults,
-} from "../../workloads/src/yaml/schema.ts";
+import { duration, key, mapping, withDefaults } from "../../workloads/src/yaml/schema.ts";
+import type { ValueOf } from "../../workloads/src/yaml/schema-value.ts";
 import { parseDurationMs } from "../../workloads/src/yaml/units.ts";
 import { lookupCacheMs } from "../interfaces/names.ts";
 import {
@@ -19,11 +14,7 @@ import {
 } from "../interfaces/timeouts.ts";
 import { scaled } from "../interfaces/utilities/timeout-scale.ts";
 
-type WithDefault = Record<"setup" | "restart" | "failover", string>;
-
-export type TimeoutsConfig = Readonly<
-  Partial<WithDefault & Record<"start" | "call" | "drain" | "operation" | "recovery", string>>
->;
+export type TimeoutsConfig = ValueOf<typeof timeoutsSchema>;
 
 /** Pods wait for images and volumes, and those of a StatefulSet start one after the other. */
 export const podsStartMs = 300_000;
@@ -63,16 +54,13 @@ const keys = {
   ),
 };
 
-export const timeoutsSchema: Schema = mapping(
-  `a mapping with ${Object.keys(keys).join(", ")}`,
-  keys,
-);
+export const timeoutsSchema = mapping(`a mapping with ${Object.keys(keys).join(", ")}`, keys);
 
 export function parseTimeouts(
   written: TimeoutsConfig = {},
   compose: { readonly healthyWithinMs: number } | null = null,
 ): Timeouts {
-  const filled = withDefaults<WithDefault>(written, keys);
+  const filled = withDefaults(written, keys);
   const waitMs = (name: "setup" | "restart"): number =>
     name in written ? parseDurationMs(filled[name]) : scaled(parseDurationMs(filled[name]));
   const { start, operation, recovery } = written;

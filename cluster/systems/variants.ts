@@ -1,5 +1,5 @@
 import { type Diagnostic, didYouMean, type Path } from "../../workloads/src/yaml/diagnostic.ts";
-import { type Schema, when } from "../../workloads/src/yaml/schema.ts";
+import { when } from "../../workloads/src/yaml/schema.ts";
 import { findSchemaProblems } from "../../workloads/src/yaml/schema-problems.ts";
 import { throwIfAny } from "../../workloads/src/yaml/workload-error.ts";
 import { type Mapping, mappingIn, type YamlSource } from "../../workloads/src/yaml/yaml-source.ts";
@@ -13,7 +13,7 @@ type DimensionConfig = readonly unknown[] | Readonly<Record<string, Mapping | nu
 /** A campaign reads the system and its workloads once for each combination. */
 const combinationsMax = 256;
 
-const valueList: Schema = {
+const valueList = {
   minItems: 1,
   uniqueItems: true,
   items: {
@@ -21,18 +21,18 @@ const valueList: Schema = {
     type: ["string", "number", "boolean"],
     pattern: "^[!-+\\--~]+$",
   },
-};
+} as const;
 
-const partsByName: Schema = {
+const partsByName = {
   title: "a list of values, or a mapping of partial system files by name",
   type: ["object", "null"],
   minProperties: 1,
   // JavaScript would move a numeric name to the front, and so change the default.
   propertyNames: { title: "a name that starts with a letter", pattern: "^[a-zA-Z][\\w.-]*$" },
   additionalProperties: { title: "a mapping with keys of a system file", type: ["object", "null"] },
-};
+} as const;
 
-export const variantsSchema: Schema = {
+export const variantsSchema = {
   title: "a mapping of dimensions by name",
   description:
     "Settings with several values, such as `nodes: [3, 5]`. A campaign tests combinations of these values.",
@@ -43,7 +43,7 @@ export const variantsSchema: Schema = {
     { title: "a list of one or more different values", type: "array", ...valueList },
     partsByName,
   ),
-};
+} as const;
 
 export type ChosenVariant = {
   readonly dimensions: Dimensions;

@@ -8,7 +8,7 @@ import { nemesisSchema } from "../../../workloads/src/reader/nemesis-schema.ts";
 import { workloadSchema } from "../../../workloads/src/reader/workload-schema.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { loadRegistries } from "../../simulation/registry/registry.ts";
-import { systemSchema } from "../../systems/system-schema.ts";
+import { systemSchema } from "../../systems/schema/system-schema.ts";
 import { describeFault } from "./describe-fault.ts";
 import { keyRows } from "./key-rows.ts";
 import { generatePages } from "./pages.ts";

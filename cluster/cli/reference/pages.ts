@@ -17,7 +17,7 @@ import {
   loadRegistries,
   programSchema,
 } from "../../simulation/registry/registry.ts";
-import { systemSchema } from "../../systems/system-schema.ts";
+import { systemSchema } from "../../systems/schema/system-schema.ts";
 import { type CommandEntry, commandGroups, commands } from "../command-table.ts";
 import { catalogNames, catalogText } from "../init/catalog.ts";
 import { exitCodePrecedence, exitCodes } from "../terminal/exit-code.ts";

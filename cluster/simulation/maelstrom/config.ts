@@ -4,7 +4,6 @@ import {
   boolean,
   duration,
   integer,
-  type KeySchemas,
   kebabCase,
   key,
   mapping,
@@ -12,6 +11,7 @@ import {
   type Schema,
   sentence,
 } from "../../../workloads/src/yaml/schema.ts";
+import type { WithDefaults } from "../../../workloads/src/yaml/schema-value.ts";
 import type { PreparedProgram } from "../../interfaces/deployment.ts";
 import type { Prepared } from "../guests/guest.ts";
 import { faultNames } from "./faults.ts";
@@ -19,24 +19,7 @@ import { topologyNames } from "./topologies.ts";
 import { type WorkloadName, workloads } from "./workloads.ts";
 
 /** The system file of a Maelstrom program, with its defaults. */
-export type Config = {
-  readonly system: string;
-  readonly summary?: string;
-  readonly bin: string;
-  readonly args?: readonly string[];
-  readonly workload: WorkloadName;
-  readonly nodes: number;
-  readonly firstNode: number;
-  readonly survives: readonly string[];
-  readonly latency: string;
-  readonly latencyDistribution: string;
-  readonly topology: string;
-  readonly consistency: readonly string[];
-  readonly availability?: number;
-  readonly strict: boolean;
-  readonly realTime: boolean;
-  readonly bundle?: "javascript" | "wasi";
-};
+export type Config = WithDefaults<typeof configKeys, "system" | "bin" | "workload">;
 
 /** What a simulator thread gets. `file` is the system file. */
 export type PreparedSystem = PreparedProgram & {
@@ -50,14 +33,18 @@ export const distributions: readonly string[] = ["constant", "uniform", "exponen
 const levelSchema = checkers["transactions"]?.options["consistency"] as { enum: string[] };
 export const levels: readonly string[] = levelSchema.enum;
 
-const listOf = (items: Schema): Schema => ({ title: "a list", type: "array", items });
+const listOf = <const S extends Schema>(items: S) =>
+  ({ title: "a list", type: "array", items }) as const;
 
-export const configKeys: KeySchemas = {
+export const configKeys = {
   system: key(kebabCase, "The name of the system."),
   summary: key(sentence, "A one-sentence description."),
   bin: key(sentence, "The program, relative to this file."),
   args: key(listOf(sentence), "The program's arguments."),
-  workload: key(oneOf(Object.keys(workloads)), "The Maelstrom workload that the program serves."),
+  workload: key(
+    oneOf(Object.keys(workloads) as WorkloadName[]),
+    "The Maelstrom workload that the program serves.",
+  ),
   nodes: key(integer(1, nodesMax), "The number of nodes.", 5),
   firstNode: key(integer(0, 1), "Whether the first node is `n0` or `n1`.", 0),
   survives: key(listOf(oneOf(faultNames)), "The faults that a search chooses from.", ["partition"]),
@@ -76,9 +63,9 @@ export const configKeys: KeySchemas = {
   strict: key(boolean, "Whether findings that Maelstrom accepts make a run `invalid`.", false),
   realTime: key(boolean, "Whether to use real processes even for JavaScript and Go.", false),
   bundle: key(oneOf(["javascript", "wasi"]), "Set in a run's copy, whose `bin` is already built."),
-};
+} as const;
 
-export const configSchema: Schema = mapping(
+export const configSchema = mapping(
   "a mapping with system, bin and workload",
   configKeys,
   "system",

@@ -24,8 +24,8 @@ export function readProgram(path: string): { system: System; text: string; confi
   throwIfAny(problems);
   throwIfAny(findSchemaProblems(value, configSchema).map(locate));
   const written = value as Config;
-  const config = {
-    ...withDefaults<Config>(written, configKeys),
+  const config: Config = {
+    ...withDefaults(written, configKeys),
     bin: resolve(dirname(file), written.bin),
   };
   if (!existsSync(config.bin))

@@ -1,18 +1,11 @@
 import type { Diagnostic, Path } from "../../../workloads/src/yaml/diagnostic.ts";
-import {
-  integer,
-  key,
-  mapping,
-  type Schema,
-  sentence,
-  when,
-} from "../../../workloads/src/yaml/schema.ts";
+import { integer, key, mapping, sentence, when } from "../../../workloads/src/yaml/schema.ts";
 import { isMapping, type Mapping, mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 
-const paths: Schema = when(
+const paths = when(
   { type: "array" },
-  { title: "a list of paths", items: sentence },
+  { title: "a list of paths", type: "array", items: sentence },
   { ...sentence, title: "a path, or a list of paths" },
 );
 
@@ -37,7 +30,7 @@ const helm = mapping(
   "chart",
 );
 
-export const kubernetesSchema: Schema = key(
+export const kubernetesSchema = key(
   mapping("a mapping with manifests or helm", {
     manifests: key(
       paths,
@@ -48,14 +41,14 @@ export const kubernetesSchema: Schema = key(
   "The objects to create on a Kubernetes cluster, instead of `image` or `compose`: manifests, a chart or both. It needs `roles`, or the `entry` of an application.",
 );
 
-export const labelsSchema: Schema = {
+export const labelsSchema = {
   title: "a mapping of labels, such as { app: db }",
   type: "object",
   minProperties: 1,
   additionalProperties: { title: "the value of a label", type: ["string", "integer", "boolean"] },
-};
+} as const;
 
-export const serviceEntrySchema: Schema = mapping(
+export const serviceEntrySchema = mapping(
   "a mapping with service",
   {
     service: key(sentence, "With `kubernetes`: the name of the Service that clients connect to."),

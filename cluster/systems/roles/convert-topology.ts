@@ -1,5 +1,6 @@
 import { nodesMax } from "../../../workloads/src/reader/registries.ts";
 import { parseDurationMs } from "../../../workloads/src/yaml/units.ts";
+import { isMapping } from "../../../workloads/src/yaml/yaml-source.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import {
   type Group,
@@ -89,7 +90,7 @@ export function entryServicesOf(written: SystemConfig): Record<string, EntryServ
 /** The nodes of a role are consecutive, so dealing out all nodes in turn also spreads each role. */
 function zonesOf(written: SystemConfig, nodes: readonly NodeName[]): Record<string, NodeName[]> {
   const { zones = [] } = written;
-  if (!Array.isArray(zones))
+  if (isMapping(zones))
     return mapValues(zones, (names) => names.map((name) => nodeNamed(written, name)));
   return Object.fromEntries(
     zones.map((zone, turn) => [zone, nodes.filter((_, at) => at % zones.length === turn)]),

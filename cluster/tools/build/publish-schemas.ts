@@ -7,7 +7,7 @@ import { generatePages } from "../../cli/reference/pages.ts";
 import { reportedTraits } from "../../cli/reference/reported-traits.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { loadRegistries, programSchema } from "../../simulation/registry/registry.ts";
-import { systemSchema } from "../../systems/system-schema.ts";
+import { systemSchema } from "../../systems/schema/system-schema.ts";
 import { shareSchemas } from "./share-schemas.ts";
 
 // `npm run schemas`: writes the JSON Schemas for editors, the generated parts of the reference pages, and the faults' traits for reports.

@@ -1,14 +1,8 @@
 // The settings that differ between the entries of a campaign, and the cells that it leaves out.
 
 import { type Diagnostic, unexpected } from "../yaml/diagnostic.ts";
-import {
-  type CampaignRun,
-  countOf,
-  entriesOf,
-  type RawCampaign,
-  type RawEntry,
-  seedsOf,
-} from "./expand-matrix.ts";
+import type { RawCampaign, RawEntry } from "./campaign-schema.ts";
+import { type CampaignRun, countOf, entriesOf, seedsOf } from "./expand-matrix.ts";
 
 type Combination = Omit<CampaignRun, "seed">;
 

@@ -9,31 +9,40 @@ import {
   sentence,
   when,
 } from "../yaml/schema.ts";
-import { runsMax } from "./expand-matrix.ts";
+import type { ValueOf } from "../yaml/schema-value.ts";
 import { imageSchema } from "./image.ts";
 import { keepSchema } from "./keep.ts";
 import { systemNameSchema } from "./named-system.ts";
 import type { Registries } from "./registries.ts";
 
-const address: Schema = {
+/** A campaign file as it is written: a matrix of workloads, systems, schedules, bugs, images and seeds. */
+export type RawCampaign = ValueOf<ReturnType<typeof campaignSchema>>;
+
+/** An entry of `workloads` with settings of its own. */
+export type RawEntry = ValueOf<typeof entry>;
+
+/** The maximum number of runs. More than this indicates a mistake in `seeds`. */
+export const runsMax = 100_000;
+
+const address = {
   title: `a URL that begins with https:// or http://, or with \${secret.NAME}`,
   type: "string",
   pattern: "^(https?://|\\$\\{secret\\.\\w+\\})",
-};
+} as const;
 
 const ping = key(
   address,
   `A heartbeat URL for a monitor such as healthchecks.io. Whitewater sends it a POST request at the end, unless the campaign was vacuous, missed a canary or stopped early. \`\${secret.NAME}\` inserts an environment variable.`,
 );
 
-const reportUrl: Schema = {
+const reportUrl = {
   title: `a URL that begins with https:// or http://, and has no placeholders except \${folder}, \${env.NAME} and \${secret.NAME}`,
   description: `The URL at which you publish the campaign's report. Notifications link to it. \`\${folder}\` inserts the name of the campaign's folder, and \`\${env.NAME}\` inserts an environment variable.`,
   type: "string",
   pattern: "^(?=https?://|\\$\\{(env|secret)\\.)(?!.*\\$\\{(?!(folder|(env|secret)\\.\\w+)\\}))",
-};
+} as const;
 
-const images: Schema = {
+const images = {
   title: "a list of at least two different images",
   description:
     "Images to compare. Each system runs with each image instead of the `image` in its file, and the report compares each image with the first. An entry is one image: a name, `{ build: FOLDER }` or `{ packages: [...] }`. Default: the system file's image.",
@@ -41,9 +50,9 @@ const images: Schema = {
   minItems: 2,
   uniqueItems: true,
   items: imageSchema,
-};
+} as const;
 
-const seeds: Schema = {
+const seeds = {
   title: "a range of seeds such as 1..20, a list of them, or { count: 20 }",
   description:
     "The seeds: a range such as `1..20`, a list, or `{ count: 20 }`. Every combination runs once with each seed. A seed is an integer from 0 to 4294967295.",
@@ -61,9 +70,12 @@ const seeds: Schema = {
       "count",
     ),
   ],
-};
+} as const;
 
-const workload = { title: "the name of a workload, or the path of its file", type: "string" };
+const workload = {
+  title: "the name of a workload, or the path of its file",
+  type: "string",
+} as const;
 
 const entry = mapping(
   "a mapping with file, and driver, seeds, duration or share",
@@ -83,7 +95,7 @@ const entry = mapping(
   "file",
 );
 
-const nameOf = (what: string): Schema =>
+const nameOf = (what: string) =>
   key(
     { title: `the name of ${what}`, type: "string" },
     `The name of ${what}, as this file has it.`,
@@ -103,7 +115,7 @@ const exclude = key(
   "The cells that the campaign leaves out. An entry matches every cell that has all of its values.",
 );
 
-const shrink: Schema = {
+const shrink = {
   title: "a percentage up to 50%, a duration such as 15m, or off",
   description:
     "The time for shrinking new findings: a percentage of `budget`, a duration, or `off`. Without a budget, a percentage refers to the time that the runs took. If this key is absent, each new finding on a real cluster may also take 15 minutes, within half of the budget. Default: `10%`.",
@@ -112,7 +124,7 @@ const shrink: Schema = {
     duration,
     { enum: ["off", false] },
   ],
-};
+} as const;
 
 const explore = key(
   { title: "true or false", type: "boolean" },
@@ -124,27 +136,27 @@ const exploreParts = key(
   "Divides each exploration into this many runs, so that parallel jobs or workers can share it. Default: one for each shard.",
 );
 
-const maxVacuous: Schema = {
+const maxVacuous = {
   title: "a percentage from 0% to 100%",
   description:
     "The campaign is `vacuous` if more than this percentage of its runs are vacuous, or if every run of a matrix cell is. Default: `20%`.",
   type: "string",
   pattern: "^(100|[0-9]{1,2}(\\.[0-9]+)?) ?%$",
-};
+} as const;
 
 /** The JSON Schema (draft 7) of a campaign file. It does not restrict the names of workloads and schedules. */
-export function campaignSchema(registries: Registries): Schema {
+export function campaignSchema(registries: Registries) {
   const bug = {
     title: "none, or the id of a planted bug such as M28",
     type: "string",
     pattern: "^(none|[A-Za-z]+[0-9]+)$",
-  };
+  } as const;
   // The schedules next to the campaign are unknown here. Editors offer the 'examples' as completions.
   const schedule = {
     title: "own, the name of a schedule, or the path of its file",
     type: "string",
     examples: ["own", ...registries.schedules.keys()],
-  };
+  } as const;
   const keys = {
     name: key(kebabCase, "The name of the campaign, in kebab-case. Use the name of the file."),
     summary: key(sentence, "A one-sentence description of the campaign."),
@@ -204,14 +216,20 @@ export function campaignSchema(registries: Registries): Schema {
     },
     reportUrl,
     keep: keepSchema,
-  };
+  } as const;
   const title = "a campaign: a mapping with at least name, workloads and seeds";
   return {
     $schema: "http://json-schema.org/draft-07/schema#",
     ...mapping(title, keys, "name", "workloads", "seeds"),
-  };
+  } as const;
 }
 
-function listOf(what: string, items: Schema): Schema {
-  return { title: `a list of ${what}`, type: "array", minItems: 1, uniqueItems: true, items };
+function listOf<const S extends Schema>(what: string, items: S) {
+  return {
+    title: `a list of ${what}`,
+    type: "array",
+    minItems: 1,
+    uniqueItems: true,
+    items,
+  } as const;
 }

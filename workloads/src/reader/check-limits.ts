@@ -52,7 +52,7 @@ export function* checkLoadLimits(
   { systems, systemFiles }: Registries,
   isSimulated: boolean,
 ): Generator<Diagnostic> {
-  const load = withDefaults<Mapping>(mappingIn(written), loadKeys);
+  const load = withDefaults(mappingIn(written), loadKeys);
   const { system, duration, rate, clients, after } = load;
   const { settle } = mappingIn(after);
   if (Number(durationIn(settle)) > dayMs)

@@ -23,7 +23,7 @@ import { checkEventKinds } from "./trigger.ts";
  * the schema are skipped here.
  */
 export function* checkWorkload(written: unknown, registries: Registries): Generator<Diagnostic> {
-  const load = withDefaults<Mapping>(mappingIn(written), loadKeys);
+  const load = withDefaults(mappingIn(written), loadKeys);
   const { system: name, duration, timeout } = load;
   const system = registries.systems.get(name as string);
   yield* checkModel(load, system, registries);

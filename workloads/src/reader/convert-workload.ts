@@ -1,5 +1,4 @@
 import { stringify } from "yaml";
-import type { Route } from "../../../cluster/interfaces/system.ts";
 import { nodeNames } from "../../../cluster/interfaces/topology.ts";
 import type { NemesisSpec } from "../../../nemesis/plan/nemesis-spec.ts";
 import { contentionOf, defaultClientsMax } from "../groups-and-phases.ts";
@@ -9,43 +8,20 @@ import { withDefaults } from "../yaml/schema.ts";
 import { formatDuration, parseDurationMs, parseRate } from "../yaml/units.ts";
 import { formatCheck, parseCheck, type WrittenCheck } from "./check-entries.ts";
 import { formatNemesis } from "./convert-nemesis.ts";
-import {
-  formatGroupsAndPhases,
-  parseGroupsAndPhases,
-  phasesDurationMs,
-  type WrittenGroupsAndPhases,
-} from "./load/convert.ts";
+import { formatGroupsAndPhases, parseGroupsAndPhases, phasesDurationMs } from "./load/convert.ts";
 import { loadKeys } from "./load/schema.ts";
 import { storeKeys } from "./operation-schema.ts";
 import { formatPhaseFaults } from "./phase-faults.ts";
 import type { Registries } from "./registries.ts";
-import { afterKeys } from "./workload-schema.ts";
+import { afterKeys, type WrittenWorkload } from "./workload-schema.ts";
 
 /** A workload file's value after the schema accepted it. */
-export type WorkloadConfig = Pick<Workload, "name"> &
-  Partial<Pick<Workload, "summary" | "nodes" | "options" | "model" | "randomStreams" | "trials">> &
-  Pick<Workload, "patientClients" | "heldLocks" | "readers" | "pauses"> &
-  Partial<WrittenLoad> &
-  WrittenGroupsAndPhases & {
+export type WorkloadConfig = Omit<WrittenWorkload, "system" | "options" | "model" | "check"> &
+  Partial<Pick<Workload, "options" | "model">> & {
+    /** `withSystemName` has replaced a path or a mapping. */
     readonly system: string;
-    readonly fitRate?: boolean;
-    readonly keys?: Partial<Workload["keys"]>;
-    readonly after?: Partial<WrittenAfter>;
     readonly check: readonly WrittenCheck[];
   };
-type WrittenLoad = {
-  readonly clients: number;
-  readonly clientsMax?: number;
-  readonly route: Route;
-  readonly duration?: string;
-  readonly rate?: string;
-  readonly timeout: string;
-};
-type WrittenAfter = {
-  readonly settle: string;
-  readonly readEveryKey?: boolean;
-  readonly lastWrite?: boolean;
-};
 
 /** Turns units into numbers and fills in the defaults. */
 export function parseWorkload(
@@ -59,12 +35,9 @@ export function parseWorkload(
   // A client stays with one node, so a large cluster needs more than the default to load every node.
   const load =
     entries > Number(loadKeys["clients"]?.["default"]) ? { clients: entries, ...written } : written;
-  const { clients, clientsMax, route, duration, rate, timeout } = withDefaults<WrittenLoad>(
-    load,
-    loadKeys,
-  );
+  const { clients, clientsMax, route, duration, rate, timeout } = withDefaults(load, loadKeys);
   const { operationMs, recoveryMs } = system?.timeouts ?? {};
-  const after = withDefaults<WrittenAfter>(written.after, afterKeys);
+  const after = withDefaults(written.after, afterKeys);
   const durationMs =
     duration === undefined
       ? (phasesDurationMs(written) ?? (written.trials ? exploreMs : defaultDurationMs(nemesis)))
@@ -116,7 +89,7 @@ export function parseWorkload(
     ...(written.pauses && { pauses: written.pauses }),
     ...(written.heldLocks && { heldLocks: written.heldLocks }),
     ...own,
-    keys: withDefaults<Workload["keys"]>(written.keys, storeKeys),
+    keys: withDefaults(written.keys, storeKeys),
     operations,
     nemesis,
     after: {

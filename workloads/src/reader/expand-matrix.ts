@@ -1,40 +1,7 @@
 import type { Variant } from "../../../cluster/interfaces/variants.ts";
 import type { Workload } from "../workload.ts";
-import type { ImageConfig } from "./image.ts";
-import type { RawKeep } from "./keep.ts";
+import { type RawCampaign, type RawEntry, runsMax } from "./campaign-schema.ts";
 import type { Overrides } from "./load-workload.ts";
-
-/** A campaign file as it is written: a matrix of workloads, systems, schedules, bugs, images and seeds. */
-export type RawCampaign = {
-  readonly name: string;
-  readonly summary?: string;
-  readonly workloads: readonly (string | RawEntry)[];
-  readonly exclude?: readonly Readonly<Record<string, string>>[];
-  readonly systems?: readonly string[];
-  readonly schedules?: readonly string[];
-  readonly bugs?: readonly string[];
-  readonly images?: readonly ImageConfig[];
-  readonly seeds: string | readonly number[] | { readonly count: number };
-  readonly maxVacuous?: string;
-  readonly duration?: string;
-  readonly budget?: string;
-  readonly explore?: boolean;
-  readonly exploreParts?: number;
-  readonly shrink?: string | false;
-  /** The keys are entries of the lists above. */
-  readonly expect?: Readonly<Record<string, "invalid">>;
-  readonly ping?: string;
-  readonly notify?: { readonly slack?: string; readonly json?: string };
-  readonly reportUrl?: string;
-  readonly keep?: RawKeep;
-};
-
-/** An entry of `workloads` with settings of its own. */
-export type RawEntry = Partial<Pick<RawCampaign, "seeds" | "duration">> & {
-  readonly file: string;
-  readonly driver?: string;
-  readonly share?: string;
-};
 
 export function entriesOf({ workloads }: Pick<RawCampaign, "workloads">): RawEntry[] {
   return workloads.map((entry) => (typeof entry === "string" ? { file: entry } : entry));
@@ -88,9 +55,6 @@ export type Setup = {
   readonly system?: string | undefined;
   readonly overrides: Omit<Overrides, "nodes">;
 };
-
-/** The maximum number of runs. More than this indicates a mistake in `seeds`. */
-export const runsMax = 100_000;
 
 /** Combines each system with each schedule. The maps hold the paths of files next to the campaign. */
 export function setupsOf(

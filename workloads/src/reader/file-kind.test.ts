@@ -1,6 +1,6 @@
 import t from "tap";
 import { loadRegistries } from "../../../cluster/simulation/registry/registry.ts";
-import { systemSchema } from "../../../cluster/systems/system-schema.ts";
+import { systemSchema } from "../../../cluster/systems/schema/system-schema.ts";
 import type { Schema } from "../yaml/schema.ts";
 import { parseYamlSource } from "../yaml/yaml-source.ts";
 import { campaignSchema } from "./campaign-schema.ts";

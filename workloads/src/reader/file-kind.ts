@@ -1,3 +1,6 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { projectRoot } from "../../../cluster/interfaces/utilities/project.ts";
 import type { Diagnostic } from "../yaml/diagnostic.ts";
 import { WorkloadError } from "../yaml/workload-error.ts";
 import { isMapping, listIn, mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
@@ -5,30 +8,15 @@ import { isMapping, listIn, mappingIn, type YamlSource } from "../yaml/yaml-sour
 /** The kinds of YAML file that a user can write. */
 export type FileKind = "workload" | "campaign" | "schedule" | "system";
 
-/** `keys` are those that no other kind has, except that a workload and a system both have `check`, `rate` and `groups`. */
 const kinds = {
-  workload: {
-    keys: "search trials randomStreams options clients clientsMax groups phases repeat route rate fitRate arrivals collisions timeout patientClients heldLocks readers pauses keys nemesis after check",
-    needs: "name, system, operations and check",
-    command: "whitewater run FILE",
-  },
-  campaign: {
-    keys: "workloads systems images schedules bugs exclude seeds budget exploreParts maxVacuous keep expect ping notify shrink reportUrl",
-    needs: "name, workloads and seeds",
-    command: "whitewater campaign FILE",
-  },
-  schedule: {
-    keys: "faults script every quiet overlap sequential gap episodes swarm faultLimits end",
-    needs: "faults or script",
-    command: "whitewater run WORKLOAD --nemesis FILE",
-  },
-  system: {
-    keys: "bin image compose kubernetes ignore extends command local consistency auth users journeys commands admin user env files data versions variants port setup restart leader delivery order changes isolation groups retention compaction processing compareReplicas conflicts permits amount survives failover durableTerms states restartAll maintenance timeouts ready headers connection tls client fail errorIf tryNextNode logs version maxValueSize assertions network check rate roles entry load drained explore learn stores standIns services needs zones zoneLatency shards spares join leave members joinCommand",
-    needs: "system, image, port, model and operations",
-    command: "whitewater run FILE",
-  },
+  workload: { needs: "name, system, operations and check", command: "whitewater run FILE" },
+  campaign: { needs: "name, workloads and seeds", command: "whitewater campaign FILE" },
+  schedule: { needs: "faults or script", command: "whitewater run WORKLOAD --nemesis FILE" },
+  system: { needs: "system, image, port, model and operations", command: "whitewater run FILE" },
 } as const;
 const names = Object.keys(kinds) as FileKind[];
+
+let keysByKind: Record<FileKind, readonly string[]> | undefined;
 
 const aboutCompose =
   "this is a Compose file: write a system file that sets compose to this file and has either entry (an application) or nodes (a cluster)";
@@ -59,25 +47,42 @@ export function findOtherKind(value: unknown, expected: FileKind): Diagnostic[] 
   if (isCompose(value)) return [{ path: [], message: aboutCompose }];
   const kind = kindByKeys(value);
   if (kind === undefined || kind === expected) return [];
-  const got = `got a ${kind} (it has ${keysOf(value, kind).join(", ")})`;
+  const foreign = keysOf(value, kind).filter((key) => !keysOf(value, expected).includes(key));
+  const got = `got a ${kind} (it has ${foreign.join(", ") || "a list of nodes"})`;
   const message = `expected a ${expected}, ${got}; use it with \`${kinds[kind].command}\``;
   return [{ path: [], message }];
 }
 
-/** The kind that has most of the file's keys. */
+/** The kind that has most of the file's keys. A key that two kinds share counts half for each. */
 function kindByKeys(value: unknown): FileKind | undefined {
   // A list holds the addresses of running nodes. In a workload, `nodes` is a number.
   if (Array.isArray(mappingIn(value)["nodes"])) return "system";
-  let found: FileKind | undefined;
-  for (const name of names) {
-    if (keysOf(value, name).length > keysOf(value, found).length) found = name;
-  }
-  return found;
+  const kindsWith = (key: string) => names.filter((name) => keysOf(value, name).includes(key));
+  const scoreOf = (name: FileKind) =>
+    keysOf(value, name).reduce((sum, key) => sum + 1 / kindsWith(key).length, 0);
+  const highest = Math.max(...names.map(scoreOf));
+  const best = names.filter((name) => scoreOf(name) === highest);
+  return best.length === 1 ? best[0] : undefined;
 }
 
-function keysOf(value: unknown, kind: FileKind | undefined): string[] {
-  const known = kind === undefined ? [] : kinds[kind].keys.split(" ");
-  // A system file has its own name in `system`, and no `name`.
-  if (kind === "workload" && "name" in mappingIn(value)) known.push("system");
+function keysOf(value: unknown, kind: FileKind): string[] {
+  keysByKind ??= readKeys();
+  const known = keysByKind[kind];
   return Object.keys(mappingIn(value)).filter((key) => known.includes(key));
+}
+
+/** The published schemas have the keys of every kind, including those whose readers this folder must not import. */
+function readKeys(): Record<FileKind, string[]> {
+  const read = (name: string) =>
+    JSON.parse(readFileSync(join(projectRoot, "workloads", `${name}.schema.json`), "utf8"));
+  const workload = read("workload");
+  return {
+    workload: Object.keys(workload.properties),
+    campaign: Object.keys(read("campaigns/campaign").properties),
+    schedule: Object.keys(workload.definitions.nemesis.properties),
+    system: Object.keys({
+      ...read("systems/system").properties,
+      ...read("systems/program").properties,
+    }),
+  };
 }

@@ -1,29 +1,26 @@
 import { resolve } from "node:path";
 import type { ImageSource } from "../../../cluster/interfaces/container.ts";
-import { key, mapping, type Schema, sentence as text } from "../yaml/schema.ts";
+import { key, mapping, sentence as text } from "../yaml/schema.ts";
+import type { ValueOf } from "../yaml/schema-value.ts";
 
 /** An image as the user writes it: a name, a folder with a Dockerfile, or packages from Debian or conda-forge. */
-export type ImageConfig =
-  | string
-  | { readonly build: string }
-  | { readonly conda: readonly string[] }
-  | { readonly packages: readonly string[]; readonly suite?: string };
+export type ImageConfig = ValueOf<typeof imageSchema>;
 
-const packages: Schema = {
+const packages = {
   title: "a list of Debian packages",
   type: "array",
   minItems: 1,
   items: text,
-};
+} as const;
 
-const conda: Schema = {
+const conda = {
   ...packages,
   title: "a list of conda-forge packages",
   // Anything else could be a flag, a URL or another channel.
   items: { title: "NAME or NAME=VERSION", type: "string", pattern: "^\\w[\\w.-]*(=[\\w.*]+)?$" },
-};
+} as const;
 
-export const imageForms: readonly Schema[] = [
+export const imageForms = [
   text,
   mapping(
     "a folder with a Dockerfile",
@@ -52,12 +49,12 @@ export const imageForms: readonly Schema[] = [
     { conda: key(conda, "Packages to install with this machine's micromamba.") },
     "conda",
   ),
-];
+] as const;
 
-export const imageSchema: Schema = {
+export const imageSchema = {
   title: "the name of an image, { build: folder }, { packages: [...] } or { conda: [...] }",
   anyOf: imageForms,
-};
+} as const;
 
 /** A name that is unique to the image, such as `store:2.4`, `build ./store` or `packages etcd-server etcd-client`. */
 export function imageName(image: ImageConfig): string {

@@ -1,4 +1,5 @@
-import { key, mapping, type Schema } from "../yaml/schema.ts";
+import { key, mapping } from "../yaml/schema.ts";
+import type { ValueOf } from "../yaml/schema-value.ts";
 
 /** Which run folders are kept across campaigns. Failures without a note are always kept. */
 export type Keep = {
@@ -10,15 +11,11 @@ export type Keep = {
   readonly bytes: number;
 };
 
-export type RawKeep = {
-  readonly failures?: "always" | "until noted";
-  readonly valid?: string;
-  readonly size?: string;
-};
+export type RawKeep = ValueOf<typeof keepSchema>;
 
 const bytesPerUnit = { MB: 1e6, GB: 1e9, TB: 1e12 } as const;
 
-export const keepSchema: Schema = {
+export const keepSchema = {
   ...mapping("a retention policy such as { valid: 14 campaigns, size: 20GB }", {
     failures: key(
       { title: "always, or until noted", enum: ["always", "until noted"] },
@@ -40,7 +37,7 @@ export const keepSchema: Schema = {
   }),
   description:
     "The retention policy for run folders, applied when a campaign starts. A campaign whose runs have all expired loses its report too, and stays in the trends. Default: keep everything.",
-};
+} as const;
 
 /** `raw` fits the schema. */
 export function convertKeep({ failures, valid, size }: RawKeep): Keep {

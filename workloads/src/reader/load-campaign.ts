@@ -6,17 +6,16 @@ import { parseDurationMs } from "../yaml/units.ts";
 import { type OnWarning, type Problem, throwIfAny, WorkloadError } from "../yaml/workload-error.ts";
 import { parseYamlSource, type YamlSource } from "../yaml/yaml-source.ts";
 import { checkEntries, checkExclusions, isExcluded, seedsOfEntry } from "./campaign-entries.ts";
-import { campaignSchema } from "./campaign-schema.ts";
+import { campaignSchema, type RawCampaign, runsMax } from "./campaign-schema.ts";
 import {
   type CampaignRun,
   countOf,
   entriesOf,
-  type RawCampaign,
-  runsMax,
   type Setup,
   seedsOf,
   setupsOf,
 } from "./expand-matrix.ts";
+
 import { findOtherKind } from "./file-kind.ts";
 import { type ImageConfig, imageName } from "./image.ts";
 import { convertKeep, type Keep } from "./keep.ts";

@@ -1,7 +1,6 @@
 import { statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
-import type { Schema } from "../yaml/schema.ts";
 import { isMapping, type Mapping, mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
 import type { Registries } from "./registries.ts";
 
@@ -10,9 +9,9 @@ const templates =
   /^(etcd|jetstream|redis-cluster|redis-streams|redis|postgres|patroni|zookeeper|nats|mariadb|rabbitmq)[^./]*$/i;
 
 /** Any string can be a path, so the readers check the name. Editors offer the `examples` as completions. */
-export function systemNameSchema({ systems }: Registries): Schema {
+export function systemNameSchema({ systems }: Registries) {
   const title = "the name of a built-in system, or the path of a system file";
-  return { title, type: "string", examples: [...systems.keys()] };
+  return { title, type: "string", examples: [...systems.keys()] } as const;
 }
 
 /** Whether a value of `system` is a path, relative to `folder`, rather than a name. */

@@ -1,19 +1,19 @@
-import { integer, type KeySchemas, key, mapping, oneOf, type Schema } from "../yaml/schema.ts";
+import { integer, key, mapping, oneOf } from "../yaml/schema.ts";
 import type { Registries } from "./registries.ts";
 
-const percentage: Schema = {
+const percentage = {
   title: "a percentage from 0.1% to 99.9%",
   type: "string",
   pattern: "^([1-9][0-9]?(\\.[0-9])?|0\\.[1-9])%$",
-};
+} as const;
 const size = "\\d+(\\.\\d+)? ?([kmgKMG]i?[bB]?|[bB])?";
-export const sizeSchema: Schema = {
+export const sizeSchema = {
   title: "a size such as 100B or 1kB",
   anyOf: [{ type: "integer" }, { type: "string", pattern: `^${size}$` }],
-};
+} as const;
 
 /** The entries of `keys`. */
-export const storeKeys: KeySchemas = {
+export const storeKeys = {
   count: key(integer(1, 100_000), "The number of keys in use at a time.", 6),
   choose: key(
     oneOf(["uniform", "zipf", "sequential", "hotspot"]),
@@ -40,10 +40,10 @@ export const storeKeys: KeySchemas = {
     percentage,
     "The share of the operations that use short-lived keys, which are replaced after 4 to 24 uses. There are `count` such keys in addition to the ordinary keys, but at most five. Their distribution is `zipf`. Default: none.",
   ),
-};
+} as const;
 
 /** The keys of an entry of `operations`, other than `f`. */
-export const operationKeys: KeySchemas = {
+export const operationKeys = {
   weight: key(integer(1, 1_000_000), "The relative frequency of this operation.", 1),
   value: key(
     oneOf(["unique"]),
@@ -75,10 +75,10 @@ export const operationKeys: KeySchemas = {
     oneOf(["mixed", "read", "write", "read-then-write"]),
     "What a transaction does with the keys that it has picked. `mixed` reads or writes each at random. `read` reads each, and `write` writes each. `read-then-write` reads each, and then writes one of them. Default: `mixed`.",
   ),
-};
+} as const;
 
 /** The keys that only a step of `then` has. */
-const stepKeys: KeySchemas = {
+const stepKeys = {
   key: key(
     oneOf(["same", "any"]),
     "`same`: the key of the journey's first operation. `any`: a key that is chosen as usual. Default: `same`.",
@@ -87,15 +87,15 @@ const stepKeys: KeySchemas = {
     oneOf(["other"]),
     "`other`: another node than the one that served the previous step. Default: the node that the client's `route` gives.",
   ),
-};
+} as const;
 
-export const keysSchema: Schema = key(
+export const keysSchema = key(
   mapping("a mapping with count, choose, rotateAfterOps", storeKeys),
   "The keys that operations use.",
 );
 
 /** One entry of `operations`. */
-export function operationSchema({ models }: Registries): Schema {
+export function operationSchema({ models }: Registries) {
   const functions = new Set([...models.values()].flatMap((model) => model.functions));
   const f = key(
     { title: "the name of an operation", type: "string", examples: [...functions] },

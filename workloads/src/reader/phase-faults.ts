@@ -1,6 +1,5 @@
 import type { NemesisSpec } from "../../../nemesis/plan/nemesis-spec.ts";
 import type { Diagnostic } from "../yaml/diagnostic.ts";
-import { type KeySchemas, oneOf, when } from "../yaml/schema.ts";
 import { listIn, mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
 import { checkNemesis } from "./check-nemesis.ts";
 import { formatNemesis } from "./convert-nemesis.ts";
@@ -9,30 +8,6 @@ import { scheduleAt } from "./load-schedule.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
 import type { Registries } from "./registries.ts";
 import { inStoredForm } from "./stored-form.ts";
-
-const nemesis = "#/definitions/nemesis";
-
-/** The keys of a phase that describe its faults. */
-export function phaseFaultKeys({ schedules }: Pick<Registries, "schedules">): KeySchemas {
-  const written = when(
-    { type: "array" },
-    { $ref: `${nemesis}/properties/faults` },
-    { $ref: nemesis },
-  );
-  return {
-    faults: {
-      title: "a list of faults, the name of a schedule, or a mapping like nemesis",
-      description:
-        "The faults of this phase: a list as in `nemesis.faults`, the name of a built-in schedule, or a mapping with the keys of `nemesis`. They are healed when the phase ends. Default: no faults.",
-      ...when({ type: "string" }, oneOf(schedules.keys()), written),
-    },
-    script: {
-      title: "a list of steps",
-      description: "The fault script of this phase, as in `nemesis.script`, instead of `faults`.",
-      ...when({}, { $ref: `${nemesis}/properties/script` }),
-    },
-  };
-}
 
 /** The schedule of one phase, as a `nemesis` mapping. `problems` has all that the workload's schema does not find. */
 export type PhaseSchedule = YamlSource & {

@@ -1,6 +1,8 @@
 import { type Diagnostic, unexpected } from "../yaml/diagnostic.ts";
 import { namesOf } from "./campaign-entries.ts";
-import { type CampaignRun, entriesOf, type RawCampaign, seedsOf } from "./expand-matrix.ts";
+import type { RawCampaign } from "./campaign-schema.ts";
+import { type CampaignRun, entriesOf, seedsOf } from "./expand-matrix.ts";
+
 import { imageName } from "./image.ts";
 
 /** A campaign entry that `expect` marks as invalid. The campaign must detect it, to show that it can find bugs. */

@@ -4,7 +4,7 @@ import { Ajv } from "ajv";
 import t from "tap";
 import { projectRoot } from "../../../cluster/interfaces/utilities/project.ts";
 import { programSchema } from "../../../cluster/simulation/registry/registry.ts";
-import { systemSchema } from "../../../cluster/systems/system-schema.ts";
+import { systemSchema } from "../../../cluster/systems/schema/system-schema.ts";
 import { load, registries } from "../testing/small-workload.ts";
 import { campaignSchema } from "./campaign-schema.ts";
 import { formatWorkload } from "./convert-workload.ts";

@@ -4,26 +4,27 @@ import {
   boolean,
   duration,
   integer,
-  type KeySchemas,
   kebabCase,
   key,
   mapping,
   oneOf,
-  type Schema,
   sentence,
   when,
   whenTagIs,
 } from "../yaml/schema.ts";
+import type { ValueOf } from "../yaml/schema-value.ts";
 import { checkEntrySchema } from "./check-entries.ts";
 import { countsMax, groupsSchema, loadKeys, phasesSchema } from "./load/schema.ts";
 import { systemNameSchema } from "./named-system.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { keysSchema, operationSchema } from "./operation-schema.ts";
-import { phaseFaultKeys } from "./phase-faults.ts";
 import { nodesMax, type RegisteredSystem, type Registries } from "./registries.ts";
 
+/** A workload file that has passed its schema. */
+export type WrittenWorkload = ValueOf<ReturnType<typeof workloadSchema>>;
+
 /** The entries of `after`. */
-export const afterKeys: KeySchemas = {
+export const afterKeys = {
   heal: {
     title: "true",
     const: true,
@@ -43,9 +44,9 @@ export const afterKeys: KeySchemas = {
     "Whether to write once more, after the final reads, to the objects that were being written when a fault hit. This finds locks that a fault left behind.",
     false,
   ),
-};
+} as const;
 
-const trialNames = { title: "a list of names", type: "array", items: { type: "string" } };
+const trialNames = { title: "a list of names", type: "array", items: { type: "string" } } as const;
 const trialsSchema = mapping("a mapping with only, serial or calls", {
   only: key(
     trialNames,
@@ -116,10 +117,10 @@ const hasModelFile = {
 };
 
 /** The JSON Schema of a workload file. The registries provide the names that it accepts. */
-export function workloadSchema(registries: Registries): Schema {
+export function workloadSchema(registries: Registries) {
   const { systems, models } = registries;
   const items = operationSchema(registries);
-  const operations = { title: "a list of operations", type: "array", minItems: 1, items };
+  const operations = { title: "a list of operations", type: "array", minItems: 1, items } as const;
   const keys = {
     name: key(kebabCase, "The name of the workload, in kebab-case. Use the name of the file."),
     summary: key(sentence, "A one-sentence description of the workload."),
@@ -174,7 +175,7 @@ export function workloadSchema(registries: Registries): Schema {
       minItems: 1,
       items: checkEntrySchema(registries),
     },
-  };
+  } as const;
   const title = "a workload: a mapping with at least name, system, duration, operations and check";
   return {
     $schema: "http://json-schema.org/draft-07/schema#",
@@ -189,10 +190,10 @@ export function workloadSchema(registries: Registries): Schema {
       ...[...systems.values()].map(systemOptions),
     ],
     definitions: { nemesis: nemesisSchema(registries) },
-  };
+  } as const;
 }
 
-function systemKey(registries: Registries): Schema {
+function systemKey(registries: Registries) {
   return key(
     {
       ...systemNameSchema(registries),
@@ -202,7 +203,7 @@ function systemKey(registries: Registries): Schema {
   );
 }
 
-function nemesisKey({ schedules }: Registries): Schema {
+function nemesisKey({ schedules }: Registries) {
   return {
     description:
       "The fault schedule: a mapping, the name of a built-in schedule, or `default` for the faults of the system file's default run. Default: no faults.",
@@ -210,13 +211,36 @@ function nemesisKey({ schedules }: Registries): Schema {
     ...when({ type: "string" }, oneOf([...schedules.keys(), "default"]), {
       $ref: "#/definitions/nemesis",
     }),
-  };
+  } as const;
 }
 
 /** The available options depend on the system. */
-function systemOptions({ name, options }: RegisteredSystem): Schema {
-  const none = { title: `no options, because ${name} has none`, maxProperties: 0 };
-  const known = { additionalProperties: false, properties: options };
-  const keys = { options: Object.keys(options).length === 0 ? none : known };
+function systemOptions({ name, options }: RegisteredSystem) {
+  const none = { title: `no options, because ${name} has none`, maxProperties: 0 } as const;
+  const known = { additionalProperties: false, properties: options } as const;
+  const keys = { options: Object.keys(options).length === 0 ? none : known } as const;
   return whenTagIs("system", name, keys);
+}
+
+/** The keys of a phase that describe its faults. */
+function phaseFaultKeys({ schedules }: Pick<Registries, "schedules">) {
+  const nemesis = "#/definitions/nemesis";
+  const written = when(
+    { type: "array" },
+    { $ref: `${nemesis}/properties/faults` },
+    { $ref: nemesis },
+  );
+  return {
+    faults: {
+      title: "a list of faults, the name of a schedule, or a mapping like nemesis",
+      description:
+        "The faults of this phase: a list as in `nemesis.faults`, the name of a built-in schedule, or a mapping with the keys of `nemesis`. They are healed when the phase ends. Default: no faults.",
+      ...when({ type: "string" }, oneOf(schedules.keys()), written),
+    },
+    script: {
+      title: "a list of steps",
+      description: "The fault script of this phase, as in `nemesis.script`, instead of `faults`.",
+      ...when({}, { $ref: `${nemesis}/properties/script` }),
+    },
+  };
 }

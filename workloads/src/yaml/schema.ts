@@ -1,3 +1,4 @@
+import type { WithDefaults } from "./schema-value.ts";
 import { durationPattern, durationRangePattern, ratePattern } from "./units.ts";
 
 /**
@@ -13,6 +14,12 @@ export type KeySchemas = Readonly<Record<string, Schema>>;
  * Describes one key. A description ends with `Default: ...`, which the generated reference shows in a separate column.
  * That sentence is added for `byDefault` unless the description already has it.
  */
+export function key<const S extends Schema>(schema: S, description: string): S;
+export function key<const S extends Schema>(
+  schema: S,
+  description: string,
+  byDefault: unknown,
+): S & { readonly default: unknown };
 export function key(schema: Schema, description: string, byDefault?: unknown): Schema {
   if (byDefault === undefined) return { ...schema, description };
   const ending = description.includes("Default: ") ? "" : ` Default: \`${byDefault}\`.`;
@@ -20,45 +27,65 @@ export function key(schema: Schema, description: string, byDefault?: unknown): S
 }
 
 /** A mapping that allows only these keys. */
-export function mapping(title: string, properties: KeySchemas, ...required: string[]): Schema {
-  const needs = required.length > 0 ? { required } : {};
-  return { title, type: "object", additionalProperties: false, ...needs, properties };
+export function mapping<const Keys extends KeySchemas, const Required extends string[] = []>(
+  title: string,
+  properties: Keys,
+  ...required: Required
+) {
+  const needs = (required.length > 0 ? { required } : {}) as { readonly required: Required };
+  return { title, type: "object", additionalProperties: false, ...needs, properties } as const;
 }
 
-export const sentence: Schema = { title: "a string", type: "string" };
-export const boolean: Schema = { title: "true or false", type: "boolean" };
-export const kebabCase: Schema = {
+export const sentence = { title: "a string", type: "string" } as const;
+export const boolean = { title: "true or false", type: "boolean" } as const;
+export const kebabCase = {
   title: "a name in kebab-case",
   type: "string",
   pattern: "^[a-z0-9]+(-[a-z0-9]+)*$",
-};
-export const duration: Schema = {
+} as const;
+export const duration = {
   title: "a duration such as 60s, 500ms or 2m",
   type: "string",
   pattern: durationPattern,
-};
-export const durationRange: Schema = {
+} as const;
+export const durationRange = {
   title: "a duration such as 5s, or a range such as 5s..12s",
   type: "string",
   pattern: durationRangePattern,
-};
-export const rate: Schema = { title: "a rate such as 400/s", type: "string", pattern: ratePattern };
+} as const;
+export const rate = {
+  title: "a rate such as 400/s",
+  type: "string",
+  pattern: ratePattern,
+} as const;
 
 /** Both bounds included. */
-export function integer(minimum: number, maximum: number): Schema {
-  return { type: "integer", minimum, maximum };
+export function integer(minimum: number, maximum: number) {
+  return { type: "integer", minimum, maximum } as const;
 }
 
-export function oneOf(names: Iterable<string>): Schema {
+export function oneOf<const Name extends string>(names: Iterable<Name>) {
   const known = [...names];
-  return known.length > 0
-    ? { enum: known }
-    : { title: "no value, because none is defined", not: {} };
+  const none: Schema = { title: "no value, because none is defined", not: {} };
+  return (known.length > 0 ? { enum: known } : none) as { readonly enum: readonly Name[] };
 }
 
 /** Applies `then` to values that match the condition, and `otherwise` to the rest. */
-export function when(condition: Schema, then: Schema, otherwise?: Schema): Schema {
-  return { if: condition, then, ...(otherwise && { else: otherwise }) };
+export function when<const Then extends Schema, const Else extends Schema = Schema>(
+  condition: Schema,
+  then: Then,
+  otherwise?: Else,
+) {
+  return {
+    if: condition,
+    then,
+    ...((otherwise && { else: otherwise }) as { readonly else: Else }),
+  };
+}
+
+/** Not `anyOf`, which would hide the mistake inside a mapping. */
+export function orFalse<const S extends Schema>(schema: S) {
+  return { if: { const: false }, else: schema } as const;
 }
 
 /** Applies `properties` to mappings in which the key `tag` has this value. */
@@ -74,11 +101,11 @@ export function taggedUnion(tag: string, branches: readonly Schema[]): Schema {
 }
 
 /** Merges the given values over the keys' defaults. */
-export function withDefaults<Values extends object = Record<string, number | boolean>>(
-  given: Partial<Values> | undefined,
-  keys: Readonly<Record<string, { readonly default?: unknown }>>,
-): Values {
-  const defaults = Object.entries(keys).filter(([, schema]) => schema.default !== undefined);
-  const values = Object.fromEntries(defaults.map(([name, schema]) => [name, schema.default]));
-  return { ...values, ...given } as Values;
+export function withDefaults<Keys extends KeySchemas, Given extends object>(
+  given: Given | undefined,
+  keys: Keys,
+): Given & WithDefaults<Keys> {
+  const defaults = Object.entries(keys).filter(([, schema]) => schema["default"] !== undefined);
+  const values = Object.fromEntries(defaults.map(([name, schema]) => [name, schema["default"]]));
+  return { ...values, ...given } as Given & WithDefaults<Keys>;
 }

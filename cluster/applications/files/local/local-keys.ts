@@ -1,37 +1,13 @@
 import { type Diagnostic, unexpected } from "../../../../workloads/src/yaml/diagnostic.ts";
-import { integer, key, type Schema, when } from "../../../../workloads/src/yaml/schema.ts";
 import { isMapping, type Mapping } from "../../../../workloads/src/yaml/yaml-source.ts";
 import { reservedNames } from "../../../interfaces/selector-words.ts";
 import { problemAt, valueAt } from "../../../systems/kubernetes/kubernetes-keys.ts";
-import { text } from "../../../systems/request-schemas.ts";
 
 /** The keys of a local application that other files lack, or have in another form. */
 export type LocalKeys = {
   readonly local: string | Readonly<Record<string, string>>;
   readonly stores?: Readonly<Record<string, string | number>>;
 };
-
-function byService(title: string, additionalProperties: Schema): Schema {
-  const propertyNames = { title: "a name such as api", pattern: "^[A-Za-z][\\w.-]*$" };
-  return { title, type: "object", minProperties: 1, propertyNames, additionalProperties };
-}
-
-export const localSchema: Schema = key(
-  when({ type: "object" }, byService("a mapping of commands by service", text), text),
-  "For an application: the command that starts it on this machine, or one command for each of its services. For a cluster, which also has `image`: the command that starts a node without Docker.",
-);
-
-export const storesSchema: Schema = key(
-  byService(
-    "a mapping of stores by name",
-    when({ type: "number" }, integer(1, 65_535), {
-      title: "an address such as 127.0.0.1:5432, or the port of a Compose service",
-      type: "string",
-      pattern: "^([\\w.-]+|\\[[\\da-fA-F:]+\\]):[1-9]\\d{0,4}$",
-    }),
-  ),
-  "The databases and queues of an application that runs with `local`. Each is the address of a running server, or the container port of the Compose service with that name.",
-);
 
 const clusterKeys = ["image", "nodes", "roles", "model"];
 const containerKeys =

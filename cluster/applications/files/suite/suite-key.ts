@@ -1,22 +1,10 @@
 import type { Diagnostic } from "../../../../workloads/src/yaml/diagnostic.ts";
-import { key, mapping, type Schema } from "../../../../workloads/src/yaml/schema.ts";
 import type { Mapping } from "../../../../workloads/src/yaml/yaml-source.ts";
 import { suiteOperation } from "../../../interfaces/suite.ts";
 import type { Context } from "../../../systems/converter.ts";
 import { isApplication } from "../../../systems/roles/application.ts";
 import type { SystemConfig } from "../../../systems/system-config.ts";
 import type { SystemFile } from "../../../systems/system-file.ts";
-
-export const loadSchema: Schema = mapping(
-  "a mapping with run, such as { run: k6 run shop.js }",
-  {
-    run: key(
-      { title: "a command", type: "string", pattern: "\\S" },
-      "A command that runs with `sh` in the folder of this file, again and again. `BASE_URL` has the address of the entry.",
-    ),
-  },
-  "run",
-);
 
 /** These keys describe Whitewater's own clients. */
 const clientKeys = "operations journeys client model users auth headers rate".split(" ");

@@ -3,7 +3,7 @@ import type { Op } from "porcupine-ts";
 import { isReadOnly } from "porcupine-ts/internal";
 import t from "tap";
 import type { SettledClaim } from "../../../../reports/claims/claim.ts";
-import { guaranteeKeys } from "../../../systems/guarantees.ts";
+import { guaranteeKeys } from "../../../systems/schema/guarantee-keys.ts";
 import { loadOf } from "../../run-request.ts";
 import { type Behavior, runVirtualSystem } from "../../testing/virtual-system.ts";
 import { evaluateRunNow } from "../evaluate-run.ts";

@@ -20,7 +20,7 @@ export function judgeStored(
     checks.some(({ checker }) => checker === "availability") &&
     checks.every(({ checker, verdict }) => verdict !== "unknown" || checker in checkers);
   return judgeCalls({
-    config: withDefaults<Config>(system as Config, configKeys),
+    config: withDefaults(system as Config, configKeys),
     ops: ops.map(withMalformed),
     checkHistory: (specs, some) =>
       checkHistory(

@@ -16,32 +16,15 @@ import { durationIn, formatDuration, parseDurationMs, parseRate } from "../../ya
 import { listIn, type Mapping, mappingIn } from "../../yaml/yaml-source.ts";
 import { operationKeys } from "../operation-schema.ts";
 import { formatTrigger, parseTrigger, type WrittenTrigger } from "../trigger.ts";
+import type { WrittenWorkload } from "../workload-schema.ts";
 import { phaseLimit } from "./schema.ts";
 
-type WrittenOperations = { readonly operations?: readonly Partial<OperationSpec>[] };
-
-type WrittenGroup = WrittenOperations &
-  Contention &
-  Pick<ClientGroup, "name" | "node" | "mode"> & {
-    readonly clients?: number;
-    readonly clientsMax?: number;
-    readonly route?: Route;
-    readonly rate?: string;
-  };
-
-type WrittenPhase = WrittenOperations &
-  Contention &
-  Pick<LoadPhase, "name" | "groups"> & {
-    readonly duration?: string;
-    readonly until?: WrittenTrigger;
-    readonly rate?: string;
-  };
-
-export type WrittenGroupsAndPhases = WrittenOperations &
-  Contention & {
-    readonly groups?: readonly WrittenGroup[];
-    readonly phases?: readonly WrittenPhase[];
-  };
+type WrittenGroupsAndPhases = Pick<
+  WrittenWorkload,
+  "operations" | "groups" | "phases" | keyof Contention
+>;
+type WrittenGroup = NonNullable<WrittenWorkload["groups"]>[number];
+type WrittenPhase = NonNullable<WrittenWorkload["phases"]>[number];
 
 type Clients = Pick<Workload, "clients" | "clientsMax" | "route" | "ratePerSecond">;
 type Parsed = Clients & Pick<Workload, "groups" | "phases" | "operations">;
@@ -72,8 +55,10 @@ export function parseGroupsAndPhases(written: WrittenGroupsAndPhases, clients: C
   };
 }
 
-function parseOperations({ operations }: WrittenOperations): OperationSpec[] | undefined {
-  return operations?.map((operation) => withDefaults<OperationSpec>(operation, operationKeys));
+function parseOperations({
+  operations,
+}: Pick<WrittenWorkload, "operations">): OperationSpec[] | undefined {
+  return operations?.map((operation) => withDefaults(operation, operationKeys));
 }
 
 function parseGroup(
@@ -103,7 +88,7 @@ function parsePhase(
   return {
     name,
     durationMs: parseDurationMs(duration),
-    ...(until && { until: parseTrigger(until) }),
+    ...(until !== undefined && { until: parseTrigger(until as WrittenTrigger) }),
     ...(rate !== undefined && { rate: parseRamp(rate) }),
     ...contentionOf(written),
     ...(operations?.length && { operations }),

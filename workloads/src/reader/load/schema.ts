@@ -13,11 +13,11 @@ import {
 import { positiveRate } from "../../yaml/units.ts";
 import { triggerSchema } from "../trigger.ts";
 
-const percentage: Schema = {
+const percentage = {
   title: "a whole percentage from 0% to 100%",
   type: "string",
   pattern: "^(100|[1-9]?[0-9])%$",
-};
+} as const;
 
 const phaseRate = `(0/s|${positiveRate})`;
 export const phaseRatePattern: string = `^${phaseRate}(\\.\\.${phaseRate})?$`;
@@ -27,7 +27,7 @@ export const phaseLimit = "60s";
 export const countsMax = { clients: 1000, clientsMax: 10_000, phases: 1000 } as const;
 
 /** The number of clients and their request rate. */
-export const loadKeys: KeySchemas = {
+export const loadKeys = {
   clients: key(
     integer(1, countsMax.clients),
     "The number of concurrent clients at the start. With more than 10 nodes, the default is one client per node.",
@@ -83,25 +83,25 @@ export const loadKeys: KeySchemas = {
     integer(0, 50),
     "For the models `mutex` and `fenced-lock`: how many locks are kept across each fault. Each has two extra clients, a holder and a waiter. Not available with `groups` or `phases`. Default: `0`.",
   ),
-};
+} as const;
 
-function like(name: string, description: string): Schema {
-  const { default: _, ...schema } = loadKeys[name] ?? {};
-  return key(schema, description);
+function like<Name extends keyof typeof loadKeys>(name: Name, description: string) {
+  const { default: _, ...schema }: Schema = loadKeys[name];
+  return key(schema as (typeof loadKeys)[Name], description);
 }
 
-function contentionKeys(fallback: string): KeySchemas {
+function contentionKeys(fallback: string) {
   return {
     arrivals: like("arrivals", `With a rate: when operations start. Default: ${fallback}.`),
     collisions: like(
       "collisions",
       `The share of writes that start a collision. Default: ${fallback}.`,
     ),
-  };
+  } as const;
 }
 
 /** The `groups` of a workload. */
-export function groupsSchema(operations: Schema): Schema {
+export function groupsSchema<const S extends Schema>(operations: S) {
   const keys = {
     name: key(kebabCase, "The name of the group, as phases and the report use it."),
     clients: key(
@@ -125,7 +125,7 @@ export function groupsSchema(operations: Schema): Schema {
       { title: "a node such as n3, or a role such as leader", type: "string" },
       "Pins the group to one node: a name such as `n3`, `leader`, `follower`, `old-leader` or `new-leader`. Use it instead of `route`.",
     ),
-  };
+  } as const;
   return {
     title: "a list of client groups",
     description:
@@ -133,11 +133,11 @@ export function groupsSchema(operations: Schema): Schema {
     type: "array",
     minItems: 1,
     items: mapping("a mapping with name", keys, "name"),
-  };
+  } as const;
 }
 
 /** The `phases` of a workload. `faults` has the keys that define a phase's faults. */
-export function phasesSchema(operations: Schema, faults: KeySchemas): Schema {
+export function phasesSchema<const S extends Schema>(operations: S, faults: KeySchemas) {
   const keys = {
     name: key(kebabCase, "The name of the phase, as checks and the report use it."),
     duration: key(
@@ -163,12 +163,12 @@ export function phasesSchema(operations: Schema, faults: KeySchemas): Schema {
       "The client groups that run in this phase. Default: all.",
     ),
     ...faults,
-  };
+  } as const;
   return {
     title: "a list of phases",
     description: "The parts of the load, in order. Use it instead of `duration`.",
     type: "array",
     minItems: 1,
     items: mapping("a mapping with name", keys, "name"),
-  };
+  } as const;
 }

@@ -3,35 +3,35 @@ import {
   boolean,
   duration,
   integer,
-  type KeySchemas,
   key,
   mapping,
   oneOf,
+  orFalse,
   type Schema,
   sentence,
   when,
 } from "../../../workloads/src/yaml/schema.ts";
 import { labelsSchema, serviceEntrySchema } from "../kubernetes/kubernetes-keys.ts";
-import { membershipKeys } from "../membership.ts";
-import { text } from "../request-schemas.ts";
+import { membershipKeys } from "./node-schemas.ts";
+import { text } from "./request-schemas.ts";
 
 /** JavaScript would move a numeric name to the front, and so change the order of the nodes. */
-const name: Schema = {
+const name = {
   title: "a name that starts with a lowercase letter and has only letters, digits, - and _",
   type: "string",
   pattern: "^[a-z][\\w-]*$",
-};
-const names: Schema = {
+} as const;
+const names = {
   title: "a list of different names",
   type: "array",
   minItems: 1,
   uniqueItems: true,
   items: sentence,
-};
-const needs: Schema = {
+} as const;
+const needs = {
   title: "majority, all, any or a number of nodes",
   anyOf: [{ enum: ["majority", "all", "any"] }, integer(0, nodesMax)],
-};
+} as const;
 
 const entry = when({ type: "object" }, serviceEntrySchema, {
   ...sentence,
@@ -50,28 +50,25 @@ const service = mapping("a mapping with faults, survives or job", {
   ),
 });
 
-/** Not `anyOf`, which would hide the mistake inside a mapping. */
-function orFalse(schema: Schema): Schema {
-  return { if: { const: false }, else: schema };
-}
-
-function byName(title: string, value: Schema): Schema {
+function byName<const S extends Schema>(title: string, value: S) {
   return {
     title,
     type: "object",
     minProperties: 1,
     propertyNames: name,
     additionalProperties: value,
-  };
+  } as const;
 }
 
-function roleSchema(top: KeySchemas, required: readonly string[]): Schema {
-  const own = (name: string, text: string): Schema => key(top[name] ?? {}, text);
-  const optional = (name: string, text: string): Schema => key(orFalse(top[name] ?? {}), text);
+/** The top-level keys that a role can replace. */
+type Replaced =
+  "image" | "command" | "user" | "env" | "files" | "port" | "data" | "ready" | "leader" | "setup";
+
+function roleSchema<Top extends Record<Replaced, Schema>>(top: Top, required: readonly string[]) {
   const nodes = {
     title: `a number from 1 to ${nodesMax}, or a list of Compose services`,
     anyOf: [integer(1, nodesMax), names],
-  };
+  } as const;
   const keys = {
     nodes: key(
       nodes,
@@ -87,31 +84,46 @@ function roleSchema(top: KeySchemas, required: readonly string[]): Schema {
       "How many of the role's nodes must be up and connected for the system to be available: `majority`, `all`, `any` or a number.",
       "all",
     ),
-    image: own("image", "Replaces the top-level `image`."),
-    command: own("command", "Replaces the top-level `command`."),
+    image: key(top.image as Top["image"], "Replaces the top-level `image`."),
+    command: key(top.command as Top["command"], "Replaces the top-level `command`."),
     local: key(text, "Replaces the top-level `local`."),
-    user: own("user", "Replaces the top-level `user`."),
-    env: own("env", "Environment variables in addition to the top-level `env`."),
-    files: own("files", "Files in addition to the top-level `files`."),
-    port: optional("port", "Replaces the top-level `port`. `false`: the nodes have no port."),
-    data: optional("data", "Replaces the top-level `data`. `false`: the nodes store nothing."),
-    ready: own("ready", "Replaces the top-level `ready`. `false`: the nodes have no probe."),
-    leader: optional(
-      "leader",
+    user: key(top.user as Top["user"], "Replaces the top-level `user`."),
+    env: key(top.env as Top["env"], "Environment variables in addition to the top-level `env`."),
+    files: key(top.files as Top["files"], "Files in addition to the top-level `files`."),
+    port: key(
+      orFalse(top.port as Top["port"]),
+      "Replaces the top-level `port`. `false`: the nodes have no port.",
+    ),
+    data: key(
+      orFalse(top.data as Top["data"]),
+      "Replaces the top-level `data`. `false`: the nodes store nothing.",
+    ),
+    ready: key(
+      top.ready as Top["ready"],
+      "Replaces the top-level `ready`. `false`: the nodes have no probe.",
+    ),
+    leader: key(
+      orFalse(top.leader as Top["leader"]),
       "A request that finds the role's own leader. `false`: the nodes never lead.",
     ),
-    setup: own("setup", "Commands for the role's first node, before the top-level `setup`."),
+    setup: key(
+      top.setup as Top["setup"],
+      "Commands for the role's first node, before the top-level `setup`.",
+    ),
     ...membershipKeys,
-  };
+  } as const;
   return mapping(
     `a role: a mapping with at least ${required[0] ?? "nodes or pods"}`,
     keys,
-    ...required,
+    ...(required as []),
   );
 }
 
 /** The keys that declare the shape of a cluster. `top` has the schemas of the other top-level keys. */
-export function topologyKeys(top: KeySchemas, requiredOfRole: readonly string[]): KeySchemas {
+export function topologyKeys<Top extends Record<Replaced, Schema>>(
+  top: Top,
+  requiredOfRole: readonly string[],
+) {
   const zones = byName("a list of zones, or a mapping from zones to their nodes", names);
   return {
     roles: key(
@@ -149,5 +161,5 @@ export function topologyKeys(top: KeySchemas, requiredOfRole: readonly string[])
       ),
       "Settings for a system whose nodes report their shards. `false` removes inherited settings.",
     ),
-  };
+  } as const;
 }

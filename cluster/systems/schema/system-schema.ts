@@ -1,11 +1,10 @@
-import { pathPattern } from "../../workloads/src/custom-check.ts";
-import { transactionModels } from "../../workloads/src/models/transaction-models.ts";
-import { imageForms, imageSchema } from "../../workloads/src/reader/image.ts";
-import { nodesMax } from "../../workloads/src/reader/registries.ts";
+import { pathPattern } from "../../../workloads/src/custom-check.ts";
+import { transactionModels } from "../../../workloads/src/models/transaction-models.ts";
+import { imageForms, imageSchema } from "../../../workloads/src/reader/image.ts";
+import { nodesMax } from "../../../workloads/src/reader/registries.ts";
 import {
   boolean,
   integer,
-  type KeySchemas,
   kebabCase,
   key,
   mapping,
@@ -14,15 +13,16 @@ import {
   type Schema,
   sentence,
   when,
-} from "../../workloads/src/yaml/schema.ts";
-import { localSchema, storesSchema } from "../applications/files/local/local-keys.ts";
-import { standInsSchema } from "../applications/files/stand-ins/stand-in-schema.ts";
-import { loadSchema } from "../applications/files/suite/suite-key.ts";
-import { drainedSchema, invariantSchema } from "./command-checks.ts";
-import { dataSchema } from "./data-directory.ts";
-import { guaranteeKeys } from "./guarantees.ts";
-import { kubernetesSchema } from "./kubernetes/kubernetes-keys.ts";
-import { maintenanceSchema } from "./maintenance.ts";
+} from "../../../workloads/src/yaml/schema.ts";
+import { dataSchema } from "../data-directory.ts";
+import { kubernetesSchema } from "../kubernetes/kubernetes-keys.ts";
+import { timeoutsSchema } from "../timeouts.ts";
+import { variantsSchema } from "../variants.ts";
+import { loadSchema, localSchema, storesSchema } from "./application-schemas.ts";
+import { drainedSchema, invariantSchema } from "./command-schemas.ts";
+import { connectionSchema } from "./connection-schema.ts";
+import { guaranteeKeys } from "./guarantee-keys.ts";
+import { maintenanceSchema, statesSchema } from "./node-schemas.ts";
 import {
   auth,
   explore,
@@ -35,19 +35,15 @@ import {
   texts,
   users,
 } from "./request-schemas.ts";
-import { topologyKeys } from "./roles/topology-schema.ts";
-import { connectionSchema } from "./statements/connection.ts";
-import { statesSchema } from "./states.ts";
-import { timeoutsSchema } from "./timeouts.ts";
-import { variantsSchema } from "./variants.ts";
-import { versionsSchema } from "./versions.ts";
+import { standInsSchema } from "./stand-in-schema.ts";
+import { topologyKeys } from "./topology-schema.ts";
 
 /** One image, or a list from which the first available image is used. */
-const images: Schema = {
+const images = {
   title:
     "the name of an image, { build: folder }, { packages: [...] }, { conda: [...] }, or a list of these",
   anyOf: [...imageForms, { type: "array", minItems: 1, items: imageSchema }],
-};
+} as const;
 
 const file = mapping(
   "a file",
@@ -71,18 +67,19 @@ const tls = mapping("PEM certificates", {
   ),
 });
 
-const nodes: Schema = {
+const nodes = {
   title: `a number from 1 to ${nodesMax}, or a list of at most ${nodesMax} Compose services or addresses such as http://10.0.0.1:2379`,
   anyOf: [integer(1, nodesMax), { type: "array", minItems: 1, maxItems: nodesMax, items: text }],
-};
+} as const;
 
 /** Script names must be distinguishable from selectors and durations in a schedule. */
-const scripts = (title: string): Schema => ({
-  title,
-  type: "object",
-  propertyNames: kebabCase,
-  additionalProperties: text,
-});
+const scripts = (title: string) =>
+  ({
+    title,
+    type: "object",
+    propertyNames: kebabCase,
+    additionalProperties: text,
+  }) as const;
 
 const program = mapping(
   "a client program",
@@ -101,7 +98,7 @@ const program = mapping(
 );
 
 /** What nodes run. */
-const software: KeySchemas = {
+const software = {
   image: key(
     images,
     "The nodes' image: a name, `{ build: FOLDER }`, `{ packages: [...] }` from Debian or `{ conda: [...] }` from conda-forge. From a list, Whitewater uses the first available image, and prefers those for the Docker host's CPU architecture. Not needed with `compose`, `kubernetes` or an existing cluster.",
@@ -138,22 +135,43 @@ const software: KeySchemas = {
       anyOf: [text, file],
     },
   },
-};
+} as const;
 
-const dataAndVersions: KeySchemas = {
+const versions = {
+  title: "a mapping of versions by name",
+  type: "object",
+  minProperties: 1,
+  // A name that starts with a digit could be read as a number or a duration in a schedule.
+  propertyNames: {
+    title: "a name that starts with a lowercase letter, such as next or v3.6",
+    pattern: "^[a-z][a-z0-9]*([.-][a-z0-9]+)*$",
+  },
+  additionalProperties: mapping("a mapping with image, command, user, env or files", {
+    image: key(
+      images,
+      "The version's image, in the same forms as the top-level `image`. Default: the initial image.",
+    ),
+    command: key(text, "The version's command. Default: the initial command."),
+    user: key(text, "The user that the version runs as. Default: the initial user."),
+    env: key(texts, "Environment variables that are added to the initial ones, or replace them."),
+    files: key(software.files, "Files that are added to the initial ones, or replace them."),
+  }),
+} as const;
+
+const dataAndVersions = {
   data: key(
     dataSchema,
     "The nodes' data directory: an absolute path, which can use expressions, or `{ path, size }`. Default: the Compose service's only writable volume, or the image's only `VOLUME`.",
   ),
   versions: key(
-    versionsSchema(software),
+    versions,
     "Named versions of the system, to which the `upgrade` fault can switch a node. Each can set `image`, `command`, `user`, `env` and `files`.",
   ),
   variants: variantsSchema,
-};
+} as const;
 
 /** How clients send operations and interpret the responses. */
-const clientKeys: KeySchemas = {
+const clientKeys = {
   headers: key(texts, "HTTP headers to send with every operation."),
   auth: key(auth, "A login request that returns a token."),
   users: key(users, "Gives each client its own account, login and cookies, instead of `auth`."),
@@ -192,10 +210,10 @@ const clientKeys: KeySchemas = {
     patterns,
     "Like `fail`, but another node may accept the operation, so the client tries that node next.",
   ),
-};
+} as const;
 
 /** What Whitewater collects from the nodes. */
-const outputKeys: KeySchemas = {
+const outputKeys = {
   logs: key(patterns, "Glob patterns of log files to save from each node."),
   assertions: key(
     { type: "boolean" },
@@ -207,7 +225,7 @@ const outputKeys: KeySchemas = {
     text,
     "A command that prints the system's version, for the report. Default: the image digest.",
   ),
-};
+} as const;
 
 /** The required keys by kind of file: `running` describes an existing cluster, and `part` extends another file. */
 const requiredKeys = {
@@ -226,7 +244,7 @@ const rateKey = key(
   "The operations per second of the default run. Default: a rate that the system sustains, measured before the first fault.",
 );
 
-const applicationKeys: KeySchemas = {
+const applicationKeys = {
   stores: storesSchema,
   load: key(
     loadSchema,
@@ -245,14 +263,10 @@ const applicationKeys: KeySchemas = {
     standInsSchema,
     "Fake outside services of an application, such as a payment provider.",
   ),
-};
+} as const;
 
-/** JSON Schema (draft 7) of a system file. */
-export function systemSchema(
-  models: Iterable<string>,
-  kind: keyof typeof requiredKeys = "whole",
-): Schema {
-  const keys: KeySchemas = {
+function topKeys(models: Iterable<string>) {
+  return {
     system: key(text, "The name of the system in reports and campaigns."),
     summary: key(sentence, "A one-sentence description of the system."),
     network: key(
@@ -312,7 +326,19 @@ export function systemSchema(
     ...guaranteeKeys,
     ...clientKeys,
     ...outputKeys,
-  };
+  } as const;
+}
+
+/** The schema of each key of a system file. */
+export type SystemKeys = ReturnType<typeof topKeys> &
+  ReturnType<typeof topologyKeys<ReturnType<typeof topKeys>>>;
+
+/** JSON Schema (draft 7) of a system file. */
+export function systemSchema(
+  models: Iterable<string>,
+  kind: keyof typeof requiredKeys = "whole",
+): Schema {
+  const keys = topKeys(models);
   return {
     $schema: "http://json-schema.org/draft-07/schema#",
     ...mapping(
@@ -320,15 +346,16 @@ export function systemSchema(
       { ...keys, ...topologyKeys(keys, requiredOfRoles[kind] ?? ["nodes"]) },
       ...requiredKeys[kind],
     ),
-  };
+  } as const;
 }
 
 /** One model, or several transaction models for a database that supports them. */
-function modelSchema(models: Iterable<string>): Schema {
+function modelSchema(models: Iterable<string>) {
   const modulePath = {
     title: "a JavaScript module such as ./model.mjs",
+    type: "string",
     pattern: "\\.[cm]?[jt]s$",
-  };
+  } as const;
   const items = oneOf(Object.keys(transactionModels));
   return when(
     { type: "array" },

@@ -1,16 +1,20 @@
-import {
-  boolean,
-  integer,
-  key,
-  mapping,
-  type Schema,
-} from "../../../../workloads/src/yaml/schema.ts";
-import { text, texts } from "../../../systems/request-schemas.ts";
+import { boolean, integer, key, mapping, type Schema } from "../../../workloads/src/yaml/schema.ts";
+import { text, texts } from "./request-schemas.ts";
 
-const name = { title: "a name such as payments", type: "string", pattern: "^[A-Za-z][\\w.-]*$" };
+const name = {
+  title: "a name such as payments",
+  type: "string",
+  pattern: "^[A-Za-z][\\w.-]*$",
+} as const;
 
-function byName(title: string, additionalProperties: Schema): Schema {
-  return { title, type: "object", minProperties: 1, propertyNames: name, additionalProperties };
+function byName<const S extends Schema>(title: string, additionalProperties: S) {
+  return {
+    title,
+    type: "object",
+    minProperties: 1,
+    propertyNames: name,
+    additionalProperties,
+  } as const;
 }
 
 const route = mapping(
@@ -46,7 +50,7 @@ const route = mapping(
   "http",
 );
 
-export const standInsSchema: Schema = byName(
+export const standInsSchema = byName(
   "a mapping of stand-ins by the name of their service",
   mapping(
     "a stand-in: a mapping with routes",

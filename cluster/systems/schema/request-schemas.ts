@@ -2,33 +2,31 @@ import {
   boolean,
   duration,
   integer,
-  type KeySchemas,
   key,
   mapping,
   oneOf,
-  type Schema,
+  orFalse,
   when,
-} from "../../workloads/src/yaml/schema.ts";
-import { runKey } from "./command-checks.ts";
-import { customKeys } from "./custom-operations.ts";
-import { labelsSchema } from "./kubernetes/kubernetes-keys.ts";
-import { readyTimeoutDefault } from "./ready.ts";
+} from "../../../workloads/src/yaml/schema.ts";
+import { labelsSchema } from "../kubernetes/kubernetes-keys.ts";
+import { runKey } from "./command-schemas.ts";
+import { customKeys } from "./custom-keys.ts";
 
-export const text: Schema = { title: "a string", type: "string" };
-export const texts: Schema = {
+export const text = { title: "a string", type: "string" } as const;
+export const texts = {
   title: "a mapping of strings",
   type: "object",
   additionalProperties: { type: ["string", "number", "boolean"], title: "a string" },
-};
-export const patterns: Schema = { title: "a list of patterns", type: "array", items: text };
-const request: Schema = {
+} as const;
+export const patterns = { title: "a list of patterns", type: "array", items: text } as const;
+const request = {
   title: "a method and a path such as GET /keys/${key}",
   type: "string",
   pattern: "^[A-Z]+ /",
-};
-const body: Schema = { title: "a string, sent unchanged, or another value, sent as JSON" };
+} as const;
+const body = { title: "a string, sent unchanged, or another value, sent as JSON" } as const;
 
-const http: KeySchemas = {
+const http = {
   http: key(request, "The HTTP method and path, such as `GET /health`."),
   headers: key(texts, "The request headers. A header whose expression returns null is omitted."),
   body: key(
@@ -42,16 +40,16 @@ const http: KeySchemas = {
     },
     "The fields of a URL-encoded form, instead of `body`. A list repeats its field, and null omits it. A string is sent unchanged.",
   ),
-};
-const asked: KeySchemas = {
+} as const;
+const asked = {
   ...http,
   tcp: key(
     text,
     "A line to send over TCP, instead of `http`. The response is one line, which expressions see as `body`.",
   ),
-};
+} as const;
 
-const statements: KeySchemas = {
+const statements = {
   sql: key(text, "One SQL statement, instead of `http`. Each expression is bound as a parameter."),
   redis: key(
     {
@@ -60,14 +58,14 @@ const statements: KeySchemas = {
     },
     "One command in Redis's protocol, instead of `http`. An expression that returns a list gives several arguments.",
   ),
-};
+} as const;
 
-const condition: Schema = {
+const condition = {
   title: 'one expression such as "${status === 200}"',
   type: "string",
   pattern: "^\\$\\{[\\s\\S]*\\}\\s*$",
-};
-const find = mapping("a mapping with http, or with in and run", {
+} as const;
+export const find = mapping("a mapping with http, or with in and run", {
   ...http,
   http: key(request, "A request for a list or a search. It can use `page`, `offset` or `cursor`."),
   in: key(
@@ -92,7 +90,7 @@ const find = mapping("a mapping with http, or with in and run", {
     "An expression that gets the call's missing `result`, such as the object's id, from its `item`. Default: `item.id`, or the first column.",
   ),
 });
-const eventually = mapping(
+export const eventually = mapping(
   "a mapping with a request and expect, or false",
   {
     ...asked,
@@ -144,7 +142,7 @@ const eventually = mapping(
   "expect",
 );
 
-const requestKeys: KeySchemas = {
+const requestKeys = {
   ...asked,
   ...statements,
   rejected: key(
@@ -164,9 +162,9 @@ const requestKeys: KeySchemas = {
     condition,
     "An expression that is true if no correct system can give this response. That is a finding.",
   ),
-};
+} as const;
 
-const part = mapping("a request: a mapping with http, tcp, sql or redis", {
+export const part = mapping("a request: a mapping with http, tcp, sql or redis", {
   ...requestKeys,
   name: key(
     text,
@@ -178,10 +176,10 @@ const part = mapping("a request: a mapping with http, tcp, sql or redis", {
     "Whether the request writes nothing. Default: `true` for GET, HEAD, a plain SELECT and a read of Redis.",
   ),
 });
-const parts: Schema = { title: "a list of requests", type: "array", minItems: 1, items: part };
+const parts = { title: "a list of requests", type: "array", minItems: 1, items: part } as const;
 const levels = ["serializable", "repeatable-read", "read-committed", "read-uncommitted"];
 
-const operationKeys: KeySchemas = {
+const operationKeys = {
   ...requestKeys,
   requests: key(parts, "Several requests, which go to one node in this order, instead of one."),
   steps: key(
@@ -203,17 +201,17 @@ const operationKeys: KeySchemas = {
     "The requests that this operation must cause at the `standIns`. For each route, give the `value` that the route must record at least once after an acknowledged call, or null if this call needs none.",
   ),
   eventually: key(
-    { if: { const: false }, else: eventually },
+    orFalse(eventually),
     "For a custom write: the request that looks up its object, and the state that the object must reach. Write `false` if the write changes nothing that any lookup reads.",
   ),
-};
+} as const;
 
-export const operation: Schema = when({ type: "array" }, parts, {
+export const operation = when({ type: "array" }, parts, {
   ...mapping("a mapping with a request or with arguments", operationKeys),
   type: ["object", "null"],
 });
 
-const step = mapping(
+export const step = mapping(
   "a step: a mapping with name and the keys of a custom operation",
   {
     name: key(
@@ -241,32 +239,35 @@ const step = mapping(
   "name",
 );
 
-export const journeys: Schema = {
+export const journeys = {
   title: "a mapping from names to lists of steps",
   type: "object",
   minProperties: 1,
   additionalProperties: { title: "a list of steps", type: "array", minItems: 1, items: step },
-};
+} as const;
 
-const read = mapping("a request such as GET /orders, or a mapping with http, or with in and run", {
-  ...http,
-  http: key(
-    request,
-    "A request that changes nothing. If it uses the variable `page` or `offset`, Whitewater reads all pages.",
-  ),
-  in: key(
-    text,
-    "Instead of a request: the service in which `run` prints one line for each object.",
-  ),
-  run: runKey,
-  as: key(text, "With `users`: the named user who sends the request, such as `guest`."),
-  required: key(
-    boolean,
-    "Whether the list that this request returns must be complete. An entry that is missing after a fault is a finding with `true`, is accepted with `false`, and is otherwise undecided.",
-  ),
-});
+export const read = mapping(
+  "a request such as GET /orders, or a mapping with http, or with in and run",
+  {
+    ...http,
+    http: key(
+      request,
+      "A request that changes nothing. If it uses the variable `page` or `offset`, Whitewater reads all pages.",
+    ),
+    in: key(
+      text,
+      "Instead of a request: the service in which `run` prints one line for each object.",
+    ),
+    run: runKey,
+    as: key(text, "With `users`: the named user who sends the request, such as `guest`."),
+    required: key(
+      boolean,
+      "Whether the list that this request returns must be complete. An entry that is missing after a fault is a finding with `true`, is accepted with `false`, and is otherwise undecided.",
+    ),
+  },
+);
 
-export const explore: Schema = mapping("a mapping with reads or ignore", {
+export const explore = mapping("a mapping with reads or ignore", {
   reads: key(
     { title: "a list of reads", type: "array", items: when({ type: "string" }, request, read) },
     "More requests with which `explore` observes the application's state, in addition to the lookups and the read-only operations. A request can use an operation's result by that operation's name, as in `GET /orders/${order}`.",
@@ -285,7 +286,7 @@ export const explore: Schema = mapping("a mapping with reads or ignore", {
   ),
 });
 
-const loginRequest = mapping(
+export const loginRequest = mapping(
   "a request: a mapping with http",
   {
     ...http,
@@ -299,12 +300,12 @@ const loginRequest = mapping(
   },
   "http",
 );
-const loginRequests: Schema = {
+const loginRequests = {
   title: "a request, or a list of requests",
   ...when({ type: "array" }, { type: "array", minItems: 1, items: loginRequest }, loginRequest),
-};
+} as const;
 
-export const users: Schema = mapping("a mapping with keys such as signUp and login", {
+export const users = mapping("a mapping with keys such as signUp and login", {
   accounts: key(
     { title: "a list of accounts", type: "array", minItems: 1, items: texts },
     "Existing accounts, which the clients take in turn. Default: each client gets a generated `name`, `email` and `password`.",
@@ -321,7 +322,7 @@ export const users: Schema = mapping("a mapping with keys such as signUp and log
   ),
 });
 
-export const leader: Schema = mapping(
+export const leader = mapping(
   "a request that identifies the leader: a mapping with http, tcp, sql or redis, and isLeader or shards",
   {
     ...asked,
@@ -339,7 +340,7 @@ export const leader: Schema = mapping(
   },
 );
 
-export const auth: Schema = mapping(
+export const auth = mapping(
   "a request for a token: a mapping with http and token",
   {
     ...http,
@@ -348,6 +349,8 @@ export const auth: Schema = mapping(
   "http",
   "token",
 );
+
+export const readyTimeoutDefault = "10s";
 
 const probe = mapping("a mapping with command, http, sql, redis or log", {
   command: key(text, "A command for `sh` in each node, which must exit with code 0. Needs Docker."),
@@ -365,5 +368,4 @@ const probe = mapping("a mapping with command, http, sql, redis or log", {
   timeout: key(duration, "The time limit for one command or request.", readyTimeoutDefault),
 });
 
-/** Not `anyOf`, which would hide the mistake inside a mapping. */
-export const ready: Schema = { if: { const: false }, else: probe };
+export const ready = orFalse(probe);

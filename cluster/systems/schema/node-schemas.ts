@@ -1,0 +1,69 @@
+import { nodesMax } from "../../../workloads/src/reader/registries.ts";
+import {
+  boolean,
+  integer,
+  kebabCase,
+  key,
+  mapping,
+  sentence,
+} from "../../../workloads/src/yaml/schema.ts";
+
+/** The keys for membership changes, at the top level and in a role. */
+export const membershipKeys = {
+  spares: key(integer(0, nodesMax), "How many of the last `nodes` start outside the cluster."),
+  join: key(
+    sentence,
+    "For the `membership` fault: a command that adds `${node}` to the cluster. The command runs on another member.",
+  ),
+  leave: key(
+    sentence,
+    "For the `membership` fault: a command that removes `${node}` from the cluster. The command runs on another member.",
+  ),
+  members: key(
+    sentence,
+    "A command that prints the cluster's members. Whitewater uses it to verify `join` and `leave`.",
+  ),
+  joinCommand: key(
+    sentence,
+    "Replaces `command` for a node that joins the cluster. That node starts without data.",
+  ),
+} as const;
+
+const state = mapping("a mapping with log or sometimes", {
+  log: key(sentence, "A regular expression for a line that a node prints in this state."),
+  sometimes: key(sentence, "The message of a `Sometimes` assertion that is true in this state."),
+});
+
+export const statesSchema = {
+  title: "a mapping from names to states",
+  description:
+    "The states that a campaign must reach, such as the installation of a snapshot. `false` removes an inherited state.",
+  type: "object",
+  propertyNames: kebabCase,
+  additionalProperties: {
+    title: "a mapping with log or sometimes, or false",
+    anyOf: [state, { enum: [false] }],
+  },
+} as const;
+
+export const maintenanceSchema = key(
+  mapping("a mapping with membership, upgrade or admin", {
+    membership: key(boolean, "Whether a search may run `join` and `leave`. Default: `false`."),
+    upgrade: key(
+      mapping(
+        "a mapping with to and rollback",
+        {
+          to: key(sentence, "A name under `versions`."),
+          rollback: key(boolean, "Whether the nodes may be downgraded again. Default: `true`."),
+        },
+        "to",
+      ),
+      "The version that a search may upgrade the nodes to, in any order.",
+    ),
+    admin: key(
+      { title: "a list of names", type: "array", uniqueItems: true, items: sentence },
+      "The admin commands that are safe on any node and at any time.",
+    ),
+  }),
+  "The operator's actions that a search combines with faults. Default: none.",
+);
