@@ -26,6 +26,7 @@ import { changeOf, fieldOf, type Place, type State } from "./normalize/places.ts
 import { stateOf } from "./normalize/states.ts";
 import { typed } from "./normalize/values.ts";
 import { Outages } from "./outages.ts";
+import { upgradeTrial } from "./stored-lines.ts";
 
 /** A value that varies among the controls of this many pairs is ignored in all. Two controls can agree by chance. */
 const witnessPairs = 2;
@@ -82,7 +83,7 @@ export class Exploration {
         break;
       case "trial":
         this.trials.set(line.value.id, {
-          ...line.value,
+          ...upgradeTrial(line.value),
           ...{ reads: {}, isSettled: false, sentAtMs: this.#observedAtMs, seenAtMs: {} },
         });
         if (line.value.trace && this.faultOf(line.value)?.how === "kill-after")

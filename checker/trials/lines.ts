@@ -167,11 +167,29 @@ export type CallFacts = CallId & {
   readonly verb: string;
   /** Its tables, keys or paths. */
   readonly targets: readonly string[];
+  /** The whole statement of a write, if the `text` of its call is cut off. */
+  readonly statement?: string;
   readonly isEmpty?: true;
+  /** Its error, for people: `unique violation (23505)`. */
   readonly failure?: string;
+  readonly failureKind?: FailureKind;
   /** It waited for the other actor, and has the position at which it was sent. */
   readonly isBlocked?: true;
 };
+
+/** The errors that mean the same in all stores. Any other is an `error`. */
+export type FailureKind =
+  | "unique violation"
+  | "foreign key violation"
+  | "not-null violation"
+  | "check violation"
+  | "deadlock"
+  | "serialization failure"
+  | "write conflict"
+  | "lock timeout"
+  | "statement timeout"
+  | "aborted transaction"
+  | "error";
 
 /** The line `call-site`: the application's own frames in what it logged when this call of the actor `f` failed. */
 export type CallSiteLine = CallId & {

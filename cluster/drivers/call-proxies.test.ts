@@ -11,7 +11,7 @@ const add = (settings: unknown) => proxies.add({ service: "api", ask, settings }
 async function ask(kind: string, args: unknown) {
   told[kind] = args;
   if (kind === "runProxy") await new Promise(() => undefined);
-  return { calls: [{ name, text: name }], opaque: [] };
+  return { calls: [{ name, text: name, statement: name, targets: [name] }], opaque: [] };
 }
 
 t.test("only a setting that may be a database's requires TLS", async (t) => {
@@ -40,7 +40,8 @@ t.test("a known secret is in no log, but an aim still finds its call", async (t)
   addSecret("my-secret-token");
   await add([]);
   const [call] = (await promisify(proxies.control.takeLog)()).calls;
-  t.same(call, { name: "POST /hooks/***", text: "POST /hooks/***" });
+  const masked = "POST /hooks/***";
+  t.same(call, { name: masked, text: masked, statement: masked, targets: [masked] });
   await promisify(proxies.control.setAim)({ caller: "api", name: call?.name } as never, true);
   t.match(told["aim"], { aim: { name } });
 });

@@ -55,7 +55,9 @@ function masked(call: SeenCall): SeenCall {
   const name = maskText(call.name);
   if (name !== call.name) unmasked.set(name, call.name);
   const location = call.location && { location: maskText(call.location) };
-  return { ...call, name, text: maskText(call.text), ...location };
+  const statement = call.statement && maskText(call.statement);
+  const targets = call.targets.map((target) => maskText(target));
+  return { ...call, name, text: maskText(call.text), statement, targets, ...location };
 }
 
 /** The proxies of all pods of a boot. */

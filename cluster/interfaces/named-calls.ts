@@ -1,4 +1,5 @@
 // A proxy next to each caller reads the calls between services, and can fail one of them.
+import type { TracedCall } from "porcupine-ts/internal";
 import type { Edge } from "./calls.ts";
 import type { NodeName } from "./node-env.ts";
 
@@ -23,22 +24,39 @@ export type CallFault = (typeof callFaults)[number];
 /** The number in each unique value of a trial. It is the only part of a parameter that leaves the proxy. */
 export const markPattern: RegExp = /73\d{5}(?!\d)/g;
 
-/** Sets a savepoint, releases it, or rolls back to it. */
-export const savepointStatement: RegExp = /^(savepoint|release|rollback (\w+ )?to)\b/i;
+/** What a call does, and to which data. */
+export type Access = {
+  /** Such as `UPDATE`, `COMMIT`, `HSET` or `POST`. */
+  readonly verb: string;
+  /** Its tables, keys or paths, or else its verb. A commit, and the `EXEC` of Redis, has those of its transaction. */
+  readonly targets: readonly string[];
+  /** If it writes, it runs a script, a procedure or a function. Those may use any table or key of the store. */
+  readonly isRoutine?: true | undefined;
+};
+
+/** An error that a callee has returned, without any value. */
+export type CallFailure = {
+  readonly kind: FailureKind;
+  /** For people: `unique violation (23505)`, `deadlock (1213)` or `status 502`. */
+  readonly text: string;
+};
+export type FailureKind = NonNullable<NonNullable<TracedCall["facts"]>["failureKind"]>;
 
 /** What a protocol knows about a request. No field has a value or a password. */
-export type NamedCall = {
+export type NamedCall = Access & {
   /** Short, the same in every run, and without a comma: `UPDATE user 3fa2`, `COMMIT 91bc` or `POST /charges/{id}`. */
   readonly name: string;
   /** For people, in at most 200 characters: `UPDATE "user" SET name = ? WHERE id = ?`. */
   readonly text: string;
+  /** If `text` leaves out a part of a write: its whole statement, or the first 10,000 characters. */
+  readonly statement?: string | undefined;
   /**
    * A `write` may change data for good: the commit of a transaction that wrote, or a write outside a transaction. A `step` is
    * a write inside a transaction. `BEGIN`, `ROLLBACK` and other commits are a `boundary`. `SET`, `PING` and `AUTH` are `upkeep`.
    */
   readonly kind: "write" | "step" | "read" | "boundary" | "upkeep";
-  /** If it stands for several calls, as a commit does for its writes: their verbs and targets, such as `UPDATE user`. */
-  readonly parts?: readonly string[] | undefined;
+  /** This boundary sets a savepoint, releases it, or rolls back to it. Its transaction goes on. */
+  readonly isSavepoint?: true | undefined;
   /** Words that may be the further tables or collections that it reads. */
   readonly sources?: readonly string[] | undefined;
   /** The error that the callee could really return to this call. */
@@ -46,6 +64,14 @@ export type NamedCall = {
   /** That conflict is a deadlock, which needs another transaction that takes the same locks in the other order. */
   readonly isDeadlock?: boolean;
 };
+
+/**
+ * The name without its hash, which changes with each new column: `UPDATE posts`. The names of findings include this label, so
+ * users keep it in their baselines. To learn what a call does, use its `Access`.
+ */
+export function labelOf({ name }: Pick<NamedCall, "name">): string {
+  return name.replace(/ [\da-f]{4}$/, "");
+}
 
 export function canHit(fault: CallFault, { error }: NamedCall): boolean {
   if (fault === "conflict") return error === "conflict";
@@ -70,10 +96,8 @@ export type SeenCall = Edge &
     readonly responseMarks: readonly string[];
     /** The response has no rows, changed none, or is null, as for a poll that found no work. A commit is empty if all its writes were. */
     readonly isEmpty: boolean;
-    /** The response is an error. Such a call is also empty. */
-    readonly hasFailed?: boolean;
-    /** The kind of that error, without any value: `unique violation (23505)`, `deadlock (1213)` or `status 502`. */
-    readonly failure?: string;
+    /** Present if the response is an error. Such a call is also empty. */
+    readonly failure?: CallFailure;
     /** The place in the code that a SQL comment names, in at most 200 characters: `app/models/a.rb:12` or `orders#create`. */
     readonly location?: string;
     /** `aborted` is for the other calls in flight on a connection that a fault ended. `paused` is for a call at a gate. */

@@ -36,6 +36,8 @@ function meet(
     ...call,
     ...place,
     text,
+    verb: "",
+    targets: [],
     kind: "write",
     marks: [],
     responseMarks: [],

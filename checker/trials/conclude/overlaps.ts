@@ -4,7 +4,7 @@ import type { CallFacts, TracedCall } from "../lines.ts";
 import { plain, writtenWordsOf } from "../normalize/names.ts";
 
 /** `at` is the position in the trace. */
-export type Step = CallFacts & { readonly at: number; readonly text: string };
+export type Step = CallFacts & { readonly at: number; readonly statement: string };
 
 /** One actor has `read` the `target`, without seeing the other's write `rival` to it, and then made any `write`. */
 export type Overlap = {
@@ -14,12 +14,12 @@ export type Overlap = {
   readonly write: Step;
   /** Whether `write` took effect after `rival`. */
   readonly isLast: boolean;
-  /** Whether the text of `write` has the name of a damaged field. */
+  /** Whether the statement of `write` has the name of a damaged field. */
   readonly namesField: boolean;
 };
 
 export function stepsOf(trace: readonly TracedCall[]): Step[] {
-  return trace.flatMap(({ facts, text }, at) => (facts ? { ...facts, at, text } : []));
+  return trace.flatMap(({ facts, text }, at) => (facts ? { statement: text, ...facts, at } : []));
 }
 
 /** The position from which the other actor can see a write. Infinity if it was never committed. */
@@ -43,7 +43,7 @@ export function overlapsIn(steps: readonly Step[], { differences }: Deviation): 
     .map((key) => plain(key.slice(1)))
     .filter((name) => name !== "id");
   const hasField = (write: Step) =>
-    writtenWordsOf(write).some(
+    writtenWordsOf(write.statement).some(
       (word) => fields.includes(plain(word)) && !write.targets.includes(word),
     );
   const writes = steps.filter(({ kind, verb }) => kind !== "read" && verb !== "COMMIT");

@@ -2,7 +2,7 @@
 // needs the kind of damage that it causes, and gets no name if its calls are ambiguous.
 import type { Damage } from "../compare/differences.ts";
 import type { Deviation } from "../decide/compare-trials.ts";
-import { type PlannedPair, roleOf } from "../lines.ts";
+import { type FailureKind, type PlannedPair, roleOf } from "../lines.ts";
 import { type Overlap, overlapsIn, type Step, visibleAt } from "./overlaps.ts";
 
 type Evidence = {
@@ -31,12 +31,12 @@ const patterns: Readonly<Record<string, Pattern>> = {
   deadlock: {
     title: "Deadlock",
     remedy: "Take the locks in the same order in both requests, or retry the transaction",
-    find: (evidence) => failureOf(/^deadlock/, evidence),
+    find: (evidence) => failureOf(["deadlock"], evidence),
   },
   "unhandled-conflict": {
     title: "Unhandled conflict",
     remedy: "Retry the whole transaction after a conflict, or return status 409",
-    find: (evidence) => failureOf(/^(serialization|write conflict)/, evidence),
+    find: (evidence) => failureOf(["serialization failure", "write conflict"], evidence),
   },
   "job-before-commit": {
     title: "Job before commit",
@@ -76,7 +76,7 @@ const patterns: Readonly<Record<string, Pattern>> = {
       // Another write, such as an entry in a log, may have the old value instead.
       if (!found?.namesField || found.write.verb === "DELETE") return undefined;
       // A statement such as `SET n = n + 1` does not write back what the request has read.
-      const isCopy = !/[+-] ?\?|\bselect\b|\$inc\b/i.test(found.write.text);
+      const isCopy = !/[+-] ?\?|\bselect\b|\$inc\b/i.test(found.write.statement);
       const { damage } = evidence;
       const fits = damage === "lost-effect" || (damage === "wrong-number" && isCopy);
       return fits && partsOf(found, "overwriting write");
@@ -157,8 +157,11 @@ function isOnOneTarget({ target, write, isLast }: Overlap): boolean {
   return isLast && write.targets.includes(target);
 }
 
-function failureOf(kind: RegExp, { deviation, steps }: Evidence): Parts | false | undefined {
-  const failed = steps.find(({ failure = "" }) => kind.test(failure));
+function failureOf(
+  kinds: readonly FailureKind[],
+  { deviation, steps }: Evidence,
+): Parts | false | undefined {
+  const failed = steps.find(({ failureKind }) => failureKind && kinds.includes(failureKind));
   return has(deviation, "server-error") && failed && [[failed, `failed: ${failed.failure}`]];
 }
 
@@ -183,7 +186,7 @@ function secondInsert(evidence: Evidence): Parts | undefined {
       isOnOneTarget(one) &&
       one.read.isEmpty &&
       [one.rival, one.write].every(({ verb }) => verb === "INSERT") &&
-      (one.write.failure ? one.write.failure.startsWith("unique") : isDouble),
+      (one.write.failure ? one.write.failureKind === "unique violation" : isDouble),
   );
   // The insert that was sent first may have been committed last.
   const { failure } = found?.write ?? {};

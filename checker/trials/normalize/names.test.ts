@@ -12,6 +12,5 @@ t.test("the words of a write leave out the clauses that only read", async (t) =>
     'UPDATE t SET "where" = ?, a = ? RETURNING duplicate, `set`, b': "UPDATE t SET where a",
     "update t {where: ?} {$currentDate: {a: ?}}": "update t where currentDate a",
   };
-  for (const [text, words] of Object.entries(cases))
-    t.equal(writtenWordsOf({ text }).join(" "), words);
+  for (const [text, words] of Object.entries(cases)) t.equal(writtenWordsOf(text).join(" "), words);
 });

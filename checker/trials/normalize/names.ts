@@ -60,12 +60,12 @@ export function isReference(name: string): boolean {
 }
 
 /** The words of a write that may name what it changes. Some clauses only read, and an ORM lists every column after `RETURNING`. */
-export function writtenWordsOf({ text }: { readonly text: string }): string[] {
+export function writtenWordsOf(statement: string): string[] {
   const words: string[] = [];
   /** Whether the current clause only reads, for the statement and for each open parenthesis. */
   const levels = [false];
   // A word with a quote, a `$` or a colon is no keyword of SQL.
-  for (const [token, word] of text.matchAll(/[();]|duplicate key|["`$]?(\w+(?:-\w+)*):?/gi)) {
+  for (const [token, word] of statement.matchAll(/[();]|duplicate key|["`$]?(\w+(?:-\w+)*):?/gi)) {
     const top = levels.length - 1;
     if (token === "(") levels.push(levels[top] === true);
     else if (token === ")") levels.length = Math.max(1, top);

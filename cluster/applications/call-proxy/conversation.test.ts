@@ -240,7 +240,7 @@ t.test("HTTP: an aim lets another call stream, and a rejected write is empty", a
   const replay = new Replay({ name: "POST /b", fault: "reset-before" }).turns(start);
   t.equal(replay.passed.requests, start);
   replay.turns("x", "HTTP/1.1 409 Conflict\r\n\r\n").end();
-  t.match(replay.takeLog().calls, [{ hasFailed: true, failure: "status 409", isEmpty: true }]);
+  t.match(replay.takeLog().calls, [{ failure: { text: "status 409" }, isEmpty: true }]);
 });
 
 t.test("PostgreSQL: a deadlock needs an earlier statement that found rows", async (t) => {
@@ -308,7 +308,7 @@ t.test("a call that fails after its hold still reports that failure", async (t) 
 
   t.match(replay.turns("", "-BUSY now\r\n").takeLog(), {
     calls: { length: 1, 0: { hit: "hold-before" } },
-    failedLater: [{ name: "PING", failure: "error (BUSY)" }],
+    failedLater: [{ name: "PING", failure: { kind: "error", text: "error (BUSY)" } }],
   });
   t.equal(replay.takeLog().failedLater, undefined);
 });
@@ -343,7 +343,7 @@ t.test("a failure has the kind of its error, and no value", async (t) => {
     [redis("+OK"), undefined],
   ] as const)
     t.same(
-      replay.takeLog().calls.map((call) => call.failure),
+      replay.takeLog().calls.map((call) => call.failure?.text),
       [failure],
     );
 });

@@ -229,7 +229,7 @@ export class Conversation implements Wire {
       marks: call.marks,
       responseMarks: outcome?.marks ?? [],
       isEmpty: outcome?.isEmpty ?? false,
-      ...(outcome?.failure && { hasFailed: true, failure: outcome.failure }),
+      ...(outcome?.failure && { failure: outcome.failure }),
       ...(call.location && { location: call.location }),
       ...(call.transaction?.id && { transaction: call.transaction.id }),
       ...this.#context.origin,

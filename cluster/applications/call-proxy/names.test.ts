@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import t from "tap";
 import { nameRequest } from "./names/http-request.ts";
-import { nameCommand } from "./names/redis-command.ts";
+import { nameCommand, nameTransaction } from "./names/redis-command.ts";
 import { shapeOf } from "./names/shapes.ts";
 import { SqlSession } from "./names/sql-session.ts";
 import { statementsOf } from "./names/sql-statement.ts";
@@ -147,7 +147,7 @@ t.test("a Redis command that is not known to only read is a write", async (t) =>
 
 t.test("the text of a query with many columns shows its table", async (t) => {
   const [query] = statementsOf(`SELECT ${'"column", '.repeat(40)}id FROM t WHERE a = 1`, postgres);
-  t.equal(query?.text, "SELECT … FROM t WHERE a = ?");
+  t.equal(query?.named.text, "SELECT … FROM t WHERE a = ?");
 });
 
 t.test("a comment gives the place in the code, and leaves the name alone", async (t) => {
@@ -197,4 +197,24 @@ t.test("an HTTP request shows its action, and a query is a read", async (t) => {
     const { name, kind, text } = nameRequest("POST", path, awsTarget, body);
     t.same([name, `${kind} ${text}`], [`POST ${path}`, expected]);
   }
+});
+
+t.test("a call has its verb and its targets", async (t) => {
+  const push = nameCommand(["LPUSH", "feed"]);
+  const script = nameCommand(["EVAL", "return 1", "1", "lock"]);
+  for (const [call, expected] of [
+    [lastCallOf("BEGIN; DELETE FROM feed; DELETE FROM b; END")?.named, ["COMMIT", "b", "feed"]],
+    [nameRequest("POST", "/charges/17/capture", undefined, ""), ["POST", "/charges"]],
+    [push, ["LPUSH", "feed"]],
+    [nameTransaction([push, script]), ["EXEC", "feed", "lock"]],
+  ] as const)
+    t.strictSame([call?.verb, ...(call?.targets ?? [])], expected);
+});
+
+t.test("a write keeps its whole statement if its text is cut off", async (t) => {
+  const long = `UPDATE t SET ${"title = ?, ".repeat(20)}total = ?`;
+
+  t.notMatch(lastCallOf(long)?.named.text, "total");
+  t.match(lastCallOf(long)?.named.statement, /total = \?$/);
+  t.equal(lastCallOf("UPDATE t SET total = 1")?.named.statement, undefined);
 });

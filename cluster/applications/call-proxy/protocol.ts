@@ -1,4 +1,9 @@
-import { markPattern, type NamedCall } from "../../interfaces/named-calls.ts";
+import {
+  type Access,
+  type CallFailure,
+  markPattern,
+  type NamedCall,
+} from "../../interfaces/named-calls.ts";
 import type { Pipe, Reading } from "./pipe.ts";
 import type { TlsAttempt } from "./tls-policy.ts";
 
@@ -21,8 +26,8 @@ export type Transaction = {
   /** Only for a transaction whose calls may use several connections. */
   readonly id?: string;
   readonly marks: string[];
-  /** The labels of its writes, such as `UPDATE user`. */
-  readonly writes: Set<string>;
+  /** Its writes, by labels such as `UPDATE user`. */
+  readonly writes: Map<string, Access>;
   hasChangedData: boolean;
 };
 
@@ -36,7 +41,7 @@ export type Call = {
 export type Outcome = {
   readonly marks: string[];
   isEmpty: boolean;
-  failure?: string | undefined;
+  failure?: CallFailure | undefined;
   /** Whether a failed batch has kept some of its writes. */
   isPartial?: boolean;
 };

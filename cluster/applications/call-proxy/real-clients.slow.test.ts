@@ -326,6 +326,6 @@ t.test("a replica set of MongoDB", { skip, timeout }, async (t) => {
     }
     await client("insert", key, "a");
     await client("insert", key, "a");
-    t.equal(takeCalls().at(-1)?.failure, "unique violation (11000)");
+    t.equal(takeCalls().at(-1)?.failure?.text, "unique violation (11000)");
   }
 });

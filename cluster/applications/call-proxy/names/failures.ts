@@ -1,4 +1,6 @@
-type Kinds = Readonly<Record<string, readonly (string | number)[]>>;
+import type { CallFailure, FailureKind } from "../../../interfaces/named-calls.ts";
+
+type Kinds = Readonly<Partial<Record<FailureKind, readonly (string | number)[]>>>;
 
 /** PostgreSQL's SQLSTATEs as strings, and the error numbers of MySQL and MariaDB. */
 const sqlKinds: Kinds = {
@@ -22,16 +24,23 @@ const mongoKinds: Kinds = {
   "aborted transaction": [251],
 };
 
-export function nameSqlFailure(code: string | number | undefined): string {
+export function nameSqlFailure(code: string | number | undefined): CallFailure {
   return nameFailure(sqlKinds, code);
 }
 
-export function nameMongoFailure(code: unknown): string {
+export function nameMongoFailure(code: unknown): CallFailure {
   return nameFailure(mongoKinds, typeof code === "number" ? code : undefined);
 }
 
+/** A script can fail with any text, so only a first word in capitals is taken for a code. */
+export function nameRedisFailure(message = ""): CallFailure {
+  return nameFailure({}, /^[A-Z]{1,32}(?= |$)/.exec(message)?.[0]);
+}
+
 /** Uses only the code, because the message of an error may quote a value. */
-function nameFailure(kinds: Kinds, code: string | number | undefined): string {
-  if (code === undefined) return "error";
-  return `${Object.keys(kinds).find((kind) => kinds[kind]?.includes(code)) ?? "error"} (${code})`;
+function nameFailure(kinds: Kinds, code: string | number | undefined): CallFailure {
+  if (code === undefined) return { kind: "error", text: "error" };
+  const known = Object.keys(kinds) as FailureKind[];
+  const kind = known.find((one) => kinds[one]?.includes(code)) ?? "error";
+  return { kind, text: `${kind} (${code})` };
 }

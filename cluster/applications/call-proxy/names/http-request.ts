@@ -1,5 +1,5 @@
 import type { NamedCall } from "../../../interfaces/named-calls.ts";
-import { clip, shapeOf, shortName, withoutSuffixes } from "./shapes.ts";
+import { accessOf, clip, shapeOf, shortName, withoutSuffixes } from "./shapes.ts";
 
 const safeMethods = ["GET", "HEAD", "OPTIONS", "PROPFIND", "QUERY"];
 /** Elasticsearch and OpenSearch take their queries by POST. */
@@ -28,6 +28,7 @@ export function nameRequest(
     // A batch or a document may have several operations.
     (operation !== undefined && !body.includes("mutation"));
   return {
+    ...accessOf(method, shapeOf(path)),
     name: shortName(route),
     text: clip(action ? `${route} (${action})` : route),
     kind: isRead ? "read" : "write",

@@ -1,6 +1,6 @@
 import type { Document } from "bson";
 import type { NamedCall } from "../../../interfaces/named-calls.ts";
-import { clip, shortHash, withoutSuffixes } from "./shapes.ts";
+import { accessOf, clip, nameVerb, shortHash, uncut, withoutSuffixes } from "./shapes.ts";
 
 const upkeep =
   /^(hello|isMaster|ping|sasl\w+|authenticate|getnonce|logout|(start|end|refresh|kill)Sessions?|killCursors|buildInfo|getParameter|getLog|connectionStatus|serverStatus|replSetGet\w+)$/i;
@@ -17,7 +17,7 @@ export function nameMongoCommand(command: Document): NamedCall & { readonly labe
   const [operation = ""] = Object.keys(command);
   if (!/^\w{1,40}$/.test(operation)) throw new RangeError("invalid command");
   const verb = operation.toUpperCase();
-  if (upkeep.test(operation)) return { label: verb, name: verb, text: verb, kind: "upkeep" };
+  if (upkeep.test(operation)) return { ...nameVerb(verb, "upkeep"), label: verb };
   const output = collectionsAfter(/^\$(out|merge)$/, command["pipeline"]);
   const all = [...output, ...collectionsOf(operation, command)].map(identifierOf);
   const [collection = "", ...others] = new Set(all);
@@ -27,12 +27,15 @@ export function nameMongoCommand(command: Document): NamedCall & { readonly labe
   const text = [label, others.length > 0 ? `(with ${others.join(", ")})` : "", shapes]
     .filter(Boolean)
     .join(" ");
+  const isRead = reads.test(operation) && output.length === 0;
   return {
+    ...accessOf(verb, collection),
     label,
     name: `${label} ${shortHash(text)}`,
     text: clip(text),
+    statement: isRead ? undefined : uncut(text),
     sources: others,
-    kind: reads.test(operation) && output.length === 0 ? "read" : "write",
+    kind: isRead ? "read" : "write",
   };
 }
 

@@ -1,6 +1,6 @@
 import { exists, hasFlag } from "@ioredis/commands";
 import type { NamedCall } from "../../../interfaces/named-calls.ts";
-import { clip, shapeOf, shortHash, shortName } from "./shapes.ts";
+import { accessOf, clip, jointAccess, nameVerb, shapeOf, shortHash, shortName } from "./shapes.ts";
 
 const upkeep =
   /^(AUTH|HELLO|PING|ECHO|SELECT|QUIT|RESET|INFO|TIME|ROLE|CLIENT|COMMAND|CONFIG|CLUSTER|SENTINEL|ACL|SCRIPT|FUNCTION|DEBUG|READONLY|READWRITE|ASKING|REPLCONF|[PS]?(UN)?SUBSCRIBE)$/;
@@ -19,13 +19,15 @@ const keyPositions: readonly (readonly [RegExp, number])[] = [
 /** `words` are the command in upper case and its first arguments, in Latin-1. */
 export function nameCommand(words: readonly string[]): NamedCall {
   const [command = ""] = words;
-  if (upkeep.test(command)) return { name: command, text: command, kind: "upkeep" };
+  if (upkeep.test(command)) return nameVerb(command, "upkeep");
   const key = keyOf(words);
   // A token in Base64 has a varying number of slashes.
   const shape = key === undefined ? "" : shapeOf(key.slice(0, 1000).replace(/[\w+/]{20,}=+/g, "0"));
-  const text = `${verbOf(words)} ${shape}`.trim();
+  const [verb, routine] = verbOf(words);
+  const text = [verb, routine, shape].filter(Boolean).join(" ");
   const isBoundary = /^((UN)?WATCH|DISCARD|EXEC)$/.test(command);
   return {
+    ...accessOf(verb, shape),
     name: shortName(text),
     text: clip(text),
     kind: isBoundary ? "boundary" : isRead(command) ? "read" : "write",
@@ -34,14 +36,13 @@ export function nameCommand(words: readonly string[]): NamedCall {
 
 /** Names MULTI … EXEC after the set of its commands. */
 export function nameTransaction(commands: readonly NamedCall[]): NamedCall {
-  const parts = [...new Set(commands.map(({ name }) => name))].sort();
-  const names = parts.join(", ");
+  const names = [...new Set(commands.map(({ name }) => name))].sort().join(", ");
   const writes = commands.some(({ kind }) => kind === "write");
   return {
+    ...jointAccess("EXEC", commands),
     name: `EXEC ${shortHash(names)}`,
     text: clip(`EXEC (${names})`),
     kind: writes ? "write" : "read",
-    parts,
   };
 }
 
@@ -50,12 +51,13 @@ function isRead(command: string): boolean {
   return otherReads.test(command) || (exists(name) && hasFlag(name, "readonly"));
 }
 
-function verbOf([command = "", script = ""]: readonly string[]): string {
+/** A script or a function also has its name. */
+function verbOf([command = "", script = ""]: readonly string[]): [verb: string, routine?: string] {
   // Redis also names a script by its SHA-1, so both forms get one name.
   if (command.startsWith("EVALSHA"))
-    return `EVAL ${/^[\da-f]{4}/.exec(script.toLowerCase())?.[0] ?? "?"}`;
-  if (command.startsWith("EVAL")) return `EVAL ${shortHash(Buffer.from(script, "latin1"))}`;
-  return command.startsWith("FCALL") ? `FCALL ${shapeOf(script)}` : command;
+    return ["EVAL", /^[\da-f]{4}/.exec(script.toLowerCase())?.[0] ?? "?"];
+  if (command.startsWith("EVAL")) return ["EVAL", shortHash(Buffer.from(script, "latin1"))];
+  return command.startsWith("FCALL") ? ["FCALL", shapeOf(script)] : [command];
 }
 
 function keyOf(words: readonly string[]): string | undefined {

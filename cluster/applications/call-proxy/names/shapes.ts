@@ -1,11 +1,14 @@
 import { createHash } from "node:crypto";
-import type { NamedCall } from "../../../interfaces/named-calls.ts";
+import type { Access, NamedCall } from "../../../interfaces/named-calls.ts";
+
+const textCharsMax = 200;
+const statementCharsMax = 10_000;
 
 export function shortHash(source: string | Buffer): string {
   return createHash("sha1").update(source).digest("hex").slice(0, 4);
 }
 
-export function clip(text: string, lengthMax = 200): string {
+export function clip(text: string, lengthMax: number = textCharsMax): string {
   // The copy lets go of the long string, which a slice would keep alive in the log.
   return Buffer.from(
     text.length > lengthMax ? `${text.slice(0, lengthMax - 1)}…` : text,
@@ -52,15 +55,43 @@ function isRandom(piece: string): boolean {
   return piece.length >= 16 && /[a-z]/.test(piece) && 3 * words.length > piece.length;
 }
 
-/** `writes` are labels such as `UPDATE user`. Reads are left out, because caches make them come and go. */
-export function nameCommit(writes: ReadonlySet<string>): NamedCall {
-  if (writes.size === 0) return { name: "COMMIT", text: "COMMIT", kind: "boundary" };
-  const parts = [...writes].sort();
-  const listed = parts.join(", ");
+/** `target` is a table, a key or a path. It is empty if the call names none. */
+export function accessOf(verb: string, target = ""): Access {
   return {
+    verb,
+    // The paths under `/charges` name the same objects.
+    targets: [clip(target.replace(/^(\/[^/]*).*/, "$1")) || verb],
+    ...(/^(EVAL|FCALL|CALL|DO|SELECT)$/.test(verb) && { isRoutine: true }),
+  };
+}
+
+/** The access of one call that stands for several. */
+export function jointAccess(verb: string, parts: readonly Access[]): Access {
+  return {
+    verb,
+    targets: [...new Set(parts.flatMap(({ targets }) => targets))].sort(),
+    ...(parts.some(({ isRoutine }) => isRoutine) && { isRoutine: true }),
+  };
+}
+
+/** A call without arguments, such as `PING`. */
+export function nameVerb(verb: string, kind: NamedCall["kind"]): NamedCall {
+  return { ...accessOf(verb), name: verb, text: verb, kind };
+}
+
+/** The `statement` of a write with this whole text. */
+export function uncut(text: string): string | undefined {
+  return text.length > textCharsMax ? clip(text, statementCharsMax) : undefined;
+}
+
+/** `writes` are by labels such as `UPDATE user`. Reads are left out, because caches make them come and go. */
+export function nameCommit(writes: ReadonlyMap<string, Access>): NamedCall {
+  if (writes.size === 0) return nameVerb("COMMIT", "boundary");
+  const listed = [...writes.keys()].sort().join(", ");
+  return {
+    ...jointAccess("COMMIT", [...writes.values()]),
     name: `COMMIT ${shortHash(listed)}`,
     text: clip(`COMMIT (${listed})`),
     kind: "write",
-    parts,
   };
 }

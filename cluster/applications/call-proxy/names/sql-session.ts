@@ -1,6 +1,6 @@
-import type { NamedCall } from "../../../interfaces/named-calls.ts";
+import { labelOf, type NamedCall } from "../../../interfaces/named-calls.ts";
 import type { Call, Transaction } from "../protocol.ts";
-import { clip, nameCommit, shortHash } from "./shapes.ts";
+import { clip, jointAccess, nameCommit, shortHash, uncut } from "./shapes.ts";
 import type { Statement } from "./sql-statement.ts";
 import type { Dialect } from "./sql-template.ts";
 
@@ -15,8 +15,8 @@ export type SqlCall = Call & {
 
 type OpenTransaction = Transaction & {
   isolation: string;
-  /** The labels of the statements that hold locks. */
-  readonly locks: string[];
+  /** The statements that hold locks. */
+  readonly locks: Statement["named"][];
   hasRead: boolean;
   hasFailed: boolean;
 };
@@ -60,16 +60,7 @@ export class SqlSession {
     );
     const [first] = distinct.values();
     if (first === undefined) return undefined;
-    const named =
-      distinct.size === 1
-        ? first
-        : {
-            name: `${first.name.replace(/ [\da-f]{4}$/, "")} ${shortHash([...distinct.keys()].join())}`,
-            text: clip([...distinct.values()].map(({ text }) => text).join("; ")),
-            kind: first.kind,
-            parts: [...distinct.values()].flatMap(({ name, parts }) => parts ?? name),
-            sources: statements.flatMap(({ sources = [] }) => sources),
-          };
+    const named = distinct.size === 1 ? first : joined(first, [...distinct.values()], statements);
     return {
       named: conflict
         ? { ...named, error: "conflict", isDeadlock: conflict.cause === "deadlock" }
@@ -86,7 +77,7 @@ export class SqlSession {
     this.#transaction ??= {
       marks: [],
       hasChangedData: false,
-      writes: new Set(),
+      writes: new Map(),
       isolation: this.#isolation,
       locks: [],
       hasRead: false,
@@ -95,30 +86,29 @@ export class SqlSession {
     return this.#transaction;
   }
 
-  #apply({ name, text, sources, label, role, locks, readsTable, isPure }: Statement): NamedCall {
-    if (role === "commit" || role === "rollback") return this.#end(name, text, role === "commit");
+  #apply({ named, label, role, locks, readsTable, isPure }: Statement): NamedCall {
+    if (role === "commit" || role === "rollback") return this.#end(named, role === "commit");
     if (role === "begin" || role === "upkeep" || role === "savepoint") {
       if (role === "begin") this.#begin();
-      this.#noteIsolation(text);
-      return { name, text, kind: role === "upkeep" ? role : "boundary" };
+      this.#noteIsolation(named.text);
+      return { ...named, kind: role === "upkeep" ? role : "boundary" };
     }
     // A prepared transaction is durable, and leaves its session. MySQL commits at each change of the schema.
     if (role === "prepare" || (role === "schema" && this.dialect.isMysql))
       this.#transaction = undefined;
     else if (!this.isAutocommit) this.#begin();
     const open = this.#transaction;
-    if (open !== undefined && locks && open.locks.length < writesMax) open.locks.push(label);
+    if (open !== undefined && locks && open.locks.length < writesMax) open.locks.push(named);
     if (open !== undefined && (readsTable || locks === "existing")) open.hasRead = true;
-    if (role === "read") return { name, text, sources, kind: "read" };
-    if (open !== undefined && open.writes.size < writesMax) open.writes.add(label);
-    return { name, text, sources, kind: isPure ? "read" : open === undefined ? "write" : "step" };
+    if (role === "read") return { ...named, kind: "read" };
+    if (open !== undefined && open.writes.size < writesMax) open.writes.set(label, named);
+    return { ...named, kind: isPure ? "read" : open === undefined ? "write" : "step" };
   }
 
-  #end(name: string, text: string, isCommit: boolean): NamedCall {
+  #end(named: Statement["named"], isCommit: boolean): NamedCall {
     const ended = this.#transaction;
     this.#transaction = undefined;
-    if (!isCommit || !ended?.writes.size || ended.hasFailed)
-      return { name, text, kind: "boundary" };
+    if (!isCommit || !ended?.writes.size || ended.hasFailed) return { ...named, kind: "boundary" };
     return nameCommit(ended.writes);
   }
 
@@ -129,12 +119,14 @@ export class SqlSession {
     else if (this.#transaction !== undefined) this.#transaction.isolation = level;
   }
 
-  #conflictOf({ label, role, locks, neverWaits }: Statement): Conflict | undefined {
+  #conflictOf({ named, role, locks, neverWaits }: Statement): Conflict | undefined {
     const open = this.#transaction;
     if (open === undefined || open.hasFailed) return undefined;
     // After a locking read of its table, a change probably has its rows already.
-    const [, table] = /^(?:UPDATE|DELETE) (.*)/.exec(label) ?? [];
-    if (table && open.locks.includes(`SELECT ${table}`)) return undefined;
+    const isReadForUpdate = open.locks.some(
+      ({ verb, targets }) => verb === "SELECT" && targets[0] === named.targets[0],
+    );
+    if (isReadForUpdate && ["UPDATE", "DELETE"].includes(named.verb)) return undefined;
     // InnoDB enforces every level with locks, so its only conflict is a deadlock.
     const isolation = this.dialect.isMysql ? "" : open.isolation;
     if (isolation !== "" && locks === "existing") return "concurrent-update";
@@ -146,4 +138,18 @@ export class SqlSession {
     // The victim of a deadlock holds one lock and waits for another.
     return open.locks.length > 0 && locks !== undefined && !neverWaits ? "deadlock" : undefined;
   }
+}
+
+/** One call for the most important `parts` of a round trip with these statements. */
+function joined(first: NamedCall, parts: NamedCall[], statements: readonly Statement[]): NamedCall {
+  const whole = parts.map(({ statement, text }) => statement ?? text).join("; ");
+  return {
+    ...jointAccess(first.verb, parts),
+    name: `${labelOf(first)} ${shortHash(parts.map(({ name }) => name).join())}`,
+    text: clip(whole),
+    statement: first.kind === "read" ? undefined : uncut(whole),
+    kind: first.kind,
+    isSavepoint: first.isSavepoint,
+    sources: statements.flatMap(({ named }) => named.sources ?? []),
+  };
 }

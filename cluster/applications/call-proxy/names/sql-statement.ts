@@ -1,6 +1,6 @@
-import { savepointStatement } from "../../../interfaces/named-calls.ts";
+import type { NamedCall } from "../../../interfaces/named-calls.ts";
 import { locationOf } from "./code-location.ts";
-import { clip, shortHash } from "./shapes.ts";
+import { accessOf, clip, shortHash, uncut } from "./shapes.ts";
 import { type Dialect, templatesOf } from "./sql-template.ts";
 
 type Role =
@@ -17,9 +17,8 @@ type Role =
 export type Statement = {
   /** The verb and the table, such as `UPDATE user`. */
   readonly label: string;
-  readonly name: string;
-  readonly text: string;
-  readonly sources?: readonly string[];
+  /** The call that has only this statement. Its kind depends on the transaction. */
+  readonly named: Omit<NamedCall, "kind">;
   readonly role: Role;
   /** Which rows it locks until the end of its transaction. */
   readonly locks?: "new" | "existing" | undefined;
@@ -34,14 +33,13 @@ export type Statement = {
 /** Stands for a prepared statement whose text the proxy did not see. */
 export const unknownStatement: Statement = {
   label: "EXECUTE",
-  name: "EXECUTE",
-  text: "EXECUTE ?",
+  named: { ...accessOf("EXECUTE"), name: "EXECUTE", text: "EXECUTE ?" },
   role: "write",
 };
 
 /** The first match wins. */
 const roles: readonly (readonly [RegExp, Role])[] = [
-  [savepointStatement, "savepoint"],
+  [/^(savepoint|release|rollback (\w+ )?to)\b/i, "savepoint"],
   [/^(begin(?! not atomic)|start transaction|xa (start|begin))\b/i, "begin"],
   [/^(commit(?! prepared)|end|xa commit)\b/i, "commit"],
   [/^(rollback|abort|xa rollback)\b/i, "rollback"],
@@ -83,18 +81,24 @@ export function statementsOf(sql: string, dialect: Dialect): Statement[] {
 }
 
 function describe(template: string): Statement {
-  const { role, verb, table = "", ...access } = classify(template);
+  const { role, verb, table = "", ...traits } = classify(template);
   const shortTable = table.replace(/["`]/g, "").split(".").at(-1);
   const label = clip(`${verb.toUpperCase()} ${shortTable}`.trim(), 70);
   const isBoundary = role === "begin" || role === "commit" || role === "rollback";
+  const ownVerb = (isBoundary ? role : verb).toUpperCase();
   return {
     label,
-    name: isBoundary ? role.toUpperCase() : `${label} ${shortHash(template)}`,
-    // The columns that an ORM lists would hide the table and the conditions.
-    text: clip(template.replace(/^(select) ((?! from )[^(]){60,}(?= from )/i, "$1 …")),
-    sources: [...new Set(/\b(from|join|using)\b.*/is.exec(template)?.[0].match(/[^\s"`(),.]+/g))],
+    named: {
+      ...accessOf(ownVerb, shortTable),
+      name: isBoundary ? ownVerb : `${label} ${shortHash(template)}`,
+      // The columns that an ORM lists would hide the table and the conditions.
+      text: clip(template.replace(/^(select) ((?! from )[^(]){60,}(?= from )/i, "$1 …")),
+      statement: role === "write" ? uncut(template) : undefined,
+      sources: [...new Set(/\b(from|join|using)\b.*/is.exec(template)?.[0].match(/[^\s"`(),.]+/g))],
+      ...(role === "savepoint" && { isSavepoint: true }),
+    },
     role,
-    ...access,
+    ...traits,
     neverWaits: /\b(skip locked|nowait)\b/i.test(template),
   };
 }

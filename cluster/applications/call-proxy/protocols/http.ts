@@ -93,7 +93,8 @@ function* readResponse(wire: Wire, awaited: Request[]): Reading {
   // A write that returns nothing has still happened.
   const isEmpty = call.named.kind === "read" && ["", "[]", "{}", "null"].includes(body.trim());
   const marks = scanMarks(marksOf(headers), body);
-  const failure = status >= 400 ? `status ${status}` : undefined;
+  const failure =
+    status >= 400 ? ({ kind: "error", text: `status ${status}` } as const) : undefined;
   if (yield* wire.complete(call, { marks, isEmpty, failure })) {
     responses.remove();
     respondAndClose(wire, "500 Internal Server Error");

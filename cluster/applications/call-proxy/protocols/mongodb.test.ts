@@ -80,7 +80,7 @@ t.test("a response shows whether the call was empty or has failed", async (t) =>
     [{ ok: 0, code: 112 }, true, "write conflict (112)"],
   ] as const) {
     const call = callOf(update, { ok: 1, ...response });
-    t.strictSame([call.isEmpty, call.failure], [isEmpty, failure]);
+    t.strictSame([call.isEmpty, call.failure?.text], [isEmpty, failure]);
   }
 });
 

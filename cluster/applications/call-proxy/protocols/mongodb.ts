@@ -1,7 +1,7 @@
 import { type Document, deserialize, Long, serialize } from "bson";
 import { nameMongoFailure } from "../names/failures.ts";
 import { nameMongoCommand } from "../names/mongodb-command.ts";
-import { nameCommit } from "../names/shapes.ts";
+import { nameCommit, nameVerb } from "../names/shapes.ts";
 import { keptBytesMax, type Pipe, type Reading } from "../pipe.ts";
 import {
   type Call,
@@ -101,8 +101,7 @@ class MongoReader {
   *#complete(call: Call, body: Document, marks: string[]): Reading {
     const outcome = outcomeOf(body);
     // `$out` and `$merge` do not say what they have written.
-    if (call.named.kind === "write" && call.named.name.startsWith("AGGREGATE"))
-      outcome.isEmpty = false;
+    if (call.named.kind === "write" && call.named.verb === "AGGREGATE") outcome.isEmpty = false;
     // Any error aborts a transaction, but a commit may be sent again.
     if (outcome.failure && call.transaction && call.named.kind !== "write")
       call.transaction.writes.clear();
@@ -142,22 +141,16 @@ class MongoReader {
     const id = `${session.slice(0, 8)}:${body["txnNumber"]}`;
     const known = sessions.get(session);
     const transaction =
-      known?.id === id
-        ? known
-        : { id, marks: [], hasChangedData: false, writes: new Set<string>() };
+      known?.id === id ? known : { id, marks: [], hasChangedData: false, writes: new Map() };
     remember(sessions, session, transaction);
     if (body["abortTransaction"])
-      return {
-        named: { name: "ROLLBACK", text: "ROLLBACK", kind: "boundary" },
-        marks,
-        transaction,
-      };
+      return { named: nameVerb("ROLLBACK", "boundary"), marks, transaction };
     if (body["commitTransaction"])
       return { named: nameCommit(transaction.writes), marks, transaction };
     if (named.kind === "read") return { named, marks, transaction };
-    transaction.writes.add(label);
+    transaction.writes.set(label, named);
     // A new document conflicts only through a unique index, which the proxy does not know.
-    const mayConflict = /^(UPDATE|DELETE|FINDANDMODIFY) /.test(label);
+    const mayConflict = ["UPDATE", "DELETE", "FINDANDMODIFY"].includes(named.verb);
     return {
       named: { ...named, kind: "step", ...(mayConflict && { error: "conflict" }) },
       marks,

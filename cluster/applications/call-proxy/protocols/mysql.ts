@@ -1,4 +1,5 @@
 import { nameSqlFailure } from "../names/failures.ts";
+import { nameVerb } from "../names/shapes.ts";
 import { SqlSession } from "../names/sql-session.ts";
 import { type Statement, statementsOf, unknownStatement } from "../names/sql-statement.ts";
 import type { Pipe, Reading } from "../pipe.ts";
@@ -141,8 +142,7 @@ class MysqlReader {
   }
 
   #callOf(command: string, body: Buffer): Call | undefined {
-    if (command === "ping")
-      return { named: { name: "PING", text: "PING", kind: "upkeep" }, marks: [] };
+    if (command === "ping") return { named: nameVerb("PING", "upkeep"), marks: [] };
     if (command === "execute") {
       const { statements = [unknownStatement], marks = [] } =
         this.#prepared.get(body.readUInt32LE(1)) ?? {};
@@ -175,7 +175,7 @@ class MysqlReader {
     else if (command === "query" || command === "execute") {
       // A change of the schema reports no affected rows.
       outcome.isEmpty = !/^(CREATE|ALTER|DROP|TRUNCATE|RENAME|CALL)/.test(
-        awaited?.call?.named.name ?? "",
+        awaited?.call?.named.verb ?? "",
       );
       yield* this.#readResults(outcome);
     } else {

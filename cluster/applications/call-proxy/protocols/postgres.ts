@@ -135,7 +135,8 @@ class PostgresReader {
     } else if (type === "E") {
       const [statement] = this.#portals.get(name)?.statements ?? [unknownStatement];
       const isRepeat =
-        statements.length > exactStatementsMax && statements.at(-1)?.name === statement?.name;
+        statements.length > exactStatementsMax &&
+        statements.at(-1)?.named.name === statement?.named.name;
       if (statement !== undefined && !isRepeat) enqueue(statements, statement);
     } else (name.startsWith("S") ? this.#prepared : this.#portals).delete(name.slice(1));
   }

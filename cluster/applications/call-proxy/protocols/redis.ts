@@ -1,4 +1,5 @@
 import type { NamedCall } from "../../../interfaces/named-calls.ts";
+import { nameRedisFailure } from "../names/failures.ts";
 import { nameCommand, nameTransaction } from "../names/redis-command.ts";
 import type { Pipe, Reading } from "../pipe.ts";
 import {
@@ -86,7 +87,7 @@ class RedisReader {
         yield* this.#wire.complete(call, {
           marks: call.named.kind === "upkeep" ? [] : marks,
           isEmpty,
-          failure: "-!".includes(type) ? nameFailure(words[0]) : undefined,
+          failure: "-!".includes(type) ? nameRedisFailure(words[0]) : undefined,
         });
     }
   }
@@ -132,12 +133,6 @@ class RedisReader {
     this.#isSubscribed = type === "*" && words.at(-1) !== "0";
     return event !== awaited;
   }
-}
-
-/** A script can fail with any text, so only a first word in capitals is taken for a code. */
-function nameFailure(message = ""): string {
-  const code = /^[A-Z]{1,32}(?= |$)/.exec(message)?.[0];
-  return code === undefined ? "error" : `error (${code})`;
 }
 
 function inline(line: string): Value {

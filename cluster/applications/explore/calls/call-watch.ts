@@ -86,7 +86,7 @@ export class CallWatch {
     this.#opaque = log.opaque;
     this.pending = log.pending ?? [];
     for (const call of [...log.calls, ...(log.failedLater ?? [])])
-      if (call.failure && !call.failure.startsWith("aborted")) this.failed = call;
+      if (call.failure && call.failure.kind !== "aborted transaction") this.failed = call;
     for (const call of log.calls.filter(({ kind }) => kind !== "upkeep")) {
       this.#edges.add(edgeName(call));
       (call.hit === "paused" ? this.paused : this.#unread).push(call);

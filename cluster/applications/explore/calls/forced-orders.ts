@@ -1,7 +1,8 @@
 import type { TrialLine } from "porcupine-ts/internal";
 import { exactName, orderName, partsOfName, replaysOf } from "porcupine-ts/internal";
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
-import { isWrite, labelOf } from "../plan/conflicts.ts";
+import { labelOf } from "../../../interfaces/named-calls.ts";
+import { isWrite } from "../plan/conflicts.ts";
 import { isWhole, serialOrders } from "../plan/pairs.ts";
 import { holdBeforeLocks, type PlannedOrder, planOrders, tiers } from "../plan/plan-orders.ts";
 import { type Action, type Conduct, plainly } from "../trials/send-trials.ts";
@@ -75,7 +76,10 @@ export class ForcedOrders {
       if (conducted.sent.every(({ call }) => (call.status ?? 0) < 500)) return conducted;
       yield* watch.refresh();
       const call = watch.failed;
-      return { ...conducted, ...(call && { failure: `${call.failure} in ${labelOf(call)}` }) };
+      return {
+        ...conducted,
+        ...(call && { failure: `${call.failure?.text} in ${labelOf(call)}` }),
+      };
     };
   }
 

@@ -3,16 +3,29 @@
 import type { PlannedPair, TrialLine } from "porcupine-ts/internal";
 import { actorName, type Hold, roleOf } from "porcupine-ts/internal";
 import { inParallel, type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
-import type { Aim, SeenCall } from "../../../interfaces/named-calls.ts";
+import {
+  type Aim,
+  type FailureKind,
+  labelOf,
+  type SeenCall,
+} from "../../../interfaces/named-calls.ts";
 import type { Clock } from "../../../interfaces/node-env.ts";
-import { firstWriteFrom, isCommit, isWrite, labelOf } from "../plan/conflicts.ts";
+import { firstWriteFrom, isCommit, isWrite } from "../plan/conflicts.ts";
 import type { Conduct, Conducted } from "../trials/send-trials.ts";
 import type { Sent } from "../trials/trial-calls.ts";
 import { markedIn } from "./call-watch.ts";
 import { indexOfHold, type NumberedCall, numbered, type OwnCalls } from "./own-calls.ts";
 import { type RaceCall, raceTrace } from "./race-trace.ts";
 
-const takesEntry = /^(B?[LRSZ]M?POP|B?LMOVE|XREADGROUP|DELETE )/;
+const takesEntry = /^(B?[LRSZ]M?POP|B?LMOVE|XREADGROUP|DELETE$)/;
+/** These errors come from the race itself, however long its hold took. */
+const conflicts: readonly FailureKind[] = [
+  "unique violation",
+  "foreign key violation",
+  "deadlock",
+  "serialization failure",
+  "write conflict",
+];
 
 export type Order = {
   readonly pair: PlannedPair;
@@ -97,7 +110,7 @@ class ForcedOrder {
     yield* inParallel([operate(held), this.#overtake(operate(other))]);
     const sent = this.#actors.flatMap((actor) => actor.sent ?? []);
     const rest = yield* watch.take();
-    const isConflict = /^(unique|foreign|deadlock|serial|write)/.test(watch.failed?.failure ?? "");
+    const isConflict = conflicts.some((kind) => kind === watch.failed?.failure?.kind);
     const late = this.#actors.find(
       (one) => one.hasWaitedLong && one.sent?.call.outcome === "error" && !isConflict,
     );
@@ -185,7 +198,7 @@ class ForcedOrder {
     if (actor.sent)
       actor.hasWaitedLong ||=
         sinceMs() > slowMs ||
-        actor.calls.some(({ hasFailed, tookMs = 0 }) => hasFailed && tookMs > slowMinMs.write / 4);
+        actor.calls.some(({ failure, tookMs = 0 }) => failure && tookMs > slowMinMs.write / 4);
   }
 
   #isSlow({ f, isWorker }: Actor, call: NumberedCall): boolean {
@@ -259,7 +272,7 @@ class ForcedOrder {
     // The log has listed the held call before its error.
     const { name, failure } = this.#own.watch.failed ?? {};
     const open = this.#trace.find(({ call, isOpen }) => isOpen && call.name === name);
-    if (open && failure && !this.#trace.some(({ call }) => call.failure === failure))
+    if (open && failure && !this.#trace.some(({ call }) => call.failure?.text === failure.text))
       open.call = { ...open.call, failure };
   }
 
@@ -269,7 +282,7 @@ class ForcedOrder {
     const commits = ({ kind }: SeenCall) => kind === "write";
     // The poll of a worker may be its claim too. If it only takes an entry from a queue, it leaves nothing behind.
     const { released } = this.#own.watch;
-    const claim = released && !takesEntry.test(released.name) ? [released] : [];
+    const claim = released && !takesEntry.test(released.verb) ? [released] : [];
     const before = [...claim, ...calls.slice(0, calls.indexOf(this.#hit as SeenCall))];
     if (typeof blockedAt !== "object") return before.some(commits);
     const usual = this.#order.calls[slot] ?? [];

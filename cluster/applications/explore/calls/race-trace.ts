@@ -1,7 +1,7 @@
 import type { PlannedPair, TracedCall } from "porcupine-ts/internal";
 import { actorName } from "porcupine-ts/internal";
 import type { SeenCall } from "../../../interfaces/named-calls.ts";
-import { isCommit, isWrite, labelOf, targetsOf } from "../plan/conflicts.ts";
+import { isCommit, isWrite } from "../plan/conflicts.ts";
 import { numbered } from "./own-calls.ts";
 
 /** One call of a forced order. Until `isOpen` ends, its response is unknown. */
@@ -19,13 +19,13 @@ export type RaceCall = {
  */
 export function raceTrace(all: readonly RaceCall[], pair: PlannedPair): TracedCall[] {
   const calls = all.filter(({ call, note }) => note || call.kind !== "boundary");
-  const written = new Set(calls.flatMap(({ call }) => (isWrite(call) ? targetsOf(call) : [])));
+  const written = new Set(calls.flatMap(({ call }) => (isWrite(call) ? call.targets : [])));
   const kept = new Map<unknown, RaceCall>();
   let [turn, writeCount] = [0, 0];
   for (const [at, one] of calls.entries()) {
     const { call, slot, note, isBlocked } = one;
     const endsTurn = calls[at + 1]?.slot !== slot;
-    const [read] = isWrite(call) ? [] : targetsOf(call);
+    const [read] = isWrite(call) ? [] : call.targets;
     if (note || isBlocked || call.failure || endsTurn) kept.set(one, one);
     else if (read === undefined && !kept.has(`${turn} ${call.name}`)) {
       kept.set(`${turn} ${call.name}`, one);
@@ -40,7 +40,7 @@ export function raceTrace(all: readonly RaceCall[], pair: PlannedPair): TracedCa
 
 function tracedOf(one: RaceCall, all: readonly RaceCall[], pair: PlannedPair): TracedCall {
   const { slot, call, note, isOpen, isBlocked } = one;
-  const { caller, callee, name, text, location, failure } = call;
+  const { caller, callee, name, verb, text, statement, location, failure } = call;
   const own = all.slice(0, all.indexOf(one) + 1).filter((other) => other.slot === slot);
   const { occurrence = 1 } = numbered(own.map((other) => other.call)).at(-1) ?? {};
   return {
@@ -51,10 +51,11 @@ function tracedOf(one: RaceCall, all: readonly RaceCall[], pair: PlannedPair): T
     facts: {
       ...{ slot, caller, callee, call: name, occurrence },
       kind: call.kind === "write" || call.kind === "step" ? call.kind : "read",
-      verb: labelOf(call).replace(/ .*/, "").toUpperCase(),
-      targets: isCommit(call) ? [] : targetsOf(call),
+      verb,
+      targets: isCommit(call) ? [] : call.targets,
       ...(call.isEmpty && !isOpen && { isEmpty: true }),
-      ...(failure && { failure }),
+      ...(statement && { statement }),
+      ...(failure && { failure: failure.text, failureKind: failure.kind }),
       ...(isBlocked && { isBlocked }),
     },
   };

@@ -17,7 +17,7 @@ const calls = ["CREATE write", "INSERT step", "SELECT read", "INSERT write", "DR
       name,
       kind,
       text: name,
-      hasFailed: name === "DROP",
+      ...(name === "DROP" && { failure: { kind: "error", text: "error" } as const }),
     };
   },
 );

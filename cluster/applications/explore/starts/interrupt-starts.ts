@@ -61,13 +61,13 @@ export async function interruptStarts(options: StartOptions): Promise<void> {
 function writesIn({ calls, opaque, dropped }: CallLog, wanted: readonly string[]): StartWritesLine {
   const counts = new Map<string, number>();
   const all = new Map<string, StartWrite>();
-  for (const { node, caller, callee, name: call, kind, text, hasFailed } of calls) {
+  for (const { node, caller, callee, name: call, kind, text, failure } of calls) {
     // An aim counts in each replica, and also counts the same statement inside a transaction.
     const key = `${node}:${callee}:${call}`;
     const occurrence = (counts.get(key) ?? 0) + 1;
     counts.set(key, occurrence);
     const name = `start:${caller}:${callee}:${call}${occurrence > 1 ? `#${occurrence}` : ""}`;
-    if (kind === "write" && !hasFailed)
+    if (kind === "write" && !failure)
       all.set(name, { name, caller, callee, call, occurrence, text });
   }
   const matching = (one: string) =>

@@ -59,9 +59,9 @@ export class StartWatch {
       const { calls, dropped, opaque } = await promisify(early.proxy.takeLog).call(early.proxy);
       this.log = { ...this.log, dropped: this.log.dropped + dropped, opaque };
       this.log.calls.push(...calls.filter(({ kind }) => kind === "write" || kind === "step"));
-      const { node, hasFailed } = calls.find(({ hit }) => hit === "hold-after") ?? {};
+      const { node, failure } = calls.find(({ hit }) => hit === "hold-after") ?? {};
       if (node === undefined) continue;
-      if (hasFailed) break;
+      if (failure) break;
       this.killed = node;
       await promisify(early.kill)(node);
       await this.#setAim(early, false);

@@ -1,6 +1,7 @@
 // A database with read-committed transactions, row locks and unique indexes, and a blocking queue. Each statement passes the proxy.
 import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import type { SeenCall } from "../../../interfaces/named-calls.ts";
+import { nameSqlFailure } from "../../call-proxy/names/failures.ts";
 import type { FakeProxy } from "./fake-proxy.ts";
 
 export type Columns = Readonly<Record<string, unknown>>;
@@ -109,7 +110,7 @@ export class Connection {
       const call = {
         name: nameOf("COMMIT", text),
         text,
-        parts: steps,
+        targets: steps.map((label) => label.replace(/.* /, "")),
         isEmpty: this.#draft.size === 0,
       };
       yield* this.#call({ ...call, kind: steps[0] ? "write" : "boundary" }, () => {
@@ -163,7 +164,9 @@ export class Connection {
       function* () {
         result = yield* work();
         end();
-        return typeof result === "string" ? { failure: result } : { isEmpty: result.length === 0 };
+        return typeof result === "string"
+          ? { failure: nameSqlFailure(result) }
+          : { isEmpty: result.length === 0 };
       },
     );
     if (ending === "reset-before") throw new SqlError(label);
@@ -203,8 +206,7 @@ export class Connection {
     const row = { ...blank, ...values, id: ++this.#db.lastId };
     const key = this.#db.indexes[table]?.map((column) => [column, row[column]]);
     if (key) yield* this.#acquire(`${table} ${key}`);
-    if (key && this.#find(table, Object.fromEntries(key))[0])
-      return mayExist ? [] : "unique violation (23505)";
+    if (key && this.#find(table, Object.fromEntries(key))[0]) return mayExist ? [] : "23505";
     this.#draft.set(`${table} ${row.id}`, row);
     return [row];
   }

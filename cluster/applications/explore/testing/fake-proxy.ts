@@ -7,6 +7,7 @@ import type {
   SeenCall,
 } from "../../../interfaces/named-calls.ts";
 import type { Clock } from "../../../interfaces/node-env.ts";
+import { accessOf } from "../../call-proxy/names/shapes.ts";
 
 /** What the caller sees of its call. */
 export type CallEnd = "ok" | "killed" | CallFault;
@@ -78,9 +79,11 @@ export class FakeProxy implements CallProxy {
   ): Routine<CallEnd> {
     yield* sleep(2);
     const { caller, name, kind } = given;
+    const [verb = "", target] = name.split(" ");
     const kills = this.kills[caller];
     const call: SeenCall = {
       ...{ callee: "db", node: caller, connection: 1, atMs: this.#clock.wallMs(), text: name },
+      ...accessOf(verb, target),
       ...{ marks: [], responseMarks: [], isEmpty: false },
       ...(kind === "step" && { error: "conflict" as const, isDeadlock: this.mayDeadlock }),
       ...given,
@@ -92,7 +95,7 @@ export class FakeProxy implements CallProxy {
     const served = {
       ...call,
       ...outcome,
-      ...(outcome?.failure && { hasFailed: true, isEmpty: true }),
+      ...(outcome?.failure && { isEmpty: true }),
     };
     this.#pending.delete(call);
     const after = before ? undefined : yield* this.#hit(served, true);

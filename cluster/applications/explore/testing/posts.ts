@@ -8,6 +8,7 @@ import type { ExploreSpec } from "../../../interfaces/exploration.ts";
 import type { SeenCall } from "../../../interfaces/named-calls.ts";
 import type { Clock } from "../../../interfaces/node-env.ts";
 import type { Completion, Invocation, System } from "../../../interfaces/system.ts";
+import { nameSqlFailure } from "../../call-proxy/names/failures.ts";
 import type { ExploreOptions } from "../stage/explore.ts";
 import { FakeProxy } from "./fake-proxy.ts";
 import { documentStore, exploreVirtually } from "./survey.ts";
@@ -138,7 +139,7 @@ class Posts {
   *#run(post: Post, connection: number, locks: boolean): Routine<Partial<SeenCall>> {
     const { lockTimeoutMs = Infinity, slowMs = 0 } = this.#shape;
     for (let waitedMs = 0; locks && (post.lockedBy ?? connection) !== connection; waitedMs++) {
-      if (waitedMs >= lockTimeoutMs) return { hasFailed: true };
+      if (waitedMs >= lockTimeoutMs) return { failure: nameSqlFailure("55P03") };
       yield* sleep(1);
     }
     if (locks) post.lockedBy = connection;
@@ -156,7 +157,7 @@ const commit = {
   caller: "api",
   name: "COMMIT c0c0",
   text: "COMMIT (UPDATE posts)",
-  parts: ["UPDATE posts"],
+  targets: ["posts"],
   kind: "write",
 } as const;
 
