@@ -4,17 +4,16 @@ import { causeOf, describePair, type TrialLine } from "porcupine-ts/internal";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../../../workloads/src/clients/recorder.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
-import { Background } from "./calls/background.ts";
 import { CallWatch } from "./calls/call-watch.ts";
 import { locateCalls } from "./calls/locate-calls.ts";
-import { OwnCalls } from "./calls/own-calls.ts";
+import { Profiler } from "./calls/profiler.ts";
 import { Sweep } from "./calls/sweep.ts";
+import { BackgroundWorkers } from "./calls/workers.ts";
 import type { ExplorerOptions } from "./explorer-options.ts";
 import { BudgetRunner, Forecast, type Lane, laneOf } from "./first-tier.ts";
 import { isOrderName, plannedPairs, serialOrders } from "./plan/pairs.ts";
 import { ranks } from "./plan/plan-faults.ts";
 import { tiers } from "./plan/plan-orders.ts";
-import { writesIn } from "./plan/steps.ts";
 import { Race } from "./race.ts";
 import { repeatsMax, type Tester } from "./tester.ts";
 import { Casts } from "./trials/casts.ts";
@@ -34,9 +33,9 @@ const headStart = { maxMs: 20_000, part: 0.2 };
 export class Explorer {
   readonly #runner: BudgetRunner;
   readonly #forecast = new Forecast();
-  readonly #watch: CallWatch | undefined;
+  readonly #profiler: Profiler | undefined;
   readonly #testers: readonly Tester[];
-  readonly #background: Background | undefined;
+  readonly #workers: BackgroundWorkers | undefined;
   /** By lane: its time so far, divided by its shares. */
   readonly #spentNs: Record<Lane, number> = { plain: 0, scenario: 0, sweep: 0 };
   #announcedNs = -Infinity;
@@ -48,29 +47,27 @@ export class Explorer {
 
   constructor(options: ExplorerOptions) {
     const runner = new BudgetRunner(options);
-    const watch = options.calls && new CallWatch(runner, options.calls);
-    const own = watch && new OwnCalls(watch, writesIn(options));
-    const setups = new Setups(runner, own);
-    const background = own && new Background(runner, own, setups);
-    runner.workers = background;
+    const profiler = options.calls && new Profiler(runner, new CallWatch(runner, options.calls));
+    const setups = new Setups(runner, profiler);
+    this.#workers = profiler && new BackgroundWorkers(runner, profiler, setups);
+    runner.workers = this.#workers;
     const shared = {
       runner,
-      casts: new Casts(runner, setups, own, background),
-      own,
+      casts: new Casts(runner, setups, profiler, this.#workers),
+      profiler,
       rng: createRng(options.seed).fork("explore"),
       hasEffect: new Map(),
     };
     const headMs = Math.min(headStart.maxMs, headStart.part * options.budgetMs);
     this.#spentNs.plain = (-headMs * 1e6) / shares.plain;
     this.#runner = runner;
-    this.#watch = watch;
-    this.#background = background;
+    this.#profiler = profiler;
     this.#testers = shared.rng
-      .shuffle(plannedPairs(options, options.spec, own !== undefined))
+      .shuffle(plannedPairs(options, options.spec, profiler !== undefined))
       .flatMap((pair, at, all): Tester[] => {
         const turn = all.slice(0, at).filter(({ scenario }) => scenario === pair.scenario).length;
         if (pair.kind !== "sweep") return [new Race(pair, turn, shared)];
-        return watch ? [new Sweep(pair, runner, watch, setups)] : [];
+        return profiler ? [new Sweep(pair, runner, profiler, setups)] : [];
       });
   }
 
@@ -81,7 +78,7 @@ export class Explorer {
     const pairs = this.#testers.map(({ group }) => group.pair);
     const repeats = Object.fromEntries(explorable.repeats);
     const atMs = Math.round(clock.wallMs());
-    const isPart = Boolean(spec.only ?? spec.edge ?? spec.shard ?? spec.races) || !this.#watch;
+    const isPart = Boolean(spec.only ?? spec.edge ?? spec.shard ?? spec.races) || !this.#profiler;
     const replays = spec.only?.filter(isOrderName) ?? [];
     const idempotent = [...customOperations].flatMap(([f, one]) => (one.isIdempotent ? f : []));
     const plan = { pairs, ignore, accept, baseline, isPart, replays, repeats, idempotent, atMs };
@@ -98,7 +95,7 @@ export class Explorer {
       unrelated: this.#testers.flatMap((one) =>
         one instanceof Race && one.isUnrelated ? one.group.pair.name : [],
       ),
-      lateWriters: this.#background?.unheld() ?? [],
+      lateWriters: this.#workers?.unheld() ?? [],
       unfinished: this.#open().map(({ group }) => group.pair.name),
       isSample: spec.sample === true,
       lacking: this.#lacking().map(({ group }) => group.pair.name),
@@ -109,11 +106,11 @@ export class Explorer {
         runner.options.doubtsAboutEffects(),
       ].flat(),
       isCutShort: runner.problem !== undefined,
-      leftOut: this.#watch?.leftOut() ?? ["this run could not read the calls between services"],
+      leftOut: this.#profiler?.leftOut() ?? ["this run could not read the calls between services"],
     };
     if (!isOver()) runner.record(nemesisLine("explored", end));
     const groups = this.#testers.map(({ group }) => group);
-    if (this.#watch) yield* locateCalls(runner, this.#watch, groups);
+    if (this.#profiler) yield* locateCalls(runner, this.#profiler.watch, groups);
     runner.close();
   }
 

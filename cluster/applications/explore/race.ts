@@ -5,7 +5,7 @@ import { describePair, orderName, writesOf } from "porcupine-ts/internal";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import type { Rng } from "../../interfaces/utilities/rng.ts";
 import { ForcedOrders } from "./calls/forced-orders.ts";
-import type { OwnCalls } from "./calls/own-calls.ts";
+import type { Profiler } from "./calls/profiler.ts";
 import { inConflict } from "./plan/conflicts.ts";
 import { isCandidate, isDistant, serialOrders } from "./plan/pairs.ts";
 import { tiers } from "./plan/plan-orders.ts";
@@ -20,7 +20,7 @@ type Shared = {
   readonly runner: TrialRunner;
   readonly casts: Casts;
   /** Absent without the proxy. */
-  readonly own: OwnCalls | undefined;
+  readonly profiler: Profiler | undefined;
   readonly rng: Rng;
   /** For each operation that has had controls of its own: whether they showed its effect. */
   readonly hasEffect: Map<string, boolean>;
@@ -54,7 +54,7 @@ export class Race implements Tester {
 
   /** `turn` counts the earlier pairs of its scenario. */
   constructor(pair: PlannedPair, turn: number, shared: Shared) {
-    const { own, runner, casts } = shared;
+    const { profiler, runner, casts } = shared;
     const { options } = runner;
     this.group = {
       pair,
@@ -63,8 +63,9 @@ export class Race implements Tester {
       conductOf: (action) => this.#forced?.conductOf(action),
     };
     this.#shared = shared;
-    this.#forced = own && new ForcedOrders(this.group, runner, own);
-    this.isUnrelated = own && isCandidate(pair, options, options.spec.only) ? undefined : false;
+    this.#forced = profiler && new ForcedOrders(this.group, runner, profiler);
+    this.isUnrelated =
+      profiler && isCandidate(pair, options, options.spec.only) ? undefined : false;
     // Two changes of one object conflict more often than two creations, which return results.
     const creations = pair.operations.filter((f) => options.explorable.withResult.has(f)).length;
     const distance = isDistant(pair, options) ? 1.5 : 0;
@@ -96,7 +97,9 @@ export class Race implements Tester {
 
   plan(): void {
     if (this.isUnrelated !== undefined) return;
-    const [one, other] = this.group.pair.operations.map((f) => this.#shared.own?.usualCalls(f));
+    const [one, other] = this.group.pair.operations.map((f) =>
+      this.#shared.profiler?.usualCalls(f),
+    );
     // The proxy may not see the store that a read and a write share.
     const isBlind = this.group.pair.scenario && !(one?.[0] && other?.[0]);
     if (one && other) this.isUnrelated = !isBlind && !inConflict(one, other);
@@ -212,7 +215,7 @@ export class Race implements Tester {
     if (this.#forced?.isReplay || this.#hasRecurred) return Infinity;
     const { operations } = this.group.pair;
     // Only unforced races reach the writes that follow a response.
-    const isLate = this.#shared.own?.lateWriters().some((f) => operations.includes(f));
+    const isLate = this.#shared.profiler?.lateWriters().some((f) => operations.includes(f));
     if (!this.#forced?.holdsBoth()) return this.#round < roundsMax ? this.#round : Infinity;
     const rounds = this.group.pair.scenario ? 0 : isLate ? roundsMax : 1;
     return this.#round < rounds ? tiers.unforced + this.#round : Infinity;

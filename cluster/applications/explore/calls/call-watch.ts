@@ -1,42 +1,32 @@
-// Learns which calls between services belong to an operation. It runs the operation alone, and subtracts the idle traffic.
-
+// Reads the proxy's log of the calls between services, and tells the calls of a trial from idle traffic such as polls.
 import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import { edgeName } from "../../../interfaces/calls.ts";
 import type { Aim, OpaqueEdge, SeenCall } from "../../../interfaces/named-calls.ts";
 import type { CallAccess } from "../explorer-options.ts";
-import type { Conduct } from "../trials/send-trials.ts";
-import type { Group, TrialRunner } from "../trials/trial-runner.ts";
+import type { TrialRunner } from "../trials/trial-runner.ts";
+import { waitsMs } from "./waits.ts";
 
-export type LearnedCall = SeenCall & {
-  readonly occurrence: number;
-  /** Whether its request has a value of the trial. */
-  readonly isMarked: boolean;
-  /** How long after the operation's response it was seen. 0 if it came first. */
-  readonly lateMs: number;
-  /** For a call that is also idle traffic: where it has the trial's values. Otherwise only its rows tell it from a poll. */
-  readonly differsBy: "request" | "response" | "rows" | undefined;
+/** A call with the time that it took to appear. */
+export type LateCall = SeenCall & { readonly lateMs: number };
+
+/** A wait for background work. */
+type Wait = {
+  isWork(call: SeenCall): boolean;
+  /** How long to wait for its first call. */
+  readonly firstMs: number;
+  /** It has ended after this gap. */
+  readonly gapMs: number;
+  /** The wait for the first call is longer, until each of these polls has found nothing. */
+  readonly polls?: readonly SeenCall[];
+  /** It begins with the wait for `drained`, if the system has that. */
+  readonly mustDrain?: true;
 };
 
-/** `rare` were seen in only one of three runs. */
-export type Learned = {
-  readonly calls: readonly LearnedCall[];
-  readonly rare: readonly LearnedCall[];
-};
-
-export const pollMs = 20;
-const idleMs = 2500;
-/** Queues often collect their jobs for a second. */
-export const quietMs = 1200;
-const quietAfterDrainMs = 150;
-const busyMaxMs = 5000;
 const stillTriesMax = 8;
-const longPollMs = 400;
 
 export class CallWatch {
   readonly access: CallAccess;
   readonly #runner: TrialRunner;
-  /** By operation. */
-  readonly learned: Map<string, Learned> = new Map();
   /** The calls that were in flight at the last `take`. */
   pending: readonly SeenCall[] = [];
   /** The calls that wait at a gate, oldest first. */
@@ -51,15 +41,14 @@ export class CallWatch {
   failed: Pick<SeenCall, "name" | "failure"> | undefined;
   /** By name: the calls that were seen while no request was in flight. */
   readonly background: Map<string, SeenCall> = new Map();
+  /** The edges that have had a call. */
+  readonly edges: Set<string> = new Set();
+  opaque: readonly OpaqueEdge[] = [];
   readonly #unread: SeenCall[] = [];
-  readonly #edges = new Set<string>();
-  /** The calls that may still come when an operation starts, so that its fault could hit the work of another. */
-  readonly #late = new Set<string>();
   readonly #polls = new Set<string>();
   readonly #longPolls = new Set<string>();
   /** By call: whether it was always empty. */
   #idle: Map<string, boolean> | undefined;
-  #opaque: readonly OpaqueEdge[] = [];
 
   constructor(runner: TrialRunner, access: CallAccess) {
     this.#runner = runner;
@@ -83,12 +72,12 @@ export class CallWatch {
       this.#runner.problem ??= log;
       return;
     }
-    this.#opaque = log.opaque;
+    this.opaque = log.opaque;
     this.pending = log.pending ?? [];
     for (const call of [...log.calls, ...(log.failedLater ?? [])])
       if (call.failure && call.failure.kind !== "aborted transaction") this.failed = call;
     for (const call of log.calls.filter(({ kind }) => kind !== "upkeep")) {
-      this.#edges.add(edgeName(call));
+      this.edges.add(edgeName(call));
       (call.hit === "paused" ? this.paused : this.#unread).push(call);
       if (call.hit?.startsWith("hold")) this.held = [...this.held, call];
       if (call.hit !== "paused" && !this.isIdle(call, []) && !this.isPoll(call))
@@ -123,8 +112,8 @@ export class CallWatch {
     );
   }
 
-  mayBeLeftOver(call: SeenCall): boolean {
-    return this.#late.has(keyOf(call));
+  wasSeenIdle(call: SeenCall): boolean {
+    return this.#idle?.has(keyOf(call)) === true;
   }
 
   /** Waits briefly for a gap between any calls, which polls may not leave. Returns the calls that had rows meanwhile. */
@@ -156,97 +145,34 @@ export class CallWatch {
     return isKnown && call.isEmpty && call.marks.length === 0;
   }
 
-  /** Waits for the background work. Returns its calls, each with the time that it took to appear. */
-  *untilQuiet(marks: readonly string[]): Routine<[SeenCall, number][]> {
-    const { clock, drain } = this.#runner.options;
+  /** Returns the calls of some background work, once that has ended. */
+  *follow({ isWork, firstMs, gapMs, polls = [], mustDrain }: Wait): Routine<LateCall[]> {
+    const { clock } = this.#runner.options;
     const startNs = clock.now();
     const sinceMs = () => (clock.now() - startNs) / 1e6;
-    yield* this.#runner.drain();
-    const found: [SeenCall, number][] = [];
-    const endMs = sinceMs() + busyMaxMs;
-    const forMs = drain ? quietAfterDrainMs : quietMs;
+    if (mustDrain) yield* this.#runner.drain();
+    const limitMs = sinceMs() + waitsMs.work;
+    const awaited = new Set(polls.map(keyOf));
+    const found: LateCall[] = [];
+    const endMs = () => {
+      const last = found.at(-1);
+      if (last) return Math.min(limitMs, last.lateMs + gapMs);
+      return awaited.size > 0 ? waitsMs.nextPoll : firstMs;
+    };
     do {
-      yield* sleep(2 * pollMs);
+      yield* sleep(mustDrain ? waitsMs.logAfterDrain : waitsMs.log);
       for (const call of yield* this.take())
-        if (!(this.#idle ? this.isIdle(call, marks) : call.isEmpty)) found.push([call, sinceMs()]);
-    } while (!this.mustStop() && sinceMs() < Math.min(endMs, (found.at(-1)?.[1] ?? 0) + forMs));
+        if (isWork(call)) found.push({ ...call, lateMs: sinceMs() });
+        else awaited.delete(keyOf(call));
+    } while (sinceMs() < endMs() && !this.mustStop());
     return found;
   }
 
-  /**
-   * Adds the calls of a sweep's operation to `learned`, unless there is an outage. The waits for background work take seconds, so
-   * they are left out if the calls before the response are enough.
-   */
-  *learn(group: Group, isEnough?: (early: Learned) => boolean): Routine {
-    const [f] = group.pair.operations;
-    if (this.learned.has(f)) return;
-    let learned = isEnough && (yield* this.#callsOf(group, false));
-    if (!this.mustStop() && !(learned && isEnough?.(learned))) {
-      yield* this.learnIdle();
-      learned = yield* this.#callsOf(group, true);
-    }
-    if (learned) this.learned.set(f, learned);
-  }
-
-  *#callsOf(group: Group, waits: boolean): Routine<Learned | undefined> {
-    const runs: LearnedCall[][] = [];
-    const isSame = (one: LearnedCall) => (other: LearnedCall) =>
-      keyOf(one) === keyOf(other) && one.occurrence === other.occurrence;
-    const recurs = (call: LearnedCall) => runs.filter((run) => run.some(isSame(call))).length > 1;
-    while (runs.length < 2 || (runs.length < 3 && !runs.flat().every(recurs))) {
-      const run: LearnedCall[] = [];
-      const conduct: Conduct = (...given) => this.#trace(run, waits, ...given);
-      const sent = yield* this.#runner.send(group, { order: "0", isControl: true }, conduct);
-      if (sent === undefined || this.mustStop()) return undefined;
-      runs.push(run);
-    }
-    const all = runs.flat().filter((call, at, others) => others.findIndex(isSame(call)) === at);
-    return { calls: all.filter(recurs), rare: all.filter((one) => !recurs(one)) };
-  }
-
-  /** The edges on which no fault can be aimed, each as a clause. */
-  leftOut(): string[] {
-    const used = [...this.learned.values()].flatMap(({ calls }) => calls.map(edgeName));
-    const { only, races } = this.#runner.options.spec;
-    const advice = this.#runner.options.drain
-      ? ""
-      : ". If a worker makes them later, add `drained`";
-    return [
-      ...this.#opaque.map((edge) => `${edgeName(edge)} was not read, because ${edge.reason}`),
-      ...[...this.#edges]
-        .filter((edge) => !used.includes(edge) && !only?.length && !races)
-        .map(
-          (edge) => `no operation that got faults was seen to cause the calls on ${edge}${advice}`,
-        ),
-    ];
-  }
-
-  *#trace(
-    run: LearnedCall[],
-    waits: boolean,
-    ...[send, marks]: Parameters<Conduct>
-  ): ReturnType<Conduct> {
-    yield* this.take();
-    const ofSetup = waits ? yield* this.untilQuiet(marks) : [];
-    const sent = yield* send(0);
-    const early = (yield* this.take()).filter((call) => !this.isIdle(call, marks));
-    const late = waits ? yield* this.untilQuiet(marks) : [];
-    // With `drained`, each trial waits for its own work.
-    for (const [call] of this.#runner.options.drain ? ofSetup : [...ofSetup, ...late])
-      this.#late.add(keyOf(call));
-    run.length = 0;
-    for (const [call, lateMs] of [...early.map((one) => [one, 0] as const), ...late]) {
-      const occurrence = run.filter((one) => keyOf(one) === keyOf(call)).length + 1;
-      const differsBy = this.#idle?.has(keyOf(call)) ? markedIn(call, marks) : undefined;
-      run.push({
-        ...call,
-        occurrence,
-        lateMs,
-        differsBy,
-        isMarked: markedIn(call, marks) === "request",
-      });
-    }
-    return { sent: [sent] };
+  /** Waits for `drained` and for all background work. */
+  untilQuiet(marks: readonly string[]): Routine<LateCall[]> {
+    const gapMs = this.#runner.options.drain ? waitsMs.quietAfterDrain : waitsMs.quiet;
+    const isWork = (call: SeenCall) => !(this.#idle ? this.isIdle(call, marks) : call.isEmpty);
+    return this.follow({ isWork, firstMs: gapMs, gapMs, mustDrain: true });
   }
 
   /** A `drained` command may make calls too, so it runs while the application is idle. */
@@ -255,7 +181,7 @@ export class CallWatch {
     yield* this.take();
     yield* this.untilQuiet([]);
     yield* this.#runner.drain();
-    yield* sleep(idleMs);
+    yield* sleep(waitsMs.idle);
     const calls = yield* this.take();
     const idle = new Map<string, boolean>();
     for (const call of calls)
@@ -263,7 +189,7 @@ export class CallWatch {
     this.#idle = idle;
     for (const call of [...calls, ...this.pending]) {
       this.background.set(keyOf(call), call);
-      if ((call.tookMs ?? 0) > longPollMs) this.#longPolls.add(keyOf(call));
+      if ((call.tookMs ?? 0) > waitsMs.longPoll) this.#longPolls.add(keyOf(call));
     }
   }
 }
@@ -272,14 +198,10 @@ export function keyOf(call: Pick<SeenCall, "caller" | "callee" | "name">): strin
   return `${edgeName(call)} ${call.name}`;
 }
 
-export function markedIn(call: SeenCall, marks: readonly string[]): LearnedCall["differsBy"] {
+export function markedIn(
+  call: SeenCall,
+  marks: readonly string[],
+): "request" | "response" | "rows" {
   if (call.marks.some((one) => marks.includes(one))) return "request";
   return call.responseMarks.some((one) => marks.includes(one)) ? "response" : "rows";
-}
-
-/** Aims at a learned call in the trial that has these marks. */
-export function aimAt(call: LearnedCall, fault: Aim["fault"], marks: readonly string[]): Aim {
-  const { caller, callee, name, occurrence, differsBy } = call;
-  const filter = differsBy && (differsBy === "rows" ? { skipsEmpty: true } : { marks });
-  return { caller, callee, name, occurrence, fault, ...filter };
 }

@@ -1,11 +1,14 @@
 import type { FaultMethod, TracedCall } from "porcupine-ts/internal";
 import { inParallel, type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import { edgeName } from "../../../interfaces/calls.ts";
-import type { SeenCall } from "../../../interfaces/named-calls.ts";
+import type { Aim, SeenCall } from "../../../interfaces/named-calls.ts";
 import type { Clock } from "../../../interfaces/node-env.ts";
 import type { Conduct } from "../trials/send-trials.ts";
 import type { Sent } from "../trials/trial-calls.ts";
-import { aimAt, type CallWatch, type LearnedCall, markedIn, pollMs } from "./call-watch.ts";
+import { markedIn } from "./call-watch.ts";
+import type { LearnedCall } from "./profile.ts";
+import type { Profiler } from "./profiler.ts";
+import { waitsMs } from "./waits.ts";
 
 const notes: Record<FaultMethod, string> = {
   "reset-before": "never arrived, because the connection was reset",
@@ -25,9 +28,10 @@ const lateMarginMs = 2000;
 export function failCall(
   { call, how }: { readonly call: LearnedCall; readonly how: FaultMethod },
   isCareful: boolean,
-  watch: CallWatch,
+  profiler: Profiler,
   clock: Clock,
 ): Conduct {
+  const { watch } = profiler;
   return function* (send, marks) {
     const aim = aimAt(call, how === "kill-after" ? "hold-after" : how, marks);
     const mayBeLate = isCareful || call.lateMs > 0;
@@ -42,7 +46,7 @@ export function failCall(
 
     function* untilHit(): Routine {
       while (!hit() && clock.now() < untilNs && !watch.mustStop()) {
-        yield* sleep(pollMs);
+        yield* sleep(waitsMs.log);
         seen.push(...(yield* watch.take()));
       }
       const held = how === "kill-after" && hit();
@@ -51,7 +55,7 @@ export function failCall(
 
     yield* watch.take();
     // A kill would also end the background work of the previous control.
-    if (isCareful || how === "kill-after" || watch.mayBeLeftOver(call))
+    if (isCareful || how === "kill-after" || profiler.mayBeLeftOver(call))
       yield* watch.untilQuiet(marks);
     yield* watch.setAim(aim, true);
     yield* inParallel([operate(), untilHit()]);
@@ -66,6 +70,13 @@ export function failCall(
       (call.isEmpty || !found.isEmpty);
     return { sent, ...(isOwn && { trace: traceOf(own, found, how) }) };
   };
+}
+
+/** Aims at a learned call in the trial that has these marks. */
+function aimAt(call: LearnedCall, fault: Aim["fault"], marks: readonly string[]): Aim {
+  const { caller, callee, name, occurrence, differsBy } = call;
+  const filter = differsBy && (differsBy === "rows" ? { skipsEmpty: true } : { marks });
+  return { caller, callee, name, occurrence, fault, ...filter };
 }
 
 /** The reads would bury the writes. */

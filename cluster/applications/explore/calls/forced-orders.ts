@@ -8,7 +8,9 @@ import { holdBeforeLocks, type PlannedOrder, planOrders, tiers } from "../plan/p
 import { type Action, type Conduct, plainly } from "../trials/send-trials.ts";
 import type { Group, TrialRunner } from "../trials/trial-runner.ts";
 import { holdCall } from "./hold-call.ts";
-import { idOf, indexOfHold, type NumberedCall, type OwnCalls, stillMs } from "./own-calls.ts";
+import { idOf, indexOfHold, type NumberedCall } from "./profile.ts";
+import type { Profiler } from "./profiler.ts";
+import { waitsMs } from "./waits.ts";
 
 const ordersPerBatch = 16;
 /** How often an order is tried if `--only` names it. */
@@ -23,7 +25,7 @@ export class ForcedOrders {
   isReplay = false;
   readonly #group: Group;
   readonly #runner: TrialRunner;
-  readonly #own: OwnCalls;
+  readonly #profiler: Profiler;
   /** By actor: its calls in the first two controls in which it went first. */
   readonly #runs: NumberedCall[][][] = [[], []];
   /** By actor: the calls that are its own. */
@@ -31,10 +33,10 @@ export class ForcedOrders {
   #planned: PlannedOrder[] = [];
   #queue: PlannedOrder[] = [];
 
-  constructor(group: Group, runner: TrialRunner, own: OwnCalls) {
+  constructor(group: Group, runner: TrialRunner, profiler: Profiler) {
     this.#group = group;
     this.#runner = runner;
-    this.#own = own;
+    this.#profiler = profiler;
   }
 
   /** Undefined for a control whose calls are known. */
@@ -47,20 +49,22 @@ export class ForcedOrders {
       const isCareful = this.#lines().some(
         ({ miss, schedule }) => miss && orderName(pair, schedule) === name,
       );
-      const isBusy = scenario?.setup.some((f) => this.#own.mayWriteLate(f));
-      const gapMs = isCareful ? carefulMs : isBusy ? stillMs : 0;
+      const isBusy = scenario?.setup.some((f) => this.#profiler.mayWriteLate(f));
+      const gapMs = isCareful ? carefulMs : isBusy ? waitsMs.still : 0;
       const forced = { pair, slot, hold, calls: this.#calls, stillMs: gapMs };
-      return this.#withFailure(holdCall(forced, this.#own, this.#runner.options.clock));
+      return this.#withFailure(holdCall(forced, this.#profiler, this.#runner.options.clock));
     }
     if (!isControl) return this.#withFailure(this.#unforced(action));
     const [f, runs] = [pair.operations[slot], this.#runs[slot]];
     if (!f || !runs || (scenario && runs.length === 2) || this.#isIdle(slot)) return undefined;
     // Until the pair has a scenario, an earlier control belongs to a setup that has failed.
-    return this.#own.tracing(f, order, (calls) => runs.splice(0, scenario ? 0 : Infinity, calls));
+    return this.#profiler.observing(f, order, (calls) =>
+      runs.splice(0, scenario ? 0 : Infinity, calls),
+    );
   }
 
   #unforced(action: Action): Conduct {
-    const { watch } = this.#own;
+    const { watch } = this.#profiler;
     return function* (...given) {
       yield* watch.take();
       watch.forgetFailure();
@@ -70,7 +74,7 @@ export class ForcedOrders {
 
   /** Adds the failed call that may explain a server error. */
   #withFailure(conduct: Conduct): Conduct {
-    const { watch } = this.#own;
+    const { watch } = this.#profiler;
     return function* (send, marks) {
       const conducted = yield* conduct(send, marks);
       if (conducted.sent.every(({ call }) => (call.status ?? 0) < 500)) return conducted;
@@ -187,17 +191,19 @@ export class ForcedOrders {
   /** A write that is unusual for its operation may be background work, so it needs a second control. */
   #isSure(slot: number): boolean {
     const [first = [], second] = this.#runs[slot] ?? [];
-    const usual = this.#own.usualCalls(this.#group.pair.operations[slot] ?? "")?.map(idOf);
-    const writes = first.filter((call) => call.kind === "write" && !this.#own.watch.isPoll(call));
+    const usual = this.#profiler.usualCalls(this.#group.pair.operations[slot] ?? "")?.map(idOf);
+    const writes = first.filter(
+      (call) => call.kind === "write" && !this.#profiler.watch.isPoll(call),
+    );
     const isUsual = usual && writes.every((call) => usual.includes(idOf(call)));
     return Boolean(second ?? isUsual) || this.#isIdle(slot);
   }
 
   #callsOf(slot: number): NumberedCall[] {
     const [first = [], second = []] = this.#runs[slot] ?? [];
-    const usual = this.#own.usualCalls(this.#group.pair.operations[slot] ?? "") ?? [];
+    const usual = this.#profiler.usualCalls(this.#group.pair.operations[slot] ?? "") ?? [];
     const confirmed = new Set([...second, ...usual].map(idOf));
-    const { watch } = this.#own;
+    const { watch } = this.#profiler;
     return first.filter(
       (call) => confirmed.has(idOf(call)) && watch.access.mayFail(call) && !watch.isPoll(call),
     );

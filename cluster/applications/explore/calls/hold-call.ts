@@ -13,8 +13,9 @@ import type { Clock } from "../../../interfaces/node-env.ts";
 import { firstWriteFrom, isCommit, isWrite } from "../plan/conflicts.ts";
 import type { Conduct, Conducted } from "../trials/send-trials.ts";
 import type { Sent } from "../trials/trial-calls.ts";
-import { markedIn } from "./call-watch.ts";
-import { indexOfHold, type NumberedCall, numbered, type OwnCalls } from "./own-calls.ts";
+import { type CallWatch, markedIn } from "./call-watch.ts";
+import { indexOfHold, type NumberedCall, numbered, type Profile } from "./profile.ts";
+import type { Profiler } from "./profiler.ts";
 import { type RaceCall, raceTrace } from "./race-trace.ts";
 
 const takesEntry = /^(B?[LRSZ]M?POP|B?LMOVE|XREADGROUP|DELETE$)/;
@@ -44,6 +45,8 @@ type Actor = {
   readonly f: string;
   readonly label: string;
   readonly isWorker: boolean;
+  /** Its calls in the controls. */
+  readonly usual: Profile["short"];
   readonly calls: SeenCall[];
   sent?: Sent;
   /** The call at which it was found to wait. */
@@ -61,13 +64,13 @@ const waitMaxMs = 4000;
 /** Few timeouts of a transaction or a client are shorter. A wait for a request's usual time is no long one. */
 const longWaitMs = 900;
 
-export function holdCall(order: Order, own: OwnCalls, clock: Clock): Conduct {
-  return (send, marks) => new ForcedOrder(order, own, clock, marks).run(send);
+export function holdCall(order: Order, profiler: Profiler, clock: Clock): Conduct {
+  return (send, marks) => new ForcedOrder(order, profiler, clock, marks).run(send);
 }
 
 class ForcedOrder {
   readonly #order: Order;
-  readonly #own: OwnCalls;
+  readonly #watch: CallWatch;
   readonly #clock: Clock;
   readonly #marks: readonly string[];
   readonly #aim: Aim;
@@ -79,7 +82,7 @@ class ForcedOrder {
   #hit: SeenCall | undefined;
   #miss: string | undefined;
 
-  constructor(order: Order, own: OwnCalls, clock: Clock, marks: readonly string[]) {
+  constructor(order: Order, profiler: Profiler, clock: Clock, marks: readonly string[]) {
     const { caller, callee, call: name, occurrence, isAfter } = order.hold;
     const { operations } = order.pair;
     const actorOf = (slot: number): Actor => {
@@ -89,16 +92,17 @@ class ForcedOrder {
         f,
         label: actorName(order.pair, slot),
         isWorker: roleOf(order.pair, slot) === "work",
+        usual: profiler.of(f).short,
         calls: [],
       };
     };
-    [this.#order, this.#own, this.#clock, this.#marks] = [order, own, clock, marks];
+    [this.#order, this.#watch, this.#clock, this.#marks] = [order, profiler.watch, clock, marks];
     this.#aim = { caller, callee, name, occurrence, fault: isAfter ? "hold-after" : "hold-before" };
     this.#actors = [actorOf(order.slot), actorOf(1 - order.slot)];
   }
 
   *run(send: Parameters<Conduct>[0]): Routine<Conducted> {
-    const { watch } = this.#own;
+    const watch = this.#watch;
     const [held, other] = this.#actors;
     function* operate(actor: Actor): Routine {
       actor.sent = yield* send(actor.slot);
@@ -127,7 +131,7 @@ class ForcedOrder {
   }
 
   *#overtake(sending: Routine): Routine {
-    const { watch } = this.#own;
+    const watch = this.#watch;
     const [held, other] = this.#actors;
     while (!this.#hit && !held.sent && !watch.mustStop()) {
       yield* sleep(pollMs);
@@ -140,7 +144,7 @@ class ForcedOrder {
   }
 
   *#release(hit: SeenCall): Routine {
-    const { watch } = this.#own;
+    const watch = this.#watch;
     const [held, other] = this.#actors;
     const startNs = this.#clock.now();
     const { isAfter } = this.#order.hold;
@@ -171,11 +175,11 @@ class ForcedOrder {
 
   /** Lets an actor run until it ends or is blocked. A replay knows where that happens, and otherwise waits as long as it can. */
   *#follow(actor: Actor, waiting: Actor, turn: number): Routine {
-    const { watch } = this.#own;
+    const watch = this.#watch;
     const { blocked } = this.#order.hold;
     const startNs = this.#clock.now();
     const sinceMs = () => (this.#clock.now() - startNs) / 1e6;
-    const slowMs = Math.max(slowMinMs.request, slowFactor * (this.#own.usualMs(actor.f) ?? 0));
+    const slowMs = Math.max(slowMinMs.request, slowFactor * (actor.usual.meanMs() ?? 0));
     // A worker that makes no more calls has ended.
     const stallMs = actor.isWorker || (blocked && blocked[turn] !== "unknown") ? Infinity : slowMs;
     const mayBlock = (call: NumberedCall) =>
@@ -201,25 +205,24 @@ class ForcedOrder {
         actor.calls.some(({ failure, tookMs = 0 }) => failure && tookMs > slowMinMs.write / 4);
   }
 
-  #isSlow({ f, isWorker }: Actor, call: NumberedCall): boolean {
+  #isSlow({ usual, isWorker }: Actor, call: NumberedCall): boolean {
     // A slow commit waits for the disk.
     if (isCommit(call)) return false;
     const minMs = isWrite(call) ? slowMinMs.write : slowMinMs.read;
     const usualMs =
-      this.#own.usualMs(f, call) ??
-      (isWorker && !this.#own.watch.looksForWork(call) ? 0 : Infinity);
+      usual.meanMs(call) ?? (isWorker && !this.#watch.looksForWork(call) ? 0 : Infinity);
     return (call.tookMs ?? 0) > Math.max(minMs, slowFactor * usualMs);
   }
 
   /** Only one actor runs at a time, so the new calls are its own or background work. Returns whether it has made progress. */
   *#collect(actor: Actor): Routine<boolean> {
     const count = actor.calls.length;
-    const calls = yield* this.#own.watch.take();
+    const calls = yield* this.#watch.take();
     if (actor.isWorker) this.#traceStart(actor);
     for (const call of calls) {
       // The aim is armed in all replicas, so it may also stop the other actor.
       if (call.hit === "hold-before" && this.#hit)
-        yield* this.#own.watch.setAim({ ...this.#aim, node: call.node }, false);
+        yield* this.#watch.setAim({ ...this.#aim, node: call.node }, false);
       else if (call.hit === this.#aim.fault) this.#hit ??= call;
       if (call !== this.#hit && call.hit !== "hold-after" && this.#isOwn(actor, call))
         actor.calls.push(call);
@@ -227,18 +230,18 @@ class ForcedOrder {
     }
     // A request that polls for a lock makes calls, but no progress.
     const fresh = numbered(actor.calls).slice(count);
-    return fresh.some((call) => this.#own.usualMs(actor.f, call) !== undefined);
+    return fresh.some((call) => actor.usual.meanMs(call) !== undefined);
   }
 
-  #isOwn({ f, isWorker }: Actor, call: SeenCall): boolean {
-    if (isWorker && !this.#own.watch.isIdle(call, this.#marks)) return true;
-    const isKnown = this.#own.usualMs(f, { ...call, occurrence: 1 }) !== undefined;
+  #isOwn({ usual, isWorker }: Actor, call: SeenCall): boolean {
+    if (isWorker && !this.#watch.isIdle(call, this.#marks)) return true;
+    const isKnown = usual.meanMs({ ...call, occurrence: 1 }) !== undefined;
     return isKnown || markedIn(call, this.#marks) === "request";
   }
 
   /** The log does not list the call with which a worker starts. A poll has run before it waited at the gate. */
   #traceStart({ slot }: Actor): void {
-    const { released: call } = this.#own.watch;
+    const { released: call } = this.#watch;
     if (call === undefined || call === this.#released) return;
     this.#released = call;
     const next = this.#trace.findIndex((one) => call.kind === "read" && one.call.atMs > call.atMs);
@@ -255,7 +258,7 @@ class ForcedOrder {
         isOnConnection(call, one.call),
     );
     if (blocked) Object.assign(blocked, { call, isOpen: false });
-    else if (actor && this.#isOwn(actor, call) && !this.#own.watch.isPoll(call))
+    else if (actor && this.#isOwn(actor, call) && !this.#watch.isPoll(call))
       this.#trace.push({ slot: actor.slot, call });
   }
 
@@ -270,7 +273,7 @@ class ForcedOrder {
       this.#addToTrace(isAlone ? (withheld ? other : held) : owner, call);
     }
     // The log has listed the held call before its error.
-    const { name, failure } = this.#own.watch.failed ?? {};
+    const { name, failure } = this.#watch.failed ?? {};
     const open = this.#trace.find(({ call, isOpen }) => isOpen && call.name === name);
     if (open && failure && !this.#trace.some(({ call }) => call.failure?.text === failure.text))
       open.call = { ...open.call, failure };
@@ -281,7 +284,7 @@ class ForcedOrder {
     const [{ calls, slot }, { blockedAt }] = this.#actors;
     const commits = ({ kind }: SeenCall) => kind === "write";
     // The poll of a worker may be its claim too. If it only takes an entry from a queue, it leaves nothing behind.
-    const { released } = this.#own.watch;
+    const { released } = this.#watch;
     const claim = released && !takesEntry.test(released.verb) ? [released] : [];
     const before = [...claim, ...calls.slice(0, calls.indexOf(this.#hit as SeenCall))];
     if (typeof blockedAt !== "object") return before.some(commits);

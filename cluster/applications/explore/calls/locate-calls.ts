@@ -7,8 +7,9 @@ import type { Aim, SeenCall } from "../../../interfaces/named-calls.ts";
 import { Deadline } from "../../../interfaces/utilities/deadline.ts";
 import type { Conduct } from "../trials/send-trials.ts";
 import type { Group, TrialRunner } from "../trials/trial-runner.ts";
-import { type CallWatch, pollMs } from "./call-watch.ts";
+import type { CallWatch } from "./call-watch.ts";
 import { ownFrames } from "./stack-frames.ts";
+import { waitsMs } from "./waits.ts";
 
 type Line = { readonly node: string; readonly text: string };
 type Failed = { hit?: SeenCall | undefined };
@@ -60,8 +61,8 @@ function failOnce(suspect: Suspect, watch: CallWatch, lines: Line[], failed: Fai
     yield* watch.setAim(aim, true);
     lines.length = 0;
     const sent = [yield* send(slot)];
-    for (let ms = 0; ms < logWaitMs; ms += pollMs) {
-      yield* sleep(pollMs);
+    for (let ms = 0; ms < logWaitMs; ms += waitsMs.log) {
+      yield* sleep(waitsMs.log);
       failed.hit ??= (yield* watch.take()).find((one) => one.hit === aim.fault);
     }
     yield* watch.setAim(aim, false);

@@ -6,6 +6,7 @@ import type { Clock } from "../../../interfaces/node-env.ts";
 import { Deadline } from "../../../interfaces/utilities/deadline.ts";
 import type { Staging } from "../trials/send-trials.ts";
 import { type CallWatch, keyOf } from "./call-watch.ts";
+import { waitsMs } from "./waits.ts";
 
 /** What a write leaves to the background. */
 export type Work = {
@@ -20,8 +21,6 @@ export type Work = {
 
 type Paused = Work & { readonly step: string };
 
-/** The longest wait for the next poll of a worker. */
-export const pollWaitMs = 3000;
 const startMs = 500;
 const stepMs = 4;
 /** Longer than two holds, and below the timeout of a request that waits for the worker. */
@@ -66,7 +65,7 @@ export class Pause implements Staging {
     }
     if (step !== undefined || paused === undefined) return undefined;
     if (scenario === "early" && paused.start !== "poll") return undefined;
-    const waitMs = 2 * paused.spanMs + (paused.start === "poll" ? pollWaitMs : startMs);
+    const waitMs = 2 * paused.spanMs + (paused.start === "poll" ? waitsMs.nextPoll : startMs);
     if (!(yield* this.#untilPaused(count, waitMs)))
       return `${count > 1 ? "no second" : "no"} worker came for the work of ${paused.step}`;
     this.#workers = count > 1 ? this.#watch.paused.slice(0, count) : [];
@@ -128,7 +127,7 @@ export function* settle(works: readonly Work[], watch: CallWatch, clock: Clock):
   yield* watch.take();
   const polls = new Set(works.flatMap(({ start, gate }) => (start === "poll" ? keyOf(gate) : [])));
   const spans = works.map(({ start, spanMs }) => (start === "poll" ? 0 : 2 * spanMs));
-  const [least, most] = [Math.max(...spans), pollWaitMs].map((ms) => new Deadline(clock, ms));
+  const [least, most] = [Math.max(...spans), waitsMs.nextPoll].map((ms) => new Deadline(clock, ms));
   while ((!least?.isDue() || (polls.size > 0 && !most?.isDue())) && !watch.mustStop()) {
     yield* sleep(stepMs);
     for (const call of yield* watch.take()) if (call.isEmpty) polls.delete(keyOf(call));

@@ -2,7 +2,7 @@ import type { PlannedPair, TracedCall } from "porcupine-ts/internal";
 import { actorName } from "porcupine-ts/internal";
 import type { SeenCall } from "../../../interfaces/named-calls.ts";
 import { isCommit, isWrite } from "../plan/conflicts.ts";
-import { numbered } from "./own-calls.ts";
+import { numbered } from "./profile.ts";
 
 /** One call of a forced order. Until `isOpen` ends, its response is unknown. */
 export type RaceCall = {

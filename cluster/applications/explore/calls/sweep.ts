@@ -11,8 +11,9 @@ import { followedOrders } from "../trials/follow-up.ts";
 import type { Action, Conduct } from "../trials/send-trials.ts";
 import type { Setups } from "../trials/setups.ts";
 import type { Group, TrialRunner } from "../trials/trial-runner.ts";
-import type { CallWatch, Learned } from "./call-watch.ts";
 import { failCall } from "./fail-call.ts";
+import type { LearnedCall, Observations } from "./profile.ts";
+import type { Profiler } from "./profiler.ts";
 
 const faultsPerBatch = 12;
 const orders = ["", "0"];
@@ -23,7 +24,7 @@ const savedCount = 2;
 export class Sweep implements Tester {
   readonly group: Group;
   readonly #runner: TrialRunner;
-  readonly #watch: CallWatch;
+  readonly #profiler: Profiler;
   /** By name. Undefined until the calls are known. */
   #targets: ReadonlyMap<string, Target> | undefined;
   #queue: Target[] = [];
@@ -32,7 +33,7 @@ export class Sweep implements Tester {
   readonly #repeats = new Map<string, number>();
   readonly #announced = new Set<string>();
 
-  constructor(pair: PlannedPair, runner: TrialRunner, watch: CallWatch, setups: Setups) {
+  constructor(pair: PlannedPair, runner: TrialRunner, profiler: Profiler, setups: Setups) {
     this.group = {
       pair,
       open: [],
@@ -41,16 +42,16 @@ export class Sweep implements Tester {
       conductOf: (one) => this.#conductOf(one),
     };
     this.#runner = runner;
-    this.#watch = watch;
+    this.#profiler = profiler;
   }
 
   /** Call once the operation's calls are known, so that the coverage also lists the faults that the budget does not reach. */
   plan(): void {
     const { pair } = this.group;
     const { spec } = this.#runner.options;
-    const learned = this.#watch.learned.get(pair.operations[0]);
+    const learned = this.#profiler.of(pair.operations[0]).long;
     if (this.#targets || !learned) return;
-    const { targets, leftOut } = planFaults(this.group, learned, spec, this.#watch.access);
+    const { targets, leftOut } = planFaults(this.group, learned, spec, this.#profiler.watch.access);
     this.#targets = new Map(targets.map((one) => [one.planned.name, one]));
     const named = targets.filter(({ planned }) => spec.only?.includes(planned.name));
     const copies = named.flatMap((one) =>
@@ -92,17 +93,18 @@ export class Sweep implements Tester {
   *step(): Routine {
     if (!(yield* this.#runner.prepare(this.group, ["0"]))) return;
     if (this.#targets) yield* this.#runner.batch(this.group, orders, this.#nextBatch());
-    else if (!this.#runner.options.spec.saved) yield* this.#watch.learn(this.group);
-    else yield* this.#watch.learn(this.group, (early) => this.#hasSaved(early));
+    else if (!this.#runner.options.spec.saved) yield* this.#profiler.learnCalls(this.group);
+    else yield* this.#profiler.learnCalls(this.group, (early) => this.#hasSaved(early));
   }
 
   /** Whether these calls include those of the operation's saved tests. Its two sweeps share what either learns. */
-  #hasSaved(learned: Learned): boolean {
+  #hasSaved(learned: Observations<LearnedCall>): boolean {
     const { spec } = this.#runner.options;
     const { pair } = this.group;
     const names = [true, false]
       .flatMap(
-        (isKilling) => planFaults({ pair, isKilling }, learned, spec, this.#watch.access).targets,
+        (isKilling) =>
+          planFaults({ pair, isKilling }, learned, spec, this.#profiler.watch.access).targets,
       )
       .map(({ planned }) => planned.name);
     const own = spec.only?.filter((name) => name.startsWith(`${pair.operations[0]}@`)) ?? [];
@@ -190,7 +192,7 @@ export class Sweep implements Tester {
     const target = this.#targets?.get(fault);
     const isCareful = this.#armed.has(fault);
     this.#armed.add(fault);
-    return target && failCall(target, isCareful, this.#watch, this.#runner.options.clock);
+    return target && failCall(target, isCareful, this.#profiler, this.#runner.options.clock);
   }
 }
 

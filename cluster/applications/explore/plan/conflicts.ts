@@ -5,6 +5,10 @@ export function isWrite({ kind }: SeenCall): boolean {
   return kind === "write" || kind === "step";
 }
 
+export function changesData(call: SeenCall): boolean {
+  return isWrite(call) && !call.isEmpty;
+}
+
 export function isCommit(call: SeenCall | undefined): boolean {
   return call?.verb === "COMMIT";
 }

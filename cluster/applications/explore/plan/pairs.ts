@@ -129,3 +129,8 @@ function objectsOf(f: string, application: Application): readonly string[] {
   const needs = application.explorable.needs.get(f) ?? [];
   return needs.length > 0 || isNeeded(f, application) ? needs : ["user"];
 }
+
+/** A pair under which a write runs on its own, whatever the actors of the given pair are. */
+export function alone(f: string, { name, kind }: PlannedPair): PlannedPair {
+  return { name, kind, operations: [f, f] };
+}

@@ -2,7 +2,7 @@ import type { FaultMethod, PlannedFault } from "porcupine-ts/internal";
 import { type Edge, edgeName } from "../../../interfaces/calls.ts";
 import type { ExploreSpec } from "../../../interfaces/exploration.ts";
 import { canHit } from "../../../interfaces/named-calls.ts";
-import type { Learned, LearnedCall } from "../calls/call-watch.ts";
+import type { LearnedCall, Observations } from "../calls/profile.ts";
 import type { CallAccess } from "../explorer-options.ts";
 import type { Group } from "../trials/trial-runner.ts";
 
@@ -28,11 +28,12 @@ export const ranks = {
 /** The faults of one sweep, and the calls that get none. */
 export function planFaults(
   { pair, isKilling }: Pick<Group, "pair" | "isKilling">,
-  { calls, rare }: Learned,
+  observed: Observations<LearnedCall>,
   spec: ExploreSpec,
   { mayFail, mayKill }: CallAccess,
 ): { targets: Target[]; leftOut: string[] } {
   const [f] = pair.operations;
+  const calls = observed.calls("usual");
   const { only = [], edge } = spec;
   const isOnEdge = ({ caller, callee }: LearnedCall) =>
     edge === undefined || edge === `${caller}:${callee}`;
@@ -79,7 +80,8 @@ export function planFaults(
     ...calls
       .filter((call) => isOnEdge(call) && !mayFail(call))
       .map((call) => `\`faults: false\` spares ${edgeName(call)}`),
-    ...rare
+    ...observed
+      .calls("rare")
       .filter(isOnEdge)
       .map((call) => `${call.name} (${edgeName(call)}) was in only one of three runs of ${f}`),
   ];

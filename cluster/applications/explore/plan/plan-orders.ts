@@ -1,6 +1,6 @@
 import type { PlannedPair } from "porcupine-ts/internal";
 import { orderName, roleOf, type Schedule } from "porcupine-ts/internal";
-import type { NumberedCall } from "../calls/own-calls.ts";
+import type { NumberedCall } from "../calls/profile.ts";
 import { isCommit, isWrite, startOfTransaction, usesWritesOf } from "./conflicts.ts";
 import { ranks } from "./plan-faults.ts";
 

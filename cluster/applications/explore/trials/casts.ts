@@ -2,8 +2,8 @@
 import type { PlannedPair } from "porcupine-ts/internal";
 import { type Actor, type Scenario, writesOf } from "porcupine-ts/internal";
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
-import type { Background } from "../calls/background.ts";
-import type { OwnCalls } from "../calls/own-calls.ts";
+import type { Profiler } from "../calls/profiler.ts";
+import type { BackgroundWorkers } from "../calls/workers.ts";
 import { inConflict } from "../plan/conflicts.ts";
 import { hasSeveralUsers, racedReads, sourcesOf } from "../plan/scenarios.ts";
 import { neededBy, setupOf, writesIn } from "../plan/steps.ts";
@@ -18,14 +18,19 @@ const placesMax = 20;
 export class Casts {
   readonly #runner: TrialRunner;
   readonly #setups: Setups;
-  readonly #own: OwnCalls | undefined;
-  readonly #background: Background | undefined;
+  readonly #profiler: Profiler | undefined;
+  readonly #workers: BackgroundWorkers | undefined;
 
-  constructor(runner: TrialRunner, setups: Setups, own?: OwnCalls, background?: Background) {
-    this.#own = own;
+  constructor(
+    runner: TrialRunner,
+    setups: Setups,
+    profiler?: Profiler,
+    workers?: BackgroundWorkers,
+  ) {
+    this.#profiler = profiler;
+    this.#workers = workers;
     this.#runner = runner;
     this.#setups = setups;
-    this.#background = background;
   }
 
   /** Best first. None if the scenario does not apply, and a clause if it cannot be tested. */
@@ -43,7 +48,7 @@ export class Casts {
       case "read":
         return setups.map((setup) => cast(pair, setup));
       default: {
-        yield* this.#background?.learn(setups[0] ?? [], pair) ?? [];
+        yield* this.#workers?.learn(setups[0] ?? [], pair) ?? [];
         const user = Number(hasSeveralUsers(this.#runner.options));
         const isApart = pair.scenario === "apart";
         return setups.map((setup) => cast(pair, setup, isApart ? { steps: setup, user } : {}));
@@ -67,7 +72,7 @@ export class Casts {
     const adding = writesIn(options).filter((f) => {
       const own = needs.get(f) ?? [];
       const { args = {} } = options.customOperations.get(f) ?? {};
-      const [ofRead, ofWrite] = [read, f].map((one) => this.#own?.usualCalls(one));
+      const [ofRead, ofWrite] = [read, f].map((one) => this.#profiler?.usualCalls(one));
       return (
         Object.values(args).some(({ kind }) => kind === "unique") &&
         (own[0] ? own.every((one) => setup.includes(one)) : !setup[0]) &&
@@ -123,15 +128,15 @@ export class Casts {
 
   *#withWorker(pair: PlannedPair): Routine<Scenario[] | string> {
     const { scenario, step = "" } = pair;
-    const background = this.#background as Background;
-    yield* background.learn([step], pair);
-    const work = background.workOf(step);
+    const workers = this.#workers as BackgroundWorkers;
+    yield* workers.learn([step], pair);
+    const work = this.#profiler?.workOf(step);
     // A queue hands each job to one worker, so only workers that poll can both find it.
     if (work === undefined || (scenario === "workers" && work.start !== "poll")) return [];
     const writes = writesOf(pair);
     const setups = yield* this.#setups.setupsOf(writes, pair, scenario === "early" ? [] : [step]);
-    yield* background.learn(setups[0] ?? [], pair);
-    const clash = writes.find((f) => background.wouldPause(work, f));
+    yield* workers.learn(setups[0] ?? [], pair);
+    const clash = writes.find((f) => workers.wouldPause(work, f));
     if (clash) return `${clash} makes the call with which the work of ${step} starts`;
     return setups.map((setup) => cast(pair, scenario === "jobs" ? [...setup, step] : setup));
   }

@@ -4,8 +4,9 @@ import type { PlannedPair, Scenario } from "porcupine-ts/internal";
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
 import { Deadline } from "../../../interfaces/utilities/deadline.ts";
 import { keyOf } from "../calls/call-watch.ts";
-import type { OwnCalls } from "../calls/own-calls.ts";
-import { isWrite } from "../plan/conflicts.ts";
+import type { Profiler } from "../calls/profiler.ts";
+import { changesData } from "../plan/conflicts.ts";
+import { alone } from "../plan/pairs.ts";
 import { earlierSteps, neededBy, relatedSteps, setupOf } from "../plan/steps.ts";
 import type { TrialRunner } from "./trial-runner.ts";
 
@@ -14,15 +15,15 @@ type Working = { readonly steps: Steps; readonly writes: readonly string[] };
 
 export class Setups {
   readonly #runner: TrialRunner;
-  readonly #own: OwnCalls | undefined;
+  readonly #profiler: Profiler | undefined;
   /** By operation: the earlier steps that it needs, apart from those whose values it uses. */
   readonly #found = new Map<string, Steps>();
   /** The operations that have failed with every setup, although others work. */
   readonly #doubted = new Set<string>();
 
-  constructor(runner: TrialRunner, own: OwnCalls | undefined) {
+  constructor(runner: TrialRunner, profiler: Profiler | undefined) {
     this.#runner = runner;
-    this.#own = own;
+    this.#profiler = profiler;
   }
 
   /** The scenarios that may test a pair, best first. A sweep has one actor, and a retry sends one request twice. */
@@ -117,8 +118,8 @@ export class Setups {
       actors: [{ f, user: 0, argumentsOf: 0 }],
     };
     let writes: string[] = [];
-    const conduct = this.#own?.tracing(f, "0", (calls) => {
-      writes = calls.filter((call) => isWrite(call) && !call.isEmpty).map(keyOf);
+    const conduct = this.#profiler?.observing(f, "0", (calls) => {
+      writes = calls.filter(changesData).map(keyOf);
     });
     const sent = yield* sender.send(
       alone(f, pair),
@@ -128,11 +129,6 @@ export class Setups {
     );
     return typeof sent === "string" || sent.first?.problem ? undefined : writes;
   }
-}
-
-/** A pair under which a write runs on its own, whatever the actors of the given pair are. */
-export function alone(f: string, { name, kind }: PlannedPair): PlannedPair {
-  return { name, kind, operations: [f, f] };
 }
 
 export function distinct(choices: readonly Steps[]): Steps[] {
