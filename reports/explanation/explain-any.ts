@@ -13,7 +13,7 @@ import {
   who,
 } from "./anomaly-analysis.ts";
 import { classOfKind } from "./anomaly-classes.ts";
-import { inWords, partsOfReason } from "./anomaly-detail.ts";
+import { inWords, partsOfReason } from "./model-texts.ts";
 
 /** A longer reason from the checker appears only on the page. */
 const reasonMax = 180;

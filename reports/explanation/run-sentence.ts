@@ -34,6 +34,7 @@ import { type Crash, crashesOf, describeCrash } from "./nodes/crashes.ts";
 import { shardsOf } from "./nodes/electorate.ts";
 import { isOfRestarts } from "./nodes/node-checks.ts";
 import type { Traces } from "./nodes/serving-role.ts";
+import { withoutRepeats } from "./older-results.ts";
 import { worstAnomaly, worstCheck } from "./ranking.ts";
 import type { RunFacts } from "./run-facts.ts";
 import { keysClause, totalsAside } from "./totals.ts";
@@ -197,11 +198,6 @@ export function otherCrashes(checks: readonly CheckerResult[]): Crash[] {
   const leading = worstCheck(checks);
   const isExample = leading?.anomalies[0]?.kind === "gave-up" && !isOfRestarts(leading);
   return crashesOf(checks).filter(({ count }, place) => !isExample || place > 0 || count > 1);
-}
-
-/** A node that fails at every start is reported once. */
-function withoutRepeats(summary: string): string {
-  return [...new Set(summary.split("; "))].join("; ");
 }
 
 function withoutStop(sentence: string): string {

@@ -23,7 +23,14 @@ const expected = [
     isLost: true,
     outcome: "unknown",
   },
-  { to: "n2", sent: 1150, back: 1200, answer: "409 ErrVersion", outcome: "refused" },
+  {
+    to: "n2",
+    sent: 1150,
+    back: 1200,
+    answer: "409 ErrVersion",
+    error: "ErrVersion",
+    outcome: "refused",
+  },
 ];
 
 t.test("attempts on the requested keys are listed with their targets and times", async (t) => {

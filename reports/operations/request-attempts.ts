@@ -9,7 +9,10 @@ export type RecordedAttempt = {
   /** Nanoseconds since the run began. `back` is when the outcome was known. */
   readonly sent: number;
   readonly back: number;
+  /** For people: `409 ErrVersion`, `not sent`. */
   readonly answer: string;
+  /** The error that the response names. */
+  readonly error?: string;
   /** No response came. */
   readonly isLost?: true;
   readonly outcome: "done" | "refused" | "unknown";
@@ -38,8 +41,8 @@ export type Attempts = ReadonlyMap<string, readonly RecordedAttempt[]>;
 const mark = '"wire":[';
 
 /** A node that redirects the client has not processed the request. */
-export function isRedirect({ outcome, answer }: RecordedAttempt): boolean {
-  return outcome === "refused" && /not.?leader|wrong.?leader/i.test(answer);
+export function isRedirect({ outcome, error = "" }: RecordedAttempt): boolean {
+  return outcome === "refused" && /not.?leader|wrong.?leader/i.test(error);
 }
 
 /** The version that a put created according to its acknowledged attempt, or null if no attempt states it. */
@@ -112,16 +115,16 @@ function copyOf(value: unknown, call: number): RecordedAttempt | null {
   return { ...copy, request, outcome: hasSeen ? "done" : copy.outcome };
 }
 
-type Answer = Pick<RecordedAttempt, "answer" | "isLost" | "outcome" | "version">;
+type Answer = Pick<RecordedAttempt, "answer" | "error" | "isLost" | "outcome" | "version">;
 
 function answerOf({ status, error, lost, notSent, ...answer }: Fields): Answer {
   if (lost !== undefined)
     return { answer: `no response (${lost})`, isLost: true, outcome: "unknown" };
   if (notSent !== undefined) return { answer: "not sent", outcome: "refused" };
-  const why = typeof error === "string" ? ` ${error}` : "";
+  const named = typeof error === "string" && { answer: `${status} ${error}`, error };
   const outcome = status === 200 ? "done" : Number(status) >= 500 ? "unknown" : "refused";
   const version = numberOf(answer["version"]);
-  return { answer: `${status}${why}`, outcome, ...(version !== null && { version }) };
+  return { answer: `${status}`, ...named, outcome, ...(version !== null && { version }) };
 }
 
 function requestOf({ request, error, ...answer }: Fields): LockRequest | null {

@@ -26,7 +26,7 @@ export type LockStep = readonly [
 
 const done = { answer: "200", outcome: "done" } as const;
 const lost = { answer: "no answer (timeout)", outcome: "unknown" } as const;
-const refused = { answer: "409 ErrVersion", outcome: "refused" } as const;
+const refused = { answer: "409 ErrVersion", error: "ErrVersion", outcome: "refused" } as const;
 
 /** A read that saw `value`. Without a version, the read got no response. */
 export function look(value: string, version?: number): Step {

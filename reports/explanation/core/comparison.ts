@@ -15,7 +15,7 @@ import {
   type LockMistake,
   nodeOf,
 } from "../anomaly-analysis.ts";
-import { detailOf } from "../anomaly-detail.ts";
+import { detailOf } from "../older-results.ts";
 import { valueWritten } from "../values/value-written.ts";
 import { knownOf } from "../values/versions.ts";
 

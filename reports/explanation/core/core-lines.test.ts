@@ -19,9 +19,9 @@ function operation(f: string): PairedOperation {
 
 t.test("every attempt is listed, and redirected attempts are counted", async (t) => {
   const copies = [
-    copy("n1", 1, "421 not-leader"),
+    { ...copy("n1", 1, "421 not-leader"), error: "not-leader" },
     copy("n5", 2, "503 outcome-unknown"),
-    copy("n2", 3, "421 not-leader"),
+    { ...copy("n2", 3, "421 not-leader"), error: "not-leader" },
     copy("n1", 4, "409 ErrVersion"),
   ];
   const lines = coreLines({ copies, decisive: copies[1], held: null });

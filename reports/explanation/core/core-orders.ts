@@ -2,7 +2,7 @@ import type { Anomaly, DeadEnd } from "porcupine-ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import { asVersioned, formatCount, formatValue, isRead } from "../../wording/describe.ts";
 import { isBefore, isOverBefore, seenBy } from "../anomaly-analysis.ts";
-import { partsOfReason, stateInWords } from "../anomaly-detail.ts";
+import { partsOfReason, stateInWords } from "../model-texts.ts";
 
 /** One possible order of the core, and the point at which it fails. */
 type StruckOrder = {

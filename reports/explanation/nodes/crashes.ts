@@ -1,7 +1,7 @@
 import type { Anomaly } from "porcupine-ts";
 import type { CheckerResult } from "../../result.ts";
 import { atMoment, formatCount } from "../../wording/describe.ts";
-import { detailOf } from "../anomaly-detail.ts";
+import { detailOf } from "../older-results.ts";
 import { isOfRestarts } from "./node-checks.ts";
 
 /** A process of the system under test exited although no fault stopped it. `at` is in nanoseconds. */

@@ -13,8 +13,8 @@ import {
   named,
   outcomeOf,
 } from "../anomaly-analysis.ts";
-import { inWords } from "../anomaly-detail.ts";
 import { joinClauses } from "../join-clauses.ts";
+import { inWords } from "../model-texts.ts";
 import { insideClause } from "../raft/broken-invariant.ts";
 import { ruleOf } from "../raft/rules.ts";
 import { deposalOf, ruleOfStuck } from "../raft/stuck-rule.ts";

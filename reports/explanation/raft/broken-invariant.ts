@@ -3,7 +3,7 @@ import type { PairedOperation } from "../../operations/operation.ts";
 import type { CheckerResult } from "../../result.ts";
 import { atMoment, capitalized, formatMoment, plural, truncated } from "../../wording/describe.ts";
 import { endOf } from "../anomaly-analysis.ts";
-import { detailOf, inPastTense } from "../anomaly-detail.ts";
+import { detailOf, inPastTense } from "../older-results.ts";
 import { contextRecords, recordOf, type TraceRecord } from "./context-records.ts";
 
 /** An anomaly with the trace record that violated the invariant, if the check kept it. */

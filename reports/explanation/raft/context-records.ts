@@ -4,9 +4,9 @@ import type { CheckerResult, TraceLine } from "../../result.ts";
 import { fieldsOf } from "../../schema/shapes.ts";
 import { formatValue, truncated } from "../../wording/describe.ts";
 import type { AnomalyClass } from "../anomaly-classes.ts";
-import { detailOf } from "../anomaly-detail.ts";
 import type { Piece } from "../core/comparison.ts";
 import type { Traces } from "../nodes/serving-role.ts";
+import { detailOf } from "../older-results.ts";
 
 /** A trace record that led up to an invariant violation, or a fault among those records. */
 export type ContextRecord = Omit<TraceRecord, "fields"> & {

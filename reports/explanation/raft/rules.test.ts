@@ -44,7 +44,12 @@ const lost: RecordedAttempt = {
   answer: "no answer",
   outcome: "unknown",
 };
-const refused: RecordedAttempt = { ...lost, answer: "409 ErrVersion", outcome: "refused" };
+const refused: RecordedAttempt = {
+  ...lost,
+  answer: "409 ErrVersion",
+  error: "ErrVersion",
+  outcome: "refused",
+};
 
 function found(
   kind: AnomalyAnalysis["class"],

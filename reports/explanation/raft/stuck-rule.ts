@@ -3,9 +3,9 @@ import type { TimeWindow } from "../../nodes/anomaly-windows.ts";
 import { type FaultBand, heldDuring } from "../../nodes/fault-bands.ts";
 import type { TraceLine } from "../../result.ts";
 import { atMoment, formatMoment, formatStart, plural } from "../../wording/describe.ts";
-import { detailOf } from "../anomaly-detail.ts";
 import { absences } from "../nodes/absences.ts";
 import type { Traces } from "../nodes/serving-role.ts";
+import { detailOf } from "../older-results.ts";
 import { likely, type Rule } from "./rules.ts";
 
 /** This many occurrences are not a coincidence. */

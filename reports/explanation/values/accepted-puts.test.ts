@@ -33,7 +33,12 @@ function copy(
 }
 
 const lost = { answer: "no answer (timeout)", outcome: "unknown" } as const;
-const refused = { answer: "409 ErrVersion", outcome: "refused", version: 9 } as const;
+const refused = {
+  answer: "409 ErrVersion",
+  error: "ErrVersion",
+  outcome: "refused",
+  version: 9,
+} as const;
 
 function explain(
   slow: PairedOperation,

@@ -9,7 +9,7 @@ import {
   named,
   who,
 } from "../anomaly-analysis.ts";
-import { detailOf } from "../anomaly-detail.ts";
+import { detailOf } from "../older-results.ts";
 import { isSame } from "./versions.ts";
 
 /** What a request's attempts show, keyed by what the client must or must not report. */

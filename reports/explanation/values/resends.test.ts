@@ -22,7 +22,13 @@ const operation: PairedOperation = {
   return: 3e9,
 };
 const lost = { to: "n1", sent: 1e9, back: 2e9, answer: "no response", outcome: "unknown" } as const;
-const refused = { ...lost, to: "n3", answer: "409 ErrVersion", outcome: "refused" } as const;
+const refused = {
+  ...lost,
+  to: "n3",
+  answer: "409 ErrVersion",
+  error: "ErrVersion",
+  outcome: "refused",
+} as const;
 const done = { ...lost, to: "n2", sent: 2.5e9, answer: "200", outcome: "done" } as const;
 
 function sent(copies: readonly RecordedAttempt[]): Attempts {

@@ -33,7 +33,7 @@ export function attemptsClause(
 
 /** Describes the version rejections that a put received before one of its attempts was accepted anyway. */
 function refusedFirst(copies: readonly RecordedAttempt[]): string {
-  const refused = copies.filter(({ answer }) => answer.endsWith("ErrVersion"));
+  const refused = copies.filter(({ error }) => error === "ErrVersion");
   const last = refused.at(-1);
   if (last === undefined) return "";
   const which = refused.length === 1 ? "" : "the last ";

@@ -81,6 +81,7 @@ function checkRecovered(ops: readonly Op[]): CheckerResult[] {
     nodes,
     related: [],
     reason: summary,
+    detail: { kind: "late" },
   };
   return [{ ...result, verdict: "invalid", summary, anomalies: [anomaly] }];
 }

@@ -118,7 +118,7 @@ export function checkRestarts(load: Load, logs: Readonly<Record<string, string>>
       time,
       expected,
       observed,
-      ...(exit && { detail: crashDetail(exit) }),
+      detail: exit ? crashDetail(exit) : { kind: "exit", reason: observed, isCorrupt: false },
     }),
   );
   const lastLines = Object.fromEntries(proven.map(({ node, lines }) => [node, lines]));

@@ -1,7 +1,7 @@
 import type { Anomaly, AnomalyDetail } from "porcupine-ts";
 import { signatureOf } from "porcupine-ts/internal";
-import { exitDetail } from "../../../../reports/explanation/anomaly-detail.ts";
 import { explorationIn } from "../../../../reports/explanation/by-checker/trial-view.ts";
+import { exitDetail } from "../../../../reports/explanation/nodes/exit-detail.ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { firstFew, formatMoment, plural } from "../../../../reports/wording/describe.ts";

@@ -1,13 +1,12 @@
+// Reads the sentences of runs that were stored before their facts had fields. Today's checks set the fields, so these
+// patterns must not follow later changes of wording.
+
 import type { Anomaly, AnomalyDetail, AnsweredCopy } from "porcupine-ts";
 import { parseJsonOr } from "porcupine-ts/internal";
 import { withClients } from "../wording/describe.ts";
+import { exitDetail } from "./nodes/exit-detail.ts";
 
-/**
- * Returns an anomaly's structured detail, or null if it has none that an explanation needs.
- *
- * Every check sets `detail`. The patterns below read the sentences of stored runs that predate it, so they must not follow
- * later changes of wording.
- */
+/** Returns an anomaly's structured detail, or null if it has none that an explanation needs. */
 export function detailOf(anomaly: Anomaly): AnomalyDetail | null {
   if (anomaly.detail !== undefined) return anomaly.detail;
   const { kind, expected = "", observed = "" } = anomaly;
@@ -70,15 +69,6 @@ function exitIn(observed: string): AnomalyDetail {
   return exitDetail(observed.replace(/^\S+ ended by itself[^:]*: /, ""));
 }
 
-/** Classifies the error that a node printed when it exited. That text is all that leaves the node's process. */
-export function exitDetail(reason: string): Extract<AnomalyDetail, { readonly kind: "exit" }> {
-  const [, base, covered] =
-    /begins after index (\d+), but the snapshot ends at (\d+)/.exec(reason) ?? [];
-  const exit = { kind: "exit", reason, isCorrupt: /\bcorrupt\b/.test(reason) } as const;
-  if (base === undefined) return exit;
-  return { ...exit, gap: { from: Number(covered) + 1, to: Number(base) } };
-}
-
 const past: Readonly<Record<string, string>> = {
   leads: "led",
   follows: "followed",
@@ -91,37 +81,15 @@ export function inPastTense(observed: string): string {
   return observed.replace(/\b(?:leads|follows|hold|differ)\b/g, (word) => past[word] ?? word);
 }
 
-/** Adapts a checker's text for the page: it drops positions, and replaces the wording of older runs. */
-export function inWords(text: string): string {
-  return withClients(text)
-    .replace(
-      /^one order of the others has state (.+) there$/,
-      "$1, in one order of the other operations",
-    )
-    .replace(/\.\s*$/, "")
-    .replace(/ at index \d+| \(index \d+\)/g, "")
-    .replace(/\b(\d+)000 ms\b/g, "$1 s");
+/** Replaces the wording of older runs in an `expected` or an `observed`. */
+export function inCurrentWords(text: string): string {
+  return withClients(text).replace(
+    /^one order of the others has state (.+) there$/,
+    "$1, in one order of the other operations",
+  );
 }
 
-type ReasonParts = {
-  readonly whole: string;
-  /** What follows `, but`. */
-  readonly objection: string;
-  /** What follows the name of the operation, if the reason begins with one. */
-  readonly predicate: string | undefined;
-  readonly namesIndexes: boolean;
-};
-
-/** A model's `reason` is free text, also in new runs. One that lacks the usual form is used whole. */
-export function partsOfReason(reason = ""): ReasonParts {
-  const whole = inWords(reason);
-  const [, rest] = /^\w+ at index \d+ (.+)$/.exec(reason) ?? [];
-  const predicate = rest && inWords(rest).replace(/"([\w.:/-]+)"/g, "$1");
-  const objection = whole.replace(/^.*?, but /, "");
-  return { whole, objection, predicate, namesIndexes: /\bindex/.test(whole) };
-}
-
-/** A model's description of a state, in the notation of the page. */
-export function stateInWords(state: string): string {
-  return withClients(state).replace(/^"([\w.:/-]+)" at version (\d+)$/, "$1 (version $2)");
+/** Older runs have a crash without anomalies, and repeat it in the check's summary for each start of the node. */
+export function withoutRepeats(summary: string): string {
+  return [...new Set(summary.split("; "))].join("; ");
 }

@@ -1,6 +1,6 @@
 import type { Anomaly, AnomalyDetail } from "porcupine-ts";
 import t from "tap";
-import { detailOf } from "./anomaly-detail.ts";
+import { detailOf } from "./older-results.ts";
 
 // Sentences from results of format 1 that were written before anomalies had `detail`.
 
