@@ -1,13 +1,13 @@
 import type { CampaignRun } from "./campaign.ts";
 import { type CoverageRole, coverageRoles, type Phase, phases, sumCoverage } from "./coverage.ts";
-import type { FaultCounts } from "./files/digest.ts";
+import { type FaultCount, sumFaults } from "./fault-counts.ts";
 
 /** Rows are fault kinds, and columns are roles and phases. */
 export type CoverageGrid = {
   readonly roles: readonly CoverageRole[];
   readonly rows: readonly {
     readonly fault: string;
-    readonly counts: FaultCounts;
+    readonly counts: FaultCount;
     readonly cells: readonly CoverageCell[];
   }[];
   /** The number of reachable cells, and how many of them were never reached. */
@@ -41,7 +41,7 @@ export function coverageGrid(runs: readonly CampaignRun[]): CoverageGrid {
     "no-role": hasNone,
   };
   const roles = coverageRoles.filter((role) => isShown[role]);
-  const rows = [...faults]
+  const rows = Object.entries(faults)
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([fault, ofFault]) => ({
       fault,
@@ -68,19 +68,4 @@ export function coverageGrid(runs: readonly CampaignRun[]): CoverageGrid {
 /** Cells without a role do not have to be covered. */
 function isExpected({ isReachable, role }: CoverageCell): boolean {
   return isReachable && role !== "no-role";
-}
-
-function sumFaults(
-  all: readonly Readonly<Record<string, FaultCounts>>[],
-): Map<string, FaultCounts> {
-  const sums = new Map<string, FaultCounts>();
-  for (const [fault, counts] of all.flatMap((faults) => Object.entries(faults))) {
-    const before = sums.get(fault) ?? { injected: 0, effective: 0, skipped: 0 };
-    sums.set(fault, {
-      injected: before.injected + counts.injected,
-      effective: before.effective + counts.effective,
-      skipped: before.skipped + counts.skipped,
-    });
-  }
-  return sums;
 }

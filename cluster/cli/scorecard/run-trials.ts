@@ -1,10 +1,11 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { messageOf } from "porcupine-ts/internal";
+import { countFaults } from "../../../reports/campaign/fault-counts.ts";
 import type { ScoredRun } from "../../../reports/campaign/scorecard.ts";
 import { executeRun, executeSeed, withFolder } from "../../run/execute/executor.ts";
 import { range, runMany } from "../../run/execute/run-many.ts";
-import { countFaults, failedCheckers, type SimSummary } from "../../run/execute/sim-summary.ts";
+import { failedCheckers, type SimSummary } from "../../run/execute/sim-summary.ts";
 import { findBug, findByName } from "../../run/planning/find-by-name.ts";
 import { planRun, type Registries } from "../../run/planning/plan-run.ts";
 import type { RunRequest, SimRun, Simulator } from "../../run/run-request.ts";

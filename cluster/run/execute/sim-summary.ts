@@ -1,8 +1,9 @@
 import type { Verdict } from "porcupine-ts";
 import type { RoleTurns } from "../../../reports/campaign/coverage.ts";
 import type { EventCoverage } from "../../../reports/campaign/event-coverage.ts";
+import type { FaultCounts } from "../../../reports/campaign/fault-counts.ts";
 import type { HistoryFigures } from "../../../reports/campaign/history-figures.ts";
-import type { FaultResult, RunResult } from "../../../reports/result.ts";
+import type { RunResult } from "../../../reports/result.ts";
 import type { Judged } from "../verdict/explain/judged.ts";
 
 /** The result of a simulation that wrote no files, as plain JSON. */
@@ -17,8 +18,7 @@ export type SimSummary = {
   readonly stats: Readonly<Record<"virtualNs" | "events" | "okOps" | "elections", number>>;
   /** The number of operations whose outcomes were checked. */
   readonly opsChecked: number;
-  /** For each kind of fault, how many instances were injected and how many had an observed effect. */
-  readonly faults: Readonly<Record<string, FaultCount>>;
+  readonly faults: FaultCounts;
   readonly events: EventCoverage;
   /** Wall-clock milliseconds for the simulation with its invariant checks, and for the history checks. */
   readonly simulationMs: number;
@@ -41,8 +41,6 @@ export type SimDetails = Pick<RunResult, "nodes" | "durationMs" | "provenance"> 
 /** `error`: the run ended with an internal error, or differed from its repetition. */
 export type SeedResult = SimSummary | { readonly seed: number; readonly error: string };
 
-export type FaultCount = { readonly injected: number; readonly effective: number };
-
 export type SimOptions = {
   /** Which runs are repeated twice and compared. Default: none. */
   readonly repeats?: "failures" | "all";
@@ -51,18 +49,4 @@ export type SimOptions = {
 
 export function failedCheckers(checks: RunResult["checks"]): string[] {
   return checks.filter(({ verdict }) => verdict === "invalid").map(({ checker }) => checker);
-}
-
-export function countFaults(
-  records: readonly Pick<FaultResult, "fault" | "injectedAt" | "effective">[],
-): Record<string, FaultCount> {
-  const counts: Record<string, FaultCount> = {};
-  for (const { fault, injectedAt, effective } of records) {
-    const { injected, effective: seen } = counts[fault] ?? { injected: 0, effective: 0 };
-    counts[fault] = {
-      injected: injected + (injectedAt === null ? 0 : 1),
-      effective: seen + (effective === true ? 1 : 0),
-    };
-  }
-  return counts;
 }

@@ -13,6 +13,7 @@ import { checkName, phaseOf } from "../../wording/check-name.ts";
 import { printable } from "../../wording/describe.ts";
 import { type CoverageCount, coverageOf, type RoleTurns, reportedTurns } from "../coverage.ts";
 import type { EventCoverage } from "../event-coverage.ts";
+import { countFaults, type FaultCounts } from "../fault-counts.ts";
 import {
   hasOwnCause,
   leadingSymptom,
@@ -31,8 +32,7 @@ export type RunDigest = HistoryFigures & {
   readonly worst?: AnomalyClass;
   /** The key of the anomaly that the report leads with. Absent if it has none, and in files of earlier versions. */
   readonly key?: string;
-  /** By kind of fault. */
-  readonly faults: Readonly<Record<string, FaultCounts>>;
+  readonly faults: FaultCounts;
   /** Only for `--json`: the kinds of fault that were still to come when an anomaly stopped the run. */
   readonly faultsNotTested?: readonly string[];
   /** An exploration that did not reach all its trials, apart from those that cannot be tried. */
@@ -59,12 +59,6 @@ export type RunDigest = HistoryFigures & {
 export type AssertionDigest = {
   readonly tested: readonly string[];
   readonly untested: readonly (Omit<AssertionResult, "status"> & { readonly id: string })[];
-};
-
-export type FaultCounts = {
-  readonly injected: number;
-  readonly effective: number;
-  readonly skipped: number;
 };
 
 const summaryCharactersMax = 300;
@@ -94,7 +88,7 @@ export function digestOf(of: {
     nodes: result.nodes,
     symptoms,
     ...(worst !== null && worst !== symptoms[0]?.class && { worst }),
-    faults: faultCounts(result),
+    faults: countFaults(result.faults, result.skippedFaults),
     coverage: coverageOf(result.faults, ...(isTraced ? [turns] : reportedTurns(roles))),
     ...(!isTraced && roles.size > 0 && { hasReportedRoles: true }),
     checks: result.checks.map((check) => ({
@@ -206,19 +200,4 @@ function assertionDigest(all: readonly AssertionResult[]): AssertionDigest {
       status === "untested" ? { id: idOf(one), ...one } : [],
     ),
   };
-}
-
-function faultCounts({ faults, skippedFaults }: RunResult): Record<string, FaultCounts> {
-  const none: FaultCounts = { injected: 0, effective: 0, skipped: 0 };
-  const counts: Record<string, FaultCounts> = {};
-  for (const fault of skippedFaults) counts[fault] = none;
-  for (const { fault, injectedAt, effective, skipped } of faults) {
-    const before = counts[fault] ?? none;
-    counts[fault] = {
-      injected: before.injected + (injectedAt === null || skipped !== null ? 0 : 1),
-      effective: before.effective + (effective === true ? 1 : 0),
-      skipped: before.skipped + (skipped === null ? 0 : 1),
-    };
-  }
-  return counts;
 }

@@ -1,9 +1,9 @@
 import type { Anomaly, Op } from "porcupine-ts";
 import { formatOp } from "porcupine-ts/internal";
 import { eventCoverageOf } from "../../../../reports/campaign/event-coverage.ts";
+import { countFaults } from "../../../../reports/campaign/fault-counts.ts";
 import { createFigureReader } from "../../../../reports/campaign/history-figures.ts";
 import {
-  countFaults,
   failedCheckers,
   type SimDetails,
   type SimOptions,

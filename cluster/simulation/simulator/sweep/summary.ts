@@ -1,9 +1,11 @@
 import type { Verdict } from "porcupine-ts";
+import { sumFaults } from "../../../../reports/campaign/fault-counts.ts";
 import {
   type UnreachedEvents,
   unreachedEvents,
 } from "../../../../reports/campaign/unreached-events.ts";
-import type { FaultCount, SeedResult, SimSummary } from "../../../run/execute/sim-summary.ts";
+import { groupBy } from "../../../../reports/group-by.ts";
+import type { SeedResult, SimSummary } from "../../../run/execute/sim-summary.ts";
 
 export type SweepFailure = {
   readonly seed: number;
@@ -37,7 +39,7 @@ export type SweepSummary = {
   readonly okOps: number;
   readonly opsChecked: number;
   readonly elections: number;
-  readonly faults: Readonly<Record<string, FaultCount & { readonly runs: number }>>;
+  readonly faults: Readonly<Record<string, Record<"injected" | "effective" | "runs", number>>>;
   readonly coverage: UnreachedEvents;
   readonly jobs: number;
   readonly verdicts: Readonly<Record<Verdict | "error", number>>;
@@ -71,7 +73,7 @@ export function summarize(
     okOps: sum(({ stats }) => stats.okOps),
     opsChecked: sum(({ opsChecked }) => opsChecked),
     elections: sum(({ stats }) => stats.elections),
-    faults: sumFaults(finished),
+    faults: faultsOf(finished),
     coverage: unreachedEvents(finished.map(({ events }) => events)),
     jobs,
     verdicts,
@@ -93,32 +95,23 @@ export function failureOf(outcome: SeedResult, repeat: (seed: number) => string)
   return [{ seed, verdict, sentence, caughtBy, repeat: repeat(seed) }];
 }
 
-function sumFaults(outcomes: readonly SimSummary[]): SweepSummary["faults"] {
-  const sums = new Map<string, { injected: number; effective: number; runs: number }>();
-  for (const { faults } of outcomes) {
-    for (const [kind, { injected, effective }] of Object.entries(faults)) {
-      const sum = sums.get(kind) ?? { injected: 0, effective: 0, runs: 0 };
-      sums.set(kind, {
-        injected: sum.injected + injected,
-        effective: sum.effective + effective,
-        runs: sum.runs + (injected > 0 ? 1 : 0),
-      });
-    }
-  }
-  return Object.fromEntries([...sums].sort(([a], [b]) => (a < b ? -1 : 1)));
+function faultsOf(outcomes: readonly SimSummary[]): SweepSummary["faults"] {
+  const all = outcomes.map(({ faults }) => faults);
+  const sums = Object.entries(sumFaults(all)).map(([kind, { injected, effective }]) => {
+    const runs = all.filter((faults) => faults[kind]?.injected).length;
+    return [kind, { injected, effective, runs }] as const;
+  });
+  return Object.fromEntries(sums.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
 function sumVacuous(outcomes: readonly SimSummary[]): SweepVacuity[] {
-  const groups = new Map<string, { reason: string; seeds: number[] }>();
-  for (const { seed, verdict, vacuous } of outcomes) {
-    if (verdict !== "vacuous") continue;
-    for (const { code, reason } of vacuous) {
-      const group = groups.get(code) ?? { reason, seeds: [] };
-      groups.set(code, group);
-      if (group.seeds.at(-1) !== seed) group.seeds.push(seed);
-    }
-  }
-  const sums = [...groups].map(([code, group]) => ({ code, ...group, runs: group.seeds.length }));
+  const all = outcomes.flatMap(({ seed, verdict, vacuous }) =>
+    verdict === "vacuous" ? vacuous.map((one) => ({ ...one, seed })) : [],
+  );
+  const sums = groupBy(all, ({ code }) => code).map((same) => {
+    const seeds = [...new Set(same.map(({ seed }) => seed))];
+    return { code: same[0].code, reason: same[0].reason, seeds, runs: seeds.length };
+  });
   return sums.sort((one, other) => other.runs - one.runs);
 }
 
