@@ -1,6 +1,7 @@
 import * as fc from "fast-check";
 import t from "tap";
-import { renderScorecardPage, scorecardMarkdown } from "../html/scorecard-page.ts";
+import { formatScorecardMarkdown } from "../exports/markdown-reports.ts";
+import { renderScorecardPage } from "../html/scorecard-page.ts";
 import {
   compareAblated,
   type Scorecard,
@@ -100,7 +101,7 @@ t.test("the page and the table show all results and escape markup", async (t) =>
   t.match(page, "No longer detected");
   t.match(page, "M14");
   t.notMatch(page, "<script");
-  t.match(scorecardMarkdown(card), "| M2 (guided) | elections | x | 0 of 1 | – |  |");
+  t.match(formatScorecardMarkdown(card), "| M2 (guided) | elections | x | 0 of 1 | – | |");
 });
 
 t.test("vacuous runs of the correct build do not rule out false positives", async (t) => {
@@ -115,7 +116,7 @@ t.test("vacuous runs of the correct build do not rule out false positives", asyn
     commit: "abc",
   };
   t.match(renderScorecardPage(card), /false positives were not tested/);
-  t.notMatch(scorecardMarkdown(card), "no false positive");
+  t.notMatch(formatScorecardMarkdown(card), "no false positive");
 });
 
 t.test("a bug counts as lost without a fault only if the misses are significant", async (t) => {
@@ -144,6 +145,6 @@ t.test("an interrupted scorecard is marked as partial", async (t) => {
   };
   const says = /It covers 1 of 52 bugs/;
   t.match(renderScorecardPage({ ...card, interrupted: true }), says);
-  t.match(scorecardMarkdown({ ...card, interrupted: true }), says);
+  t.match(formatScorecardMarkdown({ ...card, interrupted: true }), says);
   t.notMatch(renderScorecardPage(card), /Interrupted/);
 });

@@ -1,6 +1,8 @@
 import type { CampaignResult } from "../campaign/campaign.ts";
+import type { Scorecard } from "../campaign/scorecard.ts";
 import { campaignSections } from "../summary/campaign-sections.ts";
 import { runSummary } from "../summary/run-summary.ts";
+import { scorecardSummary } from "../summary/scorecard-summary.ts";
 import type { ViewModel } from "../view-model.ts";
 import { formatMarkdown } from "./markdown.ts";
 
@@ -15,4 +17,8 @@ export function formatCampaignMarkdown(
   context: Pick<Parameters<typeof campaignSections>[0], "earlier" | "headline"> = {},
 ): string {
   return formatMarkdown(campaignSections({ result, ...context }), "index.html");
+}
+
+export function formatScorecardMarkdown(card: Scorecard): string {
+  return formatMarkdown(scorecardSummary(card), "scorecard.html");
 }

@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { BugScore, Scorecard } from "../campaign/scorecard.ts";
-import { formatCount, plural } from "../wording/describe.ts";
+import { caughtText, scorecardHeadline, secondsText } from "../summary/scorecard-summary.ts";
+import { formatCount } from "../wording/describe.ts";
 import { escapeHtml, withCode } from "../wording/escape-html.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 import { pageFrame } from "./page-frame.ts";
@@ -19,7 +20,7 @@ export function renderScorecardPage(card: Scorecard): string {
     body: `<header class="verdict ${verdict}">
 <p class="badge">
 <span class="mark" aria-hidden="true">${verdictMarks[verdict]}</span> scorecard</p>
-<h1>${escapeHtml(headline(card))}</h1>
+<h1>${escapeHtml(scorecardHeadline(card))}</h1>
 <ul class="facts">${facts(card)
       .map((line) => `<li>${escapeHtml(line)}</li>`)
       .join("")}</ul>
@@ -29,41 +30,6 @@ ${families(card)}
 ${ablation(card)}
 </main>`,
   });
-}
-
-/** The Markdown table, with one row per bug, worst first within each family. */
-export function scorecardMarkdown(card: Scorecard): string {
-  const rows = card.bugs.map((bug) => {
-    const by = Object.keys(bug.caughtBy).join(", ");
-    const name = bug.guided === undefined ? bug.id : `${bug.id} (guided)`;
-    return `| ${name} | ${bug.family} | ${bug.breaks} | ${caughtText(bug)} | ${secondsText(bug)} | ${by} |`;
-  });
-  return `${headline(card)} Measured ${card.measuredAt.slice(0, 10)} at ${card.commit}, ${card.driver} driver, ${card.budgetSeconds} CPU-seconds per bug.
-
-| bug | family | what it breaks | detected | seconds to detect | by |
-| --- | --- | --- | --- | --- | --- |
-${rows.join("\n")}
-`;
-}
-
-/** The notice for an interrupted scorecard. */
-export function partialSentence({ bugs, totalBugs }: Scorecard): string {
-  return `The scorecard was interrupted. It covers ${bugs.length} of ${plural(totalBugs, "bug")}, some with fewer runs than requested.`;
-}
-
-function headline(card: Scorecard): string {
-  const { caughtBugs, totalBugs, correct } = card;
-  const partial = card.interrupted === true ? `${partialSentence(card)} ` : "";
-  const alarms =
-    correct.falseAlarms === 0
-      ? "no false positives"
-      : plural(correct.falseAlarms, "false positive");
-  const claim = `${partial}${caughtBugs} of ${totalBugs} planted bugs detected`;
-  // Vacuous runs cannot raise a false positive, so they prove nothing.
-  if (correct.runs > 0 && correct.vacuous === correct.runs) {
-    return `${claim}; false positives were not tested, because all runs of the correct build (${formatCount(correct.runs)}) were vacuous.`;
-  }
-  return `${claim}; ${alarms} in ${plural(correct.runs, "run")} of the correct build.`;
 }
 
 function facts(card: Scorecard): string[] {
@@ -120,15 +86,6 @@ function ablation({ ablation: lines }: Scorecard): string {
   return `<section aria-labelledby="ablation"><h2 id="ablation">Results without each family of faults</h2><div class="scroll"><table>
 <thead><tr><th>Omitted family</th><th>No longer detected</th><th>Inconclusive (too few runs)</th></tr></thead>
 <tbody>${rows.join("\n")}</tbody></table></div></section>`;
-}
-
-function caughtText({ caught, runs }: BugScore): string {
-  return `${formatCount(caught)} of ${formatCount(runs)}`;
-}
-
-function secondsText({ medianSecondsToCatch: seconds }: BugScore): string {
-  if (seconds === null) return "–";
-  return seconds < 10 ? seconds.toFixed(2) : seconds.toFixed(0);
 }
 
 function faultsText(faults: Readonly<Record<string, number>>): string {

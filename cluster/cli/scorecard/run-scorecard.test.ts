@@ -82,7 +82,7 @@ t.test(
 t.test("a false positive exits with 1, whatever else went wrong", async (t) => {
   const { code, said } = await score(t, playing("invalid", "M6"));
   t.equal(code, 1);
-  t.match(said, "false positive: npx whitewater run w --driver sim --seed 1");
+  t.match(said, "False positive  npx whitewater run w --driver sim --seed 1");
 });
 
 t.test("an interrupted scorecard exits with 130, and says that it is partial", async (t) => {

@@ -1,16 +1,16 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Ablation, BugScore, Scorecard } from "../../../reports/campaign/scorecard.ts";
-import {
-  partialSentence,
-  renderScorecardPage,
-  scorecardMarkdown,
-} from "../../../reports/html/scorecard-page.ts";
+import { formatScorecardMarkdown } from "../../../reports/exports/markdown-reports.ts";
+import { renderScorecardPage } from "../../../reports/html/scorecard-page.ts";
+import { verbatimRow } from "../../../reports/summary/blocks.ts";
+import { scorecardSummary } from "../../../reports/summary/scorecard-summary.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import { hostProvenance } from "../../run/lifecycle/watch/watch-host.ts";
 import { repeatCommand } from "../../run/planning/repeat-command.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
-import { type Output, visiblePath } from "../terminal/output.ts";
+import type { Output } from "../terminal/output.ts";
+import { pathRow, printSummary } from "../terminal/print-summary.ts";
 import { type MeasureOptions, measureAblation, measureBugs, measureCorrect } from "./trials.ts";
 
 /** What to measure, and where to write the results. */
@@ -81,21 +81,12 @@ function describeAblation({ without, lost, undecided }: Ablation): string {
 async function announce(output: Output, folder: string, card: Scorecard): Promise<void> {
   const page = join(folder, "scorecard.html");
   await writeFile(page, renderScorecardPage(card));
-  await writeFile(join(folder, "scorecard.md"), scorecardMarkdown(card));
+  await writeFile(join(folder, "scorecard.md"), formatScorecardMarkdown(card));
   await writeFile(join(folder, "scorecard.json"), `${JSON.stringify(card, null, 2)}\n`);
-  const { correct, caughtBugs, totalBugs } = card;
-  const missed = card.bugs.filter(({ caught }) => caught === 0).map(({ id }) => id);
-  if (card.interrupted === true) output.say(partialSentence(card));
-  output.say(`${caughtBugs} of ${totalBugs} planted bugs detected`);
-  if (missed.length > 0) output.say(`  not detected: ${missed.join(", ")}`);
-  output.say(
-    `  correct build: ${plural(correct.runs, "run")}, ${plural(correct.falseAlarms, "false positive")}, ` +
-      `${correct.unknown} unknown, ${correct.vacuous} vacuous`,
-  );
   const driver = { name: card.driver };
-  for (const { seed, workload: source } of correct.alarms) {
-    output.say(`  false positive: ${repeatCommand({ source, flags: {}, driver, seed })}`);
-  }
-  output.say(`Report  ${visiblePath(page)}`);
+  const alarms = card.correct.alarms.map(({ seed, workload: source }) =>
+    verbatimRow("False positive", repeatCommand({ source, flags: {}, driver, seed })),
+  );
+  printSummary(output, scorecardSummary(card, [...alarms, pathRow("Report", page)]));
   output.json(card);
 }
