@@ -149,7 +149,9 @@ export function focuses(checks: readonly CheckerResult[], facts: RunFacts): Focu
 function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus {
   const { lookup } = facts;
   const explained = describeAnomaly(check, anomaly, facts);
-  const operation = explained.mistake === undefined ? anomaly.operation : explained.culprit?.index;
+  // The checker names any transaction of a cycle, and the sentence names the one that completes it.
+  const isReassigned = explained.mistake !== undefined || anomaly.isolation?.cycle[0] !== undefined;
+  const operation = (isReassigned ? explained.culprit?.index : undefined) ?? anomaly.operation;
   const named = namedBy(anomaly, explained, lookup);
   const key = keyOf(anomaly, explained);
   const context = contextOf(key, named, lookup);

@@ -89,7 +89,7 @@ function Ring({ cycle }: Pick<Props, "cycle">) {
   });
   return (
     <svg
-      viewBox="-140 -116 280 232"
+      viewBox="-140 -122 280 244"
       role="img"
       aria-label={`A cycle of ${cycle.length} transactions`}
     >

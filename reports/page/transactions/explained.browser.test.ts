@@ -4,7 +4,9 @@ import t from "tap";
 import { tableOf } from "../../operations/table-builder.ts";
 import { findings } from "../../testing/axe.ts";
 import { launchBrowser, skip, type TestBrowser } from "../../testing/browser.ts";
+import { oneByOne } from "../../testing/checked-history.ts";
 import { syntheticRun } from "../../testing/synthetic-run.ts";
+import { viewModel } from "../../view-model.ts";
 
 const hostile = "<img src=x>";
 const steps = [
@@ -136,5 +138,41 @@ t.test(
       "3 of 3 · Invariant violation at 2.0000 s",
     ]);
     t.same(troubles, []);
+  },
+);
+
+t.test(
+  "a cycle marks the transaction that completes it, and no label is clipped",
+  { skip },
+  async (t) => {
+    const lines = oneByOne(
+      [0, "txn", [["append", "x", 1]]],
+      [1, "txn", [["r", "x", []]]],
+      [0, "txn", [["r", "x", [1]]]],
+    );
+    const missed = lines.map((line, index) => ({ ...line, index, time: index * 1e6 }) as Op);
+    const result = checkers["transactions"]?.check(
+      missed,
+      { level: "strict-serializable" },
+      budget,
+    );
+    const { anomalies = [] } = result ?? {};
+    const checks = [
+      { checker: "transactions", verdict: "invalid", summary: "", tookMs: 0, anomalies } as const,
+    ];
+    const run = syntheticRun({ verdict: "invalid", operations: 100 });
+    const files = { ...run, table: tableOf(missed), result: { ...run.result, checks } };
+
+    const { page } = await browser.openRun(files);
+
+    const [focus] = viewModel(files).focuses;
+    const marked = focus?.operations.filter(({ part }) => part === "culprit");
+    t.same(
+      marked?.map(({ asked }) => asked),
+      ["r x"],
+    );
+    const ring = await page.locator(".cycle svg").boundingBox();
+    const label = await page.locator(".cycle svg text", { hasText: "realtime" }).boundingBox();
+    t.ok(ring && label && label.y >= ring.y && label.y + label.height <= ring.y + ring.height);
   },
 );
