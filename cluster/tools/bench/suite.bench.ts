@@ -7,10 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { HistoryHeader } from "porcupine-ts";
 import { median } from "../../../reports/median.ts";
-import {
-  newTally,
-  SuiteRequests,
-} from "../../../workloads/src/clients/application/suite-requests.ts";
+import { SuiteRequests } from "../../../workloads/src/clients/application/suite-requests.ts";
+import { newTally } from "../../../workloads/src/clients/application/suite-round.ts";
 import { createRecorder } from "../../../workloads/src/clients/recorder.ts";
 import { RecordingProxy } from "../../applications/files/suite/recording-proxy.ts";
 import { createHostClock } from "../../interfaces/utilities/host-clock.ts";

@@ -5,7 +5,8 @@ import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import type { Interpreter } from "../interpreter.ts";
 import { nemesisLine, type Recorder } from "../recorder.ts";
 import type { RoundLine } from "../run-lines.ts";
-import { errorsIn, hiddenFailure, newTally, SuiteRequests, type Tally } from "./suite-requests.ts";
+import { SuiteRequests } from "./suite-requests.ts";
+import { errorsIn, hiddenFailure, newTally, type Tally } from "./suite-round.ts";
 
 type Options = {
   readonly suite: Suite;
