@@ -53,6 +53,20 @@ export type Op = {
    * because its journey began there.
    */
   readonly session?: number | "lost" | "refused" | undefined;
+  /**
+   * For a completion in a system with users: how the system may have kept the user out.
+   *
+   * - `login-rejected`: it said no to the login, with a status below 500.
+   * - `login-failed`: the login met a server error, a timeout or a missing route.
+   * - `logged-out`: it did not know the session.
+   * - `client-error`: the operation got another 4xx status, apart from 408.
+   */
+  readonly accessError?:
+    | "login-rejected"
+    | "login-failed"
+    | "logged-out"
+    | "client-error"
+    | undefined;
   /** For the invocation of a step. */
   readonly journey?: Journey | undefined;
 };

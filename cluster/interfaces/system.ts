@@ -1,3 +1,4 @@
+import type { Op } from "porcupine-ts";
 import type { CommandChecks } from "./command-checks.ts";
 import type { Call, CustomFields, CustomOperations, Page } from "./custom-operations.ts";
 import type { Deployment, Program } from "./deployment.ts";
@@ -58,6 +59,7 @@ export type Completion = CustomFields & {
   readonly type: "ok" | "fail" | "info";
   readonly value?: unknown;
   readonly error?: string;
+  readonly accessError?: Op["accessError"];
   readonly malformed?: true;
   readonly unparsed?: true;
   readonly command?: true;

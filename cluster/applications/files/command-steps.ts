@@ -5,6 +5,7 @@ import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import type { Completion } from "../../interfaces/system.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { type Answer, parseBody } from "../../systems/clients/http-messages.ts";
+import { LoginError } from "../../systems/clients/login.ts";
 import { logInNamed, type Sender, valuesIn } from "../../systems/clients/send-in-session.ts";
 import { commandNodes } from "../../systems/command-checks.ts";
 import { variablesIn } from "../../systems/compile-template.ts";
@@ -85,6 +86,7 @@ export async function runCommandStep(
     return { type: "ok", value, command: true };
   } catch (error) {
     const stage = type === "fail" ? "not run" : "cannot parse the output";
-    return { type, error: `${stage}: ${hideSecrets(messageOf(error))}`, command: true };
+    const access = error instanceof LoginError && { accessError: error.accessError };
+    return { type, error: `${stage}: ${hideSecrets(messageOf(error))}`, ...access, command: true };
   }
 }

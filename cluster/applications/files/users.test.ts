@@ -95,6 +95,30 @@ t.test("`loginPage`, `loggedOut` and a 403 each lead to a new login", async (t) 
   }
 });
 
+t.test("a failure says how the system kept its user out", async (t) => {
+  let [loginStatus, status] = [200, 200];
+  const application = new WebApplication(() => 200);
+  application.serve = ({ url }, response) =>
+    response.writeHead(url === "/login" ? loginStatus : status).end();
+  const login = { http: "POST /login" };
+  const accounts = [{ name: "ann", password: "her-password" }];
+  const { invoke } = await openRun(t, application, { ...post, users: { accounts, login } });
+
+  for (const [ofLogin, ofPost, expected] of [
+    [403, 200, "login-rejected"],
+    [429, 200, "login-rejected"],
+    [503, 200, "login-failed"],
+    [404, 200, "login-failed"],
+    [200, 422, "client-error"],
+    [200, 408, undefined],
+    [200, 500, undefined],
+    [200, 401, "logged-out"],
+  ] as const) {
+    [loginStatus, status] = [ofLogin, ofPost];
+    t.equal((await invoke({ f: "post" })).accessError, expected, `${ofLogin}, then ${ofPost}`);
+  }
+});
+
 t.test("a refused login stops the run at once, but only before the first fault", async (t) => {
   const application = new WebApplication(() => 200);
   const accounts = [{ name: "ann", password: "not-her-password" }];

@@ -127,7 +127,13 @@ function* recover(
     excuse = unhealed,
   } = yield* untilServed(options, (demand) => isAmong(served, demand));
   const { hasFixedAccounts } = options.system;
-  const line: ServedLine = { withinMs, unserved, excuse, hasFixedAccounts };
+  const line: ServedLine = {
+    withinMs,
+    unserved,
+    excuse,
+    hasFixedAccounts,
+    hasAccessErrors: hasFixedAccounts,
+  };
   if (!options.isOver()) options.actors.recorder.record(nemesisLine("recovered", line));
   return unserved.length === 0;
 }

@@ -1,3 +1,4 @@
+import type { Op } from "porcupine-ts";
 import { messageOf } from "porcupine-ts/internal";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { redactStrictly } from "../../interfaces/secrets/guess-secrets.ts";
@@ -23,15 +24,18 @@ import { type Channel, type Visit, visit } from "./redirects.ts";
 
 /** A sign-up or a login did not succeed. The message has no secrets. */
 export class LoginError extends Error {
-  /** Whether the system said no, so that another attempt would not help. */
-  readonly isRefused: boolean;
-  /** Whether the system has no route for the request, which may be a mistake in the system file. */
-  readonly isMisrouted: boolean;
+  /**
+   * `refused`: another attempt would not help. `misrouted`: the system has no route for the request, which may be a mistake in the
+   * system file. `failed`: the system may only be down or busy.
+   */
+  readonly code: "refused" | "misrouted" | "failed";
+  /** For the history. Undefined for a sign-up, and for a request that was not sent. */
+  readonly accessError: Op["accessError"];
 
-  constructor(message: string, isRefused: boolean, isMisrouted = false) {
+  constructor(message: string, code: LoginError["code"], accessError?: Op["accessError"]) {
     super(hideSecrets(message));
-    this.isRefused = isRefused;
-    this.isMisrouted = isMisrouted;
+    this.code = code;
+    this.accessError = accessError;
   }
 }
 
@@ -68,7 +72,7 @@ export async function sendLogin(
       if (error instanceof LoginError) throw error;
       throw new LoginError(
         `${request.place}: the ${attempt.what} was not sent: ${messageOf(error)}`,
-        true,
+        "refused",
       );
     }
   }
@@ -95,7 +99,11 @@ async function sendOne(request: LoginRequest, attempt: Attempt, position: number
       end = other;
   }
   const { outcome, url } = end;
-  if (outcome.kind !== "answer") throw new LoginError(`${what} failed: ${outcome.error}`, false);
+  const failure = (code: LoginError["code"], message: string, isRejection = false) => {
+    const accessError = isRejection ? "login-rejected" : "login-failed";
+    return new LoginError(message, code, what === "login" ? accessError : undefined);
+  };
+  if (outcome.kind !== "answer") throw failure("failed", `${what} failed: ${outcome.error}`);
   if (what === "login" && url !== null && "path" in filled) {
     if (position === 0) pages.learn(filled.path);
     else if (position < 0 && asksForPassword(outcome.text)) pages.learn(url.pathname, outcome.text);
@@ -105,22 +113,22 @@ async function sendOne(request: LoginRequest, attempt: Attempt, position: number
     if (position === 0) refuseSameForm(request, attempt, end);
     return readValues(request, seen, end);
   } catch (error) {
+    const failed = `${what} failed: ${summaryOf(outcome)}`;
+    // A limit on login attempts responds with status 429.
     if (isTransient(outcome) || isElsewhere(outcome))
-      throw new LoginError(`${what} failed: ${summaryOf(outcome)}`, false);
+      throw failure("failed", failed, outcome.status === 429);
     if (hasNoRoute(outcome) && !end.isAfterWrite)
-      throw new LoginError(
-        `${what} failed: ${summaryOf(outcome)} (check the method and the path at ${request.place})`,
-        false,
-        outcome.status !== tooEarly,
+      throw failure(
+        outcome.status === tooEarly ? "failed" : "misrouted",
+        `${failed} (check the method and the path at ${request.place})`,
       );
     const target = outcome.headers.location?.replace(/[;?#].*/, "");
     const response =
       summaryOf({ ...outcome, text: redactStrictly(outcome.text) }, responseCharsMax) +
       (target ? ` (redirect to ${target})` : "");
-    throw new LoginError(
-      `${request.place}: the ${what} was refused: ${messageOf(error)}. The response was ${response}`,
-      true,
-    );
+    const message = `${request.place}: the ${what} was refused: ${messageOf(error)}. The response was ${response}`;
+    // A form rejects a login with status 200 or a redirect.
+    throw failure("refused", message, outcome.status !== null);
   }
 }
 

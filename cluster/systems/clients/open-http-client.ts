@@ -21,6 +21,7 @@ import type { TextOutcome } from "./exchange-text.ts";
 import { type Answer, callValues, isTransient, parseBody, type Values } from "./http-messages.ts";
 import {
   type Attempt,
+  accessErrorOf,
   blame,
   lacksResult,
   notSent,
@@ -121,7 +122,8 @@ export function openHttpClient(system: SystemFile, spec: HttpClient, place: Http
         if (route !== "pinned") home = node;
         return { ...reading, node };
       }
-      last = { ...reading, type: reading.type === "info" ? "info" : "fail", node };
+      const access = system.logIn?.hasUsers && accessErrorOf(attempt.sent);
+      last = { ...reading, ...access, type: reading.type === "info" ? "info" : "fail", node };
       // The next node would get the call in a new session, and the history would not show the loss.
       if (reading.session === "lost" || reading.session === "refused") return last;
       const mayGoOn =

@@ -94,6 +94,13 @@ export function readInSession(
   return problem === "refused" ? { ...reading, session: problem } : reading;
 }
 
+/** The `accessError` of an operation that has failed with this last request. */
+export function accessErrorOf({ accessError, outcome }: Sent): Pick<Completion, "accessError"> {
+  if (accessError) return { accessError };
+  const status = outcome.kind === "answer" ? Number(outcome.status) : 0;
+  return status >= 400 && status < 500 && status !== 408 ? { accessError: "client-error" } : {};
+}
+
 export function readOutcome(
   system: SystemFile,
   f: string,

@@ -153,10 +153,13 @@ export class RunClients {
         noteErrors([], "");
       } catch (error) {
         if (!(error instanceof LoginError)) throw error;
-        if (error.isRefused) throw new InputError(error.message);
+        if (error.code === "refused") throw new InputError(error.message);
         if (!reported.has(error.message)) onError?.(error.message);
         reported.add(error.message);
-        noteErrors([error], `${system.placeOf(["users"])}: ${error.message}`);
+        noteErrors(
+          [{ isMisrouted: error.code === "misrouted" }],
+          `${system.placeOf(["users"])}: ${error.message}`,
+        );
         if (performance.now() > servedMs + startMs) {
           const problem = `${system.placeOf(["users"])}: user ${user} could not log in within ${durationText(startMs)}: ${error.message}`;
           throw new ClusterError(

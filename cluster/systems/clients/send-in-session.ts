@@ -28,6 +28,8 @@ export type Sent = Pick<Visit, "outcome" | "node"> & {
   readonly session?: Session | undefined;
   /** Why the request had no session. */
   readonly problem?: "lost" | "refused";
+  /** Set if the login failed, or the system did not know the session. */
+  readonly accessError?: Op["accessError"];
   /** The write was redirected, and the next page asked for a login. */
   readonly endsLoggedOut?: boolean;
 };
@@ -51,8 +53,9 @@ export async function sendInSession(
     if (!(error instanceof LoginError)) throw error;
     return {
       node,
-      outcome: { kind: "not-sent", error: error.message, isMisrouted: error.isMisrouted },
-      ...(error.isRefused && { problem: "refused" }),
+      outcome: { kind: "not-sent", error: error.message, isMisrouted: error.code === "misrouted" },
+      accessError: error.accessError,
+      ...(error.code === "refused" && { problem: "refused" }),
     };
   }
   if (typeof within === "number" && within !== session?.number)
@@ -96,7 +99,12 @@ export async function sendInSession(
   // With `auth`, the patterns of the system file decide what a 401 means.
   if (url === null) return { ...end, session, problem: "lost" };
   const why = next === null ? summaryOf(outcome) : "redirected to the login page";
-  return { ...end, outcome: notSent(`logged out: ${why}`), problem: "lost" };
+  return {
+    ...end,
+    outcome: notSent(`logged out: ${why}`),
+    problem: "lost",
+    accessError: "logged-out",
+  };
 }
 
 export function userOf(

@@ -154,8 +154,12 @@ export class Sessions {
     const values = { ...place.values, ...account.values };
     const attempt = { ...place, what: "login", values, cookies, pages: this.pages } as const;
     const named = await sendLogin(login, attempt).catch((error: LoginError) => {
-      if (!error.isRefused || account.refusal === undefined) throw error;
-      throw new LoginError(`${account.refusal.message}\n${error.message}`, true);
+      if (error.code !== "refused" || account.refusal === undefined) throw error;
+      throw new LoginError(
+        `${account.refusal.message}\n${error.message}`,
+        "refused",
+        error.accessError,
+      );
     });
     const session: Session = {
       number: ++this.#count,
@@ -208,7 +212,7 @@ export class Sessions {
       return { values: { user, ...named }, cookies };
     } catch (error) {
       // A listed account may exist already. The login shows whether it does.
-      if (!(error instanceof LoginError && error.isRefused && listed && login.length > 0))
+      if (!(error instanceof LoginError && error.code === "refused" && listed && login.length > 0))
         throw error;
       return { values: { user }, cookies, refusal: error };
     }

@@ -32,6 +32,7 @@ export type JournalLine = {
   readonly callId?: Op["callId"];
   readonly user?: Op["user"];
   readonly session?: Op["session"];
+  readonly accessError?: Op["accessError"];
   readonly journey?: Op["journey"];
 };
 
@@ -56,12 +57,13 @@ export function newLine(
     callId,
     user,
     session,
+    accessError,
     journey,
   }: Partial<Completion> = {},
   intended?: number,
 ): JournalLine {
   // The short shape needs a third less memory, and a long simulation keeps every line.
-  const ofApplication = custom ?? rejected ?? callId ?? user ?? session ?? journey;
+  const ofApplication = custom ?? rejected ?? callId ?? user ?? session ?? accessError ?? journey;
   if ((shard ?? events ?? malformed ?? unparsed ?? ofApplication) === undefined)
     return { index: -1, time: -1, process, type, f, key, value, error, node, intended, wire };
   return {
@@ -86,6 +88,7 @@ export function newLine(
     callId,
     user,
     session,
+    accessError,
     journey,
   };
 }

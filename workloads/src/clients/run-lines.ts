@@ -1,3 +1,4 @@
+import type { Op } from "porcupine-ts";
 import {
   type CheckedValues,
   type LineReader,
@@ -47,11 +48,14 @@ export type ServedLine = {
   readonly unserved: readonly Demand[];
   /** Set if only reads were sent. */
   readonly isOfReads?: true;
+  /** The clients use existing accounts, which the application may lock. */
   readonly hasFixedAccounts?: true | undefined;
+  /** With fixed accounts: the history has the field `accessError`, which earlier releases did not write. */
+  readonly hasAccessErrors?: true | undefined;
   readonly excuse?: string | undefined;
 };
 
-/** The end of one execution of a suite. `failure` completes a sentence whose system is the round. */
+/** The end of one execution of a suite. `failure` completes a sentence whose subject is the round. */
 export type RoundLine = Pick<SuiteRound, "number" | "stage"> & {
   readonly ms: number;
   readonly requests: number;
@@ -138,10 +142,11 @@ export type FinalReadsOutcome = {
   readonly unreadBy?: readonly string[];
 };
 
-/** One operation at one node. `error` is from the latest attempt. */
+/** One operation at one node. The errors are from the latest attempt. */
 export type Demand = {
   readonly f: string;
   readonly node: string;
   isServed: boolean;
   error?: string | undefined;
+  accessError?: Op["accessError"];
 };

@@ -47,7 +47,7 @@ export function serveEach(clients: Clients, { isDue, isOwed, onEnd }: ServeEachP
   function noteBlocked(
     demand: Demand,
     { f }: Invocation,
-    { error, rejected }: Completion,
+    { error, accessError, rejected }: Completion,
     isLast: boolean,
   ): void {
     const count = (rejections.get(demand) ?? 0) + 1;
@@ -56,6 +56,7 @@ export function serveEach(clients: Clients, { isDue, isOwed, onEnd }: ServeEachP
     Object.assign(demand, {
       isServed: isUsedUp,
       error: `its prerequisite ${f} ended with ${error}`,
+      accessError,
     });
   }
 
@@ -67,8 +68,8 @@ export function serveEach(clients: Clients, { isDue, isOwed, onEnd }: ServeEachP
       workers.perform(worker, generator.next(worker, mix), (_worker, call, completion) => {
         const tried = openAt(worker).find((one) => one.f === call.f);
         if (tried) sent.add(tried);
-        if (tried)
-          Object.assign(tried, { isServed: isServed(completion), error: completion.error });
+        const { error, accessError } = completion;
+        if (tried) Object.assign(tried, { isServed: isServed(completion), error, accessError });
         if (call.journey === undefined && call.user === undefined)
           return send(worker, rest, isLast);
         if (completion.type !== "ok" && !sent.has(demand))

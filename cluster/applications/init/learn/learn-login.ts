@@ -31,7 +31,7 @@ export async function learnLogin(options: Options): Promise<Login> {
     for (const probe of probesWith(login.query ?? [])) {
       // Repeating a refused login could lock the account.
       const last = responses.at(-1);
-      responses.push(last?.summary.includes("was refused") ? last : await client.send(probe));
+      responses.push(last?.isRefused ? last : await client.send(probe));
     }
     return responses.filter(isRefused);
   };

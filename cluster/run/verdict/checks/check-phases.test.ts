@@ -5,6 +5,7 @@ import { unlessLockedOut } from "./lockouts.ts";
 
 const refused = "s.yaml:1:1: the login was refused: check the account. The response was 401 locked";
 
+// These histories have only sentences, as those of earlier releases do.
 /** The errors and sessions of the load, the errors of the unserved operations, whether the accounts are fixed, and the verdict. */
 const cases: [(string | number)[], string[], boolean, string][] = [
   [[1, refused], [refused], true, "unknown"],
@@ -12,6 +13,8 @@ const cases: [(string | number)[], string[], boolean, string][] = [
   [[1, refused.replace("401", "302")], ["logged out: 302"], true, "unknown"],
   [[1], ["login failed: 429 too many attempts"], true, "unknown"],
   [[1, refused, 1], ["422 no active admin"], true, "unknown"],
+  [[1, refused], ["its prerequisite open ended with 403"], true, "unknown"],
+  [[1, refused], ["408 too slow"], true, "invalid"],
   [[1, refused, 2], ["422 no active admin"], true, "invalid"],
   [[1, refused, "login failed: 500"], ["422 no active admin"], true, "invalid"],
   [[1], ["422 no active admin"], true, "invalid"],
@@ -56,3 +59,16 @@ for (const [checker, error, atMs, hasFixedAccounts, verdict] of [
   const check = { checker, verdict: "invalid", anomalies, stats: { withinMs: 10 } };
   t.match(unlessLockedOut(check as never, ops), { verdict }, `${checker}: ${error} at ${atMs}`);
 }
+
+t.test("the codes of a history decide, whatever its sentences say", async (t) => {
+  function verdictOf(error: string, accessError: Op["accessError"]): string | undefined {
+    const unserved = [{ f: "post", node: "n1", error, accessError }];
+    const value = { withinMs: 1, unserved, hasFixedAccounts: true, hasAccessErrors: true };
+    const line = { index: 0, time: 0, process: "nemesis", type: "info", f: "recovered", value };
+    return checkPhases([line as Op])[0]?.verdict;
+  }
+
+  t.equal(verdictOf("no entry", "login-rejected"), "unknown");
+  t.equal(verdictOf(refused, "login-failed"), "invalid");
+  t.equal(verdictOf("500 upstream login failed: 429", undefined), "invalid");
+});
