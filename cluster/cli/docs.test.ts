@@ -146,3 +146,14 @@ for (const [page, expected] of Object.entries({
     t.equal(ends.length, expected.length);
   });
 }
+
+t.test("each source file that a page for contributors names exists", async (t) => {
+  const forContributors = pages.filter((page) => /(README|CONTRIBUTING)\.md$/.test(page));
+  const missing = forContributors.flatMap((page) =>
+    [...proseOf(page).matchAll(/`([a-z.][a-z\d./-]*[a-z]\.tsx?)`/g)]
+      .map(([, name = ""]) => (name.startsWith(".") ? join(dirname(page), name) : name))
+      .filter((name) => !files.some((file) => `/${file}`.endsWith(`/${name}`)))
+      .map((name) => `${page}: ${name}`),
+  );
+  t.same(missing, []);
+});
