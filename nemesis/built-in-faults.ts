@@ -1,4 +1,5 @@
 // The faults that ship with Whitewater.
+export { fault as admin } from "./faults/admin.ts";
 export { fault as clock } from "./faults/clock.ts";
 export { fault as clog } from "./faults/clog.ts";
 export { fault as crash } from "./faults/crash.ts";
@@ -23,7 +24,6 @@ export { fault as loseResponses } from "./faults/lose-responses.ts";
 export { fault as lossyLinks } from "./faults/lossy-links.ts";
 export { fault as membership } from "./faults/membership.ts";
 export { fault as newAddress } from "./faults/new-address.ts";
-export { fault as order } from "./faults/order.ts";
 export { fault as partition } from "./faults/partition.ts";
 export { fault as pause } from "./faults/pause.ts";
 export { fault as powerLoss } from "./faults/power-loss.ts";

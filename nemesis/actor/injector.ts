@@ -25,6 +25,7 @@ import {
   type FaultValues,
   idOf,
   type NemesisLine,
+  storedLine,
   tooLate,
 } from "../verdict/fault-records.ts";
 import { hasQuorums, withShards } from "../verdict/quorums.ts";
@@ -261,7 +262,7 @@ export class Injector {
     const time = this.#options.clock.now() - this.startedNs;
     const line = { process: "nemesis", type: "info", ...named, time } as const;
     this.lines.push(line);
-    this.#options.record(line);
+    this.#options.record(storedLine(line));
     const { onProgress } = this.#options;
     const text = onProgress === null ? null : progressText(line, this.lines);
     if (text !== null) onProgress?.(text);

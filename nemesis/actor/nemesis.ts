@@ -1,4 +1,3 @@
-import { currentName } from "../../cluster/interfaces/aliases.ts";
 import type { Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/utilities/rng.ts";
 import { faultKinds } from "../plan/fault-kinds.ts";
@@ -238,9 +237,7 @@ export class Nemesis {
       const scope = this.#phases.get(name)?.scope;
       const missing = scope?.missingKinds() ?? faultKinds(schedule);
       for (const fault of new Set([...missing, ...(scope?.cutShort ?? [])])) {
-        const when = missing.includes(fault)
-          ? `without any ${currentName("faults", fault)} fault`
-          : "before it began";
+        const when = missing.includes(fault) ? `without any ${fault} fault` : "before it began";
         this.#whole.scope.unmet(fault, "phase", `the phase ${name} ended ${when}`);
       }
     }

@@ -1,5 +1,4 @@
 import { type Electorate, electorateName, partitionSides } from "porcupine-ts/internal";
-import { currentName } from "../../cluster/interfaces/aliases.ts";
 import { type Edge, edgeName } from "../../cluster/interfaces/calls.ts";
 import type { Effect } from "../effect.ts";
 import { traitsOf } from "../known-faults.ts";
@@ -15,9 +14,7 @@ export function progressText(line: FaultLine, lines: readonly FaultLine[]): stri
       previous?.f === "skip" &&
       previous.value.fault === value.fault &&
       [previous.value, value].every(({ reason }) => skipCodeOf(reason) === "too-late");
-    return isRepeated
-      ? null
-      : oneLine(`skip ${currentName("faults", value.fault)}: ${value.reason}`);
+    return isRepeated ? null : oneLine(`skip ${value.fault}: ${value.reason}`);
   }
   if (f === "unwritten") return `${value.during}: the cluster acknowledged no write`;
   if (f === "unready")
@@ -25,7 +22,6 @@ export function progressText(line: FaultLine, lines: readonly FaultLine[]): stri
   const injected = lines.findLast((one) => one.f === "inject" && one.value.id === idOf(line));
   if (injected?.f !== "inject") return null;
   const { fault, targets = [], detail = {}, effect = {} } = injected.value;
-  const name = currentName("faults", fault);
   const { onEdge } = traitsOf(fault);
   const namesEdge = onEdge === "traps" || (onEdge !== undefined && f === "inject");
   const nodes = namesEdge ? edgeName(detail as Edge) : nodesText(targets, effect);
@@ -33,7 +29,7 @@ export function progressText(line: FaultLine, lines: readonly FaultLine[]): stri
     const { caller: _caller, callee: _callee, ...besideEdge } = detail;
     const cause = value.situation ? oneLine(`(${value.situation})`) : causeText(value.trigger);
     return [
-      name,
+      fault,
       nodes,
       leadsText(value.leads),
       ...settings(namesEdge ? besideEdge : detail),
@@ -42,16 +38,16 @@ export function progressText(line: FaultLine, lines: readonly FaultLine[]): stri
       .filter(Boolean)
       .join(" ");
   }
-  if (f === "judge" && value.excluded) return oneLine(`skip ${name}: ${value.excluded}`);
+  if (f === "judge" && value.excluded) return oneLine(`skip ${fault}: ${value.excluded}`);
   if (f === "judge" && value.healed === false) {
     if (traitsOf(fault).cutsPower || value.notReady)
-      return `not all of ${nodes} came back after the ${name}: ${value.evidence}`;
-    return `${name} ${nodes} is still in effect after it was healed: ${value.evidence}`;
+      return `not all of ${nodes} came back after the ${fault}: ${value.evidence}`;
+    return `${fault} ${nodes} is still in effect after it was healed: ${value.evidence}`;
   }
   if (f !== "healed") return null;
-  if (value.error !== undefined) return `cannot heal ${name} ${nodes}: ${value.error}`;
+  if (value.error !== undefined) return `cannot heal ${fault} ${nodes}: ${value.error}`;
   if (effect.damaged !== undefined) return `restart ${nodes}`;
-  return `${traitsOf(fault).healVerb ?? `heal ${name}`} ${nodes}`;
+  return `${traitsOf(fault).healVerb ?? `heal ${fault}`} ${nodes}`;
 }
 
 function nodesText(targets: readonly string[], { cut = [] }: Effect): string {

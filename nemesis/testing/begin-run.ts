@@ -116,7 +116,7 @@ export const everything: FaultSpec[] = [
   entry("crash-point", {}, [12_000, 1000]),
   entry("crash", { step: "after-decision" }, [12_000, 1000]),
   entry("transfer", {}, [10_000, 1000]),
-  entry("order", { order: "promote" }, [12_000, 1000]),
+  entry("admin", { order: "promote" }, [12_000, 1000]),
   entry("membership", { nodes: ["leader", "random"] }, [16_000, 3000]),
   entry("throttle-cpu", {}, [17_000, 2000]),
   entry("limit-memory", {}, [18_000, 2000]),

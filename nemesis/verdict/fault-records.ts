@@ -11,6 +11,7 @@ import type { Group } from "../../cluster/interfaces/topology.ts";
 import type { Effect } from "../effect.ts";
 import type { FaultDisplay, FaultTraits, Observation, Observations } from "../fault.ts";
 import { traitsOf } from "../known-faults.ts";
+import { fromStoredName, toStoredName } from "../stored-names.ts";
 
 /**
  * The outcome of one fault instance, for the report and the claims. `faultRecords` derives the records from the nemesis
@@ -145,6 +146,13 @@ export type NemesisLine = FaultLine & { readonly process: "nemesis"; readonly ty
 
 export const faultLines: LineReader<FaultValues & Pick<CheckedValues, "role">> = lineReader();
 
+/** The line as a history stores it. `faultRecords` reads it back. */
+export function storedLine<Line extends FaultLine>(line: Line): Line {
+  const { value } = line;
+  if (!("fault" in value)) return line;
+  return { ...line, value: { ...value, fault: toStoredName(value.fault) } };
+}
+
 /** The fault instance that a line belongs to. */
 export function idOf({ value }: { readonly value: object }): string | undefined {
   return "id" in value && typeof value.id === "string" ? value.id : undefined;
@@ -190,7 +198,7 @@ type Mutable<T> = { -readonly [field in keyof T]: T[field] };
 function applyLine(record: Mutable<FaultRecord>, { f, value }: FaultLine, time: number): void {
   switch (f) {
     case "inject": {
-      Object.assign(record, value);
+      Object.assign(record, value, { fault: fromStoredName(value.fault ?? record.fault) });
       record.injectedAt = time;
       const display = traitsOf(record.fault).display?.(record.detail);
       if (display !== undefined) record.display = display;
@@ -219,7 +227,7 @@ function applyLine(record: Mutable<FaultRecord>, { f, value }: FaultLine, time: 
     case "skip": {
       const skipCode = skipCodeOf(value.reason);
       if (skipCode !== undefined) record.skipCode = skipCode;
-      record.fault = value.fault ?? record.fault;
+      record.fault = fromStoredName(value.fault ?? record.fault);
       record.skipped = value.reason ?? "";
       if (value.unmet) record.unmet = value.unmet;
       if (value.excluded) record.excluded = value.excluded;
@@ -233,7 +241,7 @@ function applyLine(record: Mutable<FaultRecord>, { f, value }: FaultLine, time: 
 function emptyRecord(id: string): Mutable<FaultRecord> {
   return {
     id,
-    fault: id.replace(/-[0-9]+$/, ""),
+    fault: fromStoredName(id.replace(/-[0-9]+$/, "")),
     targets: [],
     detail: {},
     effect: {},

@@ -1,8 +1,8 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Command } from "commander";
+import { toStoredName } from "../../../nemesis/stored-names.ts";
 import type { ModelOperation } from "../../../workloads/src/models/models.ts";
-import { currentName, storedFaultName } from "../../interfaces/aliases.ts";
 import type { System } from "../../interfaces/system.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { findByName } from "../../run/planning/find-by-name.ts";
@@ -63,12 +63,12 @@ export function declareList(command: Command): void {
 
 async function listFaults(): Promise<Entry[]> {
   const faults = await (await import("../../simulation/registry/faults.ts")).loadFaults();
-  return faults.map(({ name, summary }) => ({ name: currentName("faults", name), summary }));
+  return faults.map(({ name, summary }) => ({ name, summary }));
 }
 
 /** In JSON, a fault has the same `name` as in results. */
 function withStoredName(fault: Entry): object {
-  const name = storedFaultName(fault.name);
+  const name = toStoredName(fault.name);
   return name === fault.name ? fault : { ...fault, name, currentName: fault.name };
 }
 

@@ -1,7 +1,6 @@
 import type { Fault } from "../../../nemesis/fault.ts";
 import { faultSchema } from "../../../workloads/src/reader/nemesis-schema.ts";
 import { runningDriver } from "../../drivers/external/external-driver.ts";
-import { currentName } from "../../interfaces/aliases.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import type { RunningCluster } from "../../interfaces/running.ts";
 import type { System } from "../../interfaces/system.ts";
@@ -21,11 +20,9 @@ export type FaultDescription = Pick<Fault, "name" | "summary"> & {
   readonly examples: readonly string[];
 };
 
-export async function describeFault(typed: string): Promise<FaultDescription> {
+export async function describeFault(name: string): Promise<FaultDescription> {
   const { faults, systems } = await loadRegistries();
-  const name = currentName("faults", typed);
-  const byName = new Map([...faults.values()].map((one) => [currentName("faults", one.name), one]));
-  const fault = findByName("fault", name, byName);
+  const fault = findByName("fault", name, faults);
   return {
     name,
     summary: fault.summary,

@@ -80,7 +80,7 @@ t.test("driver support depends on the driver and on the system", async (t) => {
   t.same(await support("power-loss"), ["yes", "no", "yes", "no", "yes", "no", "no"]);
   t.same(await support("slow-links"), ["yes", "no", "yes", "no", "yes", "yes", "no"]);
   t.same(await support("clock"), ["yes", "yes", "yes", "no", "yes", "yes", "no"]);
-  t.same(await support("order"), [
+  t.same(await support("admin"), [
     "`gfs`",
     "`gfs`",
     "`gfs`",

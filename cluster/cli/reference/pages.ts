@@ -10,7 +10,6 @@ import { checkSchema } from "../../../workloads/src/reader/check-entries.ts";
 import { nemesisSchema } from "../../../workloads/src/reader/nemesis-schema.ts";
 import { workloadSchema } from "../../../workloads/src/reader/workload-schema.ts";
 import type { Schema } from "../../../workloads/src/yaml/schema.ts";
-import { storedFaultName } from "../../interfaces/aliases.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import {
   type FullRegistries,
@@ -169,9 +168,7 @@ async function faultRegions({ faults }: FullRegistries): Promise<Regions> {
   const regions: Regions = {};
   const common = new Map<string, KeyRow>();
   for (const { name, parameters, examples } of described) {
-    const own = parameters.filter(
-      (row) => row.name in (faults.get(storedFaultName(name))?.parameters ?? {}),
-    );
+    const own = parameters.filter((row) => row.name in (faults.get(name)?.parameters ?? {}));
     for (const row of parameters) if (!own.includes(row)) common.set(row.name, row);
     regions[`fault ${name}`] = paragraphs(fenced("yaml", `- ${examples[0]}`), faultParameters(own));
   }

@@ -1,4 +1,5 @@
 import { knownFaults } from "../../../nemesis/known-faults.ts";
+import { toStoredName } from "../../../nemesis/stored-names.ts";
 import type { ReportedTraits } from "../../../reports/nodes/fault-traits.ts";
 
 const reported: readonly (keyof ReportedTraits)[] = [
@@ -16,7 +17,7 @@ const reported: readonly (keyof ReportedTraits)[] = [
 export function reportedTraits(): Record<string, ReportedTraits> {
   const rows = [...knownFaults.values()].flatMap((fault) => {
     const traits = reported.filter((key) => key in fault).map((key) => [key, fault[key]]);
-    return traits.length === 0 ? [] : [[fault.name, Object.fromEntries(traits)]];
+    return traits.length === 0 ? [] : [[toStoredName(fault.name), Object.fromEntries(traits)]];
   });
   return Object.fromEntries(rows);
 }

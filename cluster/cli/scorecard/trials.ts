@@ -1,4 +1,5 @@
 import { faultKinds, withoutKinds } from "../../../nemesis/plan/fault-kinds.ts";
+import { fromStoredName, toStoredName } from "../../../nemesis/stored-names.ts";
 import type {
   Ablation,
   BugScore,
@@ -111,13 +112,14 @@ export async function measureAblation(
   const caught = new Set(scores.filter((score) => score.caught > 0).map(({ id }) => id));
   const families = new Set(options.entrants.flatMap(kindsIn));
   const ablations: Ablation[] = [];
-  for (const without of [...families].sort()) {
+  for (const without of [...families].map(toStoredName).sort()) {
+    const kind = fromStoredName(without);
     const entrants = options.entrants
-      .filter((entrant) => kindsIn(entrant).includes(without))
+      .filter((entrant) => kindsIn(entrant).includes(kind))
       .map(({ subject, bugs, workloads }) => ({
         subject,
         bugs: bugs.filter(({ id }) => caught.has(id)),
-        workloads: workloads.map((workload) => leaveOut(workload, without)),
+        workloads: workloads.map((workload) => leaveOut(workload, kind)),
       }));
     const onBug = (): void => undefined;
     const left = await measureBugs({ ...options, entrants, onBug, stopsWhenCaught: true });

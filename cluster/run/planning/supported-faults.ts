@@ -6,7 +6,6 @@ import { hasLimits, whyAlwaysBeyond } from "../../../nemesis/plan/fault-limits.t
 import type { NemesisSpec } from "../../../nemesis/plan/nemesis-spec.ts";
 import { variantsOf } from "../../../nemesis/plan/variants.ts";
 import type { Workload } from "../../../workloads/src/workload.ts";
-import { currentName } from "../../interfaces/aliases.ts";
 import type { Capability } from "../../interfaces/control.ts";
 import { containersOf, hostedOf } from "../../interfaces/deployment.ts";
 import { hasMemberCommands } from "../../interfaces/members.ts";
@@ -183,7 +182,7 @@ export function whyUnsupported(
   const namesByReason = new Map<string, string[]>();
   const instead = new Set<string>();
   for (const [name, { reason, need }] of unsupported) {
-    namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), currentName("faults", name)]);
+    namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), name]);
     if (
       ["orders", "written-orders", "crash-step", ...callNeeds, ...podNeeds, ...nameNeeds].includes(
         need,

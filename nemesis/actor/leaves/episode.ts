@@ -9,6 +9,7 @@ import { drawMs } from "../../plan/plan-faults.ts";
 import { failoverLimitMs, isEpisode } from "../../plan/sequence.ts";
 import { type Cause, logTriggersIn, neverFired, waitKind } from "../../plan/triggers.ts";
 import { nodesIn, wholeView } from "../../probes/view-cluster.ts";
+import { toStoredName } from "../../stored-names.ts";
 import { type Cast, castRoles, namesRole, withCast } from "../../targets/roles.ts";
 import { peersOf } from "../../targets/subsets.ts";
 import type { Leadership } from "../../verdict/leadership.ts";
@@ -245,7 +246,7 @@ export class Episode {
 
   #resolve(act: Inject, cast: Cast): Target | string {
     const { scope, rng } = this.#options;
-    const draw = { ...withCast(act, cast), rng: rng.fork(act.id) };
+    const draw = { ...withCast(act, cast), rng: rng.fork(toStoredName(act.id)) };
     return scope.admission.resolveAlone(draw, cast.leader ?? null);
   }
 

@@ -7,6 +7,7 @@ import type { Inject, Range, Step } from "../../plan/nemesis-spec.ts";
 import { drawMs } from "../../plan/plan-faults.ts";
 import { type Cause, neverFired, triggerText, waitKind } from "../../plan/triggers.ts";
 import { nodesIn } from "../../probes/view-cluster.ts";
+import { toStoredName } from "../../stored-names.ts";
 import { type Cast, castRoles, namesRole, subsetsIn, withCast } from "../../targets/roles.ts";
 import type { Target } from "../admission.ts";
 import type { FaultRun } from "../fault-run.ts";
@@ -182,7 +183,7 @@ export class Script implements Task {
 
   #resolve(act: Inject, cast: Cast): Target | string {
     const call = withCast(act, { ...cast, each: this.#turn?.node });
-    const rng = this.#rng.fork(`${act.id}-${this.#count}`);
+    const rng = this.#rng.fork(`${toStoredName(act.id)}-${this.#count}`);
     return this.#scope.admission.resolveAlone({ ...call, rng }, cast.leader ?? null);
   }
 

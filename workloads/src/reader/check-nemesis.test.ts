@@ -3,7 +3,7 @@ import { checkNemesis } from "./check-nemesis.ts";
 
 t.test("an admin command must be defined in the system file", async (t) => {
   const messages = (order: unknown): string[] => {
-    const faults = [{ fault: "order", order, for: "3s" }];
+    const faults = [{ fault: "admin", order, for: "3s" }];
     const context = { nodes: ["n1"], faults: new Map(), durationMs: undefined };
     const orders = ["promote", "remove"];
     return [...checkNemesis({ faults }, { ...context, orders })].map(({ message }) => message);

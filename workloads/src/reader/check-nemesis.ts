@@ -1,4 +1,3 @@
-import { currentName } from "../../../cluster/interfaces/aliases.ts";
 import { leaderNames, selectors } from "../../../cluster/interfaces/selector-words.ts";
 import { withServices } from "../../../cluster/interfaces/topology.ts";
 import { defaultVersion } from "../../../cluster/interfaces/versions.ts";
@@ -111,14 +110,12 @@ function* checkEntryScript(entry: Mapping, context: NemesisContext): Generator<D
     const { fault, until } = step;
     const path = ["script", at];
     const own = faults.filter(({ name }) => name === fault);
-    // The schema knows a fault by its current name, and the step has its stored name.
-    const written = fault === undefined ? step : { ...step, fault: currentName("faults", fault) };
     if (fault !== undefined && own.length === 0) {
-      const names = faults.map(({ name }) => currentName("faults", name));
+      const names = faults.map(({ name }) => name);
       yield unexpected([...path, "fault"], "a built-in fault", fault, names);
       continue;
     }
-    const problems = findSchemaProblems(written, schemaOfStep((own[0] ?? faults[0]) as Fault));
+    const problems = findSchemaProblems(step, schemaOfStep((own[0] ?? faults[0]) as Fault));
     yield* problems.map((one) => ({ ...one, path: [...path, ...one.path] }));
     const isLog = "log" in mappingIn(until);
     const isKnown = until === "new leader" || until === "ready" || "writes" in mappingIn(until);

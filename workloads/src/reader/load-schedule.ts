@@ -13,7 +13,7 @@ import { findOtherKind } from "./file-kind.ts";
 import { nemesisContext } from "./nemesis-context.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { nodesMax, type Registries } from "./registries.ts";
-import { inStoredForm } from "./stored-form.ts";
+import { expandShortCrashes } from "./short-crash.ts";
 import { warnNemesis } from "./warn-nemesis.ts";
 
 export type NamedText = { readonly file: string; readonly text: string };
@@ -25,7 +25,7 @@ function readSchedule({ file, text }: NamedText, registries: Registries): YamlSo
   const other = findOtherKind(source.value, "schedule");
   if (other.length > 0) return { ...source, value: undefined, problems: other.map(source.locate) };
   const problems = findSchemaProblems(source.value, nemesisSchema(registries)).map(source.locate);
-  return inStoredForm({ ...source, problems });
+  return expandShortCrashes({ ...source, problems });
 }
 
 /** The schedule under a key of a mapping: a part of this file, or the schedule file that it names. */
@@ -38,7 +38,7 @@ export function scheduleAt(
   const text = typeof written === "string" ? registries.schedules.get(written) : undefined;
   if (typeof written !== "string" || text === undefined) {
     const inside = (finding: Diagnostic) => locate({ ...finding, path: [key, ...finding.path] });
-    return inStoredForm({ value: written, problems: [], locate: inside });
+    return expandShortCrashes({ value: written, problems: [], locate: inside });
   }
   const file = /[./]/.test(written) ? written : `nemesis/schedules/${written}.yaml`;
   return readSchedule({ file, text }, registries);

@@ -1,4 +1,3 @@
-import { currentName } from "../../../cluster/interfaces/aliases.ts";
 import { customFault } from "../../../nemesis/custom-fault.ts";
 import type { Fault } from "../../../nemesis/fault.ts";
 import { episodeLoads } from "../../../nemesis/plan/nemesis-spec.ts";
@@ -18,7 +17,7 @@ import {
 } from "../yaml/schema.ts";
 import { anyPath } from "./check-entries.ts";
 import type { Registries } from "./registries.ts";
-import { shortCrashLasts } from "./stored-form.ts";
+import { shortCrashLasts } from "./short-crash.ts";
 import { triggerSchema } from "./trigger.ts";
 
 const every = key(
@@ -149,7 +148,7 @@ function scriptListSchema(faults: Registries["faults"]): Schema {
     type: "array",
     items: when(
       { anyOf: [{ required: ["at"] }, { required: ["action"] }] },
-      momentSchema([...faults.keys()].map((name) => currentName("faults", name))),
+      momentSchema([...faults.keys()]),
       stepSchema([...faults.values()]),
     ),
   };
@@ -161,7 +160,7 @@ export function faultSchema({ name, parameters, required, defaultFor }: Fault): 
     additionalProperties: false,
     required: defaultFor ? required : ["for", ...required],
     properties: {
-      fault: key({ const: currentName("faults", name) }, "The name of the fault."),
+      fault: key({ const: name }, "The name of the fault."),
       ...parameters,
       ...timing,
       ...inSequence,
@@ -202,7 +201,7 @@ export function stepSchema(faults: readonly Fault[]): Schema {
     required: ["fault"],
     oneOf: faults.map(({ name, parameters, required }) => {
       const fault = key(
-        { const: currentName("faults", name) },
+        { const: name },
         "The fault to inject. Add its parameters to the same step.",
       );
       const properties = { fault, ...waits, ...parameters, id, outage };

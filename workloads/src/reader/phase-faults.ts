@@ -7,7 +7,7 @@ import { phaseDurationMs } from "./load/convert.ts";
 import { scheduleAt } from "./load-schedule.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
 import type { Registries } from "./registries.ts";
-import { inStoredForm } from "./stored-form.ts";
+import { expandShortCrashes } from "./short-crash.ts";
 
 /** The schedule of one phase, as a `nemesis` mapping. `problems` has all that the workload's schema does not find. */
 export type PhaseSchedule = YamlSource & {
@@ -29,7 +29,7 @@ export function phaseSchedules(
     const source =
       script === undefined && !Array.isArray(faults)
         ? scheduleAt({ value: phase, problems: [], locate }, "faults", registries)
-        : inStoredForm({ value: { faults, script }, problems: [], locate });
+        : expandShortCrashes({ value: { faults, script }, problems: [], locate });
     // The other phases take the place of a built-in schedule's quiet periods.
     const { quiet, ...withoutQuiet } = mappingIn(source.value);
     const isNamed = typeof faults === "string" && quiet !== undefined;

@@ -188,7 +188,7 @@ export function timedFaults(setting: Setting): FaultStep[] {
         )
       : []),
     // A command may destroy data, so it always targets the same node.
-    ...orders.map((order) => inject({ fault: "order", order, nodes: "n2" })),
+    ...orders.map((order) => inject({ fault: "admin", order, nodes: "n2" })),
   ];
   const replicated: FaultStep[] = [
     { fault: "crash-point", nodes: "leader", point: ["before-send", "after-send"] },

@@ -1,6 +1,7 @@
 import { electorateName } from "porcupine-ts/internal";
 import { stringify } from "yaml";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
+import { fromStoredName } from "../../../../nemesis/stored-names.ts";
 import { driverTraits } from "../../../../reports/drivers.ts";
 import {
   explorationIn,
@@ -86,7 +87,7 @@ export function faultSteps({ table }: RunFiles, view: ViewModel, kinds: FaultSum
     const gap = formatMoment(Math.abs(band.from - loadNs), 3);
     const side = band.from < loadNs ? "before" : "after";
     const inLoad = loadNs < 5e7 ? "" : ` (${gap} ${side} the first request)`;
-    const summary = kinds.get(band.kind)?.summary ?? band.kind;
+    const summary = kinds.get(fromStoredName(band.kind))?.summary ?? band.kind;
     return faultStep(band, view, summary, formatMoment(band.from, 3) + inLoad);
   });
   const rest = `Inject ${plural(more, "more fault")}, which the HTML report lists.`;

@@ -1,3 +1,4 @@
+import { fromStoredName } from "../../../../nemesis/stored-names.ts";
 import { driverTraits } from "../../../../reports/drivers.ts";
 import type { FaultResult, RunResult } from "../../../../reports/result.ts";
 import type { Size } from "../../../../reports/store/diagnosis.ts";
@@ -37,7 +38,12 @@ export function injectionsOf({ result, loadMs }: FailingRun): Injection[] {
   return result.faults.flatMap((fault) => {
     if (fault.injectedAt === null) return [];
     const toMs = Math.min(loadMs, scheduleMs(result, fault.healedAt));
-    return { ...fault, fromMs: scheduleMs(result, fault.injectedAt), toMs };
+    return {
+      ...fault,
+      fault: fromStoredName(fault.fault),
+      fromMs: scheduleMs(result, fault.injectedAt),
+      toMs,
+    };
   });
 }
 

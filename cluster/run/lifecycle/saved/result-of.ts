@@ -1,3 +1,4 @@
+import { toStoredName } from "../../../../nemesis/stored-names.ts";
 import { leftOutClaim } from "../../../../reports/claims/claim.ts";
 import {
   explorationIn,
@@ -82,7 +83,7 @@ export async function resultOf(
     bug: plan.bug?.id ?? null,
     startedAt: of.startedAt.toISOString(),
     repeat: (repeated[0] && plan.repeatPairs?.(repeated)) ?? plan.repeat,
-    skippedFaults: plan.skippedFaults,
+    skippedFaults: plan.skippedFaults.map(toStoredName),
     interrupted: of.interrupted,
     ...(errorNs > 0 && { clockErrorNs: errorNs }),
     provenance: {
@@ -110,7 +111,7 @@ function withPlannedSkips<Run extends Judged & Pick<RunResult, "durationMs">>(
   const { faults, skippedFaults, notJudged = [] } = plan;
   if (skippedFaults.length + notJudged.length === 0 || run.exercised === undefined) return run;
   const skipped = skippedFaults.map((fault) => ({
-    fault,
+    fault: toStoredName(fault),
     reason: plan.skipReasons?.[fault] ?? whyNot(faults.get(fault), plan) ?? "",
   }));
   const { claims: own = [] } = run;

@@ -6,7 +6,6 @@ import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { formatMoment } from "../../../../reports/wording/describe.ts";
 import { runLines } from "../../../../workloads/src/clients/run-lines.ts";
-import { currentName } from "../../../interfaces/aliases.ts";
 import { lastLinesOfLog } from "../../../interfaces/exits.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { Load } from "../../run-request.ts";
@@ -130,7 +129,7 @@ function explain(restart: FailedRestart, load: Load, logs: Readonly<Record<strin
   const { node, record } = restart;
   const fromNs = record.healedAt ?? 0;
   const { cutsPower } = traitsOf(record.fault);
-  const name = cutsPower ? "power loss" : currentName("faults", record.fault);
+  const name = cutsPower ? "power loss" : record.fault;
   const what = `${node} did not come back after the ${name} at ${formatMoment(record.injectedAt ?? 0, 1)}`;
   const expected = cutsPower
     ? "a node recovers from its files after a power loss"

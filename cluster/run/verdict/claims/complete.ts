@@ -1,7 +1,14 @@
 import { lastingOf, staysImpaired } from "../../../../nemesis/verdict/survivable.ts";
 import { formatMoment } from "../../../../reports/wording/describe.ts";
 import { endedInWarmUp } from "../checks/check-phases.ts";
-import { type ClaimRun, type Entry, type Family, type Gap, requiredIf } from "./family.ts";
+import {
+  type ClaimRun,
+  type Entry,
+  type Family,
+  faultCode,
+  type Gap,
+  requiredIf,
+} from "./family.ts";
 
 const whole = {
   id: "complete",
@@ -84,7 +91,7 @@ export function earlyEnd(run: ClaimRun): Gap | null {
 
 function notHealed({ records }: ClaimRun): Gap[] {
   return records.filter(staysImpaired).map(({ id, fault, evidence }) => ({
-    code: `not-healed:${fault}`,
+    code: faultCode("not-healed", fault),
     text: `${id} could not be healed, so only safety was checked: ${evidence}`,
     speed: "missed",
   }));

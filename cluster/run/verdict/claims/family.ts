@@ -1,4 +1,5 @@
 import type { Op } from "porcupine-ts";
+import { toStoredName } from "../../../../nemesis/stored-names.ts";
 import type { Leadership } from "../../../../nemesis/verdict/leadership.ts";
 import type { Claim, Need, SettledClaim } from "../../../../reports/claims/claim.ts";
 import type { CheckerResult, Exercised, LongestOutage } from "../../../../reports/result.ts";
@@ -76,4 +77,9 @@ export function moreLoad({ hasSuite }: Pick<RunTerms, "hasSuite">, withClients: 
 
 export function atSpeed(speed: Gap["speed"], gaps: readonly Gap[]): Gap[] {
   return gaps.map((gap) => ({ speed, ...gap }));
+}
+
+/** The code of a gap in one kind of fault, such as `no-effect:kill`. Results and baselines store it. */
+export function faultCode(gap: string, fault: string): string {
+  return `${gap}:${toStoredName(fault)}`;
 }

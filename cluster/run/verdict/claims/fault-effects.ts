@@ -1,13 +1,14 @@
 // Why a fault does not count as evidence, as far as its own probes tell.
+
 import { hitsOnlyClients, linksIn } from "../../../../nemesis/effect.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { waitKind } from "../../../../nemesis/plan/triggers.ts";
 import type { FaultRecord, Unmet } from "../../../../nemesis/verdict/fault-records.ts";
 import { printable } from "../../../../reports/wording/describe.ts";
-import { currentName } from "../../../interfaces/aliases.ts";
 import { linkKey } from "../../../interfaces/control.ts";
 import type { FaultWindow, Timeline } from "../evidence/timeline.ts";
 import type { Gap } from "./family.ts";
+import { faultCode } from "./family.ts";
 
 const remediesIfUnmet: Readonly<Record<Unmet, string>> = {
   trigger: "Check that the workload causes this event, or set a longer `duration`",
@@ -24,8 +25,8 @@ export function neverHappened(records: readonly FaultRecord[]): Gap[] {
     const text =
       fault === waitKind
         ? `an event that a script waits for never came: ${skipped}. Make the schedule cause this event in time, or add \`optional: true\` to the step`
-        : `a scheduled ${currentName("faults", fault)} fault never happened, because ${skipped}. ${remediesIfUnmet[unmet]}`;
-    return { code: `unmet-${unmet}:${fault}`, text: printable(text) };
+        : `a scheduled ${fault} fault never happened, because ${skipped}. ${remediesIfUnmet[unmet]}`;
+    return { code: faultCode(`unmet-${unmet}`, fault), text: printable(text) };
   });
 }
 
@@ -45,7 +46,7 @@ export function whyNoEffect(kind: string, own: readonly FaultRecord[]): Gap {
   const advice = own
     .map((record) => record.skipped === null && traitsOf(kind).adviceIfIneffective?.(record))
     .find(Boolean);
-  const none = `no ${currentName("faults", kind)} fault had an observable effect`;
+  const none = `no ${kind} fault had an observable effect`;
   if (advice) return noEffect(kind, `${none}: ${advice}`);
   const skipped = [...new Set(own.flatMap(({ skipped }) => skipped ?? []))];
   const why = skipped.length > 0 ? ` (skipped: ${skipped.join("; ")})` : "";
@@ -61,7 +62,7 @@ export function triggeredInVain(own: readonly FaultRecord[]): Gap[] {
   return own.flatMap(({ fault, trigger }) => {
     if (trigger === undefined || effective.length === 0) return [];
     if (effective.some((other) => other.trigger?.event === trigger.event)) return [];
-    const text = `no ${currentName("faults", fault)} fault after the trigger \`${trigger.event}\` had an observable effect. See their evidence in the report`;
+    const text = `no ${fault} fault after the trigger \`${trigger.event}\` had an observable effect. See their evidence in the report`;
     return noEffect(fault, printable(text));
   });
 }
@@ -86,7 +87,7 @@ export function notSeen({ record, from, to }: FaultWindow, { windows }: Timeline
 }
 
 function noEffect(kind: string, text: string): Gap {
-  return { code: `no-effect:${kind}`, text };
+  return { code: faultCode("no-effect", kind), text };
 }
 
 function mayStayAway({ effect }: FaultRecord): boolean {
@@ -101,7 +102,10 @@ function checkFiles({ detail, effective }: FaultRecord): string | null {
 }
 
 export function notInjected({ id, fault, failure }: FaultRecord): Gap {
-  return { code: `not-injected:${fault}`, text: `${id} could not be injected: ${failure}` };
+  return {
+    code: faultCode("not-injected", fault),
+    text: `${id} could not be injected: ${failure}`,
+  };
 }
 
 /** Whether the effect of `other` can keep that of `record` from being seen. */

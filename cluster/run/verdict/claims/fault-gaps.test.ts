@@ -124,8 +124,8 @@ const cases: readonly {
   },
   {
     name: "a kind that was always skipped, with its stored name only in the code",
-    records: [{ fault: "order", skipped: "no leader known" }],
-    kinds: ["order"],
+    records: [{ fault: "admin", skipped: "no leader known" }],
+    kinds: ["admin"],
     reasons: [/^no-effect:order no admin .*\(skipped: no leader known\).*`duration`.*unless/],
   },
   {
@@ -142,8 +142,8 @@ const cases: readonly {
   },
   {
     name: "a kind whose injection failed: what went wrong is told once, and no remedy for something else",
-    records: [{ fault: "order", effective: false, failure: "promote of n2 ended with 1" }],
-    kinds: ["order"],
+    records: [{ fault: "admin", effective: false, failure: "promote of n2 ended with 1" }],
+    kinds: ["admin"],
     reasons: [/^not-injected:order order-1 .*promote of n2 ended with 1$/],
   },
   {

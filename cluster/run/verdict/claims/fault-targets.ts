@@ -9,7 +9,6 @@ import { type FaultRecord, whyExcluded } from "../../../../nemesis/verdict/fault
 import { placeClaims } from "../../../../reports/claims/application-claims.ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import { plural, printable } from "../../../../reports/wording/describe.ts";
-import { currentName } from "../../../interfaces/aliases.ts";
 import { type Edge, edgeName } from "../../../interfaces/calls.ts";
 import { observedEdges } from "../evidence/coverage.ts";
 import {
@@ -17,6 +16,7 @@ import {
   type ClaimRun,
   type Entry,
   type Family,
+  faultCode,
   type Gap,
   requiredIf,
 } from "./family.ts";
@@ -135,19 +135,19 @@ function subsetEntries({ fault, unless, parameters }: FaultSpec, plan: ClaimPlan
   const isInside = (node: string): boolean =>
     (role === undefined || topology.roles?.[role]?.includes(node) === true) &&
     (zone === undefined || topology.zones?.[zone]?.includes(node) === true);
-  const [kind, name] = [currentName("faults", fault), subsetName(subset)];
+  const name = subsetName(subset);
   const isCertain = unless !== "unavailable" && !workload.nemesis.swarm && !mayExceedLimits;
   const advice = workload.endsWithSchedule ? "" : ". Set a longer `duration`";
-  const id = `fault/${kind}/${name.replace(" ", ":")}`;
+  const id = `fault/${fault}/${name.replace(" ", ":")}`;
   return [
     hitEntry(
-      { id, text: `${kind} faults on the ${name}`, need: requiredIf(isCertain) },
+      { id, text: `${fault} faults on the ${name}`, need: requiredIf(isCertain) },
       // An entry with `unless: covered` promises its fault to the role alone, from that entry or from an earlier one.
       (record) =>
         record.fault === fault && record.targets[unless === "covered" ? "every" : "some"](isInside),
       {
-        code: `role-not-hit:${fault}`,
-        text: `no ${kind} fault targeted the ${name}${advice}`,
+        code: faultCode("role-not-hit", fault),
+        text: `no ${fault} fault targeted the ${name}${advice}`,
         speed: "too-little",
       },
       { planned: fault, excluding: fault },
@@ -178,7 +178,7 @@ function edgeEntries(entry: FaultSpec, plan: ClaimPlan): Entry[] {
           detail["callee"] === (callee ?? detail["callee"]);
         return fault === (kind ?? fault) && routes.some(isOn);
       },
-      { code: `no-effect:${fault}`, text, speed: "missed", isEcho: kind === null },
+      { code: faultCode("no-effect", fault), text, speed: "missed", isEcho: kind === null },
       { planned: fault },
     );
   };
@@ -207,7 +207,10 @@ function callEntries({ workload: { nemesis } }: ClaimPlan): Entry[] {
         (one) => one.fault === fault && nameOf(one.detail) === nameOf(given),
       );
       const witnesses = own.filter(({ effective }) => effective).length;
-      const unused = { code: `no-effect:${fault}`, text: `${nameOf(given)} was never injected` };
+      const unused = {
+        code: faultCode("no-effect", fault),
+        text: `${nameOf(given)} was never injected`,
+      };
       const gap = own.length === 0 ? unused : whyNoEffect(fault, own);
       const gaps = witnesses === 0 && isWhole && !optional && !nemesis.swarm ? [gap] : [];
       return {
@@ -231,7 +234,7 @@ function scheduleEntry(): Entry {
       const records = run.records.filter(({ excluded }) => !excluded);
       const left = records.filter(({ skipped, missed }) => (missed ?? skipped) !== null);
       const lacking = groupBy(left, ({ skipped, missed }) => missed ?? skipped).map((all) => {
-        const kinds = new Set(all.map(({ fault }) => currentName("faults", fault)));
+        const kinds = new Set(all.map(({ fault }) => fault));
         return `${[...kinds].join(", ")} (${all[0].missed ?? all[0].skipped})`;
       });
       return {

@@ -1,13 +1,13 @@
 // Why a fault does not count as evidence, although it took effect: the clients did too little meanwhile.
+
 import type { Exchange } from "porcupine-ts/internal";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { hasSequence } from "../../../../nemesis/plan/sequence.ts";
 import { firstPlace } from "../../../../reports/first-place.ts";
 import { formatMoment } from "../../../../reports/wording/describe.ts";
 import { formatDuration } from "../../../../workloads/src/yaml/units.ts";
-import { currentName } from "../../../interfaces/aliases.ts";
 import { type FaultWindow, isOk, isWithin, type Span } from "../evidence/timeline.ts";
-import { type ClaimRun, type Gap, moreLoad } from "./family.ts";
+import { type ClaimRun, faultCode, type Gap, moreLoad } from "./family.ts";
 
 /** A shorter window may pass without an operation, or without one that could succeed. */
 const windowMinNs = 1e9;
@@ -34,7 +34,7 @@ export function noOperations(window: FaultWindow, run: ClaimRun): Gap[] {
       run,
       "Add `clients` or set a shorter `timeout`, so that a client is free to send requests. In a phase with `rate: 0/s`, keep faults under 1 s",
     );
-  return [{ code: `no-operations:${record.fault}`, text }];
+  return [{ code: faultCode("no-operations", record.fault), text }];
 }
 
 /**
@@ -67,9 +67,9 @@ export function tooFewUnder(kind: string, own: readonly FaultWindow[], run: Clai
   if (okCount >= okPerKindMin) return [];
   const hasEnoughCalls = count(() => true) >= okPerKindMin;
   const text =
-    `too few operations succeeded during ${currentName("faults", kind)} faults that left enough nodes connected: ` +
+    `too few operations succeeded during ${kind} faults that left enough nodes connected: ` +
     `${okCount} (minimum ${okPerKindMin}). ${hasEnoughCalls ? longerFault(own) : moreLoad(run, "Add `clients` to send more requests")}`;
-  return [{ code: `too-few-ok:${kind}`, text }];
+  return [{ code: faultCode("too-few-ok", kind), text }];
 }
 
 /** A store must detect a lost node before it can continue, and some take longer than the fault lasted. */

@@ -7,7 +7,6 @@ import { hasSequence, isEpisode } from "../../../../nemesis/plan/sequence.ts";
 import { waitKind } from "../../../../nemesis/plan/triggers.ts";
 import { type FaultRecord, whyExcluded } from "../../../../nemesis/verdict/fault-records.ts";
 import { formatMoment, plural } from "../../../../reports/wording/describe.ts";
-import { currentName } from "../../../interfaces/aliases.ts";
 import { whyNoDiskFaults } from "../../../interfaces/pods.ts";
 import { kubeletRestarts } from "../checks/node-exits.ts";
 import type { FaultWindow } from "../evidence/timeline.ts";
@@ -136,10 +135,9 @@ const anyPodFault: Entry = {
 };
 
 function entryOf(kind: string, isCertain: boolean): Entry {
-  const name = currentName("faults", kind);
   return {
-    id: `fault/${name}`,
-    text: kind === waitKind ? "the events that a script waits for" : `${name} faults`,
+    id: `fault/${kind}`,
+    text: kind === waitKind ? "the events that a script waits for" : `${kind} faults`,
     need: requiredIf(isCertain),
     source: "`nemesis`",
     settle: (run) => evidenceOf(kind, run),
@@ -157,7 +155,7 @@ function evidenceOf(kind: string, run: ClaimRun): Evidence {
       ? []
       : `${id} was healed ${seconds(heldMs)} after its injection, instead of ${seconds(plannedMs)}`;
   });
-  const count = `${witnesses} of ${plural(own.length, `${currentName("faults", kind)} fault`)} took effect`;
+  const count = `${witnesses} of ${plural(own.length, `${kind} fault`)} took effect`;
   const evidence = {
     witnesses,
     shown: [count, ...shortened].join("; "),

@@ -1,6 +1,5 @@
 import { groupBy } from "../../../../reports/group-by.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
-import { currentName } from "../../../interfaces/aliases.ts";
 import type { State } from "../../../interfaces/states.ts";
 import type { ClaimRun, Entry, Evidence, Family } from "./family.ts";
 
@@ -32,7 +31,7 @@ function evidenceOf(name: string, { log, sometimes }: State, run: ClaimRun): Evi
     const active = run.timeline.windows.filter(
       ({ record, from, to }) => record.effective && from <= atNs && atNs < to + aftermathNs,
     );
-    return [...new Set(active.map(({ record }) => currentName("faults", record.fault)))];
+    return [...new Set(active.map(({ record }) => record.fault))];
   };
   const byFault = groupBy(times.flatMap(faultsAt), (fault) => fault);
   const missing =

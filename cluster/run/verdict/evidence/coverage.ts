@@ -1,5 +1,6 @@
 import { hitsOnlyClients, linksIn } from "../../../../nemesis/effect.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
+import { toStoredName } from "../../../../nemesis/stored-names.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type {
   ApplicationResult,
@@ -94,5 +95,7 @@ export function applicationCoverage(topology: Topology, load: Load): Application
 }
 
 function kindOf({ fault, detail }: FaultRecord): string {
-  return traitsOf(fault).onlyRestarts && detail["signal"] === "SIGTERM" ? "restart" : fault;
+  return traitsOf(fault).onlyRestarts && detail["signal"] === "SIGTERM"
+    ? "restart"
+    : toStoredName(fault);
 }

@@ -1,5 +1,6 @@
 import type { Op } from "porcupine-ts";
 import { fileOperationsIn } from "../../../../nemesis/faults/trace-io.ts";
+import { toStoredName } from "../../../../nemesis/stored-names.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { lookupOf } from "../../../../reports/explanation/anomaly-analysis.ts";
 import { anomalyKeys } from "../../../../reports/explanation/anomaly-sentence.ts";
@@ -104,7 +105,8 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
 }
 
 function faultResult(record: FaultRecord, shortened: FaultResult["shortened"]): FaultResult {
-  const { id, fault, targets, detail, effect, skipped, evidence, leader } = record;
+  const { id, targets, detail, effect, skipped, evidence, leader } = record;
+  const fault = toStoredName(record.fault);
   const { injectedAt, healedAt, effective } = record;
   const fields = { id, fault, targets, detail, effect, ...(leader !== undefined && { leader }) };
   return {

@@ -1,10 +1,11 @@
 // These fields of result.json are for programs that were written before claims. No output reads them.
+
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { faultKinds } from "../../../../nemesis/plan/fault-kinds.ts";
+import { toStoredName } from "../../../../nemesis/stored-names.ts";
 import { subsetsIn } from "../../../../nemesis/targets/roles.ts";
 import { tooLate } from "../../../../nemesis/verdict/fault-records.ts";
 import type { Exercised, RunResult } from "../../../../reports/result.ts";
-import { currentName } from "../../../interfaces/aliases.ts";
 import { uncheckedResults } from "../claims/unchecked.ts";
 import type { Evaluation } from "../evaluate-run.ts";
 import { testsDurability } from "../evidence/power-losses.ts";
@@ -18,13 +19,13 @@ export function leftOut(
   const scheduled = faultKinds(run.workload.nemesis);
   const unpromisedFaults = (run.unpromisedFaults ?? []).filter((kind) => !scheduled.includes(kind));
   const remaining = stoppedEarly ? records.filter(({ skipCode }) => skipCode === "too-late") : [];
-  const notTested = remaining.map(({ fault }) => currentName("faults", fault));
+  const notTested = remaining.map(({ fault }) => fault);
   const skipped = [
     ...unpromisedFaults.map((fault) => ({ fault, reason: "not in `survives` of the system file" })),
     ...records
       .filter((record) => !remaining.includes(record))
       .flatMap(({ fault, skipped, missed: reason = skipped }) =>
-        reason === null ? [] : { fault, reason },
+        reason === null ? [] : { fault: toStoredName(fault), reason },
       ),
     ...(run.topology.application ? [] : spared(evaluation)),
   ];

@@ -37,7 +37,7 @@ export const system: ProgramSystem = defineSystem(import.meta.url, {
     workloads: ["gfs", "sim-gfs"],
     options: { snapshotEntriesMax: snapshotSizes },
     // `flip-bit` is tolerated on one node. On several nodes, it can corrupt every replica of a chunk.
-    faults: [...outages, "crash", "order"],
+    faults: [...outages, "crash", "admin"],
     progress: "majority",
     timing: () => ({ ...defaultTiming, hasLeases: true }),
   },

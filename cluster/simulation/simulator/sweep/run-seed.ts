@@ -1,5 +1,6 @@
 import type { Anomaly, Op } from "porcupine-ts";
 import { formatOp } from "porcupine-ts/internal";
+import { toStoredName } from "../../../../nemesis/stored-names.ts";
 import { eventCoverageOf } from "../../../../reports/campaign/event-coverage.ts";
 import { countFaults } from "../../../../reports/campaign/fault-counts.ts";
 import { createFigureReader } from "../../../../reports/campaign/history-figures.ts";
@@ -36,6 +37,7 @@ export function runSeed(
   const untilNs = judged.checkedUntilNs ?? Number.POSITIVE_INFINITY;
   const { ok, fail, info } = countOutcomes(simulated.load.ops.filter(({ time }) => time < untilNs));
   const kinds = plan.system.events ?? [];
+  const records = simulated.load.records.map((one) => ({ ...one, fault: toStoredName(one.fault) }));
   return {
     seed,
     verdict,
@@ -44,8 +46,8 @@ export function runSeed(
     vacuous: vacuous.map((reason, at) => ({ code: vacuousCodes[at] ?? reason, reason })),
     stats: simulated.stats,
     opsChecked: ok + fail + info,
-    faults: countFaults(simulated.load.records),
-    events: eventCoverageOf(kinds, simulated.bursts, simulated.load.records),
+    faults: countFaults(records),
+    events: eventCoverageOf(kinds, simulated.bursts, records),
     simulationMs,
     checkMs,
     ...(hasDetails && { details: detailsOf(simulated, judged) }),

@@ -69,7 +69,7 @@ function actionsOf(shape: Shape): Step[][] {
   });
   const commands = admin.map(
     (order) =>
-      (nodes: string): Step => ({ fault: "order", order, mayFail: true, nodes, for: "1ms" }),
+      (nodes: string): Step => ({ fault: "admin", order, mayFail: true, nodes, for: "1ms" }),
   );
   const kinds = [...(membership && allowsRestartAll ? [changes] : []), ...commands];
   const mayIsolate = shape.isPromised("partition") && shape.nodes.length > 1;

@@ -116,7 +116,7 @@ function upgradesOf(shape: Shape): Kind {
 
 function commandsOf(shape: Shape): Kind {
   const names = shape.maintenance?.admin ?? [];
-  const commands = names.map((order): Step => ({ fault: "order", order, mayFail: true }));
+  const commands = names.map((order): Step => ({ fault: "admin", order, mayFail: true }));
   return {
     actions: commands.flatMap((one) => targetsIn(shape).map((nodes) => ({ ...one, nodes }))),
     timings: ["before the faults", "into the faults", "under a fault"],

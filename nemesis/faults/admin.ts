@@ -1,4 +1,3 @@
-import { currentName } from "../../cluster/interfaces/aliases.ts";
 import type { Done } from "../../cluster/interfaces/control.ts";
 import { forEach } from "../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault } from "../fault.ts";
@@ -16,7 +15,7 @@ const refusals = new WeakMap<object, string>();
  * change, but another command can.
  */
 export const fault: Fault = {
-  name: "order",
+  name: "admin",
   summary: "Run an admin command from the system file on nodes, such as a promotion",
   examples: ["{ fault: admin, order: promote, nodes: n2, for: 1s }"],
   runsCommand: true,
@@ -24,7 +23,7 @@ export const fault: Fault = {
   isUnrepeatable: true,
   failsBySetup: true,
   isMomentary: true,
-  display: () => ({ name: currentName("faults", "order") }),
+  display: () => ({ name: "admin" }),
   parameters: {
     order: {
       ...orListOf("the name of an admin command, or a list of names to choose from", nameSchema),
