@@ -11,7 +11,7 @@ import {
   testsFolder,
 } from "../applications/explore/saved/test-files.ts";
 import { type TestVerdict, verdictOf } from "../applications/explore/saved/test-verdicts.ts";
-import { InputError } from "../interfaces/errors.ts";
+import { InputError, UnknownTrialError } from "../interfaces/errors.ts";
 import type { RunOutcome, TestOutcome, TestsOutcome } from "../interfaces/run-outcome.ts";
 import { hideSecrets } from "../interfaces/secrets/secrets.ts";
 import { readTrials } from "./read-notes.ts";
@@ -82,7 +82,7 @@ function fieldsOf(tests: readonly SavedTest[]): Record<string, string[]> {
 
 /** Planning knows the entry of `only`, but not its file. */
 function withTestFile(error: unknown, tests: readonly SavedTest[]): unknown {
-  if (!(error instanceof InputError)) return error;
-  const test = tests.find(({ only }) => error.message.includes(`got ${only}`));
+  if (!(error instanceof UnknownTrialError)) return error;
+  const test = tests.find(({ only }) => only === error.entry);
   return test ? new InputError(`${test.file}: ${error.message}`) : error;
 }

@@ -56,6 +56,16 @@ export class InputError extends Error {
   readonly code = "E_INPUT";
 }
 
+/** An entry of `--only` names no write and no pair of the system. */
+export class UnknownTrialError extends InputError {
+  readonly entry: string;
+
+  constructor(message: string, entry: string) {
+    super(message);
+    this.entry = entry;
+  }
+}
+
 /** The preflight check got a wrong response, which a mistake in the system file can explain as well as a bug of the store. */
 export class WrongResponseError extends InputError {
   /** Set if the requests are known to work elsewhere. A run then reports this as a finding. */

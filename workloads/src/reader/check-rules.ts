@@ -25,6 +25,6 @@ function problemOf(rule: string): string | null {
       : `expected one expression and no text around it, such as \${result > 0}`;
   } catch (error) {
     if (!(error instanceof TemplateError)) throw error;
-    return error.message.replace(/\. If it is a shell variable.*/, "");
+    return error.mistake;
   }
 }

@@ -7,9 +7,12 @@ import { messageOf } from "porcupine-ts/internal";
 export class TemplateError extends Error {
   override readonly name = "TemplateError";
   readonly offset: number;
+  /** The message without the advice that applies only to a template with text around its expressions. */
+  readonly mistake: string;
 
-  constructor(message: string, offset: number) {
-    super(message);
+  constructor(mistake: string, offset: number, advice?: string) {
+    super(advice ? `${mistake}. ${advice}` : mistake);
+    this.mistake = mistake;
     this.offset = offset;
   }
 }
@@ -37,8 +40,9 @@ export function readExpression(
   for (const { name, offset } of freeNames(tree, new Set([...names, ...globalNames]))) {
     const known = names.join(", ");
     throw new TemplateError(
-      `unknown variable \`${name}\`; expected one of ${known}. If it is a shell variable, write $${name}`,
+      `unknown variable \`${name}\`; expected one of ${known}`,
       offset,
+      `If it is a shell variable, write $${name}`,
     );
   }
   return { source: text.slice(start, tree.end), end: tree.end + rest.length };

@@ -10,7 +10,7 @@ import {
   mappingIn,
   parseYamlSource,
 } from "../../../../workloads/src/yaml/yaml-source.ts";
-import { InputError } from "../../../interfaces/errors.ts";
+import { InputError, UnknownTrialError } from "../../../interfaces/errors.ts";
 import { type ExploreSpec, trialNeeds, whyNotReplayable } from "../../../interfaces/exploration.ts";
 import type { System } from "../../../interfaces/system.ts";
 import { nodeNames } from "../../../interfaces/topology.ts";
@@ -102,8 +102,9 @@ export function checkExploration(
   const names = pairsIn(system).map((pair) => pair.name);
   for (const wanted of others?.only ?? [])
     if (pairsIn(system, [wanted]).length === 0)
-      throw refuse(
-        `expected a write or a pair (${firstFew(names)}), got ${wanted}${didYouMean(wanted, names)}`,
+      throw new UnknownTrialError(
+        `cannot explore ${system.name}: expected a write or a pair (${firstFew(names)}), got ${wanted}${didYouMean(wanted, names)}`,
+        wanted,
       );
   const isPossible = ({ kind }: PlannedPair) =>
     kind === "sweep" ? trialNeeds(trials).length > 0 && !trials?.races : !ends;
