@@ -1,3 +1,15 @@
+/** Why an exploration as a whole cannot pass. The first three are in the line `explored`, and the check finds the others. */
+export type DoubtCode =
+  | "cut-short"
+  | "unexplained-check"
+  | "missed-effects"
+  | "unprovoked-outage"
+  | "undecided-result"
+  | "unsettled-difference";
+
+/** `text` is a clause. */
+export type RunDoubt = { readonly code: DoubtCode; readonly text: string };
+
 /** The line `explored`, which comes last. */
 export type ExploredLine = {
   /** By pair: why it could not be tried. */
@@ -10,6 +22,8 @@ export type ExploredLine = {
   readonly unfinished?: readonly string[];
   /** Signs of damage that no trial accounts for, each as a clause. */
   readonly doubts: readonly string[];
+  /** The code of each doubt. Absent in the histories of earlier releases. */
+  readonly doubtCodes?: readonly DoubtCode[];
   /** Whether the first doubt ended the exploration. */
   readonly isCutShort?: boolean;
   /** The edges that got no faults, each as a clause. */

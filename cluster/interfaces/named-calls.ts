@@ -1,5 +1,5 @@
 // A proxy next to each caller reads the calls between services, and can fail one of them.
-import type { TracedCall } from "porcupine-ts/internal";
+import type { FailureKind } from "porcupine-ts/internal";
 import type { Edge } from "./calls.ts";
 import type { NodeName } from "./node-env.ts";
 
@@ -40,7 +40,6 @@ export type CallFailure = {
   /** For people: `unique violation (23505)`, `deadlock (1213)` or `status 502`. */
   readonly text: string;
 };
-export type FailureKind = NonNullable<NonNullable<TracedCall["facts"]>["failureKind"]>;
 
 /** What a protocol knows about a request. No field has a value or a password. */
 export type NamedCall = Access & {

@@ -12,11 +12,13 @@ import { checkedLines } from "../../history/nemesis-lines.ts";
 import { damageClasses } from "../../trials/compare/differences.ts";
 import { type Standing, whyIncomplete } from "../../trials/conclude/coverage.ts";
 import { findingsOf } from "../../trials/conclude/findings.ts";
-import { resultsOf } from "../../trials/conclude/results.ts";
+import { type Run, resultsOf } from "../../trials/conclude/results.ts";
 import { type ExplorationStats, statsOf } from "../../trials/conclude/stats.ts";
 import { describeDifference } from "../../trials/conclude/words.ts";
 import { Exploration } from "../../trials/exploration.ts";
+import type { DoubtCode, RunDoubt } from "../../trials/explored-line.ts";
 import { causeOf, replaysOf } from "../../trials/lines.ts";
+import { doubtsIn } from "../../trials/stored-lines.ts";
 
 const parts = [
   part("all-operations", "the effect of every write"),
@@ -50,14 +52,9 @@ function check(ops: readonly Op[]): ShownResult {
   const stats = statsOf(run, resultsOf(run, findings));
   const { pairs, faults = [], leftOut = [] } = stats;
   const all = [...pairs, ...faults];
-  const undecided = all.find(({ status }) => status === "undecided");
-  const doubt =
-    end?.doubts[0] ??
-    exploration.outages.unprovoked() ??
-    (undecided && `${undecided.name}: ${undecided.reason}`) ??
-    stats.results?.find(({ outcome }) => outcome === "undecided")?.text ??
-    (end ? undefined : unsettledDifference(ops, all));
-  const result = { anomalies, stats: { ...stats, ...(doubt && { doubt }) } };
+  const doubt = firstDoubt(run, stats, all);
+  const doubted = doubt && { doubt: doubt.text, doubtCode: doubt.code };
+  const result = { anomalies, stats: { ...stats, ...doubted } };
   if (anomalies[0]) {
     const isTested = ({ status }: Standing) => status !== "untested";
     const tested = {
@@ -67,7 +64,7 @@ function check(ops: readonly Op[]): ShownResult {
     const summary = `${shareOf("broken", tested)} did damage: ${anomalies[0].reason}`;
     return { ...result, verdict: "invalid", summary };
   }
-  if (doubt !== undefined) return { ...result, verdict: "unknown", summary: doubt };
+  if (doubt !== undefined) return { ...result, verdict: "unknown", summary: doubt.text };
   const incomplete = whyIncomplete(run);
   if (incomplete) return { ...result, verdict: "vacuous", summary: incomplete };
   if (!all.some(({ status }) => status === "held")) {
@@ -90,6 +87,25 @@ function check(ops: readonly Op[]): ShownResult {
     : "";
   const summary = `${stats.isSample ? "in a sample, " : ""}${shareOf("held", { pair: pairs, fault: faults })} passed in ${plural(stats.trials, "trial")} with ${plural(stats.controls, "control")}${exceptionsIn(stats)}${partly}`;
   return { ...result, verdict: "valid", summary, shown: witnessesIn(stats, end.unfinished ?? []) };
+}
+
+function firstDoubt(
+  { ops, exploration, end }: Run,
+  { results }: ExplorationStats,
+  all: readonly Standing[],
+): RunDoubt | undefined {
+  const coded = (code: DoubtCode, text: string | undefined) => (text ? { code, text } : undefined);
+  const undecided = all.find(({ status }) => status === "undecided");
+  const result = results?.find(({ outcome }) => outcome === "undecided");
+  return (
+    (end && doubtsIn(end)[0]) ??
+    coded("unprovoked-outage", exploration.outages.unprovoked()) ??
+    coded(
+      "undecided-result",
+      undecided ? `${undecided.name}: ${undecided.reason}` : result?.text,
+    ) ??
+    (end ? undefined : coded("unsettled-difference", unsettledDifference(ops, all)))
+  );
 }
 
 function shareOf(wanted: Standing["status"], groups: Record<string, readonly Standing[]>): string {

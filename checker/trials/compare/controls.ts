@@ -36,6 +36,8 @@ export type Learned = {
   readonly controls: readonly Observed[];
   /** The fields that differ among the controls of an order. Each has its aspects that do. */
   readonly varying: ReadonlyMap<string, ReadonlySet<string>>;
+  /** The varying fields that are the status of a read. */
+  readonly varyingStatuses: readonly string[];
   /** The varying places that are not like a random token, each with its values. */
   readonly unstable: readonly (Location & { readonly texts: readonly string[] })[];
   /** Describes damage to the controls themselves. */
@@ -65,10 +67,12 @@ export function learn(all: readonly Observed[]): Learned {
     if (first && others[0]) orders.set(order, [first, ...others]);
   }
   const varying = new Map<string, Set<string>>();
+  const varyingStatuses: string[] = [];
   const unstable = [...orders.values()].flatMap((equals) => {
     const found = equals.slice(1).flatMap(({ state }) => differences(equals[0].state, state));
     for (const one of found)
       varying.set(fieldOf(one), new Set([...(varying.get(fieldOf(one)) ?? []), ...aspectsOf(one)]));
+    varyingStatuses.push(...found.filter(({ path }) => path.length === 0).map(fieldOf));
     return [...Map.groupBy(found, fieldOf).values()].flatMap(([one]) =>
       unstableAt(one as Location, equals, orders.get("")),
     );
@@ -78,7 +82,7 @@ export function learn(all: readonly Observed[]): Learned {
   const fields = new Map(places.map((place) => [fieldOf(place), place]));
   const loss = [...orders.values()].flatMap(damageTo)[0];
   const singles = [...byOrder.values()].filter(({ length }) => length === 1).flat();
-  return { orders, singles, controls, varying, unstable, fields, loss };
+  return { orders, singles, controls, varying, varyingStatuses, unstable, fields, loss };
 }
 
 /** The controls that show how the application usually responds. */

@@ -19,6 +19,7 @@ import {
   causeOf,
   exactName,
   orderName,
+  originalOf,
   type PlannedFault,
   type PlannedPair,
   type Trial,
@@ -48,6 +49,10 @@ type Found = Pick<Seen, "code" | "name" | "isAccepted" | "only"> & {
   readonly total: number;
   readonly deviation?: Deviation;
   readonly explained?: Explained;
+  /** The call after which the finding is named, with its operation. */
+  readonly lateCall?: string;
+  /** For a partial write: the rule of `explore.accept` that allows it. */
+  readonly accept?: string;
   readonly watched?: { readonly shownBy?: string };
 };
 
@@ -128,10 +133,14 @@ function wrongStates(
     const { code, difference } =
       rulings.find((one) => one.code === "repeated-effect" && isOpen(one)) ?? rulings[0];
     const isOfState = damage !== "wrong-response" && damage !== "server-error";
+    const late = isOfState && cause.trial.lateCall;
     const total = tests.filter((one) => orderOf(one) === orderOf(trial)).length;
     return {
       code,
-      name: (isOfState && lateCallName(cause.trial, exploration.plan)) || name,
+      name: (late && lateCallName(cause.trial, exploration.plan)) || name,
+      ...(late && { lateCall: `${late.call} in ${originalOf(late.f, exploration.plan)}` }),
+      ...(!late &&
+        rulings[0].code === "partial-write" && { accept: `${deviation.partial}=partial` }),
       only: exactName(pair, trial.schedule),
       pair,
       trial,
@@ -189,7 +198,8 @@ function anomalyOf(same: readonly Found[], run: Run): Anomaly {
   const { exploration, ops } = run;
   const first = same[0] as Found;
   const {
-    name,
+    lateCall,
+    accept,
     pair,
     trial,
     damage,
@@ -197,7 +207,6 @@ function anomalyOf(same: readonly Found[], run: Run): Anomaly {
     only,
     explained = {} as Partial<Explained>,
   } = first;
-  const [prefix, f, call] = name.split(", ");
   const [lead, ...others] = deviation?.differences ?? [];
   const [fault, headline] = [exploration.faultOf(trial), headlineOf(first, run)];
   const real = realValues(trial, run);
@@ -226,8 +235,8 @@ function anomalyOf(same: readonly Found[], run: Run): Anomaly {
       trial: trial.id,
       pairs: causesOf(same),
       ...(only && { only }),
-      ...(prefix === "late-call" && { lateCall: `${call} in ${f}` }),
-      ...(prefix === "partial-write" && { accept: `${f}=partial` }),
+      ...(lateCall && { lateCall }),
+      ...(accept && { accept }),
       field: lead ? fieldOf(lead) : damage,
       ...first.watched,
       ...(deviation &&

@@ -1,3 +1,4 @@
+import type { DoubtCode } from "../explored-line.ts";
 import { guessesAbout } from "../normalize/names.ts";
 import { isItem, listNameOf, nameOf } from "../normalize/places.ts";
 import { anyTime } from "../normalize/states.ts";
@@ -15,6 +16,7 @@ export type ExplorationStats = Coverage & {
   readonly guesses?: readonly string[];
   /** The first thing that is undecided, also next to a finding. */
   readonly doubt?: string;
+  readonly doubtCode?: DoubtCode;
   /** No race or fault is the proven cause of some outage. */
   readonly hasOpenOutage?: true;
   /** By reason: the fields and reads that were not compared. */
@@ -27,6 +29,7 @@ export function statsOf(run: Run, results: readonly TrialResult[]): ExplorationS
   const { exploration, comparisons } = run;
   const varying = listed(comparisons.flatMap(({ learned }) => [...learned.varying.keys()]));
   const fields = comparisons.flatMap(({ learned }) => [...learned.fields]);
+  const statuses = comparisons.flatMap(({ learned }) => learned.varyingStatuses);
   const reads = [...exploration.trials.values()].flatMap((one) => Object.entries(one.reads));
   return {
     ...coverageOf(run, results),
@@ -42,9 +45,7 @@ export function statsOf(run: Run, results: readonly TrialResult[]): ExplorationS
       declared: exploration.plan.ignore,
       unread: listed([
         ...reads.flatMap(([read, { problem }]) => (problem ? `${read}: ${problem}` : [])),
-        ...varying.flatMap((field) =>
-          field.startsWith("status in ") ? `the ${field} varies among the controls` : [],
-        ),
+        ...listed(statuses).map((field) => `the ${field} varies among the controls`),
       ]),
     },
   };

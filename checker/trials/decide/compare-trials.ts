@@ -36,6 +36,8 @@ export type Deviation = {
   readonly doubt?: string | undefined;
   /** Present if the operation itself has left the state of this order, and only a feed or an outside effect differs. */
   readonly order?: Order | undefined;
+  /** The operation that got an error, if the trial only mixes the legal states. */
+  readonly partial?: string | undefined;
 };
 
 /** A trial that ended in the state of `order`, apart from its warnings and accepted results. */
@@ -123,13 +125,21 @@ function withAcceptedCalls(tests: readonly Observed[], ground: Ground): Ground {
 }
 
 function deviationOf(scene: Scene, rulings: Deviation["rulings"]): Deviation {
-  const { trial, nearest } = scene;
+  const { trial, nearest, partial } = scene;
   const [worst, ...rest] = rulings;
   const others = rest.filter(isOpen).map(({ difference }) => difference);
   const ofFault = trial.mayBeImpossible ? impossibleAdvice : undefined;
   const doubt = worst.outcome === "undecided" ? worst.advice : ofFault;
   const order = openIn({ scene, rulings })[0] ? undefined : orderOf(nearest);
-  return { trial, nearest, rulings, differences: [worst.difference, ...others], doubt, order };
+  return {
+    trial,
+    nearest,
+    rulings,
+    differences: [worst.difference, ...others],
+    doubt,
+    order,
+    partial,
+  };
 }
 
 /** The controls between and after the deviations rule out a state that only drifts, such as the first page of a growing list. */

@@ -1,6 +1,6 @@
 // An exploration learns what each write does on its own. It then sends two writes at once (`race.ts`), and fails the calls of one
 // write (`calls/sweep.ts`). Each trial has fresh objects. This file divides the budget, and the checker `trials` decides.
-import { causeOf, describePair, type TrialLine } from "porcupine-ts/internal";
+import { causeOf, describePair, type RunDoubt, type TrialLine } from "porcupine-ts/internal";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../../../workloads/src/clients/recorder.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
@@ -90,6 +90,7 @@ export class Explorer {
       if (this.#next() === undefined) yield* this.#conclude();
     }
     yield* this.#conclude();
+    const doubts = this.#doubts();
     const end = {
       skipped: runner.skipped,
       unrelated: this.#testers.flatMap((one) =>
@@ -100,11 +101,8 @@ export class Explorer {
       isSample: spec.sample === true,
       lacking: this.#lacking().map(({ group }) => group.pair.name),
       unusedStores: runner.options.calls?.unusedStores() ?? [],
-      doubts: [
-        runner.problem ?? [],
-        this.#unexplainedChecks(),
-        runner.options.doubtsAboutEffects(),
-      ].flat(),
+      doubts: doubts.map(({ text }) => text),
+      doubtCodes: doubts.map(({ code }) => code),
       isCutShort: runner.problem !== undefined,
       leftOut: this.#profiler?.leftOut() ?? ["this run could not read the calls between services"],
     };
@@ -195,6 +193,17 @@ export class Explorer {
     const settled = yield* this.#runner.settle();
     if (!this.#runner.mustStop()) this.#failedChecks.push(...this.#runner.options.failedChecks());
     yield* followUp(settled, this.#runner);
+  }
+
+  #doubts(): RunDoubt[] {
+    const { problem, options } = this.#runner;
+    const coded = (code: RunDoubt["code"], texts: string[]) =>
+      texts.map((text) => ({ code, text }));
+    return [
+      ...coded("cut-short", problem === undefined ? [] : [problem]),
+      ...coded("unexplained-check", this.#unexplainedChecks()),
+      ...coded("missed-effects", options.doubtsAboutEffects()),
+    ];
   }
 
   /** The failed checks with a line that belongs to no trial with a difference. */

@@ -1,4 +1,5 @@
-import type { CallFailure, FailureKind } from "../../../interfaces/named-calls.ts";
+import type { FailureKind } from "porcupine-ts/internal";
+import type { CallFailure } from "../../../interfaces/named-calls.ts";
 
 type Kinds = Readonly<Partial<Record<FailureKind, readonly (string | number)[]>>>;
 

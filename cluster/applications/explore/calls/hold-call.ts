@@ -1,14 +1,9 @@
 // A forced order holds one request at a call, and runs the other until it ends or is blocked. If that one waits for a lock of the
 // first, the first goes on, and the response to the blocked call is withheld until the first ends or is blocked in turn.
 import type { PlannedPair, TrialLine } from "porcupine-ts/internal";
-import { actorName, type Hold, roleOf } from "porcupine-ts/internal";
+import { actorName, type FailureKind, type Hold, roleOf } from "porcupine-ts/internal";
 import { inParallel, type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
-import {
-  type Aim,
-  type FailureKind,
-  labelOf,
-  type SeenCall,
-} from "../../../interfaces/named-calls.ts";
+import { type Aim, labelOf, type SeenCall } from "../../../interfaces/named-calls.ts";
 import type { Clock } from "../../../interfaces/node-env.ts";
 import { firstWriteFrom, isCommit, isWrite } from "../plan/conflicts.ts";
 import type { Conduct, Conducted } from "../trials/send-trials.ts";
