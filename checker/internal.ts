@@ -23,9 +23,9 @@ export {
   type StartLine,
   type StartWrite,
   type StartWritesLine,
-  standingOfStart,
+  statusOfStart,
 } from "./checkers/application/evidence/start-lines.ts";
-export { standingOf } from "./checkers/application/evidence/weigh.ts";
+export { lookupStatusOf } from "./checkers/application/evidence/weigh.ts";
 export { quorumLossesIn } from "./checkers/evidence/excuses.ts";
 export { signatureOf } from "./checkers/evidence/log-patterns.ts";
 export { owedBetween, owedNs } from "./checkers/evidence/owed-stretches.ts";

@@ -59,7 +59,7 @@ t.test("an accepted field excuses nothing without a fault", async (t) => {
   const cart = (...all: number[]) => ({
     lines: all.map((quantity, at) => ({ sku: at, quantity })),
   });
-  t.match(compare(cart(5, 2), cart(5, 2), cart(2, 5)).deviations[0]?.rulings, [
+  t.match(compare(cart(5, 2), cart(5, 2), cart(2, 5)).deviations[0]?.results, [
     { code: "unclear-state" },
   ]);
 });

@@ -1,11 +1,11 @@
 import type { Op } from "../history/history.ts";
 import { checkedLines } from "../history/nemesis-lines.ts";
 import type { IsIgnored } from "./compare/compare-states.ts";
-import { type Learned, learn, type Observed, type Order } from "./compare/controls.ts";
+import { type LearnedControls, learn, type ObservedTrial, type Order } from "./compare/controls.ts";
 import { type Difference, differences } from "./compare/differences.ts";
 import { isVariation, shape } from "./compare/variation.ts";
 import { type Comparison, compareTrials } from "./decide/compare-trials.ts";
-import { groundOf } from "./decide/scene.ts";
+import { pairContextOf } from "./decide/rule-context.ts";
 import {
   type CallId,
   type CallSiteLine,
@@ -41,7 +41,7 @@ export class Exploration {
   readonly #needsSettled: boolean;
   readonly #sites: CallSiteLine[] = [];
   /** By pair. The states themselves are large, so they are built again for each comparison. */
-  readonly #varying = new Map<string, Learned["varying"]>();
+  readonly #varying = new Map<string, LearnedControls["varying"]>();
   /** The trials that have a snapshot from the current boot. */
   readonly #provisional = new Set<number>();
   /** By kind of id. */
@@ -156,8 +156,13 @@ export class Exploration {
 
   compare(pair: PlannedPair): Comparison {
     const learned = this.#learn(pair);
-    const ground = groundOf({ pair, plan: this.plan, learned, isIgnored: this.ignoredIn(pair) });
-    return compareTrials(this.#observed(pair, false), ground);
+    const pairContext = pairContextOf({
+      pair,
+      plan: this.plan,
+      learned,
+      isIgnored: this.ignoredIn(pair),
+    });
+    return compareTrials(this.#observed(pair, false), pairContext);
   }
 
   /** Whether a place, or one around it, varies without any race. */
@@ -213,7 +218,7 @@ export class Exploration {
     return differences(state, after.state).filter((one) => !isIgnored(one));
   }
 
-  #learn(pair: PlannedPair): Learned {
+  #learn(pair: PlannedPair): LearnedControls {
     const learned = learn(this.#observed(pair, true));
     this.#varying.set(pair.name, learned.varying);
     for (const [field, { read, path }] of learned.fields) {
@@ -225,7 +230,7 @@ export class Exploration {
     return learned;
   }
 
-  #observed({ name }: PlannedPair, isControl: boolean): Observed[] {
+  #observed({ name }: PlannedPair, isControl: boolean): ObservedTrial[] {
     return [...this.trials.values()]
       .filter((one) => one.pair === name && one.isControl === isControl)
       .filter((one) => one.isSettled || (!this.#needsSettled && this.#provisional.has(one.id)))

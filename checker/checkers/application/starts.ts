@@ -9,7 +9,7 @@ import { part, type ShownResult, withParts } from "../../contracts/parts.ts";
 import { exchangesOf } from "../../history/exchanges.ts";
 import type { Op } from "../../history/history.ts";
 import { checkedLines } from "../../history/nemesis-lines.ts";
-import { type StartLine, type StartWrite, standingOfStart } from "./evidence/start-lines.ts";
+import { type StartLine, type StartWrite, statusOfStart } from "./evidence/start-lines.ts";
 
 const parts = [part("all-writes", "a kill after every write of a start")];
 
@@ -39,7 +39,7 @@ function check(ops: readonly Op[]): ShownResult {
   const boots = checkedLines
     .named(ops, "start-trial")
     .map(({ value, time }) => ({ ...value, time }));
-  const faults = writes.map((write) => ({ ...write, ...standingOfStart(write.name, boots) }));
+  const faults = writes.map((write) => ({ ...write, ...statusOfStart(write.name, boots) }));
   const having = (wanted: string) => faults.filter(({ status }) => status === wanted);
   const byService = Map.groupBy(having("broken"), ({ caller }) => caller);
   const anomalies = [...byService.values()].map((same) => anomalyOf(same, boots));

@@ -10,9 +10,9 @@ import { exchangesOf } from "../../history/exchanges.ts";
 import type { Op } from "../../history/history.ts";
 import { checkedLines } from "../../history/nemesis-lines.ts";
 import { damageClasses } from "../../trials/compare/differences.ts";
-import { type Standing, whyIncomplete } from "../../trials/conclude/coverage.ts";
+import { type TestStatus, whyIncomplete } from "../../trials/conclude/coverage.ts";
 import { findingsOf } from "../../trials/conclude/findings.ts";
-import { type Run, resultsOf } from "../../trials/conclude/results.ts";
+import { type ExplorationRun, resultsOf } from "../../trials/conclude/results.ts";
 import { type ExplorationStats, statsOf } from "../../trials/conclude/stats.ts";
 import { describeDifference } from "../../trials/conclude/words.ts";
 import { Exploration } from "../../trials/exploration.ts";
@@ -56,7 +56,7 @@ function check(ops: readonly Op[]): ShownResult {
   const doubted = doubt && { doubt: doubt.text, doubtCode: doubt.code };
   const result = { anomalies, stats: { ...stats, ...doubted } };
   if (anomalies[0]) {
-    const isTested = ({ status }: Standing) => status !== "untested";
+    const isTested = ({ status }: TestStatus) => status !== "untested";
     const tested = {
       "tested pair": pairs.filter(isTested),
       "tested fault": faults.filter(isTested),
@@ -90,9 +90,9 @@ function check(ops: readonly Op[]): ShownResult {
 }
 
 function firstDoubt(
-  { ops, exploration, end }: Run,
+  { ops, exploration, end }: ExplorationRun,
   { results }: ExplorationStats,
-  all: readonly Standing[],
+  all: readonly TestStatus[],
 ): RunDoubt | undefined {
   const coded = (code: DoubtCode, text: string | undefined) => (text ? { code, text } : undefined);
   const undecided = all.find(({ status }) => status === "undecided");
@@ -108,7 +108,10 @@ function firstDoubt(
   );
 }
 
-function shareOf(wanted: Standing["status"], groups: Record<string, readonly Standing[]>): string {
+function shareOf(
+  wanted: TestStatus["status"],
+  groups: Record<string, readonly TestStatus[]>,
+): string {
   return Object.entries(groups)
     .filter(([, some]) => some.length > 0)
     .map(
@@ -131,7 +134,7 @@ function exceptionsIn({ results = [], ignored }: ExplorationStats): string {
 }
 
 /** After Ctrl-C, the user should still learn what the progress lines have announced. */
-function unsettledDifference(ops: readonly Op[], all: readonly Standing[]): string | undefined {
+function unsettledDifference(ops: readonly Op[], all: readonly TestStatus[]): string | undefined {
   const early = new Exploration("all");
   for (const op of ops) early.push(op);
   const broken = all.filter(({ status }) => status === "broken").map(({ name }) => name);
@@ -177,7 +180,7 @@ function witnessesIn(stats: ExplorationStats, unfinished: readonly string[]) {
   };
 }
 
-function whatIsUntested(all: readonly Standing[], noun: string): string | undefined {
+function whatIsUntested(all: readonly TestStatus[], noun: string): string | undefined {
   const untested = all.filter(({ status }) => status === "untested");
   const [[usual] = []] = [...Map.groupBy(untested, ({ reason }) => reason).values()].sort(
     (a, b) => b.length - a.length,

@@ -2,7 +2,7 @@
 import { fieldOf, type Location, parentOf, placesIn, valuesAt } from "../normalize/places.ts";
 import { idText } from "../normalize/states.ts";
 import { phrase, textOf } from "../normalize/values.ts";
-import { type Learned, type Observed, orderOf } from "./controls.ts";
+import { type LearnedControls, type ObservedTrial, orderOf } from "./controls.ts";
 import { byDamage, type Difference, damageOf, differences } from "./differences.ts";
 
 export type IsIgnored = (difference: Difference) => boolean;
@@ -11,9 +11,9 @@ export type IsIgnored = (difference: Difference) => boolean;
 const noValue = /^(-1|"[A-Z]+-0+")$/;
 
 export function compareStates(
-  trial: Observed,
-  control: Observed,
-  learned: Learned,
+  trial: ObservedTrial,
+  control: ObservedTrial,
+  learned: LearnedControls,
   isIgnored: IsIgnored,
 ): Difference[] {
   // A call with an error may have created an object whose id the trial never learned.
@@ -41,12 +41,12 @@ export function compareStates(
 }
 
 /** The effects without a value or an id of the trial may be those of other trials. */
-function isOthersEffect({ read, path }: Difference, { reads }: Observed): boolean {
+function isOthersEffect({ read, path }: Difference, { reads }: ObservedTrial): boolean {
   return reads[read]?.isCounted === true && path.includes("[]");
 }
 
 /** A call whose `absent` is true may leave traces. */
-function isTrace(difference: Difference, { reads, fault }: Observed): boolean {
+function isTrace(difference: Difference, { reads, fault }: ObservedTrial): boolean {
   const { isAbsent, isStrict } = reads[difference.read] ?? {};
   // After a fault, an order may be absent although its price has left the wallet.
   const isOwn = !fault || isAbsent || ["", "404"].includes(textOf(difference.expected));
@@ -59,7 +59,10 @@ function isTrace(difference: Difference, { reads, fault }: Observed): boolean {
 }
 
 /** The `expect` expressions that are false, although they held in every control that sent the whole pair. */
-function failedChecks({ reads, calls, fault }: Observed, { orders }: Learned): Difference[] {
+function failedChecks(
+  { reads, calls, fault }: ObservedTrial,
+  { orders }: LearnedControls,
+): Difference[] {
   const controls = (fault ? ["0"] : ["01", "10"]).flatMap((order) => orders.get(order) ?? []);
   if (controls.length === 0 || calls.some(({ outcome }) => outcome !== "ok")) return [];
   const [expected, observed] = [phrase("true"), phrase("false")];
@@ -78,11 +81,11 @@ function failedChecks({ reads, calls, fault }: Observed, { orders }: Learned): D
 
 /** After a fault, a varying field must still equal the same id, and must not be what a program writes when it has no value. */
 function unlikeVarying(
-  trial: Observed,
-  equals: readonly Observed[] = [],
-  { varying }: Learned,
+  trial: ObservedTrial,
+  equals: readonly ObservedTrial[] = [],
+  { varying }: LearnedControls,
 ): Difference[] {
-  const textAt = ({ state }: Observed, place: Location) =>
+  const textAt = ({ state }: ObservedTrial, place: Location) =>
     valuesAt(state, place).length === 1 ? textOf(valuesAt(state, place)) : "";
   const fields = placesIn(equals[0]?.state ?? new Map())
     .filter((place) => varying.has(fieldOf(place)))

@@ -16,7 +16,7 @@ import { differences } from "./differences.ts";
 import { aspectsOf, isUnstable } from "./variation.ts";
 
 /** `retried` is the state after its follow-up. `mayBeImpossible` is that of its fault. */
-export type Observed = Trial & {
+export type ObservedTrial = Trial & {
   readonly state: State;
   readonly retried: State;
   readonly mayBeImpossible: boolean;
@@ -24,16 +24,16 @@ export type Observed = Trial & {
 
 /** The actors that a control runs, such as `10` for the second and then the first. */
 export type Order = string;
-type Equals = readonly [Observed, ...Observed[]];
+type Equals = readonly [ObservedTrial, ...ObservedTrial[]];
 
 /** What the controls of one pair show. */
-export type Learned = {
+export type LearnedControls = {
   /** Each order that has at least two controls with the same outcomes. */
   readonly orders: ReadonlyMap<Order, Equals>;
   /** The control of each order that has only one. It can show that a trial is legal, but not that it is illegal. */
-  readonly singles: readonly Observed[];
+  readonly singles: readonly ObservedTrial[];
   /** The first control of each order. */
-  readonly controls: readonly Observed[];
+  readonly controls: readonly ObservedTrial[];
   /** The fields that differ among the controls of an order. Each has its aspects that do. */
   readonly varying: ReadonlyMap<string, ReadonlySet<string>>;
   /** The varying fields that are the status of a read. */
@@ -49,14 +49,14 @@ export type Learned = {
 export type Controlled = {
   readonly pair: PlannedPair;
   readonly plan: ExplorationLine;
-  readonly learned: Learned;
+  readonly learned: LearnedControls;
 };
 
 export function orderOf({ calls }: Trial): Order {
   return calls.map(({ slot }) => slot).join("");
 }
 
-export function learn(all: readonly Observed[]): Learned {
+export function learn(all: readonly ObservedTrial[]): LearnedControls {
   const orders = new Map<Order, Equals>();
   const byOrder = Map.groupBy(all, orderOf);
   for (const [order, same] of byOrder) {
@@ -86,12 +86,12 @@ export function learn(all: readonly Observed[]): Learned {
 }
 
 /** The controls that show how the application usually responds. */
-export function usualControls({ orders, singles }: Learned): Observed[] {
+export function usualControls({ orders, singles }: LearnedControls): ObservedTrial[] {
   return [...orders.values(), singles].flat();
 }
 
 /** The fields in which damage would show. */
-export function comparedFields(learned: Learned): Set<string> {
+export function comparedFields(learned: LearnedControls): Set<string> {
   const all = usualControls(learned).flatMap(({ state }) => placesIn(state).map(fieldOf));
   return new Set(all.filter((field) => !learned.varying.has(field)));
 }
@@ -100,10 +100,10 @@ function unstableAt(
   { read, path }: Location,
   equals: Equals,
   starts?: Equals,
-): Learned["unstable"] {
+): LearnedControls["unstable"] {
   // A list of other objects can have one of the trial's ids by chance.
   if (path.some((key) => key.startsWith("[id "))) return [];
-  const textIn = ({ state }: Observed) => {
+  const textIn = ({ state }: ObservedTrial) => {
     const values = valuesAt(state, { read, path });
     const isCount = isItem({ read, path }) && values.every(isContainer);
     return isCount ? plural(values.length, "item") : textOf(values) || "missing";
@@ -134,7 +134,7 @@ export function isComplete({ reads }: Trial, read: string): boolean {
 }
 
 /** The unique values of a trial that a read shows. */
-export function marksIn({ state }: Observed, read: string): string[] {
+export function marksIn({ state }: ObservedTrial, read: string): string[] {
   return marksOf(placesWithin(state, { read, path: [] }).flatMap(({ values }) => values));
 }
 
@@ -153,7 +153,7 @@ export function ordersFor({ calls }: Pick<Trial, "calls">, { kind }: PlannedPair
 export function legalControls(
   trial: Trial,
   { pair, plan, learned: { orders } }: Controlled,
-): Observed[] {
+): ObservedTrial[] {
   const rejected = trial.calls.flatMap(({ slot, outcome }) => (outcome === "rejected" ? slot : []));
   const failsAlike = ({ calls }: Trial) =>
     calls.length === 2 &&
@@ -196,7 +196,7 @@ export function acknowledgesAll(control: Trial, { calls }: Trial): boolean {
 }
 
 /** Whether a read got an error of any kind, which may only mean "not found". */
-export function isRefused({ reads }: Observed, read: string): boolean {
+export function isRefused({ reads }: ObservedTrial, read: string): boolean {
   const { isError, status = 200 } = reads[read] ?? {};
   return isError === true || status >= 400;
 }

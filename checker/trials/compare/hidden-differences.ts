@@ -10,16 +10,16 @@ import {
   valuesAt,
 } from "../normalize/places.ts";
 import { lacking, phrase, textOf, type Value, type Values } from "../normalize/values.ts";
-import { type Learned, type Observed, orderOf } from "./controls.ts";
+import { type LearnedControls, type ObservedTrial, orderOf } from "./controls.ts";
 import type { Difference } from "./differences.ts";
 import { shiftedTimes } from "./times.ts";
 import { isLikeControls } from "./variation.ts";
 
 /** `isExempt` holds for a place whose values say nothing. */
 export function hiddenDifferences(
-  trial: Observed,
-  control: Observed,
-  learned: Learned,
+  trial: ObservedTrial,
+  control: ObservedTrial,
+  learned: LearnedControls,
   isExempt: (place: Location) => boolean,
 ): Difference[] {
   const equals = learned.orders.get(orderOf(control)) ?? [];
@@ -36,8 +36,8 @@ export function hiddenDifferences(
 /** Items without a unique value are compared field by field, so two of them could swap a value unnoticed. */
 function mixedRows(
   place: Located,
-  trial: Observed,
-  equals: readonly Observed[],
+  trial: ObservedTrial,
+  equals: readonly ObservedTrial[],
   isExempt: (place: Location) => boolean,
 ): Difference[] {
   const { read, path } = place;
@@ -48,7 +48,7 @@ function mixedRows(
     const isSame = textOf(column.values) === textOf(valuesAt(trial.state, one));
     return isPlain && isSame && !isExempt(one);
   });
-  const rowsIn = ({ state }: Observed): Values =>
+  const rowsIn = ({ state }: ObservedTrial): Values =>
     (placeAt(state, place)?.rows?.() ?? []).flatMap((row) => {
       const cells = columns.map((one) => {
         const text = textOf(valuesAt(new Map([[read, row]]), one)) || "missing";
@@ -65,16 +65,16 @@ function mixedRows(
 /** A response that `errorIf` matches may be a failing read, a deleted object, or the record of a failed job. Only a control's error can pass. */
 function newError(
   read: string,
-  trial: Observed,
-  nearest: Observed,
-  learned: Learned,
+  trial: ObservedTrial,
+  nearest: ObservedTrial,
+  learned: LearnedControls,
 ): Difference[] {
   const groups = [...learned.orders.values()].map((all) =>
     all.filter(({ state }) => state.has(read)),
   );
   if (groups.flat().length === 0) return [];
   const failing = groups.filter(([one]) => one?.reads[read]?.isError);
-  const isIn = (equals: readonly Observed[], place: Location, { type, text }: Value) => {
+  const isIn = (equals: readonly ObservedTrial[], place: Location, { type, text }: Value) => {
     const texts = equals.flatMap(({ state }) => valuesAt(state, place)).map((one) => one.text);
     // A number is data, which the other rules decide. A text may be like `Note 7 not found`.
     if (type === "number") return texts.length > 0;
@@ -88,7 +88,7 @@ function newError(
     const expected = valuesAt(nearest.state, { read, path });
     if (observed[0]) return [{ read, path, expected, observed, source }];
   }
-  const headersOf = ({ reads }: Observed) => JSON.stringify(reads[read]?.errorHeaders ?? {});
+  const headersOf = ({ reads }: ObservedTrial) => JSON.stringify(reads[read]?.errorHeaders ?? {});
   if (failing.some((all) => isLikeControls(headersOf(trial), all.map(headersOf)))) return [];
   const [name, due, seen] = failing[0]
     ? [".headers", headersOf(nearest), headersOf(trial)]
@@ -97,7 +97,10 @@ function newError(
 }
 
 /** The trial's follow-up kept failing, although it worked for all equal controls. */
-function failedFollowUp({ followUp }: Observed, equals: readonly Observed[]): Difference[] {
+function failedFollowUp(
+  { followUp }: ObservedTrial,
+  equals: readonly ObservedTrial[],
+): Difference[] {
   const usual = equals.flatMap((one) => one.followUp ?? []);
   if (!followUp?.problem || usual.length < 2 || usual.some(({ problem }) => problem)) return [];
   const isRetry = equals[0]?.calls.length === 0;
@@ -107,7 +110,10 @@ function failedFollowUp({ followUp }: Observed, equals: readonly Observed[]): Di
 }
 
 /** The effects that happened more often after Whitewater's retry than after one whole operation. Those under `[]` may be other trials'. */
-function retriedEffects({ retried, followUp }: Observed, { orders }: Learned): Difference[] {
+function retriedEffects(
+  { retried, followUp }: ObservedTrial,
+  { orders }: LearnedControls,
+): Difference[] {
   return placesIn(retried).flatMap((place) => {
     const { read, path, values: observed } = place;
     const expected = valuesAt(orders.get("0")?.[0].state ?? new Map(), place);

@@ -2,15 +2,15 @@
 import { type Located, valuesAt } from "../normalize/places.ts";
 import { lacking, phrase, textOf, type Values } from "../normalize/values.ts";
 import type { IsIgnored } from "./compare-states.ts";
-import type { Observed } from "./controls.ts";
+import type { ObservedTrial } from "./controls.ts";
 import type { Difference } from "./differences.ts";
 import { numbersIn } from "./variation.ts";
 
 /** `place` is that of the first of the `equals`, which are the controls of one order. */
 export function maskedChanges(
   place: Located,
-  trial: Observed,
-  equals: readonly Observed[],
+  trial: ObservedTrial,
+  equals: readonly ObservedTrial[],
   isIgnored: IsIgnored,
 ): Difference[] {
   const { read, path, values: expected } = place;

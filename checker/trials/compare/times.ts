@@ -2,7 +2,7 @@
 import { type Located, valuesAt } from "../normalize/places.ts";
 import { anyTime } from "../normalize/states.ts";
 import { phrase, textOf } from "../normalize/values.ts";
-import type { Observed } from "./controls.ts";
+import type { ObservedTrial } from "./controls.ts";
 import type { Difference } from "./differences.ts";
 
 /** Applications round a time to seconds, and some show the present in minutes. */
@@ -12,14 +12,14 @@ const minuteMs = 60_000;
 /** `place` is that of the first of the `equals`, which are the controls of one order. */
 export function shiftedTimes(
   place: Located,
-  trial: Observed,
-  equals: readonly Observed[],
+  trial: ObservedTrial,
+  equals: readonly ObservedTrial[],
 ): Difference[] {
   const { read, path, values } = place;
   if (!values.some(({ ms }) => ms) || textOf(valuesAt(trial.state, place)) !== textOf(values))
     return [];
   // The application has computed a time after the trial began, and before the read first showed it.
-  const timesIn = ({ state, sentAtMs, seenAtMs }: Observed) =>
+  const timesIn = ({ state, sentAtMs, seenAtMs }: ObservedTrial) =>
     valuesAt(state, place)
       .flatMap(({ ms }) => ms ?? [])
       .sort((a, b) => a - b)

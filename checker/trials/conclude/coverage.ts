@@ -1,6 +1,6 @@
 // What an exploration has tested. A pair or a fault counts only if its damage could have shown.
 import { plural } from "../../base/plural.ts";
-import { comparedFields, type Observed, usualControls } from "../compare/controls.ts";
+import { comparedFields, type ObservedTrial, usualControls } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
 import type { Comparison } from "../decide/compare-trials.ts";
 import {
@@ -15,10 +15,11 @@ import {
   writesOf,
 } from "../lines.ts";
 import { fieldOf, placesIn } from "../normalize/places.ts";
-import type { Run, TrialResult } from "./results.ts";
+import type { ExplorationRun, TrialResult } from "./results.ts";
 import { describePair } from "./words.ts";
 
-export type Standing = {
+/** What the trials have shown about one pair, fault or forced order. */
+export type TestStatus = {
   readonly name: string;
   readonly status: "held" | "broken" | "undecided" | "untested";
   /** For the last two: a clause that says why. */
@@ -31,7 +32,7 @@ export type Coverage = {
   readonly operations: Readonly<Record<string, "observed" | "unobserved" | "untested">>;
   /** `trials` is without the controls, and `notes` has the responses that no control got. */
   readonly pairs: readonly (PlannedPair &
-    Standing & {
+    TestStatus & {
       readonly trials: number;
       readonly differing: number;
       readonly notes: readonly string[];
@@ -43,11 +44,11 @@ export type Coverage = {
   /** The planned pairs that turned out not to apply. */
   readonly unrelated?: readonly string[];
   /** The forced orders that were tried. */
-  readonly orders?: readonly Standing[];
+  readonly orders?: readonly TestStatus[];
   /** The operations whose writes after the response were not held. */
   readonly lateWriters?: readonly string[];
   readonly faults?: readonly (PlannedFault &
-    Standing & { readonly operation: string; readonly hasFired: boolean })[];
+    TestStatus & { readonly operation: string; readonly hasFired: boolean })[];
   /** The edges, operations and calls that got no faults, each as a clause. */
   readonly leftOut?: readonly string[];
   /** Whether the budget ended before the first trial of some pair or fault. */
@@ -57,7 +58,7 @@ export type Coverage = {
 };
 
 /** Why a run without damage has not tested enough to pass, with what to change. */
-export function whyIncomplete(run: Run): string | undefined {
+export function whyIncomplete(run: ExplorationRun): string | undefined {
   const { isSample, lacking, skipped = {} } = run.end ?? {};
   if (isSample || lacking === undefined) return undefined;
   // The faults at the calls of a write are planned like a pair, but users do not know them as one.
@@ -85,12 +86,12 @@ export function whyIncomplete(run: Run): string | undefined {
 /** By operation: what it changes in the controls. */
 type Effects = ReadonlyMap<string, readonly Difference[]>;
 
-export function coverageOf(run: Run, results: readonly TrialResult[]): Coverage {
+export function coverageOf(run: ExplorationRun, results: readonly TrialResult[]): Coverage {
   const { exploration, comparisons, end } = run;
   const effects = new Map<string, Difference[]>();
   for (const [f, effect] of comparisons.flatMap((one) => [...exploration.effectsIn(one)]))
     effects.set(f, [...(effects.get(f) ?? []), ...effect]);
-  const seenOf = (f: string) => (effects.get(f)?.length ? "observed" : "unobserved");
+  const visibilityOf = (f: string) => (effects.get(f)?.length ? "observed" : "unobserved");
   const trials = [...exploration.trials.values()];
   const controls = trials.filter(({ isControl }) => isControl).length;
   const armed = new Set(trials.map(({ fault }) => fault));
@@ -113,7 +114,7 @@ export function coverageOf(run: Run, results: readonly TrialResult[]): Coverage 
     operations: Object.fromEntries(
       comparisons
         .flatMap(({ pair }) => writesOf(pair))
-        .map((f) => [f, effects.has(f) ? seenOf(f) : "untested"]),
+        .map((f) => [f, effects.has(f) ? visibilityOf(f) : "untested"]),
     ),
     orders: comparisons.flatMap((one) => ordersOf(one, run)),
     unrelated: end?.unrelated ?? [],
@@ -124,7 +125,7 @@ export function coverageOf(run: Run, results: readonly TrialResult[]): Coverage 
       .filter((one) => !sweeps.includes(one))
       .map((one) => ({
         ...one.pair,
-        ...standingOf(
+        ...statusOf(
           one.pair.name,
           results,
           () =>
@@ -143,11 +144,11 @@ export function coverageOf(run: Run, results: readonly TrialResult[]): Coverage 
   };
 }
 
-function standingOf(
+function statusOf(
   name: string,
   results: readonly TrialResult[],
   whyUntested: () => string | undefined,
-): Standing {
+): TestStatus {
   const own = results.filter(({ causes }) => causes.includes(name));
   const [worst] = own;
   if (worst?.outcome === "finding") return { name, status: "broken" };
@@ -158,11 +159,11 @@ function standingOf(
   return reason === undefined ? { name, status: "held" } : { name, status: "untested", reason };
 }
 
-function whyUntried({ name }: PlannedPair, { end }: Run): string {
+function whyUntried({ name }: PlannedPair, { end }: ExplorationRun): string {
   return end?.skipped[name] ?? `the ${end && !end.isCutShort ? "budget" : "run"} ended first`;
 }
 
-function isPartial(comparison: Comparison, run: Run): boolean {
+function isPartial(comparison: Comparison, run: ExplorationRun): boolean {
   const { lacking = [], unfinished = [] } = run.end ?? {};
   return (
     [...lacking, ...unfinished].includes(comparison.pair.name) ||
@@ -170,12 +171,12 @@ function isPartial(comparison: Comparison, run: Run): boolean {
   );
 }
 
-function whyCut(pair: PlannedPair, run: Run): string | undefined {
+function whyCut(pair: PlannedPair, run: ExplorationRun): string | undefined {
   const { isSample, lacking } = run.end ?? {};
   return !isSample && lacking?.includes(pair.name) ? whyUntried(pair, run) : undefined;
 }
 
-function whyBypassed(run: Run): string | undefined {
+function whyBypassed(run: ExplorationRun): string | undefined {
   const { unusedStores = [] } = run.end ?? {};
   return (
     unusedStores[0] &&
@@ -183,13 +184,13 @@ function whyBypassed(run: Run): string | undefined {
   );
 }
 
-function ordersOf(comparison: Comparison, run: Run): Standing[] {
+function ordersOf(comparison: Comparison, run: ExplorationRun): TestStatus[] {
   const { pair, tests, passed, recurring } = comparison;
   const nameOf = ({ schedule }: Trial) => orderName(pair, schedule);
   const tried = [...run.exploration.trials.values()].filter(
     (one) => one.pair === pair.name && one.schedule?.hold,
   );
-  return [...Map.groupBy(tried, nameOf)].map(([name, same]): Standing => {
+  return [...Map.groupBy(tried, nameOf)].map(([name, same]): TestStatus => {
     const countIn = (some: readonly Trial[]) => some.filter((one) => nameOf(one) === name).length;
     if (countIn(recurring.flat().map(({ trial }) => trial)) > 0) return { name, status: "broken" };
     if (countIn(tests) === 0)
@@ -203,7 +204,7 @@ function ordersOf(comparison: Comparison, run: Run): Standing[] {
 }
 
 /** A replay must not pass because its hold did not fire. */
-function whyNotReplayed(comparison: Comparison, run: Run): string | undefined {
+function whyNotReplayed(comparison: Comparison, run: ExplorationRun): string | undefined {
   const named = replaysOf(comparison.pair, run.exploration.plan).map(
     (one) => partsOfName(one).order,
   );
@@ -217,7 +218,10 @@ function whyNotReplayed(comparison: Comparison, run: Run): string | undefined {
 }
 
 /** Another read may show some effect of the same writes, and so let a saved test pass that cannot see its damage. */
-function whyUnread({ pair, learned }: Comparison, { exploration }: Run): string | undefined {
+function whyUnread(
+  { pair, learned }: Comparison,
+  { exploration }: ExplorationRun,
+): string | undefined {
   const { fields = {} } = exploration.plan;
   const required = [pair.name, pair.name.split("+").reverse().join("+")].flatMap(
     (name) => fields[name] ?? [],
@@ -232,14 +236,14 @@ function whyUnread({ pair, learned }: Comparison, { exploration }: Run): string 
 }
 
 /** A fault counts only if it fired, and if the trial's reads could have shown whether the operation happened. */
-function faultsOf(comparison: Comparison, run: Run, results: readonly TrialResult[]) {
+function faultsOf(comparison: Comparison, run: ExplorationRun, results: readonly TrialResult[]) {
   const { pair, passed } = comparison;
   const [operation] = pair.operations;
   const { exploration } = run;
   const effect = [...exploration.effectsIn(comparison)].flatMap(([, changed]) => changed);
   const armed = Map.groupBy([...exploration.trials.values()], ({ fault }) => fault);
   // After an error, an effect at a stand-in may be there or not.
-  const shows = ({ state, reads, calls }: Observed) =>
+  const shows = ({ state, reads, calls }: ObservedTrial) =>
     effect.some(
       ({ read }) => state.has(read) && (calls[0]?.outcome === "ok" || !reads[read]?.promisedBy),
     );
@@ -256,8 +260,8 @@ function faultsOf(comparison: Comparison, run: Run, results: readonly TrialResul
 
   return (exploration.sweeps.get(pair.name)?.faults ?? []).map((fault) => {
     const hasFired = armed.get(fault.name)?.some(({ trace }) => trace) === true;
-    const standing = standingOf(fault.name, results, () => whyUntested(fault.name, hasFired));
-    return { ...fault, operation, hasFired, ...standing };
+    const status = statusOf(fault.name, results, () => whyUntested(fault.name, hasFired));
+    return { ...fault, operation, hasFired, ...status };
   });
 }
 
@@ -268,7 +272,11 @@ function adviceOnReads({ learned }: Comparison): string {
   return seen ? `The read ${read} was left out: ${seen.problem}` : "Add one to `explore.reads`";
 }
 
-function whyBlind(comparison: Comparison, effects: Effects, run: Run): string | undefined {
+function whyBlind(
+  comparison: Comparison,
+  effects: Effects,
+  run: ExplorationRun,
+): string | undefined {
   const { pair, learned, passed } = comparison;
   const isIgnored = run.exploration.ignoredIn(pair);
   // A deletion leaves no field behind, and hides those of the other call.

@@ -1,5 +1,5 @@
 // A restart that erases data also erases that of the controls. They then agree with any trial, or seem to vary.
-import { isComplete, marksIn, type Observed, usualControls } from "../compare/controls.ts";
+import { isComplete, marksIn, type ObservedTrial, usualControls } from "../compare/controls.ts";
 import type { Comparison } from "../decide/compare-trials.ts";
 import type { PlannedPair, Trial } from "../lines.ts";
 
@@ -28,9 +28,9 @@ function keyOf({ scenario, calls }: Trial, { kind, name, operations }: PlannedPa
 }
 
 function lostBy(
-  control: Observed,
-  spared: readonly Observed[],
-  all: readonly Observed[],
+  control: ObservedTrial,
+  spared: readonly ObservedTrial[],
+  all: readonly ObservedTrial[],
 ): string | undefined {
   for (const read of control.state.keys()) {
     // No restart can erase an effect at a stand-in.
@@ -46,13 +46,17 @@ function lostBy(
   return undefined;
 }
 
-function dataIn(control: Observed, read: string): string[] {
+function dataIn(control: ObservedTrial, read: string): string[] {
   const { isOwn, status = 200 } = control.reads[read] ?? {};
   return [...marksIn(control, read), ...(isOwn && status < 400 ? ["the object"] : [])];
 }
 
 /** A list may have only its first or its latest items. But then its limit has nothing to do with the kill. */
-function beginsAfterKill(control: Observed, read: string, all: readonly Observed[]): boolean {
+function beginsAfterKill(
+  control: ObservedTrial,
+  read: string,
+  all: readonly ObservedTrial[],
+): boolean {
   const next = all.find((one) => one.id > control.id && marksIn(one, read).length > 0);
   return next !== undefined && next.laterKill === undefined;
 }

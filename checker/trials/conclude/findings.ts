@@ -2,7 +2,7 @@ import { plural } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import { type Story, type StoryEvent, storyOf } from "../../contracts/story.ts";
 import type { Op } from "../../history/history.ts";
-import { comparedFields, type Learned } from "../compare/controls.ts";
+import { comparedFields, type LearnedControls } from "../compare/controls.ts";
 import {
   byDamage,
   type Damage,
@@ -28,7 +28,7 @@ import {
 import { fieldOf, type Location, pathText } from "../normalize/places.ts";
 import { rows } from "./other-rows.ts";
 import { realValues } from "./real-values.ts";
-import type { Run, Seen } from "./results.ts";
+import type { ExplorationRun, Occurrence } from "./results.ts";
 import { type Explained, explain, type Suspect, shownCalls } from "./shown-calls.ts";
 import {
   describeCause,
@@ -40,7 +40,7 @@ import {
 } from "./words.ts";
 
 /** What one pair or fault did in `count` of its `total` trials. An outage has no `deviation`. */
-type Found = Pick<Seen, "code" | "name" | "isAccepted" | "only"> & {
+type Found = Pick<Occurrence, "code" | "name" | "isAccepted" | "only"> & {
   readonly pair: PlannedPair;
   readonly trial: Trial;
   readonly damage: Damage;
@@ -59,7 +59,7 @@ type Found = Pick<Seen, "code" | "name" | "isAccepted" | "only"> & {
 const differencesMax = 8;
 
 /** One anomaly for each name of a finding, with all races or faults that cause it. The worst comes first. */
-export function findingsOf(run: Run): { anomalies: Anomaly[]; findings: Seen[] } {
+export function findingsOf(run: ExplorationRun): { anomalies: Anomaly[]; findings: Occurrence[] } {
   const found = foundIn(run);
   return {
     anomalies: byName(found).map((same) => anomalyOf(same, run)),
@@ -89,7 +89,10 @@ function byName(found: readonly Found[]): Found[][] {
 }
 
 /** A repeated outside effect is the worst, because nobody can take back a charge or an email. */
-function foundIn({ exploration, comparisons }: Pick<Run, "exploration" | "comparisons">): Found[] {
+function foundIn({
+  exploration,
+  comparisons,
+}: Pick<ExplorationRun, "exploration" | "comparisons">): Found[] {
   const byLead = ({ deviation: one }: Found, { deviation: other }: Found) =>
     one && other ? byDamage(one.differences[0], other.differences[0]) : 0;
   const nameOf = ({ trial }: Deviation) => lateCallName(trial, exploration.plan);
@@ -127,11 +130,11 @@ function wrongStates(
       .filter((one) => one.trial.trace && fieldOf(one.differences[0]) === field)
       .sort((a, b) => countOf(b) - countOf(a));
     const [cause = deviation] = all.toSorted((a, b) => weightOf(b) - weightOf(a));
-    const { trial, rulings } = deviation;
-    // Baselines have the name of the first ruling, but a repeated effect is the worse symptom.
-    const [{ name }, damage] = [rulings[0], damageOf(rulings[0].difference)];
+    const { trial, results } = deviation;
+    // Baselines have the name of the first result, but a repeated effect is the worse symptom.
+    const [{ name }, damage] = [results[0], damageOf(results[0].difference)];
     const { code, difference } =
-      rulings.find((one) => one.code === "repeated-effect" && isOpen(one)) ?? rulings[0];
+      results.find((one) => one.code === "repeated-effect" && isOpen(one)) ?? results[0];
     const isOfState = damage !== "wrong-response" && damage !== "server-error";
     const late = isOfState && cause.trial.lateCall;
     const total = tests.filter((one) => orderOf(one) === orderOf(trial)).length;
@@ -140,7 +143,7 @@ function wrongStates(
       name: (late && lateCallName(cause.trial, exploration.plan)) || name,
       ...(late && { lateCall: `${late.call} in ${originalOf(late.f, exploration.plan)}` }),
       ...(!late &&
-        rulings[0].code === "partial-write" && { accept: `${deviation.partial}=partial` }),
+        results[0].code === "partial-write" && { accept: `${deviation.partial}=partial` }),
       only: exactName(pair, trial.schedule),
       pair,
       trial,
@@ -156,7 +159,7 @@ function wrongStates(
 }
 
 /** The wrong field itself may exist only after the damage, as an extra item does. */
-function comparedAround({ read, path }: Location, learned: Learned): { shownBy?: string } {
+function comparedAround({ read, path }: Location, learned: LearnedControls): { shownBy?: string } {
   const compared = comparedFields(learned);
   const fields = path.map((_, end) => fieldOf({ read, path: path.slice(0, end + 1) }));
   const shownBy = [fieldOf({ read, path: [] }), ...fields].findLast((one) => compared.has(one));
@@ -188,13 +191,13 @@ function adviceOf({ code, explained }: Found): string {
     : (explained?.pattern?.remedy ?? rows[code].advice);
 }
 
-function headlineOf(found: Found, run: Run): string {
+function headlineOf(found: Found, run: ExplorationRun): string {
   const { trial, symptom } = found;
   const cause = describeCause(trial, run.exploration);
   return `${realValues(trial, run)(symptom)} when ${cause} (${shareOf(found)})`;
 }
 
-function anomalyOf(same: readonly Found[], run: Run): Anomaly {
+function anomalyOf(same: readonly Found[], run: ExplorationRun): Anomaly {
   const { exploration, ops } = run;
   const first = same[0] as Found;
   const {

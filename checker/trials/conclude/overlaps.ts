@@ -4,34 +4,34 @@ import type { CallFacts, TracedCall } from "../lines.ts";
 import { plain, writtenWordsOf } from "../normalize/names.ts";
 
 /** `at` is the position in the trace. */
-export type Step = CallFacts & { readonly at: number; readonly statement: string };
+export type TracedStep = CallFacts & { readonly at: number; readonly statement: string };
 
 /** One actor has `read` the `target`, without seeing the other's write `rival` to it, and then made any `write`. */
 export type Overlap = {
   readonly target: string;
-  readonly read: Step;
-  readonly rival: Step;
-  readonly write: Step;
+  readonly read: TracedStep;
+  readonly rival: TracedStep;
+  readonly write: TracedStep;
   /** Whether `write` took effect after `rival`. */
   readonly isLast: boolean;
   /** Whether the statement of `write` has the name of a damaged field. */
   readonly namesField: boolean;
 };
 
-export function stepsOf(trace: readonly TracedCall[]): Step[] {
+export function stepsOf(trace: readonly TracedCall[]): TracedStep[] {
   return trace.flatMap(({ facts, text }, at) => (facts ? { statement: text, ...facts, at } : []));
 }
 
 /** The position from which the other actor can see a write. Infinity if it was never committed. */
-export function visibleAt(write: Step, steps: readonly Step[]): number {
+export function visibleAt(write: TracedStep, steps: readonly TracedStep[]): number {
   if (write.kind === "write") return write.at;
-  const ends = ({ slot, callee, verb, at }: Step) =>
+  const ends = ({ slot, callee, verb, at }: TracedStep) =>
     slot === write.slot && callee === write.callee && verb === "COMMIT" && at > write.at;
   return steps.find(ends)?.at ?? Infinity;
 }
 
 /** The likeliest cause comes first: a write that names a damaged field, after the latest read. */
-export function overlapsIn(steps: readonly Step[], { differences }: Deviation): Overlap[] {
+export function overlapsIn(steps: readonly TracedStep[], { differences }: Deviation): Overlap[] {
   // The outer names of a long path only say where a response has the object, and most statements have an id.
   const fields = differences
     .flatMap(({ path }) =>
@@ -42,7 +42,7 @@ export function overlapsIn(steps: readonly Step[], { differences }: Deviation): 
     )
     .map((key) => plain(key.slice(1)))
     .filter((name) => name !== "id");
-  const hasField = (write: Step) =>
+  const hasField = (write: TracedStep) =>
     writtenWordsOf(write.statement).some(
       (word) => fields.includes(plain(word)) && !write.targets.includes(word),
     );

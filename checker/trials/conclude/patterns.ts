@@ -3,18 +3,18 @@
 import type { Damage } from "../compare/differences.ts";
 import type { Deviation } from "../decide/compare-trials.ts";
 import { type FailureKind, type PlannedPair, roleOf } from "../lines.ts";
-import { type Overlap, overlapsIn, type Step, visibleAt } from "./overlaps.ts";
+import { type Overlap, overlapsIn, type TracedStep, visibleAt } from "./overlaps.ts";
 
 type Evidence = {
   readonly pair: PlannedPair;
   readonly deviation: Deviation;
   readonly damage: Damage;
-  readonly steps: readonly Step[];
+  readonly steps: readonly TracedStep[];
   readonly overlaps: readonly Overlap[];
 };
 
 /** The calls that explain a race, each with its part in a few words. Only a `witness` is not at fault. */
-type Parts = readonly (readonly [step: Step, part: string, witness?: "witness"])[];
+type Parts = readonly (readonly [step: TracedStep, part: string, witness?: "witness"])[];
 
 type Pattern = {
   readonly title: string;
@@ -88,9 +88,9 @@ export type Diagnosis = {
   readonly pattern?: { readonly name: string; readonly title: string; readonly remedy: string };
   readonly parts: Parts;
   /** The one call that the pattern's remedy changes. */
-  readonly culprit?: Step | undefined;
+  readonly culprit?: TracedStep | undefined;
   /** If no call has a part: the calls that may have one. */
-  readonly candidates: readonly Step[];
+  readonly candidates: readonly TracedStep[];
 };
 
 export function diagnose(given: Omit<Evidence, "overlaps">): Diagnosis {
@@ -109,7 +109,7 @@ export function diagnose(given: Omit<Evidence, "overlaps">): Diagnosis {
   return { parts, candidates: open.flatMap(({ read, rival, write }) => [read, rival, write]) };
 }
 
-export function blamedIn(parts: Parts): Step[] {
+export function blamedIn(parts: Parts): TracedStep[] {
   return parts.flatMap(([step, , witness]) => (witness ? [] : step));
 }
 
@@ -123,15 +123,15 @@ function partsOf(overlap: Overlap | undefined, ofWrite: string): Parts | undefin
   );
 }
 
-function has({ rulings }: Deviation, wanted: string): boolean {
-  return rulings.some(({ code, outcome }) => code === wanted && outcome === "finding");
+function has({ results }: Deviation, wanted: string): boolean {
+  return results.some(({ code, outcome }) => code === wanted && outcome === "finding");
 }
 
 function succeedsTwice({ differences }: Deviation): boolean {
   return differences.some(({ source }) => source === "successes" || source === "repeat");
 }
 
-function isOutside({ targets }: Step): boolean {
+function isOutside({ targets }: TracedStep): boolean {
   return targets.some((target) => target.startsWith("/"));
 }
 
@@ -147,7 +147,10 @@ function repeatedCall({ overlaps, steps }: Evidence): Parts | undefined {
   return partsOf(found, "repeated call");
 }
 
-function followsTwin({ slot, callee, call, at }: Step, steps: readonly Step[]): boolean {
+function followsTwin(
+  { slot, callee, call, at }: TracedStep,
+  steps: readonly TracedStep[],
+): boolean {
   return steps.some(
     (one) => one.slot !== slot && one.at < at && one.callee === callee && one.call === call,
   );
@@ -199,7 +202,7 @@ function staleFill({ pair, steps, overlaps, damage }: Evidence): Parts | undefin
   const isOfState = !["server-error", "wrong-response", "unreadable-data"].includes(damage);
   if (pair.scenario !== "read" || !isOfState) return undefined;
   const own = steps.filter((one) => one.slot === slot);
-  const followsMiss = ({ targets: [key = ""], at }: Step) =>
+  const followsMiss = ({ targets: [key = ""], at }: TracedStep) =>
     own.some(
       (one) => one.kind === "read" && one.isEmpty && one.at < at && one.targets.includes(key),
     );
@@ -235,6 +238,6 @@ function earlyJob({ pair, steps }: Evidence): Parts | undefined {
   return undefined;
 }
 
-function shares(one: Step, other: Step): boolean {
+function shares(one: TracedStep, other: TracedStep): boolean {
   return one.callee === other.callee && one.targets.some((name) => other.targets.includes(name));
 }

@@ -2,7 +2,7 @@
 import { plural } from "../../base/plural.ts";
 import { problemOf } from "../decide/accept-rules.ts";
 import type { Comparison } from "../decide/compare-trials.ts";
-import { isOpen, type Ruling } from "../decide/judge.ts";
+import { type DifferenceResult, isOpen } from "../decide/judge.ts";
 import { isInBaseline, placeName, readName, whoIn } from "../decide/result-names.ts";
 import type { Exploration } from "../exploration.ts";
 import type { ExploredLine } from "../explored-line.ts";
@@ -21,7 +21,7 @@ import { rows } from "./other-rows.ts";
 import { type Recorded, realValues } from "./real-values.ts";
 import { describeCause, describeDifference, readInWords, shortRead } from "./words.ts";
 
-export type TrialResult = Pick<Ruling, "outcome" | "name"> & {
+export type TrialResult = Pick<DifferenceResult, "outcome" | "name"> & {
   readonly code: keyof typeof rows;
   /** What happened, as a clause. */
   readonly text: string;
@@ -34,14 +34,14 @@ export type TrialResult = Pick<Ruling, "outcome" | "name"> & {
   readonly only?: string | undefined;
 };
 
-export type Run = Recorded & {
+export type ExplorationRun = Recorded & {
   readonly exploration: Exploration;
   readonly comparisons: readonly Comparison[];
   readonly end: ExploredLine | undefined;
 };
 
 /** One occurrence of a result. Those with a `trial` are counted. */
-export type Seen = Pick<TrialResult, "code" | "name" | "text" | "only"> & {
+export type Occurrence = Pick<TrialResult, "code" | "name" | "text" | "only"> & {
   readonly cause?: string | undefined;
   readonly trial?: number;
   readonly isAccepted?: boolean;
@@ -60,15 +60,15 @@ const order = ["finding", "undecided", "warning", "accepted"];
 const minor = ["unstable-field", "missing-entry", "odd-response"];
 
 /** A pair or fault with a finding lists no doubts next to it. */
-export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
+export function resultsOf(run: ExplorationRun, findings: readonly Occurrence[]): TrialResult[] {
   const { exploration, comparisons } = run;
-  const outcomeOf = ({ code, name, isAccepted }: Seen) =>
+  const outcomeOf = ({ code, name, isAccepted }: Occurrence) =>
     isAccepted || isInBaseline(name, exploration.plan) ? "accepted" : rows[code].outcome;
   const broken = findings.filter((one) => outcomeOf(one) === "finding").map(({ cause }) => cause);
   const others = [
     ...erasedData(run),
     ...comparisons.flatMap((one) => [
-      ...ruledIn(one, run),
+      ...differencesIn(one, run),
       ...openIn(one, run),
       ...unstableIn(one, run),
       ...changedOrders(one, run),
@@ -89,7 +89,7 @@ export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
     ...Map.groupBy([...findings, ...others], (one) => `${outcomeOf(one)} ${one.name}`).values(),
   ]
     .map((same): TrialResult => {
-      const first = same[0] as Seen;
+      const first = same[0] as Occurrence;
       const { code, name, text, only } = first;
       const causes = [...new Set(same.flatMap(({ cause }) => cause ?? []))];
       const count = new Set(same.flatMap(({ trial }) => trial ?? [])).size;
@@ -123,9 +123,15 @@ export function resultsOf(run: Run, findings: readonly Seen[]): TrialResult[] {
     );
 }
 
-function ruledIn({ pair, passed, deviations, recurring }: Comparison, run: Run): Seen[] {
+function differencesIn(
+  { pair, passed, deviations, recurring }: Comparison,
+  run: ExplorationRun,
+): Occurrence[] {
   const { exploration } = run;
-  const seenOf = (trial: Trial, { code, name, outcome, difference, advice }: Ruling): Seen => {
+  const occurrenceOf = (
+    trial: Trial,
+    { code, name, outcome, difference, advice }: DifferenceResult,
+  ): Occurrence => {
     const text = describeDifference(difference);
     const where = text.includes(shortRead(readInWords(difference.read)))
       ? ""
@@ -145,23 +151,23 @@ function ruledIn({ pair, passed, deviations, recurring }: Comparison, run: Run):
   };
   const unconfirmed = deviations.filter((one) => !recurring.flat().includes(one));
   return [
-    ...unconfirmed.flatMap(({ trial, rulings, doubt }): Seen[] => {
-      const [worst] = rulings;
-      if (worst.outcome === "undecided") return rulings.map((one) => seenOf(trial, one));
+    ...unconfirmed.flatMap(({ trial, results, doubt }): Occurrence[] => {
+      const [worst] = results;
+      if (worst.outcome === "undecided") return results.map((one) => occurrenceOf(trial, one));
       // These keep the name of the finding, so that one line accepts both.
-      const isNamed = doubt || rulings.filter(isOpen).every(({ code }) => code === "server-error");
+      const isNamed = doubt || results.filter(isOpen).every(({ code }) => code === "server-error");
       const place = placeName(worst.difference, exploration.plan);
       const name = isNamed ? worst.name : `unconfirmed, ${whoIn(pair, exploration.plan)}, ${place}`;
-      return [{ ...seenOf(trial, worst), code: "unconfirmed", name, advice: doubt }];
+      return [{ ...occurrenceOf(trial, worst), code: "unconfirmed", name, advice: doubt }];
     }),
-    ...passed.flatMap((trial) => trial.rulings.map((one) => seenOf(trial, one))),
+    ...passed.flatMap((trial) => trial.results.map((one) => occurrenceOf(trial, one))),
   ];
 }
 
 /** What keeps trials from being compared. */
-function openIn(comparison: Comparison, { exploration, end }: Run): Seen[] {
+function openIn(comparison: Comparison, { exploration, end }: ExplorationRun): Occurrence[] {
   const { pair, tests, passed, deviations, lacking, learned } = comparison;
-  const seenOf = (code: Seen["code"], text: string, trial: Trial): Seen => ({
+  const occurrenceOf = (code: Occurrence["code"], text: string, trial: Trial): Occurrence => ({
     code,
     text,
     name: `${code}, ${pair.name}`,
@@ -177,10 +183,14 @@ function openIn(comparison: Comparison, { exploration, end }: Run): Seen[] {
       : "no two controls had the same outcomes";
   const hung = tests.filter(({ fault, calls }) => !fault && calls.some((one) => one.isUnanswered));
   const counted = (text: string, some: readonly Trial[], advice?: string) =>
-    some.map((trial) => ({ ...seenOf("not-compared", text, trial), trial: trial.id, advice }));
+    some.map((trial) => ({
+      ...occurrenceOf("not-compared", text, trial),
+      trial: trial.id,
+      advice,
+    }));
   const advice = "The two may deadlock. If they are only slow, raise `timeouts.operation`";
   return [
-    ...outages.map((one) => seenOf("unconfirmed", describeSuspicion(one), one.trial)),
+    ...outages.map((one) => occurrenceOf("unconfirmed", describeSuspicion(one), one.trial)),
     ...counted("a call got no response", hung.length > 1 ? hung : [], advice),
     ...(lost
       ? counted(lost, tests, "Check that read after a single request")
@@ -188,7 +198,7 @@ function openIn(comparison: Comparison, { exploration, end }: Run): Seen[] {
   ];
 }
 
-function erasedData({ exploration, comparisons }: Run): Seen[] {
+function erasedData({ exploration, comparisons }: ExplorationRun): Occurrence[] {
   return erasuresIn(comparisons).map(({ kill, text }) => ({
     code: "not-compared",
     name: "not-compared, erased data",
@@ -199,8 +209,11 @@ function erasedData({ exploration, comparisons }: Run): Seen[] {
   }));
 }
 
-function unstableIn({ pair, learned }: Comparison, { exploration: { plan } }: Run): Seen[] {
-  return learned.unstable.map((place): Seen => {
+function unstableIn(
+  { pair, learned }: Comparison,
+  { exploration: { plan } }: ExplorationRun,
+): Occurrence[] {
+  return learned.unstable.map((place): Occurrence => {
     const values = [...Map.groupBy(place.texts, (text) => text)].map(
       ([text, { length }]) => `${text.slice(0, 60)} in ${length}`,
     );
@@ -214,7 +227,7 @@ function unstableIn({ pair, learned }: Comparison, { exploration: { plan } }: Ru
 }
 
 /** The orders that `--only` names, and that did not happen as named. */
-function changedReplays({ pair, tests }: Comparison, { exploration }: Run): string[] {
+function changedReplays({ pair, tests }: Comparison, { exploration }: ExplorationRun): string[] {
   const names = tests.flatMap(({ schedule }) => [
     orderName(pair, schedule),
     exactName(pair, schedule),
@@ -222,7 +235,7 @@ function changedReplays({ pair, tests }: Comparison, { exploration }: Run): stri
   return replaysOf(pair, exploration.plan).filter((name) => tests[0] && !names.includes(name));
 }
 
-function changedOrders(comparison: Comparison, run: Run): Seen[] {
+function changedOrders(comparison: Comparison, run: ExplorationRun): Occurrence[] {
   return changedReplays(comparison, run).map((name) => ({
     code: "outdated-setting",
     name: `outdated-setting, ${comparison.pair.name}`,
@@ -232,7 +245,7 @@ function changedOrders(comparison: Comparison, run: Run): Seen[] {
   }));
 }
 
-function restartsIn(exploration: Exploration): Seen[] {
+function restartsIn(exploration: Exploration): Occurrence[] {
   const all = exploration.outages.restarts.map(({ reason, after = -1 }) => {
     const trial = exploration.trials.get(after);
     return {
@@ -243,7 +256,7 @@ function restartsIn(exploration: Exploration): Seen[] {
   });
   return [...Map.groupBy(all, ({ family }) => family)].flatMap(([family, same]) =>
     same.map(
-      ({ reason, cause }): Seen => ({
+      ({ reason, cause }): Occurrence => ({
         code: "restarted-service",
         name: `restarted-service, ${family}`,
         text: `${reason}, and was restarted (${plural(same.length, "exit")})`,
@@ -253,12 +266,12 @@ function restartsIn(exploration: Exploration): Seen[] {
   );
 }
 
-function unusedRules({ exploration: { plan }, comparisons }: Run): Seen[] {
+function unusedRules({ exploration: { plan }, comparisons }: ExplorationRun): Occurrence[] {
   if (!plan.accept?.length) return [];
   const names = new Set(
     comparisons.flatMap(placesOf).flatMap((one) => [nameOf(one), listNameOf(one)]),
   );
-  return plan.accept.flatMap((rule): Seen[] => {
+  return plan.accept.flatMap((rule): Occurrence[] => {
     // A run of some trials does not see the fields of the others.
     const problem = problemOf(rule, plan, plan.isPart ? undefined : names);
     const text = `the rule \`${rule}\` of \`explore.accept\` ${problem}`;
@@ -269,7 +282,7 @@ function unusedRules({ exploration: { plan }, comparisons }: Run): Seen[] {
 /** At least one place of each field in the snapshots of a pair. */
 export function placesOf({ learned, passed, deviations }: Comparison): Located[] {
   const differing = [
-    ...passed.filter(({ rulings }) => rulings[0]),
+    ...passed.filter(({ results }) => results[0]),
     ...deviations.map(({ trial }) => trial),
   ];
   return [...learned.fields.values(), ...differing.flatMap(({ state }) => placesIn(state))];

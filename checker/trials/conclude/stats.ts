@@ -4,7 +4,7 @@ import { isItem, listNameOf, nameOf } from "../normalize/places.ts";
 import { anyTime } from "../normalize/states.ts";
 import { textOf } from "../normalize/values.ts";
 import { type Coverage, coverageOf } from "./coverage.ts";
-import { placesOf, type Run, type TrialResult } from "./results.ts";
+import { type ExplorationRun, placesOf, type TrialResult } from "./results.ts";
 
 /** The `stats` of the check. Runs of commit ea1566a2 lack `results` and `guesses`. */
 export type ExplorationStats = Coverage & {
@@ -25,7 +25,7 @@ export type ExplorationStats = Coverage & {
   >;
 };
 
-export function statsOf(run: Run, results: readonly TrialResult[]): ExplorationStats {
+export function statsOf(run: ExplorationRun, results: readonly TrialResult[]): ExplorationStats {
   const { exploration, comparisons } = run;
   const varying = listed(comparisons.flatMap(({ learned }) => [...learned.varying.keys()]));
   const fields = comparisons.flatMap(({ learned }) => [...learned.fields]);
@@ -51,7 +51,7 @@ export function statsOf(run: Run, results: readonly TrialResult[]): ExplorationS
   };
 }
 
-function guessesIn({ comparisons }: Run): string[] {
+function guessesIn({ comparisons }: ExplorationRun): string[] {
   const all = comparisons.flatMap(placesOf).flatMap((place) => {
     const [value] = isItem(place) ? [] : place.values;
     const name = value?.type === "list" ? listNameOf(place) : nameOf(place);

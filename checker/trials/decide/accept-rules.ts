@@ -4,19 +4,23 @@ import type { ExplorationLine } from "../lines.ts";
 import { isItem, listNameOf, nameOf, placesWithin } from "../normalize/places.ts";
 import { isWord, lacking, marksOf } from "../normalize/values.ts";
 import { isNoisy } from "./doubts.ts";
-import type { Labelled } from "./labels.ts";
-import { isSign, reverses } from "./recorded-failures.ts";
-import type { Scene } from "./scene.ts";
+import type { LabelledDifference } from "./labels.ts";
+import { isFailureSign, reverses } from "./recorded-failures.ts";
+import type { RuleContext } from "./rule-context.ts";
 import { type Code, table } from "./table.ts";
 
-export function isAcceptedByRule(difference: Labelled, code: Code, scene: Scene): boolean {
-  const { plan, nearest, signs } = scene;
+export function isAcceptedByRule(
+  difference: LabelledDifference,
+  code: Code,
+  context: RuleContext,
+): boolean {
+  const { plan, nearest, failureSigns } = context;
   const { accept = [] } = plan;
   const has = (rule: string | undefined) => rule !== undefined && accept.includes(rule);
-  if (!scene.hasFault) return false;
+  if (!context.hasFault) return false;
   const [name, list] = [nameOf(difference), listNameOf(difference)];
   if (difference.source === "move") return has(`${list}=incomplete`);
-  const { isRequired, promisedBy } = scene.trial.reads[difference.read] ?? {};
+  const { isRequired, promisedBy } = context.trial.reads[difference.read] ?? {};
   switch (code) {
     case "missing-entry":
       return isRequired === false || has(`${list}=incomplete`);
@@ -30,30 +34,33 @@ export function isAcceptedByRule(difference: Labelled, code: Code, scene: Scene)
     }
     // No rule accepts a failed check, or a doubt about anything but a number.
     case "illegal-state":
-      return !table[code].applies(difference, scene) && fieldRules(difference, scene).some(has);
+      return !table[code].applies(difference, context) && fieldRules(difference, context).some(has);
     case "unclear-state":
-      return isNoisy(difference, scene) && fieldRules(difference, scene).some(has);
+      return isNoisy(difference, context) && fieldRules(difference, context).some(has);
     case "gave-up": {
       // A retry that succeeds may leave its error message too, so a name alone says nothing about the work.
-      const ofWork = signs.flatMap((one) => [valueRule(one, scene), `${nameOf(one)}=unfinished`]);
-      const isWork = !isSign(difference, scene);
-      return [...fieldRules(difference, scene), ...(isWork ? ofWork : [])].some(has);
+      const ofWork = failureSigns.flatMap((one) => [
+        valueRule(one, context),
+        `${nameOf(one)}=unfinished`,
+      ]);
+      const isWork = !isFailureSign(difference, context);
+      return [...fieldRules(difference, context), ...(isWork ? ofWork : [])].some(has);
     }
     case "new-value":
     case "partial-write":
-      return fieldRules(difference, scene).some(has);
+      return fieldRules(difference, context).some(has);
     default:
       return false;
   }
 }
 
-function fieldRules(difference: Labelled, scene: Scene): (string | undefined)[] {
+function fieldRules(difference: LabelledDifference, context: RuleContext): (string | undefined)[] {
   const ofNew = difference.label === "new" ? newRules(difference) : [];
-  return [nameOf(difference), valueRule(difference, scene), ...ofNew];
+  return [nameOf(difference), valueRule(difference, context), ...ofNew];
 }
 
 /** Such as `state=failed` or `amount=reversed`. Undefined unless the trial has a word or a refund here. */
-export function valueRule(difference: Difference, { known }: Scene): string | undefined {
+export function valueRule(difference: Difference, { known }: RuleContext): string | undefined {
   const [value, ...others] = lacking(difference.observed, difference.expected);
   if (!value || others.some(({ text }) => text !== value.text)) return undefined;
   if (reverses(value, known(difference))) return `${nameOf(difference)}=reversed`;

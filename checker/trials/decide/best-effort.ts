@@ -1,5 +1,5 @@
 // Applications may write feeds and notifications on a best-effort basis. Only the user knows whether a list or a route is one of those.
-import type { Observed } from "../compare/controls.ts";
+import type { ObservedTrial } from "../compare/controls.ts";
 import { type Difference, differences, growthOf } from "../compare/differences.ts";
 import { hasFailed, placeholdersIn, resultRead } from "../lines.ts";
 import {
@@ -13,14 +13,14 @@ import {
   valuesAt,
 } from "../normalize/places.ts";
 import { lacking, marksOf, numberOf } from "../normalize/values.ts";
-import type { Ground, Scene } from "./scene.ts";
+import type { PairContext, RuleContext } from "./rule-context.ts";
 
 /**
  * Whether the system file leaves open that a stand-in must have the control's effects. After a fault, an effect is due only after an
  * acknowledged call that declares it. In a race, a route that says nothing about repeats must only keep to the control's total.
  */
-export function isUnpromised(difference: Difference, scene: Scene): boolean {
-  const { pair, trial, nearest, hasFault } = scene;
+export function isUnpromised(difference: Difference, context: RuleContext): boolean {
+  const { pair, trial, nearest, hasFault } = context;
   const { read } = difference;
   const { promisedBy, isCounted, isUnnamed } = trial.reads[read] ?? {};
   if (promisedBy === undefined) return false;
@@ -34,26 +34,26 @@ export function isUnpromised(difference: Difference, scene: Scene): boolean {
 
 /** Whether Whitewater's retry of an idempotent operation has left the state of one whole call, with each outside effect once. */
 export function isCompletedByRetry(
-  { followUp, retried, reads }: Observed,
-  ground: Ground,
+  { followUp, retried, reads }: ObservedTrial,
+  pairContext: PairContext,
 ): boolean {
   const { isIdempotent, problem, reads: again } = followUp ?? {};
-  const isFine = (one: Difference) => reads[one.read]?.isChange || ground.isIgnored(one);
+  const isFine = (one: Difference) => reads[one.read]?.isChange || pairContext.isIgnored(one);
   const isRead = again !== undefined && !Object.values(again).some(hasFailed);
   return Boolean(
-    isIdempotent && !problem && isRead && differences(ground.after, retried).every(isFine),
+    isIdempotent && !problem && isRead && differences(pairContext.after, retried).every(isFine),
   );
 }
 
 /** Whether a list only lacks the operation's new entry, while another read shows the operation and its unique values. */
-export function isMissingEntry(difference: Difference, scene: Scene): boolean {
-  const { hasFault, nearest, pair, losses } = scene;
+export function isMissingEntry(difference: Difference, context: RuleContext): boolean {
+  const { hasFault, nearest, pair, losses } = context;
   const isOwn = (mark: string) => mark.startsWith(`‹${pair.operations[0]}`);
   return (
     hasFault &&
     nearest.calls.length > 0 &&
-    isNewEntry(difference, scene) &&
-    hasHappened(scene) &&
+    isNewEntry(difference, context) &&
+    hasHappened(context) &&
     placeholdersIn(difference.path.join()).filter(isOwn).every(losses.shows)
   );
 }
@@ -62,10 +62,10 @@ export function isMissingEntry(difference: Difference, scene: Scene): boolean {
 export function isTotalOf(
   total: Difference,
   entries: readonly Difference[],
-  scene: Scene,
+  context: RuleContext,
 ): boolean {
   if (entries[0] === undefined || isInList(total)) return false;
-  const states = [scene.before, scene.nearest.state, scene.trial.state];
+  const states = [context.before, context.nearest.state, context.trial.state];
   const numbers = states.map((state) => numberOf(valuesAt(state, total)));
   const [old = 0, due = 0, seen = 0] = numbers;
   if (entries.every((one) => growthOf(one) < 0)) return (seen - old) * (due - seen) >= 0;
@@ -73,7 +73,7 @@ export function isTotalOf(
   return states.every((state, at) => itemsAt(state, list).length === numbers[at]);
 }
 
-function hasHappened({ trial, differences: found, before, effect }: Scene): boolean {
+function hasHappened({ trial, differences: found, before, effect }: RuleContext): boolean {
   const fields = found.map(fieldOf);
   const shows = (read: string) =>
     !found.some((one) => one.read === read && isItem(one)) &&
@@ -84,7 +84,10 @@ function hasHappened({ trial, differences: found, before, effect }: Scene): bool
   );
 }
 
-function isNewEntry(difference: Difference, { trial, nearest, before, learned }: Scene): boolean {
+function isNewEntry(
+  difference: Difference,
+  { trial, nearest, before, learned }: RuleContext,
+): boolean {
   const { read, path, observed } = difference;
   const { isRequired, isStrict } = trial.reads[read] ?? {};
   if (isRequired || isStrict || read === resultRead || growthOf(difference) >= 0) return false;

@@ -1,8 +1,8 @@
 // Judges each trial of a pair, and confirms a finding by its recurrence.
 import {
   acknowledgesAll,
-  type Learned,
-  type Observed,
+  type LearnedControls,
+  type ObservedTrial,
   type Order,
   orderOf,
   ordersFor,
@@ -11,25 +11,25 @@ import { type Difference, damageOf } from "../compare/differences.ts";
 import { causeOf, type PlannedPair } from "../lines.ts";
 import { fieldOf } from "../normalize/places.ts";
 import {
+  type DifferenceResult,
   failsAlike,
   isOpen,
   judge,
   openIn,
-  type Reading,
-  type Ruling,
+  type TrialEvaluation,
   unacknowledged,
   withResponses,
 } from "./judge.ts";
 import { isInBaseline, lateCallName } from "./result-names.ts";
-import { type Ground, groundOf, type Scene } from "./scene.ts";
+import { type PairContext, pairContextOf, type RuleContext } from "./rule-context.ts";
 import { table } from "./table.ts";
 
 /** A trial that ended in no legal state. */
 export type Deviation = {
-  readonly trial: Observed;
+  readonly trial: ObservedTrial;
   /** The control with the nearest legal state. */
-  readonly nearest: Observed;
-  readonly rulings: readonly [Ruling, ...Ruling[]];
+  readonly nearest: ObservedTrial;
+  readonly results: readonly [DifferenceResult, ...DifferenceResult[]];
   /** Those that are neither accepted nor warnings. The worst comes first. */
   readonly differences: readonly [Difference, ...Difference[]];
   /** Present if it is undecided: the advice. */
@@ -41,12 +41,15 @@ export type Deviation = {
 };
 
 /** A trial that ended in the state of `order`, apart from its warnings and accepted results. */
-type Passed = Observed & { readonly order: Order; readonly rulings: readonly Ruling[] };
+type Passed = ObservedTrial & {
+  readonly order: Order;
+  readonly results: readonly DifferenceResult[];
+};
 
 export type Comparison = {
   readonly pair: PlannedPair;
-  readonly learned: Learned;
-  readonly tests: readonly Observed[];
+  readonly learned: LearnedControls;
+  readonly tests: readonly ObservedTrial[];
   /** The others are `deviations`, or lack a control or a response. */
   readonly passed: readonly Passed[];
   readonly deviations: readonly Deviation[];
@@ -59,10 +62,10 @@ export type Comparison = {
 export const impossibleAdvice =
   "Whitewater injected that deadlock. It is a bug if another transaction can take the same locks in the other order";
 
-export function compareTrials(tests: readonly Observed[], given: Ground): Comparison {
-  const ground = withAcceptedCalls(tests, given);
-  const { pair, learned } = ground;
-  const all = tests.map((trial) => compareTrial(trial, ground));
+export function compareTrials(tests: readonly ObservedTrial[], given: PairContext): Comparison {
+  const pairContext = withAcceptedCalls(tests, given);
+  const { pair, learned } = pairContext;
+  const all = tests.map((trial) => compareTrial(trial, pairContext));
   const passed = all.flatMap((one) => one.passed ?? []);
   const deviations = all.flatMap((one) => one.deviation ?? []);
   const lacking = new Set(all.flatMap((one) => one.lacking ?? []));
@@ -78,63 +81,63 @@ export function compareTrials(tests: readonly Observed[], given: Ground): Compar
 }
 
 function compareTrial(
-  trial: Observed,
-  ground: Ground,
+  trial: ObservedTrial,
+  pairContext: PairContext,
 ): { passed?: Passed; deviation?: Deviation; lacking?: Order[] } {
-  const { pair, learned } = ground;
-  const reading = likeSingle(trial, ground) ?? judge(trial, ground);
-  const { scene, rulings = [] } = (reading && withResponses(reading, ground)) ?? {};
-  const [worst, ...rest] = rulings;
+  const { pair, learned } = pairContext;
+  const evaluation = likeSingle(trial, pairContext) ?? judge(trial, pairContext);
+  const { context, results = [] } = (evaluation && withResponses(evaluation, pairContext)) ?? {};
+  const [worst, ...rest] = results;
   const lacking = ordersFor(unacknowledged(trial), pair).filter((one) => !learned.orders.has(one));
-  if (scene === undefined) return { lacking };
+  if (context === undefined) return { lacking };
   // No further legal state could explain a server error.
-  const isError = rulings.filter(isOpen).every(({ code }) => code === "server-error");
+  const isError = results.filter(isOpen).every(({ code }) => code === "server-error");
   if (worst && isOpen(worst))
     return lacking.length > 0 && !isError
       ? { lacking }
-      : { deviation: deviationOf(scene, [worst, ...rest]) };
+      : { deviation: deviationOf(context, [worst, ...rest]) };
   // An order without controls may still show that the nearest one is not legal.
-  if (pair.kind === "race" && lacking.length > 0 && !acknowledgesAll(scene.nearest, trial))
+  if (pair.kind === "race" && lacking.length > 0 && !acknowledgesAll(context.nearest, trial))
     return { lacking };
-  const passed = { ...trial, order: orderOf(scene.nearest), rulings };
-  return failsAlike({ scene, rulings }) ? { passed } : {};
+  const passed = { ...trial, order: orderOf(context.nearest), results };
+  return failsAlike({ context, results }) ? { passed } : {};
 }
 
 /** Most races equal a control with the same outcomes, and then need no second one. */
-function likeSingle(trial: Observed, ground: Ground): Reading | undefined {
-  const isTwin = ({ calls }: Observed) =>
+function likeSingle(trial: ObservedTrial, pairContext: PairContext): TrialEvaluation | undefined {
+  const isTwin = ({ calls }: ObservedTrial) =>
     calls.length === 2 &&
     calls.every((one) =>
       trial.calls.some(({ slot, outcome }) => slot === one.slot && outcome === one.outcome),
     );
-  const twins = ground.learned.singles.filter(isTwin);
+  const twins = pairContext.learned.singles.filter(isTwin);
   const orders = new Map(twins.map((one) => [orderOf(one), [one] as const]));
-  const learned = { ...ground.learned, orders, controls: twins };
-  const reading = twins[0] && judge(trial, groundOf({ ...ground, learned }));
-  return reading?.rulings.length === 0 && failsAlike(reading) ? reading : undefined;
+  const learned = { ...pairContext.learned, orders, controls: twins };
+  const evaluation = twins[0] && judge(trial, pairContextOf({ ...pairContext, learned }));
+  return evaluation?.results.length === 0 && failsAlike(evaluation) ? evaluation : undefined;
 }
 
 /** A baseline that accepts a call accepts its damage, also if another schedule of the pair causes that. */
-function withAcceptedCalls(tests: readonly Observed[], ground: Ground): Ground {
-  const { plan } = ground;
+function withAcceptedCalls(tests: readonly ObservedTrial[], pairContext: PairContext): PairContext {
+  const { plan } = pairContext;
   const damage = tests
     .filter((trial) => isInBaseline(lateCallName(trial, plan) ?? "", plan))
-    .flatMap((trial) => judge(trial, ground)?.rulings ?? [])
+    .flatMap((trial) => judge(trial, pairContext)?.results ?? [])
     .flatMap(({ name, code }) => (table[code].outcome === "finding" ? name : []));
-  return { ...ground, plan: { ...plan, baseline: [...(plan.baseline ?? []), ...damage] } };
+  return { ...pairContext, plan: { ...plan, baseline: [...(plan.baseline ?? []), ...damage] } };
 }
 
-function deviationOf(scene: Scene, rulings: Deviation["rulings"]): Deviation {
-  const { trial, nearest, partial } = scene;
-  const [worst, ...rest] = rulings;
+function deviationOf(context: RuleContext, results: Deviation["results"]): Deviation {
+  const { trial, nearest, partial } = context;
+  const [worst, ...rest] = results;
   const others = rest.filter(isOpen).map(({ difference }) => difference);
   const ofFault = trial.mayBeImpossible ? impossibleAdvice : undefined;
   const doubt = worst.outcome === "undecided" ? worst.advice : ofFault;
-  const order = openIn({ scene, rulings })[0] ? undefined : orderOf(nearest);
+  const order = openIn({ context, results })[0] ? undefined : orderOf(nearest);
   return {
     trial,
     nearest,
-    rulings,
+    results,
     differences: [worst.difference, ...others],
     doubt,
     order,
@@ -143,7 +146,10 @@ function deviationOf(scene: Scene, rulings: Deviation["rulings"]): Deviation {
 }
 
 /** The controls between and after the deviations rule out a state that only drifts, such as the first page of a growing list. */
-function recurrenceIn(alike: readonly Deviation[], { orders }: Learned): Comparison["recurring"] {
+function recurrenceIn(
+  alike: readonly Deviation[],
+  { orders }: LearnedControls,
+): Comparison["recurring"] {
   const controls = [...orders.values()].flat().map(({ id }) => id);
   for (const [at, first] of alike.entries()) {
     const field = fieldOf(first.differences[0]);

@@ -4,9 +4,9 @@ import { suggests } from "../normalize/names.ts";
 import { isItem, listNameOf, nameOf } from "../normalize/places.ts";
 import { isUnpromised } from "./best-effort.ts";
 import { isMixedRead } from "./interleavings.ts";
-import { isRepeatedEffect, type Labelled } from "./labels.ts";
+import { isRepeatedEffect, type LabelledDifference } from "./labels.ts";
 import { showsLaterState } from "./later-state.ts";
-import type { Scene } from "./scene.ts";
+import type { RuleContext } from "./rule-context.ts";
 
 const bySource: Partial<Record<NonNullable<Difference["source"]>, string>> = {
   errorIf: "If that error is harmless, as in the record of a failed job, exclude it from `errorIf`",
@@ -17,51 +17,51 @@ const bySource: Partial<Record<NonNullable<Difference["source"]>, string>> = {
 };
 
 /** Says why a difference may be intended, as advice. */
-export function doubtAbout(one: Labelled, scene: Scene): string | undefined {
-  const { trial, signs, mayHaveFailed } = scene;
+export function doubtAbout(one: LabelledDifference, context: RuleContext): string | undefined {
+  const { trial, failureSigns, mayHaveFailed } = context;
   if (mayHaveFailed)
     return "The request may have failed. If the operation's `ok` excludes all failures, remove `ambiguousOk`";
   if (trial.reads[one.read]?.isChange)
     return "All trials share that number, so late work of another trial may have changed it. If so, add `drained`";
-  if (isNoisy(one, scene) && !(signs[0] && one.label === "not applied"))
+  if (isNoisy(one, context) && !(failureSigns[0] && one.label === "not applied"))
     return "A correct application may record that a call waited or was retried";
   if (one.source) return bySource[one.source];
-  return isLater(one, scene) ? "A background job may have seen only the later call" : undefined;
+  return isLater(one, context) ? "A background job may have seen only the later call" : undefined;
 }
 
 /** Whether the system file leaves open that this may happen twice. */
-export function mayRepeat(one: Labelled, scene: Scene): boolean {
-  const { hasFault, trial } = scene;
+export function mayRepeat(one: LabelledDifference, context: RuleContext): boolean {
+  const { hasFault, trial } = context;
   const { isCounted, isRequired, isStrict } = trial.reads[one.read] ?? {};
   if (one.source === "repeat") return true;
-  if (isRepeatedEffect(one, scene))
-    return isCounted ? hasFault || isUnpromised(one, scene) : isOwnRetry(one, scene);
+  if (isRepeatedEffect(one, context))
+    return isCounted ? hasFault || isUnpromised(one, context) : isOwnRetry(one, context);
   const isLog = isItem(one) && !isRequired && !isStrict && suggests(listNameOf(one), "log");
   return hasFault && one.label === "repeated" && isLog;
 }
 
-export function isNoisy(difference: Difference, { pair }: Scene): boolean {
+export function isNoisy(difference: Difference, { pair }: RuleContext): boolean {
   const name = nameOf(difference);
   const mayGrow = suggests(name, "measure") || (pair.kind !== "race" && suggests(name, "version"));
   return mayGrow && !isItem(difference) && stateDamageOf(difference) === "wrong-number";
 }
 
-function isLater(difference: Difference, scene: Scene): boolean {
-  const { hasFault, trial, differences } = scene;
+function isLater(difference: Difference, context: RuleContext): boolean {
+  const { hasFault, trial, differences } = context;
   const { isStrict, responseTo } = trial.reads[difference.read] ?? {};
   if (hasFault || responseTo || (isStrict && damageOf(difference) === "extra-effect")) return false;
   const isExplained = (one: Difference) =>
-    isNoisy(one, scene) || isMixedRead(one, scene) || trial.reads[one.read]?.isChange;
+    isNoisy(one, context) || isMixedRead(one, context) || trial.reads[one.read]?.isChange;
   return (
     showsLaterState(
-      differences.filter((one) => !isExplained(one) && !isUnpromised(one, scene)),
-      scene,
-    ) && !isUnpromised(difference, scene)
+      differences.filter((one) => !isExplained(one) && !isUnpromised(one, context)),
+      context,
+    ) && !isUnpromised(difference, context)
   );
 }
 
 /** Whether Whitewater's retry was just a second request: the operation is not idempotent, and no earlier step made the object. */
-function isOwnRetry({ path, source }: Labelled, { trial, pair }: Scene): boolean {
+function isOwnRetry({ path, source }: LabelledDifference, { trial, pair }: RuleContext): boolean {
   const owners = path.at(-1)?.match(/(?<=‹|^\[id )[^.#›\]]+/g) ?? [];
   const own = [pair.operations[0], "key", "user"];
   const isNew = !trial.followUp?.isIdempotent && owners.every((one) => own.includes(one));

@@ -1,18 +1,21 @@
 // A read and a worker have many steps by nature, so another actor may rightly come between two of them.
-import type { Observed } from "../compare/controls.ts";
+import type { ObservedTrial } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
 import { writesOf } from "../lines.ts";
 import { plain, suggests } from "../normalize/names.ts";
 import { isItem, listNameOf, nameOf, valuesAt } from "../normalize/places.ts";
 import { countOf, isWord, marksOf, numberOf, textOf, type Value } from "../normalize/values.ts";
-import type { Labelled } from "./labels.ts";
-import type { Scene } from "./scene.ts";
+import type { LabelledDifference } from "./labels.ts";
+import type { RuleContext } from "./rule-context.ts";
 
 /**
  * Next to a write, any response may be a mix. Of two reads, each may see the count or the cache as in another order. But if an
  * order gives an object to only one of them, so must the race.
  */
-export function isMixedRead(difference: Difference, { trial, pair, learned }: Scene): boolean {
+export function isMixedRead(
+  difference: Difference,
+  { trial, pair, learned }: RuleContext,
+): boolean {
   const { read, path, observed } = difference;
   const { responseTo } = trial.reads[read] ?? {};
   if (responseTo === undefined) return false;
@@ -25,9 +28,9 @@ export function isMixedRead(difference: Difference, { trial, pair, learned }: Sc
  * No control has a request between two commits of a worker, so such a trial may rightly keep what the worker has written so far. But
  * that must not damage a unique value, a state word, a check, an outside effect, or a sum on which both orders agree.
  */
-export function mayBeOverlappedWork(difference: Labelled, scene: Scene): boolean {
+export function mayBeOverlappedWork(difference: LabelledDifference, context: RuleContext): boolean {
   const { read, expected, observed, source, label } = difference;
-  const { isBetweenCommits, committed = [], reads } = scene.trial;
+  const { isBetweenCommits, committed = [], reads } = context.trial;
   // An older history keeps its findings in the fields that those commits did not name.
   const name = plain(isItem(difference) ? listNameOf(difference) : nameOf(difference));
   const isBetween = isBetweenCommits ?? committed.some((word) => plain(word).endsWith(name));
@@ -40,16 +43,16 @@ export function mayBeOverlappedWork(difference: Labelled, scene: Scene): boolean
     difference.path.length > 0 &&
     Math.abs(numberOf(expected)) > 0 &&
     !suggests(nameOf(difference), "version") &&
-    isLeftByBothOrders(difference, scene);
+    isLeftByBothOrders(difference, context);
   return !replacesData && !isSum;
 }
 
-function isLeftByBothOrders(difference: Difference, { learned }: Scene): boolean {
-  const isExpected = ({ state }: Observed) =>
+function isLeftByBothOrders(difference: Difference, { learned }: RuleContext): boolean {
+  const isExpected = ({ state }: ObservedTrial) =>
     textOf(valuesAt(state, difference)) === textOf(difference.expected);
   return ["01", "10"].every((order) => learned.orders.get(order)?.some(isExpected));
 }
 
-function isAlsoIn({ state }: Observed, { path, observed }: Difference, read: string): boolean {
+function isAlsoIn({ state }: ObservedTrial, { path, observed }: Difference, read: string): boolean {
   return state.has(read) && textOf(valuesAt(state, { read, path })) === textOf(observed);
 }

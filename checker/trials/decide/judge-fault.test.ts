@@ -357,7 +357,7 @@ t.test("with an accepted partial write, a finding leads with the rest", async (t
   ].map(([title, rows]) => ({ box: { body: { id: 1, title, rows } } }));
   const snapshots = [start, start, end, end, seen] as object[];
   const found = deviationOf(snapshots, { outcome: "error" }, { accept: ["pay=partial"] });
-  t.equal(found?.rulings[0].code, "repeated-data");
+  t.equal(found?.results[0].code, "repeated-data");
 });
 
 t.test("requests that differ only in their bodies have their own results", async (t) => {
@@ -365,7 +365,7 @@ t.test("requests that differ only in their bodies have their own results", async
     const snapshots = [200, 200, 200, 200, 500].map((status) => ({
       [`POST /graphql {"query":"${query}"}`]: { status },
     }));
-    return deviationOf(snapshots, { outcome: "ok" }, { accept: [] })?.rulings[0].name;
+    return deviationOf(snapshots, { outcome: "ok" }, { accept: [] })?.results[0].name;
   };
   t.match(nameIn("feed"), /^unreadable-data, pay, status in POST \/graphql [\da-f]{4}$/);
   t.not(nameIn("feed"), nameIn("invoice"));

@@ -4,53 +4,53 @@ import { resultRead } from "../lines.ts";
 import { fieldOf, isItem, isWithin, valuesAt } from "../normalize/places.ts";
 import { countOf, isEmpty, lacking, numberOf } from "../normalize/values.ts";
 import { isRefundedTwice, reverses } from "./recorded-failures.ts";
-import type { Scene } from "./scene.ts";
+import type { RuleContext } from "./rule-context.ts";
 
 /** `not applied`: the place is as in another control, or lacks what the calls add. So only a part of their work is there. */
 type Label = "lost" | "repeated" | "new" | "not applied";
-export type Labelled = Difference & { readonly label: Label };
+export type LabelledDifference = Difference & { readonly label: Label };
 
-export function labelled(difference: Difference, scene: Scene): Labelled {
-  return { ...difference, label: labelOf(difference, scene) };
+export function labelled(difference: Difference, context: RuleContext): LabelledDifference {
+  return { ...difference, label: labelOf(difference, context) };
 }
 
-function labelOf(difference: Difference, scene: Scene): Label {
-  const { hasFault, before, losses, nearest } = scene;
+function labelOf(difference: Difference, context: RuleContext): Label {
+  const { hasFault, before, losses, nearest } = context;
   if (difference.source) return difference.source === "retried effect" ? "repeated" : "new";
   // Only the state before the operation tells older data from its own.
   if ((!hasFault || before.size > 0) && losses.isLost(difference, nearest.state)) return "lost";
-  if (isRepeated(difference, scene)) return "repeated";
-  return isNew(difference, scene) ? "new" : "not applied";
+  if (isRepeated(difference, context)) return "repeated";
+  return isNew(difference, context) ? "new" : "not applied";
 }
 
-export function isRepeatedEffect(difference: Difference, scene: Scene): boolean {
-  const isEffect = scene.trial.reads[difference.read]?.promisedBy !== undefined;
-  return isEffect && difference.observed.length > Math.max(1, mostAt(difference, scene));
+export function isRepeatedEffect(difference: Difference, context: RuleContext): boolean {
+  const isEffect = context.trial.reads[difference.read]?.promisedBy !== undefined;
+  return isEffect && difference.observed.length > Math.max(1, mostAt(difference, context));
 }
 
 /** The most values that any control has at a place. */
-function mostAt(difference: Difference, { learned }: Scene): number {
+function mostAt(difference: Difference, { learned }: RuleContext): number {
   const counts = learned.controls.map(({ state }) => valuesAt(state, difference).length);
   return Math.max(difference.expected.length, ...counts);
 }
 
 /** An item is there more often than in any control, or a number has taken its step twice. */
-function isRepeated(difference: Difference, scene: Scene): boolean {
-  const signs = scene.signs.filter((one) => isWithin(one, difference));
-  if (signs.some((one) => isRefundedTwice(one, scene))) return true;
+function isRepeated(difference: Difference, context: RuleContext): boolean {
+  const failureSigns = context.failureSigns.filter((one) => isWithin(one, difference));
+  if (failureSigns.some((one) => isRefundedTwice(one, context))) return true;
   if (isItem(difference) && growthOf(difference) > 0) {
     // A log may have a further entry about the failure.
-    const notes = signs.filter((sign) =>
-      sign.observed.some((one) => one.type === "text" || reverses(one, scene.known(sign))),
+    const notes = failureSigns.filter((sign) =>
+      sign.observed.some((one) => one.type === "text" || reverses(one, context.known(sign))),
     );
     const noted = Math.max(
       0,
       ...[...Map.groupBy(notes, fieldOf).values()].map(({ length }) => length),
     );
-    const most = mostAt(difference, scene);
+    const most = mostAt(difference, context);
     return most > 0 && difference.observed.length - noted > most;
   }
-  const [from = 0, to = 0] = [scene.before, scene.after].map((one) =>
+  const [from = 0, to = 0] = [context.before, context.after].map((one) =>
     numberOf(valuesAt(one, difference)),
   );
   const isStep = difference.path.length > 0 && from !== to;
@@ -58,7 +58,7 @@ function isRepeated(difference: Difference, scene: Scene): boolean {
 }
 
 /** The trial has a value here that no control has, such as a fallback. */
-function isNew(difference: Difference, { known }: Scene): boolean {
+function isNew(difference: Difference, { known }: RuleContext): boolean {
   const { read, path, expected, observed } = difference;
   const isEmptyResult =
     read === resultRead && observed.every((one) => isEmpty(one) || one.text === "0");

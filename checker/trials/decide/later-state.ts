@@ -1,6 +1,6 @@
 // Two atomic calls can still leave a state that no control has. For example, each edit starts a job that indexes the current
 // title. After two quick edits, both jobs index the second title.
-import type { Observed } from "../compare/controls.ts";
+import type { ObservedTrial } from "../compare/controls.ts";
 import { type Difference, growthOf } from "../compare/differences.ts";
 import { placeholdersIn } from "../lines.ts";
 import {
@@ -14,10 +14,13 @@ import {
   placesIn,
 } from "../normalize/places.ts";
 import { lacking } from "../normalize/values.ts";
-import type { Scene } from "./scene.ts";
+import type { RuleContext } from "./rule-context.ts";
 
 /** Whether lists differ only in having the object's final state, where a control has the state between the two calls. */
-export function showsLaterState(all: readonly Difference[], { trial, learned }: Scene): boolean {
+export function showsLaterState(
+  all: readonly Difference[],
+  { trial, learned }: RuleContext,
+): boolean {
   if (!all.every(isInList)) return false;
   const { controls } = learned;
   const current = new Set(plainData(trial));
@@ -58,6 +61,6 @@ function keyOf({ path }: Location): string[] {
 }
 
 /** The data outside all lists. */
-function plainData({ state }: Observed): string[] {
+function plainData({ state }: ObservedTrial): string[] {
   return placesIn(state).flatMap((one) => (isInList(one) ? [] : dataOf(one, one.values)));
 }

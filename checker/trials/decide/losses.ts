@@ -1,5 +1,5 @@
 // Work that stops halfway may mix the legal states, but it must not lose what all of them have.
-import { isRefused, type Observed } from "../compare/controls.ts";
+import { isRefused, type ObservedTrial } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
 import {
   dataOf,
@@ -12,26 +12,30 @@ import {
   valuesAt,
 } from "../normalize/places.ts";
 import { isContainer, textOf } from "../normalize/values.ts";
-import { type Ground, type Losses, once } from "./scene.ts";
+import { type Losses, once, type PairContext } from "./rule-context.ts";
 
 /** The datum of a read that finds its object, which may have no other comparable value. */
 const presence = "(present)";
 
-export function lossesIn(trial: Observed, controls: readonly Observed[], ground: Ground): Losses {
-  const own = once(() => dataByField(trial, ground));
+export function lossesIn(
+  trial: ObservedTrial,
+  controls: readonly ObservedTrial[],
+  pairContext: PairContext,
+): Losses {
+  const own = once(() => dataByField(trial, pairContext));
   const shown = once(() => new Set([...own().values()].flat()));
   /** For each control, by field: the data that the trial lacks there. */
   const absent = once(() =>
     controls.map((one) => {
       const state = new Map([...one.state].filter(([read]) => trial.state.has(read)));
-      return absentFrom(dataByField({ ...one, state }, ground), own());
+      return absentFrom(dataByField({ ...one, state }, pairContext), own());
     }),
   );
   const everywhere = once(() => absent().map((one) => new Set([...one.values()].flat())));
   const isInNone = (datum: string) => everywhere().every((all) => all.has(datum));
   const missingIn = ({ read, path }: Difference, nearest: State) =>
     placesWithin(nearest, { read, path: isRefused(trial, read) ? [] : path }).flatMap((place) =>
-      dataIn(place, ground)
+      dataIn(place, pairContext)
         .filter((datum) => absent().some((one) => one.get(fieldOf(place))?.includes(datum)))
         .filter(isInNone)
         .map((datum) => ({ place, datum, isShown: shown().has(datum) })),
@@ -39,7 +43,7 @@ export function lossesIn(trial: Observed, controls: readonly Observed[], ground:
   return {
     shows: (mark) => shown().has(mark),
     isLost: (difference, nearest) =>
-      lacksOldItem(difference, trial, controls, ground) ||
+      lacksOldItem(difference, trial, controls, pairContext) ||
       missingIn(difference, nearest).some(
         ({ place, datum, isShown }) =>
           datum.startsWith("‹") &&
@@ -56,9 +60,9 @@ export function lossesIn(trial: Observed, controls: readonly Observed[], ground:
 /** Whether an item is missing that all controls have alike. In a missing object, an item with a varying field may be generated. */
 function lacksOldItem(
   difference: Difference,
-  trial: Observed,
-  controls: readonly Observed[],
-  { learned: { varying } }: Ground,
+  trial: ObservedTrial,
+  controls: readonly ObservedTrial[],
+  { learned: { varying } }: PairContext,
 ): boolean {
   const first = controls[0]?.state ?? new Map();
   return placesWithin(first, difference).some(
@@ -70,7 +74,7 @@ function lacksOldItem(
   );
 }
 
-function dataIn(place: Located, { isExempt, isIgnored }: Ground): string[] {
+function dataIn(place: Located, { isExempt, isIgnored }: PairContext): string[] {
   const { read, path, values } = place;
   if (path.length === 0) return [presence];
   const counted = values.filter(
@@ -80,16 +84,18 @@ function dataIn(place: Located, { isExempt, isIgnored }: Ground): string[] {
   return mayBeMissing ? [] : dataOf(place, counted);
 }
 
-function dataByField(one: Observed, ground: Ground): Map<string, string[]> {
+function dataByField(one: ObservedTrial, pairContext: PairContext): Map<string, string[]> {
   // An error may repeat the name of what is lost, but the record of a failed job still has its data.
   const isData = (place: Located) =>
     !isRefused(one, place.read) ||
     (place.path.length > 0 &&
-      ground.learned.controls.some(
+      pairContext.learned.controls.some(
         (control) => !isRefused(control, place.read) && valuesAt(control.state, place)[0],
       ));
   const fields = [...Map.groupBy(placesIn(one.state).filter(isData), fieldOf)];
-  return new Map(fields.map(([field, all]) => [field, all.flatMap((one) => dataIn(one, ground))]));
+  return new Map(
+    fields.map(([field, all]) => [field, all.flatMap((one) => dataIn(one, pairContext))]),
+  );
 }
 
 function absentFrom(

@@ -1,6 +1,6 @@
 // A batch that fails between two commits leaves some fields as they were, and others as it wrote them. Each point of failure
 // leaves another state, but all have one cause.
-import type { Observed } from "../compare/controls.ts";
+import type { ObservedTrial } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
 import { originalOf } from "../lines.ts";
 import {
@@ -15,11 +15,11 @@ import {
   valuesAt,
 } from "../normalize/places.ts";
 import { aList, anObject, countOf, numberOf, textOf, type Values } from "../normalize/values.ts";
-import type { Labelled } from "./labels.ts";
-import type { Scene } from "./scene.ts";
+import type { LabelledDifference } from "./labels.ts";
+import type { RuleContext } from "./rule-context.ts";
 
 /** The operation that got an error. If two did, the state does not say which one is incomplete. */
-export function failedOperation({ trial, pair, plan }: Scene): string | undefined {
+export function failedOperation({ trial, pair, plan }: RuleContext): string | undefined {
   const [failed, other] = new Set(
     trial.calls.flatMap(({ outcome, slot }) => (outcome === "error" ? pair.operations[slot] : [])),
   );
@@ -27,8 +27,8 @@ export function failedOperation({ trial, pair, plan }: Scene): string | undefine
 }
 
 /** Whether the trial is as in one of the `legal` states at this place, or between them. */
-export function isHalfway(difference: Labelled, legal: readonly Scene[]): boolean {
-  const { trial, learned } = legal[0] as Scene;
+export function isHalfway(difference: LabelledDifference, legal: readonly RuleContext[]): boolean {
+  const { trial, learned } = legal[0] as RuleContext;
   const { read, path, label } = difference;
   if (label === "lost" || trial.reads[read]?.isStrict) return false;
   const overlaps = (one: Location) => isWithin(one, difference) || isWithin(difference, one);
@@ -91,7 +91,11 @@ function rowsIn(state: State, field: Location): number {
 }
 
 /** Whether a control has the object or the list that a difference is in. An object may omit a list that is empty. */
-function hasOwnerOf(difference: Difference, { state, reads }: Observed, trial: Observed): boolean {
+function hasOwnerOf(
+  difference: Difference,
+  { state, reads }: ObservedTrial,
+  trial: ObservedTrial,
+): boolean {
   if (placeAt(state, parentOf(difference))) return true;
   const [old, own] = [state, trial.state].map((one) =>
     placeAt(one, parentOf(parentOf(difference))),

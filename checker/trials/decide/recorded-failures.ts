@@ -1,5 +1,5 @@
 // An application may record that it gave up. That may explain the work which it left undone, but no damage to older data.
-import type { Observed } from "../compare/controls.ts";
+import type { ObservedTrial } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
 import { suggests } from "../normalize/names.ts";
 import {
@@ -18,12 +18,16 @@ import {
   valuesAt,
 } from "../normalize/places.ts";
 import { countOf, isContainer, isEmpty, isWord, lacking, type Value } from "../normalize/values.ts";
-import type { Ground, Scene } from "./scene.ts";
+import type { PairContext, RuleContext } from "./rule-context.ts";
 
 /** The words, errors and refunds that no control has in their fields. Any text in a field that is usually empty may be an error. A refund is an entry with the opposite amount. */
-export function signsIn(trial: Observed, nearest: Observed, ground: Ground): Difference[] {
-  const { known, learned, plan, isIgnored } = ground;
-  const isSign = (place: Located, value: Value) =>
+export function failureSignsIn(
+  trial: ObservedTrial,
+  nearest: ObservedTrial,
+  pairContext: PairContext,
+): Difference[] {
+  const { known, learned, plan, isIgnored } = pairContext;
+  const isFailureSign = (place: Located, value: Value) =>
     isWord(value) ||
     (value.type === "text" && !isEmpty(value) && known(place).every(isEmpty)) ||
     reverses(
@@ -39,7 +43,7 @@ export function signsIn(trial: Observed, nearest: Observed, ground: Ground): Dif
     if (!isCompared || path.length === 0 || isItem(place)) return [];
     const expected = lacking(valuesAt(nearest.state, place), values);
     return values
-      .filter((value) => countOf(known(place), value) === 0 && isSign(place, value))
+      .filter((value) => countOf(known(place), value) === 0 && isFailureSign(place, value))
       .map((value) => ({ read, path, expected, observed: [value] }))
       .filter((one) => !isIgnored(one));
   });
@@ -50,8 +54,11 @@ export function reverses({ number }: Value, debits: readonly Value[]): boolean {
 }
 
 /** Whether all new values of a difference are signs. */
-export function isSign(difference: Difference, { signs }: Pick<Scene, "signs">): boolean {
-  const own = signs.filter((one) => fieldOf(one) === fieldOf(difference));
+export function isFailureSign(
+  difference: Difference,
+  { failureSigns }: Pick<RuleContext, "failureSigns">,
+): boolean {
+  const own = failureSigns.filter((one) => fieldOf(one) === fieldOf(difference));
   const added = lacking(difference.observed, difference.expected);
   return (
     added.length > 0 &&
@@ -63,7 +70,7 @@ export function isSign(difference: Difference, { signs }: Pick<Scene, "signs">):
 }
 
 /** Whether a sign is an amount that has more refunds than the operation has debits. */
-export function isRefundedTwice(sign: Difference, { trial, before }: Scene): boolean {
+export function isRefundedTwice(sign: Difference, { trial, before }: RuleContext): boolean {
   const countIn = (state: State, amount: number) =>
     valuesAt(state, sign).filter(({ number }) => number === amount).length;
   const refund = Number(sign.observed[0]?.number);
@@ -74,11 +81,11 @@ export function isRefundedTwice(sign: Difference, { trial, before }: Scene): boo
 }
 
 /** Whether an older value is gone, and the operation's own value has not taken its place. Undone work would have kept it. */
-export function replacesOldData(difference: Difference, scene: Scene): boolean {
-  const { trial, before, after, learned, signs } = scene;
+export function replacesOldData(difference: Difference, context: RuleContext): boolean {
+  const { trial, before, after, learned, failureSigns } = context;
   const list = isItem(difference) ? [parentOf(difference)] : [];
   return [...list, ...placesWithin(before, difference)].some((place) => {
-    if (learned.varying.has(fieldOf(place)) || signs.some((one) => isWithin(place, one)))
+    if (learned.varying.has(fieldOf(place)) || failureSigns.some((one) => isWithin(place, one)))
       return false;
     const [old = [], due = [], seen = []] = [before, after, trial.state].map((one) =>
       contentAt(one, place),

@@ -23,9 +23,9 @@ import {
   pathText,
 } from "../normalize/places.ts";
 import { valueRule } from "./accept-rules.ts";
-import type { Labelled } from "./labels.ts";
-import { isSign } from "./recorded-failures.ts";
-import type { Scene } from "./scene.ts";
+import type { LabelledDifference } from "./labels.ts";
+import { isFailureSign } from "./recorded-failures.ts";
+import type { RuleContext } from "./rule-context.ts";
 import { type Code, table } from "./table.ts";
 
 /** Earlier releases had more codes, and the baselines of their users have those. */
@@ -51,18 +51,23 @@ const responseKinds: Partial<Record<NonNullable<Difference["source"]>, string>> 
   results: "equal-results",
 };
 
-export function resultName(difference: Labelled, code: Code, scene: Scene): string {
-  const { pair, plan, partial, signs } = scene;
+export function resultName(
+  difference: LabelledDifference,
+  code: Code,
+  context: RuleContext,
+): string {
+  const { pair, plan, partial, failureSigns } = context;
   if (code === "partial-write") return `${code}, ${partial}`;
-  if (table[code].outcome === "finding") return findingName(difference, scene);
-  const { responseTo: read = difference.read } = scene.trial.reads[difference.read] ?? {};
-  const named = (code === "gave-up" && !isSign(difference, scene) && signs[0]) || difference;
-  const subject = code === "odd-response" ? readName({ read }, plan) : subjectOf(named, scene);
+  if (table[code].outcome === "finding") return findingName(difference, context);
+  const { responseTo: read = difference.read } = context.trial.reads[difference.read] ?? {};
+  const named =
+    (code === "gave-up" && !isFailureSign(difference, context) && failureSigns[0]) || difference;
+  const subject = code === "odd-response" ? readName({ read }, plan) : subjectOf(named, context);
   return `${code}, ${whoIn(pair, plan)}, ${subject}`;
 }
 
 /** A finding is named after its damage. */
-export function findingName(difference: Difference, { pair, plan }: Scene): string {
+export function findingName(difference: Difference, { pair, plan }: RuleContext): string {
   const { source } = difference;
   const kind = (source && responseKinds[source]) ?? damageOf(difference);
   const place = isOfResponse(difference) ? readName(difference, plan) : placeName(difference, plan);
@@ -125,11 +130,11 @@ export function isKnownFinding(
 }
 
 /** One field shows in many reads, so only its name counts. The text of an error differs from fault to fault. */
-function subjectOf(difference: Difference, scene: Scene): string {
+function subjectOf(difference: Difference, context: RuleContext): string {
   const { read, path } = difference;
-  if (path[0] !== ".body" || scene.trial.reads[read]?.isStrict)
-    return readName(difference, scene.plan);
+  if (path[0] !== ".body" || context.trial.reads[read]?.isStrict)
+    return readName(difference, context.plan);
   if (isItem(difference)) return listNameOf(difference);
   const name = nameOf(difference);
-  return (!suggests(name, "error") && valueRule(difference, scene)) || name;
+  return (!suggests(name, "error") && valueRule(difference, context)) || name;
 }

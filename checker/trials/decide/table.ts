@@ -4,9 +4,9 @@ import { damageOf, growthOf } from "../compare/differences.ts";
 import { isMissingEntry, isUnpromised } from "./best-effort.ts";
 import { doubtAbout, mayRepeat } from "./doubts.ts";
 import { isMixedRead, mayBeOverlappedWork } from "./interleavings.ts";
-import { isRepeatedEffect, type Labelled } from "./labels.ts";
-import { isSign, replacesOldData } from "./recorded-failures.ts";
-import type { Scene } from "./scene.ts";
+import { isRepeatedEffect, type LabelledDifference } from "./labels.ts";
+import { isFailureSign, replacesOldData } from "./recorded-failures.ts";
+import type { RuleContext } from "./rule-context.ts";
 
 /** A finding makes the run `invalid`, and an undecided result makes it `unknown`. A warning does not change the verdict. */
 export type Outcome = "finding" | "undecided" | "warning";
@@ -19,7 +19,9 @@ export type Row = {
   readonly advice: string;
 };
 
-type Rule = Row & { readonly applies: (difference: Labelled, scene: Scene) => unknown };
+type Rule = Row & {
+  readonly applies: (difference: LabelledDifference, context: RuleContext) => unknown;
+};
 
 export type Code =
   | "server-error"
@@ -55,7 +57,7 @@ export const table: Readonly<Record<Code, Rule>> = {
     example: "An edit gets status 404 during another edit.",
     advice:
       "If clients expect a rejection, add it to the operation's `rejected`. If they need a consistent read, use one statement or one snapshot",
-    applies: (one, scene) => one.source === "rejection" || isMixedRead(one, scene),
+    applies: (one, context) => one.source === "rejection" || isMixedRead(one, context),
   },
   "possible-repeat": {
     outcome: "undecided",
@@ -72,8 +74,9 @@ export const table: Readonly<Record<Code, Rule>> = {
     example: "A post exists, but the feed lacks it.",
     advice:
       "If it must be there, give the read `required: true`, or declare the effect. If a list may lack entries, give its read `required: false`",
-    applies: (one, scene) =>
-      !one.source && (isUnpromised(one, scene) ? growthOf(one) < 0 : isMissingEntry(one, scene)),
+    applies: (one, context) =>
+      !one.source &&
+      (isUnpromised(one, context) ? growthOf(one) < 0 : isMissingEntry(one, context)),
   },
   "unclear-state": {
     outcome: "undecided",
@@ -160,7 +163,7 @@ export const table: Readonly<Record<Code, Rule>> = {
     example: "An order has `state: failed`, and no tickets.",
     advice:
       "The application may have recorded that it gave up. If the work may only be late, add `drained`",
-    applies: (one, scene) => scene.signs[0] && !mayBeIntended(one, scene),
+    applies: (one, context) => context.failureSigns[0] && !mayBeIntended(one, context),
   },
   "new-value": {
     outcome: "undecided",
@@ -168,7 +171,8 @@ export const table: Readonly<Record<Code, Rule>> = {
     example: "A file has `preview: null`.",
     advice:
       "No control has that value, so it may be intended. If the work may only be late, add `drained`",
-    applies: ({ label }, { hasFault, signs }) => hasFault && (label === "new" || signs[0]),
+    applies: ({ label }, { hasFault, failureSigns }) =>
+      hasFault && (label === "new" || failureSigns[0]),
   },
   "partial-write": {
     outcome: "finding",
@@ -181,13 +185,13 @@ export const table: Readonly<Record<Code, Rule>> = {
   },
 };
 
-export function codeOf(difference: Labelled, scene: Scene): Code {
+export function codeOf(difference: LabelledDifference, context: RuleContext): Code {
   const codes = Object.keys(table) as Code[];
-  return codes.find((code) => table[code].applies(difference, scene)) ?? "illegal-state";
+  return codes.find((code) => table[code].applies(difference, context)) ?? "illegal-state";
 }
 
 /** Undone work explains none of these. */
-function mayBeIntended(difference: Labelled, scene: Scene): boolean {
+function mayBeIntended(difference: LabelledDifference, context: RuleContext): boolean {
   const isNewNumber = difference.label === "new" && damageOf(difference) === "wrong-number";
-  return isNewNumber || isSign(difference, scene) || replacesOldData(difference, scene);
+  return isNewNumber || isFailureSign(difference, context) || replacesOldData(difference, context);
 }

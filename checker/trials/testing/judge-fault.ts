@@ -53,5 +53,5 @@ export function judgeFault(
   });
   const deviation = deviationOf(snapshots, { outcome: "error" }, { accept });
   if (deviation === undefined) return "legal";
-  return deviation.doubt ? deviation.rulings[0].code : "wrong";
+  return deviation.doubt ? deviation.results[0].code : "wrong";
 }

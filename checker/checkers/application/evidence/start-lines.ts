@@ -33,10 +33,10 @@ export type StartLine = {
   readonly isOfHost?: boolean;
 };
 
-type Standing = { status: "held" | "broken" | "undecided" | "untested"; reason?: string };
+type StartStatus = { status: "held" | "broken" | "undecided" | "untested"; reason?: string };
 
 /** A write is `broken` if two of its kills failed with a control between them, and all controls between them passed. */
-export function standingOfStart(name: string, boots: readonly StartLine[]): Standing {
+export function statusOfStart(name: string, boots: readonly StartLine[]): StartStatus {
   const own = boots.filter(({ write }) => write === name);
   const failed = own.filter(({ problem }) => problem !== undefined);
   const blamed = failed.filter(({ isKilled, isOfHost }) => isKilled && !isOfHost);

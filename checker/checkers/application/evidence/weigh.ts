@@ -62,10 +62,10 @@ function raise(row: Doubt, object: LookedUp, run: RunFacts): Raised | undefined 
 }
 
 /** Any but the first two names the doubt for which the check skips the object. */
-export type Standing =
+export type LookupStatus =
   "holds" | "unsettled" | "no-control" | "no-result" | "no-session" | "no-proof";
 
-const standings: Readonly<Record<string, Standing>> = {
+const statuses: Readonly<Record<string, LookupStatus>> = {
   "unknown-and-never-absent": "no-control",
   "in-a-lost-session": "no-session",
   "inferred-and-unproven": "no-proof",
@@ -80,13 +80,13 @@ const noFacts: RunFacts = {
 };
 
 /** Tells the run that polls an object whether to wait for it. `calls` are those of the lookup, in call order. */
-export function standingOf(
+export function lookupStatusOf(
   lookup: Lookup,
   calls: readonly RecordedCall[],
   rules: LookupsLine["rules"],
-): Standing {
+): LookupStatus {
   const weighed = weigh({ lookup, calls, rules, others: [], rejected: [] }, noFacts, skipping);
   const [doubt] = weighed.doubts;
-  if (doubt) return standings[doubt.code] ?? "no-result";
+  if (doubt) return statuses[doubt.code] ?? "no-result";
   return weighed.wrong || lookup.error !== undefined ? "unsettled" : "holds";
 }

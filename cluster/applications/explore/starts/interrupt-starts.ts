@@ -4,7 +4,7 @@ import {
   type StartLine,
   type StartWrite,
   type StartWritesLine,
-  standingOfStart,
+  statusOfStart,
 } from "porcupine-ts/internal";
 import { type JournalLine, nemesisLine } from "../../../../workloads/src/clients/recorder.ts";
 import { edgeName } from "../../../interfaces/calls.ts";
@@ -51,7 +51,7 @@ export async function interruptStarts(options: StartOptions): Promise<void> {
     if (!(await boot(write))) return;
     // A failure gets one chance to recur even after the budget, because it would otherwise leave the run undecided.
     for (let count = 0; count < (hasTime() ? repeatsMax : 1); count++) {
-      if (standingOfStart(write.name, boots).status !== "undecided") break;
+      if (statusOfStart(write.name, boots).status !== "undecided") break;
       onProgress(`${write.name}: the boot failed, so a control and another trial follow`);
       if (!((await boot()) && (await boot(write)))) return;
     }

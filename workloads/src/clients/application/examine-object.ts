@@ -1,10 +1,10 @@
 import {
   type Lookup,
   type LookupsLine,
+  lookupStatusOf,
   messageOf,
   namedFields,
   precedes,
-  standingOf,
 } from "porcupine-ts/internal";
 import type { LookupResponse } from "../../../../cluster/interfaces/custom-operations.ts";
 import {
@@ -91,7 +91,7 @@ export function examine(
   if (!seen.isUnauthorized || !all[0]?.eventually.sendsToken) return examined;
   // The status may be about the token, so it counts only where the object's own checks ask for it.
   const isAsked = all.some(({ eventually }) => eventually.statuses.includes(401));
-  return isAsked && standingOf(examined, calls, rules) !== "unsettled"
+  return isAsked && lookupStatusOf(examined, calls, rules) !== "unsettled"
     ? examined
     : { ...lookup, error: seen.summary };
 }

@@ -5,7 +5,7 @@
 // `{ request: "GET /shows/k1", calls: [4, 9], holds: [4] }`. That is wrong if call 9 was acknowledged, and began after call 4 ended.
 
 import type { Op } from "porcupine-ts";
-import { failedCalls, type Lookup, type LookupRule, standingOf } from "porcupine-ts/internal";
+import { failedCalls, type Lookup, type LookupRule, lookupStatusOf } from "porcupine-ts/internal";
 import type { RunCheck } from "../../../../cluster/interfaces/command-checks.ts";
 import type {
   CustomOperations,
@@ -317,7 +317,7 @@ export class Lookups {
   #isDue(object: CalledObject): boolean {
     const lookup = this.#recorded.get(object);
     if (lookup?.calls.length !== object.calls.length) return true;
-    return standingOf(lookup, object.calls, this.#rules) === "unsettled";
+    return lookupStatusOf(lookup, object.calls, this.#rules) === "unsettled";
   }
 
   #hasFailed(object: CalledObject): boolean {
@@ -351,7 +351,7 @@ export class Lookups {
       if (ignoresObject(one, seen)) this.#learn(one.f, { isAlwaysTrue: true });
     const lookup = this.#withEvidence(object, examined, seen);
     const mayBeDuplicate = calls.some(({ found }) => found?.after[0]);
-    if (standingOf(lookup, calls, rules) === "holds" && !mayBeDuplicate) return lookup;
+    if (lookupStatusOf(lookup, calls, rules) === "holds" && !mayBeDuplicate) return lookup;
     if (this.#isDue(object)) this.#progress.noteAmounts(object, seen);
     const failed = failedCalls({ lookup, calls, rules, others: [], rejected: [] }) as MadeCall[];
     const { status, body } = Object(seen.values);
@@ -371,7 +371,7 @@ export class Lookups {
   /** Adds what the response shows about calls without a result, and about whose object it is. */
   #withEvidence(object: CalledObject, examined: Lookup, seen: LookupResponse): Lookup {
     let lookup = { ...examined, ...ruleOutCalls(object, examined, seen) };
-    if (standingOf(lookup, object.calls, this.#rules) === "unsettled")
+    if (lookupStatusOf(lookup, object.calls, this.#rules) === "unsettled")
       lookup = { ...lookup, ...findRecreation(object, this.#objects, seen, this.#rules) };
     return { ...lookup, ...this.#scopes.weigh(object, lookup, seen, this.#rules) };
   }

@@ -1,4 +1,9 @@
-import { type Lookup, type LookupRule, type LookupsLine, standingOf } from "porcupine-ts/internal";
+import {
+  type Lookup,
+  type LookupRule,
+  type LookupsLine,
+  lookupStatusOf,
+} from "porcupine-ts/internal";
 import type { LookupResponse } from "../../../../cluster/interfaces/custom-operations.ts";
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
 import {
@@ -63,7 +68,7 @@ export class ScopeEvidence {
     // Without a login, nothing shows that the system has replaced a session.
     if (!isScopeGuessed)
       return scope === "session" && seen.session === undefined ? { isOtherSession: true } : {};
-    const standing = standingOf(lookup, calls, rules);
+    const status = lookupStatusOf(lookup, calls, rules);
     const isConfirmed = calls.every(({ f }) => this.facts.get(f)?.isScopeConfirmed);
     const otherwise = isConfirmed ? null : this.#standingInOtherScope(object, seen, rules);
     const isVisible = (call: MadeCall) =>
@@ -77,14 +82,14 @@ export class ScopeEvidence {
           (call) => isVisible(call) && (otherwise === "unsettled" || showsOwnValue(call, seen)),
         )
       : otherwise === "unsettled";
-    if (standing === "holds" && isProven)
+    if (status === "holds" && isProven)
       for (const { f } of calls) this.learn(f, { isScopeConfirmed: true });
     const held = calls.filter(
       ({ invocation, completion }) =>
         completion?.type === "ok" && lookup.holds.includes(invocation.index),
     );
     this.#witnesses.push(...held);
-    if (standing !== "unsettled")
+    if (status !== "unsettled")
       return isShared ? { isAssumedShared: true } : this.#sharedRequest(calls[0] as MadeCall);
     const isOtherSession = calls.some(
       (call) =>
@@ -111,7 +116,7 @@ export class ScopeEvidence {
     const old = read(first);
     const seesWrite = showsContent(object, old);
     const mayBeAnonymous = first.mayBeAnonymous && !seesWrite;
-    const isUnsettled = standingOf(old, object.calls, rules) === "unsettled";
+    const isUnsettled = lookupStatusOf(old, object.calls, rules) === "unsettled";
     // A declared `absent` may be false for the 404 that strangers get.
     const isMissing = isUnsettled && (old.isAbsent === true || statusOf(first) === 404);
     // A lost session would also confirm every deletion.
@@ -210,13 +215,13 @@ export class ScopeEvidence {
     calls.sort((a, b) => a.invocation.index - b.invocation.index);
     const other = { ...object, calls };
     const lookup = examine(other, seen, rules);
-    const standing = standingOf(lookup, calls, rules);
-    if (standing !== "unsettled") return standing;
+    const status = lookupStatusOf(lookup, calls, rules);
+    if (status !== "unsettled") return status;
     // After a deletion, the system may have ignored later calls, or reused the id.
     const isDeleted = lookup.isAbsent && !lookup.lacksOnlyItems && lookup.holds.length > 0;
     return isDeleted || findRecreation(other, this.#objects, seen, rules).recreated
       ? "no-result"
-      : standing;
+      : status;
   }
 }
 

@@ -1,12 +1,12 @@
-// What the rules may look at.
+// What the rules of `table.ts` may look at when they decide a difference.
 import type { IsIgnored } from "../compare/compare-states.ts";
-import type { Controlled, Observed } from "../compare/controls.ts";
+import type { Controlled, ObservedTrial } from "../compare/controls.ts";
 import { type Difference, differences } from "../compare/differences.ts";
 import { fieldOf, type Location, nameOf, placesIn, type State } from "../normalize/places.ts";
 import type { Values } from "../normalize/values.ts";
 
 /** What all trials of a pair share. */
-export type Ground = Controlled & {
+export type PairContext = Controlled & {
   readonly isIgnored: IsIgnored;
   readonly hasFault: boolean;
   /** The states without the first operation and with it. Empty if the pair has no such controls. */
@@ -30,12 +30,12 @@ export type Losses = {
 };
 
 /** One trial next to one of its legal states. */
-export type Scene = Ground & {
-  readonly trial: Observed;
-  readonly nearest: Observed;
+export type RuleContext = PairContext & {
+  readonly trial: ObservedTrial;
+  readonly nearest: ObservedTrial;
   readonly differences: readonly Difference[];
   /** The values with which the application may have recorded a failure. */
-  readonly signs: readonly Difference[];
+  readonly failureSigns: readonly Difference[];
   readonly losses: Losses;
   /** The operation that got an error, if the trial only mixes the legal states. */
   readonly partial?: string | undefined;
@@ -43,7 +43,9 @@ export type Scene = Ground & {
   readonly mayHaveFailed?: boolean;
 };
 
-export function groundOf(given: Pick<Ground, "pair" | "plan" | "learned" | "isIgnored">): Ground {
+export function pairContextOf(
+  given: Pick<PairContext, "pair" | "plan" | "learned" | "isIgnored">,
+): PairContext {
   const { orders, controls, varying } = given.learned;
   const hasFault = given.pair.kind === "sweep";
   const stateOf = (order: string): State => orders.get(order)?.[0].state ?? new Map();
