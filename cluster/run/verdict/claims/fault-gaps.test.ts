@@ -144,7 +144,7 @@ const cases: readonly {
     name: "a kind whose injection failed: what went wrong is told once, and no remedy for something else",
     records: [{ fault: "admin", effective: false, failure: "promote of n2 ended with 1" }],
     kinds: ["admin"],
-    reasons: [/^not-injected:order order-1 .*promote of n2 ended with 1$/],
+    reasons: [/^not-injected:order admin-1 .*promote of n2 ended with 1$/],
   },
   {
     name: "a pause unseen because the node was killed meanwhile",

@@ -154,7 +154,7 @@ t.test("with `restartAll: false`, an episode stops one service", async (t) => {
 t.test("an operator's action needs its key under `maintenance`", async (t) => {
   const actionsOf = (keys: Partial<Shape>) =>
     faultsIn(draw({ ...cluster, spares: ["n4"], ...keys })).filter(({ fault = "" }) =>
-      /membership|upgrade|order/.test(fault),
+      /membership|upgrade|admin/.test(fault),
     );
   const namesOf = (keys: Partial<Shape>) =>
     [...new Set(actionsOf(keys).map(({ as, to, order }) => as ?? to ?? order))].sort().join(" ");
