@@ -31,3 +31,8 @@ export function refuse(line: number, message: string, cause?: unknown): never {
   const options = cause === undefined ? undefined : { cause };
   throw new HistoryError(`line ${line}: ${message}`, { line }, options);
 }
+
+/** Throws the `HistoryError` of the op with this `index`. */
+export function refuseOp(index: number, message: string): never {
+  throw new HistoryError(`op ${index}: ${message}`, { index });
+}

@@ -1,6 +1,6 @@
 // What the checks know about a store with a change feed. All moments are indexes of the history, and a missing revision is NaN,
 // so that every comparison with it is false.
-import { HistoryError } from "../base/errors.ts";
+import { refuseOp } from "../base/errors.ts";
 import type { Exchange } from "../history/exchanges.ts";
 import type { Op } from "../history/history.ts";
 
@@ -142,10 +142,7 @@ export function sourcesOf({ key, value, end }: Read): Change[] {
 /** Throws for a line that no client may write. The store is never blamed for it. */
 export function refuseLine({ index, f }: Op, expected: string, got: unknown): never {
   const shown = JSON.stringify(got)?.slice(0, 200) ?? "nothing";
-  throw new HistoryError(
-    `op ${index}: the client wrote a malformed ${f}: expected ${expected}, got ${shown}`,
-    { index },
-  );
+  refuseOp(index, `the client wrote a malformed ${f}: expected ${expected}, got ${shown}`);
 }
 
 export function revisionIn(line: Op, revision: unknown): number {

@@ -1,4 +1,4 @@
-import { HistoryError } from "../base/errors.ts";
+import { refuseOp } from "../base/errors.ts";
 import { fieldsOf, isObject } from "../base/json.ts";
 import type { Op } from "../history/history.ts";
 import {
@@ -174,8 +174,8 @@ class WatchReader {
       ? key.deletions
       : (known.get(revision)?.slice(0, 1) ?? known.get(NaN) ?? []);
     if (one === undefined || other === undefined) return one;
-    const message = `op ${end.index}: the deletion of ${key.name} may be op ${one.write.call.index} or op ${other.write.call.index}. Delete a key only once, unless the responses and the events have revisions.`;
-    throw new HistoryError(message, { index: end.index });
+    const message = `the deletion of ${key.name} may be op ${one.write.call.index} or op ${other.write.call.index}. Delete a key only once, unless the responses and the events have revisions.`;
+    refuseOp(end.index, message);
   }
 
   #receive(change: Change, entry: Entry): void {

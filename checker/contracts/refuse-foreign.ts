@@ -1,4 +1,4 @@
-import { HistoryError } from "../base/errors.ts";
+import { refuseOp } from "../base/errors.ts";
 import type { Op } from "../history/history.ts";
 import type { Operation } from "../history/operation.ts";
 import { forms, type Operations, operationAt } from "../history/operations.ts";
@@ -16,7 +16,7 @@ export function refuseForeign(model: Model, operation: Operation): void {
   if (!isKnownTo(model, f)) refuseFunction(`model ${model.name}`, model.functions, { index, f });
   if (operation.input === undefined && model.needArgument?.includes(f)) refuseNoArgument(operation);
   const problem = model.malformed?.(operation);
-  if (problem !== undefined) throw new HistoryError(`op ${index}: ${problem}`, { index });
+  if (problem !== undefined) refuseOp(index, problem);
 }
 
 /** Like `refuseForeign`, but throws for the first unsupported row. Uses only the columns where they suffice. */
@@ -45,8 +45,8 @@ function refuseMissingArguments(names: readonly string[], operations: Operations
 }
 
 function refuseNoArgument({ index, f }: Operation): never {
-  const message = `op ${index}: expected a value in the invocation of ${f}, got none. Record the argument in "value".`;
-  throw new HistoryError(message, { index });
+  const advice = 'Record the argument in "value".';
+  refuseOp(index, `expected a value in the invocation of ${f}, got none. ${advice}`);
 }
 
 /** Completes a checker of operations in columns. It then rejects unsupported functions and missing arguments, and counts its parts. */
@@ -96,13 +96,13 @@ export function refuseFunction(
   { index, f }: Pick<Operation, "index" | "f">,
 ): never {
   if (f === transactionFunction) {
-    const message = `op ${index}: ${who} checks single operations, but this is a transaction. Use the transactions checker (whitewater check --checker transactions).`;
-    throw new HistoryError(message, { index });
+    const message = `${who} checks single operations, but this is a transaction. Use the transactions checker (whitewater check --checker transactions).`;
+    refuseOp(index, message);
   }
   const message =
-    `op ${index}: ${who} has no function "${f}", expected one of: ${known.join(", ")}. ` +
+    `${who} has no function "${f}", expected one of: ${known.join(", ")}. ` +
     `Rename it with whitewater check --map ${f}=${synonymOf(f, known) ?? "NAME"}, or skip it with --ignore ${f}.`;
-  throw new HistoryError(message, { index });
+  refuseOp(index, message);
 }
 
 const synonyms = [

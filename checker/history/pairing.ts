@@ -1,4 +1,4 @@
-import { HistoryError } from "../base/errors.ts";
+import { refuseOp } from "../base/errors.ts";
 import { foreignPart } from "../base/json.ts";
 import { int32Max, isCount } from "../base/numbers.ts";
 import type { Op } from "./history.ts";
@@ -49,25 +49,25 @@ export function pairLines<Call extends Pending>(
   const retired = new Set<number>();
   let position = 0;
   return (op) => {
-    if (op.index !== position) fail(op, `expected index ${position}, got ${op.index}`);
+    if (op.index !== position) refuseOp(op.index, `expected index ${position}, got ${op.index}`);
     position++;
     refuseForeignFields(op);
     if (op.process === "nemesis") return;
     if (retired.has(op.process)) {
-      fail(op, `process ${op.process} is used again after an info completion`);
+      refuseOp(op.index, `process ${op.process} is used again after an info completion`);
     }
     refuseForeignValue(op);
 
     const call = pending.get(op.process);
     if (op.type === "invoke") {
       if (call !== undefined) {
-        fail(op, `process ${op.process} invokes while op ${call.index} is pending`);
+        refuseOp(op.index, `process ${op.process} invokes while op ${call.index} is pending`);
       }
       pending.set(op.process, onCall(op, op.process));
       return;
     }
     if (call === undefined) {
-      fail(op, `process ${op.process} completes an operation that it never invoked`);
+      refuseOp(op.index, `process ${op.process} completes an operation that it never invoked`);
     }
     checkSameOperation(call, op);
     pending.delete(op.process);
@@ -116,25 +116,26 @@ function refuseForeignFields(op: Op): void {
 
 function refuseField(op: Op, expected: string, got: unknown): never {
   const seen = got === undefined ? "nothing" : (JSON.stringify(got) ?? typeof got);
-  fail(op, `expected ${expected}, got ${seen}`);
+  refuseOp(op.index, `expected ${expected}, got ${seen}`);
 }
 
 /** Values are compared by their JSON, so a value without a JSON form could be mistaken for another value. */
 function refuseForeignValue(op: Op): void {
   const foreign = foreignPart(op.value);
-  if (foreign !== null) fail(op, `expected a JSON value, got ${foreign}: write it as a string`);
+  if (foreign !== null)
+    refuseOp(op.index, `expected a JSON value, got ${foreign}: write it as a string`);
 }
 
 function checkSameOperation(invocation: Pending, completion: Op): void {
   if (completion.f !== invocation.f) {
-    fail(
-      completion,
+    refuseOp(
+      completion.index,
       `completes "${completion.f}", but op ${invocation.index} invoked a different function`,
     );
   }
   if (completion.key !== undefined && completion.key !== invocation.key) {
-    fail(
-      completion,
+    refuseOp(
+      completion.index,
       `completes key ${completion.key}, but op ${invocation.index} has a different key`,
     );
   }
@@ -164,8 +165,4 @@ export function outcomeOf({ type, error }: Op): Operation["outcome"] | null {
   if (type === "ok") return "ok";
   if (type === "fail") return isRefusal(error) ? "refused" : null;
   return error === "ErrMaybe" ? "maybe" : "open";
-}
-
-function fail(op: Op, message: string): never {
-  throw new HistoryError(`op ${op.index}: ${message}`, { index: op.index });
 }

@@ -1,4 +1,4 @@
-import { HistoryError } from "../base/errors.ts";
+import { refuseOp } from "../base/errors.ts";
 import { fieldsOf } from "../base/json.ts";
 import { isCount } from "../base/numbers.ts";
 import { hasAnswer } from "../checkers/evidence/reads.ts";
@@ -162,7 +162,7 @@ function isSame(one: Region, other: Region): boolean {
 function refuse(operations: Operations, row: number, expected: string): never {
   const { index, f, input } = operationAt(operations, row);
   const got = JSON.stringify(input)?.slice(0, 80) ?? f;
-  throw new HistoryError(`op ${index}: expected ${expected}, got ${got}`, { index });
+  refuseOp(index, `expected ${expected}, got ${got}`);
 }
 
 export function covers({ from, to }: Region, offset: number): boolean {

@@ -1,4 +1,4 @@
-import { HistoryError } from "../../base/errors.ts";
+import { refuseOp } from "../../base/errors.ts";
 import { fieldsOf } from "../../base/json.ts";
 import { formatCount, plural } from "../../base/plural.ts";
 import { accountFor, whyNoResult } from "../../contracts/accounting.ts";
@@ -162,6 +162,5 @@ function transferAt(operations: Operations, row: number): Transfer | null {
   const isName = (one: unknown) => typeof one === "string" || typeof one === "number";
   if (!isName(from) || !isName(to) || typeof amount !== "number") return null;
   if (Number.isSafeInteger(amount)) return { from: String(from), to: String(to), amount };
-  const index = operations.index[row] as number;
-  throw new HistoryError(`op ${index}: expected an integer amount, got ${amount}`, { index });
+  refuseOp(operations.index[row] as number, `expected an integer amount, got ${amount}`);
 }

@@ -1,4 +1,4 @@
-import { HistoryError } from "../../base/errors.ts";
+import { refuseOp } from "../../base/errors.ts";
 import { isObject } from "../../base/json.ts";
 import { plural } from "../../base/plural.ts";
 import { accountFor } from "../../contracts/accounting.ts";
@@ -97,8 +97,7 @@ function valuesOf({ f, index, input, output = null }: Operation): Map<string, Le
     // Drivers return 64-bit integers as strings.
     else if (typeof value === "string" && /^-?\d+$/.test(value)) values.set(name, BigInt(value));
     else if (value !== null || f === "increment") {
-      const message = `op ${index}: expected a number from ${f}, got ${JSON.stringify(value)}`;
-      throw new HistoryError(message, { index });
+      refuseOp(index, `expected a number from ${f}, got ${JSON.stringify(value)}`);
     }
   }
   return values;
@@ -108,8 +107,7 @@ function namesIn(responses: readonly Response[]): string[] {
   const names = new Set(responses.flatMap(({ values }) => [...values.keys()]));
   if (!names.has("") || names.size === 1) return [...names];
   const { index } = responses.find(({ values }) => values.has("")) as Response;
-  const message = `op ${index}: expected the name of the value, because other operations have named values`;
-  throw new HistoryError(message, { index });
+  refuseOp(index, "expected the name of the value, because other operations have named values");
 }
 
 /** Among the responses with one value, the increment that made it comes first. `repeat` is set if two made it. */

@@ -1,4 +1,4 @@
-import { HistoryError } from "../../base/errors.ts";
+import { refuseOp } from "../../base/errors.ts";
 import { grown } from "../../base/grown.ts";
 import { refuseFunction, transactionFunction } from "../../contracts/refuse-foreign.ts";
 import { SinkNames } from "../../history/names.ts";
@@ -45,7 +45,7 @@ export class TransactionsBuilder extends SinkNames implements OperationSink {
   readonly #strays = new Map<number, Int32Array>();
   #keyKind: KeyKind | null = null;
   /** The operation that determined the kind of keys. */
-  #observationsOf = 0;
+  #kindSetBy = 0;
 
   onCall(event: SinkEvent): number {
     const f = this.functions.list[event.f] ?? "";
@@ -56,10 +56,7 @@ export class TransactionsBuilder extends SinkNames implements OperationSink {
     const row = this.#addRow();
     if (event.key !== -1) this.#groups.push(this.keys.list[event.key] as string);
     if (this.#groups.length > 0 && this.#groups.length <= row) {
-      const { index } = event;
-      throw new HistoryError(`op ${index}: expected a key in all transactions or in none`, {
-        index,
-      });
+      refuseOp(event.index, "expected a key in all transactions or in none");
     }
     this.#index[row] = event.index;
     this.#process[row] = event.process;
@@ -87,9 +84,9 @@ export class TransactionsBuilder extends SinkNames implements OperationSink {
       this.#to[row] = this.#accesses;
       if (isSame) this.#accesses = end;
       if (this.#writesOf(row) < writes) {
-        const index = this.#index[row] as number;
-        const message = `op ${index}: expected the completion to repeat the writes of the invocation, but it has fewer. Record every micro-operation in both lines.`;
-        throw new HistoryError(message, { index });
+        const message =
+          "expected the completion to repeat the writes of the invocation, but it has fewer. Record every micro-operation in both lines.";
+        refuseOp(this.#index[row] as number, message);
       }
       this.#ending[row] = endings.committed;
       this.#return[row] = event.position;
@@ -211,11 +208,11 @@ export class TransactionsBuilder extends SinkNames implements OperationSink {
   #takeKind(kind: KeyKind, { index }: SinkEvent): void {
     if (this.#keyKind !== null) {
       const [own, other] = [this.#keyKind, kind];
-      const message = `op ${index}: expected keys of one kind, but op ${this.#observationsOf} uses ${own} and this op uses ${other}. Check them separately.`;
-      throw new HistoryError(message, { index });
+      const message = `expected keys of one kind, but op ${this.#kindSetBy} uses ${own} and this op uses ${other}. Check them separately.`;
+      refuseOp(index, message);
     }
     this.#keyKind = kind;
-    this.#observationsOf = index;
+    this.#kindSetBy = index;
   }
 
   #addWriter(row: number, version: number, { index }: SinkEvent, isCommitted: boolean): void {
@@ -227,8 +224,8 @@ export class TransactionsBuilder extends SinkNames implements OperationSink {
     const { versions } = this.values;
     const key = this.values.keyText(versions.first[version] ?? 0);
     const written = `value ${this.values.valueText(version)} is written to key ${key} again`;
-    const message = `op ${index}: ${written}, after op ${this.#index[before]}. Write each value at most once per key, so that a read identifies its writer.`;
-    throw new HistoryError(message, { index });
+    const message = `${written}, after op ${this.#index[before]}. Write each value at most once per key, so that a read identifies its writer.`;
+    refuseOp(index, message);
   }
 
   /** Stores a list that was read, either as a prefix of its key's trunk (which it may extend) or separately. */
@@ -265,7 +262,7 @@ export class TransactionsBuilder extends SinkNames implements OperationSink {
   }
 
   #refuseValue(got: string, { index }: SinkEvent): never {
-    const message = `op ${index}: expected a transaction like [["append",3,1],["r",3,null]] or [["w",3,1]], got ${got}`;
-    throw new HistoryError(message, { index });
+    const message = `expected a transaction like [["append",3,1],["r",3,null]] or [["w",3,1]], got ${got}`;
+    refuseOp(index, message);
   }
 }

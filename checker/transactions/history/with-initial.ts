@@ -1,4 +1,4 @@
-import { HistoryError } from "../../base/errors.ts";
+import { HistoryError, refuseOp } from "../../base/errors.ts";
 import { grown } from "../../base/grown.ts";
 import { canonicalJson } from "../../base/json.ts";
 import { access, endings, nothing, type Transactions } from "./transactions.ts";
@@ -25,8 +25,8 @@ export function withInitial(transactions: Transactions, initial: unknown): Trans
           value[at] = versions.intern(key[at] as number, missing);
       } else if (valueText(version) === initialText) {
         if (kind[at] === access.write) {
-          const message = `op ${index[row]}: the initial value ${initialText} is written to key ${transactions.keyText(key[at] as number)}. Write other values, so that a read identifies its writer.`;
-          throw new HistoryError(message, { index: index[row] as number });
+          const message = `the initial value ${initialText} is written to key ${transactions.keyText(key[at] as number)}. Write other values, so that a read identifies its writer.`;
+          refuseOp(index[row] as number, message);
         }
         value[at] = nothing;
       }

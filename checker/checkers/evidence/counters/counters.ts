@@ -1,4 +1,4 @@
-import { HistoryError } from "../../../base/errors.ts";
+import { refuseOp } from "../../../base/errors.ts";
 import { commonDivisor, countWhile, haveExactSums } from "../../../base/numbers.ts";
 import { type Operations, outcomes, valueAt } from "../../../history/operations.ts";
 import type { Allowance } from "../allowance.ts";
@@ -58,9 +58,8 @@ export class CounterTimeline {
   amountOf(add: number): number {
     const amount = valueAt(this.#operations.values, this.#operations.input, add);
     if (Number.isSafeInteger(amount)) return amount as number;
-    const index = this.#operations.index[add] ?? 0;
     const got = JSON.stringify(amount) ?? "none";
-    throw new HistoryError(`op ${index}: expected an integer as the amount, got ${got}`, { index });
+    refuseOp(this.#operations.index[add] ?? 0, `expected an integer as the amount, got ${got}`);
   }
 
   /** NaN if the read did not return an integer. */
