@@ -1,7 +1,7 @@
 import { components } from "../transactions/graph/components.ts";
 import { partOf } from "../transactions/graph/derived-graphs.ts";
 import { dependencies, type Graph, GraphBuilder } from "../transactions/graph/graph.ts";
-import { shortestCycle } from "../transactions/graph/shortest-way.ts";
+import { shortestCycleIn } from "../transactions/graph/shortest-way.ts";
 import type { Call } from "./calls.ts";
 import type { Log } from "./log.ts";
 import type { Entry } from "./messages.ts";
@@ -24,9 +24,7 @@ export function checkCycles(log: Log, found: Violations): void {
       found.note("readCycles");
       continue;
     }
-    const part = partOf(graph, component, wr);
-    const steps = shortestCycle(part.graph).map(({ from, to }) => {
-      const [writer = 0, reader = 0] = [part.vertices[from], part.vertices[to]];
+    const steps = shortestCycleIn(graph, component, wr).map(({ from: writer, to: reader }) => {
       const entry = reads[reader]?.find(({ message }) => message.send === transactions[writer]);
       const { message, offset } = entry as Entry;
       return { message, offset, by: transactions[reader] as Call };

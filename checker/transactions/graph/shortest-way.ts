@@ -1,3 +1,4 @@
+import { partOf } from "./derived-graphs.ts";
 import type { Graph } from "./graph.ts";
 
 /** One transaction follows another, and why. */
@@ -93,4 +94,15 @@ export function shortestCycle(graph: Graph): readonly Step[] {
   }
   if (shortest === null) throw new Error("a strongly connected graph must have a cycle");
   return shortest;
+}
+
+/** Like `shortestCycle`, for one strongly connected component over the edges of the kinds in `mask`. */
+export function shortestCycleIn(graph: Graph, component: Int32Array, mask: number): Step[] {
+  const { graph: part, vertices } = partOf(graph, component, mask);
+  const inGraph = (vertex: number): number => vertices[vertex] as number;
+  return shortestCycle(part).map(({ from, kind, to }) => ({
+    from: inGraph(from),
+    kind,
+    to: inGraph(to),
+  }));
 }

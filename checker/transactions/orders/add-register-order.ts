@@ -1,8 +1,7 @@
 import { addAllPairs } from "../graph/add-all-pairs.ts";
 import { components } from "../graph/components.ts";
-import { partOf } from "../graph/derived-graphs.ts";
 import { dependencies, type Graph, GraphBuilder } from "../graph/graph.ts";
-import { shortestCycle } from "../graph/shortest-way.ts";
+import { shortestCycleIn } from "../graph/shortest-way.ts";
 import type { Roles } from "../history/roles.ts";
 import { access, endings, nothing, type Transactions } from "../history/transactions.ts";
 import { type AssumptionName, assumptions } from "./assumptions.ts";
@@ -65,9 +64,8 @@ export function addRegisterOrder(
         first < versions.count ? (versions.first[first] as number) : first - versions.count;
       if (bad.has(key)) continue;
       bad.add(key);
-      const part = partOf(order, component, 1);
-      const cycle = shortestCycle(part.graph).map(({ from }) => part.vertices[from] as number);
-      const own = cycle.map((vertex) => (vertex < versions.count ? vertex : nothing));
+      const cycle = shortestCycleIn(order, component, 1);
+      const own = cycle.map(({ from }) => (from < versions.count ? from : nothing));
       cyclic.push({ key, versions: own, assumed: inOrder.slice(0, place + 1) });
     }
     for (const pair of pairs) if (!bad.has(pair.key)) accepted.push(pair);

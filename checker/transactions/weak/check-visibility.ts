@@ -3,9 +3,8 @@ import { nameOf, readAt, shorten } from "../explanation/describe-transaction.ts"
 import { explainMeeting, explainStep } from "../explanation/explain-step.ts";
 import type { Dependency } from "../explanation/isolation-anomaly.ts";
 import { components } from "../graph/components.ts";
-import { partOf } from "../graph/derived-graphs.ts";
 import { dependencies, type Graph, GraphBuilder } from "../graph/graph.ts";
-import { ShortestWays, type Step, shortestCycle } from "../graph/shortest-way.ts";
+import { ShortestWays, type Step, shortestCycleIn } from "../graph/shortest-way.ts";
 import type { Roles } from "../history/roles.ts";
 import type { Transactions } from "../history/transactions.ts";
 import type { Level } from "../levels.ts";
@@ -79,13 +78,7 @@ export function checkVisibility(
   const every = ww | wr | process | overwritten;
   const [component] = components(orders, every);
   if (component === undefined) return "valid";
-  const { graph: part, vertices } = partOf(orders, component, every);
-  const steps = shortestCycle(part).map(({ from, kind, to }) => ({
-    from: vertices[from] as number,
-    kind,
-    to: vertices[to] as number,
-  }));
-  return explainCycle(input, seeing, steps, hidden);
+  return explainCycle(input, seeing, shortestCycleIn(orders, component, every), hidden);
 }
 
 function pathOf(seeing: Graph, { visible, reader }: Hidden): readonly Step[] {

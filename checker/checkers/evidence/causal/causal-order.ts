@@ -1,11 +1,10 @@
 import { type Operations, outcomes } from "../../../history/operations.ts";
 import { components } from "../../../transactions/graph/components.ts";
-import { partOf } from "../../../transactions/graph/derived-graphs.ts";
 import { dependencies, type Graph, GraphBuilder } from "../../../transactions/graph/graph.ts";
 import {
   ShortestWays,
   type Step,
-  shortestCycle,
+  shortestCycleIn,
 } from "../../../transactions/graph/shortest-way.ts";
 import { endings, type Transactions } from "../../../transactions/history/transactions.ts";
 import type { SearchLimits } from "../../../transactions/search/find-order.ts";
@@ -132,13 +131,7 @@ function findUnlisted(
 
 function findCycle(graph: Graph): Step[] | null {
   const component = components(graph, ww | wr | process).at(-1);
-  if (component === undefined) return null;
-  const { graph: part, vertices } = partOf(graph, component, ww | wr | process);
-  return shortestCycle(part).map(({ from, kind, to }) => ({
-    from: vertices[from] ?? 0,
-    kind,
-    to: vertices[to] ?? 0,
-  }));
+  return component === undefined ? null : shortestCycleIn(graph, component, ww | wr | process);
 }
 
 /** The rows that the steps lead to. Consecutive steps of one client count as one, to keep the evidence short. */
