@@ -1,7 +1,7 @@
 import { type DependencyName, dependencies } from "../graph/graph.ts";
 import type { Step } from "../graph/shortest-way.ts";
 import type { Roles } from "../history/roles.ts";
-import { access, nothing, type Transactions } from "../history/transactions.ts";
+import { access, lastSeen, ownerOf, type Transactions } from "../history/transactions.ts";
 import { nameOf, readAt, shorten, versionValue } from "./describe-transaction.ts";
 import type { Dependency } from "./isolation-anomaly.ts";
 
@@ -125,21 +125,11 @@ function* meetingsOf(
   }
 }
 
-/** The version that a read showed. For a list, this is its last element. */
-function lastSeen({ keyKind, key, value, strays, trunks }: Transactions, at: number): number {
-  const seen = value[at] as number;
-  if (keyKind !== "list-append") return seen;
-  return (strays.get(at) ?? trunks[key[at] as number]?.elements)?.[seen - 1] ?? nothing;
-}
-
 /** The index of the transaction that first read the element appended at `at`; null if none did. */
 function witnessOf(transactions: Transactions, at: number): number | null {
-  const { place, value, key, trunks, count, from, to, index } = transactions;
+  const { place, value, key, trunks, index } = transactions;
   const shown = place[value[at] as number] ?? -1;
   if (shown === -1) return null;
   const reader = trunks[key[at] as number]?.shownBy[shown] as number;
-  for (let t = 0; t < count; t++) {
-    if ((from[t] as number) <= reader && reader < (to[t] as number)) return index[t] as number;
-  }
-  return null;
+  return index[ownerOf(transactions, reader)] as number;
 }

@@ -1,4 +1,4 @@
-import { access, endings, nothing, type Transactions } from "../history/transactions.ts";
+import { access, elementAt, endings, nothing, type Transactions } from "../history/transactions.ts";
 import type { IsolationFinding } from "./finding.ts";
 
 /**
@@ -88,13 +88,4 @@ function shows(transactions: Transactions, read: number, version: number): boole
   if (stray !== undefined) return stray.includes(version);
   const at = place[version] as number;
   return at !== -1 && at < seen;
-}
-
-/** A version of a list that was read. */
-export function elementAt(
-  { key, strays, trunks }: Transactions,
-  read: number,
-  place: number,
-): number | undefined {
-  return (strays.get(read) ?? trunks[key[read] as number]?.elements)?.[place];
 }

@@ -1,6 +1,5 @@
 import type { Roles } from "../history/roles.ts";
-import { access, type Transactions } from "../history/transactions.ts";
-import { ownerOf } from "./find-wrong-values.ts";
+import { access, ownerOf, type Transactions } from "../history/transactions.ts";
 import type { IsolationFinding } from "./finding.ts";
 
 /** Finds a list in which one transaction's appends are incomplete, separated or reordered (`torn-append`). */

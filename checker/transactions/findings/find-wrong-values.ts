@@ -1,5 +1,5 @@
 import type { Roles } from "../history/roles.ts";
-import { access, endings, nothing, type Transactions } from "../history/transactions.ts";
+import { access, endings, nothing, ownerOf, type Transactions } from "../history/transactions.ts";
 import type { IsolationFinding } from "./finding.ts";
 
 /**
@@ -66,12 +66,9 @@ function* findWrongElements(transactions: Transactions): Generator<IsolationFind
     }
     const other = trunk?.shownBy[same];
     if (isDuplicate || other === undefined || same === trunk?.length) continue;
-    const {
-      transactions: [own = 0],
-      ...rest
-    } = shown(transactions, at);
-    const name = "incompatible-order";
-    yield { ...rest, name, transactions: [own, ownerOf(transactions, other)] };
+    const where = shown(transactions, at);
+    const involved = [...where.transactions, ownerOf(transactions, other)];
+    yield { ...where, name: "incompatible-order", transactions: involved };
   }
 }
 
@@ -91,14 +88,6 @@ function* evaluate(
 function shown(transactions: Transactions, at: number): Omit<IsolationFinding, "name"> {
   const key = transactions.key[at] as number;
   return { key, transactions: [ownerOf(transactions, at)], access: at };
-}
-
-/** The transaction that an access belongs to. Needed only for reported anomalies. */
-export function ownerOf({ count, from, to }: Transactions, at: number): number {
-  for (let t = 0; t < count; t++) {
-    if ((from[t] as number) <= at && at < (to[t] as number)) return t;
-  }
-  throw new Error("each access must belong to a transaction");
 }
 
 /** Finds lists in which a committed element follows an aborted one, so that an aborted write became permanent. */

@@ -63,3 +63,27 @@ export type Transactions = {
   /** The versions of each list that is not a prefix of its key's trunk, by the access that read it. */
   readonly strays: ReadonlyMap<number, Int32Array>;
 };
+
+/** A version of a list that was read. */
+export function elementAt(
+  { key, strays, trunks }: Transactions,
+  read: number,
+  place: number,
+): number | undefined {
+  return (strays.get(read) ?? trunks[key[read] as number]?.elements)?.[place];
+}
+
+/** The version that a read showed. For a list, this is its last element. */
+export function lastSeen(transactions: Transactions, read: number): number {
+  const seen = transactions.value[read] as number;
+  if (transactions.keyKind !== "list-append") return seen;
+  return elementAt(transactions, read, seen - 1) ?? nothing;
+}
+
+/** The transaction that an access belongs to. Needed only for reported anomalies. */
+export function ownerOf({ count, from, to }: Transactions, at: number): number {
+  for (let t = 0; t < count; t++) {
+    if ((from[t] as number) <= at && at < (to[t] as number)) return t;
+  }
+  throw new Error("each access must belong to a transaction");
+}

@@ -1,7 +1,6 @@
-import { elementAt } from "../findings/find-internal.ts";
 import type { IsolationFinding } from "../findings/finding.ts";
 import type { Roles } from "../history/roles.ts";
-import { access, endings, nothing, type Transactions } from "../history/transactions.ts";
+import { access, endings, lastSeen, type Transactions } from "../history/transactions.ts";
 
 /** A read of a key that its transaction had not written yet. `writer` is -1 for the initial state. */
 export type OutsideRead = {
@@ -12,7 +11,7 @@ export type OutsideRead = {
 
 /** By row, in program order. A list is read from the writer of its last element. */
 export function outsideReadsOf(transactions: Transactions): OutsideRead[][] {
-  const { count, keyKind, keyCount, ending, from, to, kind, key, value, writer } = transactions;
+  const { count, keyCount, ending, from, to, kind, key, writer } = transactions;
   const writtenBy = new Int32Array(keyCount).fill(-1);
   return Array.from({ length: count }, (_, row) => {
     const reads: OutsideRead[] = [];
@@ -24,10 +23,7 @@ export function outsideReadsOf(transactions: Transactions): OutsideRead[][] {
       const own = key[at] as number;
       if (kind[at] === access.write) writtenBy[own] = row;
       if (writtenBy[own] === row) continue;
-      const seen = value[at] as number;
-      const version =
-        keyKind === "list-append" ? (elementAt(transactions, at, seen - 1) ?? nothing) : seen;
-      reads.push({ access: at, key: own, writer: writer[version] ?? -1 });
+      reads.push({ access: at, key: own, writer: writer[lastSeen(transactions, at)] ?? -1 });
     }
     return reads;
   });
