@@ -20,7 +20,7 @@ import type { SearchLimits } from "./search/find-order.ts";
 import { searchedRules } from "./search/rules.ts";
 import { Tally } from "./tally.ts";
 import { checkVisibility, visibilityAnomalies } from "./weak/check-visibility.ts";
-import { findUnrepeatable, lastWritesOf, outsideReadsOf } from "./weak/outside-reads.ts";
+import { findUnrepeatable, readsAndWritesOf } from "./weak/outside-reads.ts";
 
 /** Decides as many isolation levels as it can for one history. Cheap and well-known anomalies come first. */
 export class LevelDecision {
@@ -118,10 +118,7 @@ export class LevelDecision {
       ([level]) => tally.isOpen(level) && !has(this.proven, level),
     );
     if (open.length === 0) return;
-    const accesses = {
-      reads: outsideReadsOf(transactions),
-      writes: lastWritesOf(transactions, roles),
-    };
+    const accesses = readsAndWritesOf(transactions, roles);
     const unrepeatable = findUnrepeatable(accesses);
     if (unrepeatable !== null) this.#addIfNew(unrepeatable);
     for (const [level, name] of open.reverse()) {
@@ -150,10 +147,7 @@ export class LevelDecision {
     if (isCausal || has(this.proven, level)) return;
     const process = this.#transactions.process.map((_, row) => row);
     const transactions = { ...this.#transactions, process };
-    const accesses = {
-      reads: outsideReadsOf(transactions),
-      writes: lastWritesOf(transactions, roles),
-    };
+    const accesses = readsAndWritesOf(transactions, roles);
     const input = { transactions, roles, accesses, graph: this.graph };
     const result = checkVisibility(input, "causal", this.#limitsOf(level));
     if (result === "unknown") this.undecided.add(level);

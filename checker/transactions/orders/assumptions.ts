@@ -101,7 +101,6 @@ function* eventsOf({
 
 /** A key's state when a transaction first accessed it and after its last access: versions, or `nothing`. */
 type KeyVisit = {
-  readonly transaction: number;
   readonly key: number;
   /** The first value read, or the value written if there was no earlier read. */
   readonly first: number;
@@ -122,13 +121,10 @@ function visitsOf(transactions: Transactions, roles: Roles, t: number): KeyVisit
     const known = visits.get(own);
     if (kind[at] === access.read) {
       if (!isCommitted || known !== undefined) continue;
-      visits.set(own, { transaction: t, key: own, first: version, last: version, isRead: true });
+      visits.set(own, { key: own, first: version, last: version, isRead: true });
     } else if (roles.isFinal[version] === 1) {
       if (known !== undefined) known.last = version;
-      else {
-        const visit = { transaction: t, key: own, first: version, last: version, isRead: false };
-        visits.set(own, visit);
-      }
+      else visits.set(own, { key: own, first: version, last: version, isRead: false });
     }
   }
   return [...visits.values()].filter(

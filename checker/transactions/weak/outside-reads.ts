@@ -10,7 +10,7 @@ export type OutsideRead = {
 };
 
 /** By row, in program order. A list is read from the writer of its last element. */
-export function outsideReadsOf(transactions: Transactions): OutsideRead[][] {
+function outsideReadsOf(transactions: Transactions): OutsideRead[][] {
   const { count, keyCount, ending, from, to, kind, key, writer } = transactions;
   const writtenBy = new Int32Array(keyCount).fill(-1);
   return Array.from({ length: count }, (_, row) => {
@@ -30,10 +30,7 @@ export function outsideReadsOf(transactions: Transactions): OutsideRead[][] {
 }
 
 /** By row, and then by key: the access of its last write. */
-export function lastWritesOf(
-  transactions: Transactions,
-  { isFinal }: Roles,
-): Map<number, number>[] {
+function lastWritesOf(transactions: Transactions, { isFinal }: Roles): Map<number, number>[] {
   const { count, from, to, kind, key, value } = transactions;
   return Array.from({ length: count }, (_, row) => {
     const writes = new Map<number, number>();
@@ -52,6 +49,10 @@ export type ReadsAndWrites = {
   readonly reads: readonly (readonly OutsideRead[])[];
   readonly writes: readonly ReadonlyMap<number, number>[];
 };
+
+export function readsAndWritesOf(transactions: Transactions, roles: Roles): ReadsAndWrites {
+  return { reads: outsideReadsOf(transactions), writes: lastWritesOf(transactions, roles) };
+}
 
 /** The visible writers are those of all of a transaction's reads, or only of its earlier reads. */
 export function emitReadFrom(
