@@ -1,5 +1,5 @@
 import type { Op } from "../../history/history.ts";
-import type { SinkEvent } from "../../history/operation-sink.ts";
+import { emptyEvent } from "../../history/operation-sink.ts";
 import { never, outcomes } from "../../history/operations.ts";
 import { leftOut } from "../../history/operations-builder.ts";
 import { outcomeOf, pairOperations } from "../../history/pairing.ts";
@@ -13,37 +13,20 @@ export function transactionsOf(ops: readonly Op[]): Transactions {
   pairOperations(ops);
   const builder = new TransactionsBuilder();
   const open = new Map<number, number>();
+  const event = emptyEvent();
   for (const op of ops) {
-    const { process } = op;
+    const { index, process, f, key, value } = op;
     if (process === "nemesis") continue;
-    const event = eventOf(op, process, builder);
+    const outcome = op.type === "invoke" ? null : outcomeOf(op);
+    event.index = index;
+    event.position = outcome === "open" ? never : index;
+    event.process = process;
+    event.f = builder.functions.intern(f);
+    event.key = key === undefined ? -1 : builder.keys.intern(key);
+    event.outcome = outcome === null ? leftOut : outcomes[outcome];
+    takeApart(value, builder.values, event);
     if (op.type === "invoke") open.set(process, builder.onCall(event));
     else builder.onReturn(open.get(process) as number, event);
   }
   return builder.finish();
-}
-
-function eventOf(
-  op: Op,
-  process: number,
-  { functions, keys, values }: TransactionsBuilder,
-): SinkEvent {
-  const { index, time, f, value } = op;
-  const outcome = op.type === "invoke" ? null : outcomeOf(op);
-  const event: SinkEvent = {
-    index,
-    position: outcome === "open" ? never : index,
-    time,
-    process,
-    f: functions.intern(f),
-    key: op.key === undefined ? -1 : keys.intern(op.key),
-    form: 0,
-    a: 0,
-    b: 0,
-    error: 0,
-    node: -1,
-    outcome: outcome === null ? leftOut : outcomes[outcome],
-  };
-  takeApart(value, values, event);
-  return event;
 }
