@@ -1,5 +1,5 @@
 import { formatCount, plural } from "../base/plural.ts";
-import type { Accounting } from "../contracts/accounting.ts";
+import { type Accounting, accountFor } from "../contracts/accounting.ts";
 import type { Budget, CheckPart, CheckResult } from "../contracts/checker.ts";
 import { nothingToCheck } from "../contracts/nothing-to-check.ts";
 import { part, type ShownResult, withParts } from "../contracts/parts.ts";
@@ -43,16 +43,11 @@ export function checkTransactions(
 
 /** A transaction that did not commit matters only through its writes, which others may have read. */
 function accountingOf({ count, ending, kind, from, to }: Transactions): Accounting {
-  const skipped: Record<string, number> = {};
-  let examined = count;
-  for (let t = 0; t < count; t++) {
+  return accountFor({ count }, (t) => {
     if (ending[t] === endings.committed || kind.subarray(from[t], to[t]).includes(access.write))
-      continue;
-    const reason = ending[t] === endings.aborted ? "failed" : "without-a-response";
-    skipped[reason] = (skipped[reason] ?? 0) + 1;
-    examined--;
-  }
-  return { examined, skipped };
+      return null;
+    return ending[t] === endings.aborted ? "failed" : "without-a-response";
+  });
 }
 
 function evaluate(

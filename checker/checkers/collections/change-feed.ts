@@ -15,7 +15,7 @@ import { walkPaths } from "../../change-feed/paths.ts";
 import { readWatches } from "../../change-feed/read-watches.ts";
 import { readWrites } from "../../change-feed/read-writes.ts";
 import { feedClasses, type Violation } from "../../change-feed/violations.ts";
-import type { Accounting } from "../../contracts/accounting.ts";
+import { type Accounting, accountFor } from "../../contracts/accounting.ts";
 import type {
   Budget,
   Checker,
@@ -190,12 +190,9 @@ function witnessesOf({ watches }: Feed, faults: readonly FaultSpan[]) {
 
 /** Every write may explain an event, or fail to. Other operations matter only through their results. */
 function accountingOf(exchanges: readonly Exchange[]): Accounting {
-  const skipped: Record<string, number> = {};
-  let examined = 0;
-  for (const { call, end } of exchanges) {
-    const reason = end?.type === "fail" ? "failed" : "without-a-response";
-    if (end?.type === "ok" || writes.includes(call.f)) examined++;
-    else skipped[reason] = (skipped[reason] ?? 0) + 1;
-  }
-  return { examined, skipped };
+  return accountFor({ count: exchanges.length }, (row) => {
+    const { call, end } = exchanges[row] as Exchange;
+    if (end?.type === "ok" || writes.includes(call.f)) return null;
+    return end?.type === "fail" ? "failed" : "without-a-response";
+  });
 }
