@@ -4,7 +4,7 @@ import type { Model } from "../contracts/model.ts";
 import { type Totals, totalOfKeys } from "../contracts/totals.ts";
 import { asOnePart, never, type Operations, splitByKey } from "../history/operations.ts";
 import { countLostWrites } from "./count-lost-writes.ts";
-import type { Refuted } from "./explain-invalid.ts";
+import type { Refuted } from "./decision.ts";
 import { WingGongSearch } from "./search/wing-gong-search.ts";
 
 /** The verdict is already certain, so the effort is limited. Beyond these limits the totals are lower bounds. */

@@ -8,7 +8,7 @@ import {
   type Parts,
   splitByKey,
 } from "../history/operations.ts";
-import type { Decision } from "./decision.ts";
+import type { Decision, Effort, Undecided } from "./decision.ts";
 import { notBegun } from "./progress.ts";
 import { replay } from "./replay.ts";
 import type { SearchResult } from "./search/search-progress.ts";
@@ -24,9 +24,6 @@ const sliceRows = 65_536;
 
 /** A partition whose search is in progress. */
 type Task = { readonly rows: Int32Array; readonly search: WingGongSearch };
-
-type Undecided = Extract<Decision, { verdict: "unknown" }>;
-type Refuted = Extract<Decision, { verdict: "invalid" }>;
 
 /**
  * Decides each partition by the model's fast path if its precondition holds, by replay if only one order is possible, and
@@ -69,7 +66,7 @@ class Deciding {
     return { verdict: "valid", witnesses: () => this.#witnesses(), ...this.#common() };
   }
 
-  #search(): Refuted | Undecided | null {
+  #search(): Decision | null {
     if (this.#slow.length === 0) return null;
     this.#spare = takeSpare(this.#model, this.#operations);
     const ended = this.#firstRound() ?? this.#laterRounds();
@@ -77,7 +74,7 @@ class Deciding {
     return ended;
   }
 
-  #goFast(): Refuted | Undecided | null {
+  #goFast(): Decision | null {
     const { from, rows } = this.#parts;
     const decideFast = this.#model.fastPath?.prepare(this.#operations);
     const rowsMin = this.#model.fastPath?.rowsMin ?? 0;
@@ -102,7 +99,7 @@ class Deciding {
   }
 
   /** Decides a partition that has only one possible order, and leaves others to the search. */
-  #replay(rows: Int32Array): Refuted | null {
+  #replay(rows: Int32Array): Decision | null {
     const passed = replay(this.#model, this.#operations, rows, this.#budget.shouldStop);
     if (passed === null) {
       this.#slow.push(rows);
@@ -115,7 +112,7 @@ class Deciding {
     return null;
   }
 
-  #firstRound(): Refuted | Undecided | null {
+  #firstRound(): Decision | null {
     this.#undecided = this.#slow.length;
     for (const rows of this.#slow) {
       const ended = this.#begin(rows);
@@ -124,7 +121,7 @@ class Deciding {
     return null;
   }
 
-  #begin(rows: Int32Array): Refuted | Undecided | null {
+  #begin(rows: Int32Array): Decision | null {
     const search = this.#spare ?? new WingGongSearch(this.#model, this.#operations);
     this.#spare = null;
     const task = { rows, search };
@@ -143,7 +140,7 @@ class Deciding {
     return result === "exhausted" ? null : this.#end(task, result);
   }
 
-  #laterRounds(): Refuted | Undecided | null {
+  #laterRounds(): Decision | null {
     for (
       let quota = firstRoundSteps * roundFactor;
       this.#pending.length > 0;
@@ -181,7 +178,7 @@ class Deciding {
     return result === "exhausted" && this.#steps >= stepsMax ? "steps" : result;
   }
 
-  #end(task: Task, result: SearchResult | "steps"): Refuted | Undecided {
+  #end(task: Task, result: SearchResult | "steps"): Decision {
     this.#spare = task.search;
     if (result === "invalid") {
       return this.#refuted(task.rows, "search", null, task.search.ordered);
@@ -190,22 +187,18 @@ class Deciding {
     return this.#unknown(task.rows, task.search, reason);
   }
 
-  #refuted(rows: Int32Array, engine: string, core: Int32Array | null, passed: number): Refuted {
+  #refuted(rows: Int32Array, engine: string, core: Int32Array | null, passed: number): Decision {
     return { verdict: "invalid", rows, core, passed, ...this.#common(), engine };
   }
 
   /** If `search` is null, not even the first operation was examined. */
-  #unknown(
-    rows: Int32Array,
-    search: WingGongSearch | null,
-    reason: Undecided["reason"],
-  ): Undecided {
+  #unknown(rows: Int32Array, search: WingGongSearch | null, reason: Undecided["reason"]): Decision {
     const undecided = this.#undecided;
     const progress = search?.progress ?? notBegun(this.#model, this.#operations, rows);
     return { ...this.#common(), verdict: "unknown", reason, rows, progress, undecided };
   }
 
-  #common(): Pick<Decision, "engine" | "partitions" | "steps"> {
+  #common(): Effort {
     const { name } = this.#model.fastPath ?? {};
     const isSearched = this.#slow.length > 0;
     const isReplayed = this.#replayed > 0;

@@ -6,20 +6,11 @@ import type { Operation } from "../history/operation.ts";
 import { type Operations, operationAt } from "../history/operations.ts";
 import { nameFailedSetter } from "../reasons/recorded-as-failed.ts";
 import { toList } from "./decide.ts";
+import type { Refuted } from "./decision.ts";
 import { ordersOf } from "./minimal-core/core-orders.ts";
 import { reasonByOrders } from "./minimal-core/core-reason.ts";
 import { type Core, minimalCore } from "./minimal-core/minimal-core.ts";
 import { cutShortText, unexplained } from "./minimal-core/unexplained.ts";
-
-/** The known facts about a partition that has no order. */
-export type Refuted = {
-  /** In the order of calls. */
-  readonly rows: Int32Array;
-  /** Rows that contain a core, from a fast path. */
-  readonly core: Int32Array | null;
-  /** The number of returns that certainly still have a valid order. */
-  readonly passed: number;
-};
 
 /** A larger core explains nothing, so only its last operation is named. */
 const shownMax = 32;

@@ -3,10 +3,8 @@ import type { OpenOperation, Progress } from "../contracts/checker.ts";
 import type { Model } from "../contracts/model.ts";
 import type { Operation } from "../history/operation.ts";
 import { never, type Operations, operationAt } from "../history/operations.ts";
-import type { Decision } from "./decision.ts";
+import type { Undecided } from "./decision.ts";
 import type { SearchProgress } from "./search/search-progress.ts";
-
-type Undecided = Extract<Decision, { verdict: "unknown" }>;
 
 /** The maximum number of open operations listed. */
 export const listedMax = 16;
