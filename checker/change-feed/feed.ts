@@ -49,12 +49,10 @@ export type Change = {
   first: Entry | undefined;
 };
 
-export type Read = {
-  readonly key: Key;
-  readonly value: Value;
-  readonly call: Op;
-  readonly end: Op;
-};
+/** The invocation and the completion of an operation that got a response. */
+type Answered = { readonly call: Op; readonly end: Op };
+
+export type Read = Answered & { readonly key: Key; readonly value: Value };
 
 /** The store's revision, according to a response that changed nothing. */
 export type Sighting = Omit<Read, "value"> & { readonly revision: number };
@@ -69,12 +67,10 @@ export type Entry = {
   readonly poll: Poll;
 };
 
-export type Poll = { readonly call: Op; readonly end: Op };
+export type Poll = Answered;
 
 /** A watch that resumes from an entry continues the *path* of entries that led to it. */
-export type Watch = {
-  readonly call: Op;
-  readonly end: Op;
+export type Watch = Answered & {
   readonly after: string | number | undefined;
   /** Whether it watches this key. */
   readonly covers: (key: Key) => boolean;

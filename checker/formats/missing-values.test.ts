@@ -1,7 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { type CheckFileInput, checkFile } from "../node/check-file.ts";
+import { checkFile } from "../node/check-file.ts";
+import type { CheckFileInput } from "../node/check-file-messages.ts";
 
 const file = join(t.testdir(), "history");
 

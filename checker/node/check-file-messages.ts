@@ -7,22 +7,41 @@ import type { FunctionMap } from "../history/mapped-sink.ts";
 import type { ReadSummary } from "../history/operation-sink.ts";
 import type { WeakEvidence } from "../linearizability/weak-evidence.ts";
 
-/** The input of the `checkFile` worker. */
-export type FileWorkerInput = {
+export type CheckFileInput = {
+  readonly file: string;
+  /** A name of `formats`, or `auto`. */
+  readonly format: string;
+  /** The meaning of a nil read if the file leaves that open. Default: `absent` for records, otherwise see `NilReading`. */
+  readonly nil?: NilReading | undefined;
+  /** For records of whole operations: the columns whose names are not recognized. */
+  readonly columns?: ColumnNames | undefined;
+  readonly checker: string;
+  /** Without a `model`, the model that the file names is used. */
+  readonly options: CheckOptions;
+  /** Each object's value before the first operation (see `beginWith`). For `linearizable` and `transactions`. Default: null. */
+  readonly initial?: unknown;
+  /** Adds the order that explains a valid history to `stats.witness`. For `linearizable` and `transactions`. */
+  readonly witness?: boolean;
+  /** Renames or ignores the file's functions. */
+  readonly functions?: FunctionMap;
+  /** For the check alone, without reading. */
+  readonly timeoutMs: number;
+  /** The limit on the growth of the process's resident size, including reading. */
+  readonly memoryBytes: number;
+  /** Leaves the worker thread idle for the next call that sets this, which makes many small files much faster to check. */
+  readonly reuseThread?: boolean;
+  /** Called about once a second while the file is read. */
+  readonly onReading?: (progress: ReadingProgress) => void;
+  /** Called when the file was read. */
+  readonly onRead?: (facts: FileFacts) => void;
+};
+
+/** The input of the `checkFile` worker. It has no callbacks, and `file` is only for messages. */
+export type FileWorkerInput = Required<
+  Omit<CheckFileInput, "reuseThread" | "onReading" | "onRead">
+> & {
   /** The open file. Descriptors are shared by the whole process. */
   readonly fd: number;
-  /** For messages. */
-  readonly file: string;
-  readonly format: string;
-  readonly nil: NilReading | undefined;
-  readonly columns: ColumnNames | undefined;
-  readonly checker: string;
-  readonly options: CheckOptions;
-  readonly initial: unknown;
-  readonly witness: boolean;
-  readonly functions: FunctionMap;
-  readonly timeoutMs: number;
-  readonly memoryBytes: number;
   /** A shared flag: 1 makes the check stop and report its progress. */
   readonly stop: Int32Array;
 };
@@ -55,8 +74,6 @@ export type TimedOperation = Omit<CoreOperation, "expected" | "observed"> & {
   /** What the other core operations allow at this point, if the checker reports it. */
   readonly expected?: string;
   readonly observed?: string;
-  readonly callTime: number | null;
-  readonly returnTime: number | null;
 };
 
 export type FileWorkerMessage =

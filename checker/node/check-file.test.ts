@@ -7,7 +7,8 @@ import type { Model } from "../contracts/model.ts";
 import type { HistoryHeader, Op } from "../history/history.ts";
 import { formatHeader, formatOp } from "../history/op-codec.ts";
 import { models } from "../models.ts";
-import { type CheckFileInput, checkFile } from "./check-file.ts";
+import { checkFile } from "./check-file.ts";
+import type { CheckFileInput } from "./check-file-messages.ts";
 import { largeBytes } from "./check-large.ts";
 import { streamHistory } from "./stream-history.ts";
 

@@ -1,16 +1,13 @@
 import { closeSync, openSync } from "node:fs";
 import { HistoryError } from "../base/errors.ts";
 import { plural } from "../base/plural.ts";
-import type { CheckOptions, CheckResult } from "../contracts/checker.ts";
-import type { NilReading } from "../formats/op-lines.ts";
-import type { ColumnNames } from "../formats/records/columns.ts";
-import type { FunctionMap } from "../history/mapped-sink.ts";
+import type { CheckResult } from "../contracts/checker.ts";
 import { describeProgress } from "../linearizability/progress.ts";
 import type {
+  CheckFileInput,
   FileFacts,
   FileWorkerInput,
   FileWorkerMessage,
-  ReadingProgress,
   TimedOperation,
 } from "./check-file-messages.ts";
 import { type FileThread, keepThread, takeThread } from "./file-threads.ts";
@@ -18,35 +15,6 @@ import { memoryRanOut } from "./limits.ts";
 import { withPlainFile } from "./plain-file.ts";
 import { refuseBinary } from "./refuse-file.ts";
 import { Supervisor } from "./supervisor.ts";
-
-export type CheckFileInput = {
-  readonly file: string;
-  /** A name of `formats`, or `auto`. */
-  readonly format: string;
-  /** The meaning of a nil read if the file leaves that open. Default: `absent` for records, otherwise see `NilReading`. */
-  readonly nil?: NilReading | undefined;
-  /** For records of whole operations: the columns whose names are not recognized. */
-  readonly columns?: ColumnNames | undefined;
-  readonly checker: string;
-  /** Without a `model`, the model that the file names is used. */
-  readonly options: CheckOptions;
-  /** Each object's value before the first operation (see `beginWith`). For `linearizable` and `transactions`. Default: null. */
-  readonly initial?: unknown;
-  /** Adds the order that explains a valid history to `stats.witness`. For `linearizable` and `transactions`. */
-  readonly witness?: boolean;
-  /** Renames or ignores the file's functions. */
-  readonly functions?: FunctionMap;
-  /** For the check alone, without reading. */
-  readonly timeoutMs: number;
-  /** The limit on the growth of the process's resident size, including reading. */
-  readonly memoryBytes: number;
-  /** Leaves the worker thread idle for the next call that sets this, which makes many small files much faster to check. */
-  readonly reuseThread?: boolean;
-  /** Called about once a second while the file is read. */
-  readonly onReading?: (progress: ReadingProgress) => void;
-  /** Called when the file was read. */
-  readonly onRead?: (facts: FileFacts) => void;
-};
 
 export type CheckedFile = {
   readonly result: CheckResult;

@@ -1,6 +1,11 @@
-export type { CheckedFile, CheckFileInput } from "./check-file.ts";
+export type { CheckedFile } from "./check-file.ts";
 export { checkFile } from "./check-file.ts";
-export type { FileFacts, ReadingProgress, TimedOperation } from "./check-file-messages.ts";
+export type {
+  CheckFileInput,
+  FileFacts,
+  ReadingProgress,
+  TimedOperation,
+} from "./check-file-messages.ts";
 export { exportEdn } from "./export-edn.ts";
 export type { LinearizableWitness } from "./find-witness.ts";
 export { matchLines } from "./match-lines.ts";

@@ -1,8 +1,7 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { HistoryError } from "../base/errors.ts";
 import { detectFormat, type Format, formats } from "../formats/detect-format.ts";
-import type { NilReading } from "../formats/op-lines.ts";
-import type { ColumnNames } from "../formats/records/columns.ts";
+import type { ObjectOptions } from "../formats/records/records.ts";
 import { countIgnored, type FunctionMap, mapFunctions } from "../history/mapped-sink.ts";
 import type { HistoryReader, OperationSink, ReadSummary } from "../history/operation-sink.ts";
 import type { Operations } from "../history/operations.ts";
@@ -15,11 +14,9 @@ const chunkBytes = 2 ** 20;
 export type ReadOperations = ReadFile & { readonly operations: Operations };
 
 /** Options for reading a file. */
-export type Reading = {
+export type Reading = ObjectOptions & {
   /** A name of `formats`, or `auto`. */
   readonly format: string;
-  readonly nil?: NilReading | undefined;
-  readonly columns?: ColumnNames | undefined;
   readonly functions?: FunctionMap;
 };
 

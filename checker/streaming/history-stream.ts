@@ -15,7 +15,7 @@ import { model as versionedKv } from "../models/versioned-kv.ts";
 import { FailedSetters } from "./failed-setters.ts";
 import { FrontierMachine } from "./frontier-machine.ts";
 import { RegisterMachine } from "./register-machine.ts";
-import type { KeyMachine, MachineProgress, StreamFinding } from "./stream-operation.ts";
+import type { KeyMachine, StreamFinding } from "./stream-operation.ts";
 import {
   beforeAll,
   type Partition,
@@ -33,11 +33,7 @@ export type StreamOptions = {
   readonly configurationsMax?: number;
 };
 
-type GivenUp = {
-  readonly key: string | undefined;
-  readonly reason: string;
-  readonly progress: MachineProgress | undefined;
-};
+type GivenUp = Extract<StreamFinding, { verdict: "unknown" }> & Pick<Partition, "key">;
 
 const configurationsMaxDefault = 50_000;
 
@@ -290,8 +286,7 @@ export class HistoryStream {
       return;
     }
     this.#undecided++;
-    const { reason, progress } = finding;
-    this.#givenUp ??= { key: partition.key, reason, progress };
+    this.#givenUp ??= { ...finding, key: partition.key };
   }
 
   /** The register machine cannot handle values written twice, so the general machine resumes from its restart point. */

@@ -1,3 +1,5 @@
+import type { KnownOrder } from "../history/operation-sink.ts";
+
 /** Each isolation level and the next weaker levels, which it implies. */
 const weaker = {
   "strict-serializable": ["strong-session-serializable", "strong-snapshot-isolation"],
@@ -60,8 +62,7 @@ export const levelAliases: Readonly<Record<string, Level>> = {
 const listed = levels.filter((level) => level !== "causal" && level !== "monotonic-atomic-view");
 
 /** What a history records about the order of its transactions. */
-export const knownOrders = ["real-time", "session", "none"] as const;
-export type KnownOrder = (typeof knownOrders)[number];
+export const knownOrders: readonly KnownOrder[] = ["real-time", "session", "none"];
 
 /** The levels that need more than the known order. */
 export function uncheckable(order: KnownOrder): LevelSet {

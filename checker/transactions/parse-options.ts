@@ -1,14 +1,7 @@
 import type { CheckOptions } from "../contracts/checker.ts";
+import type { KnownOrder } from "../history/operation-sink.ts";
 import { type AnomalyName, excludedBy } from "./anomalies.ts";
-import {
-  has,
-  type KnownOrder,
-  knownOrders,
-  type Level,
-  levelAliases,
-  levels,
-  uncheckable,
-} from "./levels.ts";
+import { has, knownOrders, type Level, levelAliases, levels, uncheckable } from "./levels.ts";
 import { type AssumptionName, assumptions } from "./orders/assumptions.ts";
 
 export type TransactionOptions = {

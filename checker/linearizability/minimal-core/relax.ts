@@ -1,3 +1,4 @@
+import type { Column } from "../../base/grown.ts";
 import type { Model } from "../../contracts/model.ts";
 import type { Operation } from "../../history/operation.ts";
 import {
@@ -187,8 +188,6 @@ function pickValues({ form, a, b }: ValueColumn, rows: Int32Array): ValueColumn 
     b: gather(b, new Int32Array(rows.length), rows),
   };
 }
-
-type Column = Int32Array | Uint8Array | Int16Array | Float64Array;
 
 function gather<C extends Column>(from: C, to: C, rows: Int32Array): C {
   for (let row = 0; row < rows.length; row++) to[row] = from[rows[row] ?? 0] ?? 0;

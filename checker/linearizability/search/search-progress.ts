@@ -1,14 +1,10 @@
+import type { Progress } from "../../contracts/checker.ts";
 import type { Partition } from "./partition.ts";
 
 /** `exhausted`: out of steps. `full`: more memory is needed than allowed. `stopped`: `shouldStop` returned true. */
 export type SearchResult = "valid" | "invalid" | "exhausted" | "full" | "stopped";
 
-export type SearchProgress = {
-  /** The highest number of completed operations that were ordered, and their total. */
-  readonly ordered: number;
-  readonly of: number;
-  /** The state at that point. */
-  readonly state: string;
+export type SearchProgress = Pick<Progress, "ordered" | "of" | "state"> & {
   /** The place of the unordered operation that returned first; -1 if all were ordered. */
   readonly due: number;
   /** The places of the other unordered operations in flight at its return, in call order, with those that never returned last. */
