@@ -49,10 +49,13 @@ function refuseNoArgument({ index, f }: Operation): never {
   refuseOp(index, `expected a value in the invocation of ${f}, got none. ${advice}`);
 }
 
+/** By default, no option is `required`. */
+type ColumnSpec = Omit<Checker, "check" | "required"> &
+  Partial<Pick<Checker, "required">> &
+  Required<Pick<Checker, "functions" | "checkOperations">>;
+
 /** Completes a checker of operations in columns. It then rejects unsupported functions and missing arguments, and counts its parts. */
-export function columnChecker(
-  spec: Omit<Checker, "check"> & Required<Pick<Checker, "functions" | "checkOperations">>,
-): Checker {
+export function columnChecker(spec: ColumnSpec): Checker {
   const checkOperations: typeof spec.checkOperations = (operations, options, budget) => {
     refuseForeignFunctions(spec, operations);
     refuseMissingArguments(storing, operations);
@@ -60,6 +63,7 @@ export function columnChecker(
   };
   return {
     ...spec,
+    required: spec.required ?? [],
     checkOperations,
     check: (ops, options, budget) => checkOperations(operationsOf(ops), options, budget),
   };
@@ -69,8 +73,10 @@ export function columnChecker(
  * Throws a `HistoryError` for the first operation whose function the checker does not support. If the operation were skipped,
  * its effect would be reported as an anomaly.
  */
-function refuseForeignFunctions(checker: Omit<Checker, "check">, operations: Operations): void {
-  const { name, functions: known = [] } = checker;
+function refuseForeignFunctions(
+  { name, functions: known }: ColumnSpec,
+  operations: Operations,
+): void {
   const { f, functions, index, count } = operations;
   const isKnown = functions.map((one) => known.includes(one));
   if (!isKnown.includes(false)) return;

@@ -32,7 +32,6 @@ export const checker: Checker = columnChecker({
   summary:
     "each read of a counter is the sum of the acknowledged adds and some of the possible adds",
   options: { settledMs: settledOption },
-  required: [],
   separatesReads: true,
   functions: ["add", "read"],
   parts: settledParts,

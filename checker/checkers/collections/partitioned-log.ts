@@ -87,7 +87,6 @@ export const checker: Checker = columnChecker({
         "Whether the final reads must come from several nodes. A run then reads each partition through every node.",
     },
   },
-  required: [],
   functions: ["send", transactionFunction, ...reads],
   reads,
   anomalyClasses: logClasses,

@@ -36,7 +36,6 @@ export const checker: Checker = columnChecker({
       description: "Whether messages must be delivered in the order in which they were enqueued.",
     },
   },
-  required: [],
   functions: ["enqueue", "dequeue", "drain"],
   parts: () => [part("all-delivered", "delivery of every acknowledged element")],
   checkOperations,

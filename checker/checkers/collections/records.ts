@@ -23,7 +23,6 @@ export const checker: Checker = columnChecker({
   name: "records",
   summary: "each record is appended whole, at least once, and at the same offset on every replica",
   options: {},
-  required: [],
   reads: ["read", "read-tail", "stat"],
   functions: namespace.functions,
   parts: () => [

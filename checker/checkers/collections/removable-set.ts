@@ -34,7 +34,6 @@ export const checker: Checker = columnChecker({
   name: "removable-set",
   summary: "the final reads of a set with remove agree, and follow its rule for conflicts",
   options: { conflicts: conflictsOption, settledMs: settledOption },
-  required: [],
   functions: ["add", "remove", "read"],
   anomalyClasses: {
     "resurrected-element": {

@@ -25,7 +25,6 @@ export const checker: Checker = columnChecker({
       description: "Whether it is a violation if an acknowledged element becomes visible late.",
     },
   },
-  required: [],
   separatesReads: true,
   functions: ["add", "append", "read"],
   parts: () => [elementsRead],

@@ -23,7 +23,6 @@ export const checker: Checker = columnChecker({
   name: "set",
   summary: "the final reads of a set have no lost, duplicated or phantom elements",
   options: { settledMs: settledOption },
-  required: [],
   separatesReads: true,
   functions: ["add", "append", "read"],
   parts: (options) => [elementsRead, ...settledParts(options)],

@@ -25,7 +25,6 @@ export const checker: Checker = columnChecker({
         "Whether IDs must also differ between keys. Default: an ID on two keys gives `unknown`, unless the keys repeat most of each other's IDs, as separate sequences do.",
     },
   },
-  required: [],
   functions: ["generate"],
   checkOperations,
 });

@@ -32,7 +32,6 @@ export const checker: Checker = columnChecker({
         "Whether a balance may be negative. In a Whitewater run, accounts start at 0, so some are. Default: `true`.",
     },
   },
-  required: [],
   separatesReads: true,
   functions: ["transfer", "read"],
   checkOperations,

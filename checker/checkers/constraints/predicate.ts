@@ -16,7 +16,6 @@ export const checker: Checker = columnChecker({
   name: "predicate",
   summary: "at most one conditional insert succeeds for each key",
   options: {},
-  required: [],
   functions: ["insert"],
   checkOperations,
 });

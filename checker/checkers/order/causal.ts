@@ -32,7 +32,6 @@ export const checker: Checker = columnChecker({
       description: "The value that every register holds before its first write. Default: no value.",
     },
   },
-  required: [],
   separatesReads: true,
   needsClients: true,
   anomalyClasses: {

@@ -17,7 +17,6 @@ export const checker: Checker = columnChecker({
   name: "conditional-writes",
   summary: "no two acknowledged writes replaced the same version",
   options: { initial: initialOption },
-  required: [],
   functions: versionedFunctions,
   checkOperations,
 });

@@ -30,7 +30,6 @@ export const checker: Checker = columnChecker({
       description: "Whether all keys share their values, as with a store's revision.",
     },
   },
-  required: [],
   separatesReads: true,
   functions: ["increment", "read"],
   soundOnPrefix: true,

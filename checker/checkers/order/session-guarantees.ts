@@ -22,7 +22,6 @@ export const checker: Checker = columnChecker({
   name: "session-guarantees",
   summary: "no client reads or writes anything older than what it has already read or written",
   options: { order: orderOption, initial: initialOption },
-  required: [],
   separatesReads: true,
   needsClients: true,
   functions: versionedFunctions,

@@ -49,7 +49,6 @@ export const checker: Checker = columnChecker({
     order: orderOption,
     initial: initialOption,
   },
-  required: [],
   separatesReads: true,
   functions: versionedFunctions,
   parts: settledParts,
