@@ -1,6 +1,6 @@
 import { countWhile } from "../../../base/numbers.ts";
 import { never, type Operations, outcomes } from "../../../history/operations.ts";
-import type { Add } from "./cores.ts";
+import { type Add, fewest } from "./cores.ts";
 import type { SumSeen } from "./levels.ts";
 
 /** The limit on reads and adds examined. Beyond it, the smallest set of rows found so far is used. */
@@ -125,14 +125,7 @@ class Bounds {
   #largestOf(between: readonly Add[], before: number, rise: number): number[] {
     const ended = this.#lowering.filter((add) => this.#return(add) < before);
     this.#cost += between.length + this.#lowering.length;
-    const chosen: number[] = [];
-    let sum = 0;
-    for (const { row, size } of [...between, ...ended].sort(bySize)) {
-      if (sum > rise) break;
-      chosen.push(row);
-      sum += Math.abs(size);
-    }
-    return chosen;
+    return fewest([...between, ...ended], rise).map(({ row }) => row);
   }
 
   /** How many reads, including the initial state, had returned by `position`. */
@@ -148,10 +141,6 @@ class Bounds {
   #return({ row }: SumSeen | Add): number {
     return row === -1 ? -1 : (this.#operations.return[row] ?? 0);
   }
-}
-
-function bySize(a: Add, b: Add): number {
-  return Math.abs(b.size) - Math.abs(a.size);
 }
 
 /** Prefix sums of adds by position. */

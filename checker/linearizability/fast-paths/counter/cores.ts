@@ -88,14 +88,14 @@ class LostAdds {
   }
 }
 
-/** Picks the largest adds until they exceed `rise`. */
-function fewest(adds: readonly Add[], rise: number): Add[] {
+/** Picks the largest adds, ignoring signs, until they exceed `rise`. */
+export function fewest(adds: readonly Add[], rise: number): Add[] {
   const chosen: Add[] = [];
   let sum = 0;
-  for (const add of [...adds].sort((a, b) => b.size - a.size)) {
+  for (const add of [...adds].sort((a, b) => Math.abs(b.size) - Math.abs(a.size))) {
     if (sum > rise) break;
     chosen.push(add);
-    sum += add.size;
+    sum += Math.abs(add.size);
   }
   return chosen;
 }
