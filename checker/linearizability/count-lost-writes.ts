@@ -3,6 +3,8 @@ import type { Anomaly } from "../contracts/anomaly.ts";
 import type { Total } from "../contracts/totals.ts";
 import type { Operation } from "../history/operation.ts";
 import type { Operations } from "../history/operations.ts";
+import { countsOf } from "../reasons/elements.ts";
+import { isDone } from "../reasons/wording.ts";
 import { toList } from "./decide.ts";
 
 /** `write` is one of the lost writes. */
@@ -98,23 +100,15 @@ function isRead({ f }: Operation): boolean {
   return f === "read" || f === "get";
 }
 
-function isAcknowledged({ outcome }: Operation): boolean {
-  return outcome === "ok";
-}
-
 /** A write with an unknown outcome may take effect at any later time. */
 function settledAt(write: Operation): number {
-  return isAcknowledged(write) ? write.return : Infinity;
+  return isDone(write) ? write.return : Infinity;
 }
 
 function missingElements(writes: readonly Operation[], state: unknown): Lost {
-  const present = new Map<string, number>();
-  for (const element of Array.isArray(state) ? state : []) {
-    const text = canonicalJson(element);
-    present.set(text, (present.get(text) ?? 0) + 1);
-  }
+  const present = countsOf(Array.isArray(state) ? state.map(canonicalJson) : []);
   const lost: Operation[] = [];
-  for (const write of writes.filter(isAcknowledged)) {
+  for (const write of writes.filter(isDone)) {
     const text = canonicalJson(write.input ?? null);
     const copies = present.get(text) ?? 0;
     if (copies === 0) lost.push(write);
@@ -135,11 +129,11 @@ function missingVersions(writes: readonly Operation[], state: unknown): Lost {
   const hasSource = writes.some((put) => isSameJson(put.input, { value, version: final - 1 }));
   // If the system numbers its versions wrongly, they prove no loss.
   if (!isAbsent && !hasSource) return noneProven;
-  const acknowledged = writes.filter(isAcknowledged).map(versionOf);
+  const acknowledged = writes.filter(isDone).map(versionOf);
   const byUnknownPuts = new Set(writes.map(versionOf).filter((version) => version < final));
   for (const version of acknowledged) byUnknownPuts.delete(version);
   const survivors = final - byUnknownPuts.size;
-  const write = writes.find((put) => isAcknowledged(put) && versionOf(put) >= final);
+  const write = writes.find((put) => isDone(put) && versionOf(put) >= final);
   return { count: Math.max(0, acknowledged.length - survivors), isExact: false, write };
 }
 
@@ -155,7 +149,7 @@ function revertedWrites(
   );
   if (sources.length === 0 && state !== null) return noneProven;
   const writtenBy = sources.reduce((latest, write) => Math.max(latest, settledAt(write)), -1);
-  const lost = writes.filter((write) => isAcknowledged(write) && write.call > writtenBy);
+  const lost = writes.filter((write) => isDone(write) && write.call > writtenBy);
   return { count: lost.length, isExact: false, write: lost[0] };
 }
 
@@ -164,8 +158,7 @@ function missingTexts(writes: readonly Operation[], state: string): Lost {
   const puts = writes.filter(({ f }) => f === "put");
   const lastPut = puts.reduce((latest, put) => Math.max(latest, settledAt(put)), -1);
   const lost = writes.filter(
-    (write) =>
-      isAcknowledged(write) && write.call > lastPut && !state.includes(String(write.input)),
+    (write) => isDone(write) && write.call > lastPut && !state.includes(String(write.input)),
   );
   return { count: lost.length, isExact: false, write: lost[0] };
 }

@@ -1,7 +1,7 @@
 import type { CoreOrders, DeadEnd } from "../../contracts/anomaly.ts";
 import type { Model } from "../../contracts/model.ts";
 import type { Operation } from "../../history/operation.ts";
-import { theOperations } from "../../reasons/wording.ts";
+import { at, theOperations } from "../../reasons/wording.ts";
 import type { Core } from "./minimal-core.ts";
 
 type Traits = Pick<Core, "isMinimal" | "areOthersTimely">;
@@ -35,9 +35,9 @@ function withoutOrder(model: Model, core: readonly Operation[], traits: Traits):
   const whateverElse = `even if every other operation takes effect at any time ${when}, or never`;
   const [only] = core;
   if (core.length === 1 && only !== undefined) {
-    return `${name(only)} (${model.describeOperation(only)}) is not possible, ${whateverElse}`;
+    return `${described(model, only)} is not possible, ${whateverElse}`;
   }
-  const list = core.map((one) => `${name(one)} (${model.describeOperation(one)})`);
+  const list = core.map((one) => described(model, one));
   const which = core.length <= listedMax ? list.join(" and ") : theOperations(core);
   const smaller = traits.isMinimal ? " (removing any one of them allows an order)" : "";
   return `no order of ${which} respects real time${smaller}, ${whateverElse}`;
@@ -54,16 +54,14 @@ function describe(model: Model, core: readonly Operation[], end: DeadEnd, traits
   }
   const next = operations.at(-1);
   const last = operations.at(-2);
-  const described = (operation: Operation): string =>
-    `${name(operation)} (${model.describeOperation(operation)})`;
   const which = traits.areOthersTimely ? "that could take effect then" : "called by then";
-  const where = last === undefined ? "in the initial state" : `after ${described(last)}`;
+  const where = last === undefined ? "in the initial state" : `after ${described(model, last)}`;
   return (
-    `${next === undefined ? "it" : described(next)} is not possible ${where}: the state is ${end.states[0]}, and ` +
+    `${next === undefined ? "it" : described(model, next)} is not possible ${where}: the state is ${end.states[0]}, and ` +
     `no operation ${which} leads to a state that allows it`
   );
 }
 
-function name({ f, index }: Operation): string {
-  return `${f} at index ${index}`;
+function described(model: Model, operation: Operation): string {
+  return `${at(operation)} (${model.describeOperation(operation)})`;
 }
