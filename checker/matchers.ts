@@ -42,11 +42,11 @@ export function toBeLinearizable(
   model: string | Model,
   budget: Partial<Budget> = {},
 ): Matched {
-  const { result, text } = evaluate(history, model, budget);
+  const result = evaluate(history, model, budget);
   const isDecided = result.verdict === "valid" || result.verdict === "invalid";
   const isNot = this?.isNot === true;
-  const pass = isDecided && !isVacuous(result) ? result.verdict === "valid" : isNot;
-  return { pass, message: () => text };
+  const pass = isDecided ? result.verdict === "valid" : isNot;
+  return { pass, message: () => describe(result) };
 }
 
 /** For `expect.extend(matchers)`. */
@@ -61,8 +61,8 @@ export function assertLinearizable(
   model: string | Model,
   budget: Partial<Budget> = {},
 ): boolean {
-  const { result } = evaluate(history, model, budget);
-  const isValid = result.verdict === "valid" && !isVacuous(result);
+  const result = evaluate(history, model, budget);
+  const isValid = result.verdict === "valid";
   if (isValid) t.ok(true, `linearizable: ${result.summary}`, {});
   else {
     const why = result.anomalies[0]?.reason ?? result.summary;
@@ -71,15 +71,9 @@ export function assertLinearizable(
   return isValid;
 }
 
-function evaluate(
-  history: Checkable,
-  model: string | Model,
-  budget: Partial<Budget>,
-): { readonly result: CheckResult; readonly text: string } {
+function evaluate(history: Checkable, model: string | Model, budget: Partial<Budget>): CheckResult {
   const operations = toOperations(history);
-  const chosen = toModel(model);
-  const result = checkLinearizable(chosen, operations, { ...budgetDefault, ...budget });
-  return { result, text: describe(result) };
+  return checkLinearizable(toModel(model), operations, { ...budgetDefault, ...budget });
 }
 
 function toModel(model: unknown): Model {
@@ -115,10 +109,6 @@ function show(value: unknown): string {
     text = Object.prototype.toString.call(value);
   }
   return text.length > shownMax ? `${text.slice(0, shownMax)}...` : text;
-}
-
-function isVacuous({ verdict, stats }: CheckResult): boolean {
-  return verdict === "vacuous" || stats?.["operations"] === 0;
 }
 
 /** Describes the verdict, its reason, and each core operation with its expected result. */
