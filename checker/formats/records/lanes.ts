@@ -1,7 +1,10 @@
 import { isCount } from "../../base/numbers.ts";
 
 /** A process of the history, which runs one operation at a time. */
-export type Lane = { readonly process: unknown; readonly free: Lane[] };
+export type Lane = { readonly process: unknown; readonly owner: Client };
+
+/** `count` is the number of its lanes so far, and `busy` the number of those in use. */
+type Client = { count: number; busy: number; readonly free: Lane[] };
 
 /**
  * Gives each record a process. Recorders keep a client's name after a timeout, or use one name for concurrent calls, but a
@@ -10,24 +13,19 @@ export type Lane = { readonly process: unknown; readonly free: Lane[] };
 export class Lanes {
   /** The number of operations that started while their client was still busy. */
   overlaps = 0;
-  readonly #clients = new Map<unknown, { count: number; busy: number; readonly free: Lane[] }>();
-  readonly #owners = new Map<Lane, { busy: number }>();
+  readonly #clients = new Map<unknown, Client>();
 
   /** `client` is null if the file names none. */
   take(client: unknown): Lane {
     const own = this.#clients.get(client) ?? { count: 0, busy: 0, free: [] };
     this.#clients.set(client, own);
     if (own.busy++ > 0 && client !== null) this.overlaps++;
-    const lane = own.free.pop() ?? { process: processOf(client, own.count++), free: own.free };
-    this.#owners.set(lane, own);
-    return lane;
+    return own.free.pop() ?? { process: processOf(client, own.count++), owner: own };
   }
 
   release(lane: Lane, isReusable: boolean): void {
-    const own = this.#owners.get(lane);
-    if (own !== undefined) own.busy--;
-    this.#owners.delete(lane);
-    if (isReusable) lane.free.push(lane);
+    lane.owner.busy--;
+    if (isReusable) lane.owner.free.push(lane);
   }
 }
 
