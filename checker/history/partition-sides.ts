@@ -7,12 +7,8 @@ type Link = { readonly from: string; readonly to: string };
 export function partitionSides(nodes: readonly string[], cut: readonly Link[]): string[][] {
   const lostBy = (node: string) =>
     nodes.filter((other) => cut.some(({ from, to }) => from === node && to === other));
-  const sides = new Map<string, string[]>();
-  for (const node of nodes) {
-    const lost = lostBy(node).join();
-    if (lost !== "") sides.set(lost, [...(sides.get(lost) ?? []), node]);
-  }
   const sided = nodes.filter((node) => lostBy(node).length > 0);
+  const sides = Map.groupBy(sided, (node) => lostBy(node).join());
   const isClean = [...sides].every(
     ([lost, side]) => lost === sided.filter((node) => !side.includes(node)).join(),
   );

@@ -120,14 +120,8 @@ const oneUnit = "Write all times in one unit, or give each its unit, as in 1250m
 
 /** Blames the first time that differs from the majority. */
 function refuseMixed(times: readonly Time[], kindOf: (time: Time) => string): void {
-  const groups = new Map<string, { readonly first: Time; count: number }>();
-  for (const time of times) {
-    const kind = kindOf(time);
-    const group = groups.get(kind) ?? { first: time, count: 0 };
-    group.count++;
-    groups.set(kind, group);
-  }
-  const [usual, odd] = [...groups.values()].sort((a, b) => b.count - a.count).map((g) => g.first);
+  const groups = [...Map.groupBy(times, kindOf).values()];
+  const [usual, odd] = groups.sort((a, b) => b.length - a.length).map(([first]) => first);
   if (usual === undefined || odd === undefined) return;
   const other = `${usual.text} on line ${usual.line} is ${kindOf(usual)}`;
   refuse(odd.line, `mixed time units: ${odd.text} is ${kindOf(odd)}, but ${other}. ${oneUnit}`);
