@@ -75,8 +75,7 @@ class WatchReader {
   #addWatch(call: Op, end: Op): void {
     const { after, key, prefix } = requestOf(call);
     const scope = JSON.stringify([key, prefix]);
-    const positions = this.#positions.get(scope) ?? new Map<unknown, Entry>();
-    this.#positions.set(scope, positions);
+    const positions = this.#positions.getOrInsertComputed(scope, () => new Map());
     const parent = positions.get(after);
     // A position that a watch on other keys has received is in the past.
     const isPast =

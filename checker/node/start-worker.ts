@@ -12,15 +12,15 @@ export function startWorker(module: string, workerData: unknown, heapBytes: numb
   const maxOldGenerationSizeMb = Math.ceil(Math.max(heapBytesMin, heapBytes) / 2 ** 20);
   const resourceLimits = { maxOldGenerationSizeMb };
   const isSource = import.meta.url.endsWith(".ts");
-  const code = isSource ? packSource(module) : new URL(`./${module}.js`, import.meta.url);
+  const code = isSource
+    ? packed.getOrInsertComputed(module, packSource)
+    : new URL(`./${module}.js`, import.meta.url);
   // The thread does not need this process's flags for loading TypeScript.
   return new Worker(code, { workerData, resourceLimits, execArgv: [] });
 }
 
 /** In a checkout, bundles the module into one file, because a TypeScript loader per thread takes ten times as long. */
 function packSource(module: string): URL {
-  const known = packed.get(module);
-  if (known !== undefined) return known;
   const { buildSync } = createRequire(import.meta.url)("esbuild");
   const { outputFiles } = buildSync({
     entryPoints: [fileURLToPath(new URL(`./${module}.ts`, import.meta.url))],
@@ -31,7 +31,5 @@ function packSource(module: string): URL {
     write: false,
   });
   const text = Buffer.from(outputFiles[0].contents).toString("base64");
-  const code = new URL(`data:text/javascript;base64,${text}`);
-  packed.set(module, code);
-  return code;
+  return new URL(`data:text/javascript;base64,${text}`);
 }

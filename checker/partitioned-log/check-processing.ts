@@ -15,7 +15,7 @@ export function checkProcessing(partition: Partition, log: Log, found: Violation
       const { by } = batch;
       if (batch.group !== group || !isCommitted(by)) continue;
       for (const { id, message, offset } of partition.entriesOf(batch)) {
-        const others = processors.get(id) ?? [];
+        const others = processors.getOrInsert(id, []);
         if (others.includes(by)) {
           // Kafka redelivers after a rebalance within a transaction. Only the client knows whether it used both copies.
           const reason = `${who(by)} received ${what(message, offset)} twice and committed, so it may have processed the message twice`;
@@ -25,7 +25,6 @@ export function checkProcessing(partition: Partition, log: Log, found: Violation
         if (others.length === 0) found.note("processed");
         const rival = others.find((one) => !mayBeRewound(manual, offset, [one, by]));
         others.push(by);
-        processors.set(id, others);
         if (rival === undefined) continue;
         found.add("reprocessed-message", partition, offset, () => ({
           calls: [by, rival],
@@ -43,9 +42,7 @@ export function unknownReceivers(partition: Partition, group: Group): Map<number
   for (const batch of partition.batches) {
     if (batch.group !== group || batch.by.type !== "info") continue;
     for (const { message } of partition.entriesOf(batch)) {
-      const receivers = all.get(message.id) ?? [];
-      receivers.push(batch.by);
-      all.set(message.id, receivers);
+      all.getOrInsert(message.id, []).push(batch.by);
     }
   }
   return all;

@@ -156,16 +156,14 @@ export class Partition {
   }
 
   group(name: string): Group {
-    const group = this.groups.get(name) ?? {
+    return this.groups.getOrInsertComputed(name, () => ({
       name,
       isSubscribed: false,
       received: new Uint8Array(0),
       blindAt: never,
       commits: [],
       listings: [],
-    };
-    this.groups.set(name, group);
-    return group;
+    }));
   }
 }
 

@@ -38,8 +38,7 @@ export function readLog(operations: Operations, guarantees: Guarantees, axis: Ti
   for (let id = 0; id < log.calls.count; id++) readSends(log, log.calls.at(id) as Call, rowsByKey);
   const consumers = new Map<number, Consumer>();
   for (const one of log.calls.kept.toSorted((a, b) => a.call - b.call)) {
-    const consumer = consumers.get(one.process) ?? new Consumer(log);
-    consumers.set(one.process, consumer);
+    const consumer = consumers.getOrInsertComputed(one.process, () => new Consumer(log));
     follow(log, consumer, one, axis);
   }
   proveCommits(log);

@@ -43,18 +43,17 @@ export class Violations {
   }
 
   add(name: LogClass, partition: Partition, offset: Offset | null, describe: () => Example): void {
-    const own = this.byClass.get(name) ?? new Map<Partition, Violation>();
-    const violation: Violation = own.get(partition) ?? {
+    const own = this.byClass.getOrInsertComputed(name, () => new Map());
+    const violation = own.getOrInsertComputed(partition, () => ({
       ...describe(),
       name,
       partition,
       offsets: [],
       drawn: [],
-    };
+    }));
     violation.offsets.push(offset);
     const isAlike = !violation.listing || violation.listing.group === describe().listing?.group;
     if (offset !== null && isAlike) violation.drawn.push(offset);
-    this.byClass.set(name, own.set(partition, violation));
   }
 
   doubt(partition: Partition, reason: string): void {

@@ -27,8 +27,7 @@ export function* checkAppends(file: FileHistory, duplicates: Set<Mutation>): Gen
     for (const region of read.distinct) {
       // A region that continues another may not start inside a record, so it has its own prefix.
       const id = 2 * region.from + Number(read.regions.some(({ to }) => to === region.from));
-      const verified = prefixes.get(id) ?? { text: "", count: 0, call: 0 };
-      prefixes.set(id, verified);
+      const verified = prefixes.getOrInsert(id, { text: "", count: 0, call: 0 });
       const damage = findDamage({ file, read, region, records, lengths, duplicates }, verified);
       if (damage !== undefined) yield damage;
     }

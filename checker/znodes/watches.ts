@@ -51,8 +51,7 @@ export class Watches {
 
   #see(answer: Answer): void {
     const { session, key, call, told } = answer;
-    const own = this.#watches.get(session) ?? new Map<string, Watch>();
-    this.#watches.set(session, own);
+    const own = this.#watches.getOrInsertComputed(session, () => new Map());
     const watch = own.get(key);
     if (watch?.hasFired === false && showsChange(answer, watch.set)) {
       own.delete(key);

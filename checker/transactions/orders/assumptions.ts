@@ -41,9 +41,7 @@ function emitSessionOrder(transactions: Transactions, roles: Roles, emit: OnVers
   const lastOf = new Map<number, Map<number, number>>();
   for (let t = 0; t < count; t++) {
     if (ending[t] === endings.aborted) continue;
-    const own = process[t] as number;
-    const left = lastOf.get(own) ?? new Map<number, number>();
-    lastOf.set(own, left);
+    const left = lastOf.getOrInsertComputed(process[t] as number, () => new Map());
     for (const { key, first, last } of visitsOf(transactions, roles, t)) {
       const before = left.get(key);
       if (before !== undefined) emit(key, before, first);

@@ -95,8 +95,7 @@ function readsOf(operations: Operations, events: Events): OutsideRead[][] {
     const key = operations.key[row] ?? -1;
     if (!event?.isCollection)
       return event?.sources.map((writer) => ({ access: row, key, writer })) ?? [];
-    const latest = seen.get(clients[row]) ?? new Map();
-    seen.set(clients[row], latest);
+    const latest = seen.getOrInsertComputed(clients[row], () => new Map());
     // A read of the initial state reveals the past. Adds do not overwrite each other, so they are read from an unused key.
     const reads = [{ access: row, key, writer: initialState }];
     for (const add of event.sources.toReversed()) {

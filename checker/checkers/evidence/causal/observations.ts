@@ -87,11 +87,6 @@ function itemTable(): (value: unknown) => Item {
     const isCompound = typeof value === "object" && value !== null;
     const items = isCompound ? compound : simple;
     const key = isCompound ? canonicalJson(value) : (value ?? null);
-    let item = items.get(key);
-    if (item === undefined) {
-      item = { value, writers: [], isRead: false };
-      items.set(key, item);
-    }
-    return item;
+    return items.getOrInsertComputed(key, () => ({ value, writers: [], isRead: false }));
   };
 }

@@ -126,15 +126,13 @@ export class CounterReads {
     if (!this.#isFinal(read)) return maySum(counter, { low, high, sum }, allowance);
     const accepts = (choice: Choice): boolean => {
       if (allowance.isSpent) return true;
-      const name = `${read} ${choice}`;
-      if (!this.#explained.has(name)) {
+      return this.#explained.getOrInsertComputed(`${read} ${choice}`, () => {
         const obstacle = this.#readsBefore(read).findLast(
           (other) => !this.#explains(choice, other, obstacles),
         );
         if (obstacle !== undefined) obstacles.add(obstacle);
-        this.#explained.set(name, obstacle === undefined);
-      }
-      return this.#explained.get(name) === true;
+        return obstacle === undefined;
+      });
     };
     return maySum(counter, { low, high, sum, near: this.#earliestFor(sum), accepts }, allowance);
   }

@@ -82,8 +82,7 @@ export function findReplacedTwice(
   for (const write of accesses) {
     const state = stateOf(write);
     if (write.knownBy === null || state === undefined) continue;
-    const first = replacedBy.get(state) ?? write;
-    replacedBy.set(state, first);
+    const first = replacedBy.getOrInsert(state, write);
     if (first === write) continue;
     violations.push({
       kind: "duplicate-version",

@@ -30,12 +30,7 @@ export function sessionsOfCollection(collection: Collection, isCausal: boolean):
   const [reads, compared] = [new Set(set.reads), new Set<number>()];
   const newIn = new Int32Array(collection.elementOf.length).fill(-1);
   for (const row of timeline.calls) {
-    const process = operations.process[row];
-    let session = sessions.get(process);
-    if (session === undefined) {
-      session = { seen: [], rows: [], lastRead: -1, placedIn: -1, placedCount: 0 };
-      sessions.set(process, session);
-    }
+    const session = sessions.getOrInsertComputed(operations.process[row], newSession);
     if (reads.has(row)) checkRead(row, session);
     const element = set.elementByAdd.get(row);
     if (element === undefined) continue;
@@ -77,6 +72,10 @@ export function sessionsOfCollection(collection: Collection, isCausal: boolean):
     const demand = { row, before: lastRead, through: row };
     evaluation.breaches.push(breachOf(operations, demand, "the order that"));
   }
+}
+
+function newSession(): Session {
+  return { seen: [], rows: [], lastRead: -1, placedIn: -1, placedCount: 0 };
 }
 
 const nothing: Int32Array = new Int32Array(0);

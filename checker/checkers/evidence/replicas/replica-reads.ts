@@ -31,10 +31,8 @@ export function lastReads(
     while ((rounds[round]?.index ?? Infinity) < (call[row] ?? 0)) round++;
     const sentTo = rounds[round]?.readers[process[row] ?? -1];
     if (sentTo === undefined || !hasAnswer(operations, row)) continue;
-    if (!byKey.has(key[row])) byKey.set(key[row], new Map());
-    byKey
-      .get(key[row])
-      ?.set(sentTo, { row, round, sentTo, node: nodes[node[row] ?? -1] ?? sentTo });
+    const byNode = byKey.getOrInsertComputed(key[row], () => new Map());
+    byNode.set(sentTo, { row, round, sentTo, node: nodes[node[row] ?? -1] ?? sentTo });
   }
   return [...byKey.values()].map((reads) => [...reads.values()].sort((a, b) => a.row - b.row));
 }
@@ -61,8 +59,7 @@ export function sidesOf(
     const state = canonicalJson(
       isUnordered && Array.isArray(value) ? value.map((one) => canonicalJson(one)).sort() : value,
     );
-    if (!sides.has(state)) sides.set(state, { value, reads: [] });
-    sides.get(state)?.reads.push(read);
+    sides.getOrInsert(state, { value, reads: [] }).reads.push(read);
   }
   return [...sides.values()].sort((a, b) => nodesOf(b.reads).length - nodesOf(a.reads).length);
 }

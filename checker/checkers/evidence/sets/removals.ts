@@ -37,8 +37,7 @@ export function elementsOf(
     const name = functions[f[row] ?? 0];
     if (name === "read" || outcome[row] === outcomes.refused) continue;
     const id = set.elements.idAt(input, row);
-    if (!elements.has(id)) elements.set(id, { writes: [], reads: [], hasLastAdd: {} });
-    elements.get(id)?.writes.push({
+    elements.getOrInsert(id, { writes: [], reads: [], hasLastAdd: {} }).writes.push({
       row,
       isAdd: name === "add",
       call: call[row] ?? 0,

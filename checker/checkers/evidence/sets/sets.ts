@@ -76,8 +76,7 @@ export class SetTimeline {
     this.elementByAdd.set(row, element);
     if (this.firstAdd[element] === -1) this.firstAdd[element] = row;
     else if (!isSet || !this.#isAdded[element]) {
-      if (!this.#repeats.has(element)) this.#repeats.set(element, []);
-      this.#repeats.get(element)?.push(row);
+      this.#repeats.getOrInsert(element, []).push(row);
     }
     this.#isAdded[element] ||= isSet;
     this.attempts[element] = (this.attempts[element] ?? 0) + 1;
