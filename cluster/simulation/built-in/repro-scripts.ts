@@ -1,16 +1,4 @@
-import type { BugRepro, Call, HarnessClient, ReproHarness } from "../../interfaces/bug-repro.ts";
-
-/** Builds a repro in which two clients of n1 observe an anomaly. */
-export function twoClients(
-  setting: Required<Pick<BugRepro, "nodes" | "model">>,
-  script: (stage: ReproHarness, a: HarnessClient, b: HarnessClient) => void,
-): BugRepro {
-  return {
-    shows: "anomaly",
-    ...setting,
-    script: (stage) => script(stage, stage.client(["n1"]), stage.client(["n1"])),
-  };
-}
+import type { Call, HarnessClient, ReproHarness } from "../../interfaces/bug-repro.ts";
 
 /** Drops one direction of the traffic between n1 and its clients while `begin` sends, and for a given time afterwards. */
 export function losing(
