@@ -7,7 +7,7 @@ type Hold = { readonly fits: (frame: SentFrame) => boolean; readonly sends: (() 
 export class HeldFrames {
   #holds: readonly Hold[] = [];
 
-  /** Implements `Stage.hold`. */
+  /** Implements `ReproHarness.hold`. */
   hold(fits: Hold["fits"]): () => void {
     const hold: Hold = { fits, sends: [] };
     this.#holds = [...this.#holds, hold];

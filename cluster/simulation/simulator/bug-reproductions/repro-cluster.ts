@@ -1,5 +1,5 @@
 import type { Op } from "porcupine-ts";
-import type { Call, HarnessClient } from "../../../interfaces/bug-repro.ts";
+import type { Call, HarnessClient, ReproHarness } from "../../../interfaces/bug-repro.ts";
 import type { ClockSetting, MessageLoss } from "../../../interfaces/control.ts";
 import { type DiskShape, plainDisk, type Unsynced } from "../../../interfaces/disks.ts";
 import { type LinkShape, plainLink } from "../../../interfaces/link-shape.ts";
@@ -23,8 +23,8 @@ export type ReproClusterOptions = Omit<WorldOptions<unknown>, "onTrace"> & {
 /** The state of a running node according to its trace. */
 type Seen = { role: string; term: number; lastApplied: number };
 
-/** A simulated cluster that a repro controls through the actions in `cluster/interfaces/bug-repro.ts`. */
-export class ReproCluster extends ScriptedCluster {
+/** A simulated cluster that a repro controls. `ReproHarness` describes the actions. */
+export class ReproCluster extends ScriptedCluster implements ReproHarness {
   /** Everything that the clients observed, in time order. */
   readonly ops: Op[] = [];
   /** The `demand` checks that failed. */
@@ -47,18 +47,15 @@ export class ReproCluster extends ScriptedCluster {
     this.hold = (fits) => held.hold(fits);
   }
 
-  /** Advances time until the condition holds. Returns whether it held in time. */
   until(holds: () => boolean, withinMs: number): boolean {
     this.world.runUntil(this.world.now() + withinMs * 1e6, holds);
     return holds();
   }
 
-  /** Abandons this seed unless the condition holds within a few seconds. */
   must(holds: () => boolean, what: string): void {
     if (!this.until(holds, 8000)) throw new NotSetUp(what);
   }
 
-  /** Waits for a leader, and returns the running leader with the highest term. */
   leader(): NodeName {
     this.must(() => this.leaderNow() !== null, "a leader");
     return this.leaderNow() ?? "";
@@ -73,7 +70,6 @@ export class ReproCluster extends ScriptedCluster {
     return found;
   }
 
-  /** Waits until this node is the leader. */
   leads(node: NodeName): void {
     this.must(() => this.leaderNow() === node, `${node} leads`);
   }
@@ -90,10 +86,6 @@ export class ReproCluster extends ScriptedCluster {
     return this.#seen.get(node)?.lastApplied ?? 0;
   }
 
-  /**
-   * From their next election timer onwards, these nodes get the shortest timeout and the others get the longest. Without
-   * arguments, all timeouts are random again.
-   */
   favour(...nodes: readonly NodeName[]): void {
     this.#favoured = nodes;
   }
@@ -120,7 +112,6 @@ export class ReproCluster extends ScriptedCluster {
     super.start(...nodes);
   }
 
-  /** Kills nodes permanently. `heal` leaves them down, and only the other nodes must recover. */
   leaveOut(...nodes: readonly NodeName[]): void {
     this.kill(...nodes);
     for (const node of nodes) this.#leftOut.add(node);
@@ -131,12 +122,10 @@ export class ReproCluster extends ScriptedCluster {
     return this.others(...this.#leftOut);
   }
 
-  /** From now on, drops the messages from `from` to `to`, in this direction only. */
   cut(from: readonly NodeName[], to: readonly NodeName[]): void {
     this.world.control.cut(linksBetween(from, to), check);
   }
 
-  /** Holds the messages in one direction, and delivers them when the clog is removed. */
   clog(from: readonly NodeName[], to: readonly NodeName[]): void {
     this.shape(from, to, { isClogged: true });
   }
@@ -153,7 +142,6 @@ export class ReproCluster extends ScriptedCluster {
     this.world.control.setDisk(node, shape && { ...plainDisk, ...shape }, check);
   }
 
-  /** Skews the node's wall clock from now on. */
   clock(node: NodeName, setting: ClockSetting): void {
     this.world.control.setClock(node, setting, check);
   }
@@ -162,25 +150,15 @@ export class ReproCluster extends ScriptedCluster {
     this.world.control.loseMessages(node, loss, check);
   }
 
-  /** Starts appending a unique element, with a client that knows only this node. */
   append(node: NodeName, timeoutMs = 1000): Call {
-    return this.invoke(node, { f: "append", value: `e${this.#calls + 1}` }, timeoutMs);
+    const element = `e${this.#calls + 1}`;
+    return this.client([node], timeoutMs).begin("append", element);
   }
 
   read(node: NodeName, timeoutMs = 1000): Call {
-    return this.invoke(node, { f: "read", value: null }, timeoutMs);
+    return this.client([node], timeoutMs).begin("read", null);
   }
 
-  /** Starts an operation with a new client. */
-  invoke(
-    node: NodeName,
-    { f, value, key }: { f: string; value?: unknown; key?: string },
-    timeoutMs: number,
-  ): Call {
-    return this.client([node], timeoutMs).begin(f, value, key);
-  }
-
-  /** Opens a long-lived client, which starts at the first of its nodes. */
   client(nodes: readonly NodeName[], timeoutMs = 1000): HarnessClient {
     const process = this.#calls++;
     const client = openObserved(this.#options.openClient, this.#options.model, {
@@ -214,7 +192,6 @@ export class ReproCluster extends ScriptedCluster {
     return body;
   }
 
-  /** Sends an admin command. `status` is null until the response arrives, and 0 if the request was lost. */
   order(node: NodeName, path: string, body: Json, timeoutMs = 2000): { status: number | null } {
     const answer: { status: number | null } = { status: null };
     const request = { method: "POST", path, body } as const;
@@ -224,17 +201,14 @@ export class ReproCluster extends ScriptedCluster {
     return answer;
   }
 
-  /** Checks a requirement that is specific to the script. A failure is a finding. */
   demand(isMet: boolean, otherwise: string): void {
     if (!isMet) this.missed.push(otherwise);
   }
 
-  /** Waits for calls to complete. */
   settle(...calls: readonly Call[]): void {
     this.must(() => calls.every((call) => call.completion !== null), "all calls complete");
   }
 
-  /** Waits for calls to complete, and requires each to be `ok`. */
   ok(...calls: readonly Call[]): void {
     this.settle(...calls);
     const other = calls.find(({ completion }) => completion?.type !== "ok");
