@@ -55,56 +55,23 @@ export type WorldOptions<Rules> = {
   readonly onLog?: (node: NodeName, line: string) => void;
 };
 
+export function createWorld<Rules>(options: WorldOptions<Rules>): World {
+  return new World(options);
+}
+
 /** A cluster in virtual time, starting at its boot. The same options give the same world. */
-export type World = {
-  /** Whole virtual nanoseconds since boot. */
-  now(): number;
-  after(delayNs: number, run: () => void): Timer;
-  /**
-   * Runs the events that are due up to this time. Returns early if `stop` returns true after an event. Errors from a client,
-   * the nemesis or an observer propagate from this method.
-   */
-  runUntil(ns: number, stop?: () => boolean): void;
-  /** Makes `runUntil` return after the current event. Unlike `stop`, it has no cost per event. */
-  halt(): void;
-  /** Returns the number of events that have fired. */
-  events(): number;
+export class World {
   readonly control: Control;
   readonly clientEnv: ClientEnv;
   /** Returns the environment of one client of the load. */
-  openClientEnv(process: number): ClientEnv;
+  readonly openClientEnv: (process: number) => ClientEnv;
   /** For the nemesis. Its requests use separate random numbers, so an extra probe changes nothing for the clients. */
   readonly nemesisEnv: ClientEnv;
   /** For the requests behind triggers. They use no random numbers, so a replay can omit them. */
   readonly eventsEnv: ClientEnv & { readonly state: WorldState };
   /** Like `nemesisEnv`, for one fault. It records the random numbers that it uses, and uses `draws` again in a replay. */
-  openFaultEnv(draws: string | undefined): ClientEnv & Recorded;
-  /** Calls `listener` for every protocol event from now on. */
-  onEvent(listener: OnProtocolEvent): void;
-  /** Counts what the world has done to this node so far. */
-  counters(node: NodeName): Counters;
-  /** Counts the requests to this node so far, as a proxy in front of it would. */
-  traffic(node: NodeName): ClientTraffic;
-  /** The time on the node's wall clock, which is skewed under a clock fault. */
-  wallMs(node: NodeName): number;
-  /** Returns what reading each of the node's files would return. */
-  files(node: NodeName): ReadonlyMap<string, FileContent>;
-  /** Returns the unexpected exits since the last call. */
-  unexpectedExits(): readonly Exit[];
-};
-
-export function createWorld<Rules>(options: WorldOptions<Rules>): World {
-  return new SimWorld(options);
-}
-
-class SimWorld<Rules> implements World {
-  readonly control: Control;
-  readonly clientEnv: ClientEnv;
-  readonly openClientEnv: World["openClientEnv"];
-  readonly nemesisEnv: ClientEnv;
-  readonly eventsEnv: World["eventsEnv"];
-  readonly openFaultEnv: World["openFaultEnv"];
-  readonly #options: WorldOptions<Rules>;
+  readonly openFaultEnv: (draws: string | undefined) => ClientEnv & Recorded;
+  readonly #options: WorldOptions<unknown>;
   readonly #config: NodeConfig;
   readonly #engine: Engine;
   readonly #nodes: ReadonlyMap<NodeName, SimNode>;
@@ -114,7 +81,7 @@ class SimWorld<Rules> implements World {
   #exits: Exit[] = [];
   #listener: NodeListener | null = null;
 
-  constructor(options: WorldOptions<Rules>) {
+  constructor(options: WorldOptions<unknown>) {
     const { nodes: names, background, codecs, separatesStreams } = options;
     this.#options = options;
     this.#config = { nodes: names, options: options.options };
@@ -164,6 +131,7 @@ class SimWorld<Rules> implements World {
     for (const node of nodes.values()) this.#start(node);
   }
 
+  /** Whole virtual nanoseconds since boot. */
   readonly now = (): number => {
     return this.#engine.queue.nowNs;
   };
@@ -172,6 +140,10 @@ class SimWorld<Rules> implements World {
     return addCall(this.#engine, delayNs, run);
   };
 
+  /**
+   * Runs the events that are due up to this time. Returns early if `stop` returns true after an event. Errors from a client,
+   * the nemesis or an observer propagate from this method.
+   */
   readonly runUntil = (ns: number, stop?: () => boolean): void => {
     const { pace } = this.#options;
     for (;;) {
@@ -186,34 +158,42 @@ class SimWorld<Rules> implements World {
     }
   };
 
+  /** Makes `runUntil` return after the current event. Unlike `stop`, it has no cost per event. */
   readonly halt = (): void => {
     this.#engine.queue.halt();
   };
 
+  /** Returns the number of events that have fired. */
   readonly events = (): number => {
     return this.#engine.queue.fired;
   };
 
+  /** Calls `listener` for every protocol event from now on. */
   readonly onEvent = (listener: OnProtocolEvent): void => {
     this.#protocol.listeners.push(listener);
   };
 
+  /** Counts what the world has done to this node so far. */
   readonly counters = (node: NodeName): Counters => {
     return this.#nodeOf(node).counters;
   };
 
+  /** Counts the requests to this node so far, as a proxy in front of it would. */
   readonly traffic = (node: NodeName): ClientTraffic => {
     return { ...this.#nodeOf(node).traffic };
   };
 
+  /** The time on the node's wall clock, which is skewed under a clock fault. */
   readonly wallMs = (node: NodeName): number => {
     return this.#nodeOf(node).wallMs();
   };
 
+  /** Returns what reading each of the node's files would return. */
   readonly files = (node: NodeName): ReadonlyMap<string, FileContent> => {
     return this.#nodeOf(node).disk.contents.files();
   };
 
+  /** Returns the unexpected exits since the last call. */
   readonly unexpectedExits = (): readonly Exit[] => {
     const exits = this.#exits;
     this.#exits = [];
