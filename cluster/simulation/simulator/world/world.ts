@@ -19,10 +19,10 @@ import type { BackgroundFaults } from "./background-faults.ts";
 import { SimClients } from "./clients.ts";
 import { addCall, Call, nodeClock, trueClock } from "./clocks.ts";
 import { createControl } from "./control.ts";
-import { createByteImage } from "./disk/byte-image.ts";
+import { ByteImage } from "./disk/byte-image.ts";
 import { DiskQueue } from "./disk/disk-queue.ts";
 import { FaultyDisk } from "./disk/faulty-disk.ts";
-import { createRecordImage } from "./disk/record-image.ts";
+import { RecordImage } from "./disk/record-image.ts";
 import type { Engine } from "./engine.ts";
 import { EventQueue } from "./event-queue.ts";
 import { freezePorts } from "./freeze-ports.ts";
@@ -234,7 +234,7 @@ export class World {
     const drift = ppm === 0 ? 0 : between(this.#rng.fork(`drift/${name}`), -ppm, ppm);
     const rng = this.#rng.fork(`disk/${name}`);
     const bytes = rng.fork("bytes");
-    const createImage = codecs ? () => createByteImage(bytes) : createRecordImage;
+    const createImage = () => (codecs ? new ByteImage(bytes) : new RecordImage());
     return new SimNode(this.#engine.queue, name, 1 + drift / 1e6, (counters) => {
       const contents = new FaultyDisk(rng.fork("harm"), counters, createImage);
       return new DiskQueue(this.#engine, contents, rng, counters, background.disk);

@@ -5,11 +5,7 @@ import { below } from "../random-draws.ts";
 import type { FileImage } from "./file-image.ts";
 
 /** Stores the same bytes as the real disk, with one frame per record. `rng` chooses which bytes are damaged. */
-export function createByteImage(rng: Rng): FileImage {
-  return new ByteImage(rng);
-}
-
-class ByteImage implements FileImage {
+export class ByteImage implements FileImage {
   readonly #rng: Rng;
   readonly #frames: Uint8Array[] = [];
 
@@ -59,20 +55,10 @@ class ByteImage implements FileImage {
     }
     const rest = written.subarray(done);
     const last = this.#frames.pop();
-    if (last !== undefined) this.#frames.push(join([last, rest]));
+    if (last !== undefined) this.#frames.push(Buffer.concat([last, rest]));
   }
 
   content(): FileContent {
-    return decodeRecords(join(this.#frames));
+    return decodeRecords(Buffer.concat(this.#frames));
   }
-}
-
-function join(parts: readonly Uint8Array[]): Uint8Array {
-  const bytes = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
-  let at = 0;
-  for (const part of parts) {
-    bytes.set(part, at);
-    at += part.length;
-  }
-  return bytes;
 }

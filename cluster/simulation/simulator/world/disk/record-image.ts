@@ -2,11 +2,7 @@ import type { FileContent, Json } from "../../../../interfaces/node-env.ts";
 import type { FileImage } from "./file-image.ts";
 
 /** Stores records without encoding them. A read reports what the real codec would report for their bytes. */
-export function createRecordImage(): FileImage {
-  return new RecordImage();
-}
-
-class RecordImage implements FileImage {
+export class RecordImage implements FileImage {
   readonly #records: Json[] = [];
   /** The kind of damage to each unreadable record, by position. */
   readonly #damaged = new Map<number, "torn" | "rotten">();
