@@ -65,6 +65,14 @@ export type ClientBug<ClientRules> = BugText & {
   plantClient(rules: ClientRules): ClientRules;
 };
 
+/** Returns a program that gives each incarnation the environment that `wrap` returns. */
+export function wrapEnv<Rules>(
+  program: NodeProgram<Rules>,
+  wrap: (env: NodeEnv) => NodeEnv,
+): NodeProgram<Rules> {
+  return { ...program, start: (env, config, rules) => program.start(wrap(env), config, rules) };
+}
+
 export function plantBug<Rules>(
   program: NodeProgram<Rules>,
   bug: Pick<Bug<Rules>, "plant" | "wrap">,

@@ -1,6 +1,6 @@
 import { loadLimitMs } from "../../../workloads/src/workload.ts";
 import type { Clock, NodeName } from "../../interfaces/node-env.ts";
-import type { NodeProgram } from "../../interfaces/program.ts";
+import { type NodeProgram, wrapEnv } from "../../interfaces/program.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
 import type { ClientsAndNemesis } from "../../run/lifecycle/stages/clients-and-nemesis.ts";
 import type { RunContext } from "../../run/run-request.ts";
@@ -31,16 +31,13 @@ export class MajorityAlone {
   }
 
   wrap(program: NodeProgram<unknown>): NodeProgram<unknown> {
-    return {
-      ...program,
-      start: (env, config, rules) => {
-        const onFrame: typeof env.network.onFrame = (handler) =>
-          env.network.onFrame((from, frame) => {
-            if (this.#inside?.has(from) === this.#inside?.has(env.node)) handler(from, frame);
-          });
-        program.start({ ...env, network: { ...env.network, onFrame } }, config, rules);
-      },
-    };
+    return wrapEnv(program, (env) => {
+      const onFrame: typeof env.network.onFrame = (handler) =>
+        env.network.onFrame((from, frame) => {
+          if (this.#inside?.has(from) === this.#inside?.has(env.node)) handler(from, frame);
+        });
+      return { ...env, network: { ...env.network, onFrame } };
+    });
   }
 
   /** Call this when the load starts. The faults end with its duration, while the last operations are still in flight. */

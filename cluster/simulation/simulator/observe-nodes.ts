@@ -2,7 +2,7 @@ import type { RoleTurn } from "../../../reports/campaign/coverage.ts";
 import type { Lives } from "../../../reports/nodes/fault-holds.ts";
 import type { Counter } from "../../interfaces/counters.ts";
 import type { NodeName, TraceRecord } from "../../interfaces/node-env.ts";
-import type { NodeProgram } from "../../interfaces/program.ts";
+import { type NodeProgram, wrapEnv } from "../../interfaces/program.ts";
 import type { ProtocolWatch } from "../../interfaces/protocol.ts";
 import type { System } from "../../interfaces/system.ts";
 import { clipLog, logBytesMax } from "../../interfaces/utilities/clip-log.ts";
@@ -162,18 +162,15 @@ export function observeNodes(
     turns,
     watched: (program) => {
       if (output?.message === undefined) return program;
-      return {
-        ...program,
-        start: (env, config, rules) => {
-          const { node } = env;
-          const inc = (starts.get(node) ?? 0) + 1;
-          starts.set(node, inc);
-          const network = recordMessages(env.network, inc, (message) =>
-            output.message?.(node, messageLine(timeNs(), message)),
-          );
-          program.start({ ...env, network }, config, rules);
-        },
-      };
+      return wrapEnv(program, (env) => {
+        const { node } = env;
+        const inc = (starts.get(node) ?? 0) + 1;
+        starts.set(node, inc);
+        const network = recordMessages(env.network, inc, (message) =>
+          output.message?.(node, messageLine(timeNs(), message)),
+        );
+        return { ...env, network };
+      });
     },
   };
 }

@@ -9,7 +9,7 @@ import type { Journal } from "../../../workloads/src/clients/recorder.ts";
 import { operationsMax } from "../../../workloads/src/workload.ts";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import type { Exit } from "../../interfaces/exits.ts";
-import type { NodeProgram } from "../../interfaces/program.ts";
+import { type NodeProgram, wrapEnv } from "../../interfaces/program.ts";
 import type { ProtocolWatch } from "../../interfaces/protocol.ts";
 import type { System } from "../../interfaces/system.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
@@ -182,10 +182,7 @@ function simulateIn(create: typeof createWorld, simulation: Simulation): Simulat
 }
 
 function inspected(program: NodeProgram<unknown>, invariants: Invariants): NodeProgram<unknown> {
-  return {
-    ...program,
-    start: (env, config, rules) => program.start(withShadowDisk(env, invariants), config, rules),
-  };
+  return wrapEnv(program, (env) => withShadowDisk(env, invariants));
 }
 
 /** Waits for the cluster to be healthy. Returns null on success, and otherwise the problem. */

@@ -1,5 +1,5 @@
 import type { SentFrame } from "../../../interfaces/bug-repro.ts";
-import type { NodeProgram } from "../../../interfaces/program.ts";
+import { type NodeProgram, wrapEnv } from "../../../interfaces/program.ts";
 
 type Hold = { readonly fits: (frame: SentFrame) => boolean; readonly sends: (() => void)[] };
 
@@ -19,18 +19,15 @@ export class HeldFrames {
 
   /** Wraps a program so that its frames can be held. */
   around(program: NodeProgram<unknown>): NodeProgram<unknown> {
-    return {
-      ...program,
-      start: (env, config, rules) => {
-        const { node: from, network, clock } = env;
-        const send: typeof network.send = (to, frame) => {
-          const hold = this.#holds.find(({ fits }) => fits({ ...(frame as object), from, to }));
-          if (hold === undefined) network.send(to, frame);
-          // Send through a timer, because the timer of a dead incarnation never fires.
-          else hold.sends.push(() => clock.setTimer(0, () => network.send(to, frame)));
-        };
-        program.start({ ...env, network: { ...network, send } }, config, rules);
-      },
-    };
+    return wrapEnv(program, (env) => {
+      const { node: from, network, clock } = env;
+      const send: typeof network.send = (to, frame) => {
+        const hold = this.#holds.find(({ fits }) => fits({ ...(frame as object), from, to }));
+        if (hold === undefined) network.send(to, frame);
+        // Send through a timer, because the timer of a dead incarnation never fires.
+        else hold.sends.push(() => clock.setTimer(0, () => network.send(to, frame)));
+      };
+      return { ...env, network: { ...network, send } };
+    });
   }
 }
