@@ -7,6 +7,7 @@ import { program } from "../../built-in/raft-kv/program.ts";
 import { system } from "../../built-in/raft-kv/system.ts";
 import type { BackgroundFaults } from "../world/background-faults.ts";
 import { createWorld, type World } from "../world/world.ts";
+import { freezePorts } from "./freeze-ports.ts";
 
 const nodes: readonly NodeName[] = ["n1", "n2", "n3", "n4", "n5"];
 
@@ -39,14 +40,13 @@ export function runRaftKv(seed: number, codecs: boolean, seconds: number): RaftK
   const lines: string[] = [];
   let okCount = 0;
   const world: World = createWorld({
-    program,
+    program: freezePorts(program),
     rules: program.rules,
     options: withDefaults(options, system.options),
     nodes,
     seed,
     background,
     codecs,
-    freezes: true,
     onTrace: (node, inc, record) =>
       lines.push(`${world.now()} ${node} ${inc} ${JSON.stringify(record)}`),
   });

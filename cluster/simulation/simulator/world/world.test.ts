@@ -1,6 +1,7 @@
 import t from "tap";
 import type { NodeProgram } from "../../../interfaces/program.ts";
 import { createEchoWorld, echo } from "../testing/echo-world.ts";
+import { freezePorts } from "../testing/freeze-ports.ts";
 import { calm } from "./background-faults.ts";
 import { createWorld, type World } from "./world.ts";
 
@@ -236,14 +237,13 @@ t.test("a node that modifies a frozen frame or record exits with an error", asyn
   };
   for (const [name, start] of Object.entries(programs)) {
     const world = createWorld({
-      program: { rules: null, start },
+      program: freezePorts({ rules: null, start }),
       rules: null,
       nodes: ["n1", "n2"],
       options: {},
       seed: 1,
       background: calm,
       codecs: false,
-      freezes: true,
     });
     world.runUntil(1e9);
     t.match(world.unexpectedExits()[0], { node: "n1", reason: /TypeError/ }, name);

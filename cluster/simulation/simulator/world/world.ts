@@ -25,7 +25,6 @@ import { FaultyDisk } from "./disk/faulty-disk.ts";
 import { RecordImage } from "./disk/record-image.ts";
 import type { Engine } from "./engine.ts";
 import { EventQueue } from "./event-queue.ts";
-import { freezePorts } from "./freeze-ports.ts";
 import { HeapQueue } from "./heap-queue.ts";
 import type { LateRequests } from "./late-requests.ts";
 import { NemesisDraws } from "./nemesis-draws.ts";
@@ -48,8 +47,6 @@ export type WorldOptions<Rules> = {
   readonly separatesStreams?: boolean;
   /** Present if the nodes run a user's program. */
   readonly pace?: Pace | undefined;
-  /** Whether frames and records are frozen, so that code that modifies one throws at that point. */
-  readonly freezes?: boolean;
   /** Receives the record itself rather than a copy, and must not modify it. */
   readonly onTrace?: (node: NodeName, inc: number, record: TraceRecord) => void;
   readonly onLog?: (node: NodeName, line: string) => void;
@@ -254,20 +251,18 @@ export class World {
   #openEnv(incarnation: Incarnation): NodeEnv {
     const { node, inc } = incarnation;
     const engine = this.#engine;
-    const { onTrace, onLog, freezes } = this.#options;
-    const ports = { network: this.#network.open(incarnation), disk: node.disk.open(incarnation) };
-    const { network, disk } = freezes === true ? freezePorts(ports) : ports;
+    const { onTrace, onLog } = this.#options;
     const seeds = this.#rng.fork(`seeds/${node.name}/${inc}`);
     return {
       node: node.name,
       clock: nodeClock(engine, incarnation),
-      network: this.#protocol.watched(node.name, network),
+      network: this.#protocol.watched(node.name, this.#network.open(incarnation)),
       server: {
         serve: (handler) => {
           incarnation.onRequest = handler;
         },
       },
-      disk,
+      disk: node.disk.open(incarnation),
       randomSeed: () => seeds.uint32(),
       trace: (record) => {
         this.#network.onTrace(node, record);

@@ -1,4 +1,5 @@
-import type { Disk, Json, Network } from "../../../interfaces/node-env.ts";
+import type { Json } from "../../../interfaces/node-env.ts";
+import { type NodeProgram, wrapEnv } from "../../../interfaces/program.ts";
 
 /** Freezes a value deeply, so that code that modifies it after handing it over throws at that point. */
 function freeze<Value extends Json | undefined>(value: Value): Value {
@@ -9,13 +10,10 @@ function freeze<Value extends Json | undefined>(value: Value): Value {
   return value;
 }
 
-/** Ports whose frames and records are frozen, on both sides of the network. */
-export function freezePorts(ports: { readonly network: Network; readonly disk: Disk }): {
-  readonly network: Network;
-  readonly disk: Disk;
-} {
-  const { network, disk } = ports;
-  return {
+/** Freezes the program's frames and records, on both sides of the network. */
+export function freezePorts<Rules>(program: NodeProgram<Rules>): NodeProgram<Rules> {
+  return wrapEnv(program, ({ network, disk, ...env }) => ({
+    ...env,
     network: {
       send: (to, frame) => network.send(to, freeze(frame)),
       onFrame: (handler) => network.onFrame((from, frame) => handler(from, freeze(frame))),
@@ -25,5 +23,5 @@ export function freezePorts(ports: { readonly network: Network; readonly disk: D
       append: (file, record, onDurable) => disk.append(file, freeze(record), onDurable),
       replace: (file, records, onDurable) => disk.replace(file, freeze(records), onDurable),
     },
-  };
+  }));
 }
