@@ -1,6 +1,6 @@
 import t from "tap";
 import type { NodeProgram } from "../../interfaces/program.ts";
-import { observeNodes } from "./observe-nodes.ts";
+import { NodeObserver } from "./observe-nodes.ts";
 import { memoryOutput } from "./testing/memory-output.ts";
 import { calm } from "./world/background-faults.ts";
 import { createWorld } from "./world/world.ts";
@@ -21,7 +21,7 @@ const program: NodeProgram<null> = {
 t.test("a trace line has its node's wall clock time, even if the clock is skewed", async (t) => {
   const nodes = ["n1", "n2"];
   const output = memoryOutput();
-  const observer = observeNodes(nodes, output);
+  const observer = new NodeObserver(nodes, output);
   const { onTrace } = observer;
   const shape = { options: {}, seed: 1, background: calm, codecs: false };
   const world = createWorld({ program, rules: null, nodes, ...shape, onTrace });
@@ -38,7 +38,7 @@ t.test("a trace line has its node's wall clock time, even if the clock is skewed
 
 t.test("a life lasts from a start to the last line before the next, in sweeps too", async (t) => {
   const nodes = ["n1", "n2"];
-  const observer = observeNodes(nodes, undefined);
+  const observer = new NodeObserver(nodes);
   const { onTrace } = observer;
   const shape = { options: {}, seed: 1, background: calm, codecs: false };
   const world = createWorld({ program, rules: null, nodes, ...shape, onTrace });
@@ -72,7 +72,7 @@ t.test(
     const shape = { nodes, rules: null, options: {}, seed: 1, background: calm, codecs: true };
     for (const isCut of [false, true]) {
       const output = memoryOutput();
-      const observer = observeNodes(nodes, output);
+      const observer = new NodeObserver(nodes, output);
       const world = createWorld({ ...shape, program: observer.watched(greeting) });
       observer.begin(world);
       if (isCut) world.control.cut([{ from: "n1", to: "n2" }], () => undefined);
@@ -87,7 +87,7 @@ t.test(
       t.equal(linesOf("n2").length, isCut ? 0 : 1);
     }
 
-    const blind = observeNodes(nodes, undefined);
+    const blind = new NodeObserver(nodes);
     t.equal(blind.watched(greeting), greeting, "a sweep pays nothing");
   },
 );

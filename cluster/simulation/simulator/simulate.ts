@@ -37,7 +37,7 @@ import {
   reunite,
 } from "./liveness-core.ts";
 import { MajorityAlone } from "./majority-alone.ts";
-import { type NodeObserver, type NodeOutput, observeNodes, traceJudgeOf } from "./observe-nodes.ts";
+import { NodeObserver, type NodeOutput, traceJudgeOf } from "./observe-nodes.ts";
 import type { BackgroundFaults } from "./world/background-faults.ts";
 import { createWorld, type World } from "./world/world.ts";
 
@@ -129,7 +129,7 @@ function simulateIn(create: typeof createWorld, simulation: Simulation): Simulat
   const nodes = nodeNames(workload.nodes, simulation.system);
   const watch = simulation.system.protocol?.watch();
   const judge = traceJudgeOf(simulation.system, watch);
-  const observer = observeNodes(nodes, simulation.output, judge);
+  const observer = new NodeObserver(nodes, simulation.output, judge);
   const alone = healsMajority(workload) ? new MajorityAlone(simulation) : null;
   const watched = observer.watched(
     judge === "raft" ? inspected(simulation.program, observer.invariants) : simulation.program,
@@ -172,7 +172,7 @@ function simulateIn(create: typeof createWorld, simulation: Simulation): Simulat
       virtualNs: world.now(),
       events: world.events(),
       okOps,
-      elections: observer.elections(),
+      elections: observer.elections,
     },
     lives: observer.lives,
     logs: observer.logs,

@@ -8,7 +8,7 @@ import { loadWorkload } from "../../../../workloads/src/reader/load-workload.ts"
 import type { NodeProgram } from "../../../interfaces/program.ts";
 import type { DriverResult } from "../../../run/run-request.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import { observeNodes } from "../observe-nodes.ts";
+import { NodeObserver } from "../observe-nodes.ts";
 import type { SimPlan } from "../sim-plan.ts";
 import { createPlan, drawSimulation } from "../sim-plan.ts";
 import { simulate } from "../simulate.ts";
@@ -208,7 +208,7 @@ t.test("only the latest messages of a node are kept", async (t) => {
 t.test("only the last 8 MiB of a log are kept, on disk and in memory", async (t) => {
   const runDir = t.testdir({});
   const files = new RunFiles(runDir);
-  const observer = observeNodes(["n1"], files);
+  const observer = new NodeObserver(["n1"], files);
   for (let line = 1; line <= 300; line++) observer.onLog("n1", `${"x".repeat(1e5)} ${line}`);
   t.ok(statSync(join(runDir, "logs/n1.log")).size < 9 * 2 ** 20, "also during the run");
   files.close();

@@ -18,7 +18,7 @@ import { logsToCheck } from "../../../run/verdict/checks/logs-to-check.ts";
 import { type Evaluation, evaluateRun } from "../../../run/verdict/evaluate-run.ts";
 import { type ClassifiedExit, classifyExit } from "../../../run/verdict/exits/classify-exit.ts";
 import { checkHistory } from "../../../simulation/simulator/check-simulated.ts";
-import { observeNodes } from "../../../simulation/simulator/observe-nodes.ts";
+import { NodeObserver } from "../../../simulation/simulator/observe-nodes.ts";
 import {
   type BackgroundFaults,
   calm,
@@ -53,7 +53,7 @@ export function runVirtually(
   const nodes = nodeNames(workload.nodes, system);
   const { program: correct } = builtIn.deployment;
   const program = bug?.bug ? plantBug(correct, bug.bug) : correct;
-  const { begin, onLog, logs } = observeNodes(nodes, undefined, null);
+  const { begin, onLog, logs } = new NodeObserver(nodes, undefined, null);
   const settings = { nodes, options: workload.options, seed, background, codecs: false };
   const world = createWorld({ ...settings, program, rules: program.rules, onLog });
   begin(world);
