@@ -22,11 +22,10 @@ async function serve(
   const [port = 0] = await findFreePorts(1);
   const requests: Request[] = [];
   const effects: string[] = [];
-  const server = createNodeServer({
-    listen: { host: "127.0.0.1", port },
-    beforeEffect: () => effects.push("flush"),
-    onError: (error) => t.fail(error.message),
-  });
+  const server = createNodeServer(
+    { host: "127.0.0.1", port },
+    { beforeEffect: () => effects.push("flush"), onError: (error) => t.fail(error.message) },
+  );
   server.serve((request, respond) => {
     requests.push(request);
     answer(request, respond);

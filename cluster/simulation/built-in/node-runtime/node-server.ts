@@ -7,26 +7,19 @@ import type {
   Response,
   Server,
 } from "../../../interfaces/node-env.ts";
+import type { NodeHooks } from "./node-hooks.ts";
 
 /** Enough for a transaction that writes several values of the largest size. */
 const bodyBytesMax = 16 * 2 ** 20;
 
-/** Serves clients with JSON over HTTP. `beforeEffect` is called before a response is sent. */
-export function createNodeServer({
-  listen,
-  beforeEffect,
-  onError,
-}: {
-  readonly listen: Address;
-  readonly beforeEffect: () => void;
-  readonly onError: (error: Error) => void;
-}): Server {
+/** Serves clients with JSON over HTTP. */
+export function createNodeServer(listen: Address, hooks: Omit<NodeHooks, "log">): Server {
   return {
     serve(handler) {
       const server = createServer((incoming, outgoing) => {
         outgoing.on("error", () => outgoing.destroy());
         const answer = (response: Response): void => {
-          beforeEffect();
+          hooks.beforeEffect();
           send(outgoing, response);
         };
         const chunks: Buffer[] = [];
@@ -46,7 +39,7 @@ export function createNodeServer({
       server.keepAliveTimeout = 0;
       server.requestTimeout = 0;
       server.on("connection", (socket) => socket.setNoDelay(true));
-      server.on("error", onError);
+      server.on("error", hooks.onError);
       server.listen(listen.port, listen.host);
     },
   };

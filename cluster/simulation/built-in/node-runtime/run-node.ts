@@ -29,12 +29,11 @@ import { openNodeTrace } from "./node-trace.ts";
 export function runNode<Rules>(program: NodeProgram<Rules>, rules: Rules): void {
   const launch = JSON.parse(process.env["WHITEWATER_NODE"] ?? "null") as NodeLaunch | null;
   if (launch === null) fatal("WHITEWATER_NODE must contain the node's launch configuration");
-  const { node, nodes, options, client, peer, peers, folder, originNs } = launch;
+  const { node, nodes, options, client, folder, originNs } = launch;
   const files = nodeFiles(folder);
 
   const clock = createNodeClock(originNs);
   const log = (line: string): void => print(`${(clock.now() / 1e9).toFixed(6)} ${line}`);
-  const stop = (error: Error): void => fatal(error.message);
   const trace = openNodeTrace({
     node,
     clock,
@@ -43,18 +42,11 @@ export function runNode<Rules>(program: NodeProgram<Rules>, rules: Rules): void 
     onError: (error) => log(`${traceEnds}: ${error.message}`),
   });
   // Flush the trace before any effect leaves the node.
-  const beforeEffect = trace.flush;
+  const hooks = { beforeEffect: trace.flush, log, onError: (error: Error) => fatal(error.message) };
   process.on("exit", trace.flush);
   const messages = openLineFile({ file: files.messages, older: files.olderMessages });
   process.on("exit", messages.flush);
-  const network = createNodeNetwork({
-    node,
-    listen: peer,
-    peers,
-    beforeEffect,
-    log,
-    onError: stop,
-  });
+  const network = createNodeNetwork(launch, hooks);
 
   const env: Omit<NodeEnv, "reach"> = {
     node,
@@ -62,8 +54,8 @@ export function runNode<Rules>(program: NodeProgram<Rules>, rules: Rules): void 
     network: recordMessages(network, trace.inc, (message) =>
       messages.add(messageLine(clock.now(), message)),
     ),
-    server: createNodeServer({ listen: client, beforeEffect, onError: stop }),
-    disk: createNodeDisk({ folder: files.data, beforeEffect }),
+    server: createNodeServer(client, hooks),
+    disk: createNodeDisk(files.data, hooks.beforeEffect),
     randomSeed: () => randomBytes(4).readUInt32LE(),
     trace: trace.trace,
     log,

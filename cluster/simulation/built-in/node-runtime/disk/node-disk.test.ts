@@ -16,7 +16,7 @@ type PromisedDisk = {
 
 function open(t: Test, beforeEffect: () => void = () => undefined): PromisedDisk {
   const folder = t.testdir();
-  const disk = createNodeDisk({ folder, beforeEffect });
+  const disk = createNodeDisk(folder, beforeEffect);
   return {
     folder,
     disk,
@@ -96,7 +96,7 @@ t.test("an error fails every append in its group, and later writes succeed", asy
 });
 
 t.test("a full disk is an error", async (t) => {
-  const disk = createNodeDisk({ folder: "/dev", beforeEffect: () => undefined });
+  const disk = createNodeDisk("/dev", () => undefined);
 
   const error = await new Promise((resolve) => disk.append("full", "a", resolve));
 

@@ -16,13 +16,7 @@ type Write = {
  * A node's disk: files in one folder, with one operation at a time. Appends that are requested while another is in flight are
  * written and synced together. `beforeEffect` is called before anything is written.
  */
-export function createNodeDisk({
-  folder,
-  beforeEffect,
-}: {
-  readonly folder: string;
-  readonly beforeEffect: () => void;
-}): Disk {
+export function createNodeDisk(folder: string, beforeEffect: () => void): Disk {
   const files = openDurableFiles(folder);
   const queue: Task[] = [];
   let isBusy = false;

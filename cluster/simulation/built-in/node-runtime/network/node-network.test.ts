@@ -19,14 +19,14 @@ type Node = {
 function startNode(node: string, listen: Address, peers: Readonly<Record<string, Address>>): Node {
   const heard: RunListener[] = [];
   const log: string[] = [];
-  const network = createNodeNetwork({
-    node,
-    listen,
-    peers,
-    beforeEffect: () => undefined,
-    log: (line) => log.push(line),
-    onError: (error) => log.push(error.message),
-  });
+  const network = createNodeNetwork(
+    { node, peer: listen, peers },
+    {
+      beforeEffect: () => undefined,
+      log: (line) => log.push(line),
+      onError: (error) => log.push(error.message),
+    },
+  );
   network.onFrame((from, frame) => heard.push({ from, frame }));
   return { network, heard, log };
 }

@@ -1,6 +1,8 @@
 import { createServer, type Socket } from "node:net";
-import type { Address, Json, Network, NodeName } from "../../../../interfaces/node-env.ts";
+import type { Json, Network, NodeName } from "../../../../interfaces/node-env.ts";
+import type { NodeLaunch } from "../../../../interfaces/node-launch.ts";
 import { createFrameReader, encodeFrame } from "../../../../interfaces/utilities/frame-stream.ts";
+import type { NodeHooks } from "../node-hooks.ts";
 import { createPeerLink, type PeerLink } from "./peer-link.ts";
 
 /** How long the receiver delays an acknowledgement. This is far below the sender's timeout of 1 s. */
@@ -13,25 +15,13 @@ const acknowledgement = Buffer.from(".");
  * A connection opens with `{"hello": NODE}`, and frames from a non-member are ignored. A connection that opens with `{"probe":
  * ...}` gets that frame back, which lets drivers probe a link.
  */
-export function createNodeNetwork({
-  node,
-  listen,
-  peers,
-  beforeEffect,
-  log,
-  onError,
-}: {
-  readonly node: NodeName;
-  readonly listen: Address;
-  readonly peers: Readonly<Record<NodeName, Address>>;
-  readonly beforeEffect: () => void;
-  readonly log: (line: string) => void;
-  /** Called if listening on the port fails. */
-  readonly onError: (error: Error) => void;
-}): Network {
+export function createNodeNetwork(
+  { node, peer: listen, peers }: Pick<NodeLaunch, "node" | "peer" | "peers">,
+  hooks: NodeHooks,
+): Network {
   const links = new Map<NodeName, PeerLink>();
   for (const [to, address] of Object.entries(peers)) {
-    links.set(to, createPeerLink({ self: node, to, address, beforeEffect, onEvent: log }));
+    links.set(to, createPeerLink({ from: node, to }, address, hooks));
   }
   return {
     send(to, frame) {
@@ -51,7 +41,7 @@ export function createNodeNetwork({
           onFrame: handler,
         });
       });
-      server.on("error", onError);
+      server.on("error", hooks.onError);
       server.listen(listen.port, listen.host);
     },
   };

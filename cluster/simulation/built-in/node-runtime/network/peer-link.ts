@@ -1,5 +1,7 @@
-import type { Address, Json, NodeName } from "../../../../interfaces/node-env.ts";
+import type { Link } from "../../../../interfaces/control.ts";
+import type { Address, Json } from "../../../../interfaces/node-env.ts";
 import { encodeFrame } from "../../../../interfaces/utilities/frame-stream.ts";
+import type { NodeHooks } from "../node-hooks.ts";
 import { dialPeer, type PeerConnection } from "./peer-connection.ts";
 
 /** The delay between a failed connection and the next attempt. */
@@ -14,20 +16,7 @@ export type PeerLink = { send(frame: Json): void };
  * The sending end of one ordered pair of nodes. It opens a TCP connection when there is something to send, and reconnects when
  * the connection is lost. Delivery is unreliable: the frames on a failed connection are lost.
  */
-export function createPeerLink({
-  self,
-  to,
-  address,
-  beforeEffect,
-  onEvent,
-}: {
-  readonly self: NodeName;
-  readonly to: NodeName;
-  readonly address: Address;
-  readonly beforeEffect: () => void;
-  /** Receives connection events for the node's log. */
-  readonly onEvent: (event: string) => void;
-}): PeerLink {
+export function createPeerLink({ from, to }: Link, address: Address, hooks: NodeHooks): PeerLink {
   const queue = new FrameQueue();
   let connection: PeerConnection | null = null;
   let isFlushPlanned = false;
@@ -47,18 +36,18 @@ export function createPeerLink({
     if (queue.isEmpty() || isWaitingToDial) return;
     connection ??= dialPeer(address, { connect: onConnect, drain: flush, lost: onLost });
     if (!connection.isConnected()) return;
-    beforeEffect();
+    hooks.beforeEffect();
     connection.write(() => queue.take());
   }
 
   function onConnect(): void {
-    onEvent(`connected to ${to}`);
-    queue.putFirst(encodeFrame({ hello: self }));
+    hooks.log(`connected to ${to}`);
+    queue.putFirst(encodeFrame({ hello: from }));
     flush();
   }
 
   function onLost(reason: string, wasConnected: boolean): void {
-    if (wasConnected) onEvent(`lost the connection to ${to}: ${reason}`);
+    if (wasConnected) hooks.log(`lost the connection to ${to}: ${reason}`);
     connection = null;
     queue.clear();
     isWaitingToDial = true;
