@@ -8,6 +8,7 @@
  * The clerk calls these functions through a table (`clerkRules`), so that a planted bug can replace one of them.
  */
 import type { NodeName, Outcome, Request } from "../../../interfaces/node-env.ts";
+import type { ClientContext } from "../../../interfaces/system.ts";
 import { type Fields, fieldsOf, isCount } from "../body-fields.ts";
 import { pathOf } from "../key-path.ts";
 import type { Command } from "../versioned-store/state-machine.ts";
@@ -53,19 +54,6 @@ export function formatRequest(call: Call): Request {
     }
   }
 }
-
-/** The clerk's replaceable rules. */
-export type ClerkRules = {
-  readonly effectOf: (call: Call, outcome: Outcome) => CopyEffect;
-  readonly complete: (
-    call: Call,
-    effect: CopyEffect,
-    doubt: string | null,
-  ) => CallCompletion | Call;
-  readonly doubtAfter: (effect: CopyEffect, doubt: string | null) => string | null;
-  readonly giveUp: (doubt: string | null, lastError: string) => CallCompletion;
-  readonly sessionOf: (client: { readonly process: number; readonly thread: number }) => string;
-};
 
 /** Only a response that exactly matches the API proves anything. Any other response is `unknown`. */
 export function effectOf(call: Call, outcome: Outcome): CopyEffect {
@@ -143,7 +131,7 @@ function doubtAfter(effect: CopyEffect, doubt: string | null): string | null {
 }
 
 /** Names a client's session with the store. Each process has one session, and numbers its appends within it. */
-function sessionOf({ process }: { readonly process: number }): string {
+function sessionOf({ process }: Pick<ClientContext, "process" | "thread">): string {
   return `p${process}`;
 }
 
@@ -161,7 +149,10 @@ function isOvertaken(call: Call, versionSeen: number | null): boolean {
   return call.f === "put" && versionSeen !== null && versionSeen > call.version;
 }
 
-export const clerkRules: ClerkRules = {
+/** The clerk's replaceable rules. */
+export type ClerkRules = Readonly<typeof clerkRules>;
+
+export const clerkRules = {
   effectOf,
   complete,
   doubtAfter,

@@ -1,15 +1,11 @@
-import { type ResourceRules, resourceRules } from "../fenced-resource.ts";
-import { type ClerkRules, clerkRules } from "./clerk-rules.ts";
-import { type LockRules, lockRules } from "./lock-client.ts";
+import { resourceRules } from "../fenced-resource.ts";
+import { clerkRules } from "./clerk-rules.ts";
+import { lockRules } from "./lock-client.ts";
 
 /** The clients' replaceable rules, grouped by component. */
-export type ClientRules = {
-  readonly clerk: ClerkRules;
-  readonly lock: LockRules;
-  readonly resource: ResourceRules;
-};
+export type ClientRules = Readonly<typeof clientRules>;
 
-export const clientRules: ClientRules = {
+export const clientRules = {
   clerk: clerkRules,
   lock: lockRules,
   resource: resourceRules,
