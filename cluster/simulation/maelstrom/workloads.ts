@@ -1,17 +1,5 @@
 import { customModel } from "../../../workloads/src/workload-model.ts";
 
-export type WorkloadName =
-  | "echo"
-  | "unique-ids"
-  | "broadcast"
-  | "g-set"
-  | "g-counter"
-  | "pn-counter"
-  | "lin-kv"
-  | "txn-list-append"
-  | "txn-rw-register"
-  | "kafka";
-
 type Entry = {
   /** The history has the operations of this model, so that Whitewater's checkers and reports understand it. */
   readonly model: string;
@@ -20,8 +8,7 @@ type Entry = {
   readonly hasFinalReads?: true;
 };
 
-/** Maelstrom's workloads. */
-export const workloads: Readonly<Record<WorkloadName, Entry>> = {
+const entries = {
   echo: { model: customModel, weights: { echo: 1 } },
   "unique-ids": { model: customModel, weights: { generate: 1 } },
   broadcast: { model: "set", weights: { add: 1, read: 1 }, hasFinalReads: true },
@@ -36,7 +23,12 @@ export const workloads: Readonly<Record<WorkloadName, Entry>> = {
     weights: { send: 7, poll: 7, assign: 2 },
     hasFinalReads: true,
   },
-};
+} satisfies Record<string, Entry>;
+
+export type WorkloadName = keyof typeof entries;
+
+/** Maelstrom's workloads. */
+export const workloads: Readonly<Record<WorkloadName, Entry>> = entries;
 
 export type LoadShape = {
   readonly nodes: number;
