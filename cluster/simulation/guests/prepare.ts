@@ -1,4 +1,4 @@
-import { createHash, randomUUID } from "node:crypto";
+import { hash, randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { mkdir, readFile, realpath, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -68,7 +68,7 @@ async function locate(bin: string): Promise<string> {
 }
 
 async function describe(kind: Prepared["kind"], file: string): Promise<Prepared> {
-  return { kind, file, hash: hashOf(await readFile(file)) };
+  return { kind, file, hash: hash("sha256", await readFile(file)) };
 }
 
 async function store(
@@ -76,15 +76,11 @@ async function store(
   content: string | Buffer,
   extension = ".cjs",
 ): Promise<string> {
-  const file = join(cacheDir, `${hashOf(content).slice(0, 16)}${extension}`);
+  const file = join(cacheDir, `${hash("sha256", content).slice(0, 16)}${extension}`);
   // Another process may be reading or writing the same bundle.
   const part = `${file}.${randomUUID()}`;
   await mkdir(cacheDir, { recursive: true });
   await writeFile(part, content, { mode: 0o755 });
   await rename(part, file);
   return realpath(file);
-}
-
-function hashOf(content: string | Buffer): string {
-  return createHash("sha256").update(content).digest("hex");
 }

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import { basename, join } from "node:path";
@@ -27,7 +27,7 @@ export async function findReplacedFiles(folder: string, { hidden }: Lab): Promis
 /** Identifies Go code regardless of its comments and white space. */
 export function fingerprintOf(source: string): string {
   const code = withoutComments(source).replace(/\s+/g, "");
-  return createHash("sha256").update(code).digest("hex").slice(0, 16);
+  return hash("sha256", code).slice(0, 16);
 }
 
 /**
