@@ -97,7 +97,7 @@ function parseList(text: string): unknown[] {
 }
 
 function openMutex(context: ClientContext, clerk: Clerk, rules: ClientRules): Functions {
-  const lock = openLock(context, clerk, { rules: rules.lock });
+  const lock = openLock(context, clerk, rules.lock);
   return {
     acquire: (key, _, done) => lock.acquire(key, context.timeoutMs, done),
     release: (key, _, done) => lock.release(key, context.timeoutMs, done),
@@ -107,7 +107,7 @@ function openMutex(context: ClientContext, clerk: Clerk, rules: ClientRules): Fu
 /** `acquire` returns `{ token }`. `write` takes `{ value, token }`, and `read` returns them. */
 function openFencedLock(context: ClientContext, clerk: Clerk, rules: ClientRules): Functions {
   const { timeoutMs } = context;
-  const lock = openLock(context, clerk, { rules: rules.lock, leaseMs });
+  const lock = openLock(context, clerk, rules.lock, leaseMs);
   const resource = openResource(context, clerk, rules.resource);
   return {
     acquire: (key, _, done) =>

@@ -140,9 +140,7 @@ t.test("a rejected second put does not resolve a first put that is still in flig
     seed: "1",
     timeoutMs: 1000,
   };
-  openLock(context, clerk, { rules: lockRules }).acquire(key, 1000, (completion) =>
-    ends.push(completion),
-  );
+  openLock(context, clerk, lockRules).acquire(key, 1000, (completion) => ends.push(completion));
   clock.run();
   t.match(
     ends,

@@ -49,19 +49,15 @@ export const lockRules: LockRules = {
     clerk.put(key, { value: free, version }, timeoutMs, done),
 };
 
-export type LockOptions = {
-  readonly rules: LockRules;
-  /** How long a holder may rely on the lock. If omitted, the lock never expires. */
-  readonly leaseMs?: number;
-};
-
 /** The interval between reads of a lock that another client holds. */
 const pollMs = 50;
 
+/** `leaseMs` is how long a holder may rely on the lock. By default, the lock never expires. */
 export function openLock(
   context: ClientContext,
   clerk: Clerk,
-  { rules, leaseMs = Infinity }: LockOptions,
+  rules: LockRules,
+  leaseMs = Infinity,
 ): Lock {
   const { clock } = context.env;
   /** Version of each lock this client holds. */
