@@ -66,8 +66,7 @@ export class Router {
 
   /** Delivers a client's request at once. Any node may respond to it. */
   request(src: string, dest: NodeName, body: Body, onResponse: (response: Body) => void): void {
-    const waiting = this.#clients.get(src) ?? [];
-    this.#clients.set(src, waiting);
+    const waiting = this.#clients.getOrInsert(src, []);
     const message = { src, dest, body: { ...body, msg_id: waiting.push(onResponse) } };
     this.#inboxes.get(dest)?.deliver(this.#frameOf(message));
   }

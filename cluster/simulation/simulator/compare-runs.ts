@@ -67,8 +67,7 @@ export class Comparison {
     const add = (where: string, line: string): void => {
       const at = counts.get(where) ?? 0;
       counts.set(where, at + 1);
-      const expected = this.#expected.get(where) ?? new KeptLines();
-      this.#expected.set(where, expected);
+      const expected = this.#expected.getOrInsertComputed(where, () => new KeptLines());
       const kept = at < textLinesMax ? line : hashOf(line);
       if (!known.has(where)) expected.push(kept);
       else if (kept !== expected.at(at) && !differences.has(where)) {

@@ -62,9 +62,7 @@ export class ChunkWatch implements ProtocolWatch {
   }
 
   #holdersOf(id: number): Map<NodeName, Held> {
-    const holders = this.#holders.get(id) ?? new Map();
-    this.#holders.set(id, holders);
-    return holders;
+    return this.#holders.getOrInsertComputed(id, () => new Map());
   }
 
   #onChunk(id: number, { node, version, time }: Acted): void {

@@ -33,8 +33,7 @@ export class ProcessThread {
 
   /** The line is sent at the next wait. An order for each line would swamp the thread. */
   write(id: number, line: string): void {
-    if (!this.#inputs.has(id)) this.#inputs.set(id, []);
-    this.#inputs.get(id)?.push(line);
+    this.#inputs.getOrInsert(id, []).push(line);
   }
 
   /** Returns as soon as there is an unread report. */

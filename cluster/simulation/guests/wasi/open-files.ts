@@ -125,8 +125,7 @@ export class OpenFiles {
     const { path, file } = typeof of === "number" ? this.describe(of) : { path: of };
     if (path === "" || path === "/dev/null") return { type: types.other, size: 0, inode: 0 };
     const entry = file ?? this.#data.get(path);
-    const inode = this.#inodes.get(entry) ?? ++this.#lastInode;
-    this.#inodes.set(entry, inode);
+    const inode = this.#inodes.getOrInsertComputed(entry, () => ++this.#lastInode);
     if (entry instanceof Map) return { type: types.folder, size: 0, inode };
     return { type: types.file, size: entry.size, inode };
   }

@@ -112,13 +112,10 @@ export class RunFiles implements Required<NodeOutput> {
   }
 
   #open(folder: "trace" | "logs" | "messages", node: NodeName): OpenFile {
-    let file = this.#files[folder].get(node);
-    if (file === undefined) {
+    return this.#files[folder].getOrInsertComputed(node, () => {
       const name = `${node}.${folder === "logs" ? "log" : "jsonl"}`;
-      file = openFile(join(this.#runDir, folder, name));
-      this.#files[folder].set(node, file);
-    }
-    return file;
+      return openFile(join(this.#runDir, folder, name));
+    });
   }
 
   #rotate(file: OpenFile): void {
