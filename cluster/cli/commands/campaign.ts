@@ -49,11 +49,10 @@ import { announceCampaign, troubleOf } from "../terminal/announce-campaign.ts";
 import { announceDryRun, driversInWords } from "../terminal/announce-plan.ts";
 import { campaignProgress } from "../terminal/campaign-progress.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
-import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
+import { exitCodes, exitsWith, worstExitCode } from "../terminal/exit-code.ts";
 import { parseInteger, parseTime } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfQueue, wordsOfRun } from "../terminal/interrupt.ts";
-import type { OutputFlags } from "../terminal/output.ts";
-import { createOutput, type Output, quietFlag } from "../terminal/output.ts";
+import { createOutput, type Output, type OutputFlags, quietFlag } from "../terminal/output.ts";
 
 type CampaignFlags = OutputFlags &
   AccessFlags & {
@@ -149,18 +148,13 @@ Example:
   whitewater campaign system.yaml --budget 30m
   whitewater campaign smoke --seeds 1..5 --dry-run`,
     )
-    .action(async (file: string, flags: CampaignFlags) => {
-      process.exitCode = await campaignCommand(createOutput(flags), file, flags);
-    });
+    .action(exitsWith(campaignCommand));
   addAccessFlags(command);
 }
 
 /** Returns the exit code. */
-async function campaignCommand(
-  output: Output,
-  name: string,
-  given: CampaignFlags,
-): Promise<number> {
+async function campaignCommand(name: string, given: CampaignFlags): Promise<number> {
+  const output = createOutput(given);
   const named = await readNamed(name, "workloads/campaigns");
   const overrides = given.seeds === undefined ? {} : { seeds: seedsOf(given.seeds) };
   const builtIn = await loadRegistries();

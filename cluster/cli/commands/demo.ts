@@ -12,7 +12,7 @@ import { readNamed } from "../../run/prepare/named-file.ts";
 import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { chooseDriver } from "../choose-driver.ts";
 import { announceRun } from "../terminal/announce-run.ts";
-import { exitCodes } from "../terminal/exit-code.ts";
+import { exitCodes, exitsWith } from "../terminal/exit-code.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
 import { openInBrowser } from "../terminal/open-browser.ts";
 import { createOutput } from "../terminal/output.ts";
@@ -37,9 +37,7 @@ Docker is not needed. Exits with code 0 if the bug is found.
 Example:
   whitewater demo --open`,
     )
-    .action(async (options: DemoFlags) => {
-      process.exitCode = await demoCommand(options);
-    });
+    .action(exitsWith(demoCommand));
 }
 
 async function demoCommand(options: DemoFlags): Promise<number> {

@@ -7,15 +7,14 @@ import { openEngine } from "../../drivers/docker/engine/engine.ts";
 import { type Capacity, machineCapacity } from "../../drivers/machine-capacity.ts";
 import type { Driver, MachineNeed } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
-import type { KubernetesAccess } from "../../interfaces/kubernetes.ts";
 import { siblingModule } from "../../interfaces/utilities/project.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
 import { checkKubernetes, type Finding } from "../doctor/check-kubernetes.ts";
 import { type Tried, tryFaults } from "../doctor/try-faults.ts";
 import { type AccessFlags, addAccessFlags, parseAccess } from "../kubernetes-access.ts";
-import { exitCodes } from "../terminal/exit-code.ts";
+import { exitCodes, exitsWith } from "../terminal/exit-code.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
-import { createOutput, type Output } from "../terminal/output.ts";
+import { createOutput, type Output, type OutputFlags } from "../terminal/output.ts";
 
 type Progress = Parameters<typeof checkKubernetes>[1];
 
@@ -73,16 +72,13 @@ Exits with code 69 if a check fails.
 Example:
   whitewater doctor`,
     )
-    .action(async ({ json = false, ...flags }: AccessFlags & { readonly json?: boolean }) => {
-      process.exitCode = await doctorCommand(createOutput({ json }), parseAccess(flags));
-    });
+    .action(exitsWith(doctorCommand));
   addAccessFlags(command);
 }
 
-async function doctorCommand(
-  output: Output,
-  access: KubernetesAccess | undefined,
-): Promise<number> {
+async function doctorCommand(flags: AccessFlags & OutputFlags): Promise<number> {
+  const output = createOutput(flags);
+  const access = parseAccess(flags);
   const interrupt = watchInterrupts(output.warn, {
     first: "interrupted: removing the nodes",
     second: "still removing the nodes",

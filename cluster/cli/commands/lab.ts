@@ -19,7 +19,7 @@ import { checkGo } from "../../simulation/labs/go-tool.ts";
 import { type Lab, labs } from "../../simulation/labs/labs.ts";
 import { findChangedFiles } from "../../simulation/labs/replaced-files.ts";
 import { tryLab } from "../../simulation/labs/try-lab.ts";
-import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
+import { exitCodes, exitsWith, worstExitCode } from "../terminal/exit-code.ts";
 import {
   addOutputFlags,
   createOutput,
@@ -87,9 +87,7 @@ Examples:
   whitewater lab ~/6.5840/src
   whitewater lab ~/6.5840/src --seeds 1..100 --run 3B`,
     )
-    .action(async (folder: string, flags: LabFlags) => {
-      process.exitCode = await labCommand(folder, flags);
-    });
+    .action(exitsWith(labCommand));
   addSeedFlags(command);
   addOutputFlags(command);
 }

@@ -13,8 +13,8 @@ import { loadRegistries } from "../../simulation/registry/registry.ts";
 import { readNotes } from "../read-notes.ts";
 import { announceCampaign, troubleOf } from "../terminal/announce-campaign.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
-import type { OutputFlags } from "../terminal/output.ts";
-import { createOutput, quietFlag } from "../terminal/output.ts";
+import { exitsWith } from "../terminal/exit-code.ts";
+import { createOutput, type OutputFlags, quietFlag } from "../terminal/output.ts";
 
 type MergeFlags = OutputFlags & {
   readonly out?: string;
@@ -40,9 +40,7 @@ Example:
   whitewater campaign nightly --shard 1/2 --out part-1    # and 2/2 on another machine
   whitewater merge part-1 part-2 --out merged`,
     )
-    .action(async (folders: readonly string[], flags: MergeFlags) => {
-      process.exitCode = await mergeCommand(folders, flags);
-    });
+    .action(exitsWith(mergeCommand));
 }
 
 async function mergeCommand(folders: readonly string[], flags: MergeFlags): Promise<number> {

@@ -7,7 +7,7 @@ import { testsFolder } from "../../applications/explore/saved/test-files.ts";
 import { systemDriverFlag } from "../choose-driver.ts";
 import { addAccessFlags } from "../kubernetes-access.ts";
 import { runSavedTests, type TestFlags } from "../saved-tests.ts";
-import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
+import { exitCodes, exitsWith, worstExitCode } from "../terminal/exit-code.ts";
 import { verdictRow } from "../terminal/layout.ts";
 import { addOutputFlags, type OutputFlags, visiblePath } from "../terminal/output.ts";
 import { annotate, checkBudget, onTerminal } from "../terminal-run.ts";
@@ -24,9 +24,7 @@ export function declareTest(command: Command): void {
     .option("--image <name>", "overrides the image of the system file")
     .option("--out <folder>", `the output folder (default: ${runsFolder()}/RUN)`)
     .addHelpText("after", `\nExample:\n  whitewater test ${testsFolder}/pay-pay.yaml`)
-    .action(async (paths: readonly string[], flags: TestFlags & OutputFlags) => {
-      process.exitCode = await testCommand(paths, flags);
-    });
+    .action(exitsWith(testCommand));
   addAccessFlags(command);
   addOutputFlags(command);
 }

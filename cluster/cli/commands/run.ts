@@ -12,8 +12,7 @@ import { announceRun } from "../terminal/announce-run.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
 import { variantFlag } from "../terminal/inputs.ts";
 import { verdictRow } from "../terminal/layout.ts";
-import type { OutputFlags } from "../terminal/output.ts";
-import { addOutputFlags } from "../terminal/output.ts";
+import { addOutputFlags, type OutputFlags } from "../terminal/output.ts";
 import { printCrashPoints } from "../terminal/print-crash-points.ts";
 
 import { type Amend, annotate, onTerminal } from "../terminal-run.ts";

@@ -11,6 +11,7 @@ import { chooseDriver } from "../choose-driver.ts";
 import { chooseEntrants } from "../scorecard/entrants.ts";
 import { runScorecard } from "../scorecard/run-scorecard.ts";
 import { trialRunner } from "../scorecard/run-trials.ts";
+import { exitsWith } from "../terminal/exit-code.ts";
 import { parseInteger, parseTime } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfSweep } from "../terminal/interrupt.ts";
 import { createOutput } from "../terminal/output.ts";
@@ -52,9 +53,7 @@ and 0 otherwise.
 Example:
   whitewater scorecard --bugs M6,M20 --budget 10s`,
     )
-    .action(async (flags: ScorecardFlags) => {
-      process.exitCode = await scorecardCommand(flags);
-    });
+    .action(exitsWith(scorecardCommand));
 }
 
 async function scorecardCommand(flags: ScorecardFlags): Promise<number> {

@@ -7,7 +7,7 @@ import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import { codeOf } from "../../run/execute/error-kind.ts";
 import { formatError } from "../terminal/errors.ts";
-import { exitCodes } from "../terminal/exit-code.ts";
+import { exitCodes, exitsWith } from "../terminal/exit-code.ts";
 import { parseInteger } from "../terminal/inputs.ts";
 import { onStopSignal } from "../terminal/interrupt.ts";
 import { openInBrowser } from "../terminal/open-browser.ts";
@@ -38,9 +38,7 @@ export function declareServe(command: Command): void {
     .option("--open", "open the browser")
     .option("--json", "print the server's address as JSON")
     .addHelpText("after", help)
-    .action(async (flags: ServeFlags) => {
-      process.exitCode = await serveCommand(flags);
-    });
+    .action(exitsWith(serveCommand));
 }
 
 /** Serves until a signal arrives. Exits with 130 after Ctrl-C, like every command, and with 0 after SIGTERM. */

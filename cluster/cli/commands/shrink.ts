@@ -17,7 +17,7 @@ import { type AccessFlags, addAccessFlags, parseAccess } from "../kubernetes-acc
 import { describeOutcome, findingFlag, withFailure } from "../repeat-session.ts";
 import { trustFlag } from "../review-run.ts";
 import { shrinkRun } from "../shrink-run.ts";
-import { exitCodes } from "../terminal/exit-code.ts";
+import { exitCodes, exitsWith } from "../terminal/exit-code.ts";
 import { parseTime } from "../terminal/inputs.ts";
 import { wordsOfRun } from "../terminal/interrupt.ts";
 import type { Output, OutputFlags } from "../terminal/output.ts";
@@ -47,9 +47,7 @@ Exits with code 0 if the finished file failed again, and with 2 if no run confir
 Example:
   whitewater shrink RUN_DIR --budget 5m`,
     )
-    .action(async (run: string, flags: ShrinkFlags) => {
-      process.exitCode = await shrinkCommand(run, flags);
-    });
+    .action(exitsWith(shrinkCommand));
   addAccessFlags(command);
 }
 

@@ -33,7 +33,7 @@ import {
 } from "../../simulation/simulator/sweep/summary.ts";
 import { driverOfHosted } from "../choose-driver.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
-import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
+import { exitCodes, exitsWith, worstExitCode } from "../terminal/exit-code.ts";
 import { parseInteger, parseSeeds } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfSweep } from "../terminal/interrupt.ts";
 import { verdictRow } from "../terminal/layout.ts";
@@ -79,9 +79,7 @@ of the runs are vacuous (${searchVacuousPercentMax}% in a search), and 0 otherwi
 Example:
   whitewater sim --seeds 1..1000 --jobs 2`,
     )
-    .action(async (workload: string | undefined, flags: SimFlags) => {
-      process.exitCode = await simCommand(workload, flags);
-    });
+    .action(exitsWith(simCommand));
 }
 
 export async function simCommand(given: string | undefined, flags: SimFlags): Promise<number> {

@@ -35,7 +35,7 @@ import { parseVariant } from "../../systems/variants.ts";
 import { driverOfKubernetes, driverOfLocal, driverOfRunning } from "../choose-driver.ts";
 import { type AccessFlags, addAccessFlags, refuseAccess } from "../kubernetes-access.ts";
 import { formatError, logsLine } from "../terminal/errors.ts";
-import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
+import { exitCodes, exitsWith, worstExitCode } from "../terminal/exit-code.ts";
 import { variantFlag } from "../terminal/inputs.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
 import { createOutput, type Output, verboseFlag } from "../terminal/output.ts";
@@ -79,9 +79,7 @@ Examples:
   whitewater try system.yaml --watch
   whitewater try system.yaml --verbose`,
     )
-    .action(async (file: string, flags: TryFlags) => {
-      process.exitCode = await tryCommand(file, flags);
-    });
+    .action(exitsWith(tryCommand));
   addAccessFlags(command);
 }
 

@@ -15,7 +15,7 @@ import { readAllVariants } from "../../systems/read-system.ts";
 import { readCampaign } from "../read-campaign.ts";
 import { isBaseline, parseNotes } from "../read-notes.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
-import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
+import { exitCodes, exitsWith, worstExitCode } from "../terminal/exit-code.ts";
 import { createOutput, type OutputFlags } from "../terminal/output.ts";
 
 /** A file's short description, and its value with defaults applied. */
@@ -39,9 +39,7 @@ probably unintended.
 Example:
   whitewater validate kv-contended my-campaign.yaml`,
     )
-    .action(async (names: readonly string[], flags: OutputFlags) => {
-      process.exitCode = await validateCommand(names, flags);
-    });
+    .action(exitsWith(validateCommand));
 }
 
 async function validateCommand(names: readonly string[], flags: OutputFlags): Promise<number> {

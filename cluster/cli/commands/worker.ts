@@ -12,11 +12,10 @@ import { chooseDriver, driverFlag, onThisMachine, workerDriverDefault } from "..
 import { withSentSystem } from "../send-system.ts";
 import { runLine } from "../terminal/campaign-progress.ts";
 import { formatError } from "../terminal/errors.ts";
-import { exitCodes } from "../terminal/exit-code.ts";
+import { exitCodes, exitsWith } from "../terminal/exit-code.ts";
 import { parseTime } from "../terminal/inputs.ts";
 import { type InterruptWords, onStopSignal, watchInterrupts } from "../terminal/interrupt.ts";
-import type { OutputFlags } from "../terminal/output.ts";
-import { createOutput, quietFlag } from "../terminal/output.ts";
+import { createOutput, type OutputFlags, quietFlag } from "../terminal/output.ts";
 
 type WorkerFlags = OutputFlags & {
   readonly queue: string;
@@ -57,9 +56,7 @@ Anyone who can write to the Redis server can run any command on this machine.
 Example:
   whitewater worker --queue redis://10.0.0.5:6379`,
     )
-    .action(async (flags: WorkerFlags) => {
-      process.exitCode = await workerCommand(flags);
-    });
+    .action(exitsWith(workerCommand));
 }
 
 async function workerCommand(flags: WorkerFlags): Promise<number> {

@@ -17,3 +17,10 @@ export const exitCodePrecedence: readonly number[] = [1, 130, 70, 69, 64, 2, 3, 
 export function worstExitCode(codes: readonly number[]): number {
   return exitCodePrecedence.find((code) => codes.includes(code)) ?? exitCodes.vacuous;
 }
+
+/** Turns a function that returns an exit code into the action of a command. */
+export function exitsWith<Args extends unknown[]>(work: (...args: Args) => Promise<number>) {
+  return async (...args: Args): Promise<void> => {
+    process.exitCode = await work(...args);
+  };
+}

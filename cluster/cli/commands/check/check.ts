@@ -5,10 +5,9 @@ import { runsFolder } from "../../../../reports/store/runs-folder.ts";
 import { isPath } from "../../../../workloads/src/custom-check.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { checkName } from "../../../run/planning/find-by-name.ts";
-import { exitCodes } from "../../terminal/exit-code.ts";
+import { exitCodes, exitsWith } from "../../terminal/exit-code.ts";
 import { parseTime } from "../../terminal/inputs.ts";
-import type { Output, OutputFlags } from "../../terminal/output.ts";
-import { createOutput, quietFlag } from "../../terminal/output.ts";
+import { createOutput, type Output, type OutputFlags, quietFlag } from "../../terminal/output.ts";
 import { followHistory } from "./check-follow.ts";
 import { CheckReports, reportFlag } from "./check-report.ts";
 import type { CheckRequest } from "./check-request.ts";
@@ -138,9 +137,7 @@ export function declareCheck(command: Command): void {
       "print the result as JSON, with verdict, operationCount, core, reason and other fields",
     )
     .addHelpText("after", helpText)
-    .action(async (names: string[], flags: CheckFlags) => {
-      process.exitCode = await checkCommand(names, flags);
-    });
+    .action(exitsWith(checkCommand));
 }
 
 function helpText(): string {
