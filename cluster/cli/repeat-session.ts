@@ -83,16 +83,12 @@ export async function withFailure(
 ): Promise<number> {
   checkAccessOfRepeat(failure.result, flags);
   const output = createOutput(flags);
-  const interrupt = watchInterrupts(output.warn, flags.words);
-  try {
-    if (!flags.trust) await reviewOnTerminal(pathOf(failure), output.warn, interrupt.drainSignal);
-    const { whitewater: version = "unknown" } = failure.result.provenance;
-    if (version !== projectVersion)
-      output.note(`warning: the run is from Whitewater ${version}, and this is ${projectVersion}`);
-    return await use(output, interrupt);
-  } finally {
-    interrupt.dispose();
-  }
+  using interrupt = watchInterrupts(output.warn, flags.words);
+  if (!flags.trust) await reviewOnTerminal(pathOf(failure), output.warn, interrupt.drainSignal);
+  const { whitewater: version = "unknown" } = failure.result.provenance;
+  if (version !== projectVersion)
+    output.note(`warning: the run is from Whitewater ${version}, and this is ${projectVersion}`);
+  return await use(output, interrupt);
 }
 
 export async function withSession(

@@ -14,8 +14,7 @@ import { formatError } from "./terminal/errors.ts";
 import { exitCodes } from "./terminal/exit-code.ts";
 import { writeGitHubAnnotations } from "./terminal/github.ts";
 import { watchInterrupts } from "./terminal/interrupt.ts";
-import type { OutputFlags } from "./terminal/output.ts";
-import { createOutput, type Output, visiblePath } from "./terminal/output.ts";
+import { createOutput, type Output, type OutputFlags, visiblePath } from "./terminal/output.ts";
 
 export type Amend = (request: RunRequest) => RunRequest;
 
@@ -31,7 +30,7 @@ export async function onTerminal(
   work: (terminal: Terminal) => Promise<number>,
 ): Promise<number> {
   const output = createOutput(flags);
-  const interrupt = watchInterrupts(output.warn);
+  using interrupt = watchInterrupts(output.warn);
   const watcher = { ...interrupt, onProgress: output.progress, onNote: output.note };
   const runOnce: Terminal["runOnce"] = async (name, own, amend = (request) => request) => {
     const request = withDetails(amend(await prepareSingleRun(name, own, watcher)), output);
@@ -53,8 +52,6 @@ export async function onTerminal(
     // Exit code 130 takes precedence over errors during shutdown.
     output.warn(formatError(error));
     return exitCodes.interrupted;
-  } finally {
-    interrupt.dispose();
   }
 }
 

@@ -53,7 +53,8 @@ async function bundleCommand(run: string, flags: BundleFlags): Promise<void> {
   const output = createOutput(flags);
   const mebibytesMax = parseInteger("--context-limit", flags.contextLimit, 0, 2000);
   const { faults } = await loadRegistries();
-  const { drainSignal: signal, dispose } = watchInterrupts(() => undefined);
+  using interrupt = watchInterrupts(() => undefined);
+  const signal = interrupt.drainSignal;
   try {
     output.progress("removing secrets and packing the run");
     const { out, allowUnknownSecrets } = flags;
@@ -67,8 +68,6 @@ async function bundleCommand(run: string, flags: BundleFlags): Promise<void> {
   } catch (error) {
     if (!signal.aborted) throw error;
     process.exitCode = exitCodes.interrupted;
-  } finally {
-    dispose();
   }
 }
 

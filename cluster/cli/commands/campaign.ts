@@ -242,7 +242,7 @@ async function executeCampaign(
   output.note(`${heading(opened.campaign, means)}\n`);
 
   const elsewhere = await queue?.open(folder);
-  const interrupt = watchInterrupts(output.warn, queue === null ? wordsOfRun : wordsOfQueue);
+  using interrupt = watchInterrupts(output.warn, queue === null ? wordsOfRun : wordsOfQueue);
   const { drainSignal, abortSignal } = interrupt;
   const onError = (error: unknown): void => output.warn(formatError(error));
   const progress = campaignProgress(output, {
@@ -285,7 +285,6 @@ async function executeCampaign(
     return drainSignal.aborted ? worstExitCode([code, exitCodes.interrupted]) : code;
   } finally {
     await elsewhere?.close().catch(onError);
-    interrupt.dispose();
   }
 }
 

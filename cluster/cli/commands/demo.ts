@@ -58,7 +58,7 @@ async function demoCommand(options: DemoFlags): Promise<number> {
   const interrupt = watchInterrupts(output.warn);
   const result = await withFolder(plan, interrupt, runDir)
     .then(executeRun)
-    .finally(interrupt.dispose);
+    .finally(interrupt[Symbol.dispose]);
   if (interrupt.drainSignal.aborted) return exitCodes.interrupted;
   assert.equal(result.verdict, "invalid", "the planted bug is found");
 

@@ -79,16 +79,15 @@ Example:
 async function doctorCommand(flags: AccessFlags & OutputFlags): Promise<number> {
   const output = createOutput(flags);
   const access = parseAccess(flags);
-  const interrupt = watchInterrupts(output.warn, {
+  using interrupt = watchInterrupts(output.warn, {
     first: "interrupted: removing the nodes",
     second: "still removing the nodes",
     further: "still removing the nodes",
   });
   const progress = { onProgress: output.progress, signal: interrupt.drainSignal };
-  const checking = access
-    ? checkKubernetes(access, progress).then((findings) => ({ driver: "kubernetes", findings }))
-    : checkMachine(output, progress);
-  const { driver, findings } = await checking.finally(interrupt.dispose);
+  const { driver, findings } = access
+    ? { driver: "kubernetes", findings: await checkKubernetes(access, progress) }
+    : await checkMachine(output, progress);
   for (const { name, works, found, advice } of findings) {
     output.say(`${works ? "ok     " : "missing"}  ${name}: ${found}`);
     if (advice !== null) output.say(`         ${advice}`);

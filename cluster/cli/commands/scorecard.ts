@@ -74,17 +74,13 @@ async function scorecardCommand(flags: ScorecardFlags): Promise<number> {
   const run = `scorecard-${timestamp(new Date())}`;
   const folder = await createRunDir(flags.out === undefined ? { run } : { run, out: flags.out });
 
-  const interrupt = watchInterrupts(output.note, ...(isSimulated ? [wordsOfSweep] : []));
-  try {
-    const driver = await chooseDriver(flags.driver, {}, output.note);
-    const runTrials = trialRunner({ registries, driver, folder, onProgress: output.progress });
-    const measure = { entrants, runTrials, budgetSeconds, ...runsMax, jobs, witness, ...interrupt };
-    const hasAblation = flags.ablation === true;
-    const plan = { driver: flags.driver, totalBugs, hasAblation, folder, output };
-    return await runScorecard(measure, plan);
-  } finally {
-    interrupt.dispose();
-  }
+  using interrupt = watchInterrupts(output.note, ...(isSimulated ? [wordsOfSweep] : []));
+  const driver = await chooseDriver(flags.driver, {}, output.note);
+  const runTrials = trialRunner({ registries, driver, folder, onProgress: output.progress });
+  const measure = { entrants, runTrials, budgetSeconds, ...runsMax, jobs, witness, ...interrupt };
+  const hasAblation = flags.ablation === true;
+  const plan = { driver: flags.driver, totalBugs, hasAblation, folder, output };
+  return await runScorecard(measure, plan);
 }
 
 function parseBudget(text: string): number {

@@ -96,7 +96,7 @@ export async function simCommand(given: string | undefined, flags: SimFlags): Pr
   const repeats = flags.verify === true ? "all" : "failures";
   const repeat = (seed: number): string => repeatCommand({ source: name, flags, driver, seed });
 
-  const interrupt = watchInterrupts(output.warn, wordsOfSweep);
+  using interrupt = watchInterrupts(output.warn, wordsOfSweep);
   const results: SeedResult[] = [];
   const runSeed = async (seed: number): Promise<void> => {
     const result = await executeSeed(driver, { ...run, ...interrupt, seed }, { repeats });
@@ -116,8 +116,6 @@ export async function simCommand(given: string | undefined, flags: SimFlags): Pr
     if (results.length === 0) throw error;
     output.warn(formatError(error));
     codes.push(errorExitCode(error));
-  } finally {
-    interrupt.dispose();
   }
   // An interruption after the last run changes nothing.
   const isPartial = results.length < count;

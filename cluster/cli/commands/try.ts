@@ -163,7 +163,7 @@ export async function withTrial(
 ): Promise<number> {
   const run = `try-${timestamp(new Date())}`;
   const runDir = await createRunDir({ run, ...(out !== undefined && { out }) });
-  const interrupt = watchInterrupts(output.warn, {
+  using interrupt = watchInterrupts(output.warn, {
     first: "interrupted: saving the logs and removing the nodes",
     second: "still removing the nodes",
     further: "still removing the nodes",
@@ -175,7 +175,6 @@ export async function withTrial(
     output.warn(formatError(withSavedLogs(error, runDir)));
     return exitCodes.interrupted;
   } finally {
-    interrupt.dispose();
     // Only an empty folder is removed, which means that no node was started or the cluster already existed.
     if (out === undefined) await rmdir(runDir).catch(() => undefined);
   }

@@ -72,7 +72,7 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
   const forget = onStopSignal((name) => {
     signal = name;
   });
-  const interrupt = watchInterrupts(output.warn, words);
+  using interrupt = watchInterrupts(output.warn, words);
   const { drainSignal, abortSignal } = interrupt;
   const meansOf = async (run: QueuedRun, folder: string): Promise<CampaignRunOptions> => {
     const known = withSentSystem(registries, run, folder);
@@ -103,7 +103,6 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
     return signal === "SIGTERM" ? 0 : exitCodes.interrupted;
   } finally {
     redis.close();
-    interrupt.dispose();
     forget();
   }
 }

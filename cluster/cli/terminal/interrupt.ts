@@ -2,12 +2,11 @@
  * Ctrl-C and SIGTERM. The first ends the run early and gracefully (heal, collect, check, clean up). The second skips
  * everything except cleanup. Further signals print that cleanup is in progress.
  */
-export type Interrupt = {
+export type Interrupt = Disposable & {
   /** Aborted by the first signal. */
   readonly drainSignal: AbortSignal;
   /** Aborted by the second one. */
   readonly abortSignal: AbortSignal;
-  dispose(): void;
 };
 
 /** The messages for the first signal, the second, and any further ones. */
@@ -64,6 +63,7 @@ export function onStopSignal(act: (signal: StopSignal) => void): () => void {
   };
 }
 
+/** Declare the result with `using`, which removes the handlers at the end of the block. */
 export function watchInterrupts(
   note: (line: string) => void,
   words: InterruptWords = wordsOfRun,
@@ -81,5 +81,9 @@ export function watchInterrupts(
       note(words.further);
     }
   });
-  return { drainSignal: drainSignal.signal, abortSignal: abortSignal.signal, dispose };
+  return {
+    drainSignal: drainSignal.signal,
+    abortSignal: abortSignal.signal,
+    [Symbol.dispose]: dispose,
+  };
 }

@@ -45,7 +45,7 @@ export async function followHistory(options: {
     ? undefined
     : findByName("format", options.format, new Map(Object.entries(formats)));
   const output = createOutput(options);
-  const interrupt = watchInterrupts(output.warn, words);
+  using interrupt = watchInterrupts(output.warn, words);
   const known = new Map(Object.entries(models));
   const everyMs = process.stderr.isTTY === true ? 500 : 10_000;
   const rssBytes = process.memoryUsage.rss();
@@ -86,7 +86,5 @@ export async function followHistory(options: {
     if (!interrupt.drainSignal.aborted) throw error;
     output.warn(formatError(error));
     return exitCodes.interrupted;
-  } finally {
-    interrupt.dispose();
   }
 }
