@@ -3,11 +3,10 @@ import {
   createReadStream,
   createWriteStream,
   existsSync,
-  mkdtempSync,
+  mkdtempDisposableSync,
   openSync,
   readFileSync,
   readSync,
-  rmSync,
   statSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -22,6 +21,7 @@ import { notedSecrets } from "../../../interfaces/secrets/history-secrets.ts";
 import { addSecret } from "../../../interfaces/secrets/secrets.ts";
 import { codeOf } from "../../../run/execute/error-kind.ts";
 import { exitCodes } from "../../terminal/exit-code.ts";
+import { onStopSignal } from "../../terminal/interrupt.ts";
 
 /** A history named on the command line, and a path from which it can be read repeatedly. */
 type OpenHistory = {
@@ -30,7 +30,6 @@ type OpenHistory = {
   readonly folder?: string;
   /** Set if `file` ends at this time, because the run checked no later operation either. */
   readonly untilNs?: number;
-  close(): void;
 };
 
 /** The history's file name in Whitewater's and Jepsen's run folders. */
@@ -46,8 +45,8 @@ export async function withHistory<T>(
 ): Promise<T> {
   try {
     await recallSecrets(name);
-    const history = await openHistory(name);
-    return await use(history).finally(history.close);
+    using cleanUp = new DisposableStack();
+    return await use(await openHistory(name, cleanUp));
   } catch (cause) {
     if (!(cause instanceof Error && "syscall" in cause)) throw cause;
     throw new InputError(`cannot read ${name}: expected a history file`, { cause });
@@ -66,17 +65,17 @@ async function recallSecrets(name: string): Promise<void> {
 
 /**
  * Opens a file (decompressing gzip), the history in a folder, or standard input for `-`. Standard input, named pipes and
- * `<(...)` are copied to a temporary file until `close`, because a history is read more than once. Throws an `InputError` for
+ * `<(...)` are copied to a temporary file until `cleanUp` is disposed, because a history is read more than once. Throws an `InputError` for
  * a folder without a history.
  */
-async function openHistory(name: string): Promise<OpenHistory> {
-  if (name === "-") return await keep(process.stdin);
+async function openHistory(name: string, cleanUp: DisposableStack): Promise<OpenHistory> {
+  if (name === "-") return await keep(cleanUp, process.stdin);
   const stat = statSync(name, { throwIfNoEntry: false });
-  if (stat?.isFIFO() === true) return await keep(createReadStream(name));
+  if (stat?.isFIFO() === true) return await keep(cleanUp, createReadStream(name));
   if (stat?.isFile() === true && readStart(name, gzipStart.length).equals(gzipStart)) {
-    return await unpack(name);
+    return await unpack(name, cleanUp);
   }
-  if (stat?.isDirectory() !== true) return { file: name, close: () => {} };
+  if (stat?.isDirectory() !== true) return { file: name };
   const file = [...historyNames, maskedHistoryName]
     .map((one) => join(name, one))
     .find((one) => existsSync(one));
@@ -85,8 +84,9 @@ async function openHistory(name: string): Promise<OpenHistory> {
     throw new InputError(`cannot read ${name}: ${expected}`);
   }
   const untilNs = checkedUntil(name);
-  if (untilNs === null) return { file, folder: name, close: () => {} };
-  return { ...(await keep(Readable.from(linesBefore(file, untilNs)))), folder: name, untilNs };
+  if (untilNs === null) return { file, folder: name };
+  const copy = await keep(cleanUp, Readable.from(linesBefore(file, untilNs)));
+  return { ...copy, folder: name, untilNs };
 }
 
 /** The time from which the run's own checks ignored the history, or null if they covered all of it. */
@@ -111,9 +111,9 @@ async function* linesBefore(file: string, untilNs: number): AsyncGenerator<strin
   }
 }
 
-async function unpack(name: string): Promise<OpenHistory> {
+async function unpack(name: string, cleanUp: DisposableStack): Promise<OpenHistory> {
   try {
-    return await keep(createReadStream(name), createGunzip());
+    return await keep(cleanUp, createReadStream(name), createGunzip());
   } catch (cause) {
     if (!codeOf(cause).startsWith("Z_")) throw cause;
     const message = `cannot decompress ${name}: the gzip file is truncated or corrupt`;
@@ -121,31 +121,21 @@ async function unpack(name: string): Promise<OpenHistory> {
   }
 }
 
-/** `through` transforms the data while it is copied. */
+/** Copies a stream to a temporary file, which Ctrl-C removes too. `through` transforms the data while it is copied. */
 async function keep(
+  cleanUp: DisposableStack,
   stream: NodeJS.ReadableStream,
   through: NodeJS.ReadWriteStream = new PassThrough(),
 ): Promise<OpenHistory> {
-  const folder = mkdtempSync(join(tmpdir(), "whitewater-"));
-  const remove = (): void => rmSync(folder, { recursive: true, force: true });
-  const onSignal = (): void => {
-    remove();
+  const folder = cleanUp.use(mkdtempDisposableSync(join(tmpdir(), "whitewater-")));
+  const stopWatching = onStopSignal(() => {
+    folder.remove();
     process.exit(exitCodes.interrupted);
-  };
-  const signals = ["SIGINT", "SIGTERM"] as const;
-  for (const signal of signals) process.once(signal, onSignal);
-  const close = (): void => {
-    for (const signal of signals) process.off(signal, onSignal);
-    remove();
-  };
-  try {
-    const file = join(folder, "history");
-    await pipeline(stream, through, createWriteStream(file));
-    return { file, close };
-  } catch (error) {
-    close();
-    throw error;
-  }
+  });
+  cleanUp.defer(stopWatching);
+  const file = join(folder.path, "history");
+  await pipeline(stream, through, createWriteStream(file));
+  return { file };
 }
 
 export function readStart(file: string, bytesMax: number): Buffer {
