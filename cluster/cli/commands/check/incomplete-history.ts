@@ -1,9 +1,9 @@
-import { readFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname } from "node:path";
 import { type CheckResult, checkers } from "porcupine-ts";
 import type { FileFacts } from "porcupine-ts/node";
 import { storedHistory } from "../../../../reports/store/shown-history.ts";
 import { formatCount, plural } from "../../../../reports/wording/describe.ts";
+import { uncheckedResult } from "./stored-verdict.ts";
 
 type ReadLines = Pick<FileFacts, "lines" | "skipped" | "truncatedAtLine">;
 
@@ -32,10 +32,6 @@ export function accountForTruncation(
 /** Returns 0 for a file that is not the history of a finished run. */
 function recordedOperations(file: string): number {
   if (basename(file) !== basename(storedHistory(dirname(file)))) return 0;
-  try {
-    const { operations } = JSON.parse(readFileSync(join(dirname(file), "result.json"), "utf8"));
-    return operations.ok + operations.fail + operations.info || 0;
-  } catch {
-    return 0;
-  }
+  const { operations } = uncheckedResult(dirname(file));
+  return operations ? operations.ok + operations.fail + operations.info || 0 : 0;
 }

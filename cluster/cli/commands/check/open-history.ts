@@ -5,7 +5,6 @@ import {
   existsSync,
   mkdtempDisposableSync,
   openSync,
-  readFileSync,
   readSync,
   statSync,
 } from "node:fs";
@@ -22,6 +21,7 @@ import { addSecret } from "../../../interfaces/secrets/secrets.ts";
 import { codeOf } from "../../../run/execute/error-kind.ts";
 import { exitCodes } from "../../terminal/exit-code.ts";
 import { onStopSignal } from "../../terminal/interrupt.ts";
+import { uncheckedResult } from "./stored-verdict.ts";
 
 /** A history named on the command line, and a path from which it can be read repeatedly. */
 type OpenHistory = {
@@ -83,20 +83,10 @@ async function openHistory(name: string, cleanUp: DisposableStack): Promise<Open
     const expected = `expected a run folder, but it has no ${historyNames.join(" and no ")}`;
     throw new InputError(`cannot read ${name}: ${expected}`);
   }
-  const untilNs = checkedUntil(name);
-  if (untilNs === null) return { file, folder: name };
+  const { checkedUntilNs: untilNs } = uncheckedResult(name);
+  if (typeof untilNs !== "number") return { file, folder: name };
   const copy = await keep(cleanUp, Readable.from(linesBefore(file, untilNs)));
   return { ...copy, folder: name, untilNs };
-}
-
-/** The time from which the run's own checks ignored the history, or null if they covered all of it. */
-function checkedUntil(folder: string): number | null {
-  try {
-    const { checkedUntilNs } = JSON.parse(readFileSync(join(folder, "result.json"), "utf8"));
-    return typeof checkedUntilNs === "number" ? checkedUntilNs : null;
-  } catch {
-    return null; // Jepsen's folders and interrupted runs have no result.
-  }
 }
 
 async function* linesBefore(file: string, untilNs: number): AsyncGenerator<string> {

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { type CheckOptions, checkers } from "porcupine-ts";
 import { isPath } from "../../../../workloads/src/custom-check.ts";
 import type { WorkloadConfig } from "../../../../workloads/src/reader/convert-workload.ts";
+import { storedResult } from "./stored-verdict.ts";
 
 type Named = { readonly checker?: unknown; readonly phase?: unknown; readonly model?: unknown };
 
@@ -14,17 +15,16 @@ export async function optionsOfRun(
   place = 0,
 ): Promise<CheckOptions> {
   // Tolerate truncated or foreign files: the history also names a model, and everything else has defaults.
-  const model = await modelOfResult(folder).catch(() => ({}));
+  const model = modelOfResult(folder);
   const written = await optionsOfWorkload(folder, checker, phase, place).catch(() => ({}));
   if (!checkers[checker]?.needsLogs) return { ...model, ...written };
   const { readLogsOfRun } = await import("../../../run/lifecycle/saved/saved-logs.ts");
   return { ...written, logs: readLogsOfRun(folder) };
 }
 
-async function modelOfResult(folder: string): Promise<CheckOptions> {
-  const { checks } = JSON.parse(readFileSync(join(folder, "result.json"), "utf8"));
-  const model: unknown = checks.find((one: Named) => checkers[String(one.checker)]?.linearizes)
-    ?.stats?.model;
+function modelOfResult(folder: string): CheckOptions {
+  const { checks = [] } = storedResult(folder);
+  const model = checks.find(({ checker }) => checkers[checker]?.linearizes)?.stats?.["model"];
   return typeof model === "string" ? { model } : {};
 }
 

@@ -13,13 +13,19 @@ export type StoredVerdict = Pick<RunResult, "verdict" | "sentence"> & {
   readonly notRepeated: readonly Pick<CheckerResult, "checker" | "verdict">[];
 };
 
-export function storedResult(folder: string): Partial<RunResult> {
+/** The `result.json` of a folder, which may be damaged or from another tool. */
+export function uncheckedResult(folder: string): Partial<RunResult> {
   try {
-    const result = JSON.parse(readFileSync(join(folder, "result.json"), "utf8"));
-    return result.checks.every(({ checker }: CheckerResult) => checker) ? result : {};
+    return JSON.parse(readFileSync(join(folder, "result.json"), "utf8")) ?? {};
   } catch {
     return {}; // Jepsen's folders and killed runs have no result.
   }
+}
+
+/** Like `uncheckedResult`, but empty unless the file lists its checks. */
+export function storedResult(folder: string): Partial<RunResult> {
+  const result = uncheckedResult(folder);
+  return Array.isArray(result.checks) && result.checks.every((one) => one?.checker) ? result : {};
 }
 
 /** `repeated` has the names of the checks that ran again. */
