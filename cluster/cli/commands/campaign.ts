@@ -39,7 +39,7 @@ import {
   hasOwnImages,
   systemsOnKubernetes,
 } from "../campaign-drivers.ts";
-import { driverFlag } from "../choose-driver.ts";
+import { type DriverFlags, driverFlag } from "../choose-driver.ts";
 import { jobThreads } from "../job-threads.ts";
 import type { CampaignQueue } from "../join-queue.ts";
 import { type AccessFlags, addAccessFlags, refuseAccess } from "../kubernetes-access.ts";
@@ -55,8 +55,7 @@ import { watchInterrupts, wordsOfQueue, wordsOfRun } from "../terminal/interrupt
 import { createOutput, type Output, type OutputFlags, quietFlag } from "../terminal/output.ts";
 
 type CampaignFlags = OutputFlags &
-  AccessFlags & {
-    readonly driver: string;
+  DriverFlags & {
     readonly seeds?: string;
     readonly shard?: string;
     readonly jobs?: string;
@@ -66,8 +65,6 @@ type CampaignFlags = OutputFlags &
     readonly resume?: boolean;
     readonly queue?: string;
     readonly baseline?: string;
-    readonly image?: string;
-    readonly base?: string;
     readonly skipUnsupported?: boolean;
     readonly keepGoing?: boolean;
     readonly allowUnreached?: true;

@@ -24,6 +24,7 @@ import {
   addOutputFlags,
   createOutput,
   type Output,
+  type OutputFlags,
   visible,
   visiblePath,
 } from "../terminal/output.ts";
@@ -31,19 +32,17 @@ import { addSeedFlags, type SeedFlags } from "./lab/seed-flags.ts";
 import { runSeeds } from "./lab/seeds-command.ts";
 import { runCommand } from "./run.ts";
 
-type LabFlags = SeedFlags & {
-  readonly driver: string;
-  readonly snapshots?: boolean;
-  readonly race?: boolean;
-  readonly build?: string;
-  readonly nemesis?: string;
-  readonly duration?: string;
-  readonly seed?: string;
-  readonly out?: string;
-  readonly quiet?: boolean;
-  readonly verbose?: boolean;
-  readonly json?: boolean;
-};
+type LabFlags = SeedFlags &
+  OutputFlags & {
+    readonly driver: string;
+    readonly snapshots?: boolean;
+    readonly race?: boolean;
+    readonly build?: string;
+    readonly nemesis?: string;
+    readonly duration?: string;
+    readonly seed?: string;
+    readonly out?: string;
+  };
 
 export function declareLab(command: Command): void {
   command
@@ -93,12 +92,7 @@ Examples:
 }
 
 async function labCommand(path: string, flags: LabFlags): Promise<number> {
-  const output = createOutput({
-    json: flags.json === true,
-    quiet: flags.quiet === true,
-    verbose: flags.verbose === true,
-    ...process,
-  });
+  const output = createOutput(flags);
   const folder = findCourseFolder(path);
   const cache = join(cacheFolder(), createHash("sha256").update(folder).digest("hex").slice(0, 12));
   const createOut = async (): Promise<string> => flags.out ?? createRunFolder(folder, cache);

@@ -84,7 +84,7 @@ Examples:
 }
 
 async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<number> {
-  const output = createOutput({ json: false, verbose: flags.verbose === true, ...process });
+  const output = createOutput(flags);
   const { models } = await loadRegistries();
   const asked = parseVariant(flags.variant);
   let access: Driver["access"];

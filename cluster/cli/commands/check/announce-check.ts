@@ -1,6 +1,4 @@
-import type { CheckResult } from "porcupine-ts";
 import { withClientNames } from "porcupine-ts/internal";
-import type { FileFacts } from "porcupine-ts/node";
 import { resultSections } from "../../../../reports/summary/exploration-summary.ts";
 import { describeAccounting, totalOf } from "../../../../reports/wording/accounting.ts";
 import { checkName } from "../../../../reports/wording/check-name.ts";
@@ -9,19 +7,12 @@ import { exitCodes } from "../../terminal/exit-code.ts";
 import { verdictRow } from "../../terminal/layout.ts";
 import type { Output } from "../../terminal/output.ts";
 import { printSummary } from "../../terminal/print-summary.ts";
+import type { Checked } from "./check-json.ts";
 import { explanationOf } from "./explanation.ts";
 import { type StoredVerdict, storedRows } from "./stored-verdict.ts";
 
-type Checked = {
+type Announced = Pick<Checked, "checker" | "result" | "facts" | "checkMs"> & {
   readonly name: string;
-  readonly checker: string;
-  readonly result: CheckResult;
-  readonly facts: Pick<
-    FileFacts,
-    "format" | "model" | "operationCount" | "clientNames" | "sourceLines"
-  > | null;
-  /** Null with `--follow`, which mostly waits. */
-  readonly checkMs: number | null;
   /** Further checks of this history, none with a worse verdict. */
   readonly others?: readonly Pick<Checked, "checker" | "result">[];
   readonly stored?: StoredVerdict | null;
@@ -32,7 +23,7 @@ type Checked = {
 };
 
 /** Prints the result for one history, in the layout of a run. */
-export function announceCheck(output: Output, checked: Checked): void {
+export function announceCheck(output: Output, checked: Announced): void {
   const { name, checker, result, facts, checkMs, isExplained = false, isNamed = false } = checked;
   const { verdict, accounting } = result;
   const { stored } = checked;

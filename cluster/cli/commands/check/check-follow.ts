@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { beginWith, type FunctionMap, formats, models, type NilReading } from "porcupine-ts";
-import { streamHistory } from "porcupine-ts/node";
+import { beginWith, formats, models } from "porcupine-ts";
+import { type CheckFileInput, streamHistory } from "porcupine-ts/node";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { maskResult } from "../../../interfaces/secrets/mask-data.ts";
 import { describeAnomaly } from "../../../run/lifecycle/watch/live-check.ts";
@@ -9,11 +9,18 @@ import { findByName } from "../../../run/planning/find-by-name.ts";
 import { formatError } from "../../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../../terminal/exit-code.ts";
 import { type InterruptWords, watchInterrupts } from "../../terminal/interrupt.ts";
-import { createOutput } from "../../terminal/output.ts";
+import { createOutput, type OutputFlags } from "../../terminal/output.ts";
 import { announceCheck } from "./announce-check.ts";
 import { checkJson } from "./check-json.ts";
 import { printNotes } from "./describe-reading.ts";
 import { accountForTruncation } from "./incomplete-history.ts";
+
+type FollowOptions = OutputFlags &
+  Required<Pick<CheckFileInput, "file" | "format" | "functions" | "initial">> &
+  Pick<CheckFileInput, "nil"> & {
+    /** Overrides the model that the file names. */
+    readonly model?: string;
+  };
 
 const words: InterruptWords = {
   first: "interrupted: checking the operations read so far",
@@ -25,20 +32,7 @@ const words: InterruptWords = {
  * Checks a history while it is written. Violations are printed to stderr immediately. The verdict follows when the run is over
  * (its `result.json` appears next to the history) or at Ctrl-C.
  */
-export async function followHistory(options: {
-  readonly file: string;
-  /** Overrides the model that the file names. */
-  readonly model?: string;
-  /** A name of `formats`, or `auto`. */
-  readonly format: string;
-  /** Maps the file's function names to the model's. */
-  readonly functions: FunctionMap;
-  readonly nil?: NilReading;
-  /** See `beginWith`. */
-  readonly initial: unknown;
-  readonly quiet?: boolean;
-  readonly json?: boolean;
-}): Promise<number> {
+export async function followHistory(options: FollowOptions): Promise<number> {
   const { file } = options;
   const isAuto = options.format === "auto";
   const format = isAuto

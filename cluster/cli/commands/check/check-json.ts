@@ -4,12 +4,13 @@ import type { FileFacts } from "porcupine-ts/node";
 import { notesOnReading } from "./describe-reading.ts";
 
 /** The result of a check in any mode. A field is null if that mode does not provide it. */
-type Checked = {
+export type Checked = {
   readonly file: string;
   readonly checker: string;
   readonly result: CheckResult;
   readonly facts: (Omit<FileFacts, "parseMs"> & { readonly parseMs: number | null }) | null;
   readonly core: readonly object[];
+  /** Null with `--follow`, which mostly waits. */
   readonly checkMs: number | null;
   readonly peakRssBytes: number;
 };

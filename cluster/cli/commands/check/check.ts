@@ -269,7 +269,6 @@ function columnsOf({ columns = [] }: CheckFlags): ColumnNames {
   );
 }
 
-/** Collects the values of a repeatable flag. */
 /** A later flag overrides an earlier one, but a custom check must not be dropped silently. */
 function onlyOne(flag: string, isCustom: (value: string) => boolean) {
   return (value: string, before?: string): string => {
@@ -278,6 +277,7 @@ function onlyOne(flag: string, isCustom: (value: string) => boolean) {
   };
 }
 
+/** Collects the values of a repeatable flag. */
 function listed(value: string, before: readonly string[] = []): readonly string[] {
   return [...before, value];
 }
