@@ -3,7 +3,7 @@ import { InputError } from "../interfaces/errors.ts";
 import type { RunOutcome, TestsOutcome } from "../interfaces/run-outcome.ts";
 import { learnVariable } from "../interfaces/secrets/secret-variables.ts";
 import { withEnvironment } from "../interfaces/utilities/environment.ts";
-import { readTrials } from "./read-notes.ts";
+import { readExploreFlags } from "./read-notes.ts";
 import { reviewRun } from "./review-run.ts";
 import { runSavedTests } from "./saved-tests.ts";
 import { executeSingleRun, prepareSingleRun } from "./single-run.ts";
@@ -125,26 +125,8 @@ export type ExploreOptions = Omit<
 };
 
 /** Sends races and fails calls in an application, or tries the crash points of a store. Its result and its errors are those of `run`. */
-export async function explore(
-  system: string,
-  { budget, only, edge, races, sample, serial, calls, baseline, ...options }: ExploreOptions = {},
-): Promise<RunOutcome> {
-  const trials = await readTrials({
-    only,
-    edge: edge || undefined,
-    races,
-    sample,
-    serial,
-    calls,
-    baseline,
-  });
-  const flags = {
-    ...options,
-    trials,
-    baselineFile: baseline,
-    ...(budget !== undefined && { duration: budget }),
-  };
-  return run(system, flags);
+export async function explore(system: string, options: ExploreOptions = {}): Promise<RunOutcome> {
+  return run(system, await readExploreFlags({ ...options, edge: options.edge || undefined }));
 }
 
 /** The flags of `whitewater test`, with the same defaults. */

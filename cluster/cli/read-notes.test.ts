@@ -4,7 +4,7 @@ import t from "tap";
 import { writeRunExports } from "../../reports/store/write-exports.ts";
 import { exploredRun } from "../../reports/testing/explored-run.ts";
 import { viewModel } from "../../reports/view-model.ts";
-import { readTrials } from "./read-notes.ts";
+import { readExploreFlags } from "./read-notes.ts";
 
 t.test("undecided results can be appended twice, also to a line without its end", async (t) => {
   const files = exploredRun([{ operations: ["rename", "tag"], fate: "once" }]);
@@ -18,7 +18,7 @@ t.test("undecided results can be appended twice, also to a line without its end"
   const baseline = join(folder, "baseline.yaml");
   appendFileSync(baseline, undecided + undecided);
 
-  t.same((await readTrials({ baseline })).baseline, [
+  t.same((await readExploreFlags({ baseline })).trials.baseline, [
     "shop, gave-up, pay, state",
     undecided.trim().replace(/: accepted$/, ""),
   ]);

@@ -35,19 +35,18 @@ export async function readNotes(flags: {
   return { notes: { ...notes, ...baseline }, baseline };
 }
 
-/** The `trials` that the flags of `explore` describe. */
-export async function readTrials({
-  only,
-  edge,
-  races,
-  sample,
-  serial,
-  calls,
-  baseline,
-}: Omit<ExploreSpec, "baseline"> & {
+export type TrialFlags = Pick<
+  ExploreSpec,
+  "only" | "edge" | "races" | "sample" | "serial" | "calls"
+> & {
+  readonly budget?: string | undefined;
   readonly baseline?: string | undefined;
-}): Promise<ExploreSpec> {
-  return {
+};
+
+/** Replaces the flags that only `explore` has with the settings of a run. */
+export async function readExploreFlags<Flags extends TrialFlags>(flags: Flags) {
+  const { budget, only, edge, races, sample, serial, calls, baseline, ...others } = flags;
+  const trials: ExploreSpec = {
     ...(only && { only }),
     ...(edge !== undefined && { edge }),
     ...(races && { races }),
@@ -55,6 +54,12 @@ export async function readTrials({
     ...(serial && { serial }),
     ...(calls === false && { calls }),
     ...(baseline !== undefined && { baseline: knownNames(await read(baseline)) }),
+  };
+  return {
+    ...others,
+    ...(budget !== undefined && { duration: budget }),
+    trials,
+    baselineFile: baseline,
   };
 }
 

@@ -14,7 +14,7 @@ import { type TestVerdict, verdictOf } from "../applications/explore/saved/test-
 import { InputError, UnknownTrialError } from "../interfaces/errors.ts";
 import type { RunOutcome, TestOutcome, TestsOutcome } from "../interfaces/run-outcome.ts";
 import { hideSecrets } from "../interfaces/secrets/secrets.ts";
-import { readTrials } from "./read-notes.ts";
+import { readExploreFlags } from "./read-notes.ts";
 import type { RunFlags } from "./single-run.ts";
 
 export type TestFlags = Omit<RunFlags, "duration" | "trials" | "baselineFile"> & {
@@ -39,8 +39,9 @@ export async function runSavedTests(
   const leftMs = new Map<string, number>();
   for (const [at, own] of boots.entries()) {
     const [{ system, variant, seed }] = own;
+    const only = [...new Set(own.map((test) => test.only))];
     const trials = {
-      ...(await readTrials({ only: [...new Set(own.map(({ only }) => only))], baseline })),
+      ...(await readExploreFlags({ only, baseline })).trials,
       saved: Object.fromEntries(own.map((test) => [pairNameOf(test.only), test.seed])),
       fields: fieldsOf(own),
     };

@@ -2,25 +2,16 @@ import type { Command } from "commander";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { systemDriverFlag } from "../choose-driver.ts";
 import { addAccessFlags } from "../kubernetes-access.ts";
-import { readTrials } from "../read-notes.ts";
+import { readExploreFlags, type TrialFlags } from "../read-notes.ts";
 import { trustFlag } from "../review-run.ts";
 import type { RunFlags } from "../single-run.ts";
+import { exitsWith } from "../terminal/exit-code.ts";
 import { variantFlag } from "../terminal/inputs.ts";
 import { addOutputFlags, type OutputFlags } from "../terminal/output.ts";
 import { checkBudget } from "../terminal-run.ts";
 import { runCommand } from "./run.ts";
 
-type ExploreFlags = RunFlags &
-  OutputFlags & {
-    readonly budget?: string;
-    readonly only?: string;
-    readonly edge?: string;
-    readonly baseline?: string;
-    readonly races?: true;
-    readonly sample?: true;
-    readonly serial?: true;
-    readonly calls: boolean;
-  };
+type ExploreFlags = RunFlags & OutputFlags & Omit<TrialFlags, "only"> & { readonly only?: string };
 
 export function declareExplore(command: Command): void {
   command
@@ -69,29 +60,12 @@ export function declareExplore(command: Command): void {
     .option("--out <folder>", `the output folder (default: ${runsFolder()}/RUN)`)
     .option("--keep", "leave the application running; `whitewater clean RUN` removes it")
     .addHelpText("after", "\nExample:\n  whitewater explore system.yaml --sample --budget 3m")
-    .action(
-      async (
-        system: string,
-        { budget, only, edge, races, sample, serial, calls, baseline, ...flags }: ExploreFlags,
-      ) => {
-        checkBudget(budget);
-        const trials = await readTrials({
-          only: only?.split(","),
-          edge,
-          races,
-          sample,
-          serial,
-          calls,
-          baseline,
-        });
-        process.exitCode = await runCommand(system, {
-          ...flags,
-          duration: budget,
-          trials,
-          baselineFile: baseline,
-        });
-      },
-    );
+    .action(exitsWith(exploreCommand));
   addAccessFlags(command);
   addOutputFlags(command);
+}
+
+async function exploreCommand(system: string, flags: ExploreFlags): Promise<number> {
+  checkBudget(flags.budget);
+  return runCommand(system, await readExploreFlags({ ...flags, only: flags.only?.split(",") }));
 }
