@@ -24,7 +24,7 @@ import {
   onThisMachine,
 } from "./choose-driver.ts";
 import { refuseAccess } from "./kubernetes-access.ts";
-import { parseInteger } from "./terminal/inputs.ts";
+import { parseJobs } from "./terminal/inputs.ts";
 
 type CampaignFlags = DriverFlags & {
   readonly jobs?: string;
@@ -32,8 +32,8 @@ type CampaignFlags = DriverFlags & {
 };
 
 /** Parses `--jobs` for runs on this machine. */
-export function parseJobs(text: string | undefined, driver: string): number | undefined {
-  const jobs = text === undefined ? undefined : parseInteger("--jobs", text, 1, 256);
+export function parseLocalJobs(text: string | undefined, driver: string): number | undefined {
+  const jobs = parseJobs(text);
   if ((jobs ?? 1) === 1 || !driverTraits(driver).sharesPorts) return jobs;
   throw new InputError(
     `--jobs must be 1 with the process driver, got ${text}: a run could take the port of another run's stopped node`,
@@ -61,7 +61,7 @@ export async function chooseJobs(
     used.find(({ isSimulated }) => !isSimulated) ??
     used[0] ??
     means.driver;
-  const given = parseJobs(flag, driver.name);
+  const given = parseLocalJobs(flag, driver.name);
   if (given !== undefined || existing?.size) return { jobs: given ?? 1 };
   const machine = await machineCapacity(driverTraits(driver.name));
   const { cores } = machine;

@@ -50,7 +50,7 @@ import { announceDryRun, driversInWords } from "../terminal/announce-plan.ts";
 import { campaignProgress } from "../terminal/campaign-progress.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, exitsWith, worstExitCode } from "../terminal/exit-code.ts";
-import { parseInteger, parseTime } from "../terminal/inputs.ts";
+import { parseBudget, parseJobs } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfQueue, wordsOfRun } from "../terminal/interrupt.ts";
 import { createOutput, type Output, type OutputFlags, quietFlag } from "../terminal/output.ts";
 
@@ -168,7 +168,8 @@ async function campaignCommand(name: string, given: CampaignFlags): Promise<numb
     ...shardOf(whole, flags.shard),
     ...(flags.allowUnreached && { allowsUnreached: true }),
   };
-  const budgetMs = budgetOf(flags.budget) ?? campaign.budgetMs ?? Number.POSITIVE_INFINITY;
+  const givenMs = flags.budget === undefined ? undefined : parseBudget(flags.budget, "8h");
+  const budgetMs = givenMs ?? campaign.budgetMs ?? Number.POSITIVE_INFINITY;
   const addresses = fillAddresses(
     flags.notify === false ? {} : campaign.addresses,
     process.env,
@@ -200,8 +201,7 @@ async function campaignCommand(name: string, given: CampaignFlags): Promise<numb
   const { joinQueue } = await import("../join-queue.ts");
   const queue = await joinQueue(flags.queue, flags, { ...setup, onNote: output.warn });
   try {
-    const jobs =
-      flags.jobs === undefined ? queuedDefault : parseInteger("--jobs", flags.jobs, 1, 256);
+    const jobs = parseJobs(flags.jobs) ?? queuedDefault;
     return await executeCampaign(output, flags, { ...setup, driver: queue.driver, jobs, queue });
   } finally {
     queue.close();
@@ -313,13 +313,6 @@ function rejectUnsupported({ played, cells }: CampaignPlan): void {
 /** Converts the flag to a form that campaign files accept. Invalid values are rejected later, naming the flag. */
 function seedsOf(text: string): string | number[] {
   return /^\d+(,\d+)*$/.test(text) ? text.split(",").map(Number) : text;
-}
-
-function budgetOf(text: string | undefined): number | undefined {
-  if (text === undefined) return undefined;
-  const budgetMs = parseTime("--budget", text, "8h");
-  if (budgetMs > 0) return budgetMs;
-  throw new InputError(`--budget must be greater than zero, such as 8h, got ${text}`);
 }
 
 const reportsMissing =

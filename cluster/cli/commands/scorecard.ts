@@ -12,7 +12,7 @@ import { chooseEntrants } from "../scorecard/entrants.ts";
 import { runScorecard } from "../scorecard/run-scorecard.ts";
 import { trialRunner } from "../scorecard/run-trials.ts";
 import { exitsWith } from "../terminal/exit-code.ts";
-import { parseInteger, parseTime } from "../terminal/inputs.ts";
+import { parseBudget, parseInteger, parseJobs } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfSweep } from "../terminal/interrupt.ts";
 import { createOutput } from "../terminal/output.ts";
 
@@ -62,11 +62,10 @@ async function scorecardCommand(flags: ScorecardFlags): Promise<number> {
   if (!selectableDrivers.some((name) => name === flags.driver)) {
     throw new InputError(`--driver must be sim, docker or process, got ${flags.driver}`);
   }
-  const budgetSeconds = parseBudget(flags.budget);
+  const budgetSeconds = parseBudget(flags.budget, "60s") / 1000;
   const runsMax =
     flags.runs === undefined ? {} : { runsMax: parseInteger("--runs", flags.runs, 1, 1e9) };
-  const jobsDefault = isSimulated ? availableParallelism() : 1;
-  const jobs = flags.jobs === undefined ? jobsDefault : parseInteger("--jobs", flags.jobs, 1, 256);
+  const jobs = parseJobs(flags.jobs) ?? (isSimulated ? availableParallelism() : 1);
   const registries = await loadRegistries();
   const ids = flags.bugs?.flatMap((text) => text.split(",")) ?? null;
   const { entrants, totalBugs } = await chooseEntrants(registries, ids, isSimulated);
@@ -81,11 +80,4 @@ async function scorecardCommand(flags: ScorecardFlags): Promise<number> {
   const hasAblation = flags.ablation === true;
   const plan = { driver: flags.driver, totalBugs, hasAblation, folder, output };
   return await runScorecard(measure, plan);
-}
-
-function parseBudget(text: string): number {
-  const seconds = parseTime("--budget", text, "60s") / 1000;
-  // Zero runs would trivially have no false positive.
-  if (seconds <= 0) throw new InputError(`--budget must be greater than zero, got ${text}`);
-  return seconds;
 }

@@ -12,13 +12,12 @@ import { describeRate, readRate } from "../../campaign/diagnose/rate.ts";
 import { budgetsMs } from "../../campaign/diagnose/shrink/policy.ts";
 import type { ShrinkProgress } from "../../campaign/diagnose/shrink/shrink.ts";
 import type { ShrinkRecord } from "../../campaign/diagnose/shrink/store-shrunk.ts";
-import { InputError } from "../../interfaces/errors.ts";
 import { type AccessFlags, addAccessFlags, parseAccess } from "../kubernetes-access.ts";
 import { describeOutcome, findingFlag, withFailure } from "../repeat-session.ts";
 import { trustFlag } from "../review-run.ts";
 import { shrinkRun } from "../shrink-run.ts";
 import { exitCodes, exitsWith } from "../terminal/exit-code.ts";
-import { parseTime } from "../terminal/inputs.ts";
+import { parseBudget } from "../terminal/inputs.ts";
 import { wordsOfRun } from "../terminal/interrupt.ts";
 import type { Output, OutputFlags } from "../terminal/output.ts";
 import { printNextSteps } from "../terminal/print-summary.ts";
@@ -52,9 +51,7 @@ Example:
 }
 
 async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<number> {
-  const budget = flags.budget && { budgetMs: parseTime("--budget", flags.budget, "5m") };
-  if (budget === "" || budget?.budgetMs === 0)
-    throw new InputError(`--budget must be greater than zero, got ${flags.budget}`);
+  const budget = flags.budget !== undefined && { budgetMs: parseBudget(flags.budget, "5m") };
   const words = { ...wordsOfRun, first: "interrupted: keeping the best result so far" };
   const failure = await openOriginal(run, flags.finding);
   return withFailure(failure, { ...flags, words }, async (output, interrupt) => {

@@ -34,7 +34,7 @@ import {
 import { driverOfHosted } from "../choose-driver.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, exitsWith, worstExitCode } from "../terminal/exit-code.ts";
-import { parseInteger, parseSeeds } from "../terminal/inputs.ts";
+import { parseJobs, parseSeeds } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfSweep } from "../terminal/interrupt.ts";
 import { verdictRow } from "../terminal/layout.ts";
 import { createOutput, type Output, type OutputFlags, quietFlag } from "../terminal/output.ts";
@@ -86,8 +86,7 @@ export async function simCommand(given: string | undefined, flags: SimFlags): Pr
   const output = createOutput(flags);
   const { from, to } = parseSeeds(flags.seeds);
   const count = to - from + 1;
-  const threads = flags.jobs === undefined ? null : parseInteger("--jobs", flags.jobs, 1, 256);
-  const jobs = Math.min(threads ?? availableParallelism(), count);
+  const jobs = Math.min(parseJobs(flags.jobs) ?? availableParallelism(), count);
   const { name, workload, registries } = await readSweep(given, flags, output);
   const driver = simDriver();
   const plan = planRun({ workload, source: name, flags, registries, driver, seed: from });

@@ -7,7 +7,7 @@ import { openRedis } from "../../campaign/queue/open-redis.ts";
 import { takeRuns } from "../../campaign/queue/queue-worker.ts";
 import type { QueuedRun } from "../../campaign/queue/queued-run.ts";
 import { loadRegistries } from "../../simulation/registry/registry.ts";
-import { parseJobs } from "../campaign-drivers.ts";
+import { parseLocalJobs } from "../campaign-drivers.ts";
 import { chooseDriver, driverFlag, onThisMachine, workerDriverDefault } from "../choose-driver.ts";
 import { withSentSystem } from "../send-system.ts";
 import { runLine } from "../terminal/campaign-progress.ts";
@@ -63,7 +63,7 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
   const output = createOutput(flags);
   const driver = await chooseDriver(flags.driver, {}, output.note);
   const jobs =
-    parseJobs(flags.jobs, driver.name) ?? (driver.isSimulated ? availableParallelism() : 1);
+    parseLocalJobs(flags.jobs, driver.name) ?? (driver.isSimulated ? availableParallelism() : 1);
   // With a lower limit, a brief stall on a busy machine would look like a dead worker.
   const goneAfterMs = Math.max(1000, parseTime("--gone-after", flags.goneAfter, "30s"));
   const registries = await loadRegistries();

@@ -16,6 +16,17 @@ export function parseInteger(flag: string, text: string, from: number, to: numbe
   throw new InputError(`${flag} takes a whole number in ${from}..${to}, got ${text}`);
 }
 
+/** Parses `--budget` into milliseconds. Without any time, a command would test nothing and still pass. */
+export function parseBudget(text: string, example: string): number {
+  const budgetMs = parseTime("--budget", text, example);
+  if (budgetMs > 0) return budgetMs;
+  throw new InputError(`--budget must be greater than zero, such as ${example}, got ${text}`);
+}
+
+export function parseJobs(text: string | undefined): number | undefined {
+  return text === undefined ? undefined : parseInteger("--jobs", text, 1, 256);
+}
+
 export const variantFlag = [
   "--variant <values>",
   "values for the system file's `variants`, such as reads=serializable,nodes=5 (default: the first value of each dimension)",

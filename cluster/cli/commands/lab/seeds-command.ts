@@ -10,7 +10,7 @@ import { findTestPackage, selectTests } from "../../../simulation/labs/seeds/fin
 import type { TestRun } from "../../../simulation/labs/seeds/run-test.ts";
 import { sweepTests, type TestResult } from "../../../simulation/labs/seeds/sweep-tests.ts";
 import { openTestThreads, type TestThreads } from "../../../simulation/labs/seeds/test-threads.ts";
-import { parseInteger, parseSeeds, parseTime } from "../../terminal/inputs.ts";
+import { parseJobs, parseSeeds, parseTime } from "../../terminal/inputs.ts";
 import { onStopSignal } from "../../terminal/interrupt.ts";
 import { type Failure, printFailure, printSummary } from "./print-sweep.ts";
 import type { SeedFlags, SeedsRequest } from "./seed-flags.ts";
@@ -72,7 +72,7 @@ function readFlags({ seeds = "", jobs, env = [], testTimeout = "5m" }: SeedFlags
   }
   return {
     seeds: parseSeeds(seeds),
-    jobs: jobs === undefined ? availableParallelism() : parseInteger("--jobs", jobs, 1, 256),
+    jobs: parseJobs(jobs) ?? availableParallelism(),
     env: Object.fromEntries(variables),
     timeoutMs,
   };
