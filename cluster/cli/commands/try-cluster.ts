@@ -1,9 +1,8 @@
 import { randomInt } from "node:crypto";
-import { join } from "node:path";
 import type { Cluster, Driver } from "../../interfaces/control.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
-import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
+import { clientEnvOf } from "../../run/lifecycle/client-env.ts";
 import type { Numbering } from "../../systems/preflight/first-check.ts";
 import type { SystemFile } from "../../systems/system-file.ts";
 import type { Output } from "../terminal/output.ts";
@@ -48,19 +47,8 @@ export async function bootSystem(
     onProgress: output.progress,
     onRestart: output.note,
   });
-  const { requester, addresses, clientLauncher, probeProcess, hasLeaderLabels } = cluster;
-  const logFolder = join(runDir, "logs");
-  const clock = createHostClock(originNs);
-  const env = {
-    clock,
-    requester,
-    addresses,
-    clientLauncher,
-    probeProcess,
-    hasLeaderLabels,
-    runCheck: cluster.runCheck,
-    logFolder,
-  };
+  // `try` checks no assertions, so client programs get no place to write them.
+  const env = { ...clientEnvOf(cluster, originNs, runDir), programEnv: undefined };
   async function close(): Promise<void> {
     output.progress("saving the logs and removing the cluster");
     await cluster.collect(runDir);

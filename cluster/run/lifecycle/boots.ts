@@ -5,10 +5,10 @@ import type { BootOptions, Cluster, Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
-import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
 import { followsLogs } from "../planning/triggers.ts";
 import type { RunRequest } from "../run-request.ts";
 import type { ClassifiedExit } from "../verdict/exits/classify-exit.ts";
+import { clientEnvOf } from "./client-env.ts";
 import { appendFiles } from "./saved/append-files.ts";
 import { saveStarts } from "./saved/saved-starts.ts";
 import { untilHealthy } from "./stages/await-health.ts";
@@ -73,9 +73,7 @@ export class Boots {
       this.#problems.add(messageOf(error.errors.at(-1)));
       throw new ClusterError("E_DOCKER", messageOf(error.errors[0]));
     });
-    const logFolder = join(request.runDir, "logs");
-    const env = { ...accessOf(cluster), clock: createHostClock(originNs), logFolder };
-    this.current = { cluster, env };
+    this.current = { cluster, env: clientEnvOf(cluster, originNs, request.runDir) };
     return this.current;
   }
 
@@ -155,18 +153,4 @@ export class Boots {
   readonly #onProgress = (line: string): void => {
     if (this.count === 1) this.#request.onProgress(line);
   };
-}
-
-function accessOf(cluster: Cluster): Omit<ClientEnv, "clock"> {
-  const { requester, addresses, clientLauncher, programEnv, probeProcess, hasLeaderLabels } =
-    cluster;
-  const access = {
-    requester,
-    addresses,
-    clientLauncher,
-    programEnv,
-    probeProcess,
-    hasLeaderLabels,
-  };
-  return { ...access, runCheck: cluster.runCheck };
 }
