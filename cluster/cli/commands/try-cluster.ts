@@ -1,8 +1,11 @@
 import { randomInt } from "node:crypto";
 import type { Cluster, Driver } from "../../interfaces/control.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
+import type { System } from "../../interfaces/system.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import { clientEnvOf } from "../../run/lifecycle/client-env.ts";
+import { untilHealthy } from "../../run/lifecycle/stages/await-health.ts";
+import { whileAllLive } from "../../run/lifecycle/stages/ended-early.ts";
 import type { Numbering } from "../../systems/preflight/first-check.ts";
 import type { SystemFile } from "../../systems/system-file.ts";
 import type { Output } from "../terminal/output.ts";
@@ -57,4 +60,22 @@ export async function bootSystem(
   // The stores of a local application may still have the values of an earlier try.
   const used = deployment.kind === "local" ? randomInt(900_000) : 0;
   return { cluster, env, numbering: { rounds: used, values: used }, close };
+}
+
+/** Waits until the nodes are healthy, calls `work` for as long as they all live, and ends its clients. `stage` names the work in errors. */
+export async function whileHealthy(
+  { cluster, env }: Booted,
+  { system, output, signal, stage }: TryContext & { system: System; stage?: string },
+  work: (signal: AbortSignal) => Promise<void>,
+): Promise<void> {
+  try {
+    output.progress("waiting for all nodes to respond");
+    await untilHealthy({ cluster, system, env, signal });
+    await whileAllLive(cluster, signal, work, stage);
+  } catch (error) {
+    await cluster.explainFailure?.(error);
+    throw error;
+  } finally {
+    system.endClients?.(env);
+  }
 }

@@ -19,8 +19,6 @@ import type { ClientEnv } from "../../interfaces/node-env.ts";
 import type { System } from "../../interfaces/system.ts";
 import type { Topology } from "../../interfaces/topology.ts";
 import { findSavedLogs, withSavedLogs } from "../../run/lifecycle/saved/saved-logs.ts";
-import { untilHealthy } from "../../run/lifecycle/stages/await-health.ts";
-import { whileAllLive } from "../../run/lifecycle/stages/ended-early.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
 import { commandErrors } from "../../run/verdict/checks/check-commands.ts";
@@ -33,14 +31,19 @@ import type { SystemFile } from "../../systems/system-file.ts";
 import { checkSystem, systemFromFile } from "../../systems/system-from-file.ts";
 import { parseVariant } from "../../systems/variants.ts";
 import { driverOfKubernetes, driverOfLocal, driverOfRunning } from "../choose-driver.ts";
-import { type AccessFlags, addAccessFlags, refuseAccess } from "../kubernetes-access.ts";
+import {
+  type AccessFlags,
+  addAccessFlags,
+  parseAccess,
+  refuseAccess,
+} from "../kubernetes-access.ts";
 import { formatError, logsLine } from "../terminal/errors.ts";
 import { exitCodes, exitsWith, worstExitCode } from "../terminal/exit-code.ts";
 import { variantFlag } from "../terminal/inputs.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
 import { createOutput, type Output, verboseFlag } from "../terminal/output.ts";
 import { RequestLog } from "../terminal/request-log.ts";
-import { type Booted, bootSystem, type TryContext } from "./try-cluster.ts";
+import { type Booted, bootSystem, type TryContext, whileHealthy } from "./try-cluster.ts";
 import { trySuite } from "./try-suite.ts";
 import { watchSystem } from "./try-watch.ts";
 
@@ -87,7 +90,6 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
   const output = createOutput(flags);
   const { models } = await loadRegistries();
   const asked = parseVariant(flags.variant);
-  let access: Driver["access"];
 
   function read(): SystemFile {
     const systemFile = readSystem(file, models, output.note, undefined, asked);
@@ -95,12 +97,6 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
     const variant = formatVariant(systemFile.variants?.chosen);
     if (variant !== "") output.note(`trying variant ${variant}`);
     return systemFile;
-  }
-
-  async function chooseDriver(systemFile: SystemFile): Promise<Driver> {
-    const driver = await driverOf(systemFile, flags, output);
-    access = driver.access;
-    return driver;
   }
 
   function conclude(systemFile: SystemFile, { sent, checks }: Tried): number {
@@ -119,7 +115,7 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
       hasReads || systemFile.deployment.kind === "local" ? "explore" : "run",
       file,
       ...chosen,
-      ...accessWords(access),
+      ...accessWords(parseAccess(flags)),
     );
     output.say(
       code === exitCodes.valid
@@ -136,7 +132,7 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
         file,
         read,
         boot: async (systemFile, own) =>
-          bootSystem(systemFile, await chooseDriver(systemFile), own),
+          bootSystem(systemFile, await driverOf(systemFile, flags, output), own),
         async attempt(systemFile, booted, signal) {
           conclude(systemFile, await trySystem(systemFile, booted, { ...trial, signal }));
         },
@@ -145,7 +141,7 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
     });
   }
   const systemFile = read();
-  const driver = await chooseDriver(systemFile);
+  const driver = await driverOf(systemFile, flags, output);
   return withTrial(out, output, async (trial) => {
     const booted = await bootSystem(systemFile, driver, trial);
     const tried = await trySystem(systemFile, booted, trial).finally(booted.close);
@@ -219,59 +215,52 @@ export async function driverOf(
 /** Sends the requests and runs the checks, with new clients, and prints both. */
 async function trySystem(
   systemFile: SystemFile,
-  { cluster, env, numbering }: Booted,
-  { output, signal }: TryContext,
+  booted: Booted,
+  context: TryContext,
 ): Promise<Tried> {
+  const { cluster, env, numbering } = booted;
+  const { output } = context;
   const { control, addresses } = cluster;
   const runs = new Map<ClientEnv["addresses"], RunClients>();
   const system = systemFromFile(systemFile, runs);
   const requests = new RequestLog(output.say);
   const sent = new Set<string>();
   const checks: CheckerResult[] = [];
-  try {
-    output.progress("waiting for all nodes to respond");
-    await untilHealthy({ cluster, system, env, signal });
+  await whileHealthy(booted, { ...context, system }, async (live) => {
     output.rows(serviceRows(systemFile.topology(control.nodes), systemFile));
-    await whileAllLive(cluster, signal, async (live) => {
-      const trial = { systemFile, system, cluster, env, output, signal: live };
-      const client = { model: systemFile.model, timeoutMs: operationLimitMs(systemFile) };
-      const { afterCall, finish } = createTrialChecks({ ...trial, ...client });
-      await checkSystem({
-        ...trial,
-        system: systemFile,
-        nodes: control.nodes,
-        // The lookups need the sessions of the calls.
-        clients: systemFile.logIn ? runs.get(addresses) : undefined,
-        sendsCustomWrites: true,
-        numbering,
-        onLoginError: (text) => output.say(`  ${printable(text)}`),
-        onStep: (question, node, invocation, answered) => {
-          const { completion } = answered;
-          const error = isServed(completion) ? "" : gistOf(completion.error ?? completion.type);
-          sent.add(invocation.f);
-          requests.hear(question + error, node, invocation, answered);
-          // Only a built-in model may repeat a request that was served, until it has the right result.
-          if (invocation.custom || error !== "") requests.end();
-          return afterCall(invocation, completion);
-        },
-      }).finally(() => requests.end());
-      checks.push(...(await trySuite(trial)));
-      if (checks.every(({ verdict }) => verdict === "valid")) checks.push(...(await finish()));
-    });
-    output.rows(
-      checks.map(({ verdict, checker, summary }) => ({
-        mark: verdict,
-        label: checker,
-        text: summary,
-      })),
-    );
-    return { sent, checks };
-  } catch (error) {
-    await cluster.explainFailure?.(error);
-    throw error;
-  } finally {
-    system.endClients?.(env);
-  }
+    const trial = { systemFile, system, cluster, env, output, signal: live };
+    const client = { model: systemFile.model, timeoutMs: operationLimitMs(systemFile) };
+    const { afterCall, finish } = createTrialChecks({ ...trial, ...client });
+    await checkSystem({
+      ...trial,
+      system: systemFile,
+      nodes: control.nodes,
+      // The lookups need the sessions of the calls.
+      clients: systemFile.logIn ? runs.get(addresses) : undefined,
+      sendsCustomWrites: true,
+      numbering,
+      onLoginError: (text) => output.say(`  ${printable(text)}`),
+      onStep: (question, node, invocation, answered) => {
+        const { completion } = answered;
+        const error = isServed(completion) ? "" : gistOf(completion.error ?? completion.type);
+        sent.add(invocation.f);
+        requests.hear(question + error, node, invocation, answered);
+        // Only a built-in model may repeat a request that was served, until it has the right result.
+        if (invocation.custom || error !== "") requests.end();
+        return afterCall(invocation, completion);
+      },
+    }).finally(() => requests.end());
+    checks.push(...(await trySuite(trial)));
+    if (checks.every(({ verdict }) => verdict === "valid")) checks.push(...(await finish()));
+  });
+  output.rows(
+    checks.map(({ verdict, checker, summary }) => ({
+      mark: verdict,
+      label: checker,
+      text: summary,
+    })),
+  );
+  return { sent, checks };
 }
 
 function serviceRows(

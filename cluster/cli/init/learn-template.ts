@@ -6,7 +6,6 @@ import { stringify } from "yaml";
 import { mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
 import type { InferredOperations } from "../../applications/init/application-template.ts";
 import { formatYaml } from "../../applications/init/format-steps.ts";
-import type { Open } from "../../applications/init/learn/learn-login.ts";
 import {
   type LearnOptions,
   learnOperations,
@@ -17,13 +16,11 @@ import { readDescription } from "../../applications/init/openapi/read-descriptio
 import { verifyRecording } from "../../applications/init/recording/verify-recording.ts";
 import type { Template } from "../../applications/init/template.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { untilHealthy } from "../../run/lifecycle/stages/await-health.ts";
-import { whileAllLive } from "../../run/lifecycle/stages/ended-early.ts";
 import { readExtended, readSystem } from "../../systems/read-system.ts";
 import { runningPlaces } from "../../systems/running-nodes.ts";
 import { systemFromFile } from "../../systems/system-from-file.ts";
 import { driverOf, withTrial } from "../commands/try.ts";
-import { bootSystem } from "../commands/try-cluster.ts";
+import { bootSystem, whileHealthy } from "../commands/try-cluster.ts";
 import type { AccessFlags } from "../kubernetes-access.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
 import { createOutput } from "../terminal/output.ts";
@@ -84,39 +81,18 @@ export async function learnTemplate(
     const systemFile = systemWith({});
     const system = systemFromFile(systemFile);
     const { deployment } = systemFile;
-    const { cluster, env, close } = await bootSystem(
-      systemFile,
-      await driverOf(systemFile, flags, output),
-      trial,
-    );
-    try {
-      output.progress("waiting for all nodes to respond");
-      await untilHealthy({ cluster, system, env, signal: trial.signal });
-      await whileAllLive(
-        cluster,
-        trial.signal,
-        async (signal) => {
-          setMaxListeners(0, signal);
-          const open: Open = (login) => openLiveClient(systemWith(login), env, signal);
-          const options = {
-            paths,
-            given,
-            open,
-            hasKeptStore: deployment.kind === "local" && Object.keys(deployment.stores).length > 0,
-            startMs: systemFile.timeouts.startMs,
-            onProgress: output.progress,
-          };
-          learned = await learn(options);
-        },
-        "the learning",
-      );
-    } catch (error) {
-      await cluster.explainFailure?.(error);
-      throw error;
-    } finally {
-      system.endClients?.(env);
-      await close();
-    }
+    const booted = await bootSystem(systemFile, await driverOf(systemFile, flags, output), trial);
+    await whileHealthy(booted, { ...trial, system, stage: "the learning" }, async (signal) => {
+      setMaxListeners(0, signal);
+      learned = await learn({
+        paths,
+        given,
+        open: (login) => openLiveClient(systemWith(login), booted.env, signal),
+        hasKeptStore: deployment.kind === "local" && Object.keys(deployment.stores).length > 0,
+        startMs: systemFile.timeouts.startMs,
+        onProgress: output.progress,
+      });
+    }).finally(booted.close);
     output.note(`the application's logs are in ${relative(".", trial.runDir)}`);
     return learned?.hasFailed ? exitCodes.unknown : exitCodes.valid;
   });
