@@ -95,7 +95,7 @@ export function createClientsAndNemesis(options: Options): ClientsAndNemesis {
   const { entry = control.nodes } = topology;
   const custom = createCustomCalls(context, options, entry, (line) => recorder.record(line));
   const { generator = custom.generator } = context;
-  const { followed, ...followers } = followHistory({ ...context, generator }, custom, options);
+  const { observers, ...followers } = followHistory({ ...context, generator }, custom, control);
   const events = watchEvents({
     triggers: triggersOf(workload),
     control: roster ? { ...control, nodes: roster.nodes } : control,
@@ -109,11 +109,11 @@ export function createClientsAndNemesis(options: Options): ClientsAndNemesis {
     onFailure,
   });
   const replicas = replicasOf(context, env, entry, custom.generator);
-  const observed = alsoTo(events, replicas ? alsoTo(replicas, followed) : followed);
+  const leaders = isPolled || hasSequence(workload.nemesis) ? leadership : undefined;
   const recorder: Recorder = createRecorder({
     clock: env.clock,
     originNs: 0,
-    journal: isPolled || hasSequence(workload.nemesis) ? alsoTo(leadership, observed) : observed,
+    journal: alsoTo(options.journal, [...observers, replicas, events, leaders]),
     onFailure,
   });
   const { interpreter, suite } = createLoad(system.openSuite?.(env), {
@@ -155,8 +155,8 @@ export function createClientsAndNemesis(options: Options): ClientsAndNemesis {
     record: (line) => recordFault(line, recorder, interpreter),
     onProgress: context.onProgress && withTimestamps(env.clock, context.onProgress),
   });
-  const observers = { events, leadership, ...followers, replicas, lookups: custom.lookups };
-  return { interpreter, suite, nemesis, recorder, ...observers, recoveryMs, failure };
+  const watchers = { events, leadership, ...followers, replicas, lookups: custom.lookups };
+  return { interpreter, suite, nemesis, recorder, ...watchers, recoveryMs, failure };
 }
 
 /** The nodes that clients use, and their present roles. */

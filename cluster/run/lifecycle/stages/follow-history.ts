@@ -1,5 +1,5 @@
+import type { Op } from "porcupine-ts";
 import { isReadOnly, Outages } from "porcupine-ts/internal";
-import type { Leadership } from "../../../../nemesis/verdict/leadership.ts";
 import {
   type Effects,
   followEffects,
@@ -32,24 +32,21 @@ export type Followers = {
   readonly outages: Outages;
 };
 
-/** The observers of the history's lines, and the journal that feeds them. */
+/** Takes each line of the history. */
+type Observer = { push(op: Op): void };
+
+/** Creates the followers. `observers` are those that this run feeds, in order. */
 export function followHistory(
   { workload, system, terms, generator }: RunContext & { readonly generator: Generator },
   custom: ReturnType<typeof createCustomCalls>,
-  { control, journal }: { readonly control: Control; readonly journal: Journal },
-): Followers & { readonly followed: Journal } {
+  control: Control,
+): Followers & { readonly observers: readonly (Observer | undefined)[] } {
   const [outages, meter] = [new Outages(isReadOnly), new BurstMeter()];
   const writesLast = workload.after.lastWrite && whyNoLastWrite({ ...terms, workload }) === null;
   const interrupted = writesLast ? followInterruptedWrites(generator) : undefined;
-  const base = interrupted ? alsoTo(interrupted, journal) : journal;
   const effects = followEffects(system.explorable?.effectRoutes, control.calls);
-  const real = alsoTo(
-    meter,
-    alsoTo(outages, alsoTo(custom, effects ? alsoTo(effects, base) : base)),
-  );
   const logTemplates =
     terms.isRealCluster && workload.nemesis.episodes ? new LogTemplates() : undefined;
-  const followed = terms.isRealCluster ? real : base;
   return {
     lostSessions: custom.lostSessions,
     outages,
@@ -57,15 +54,17 @@ export function followHistory(
     interrupted,
     effects,
     logTemplates,
-    followed,
+    observers: terms.isRealCluster ? [interrupted, effects, custom, outages, meter] : [interrupted],
   };
 }
 
-export function alsoTo(observer: Pick<Leadership, "push">, journal: Journal): Journal {
+/** A journal that passes each line on to the observers, after it has written that line. */
+export function alsoTo(journal: Journal, given: readonly (Observer | undefined)[]): Journal {
+  const observers = given.filter((one) => one !== undefined);
   return {
     append: (op) => {
       journal.append(op);
-      observer.push(op);
+      for (const observer of observers) observer.push(op);
     },
   };
 }
