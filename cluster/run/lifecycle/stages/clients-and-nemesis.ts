@@ -26,7 +26,7 @@ import { labelOf } from "../../../interfaces/topology.ts";
 import { createRng } from "../../../interfaces/utilities/rng.ts";
 import { triggersOf } from "../../planning/triggers.ts";
 import type { RunContext } from "../../run-request.ts";
-import { type EventSource, watchEvents } from "../watch/watch-events.ts";
+import { EventSource } from "../watch/watch-events.ts";
 import { createCustomCalls } from "./custom-calls.ts";
 import { alsoTo, type Followers, followHistory } from "./follow-history.ts";
 import { requestsOf, type SimulatedEnvs, simulatedOf } from "./nemesis-requests.ts";
@@ -96,7 +96,7 @@ export function createClientsAndNemesis(options: Options): ClientsAndNemesis {
   const custom = createCustomCalls(context, options, entry, (line) => recorder.record(line));
   const { generator = custom.generator } = context;
   const { observers, ...followers } = followHistory({ ...context, generator }, custom, control);
-  const events = watchEvents({
+  const events = new EventSource({
     triggers: triggersOf(workload),
     control: roster ? { ...control, nodes: roster.nodes } : control,
     clock: env.clock,

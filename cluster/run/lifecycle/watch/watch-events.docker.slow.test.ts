@@ -5,7 +5,7 @@ import type { RunEvent, Trigger } from "../../../interfaces/run-events.ts";
 import { systemFromFile } from "../../../systems/system-from-file.ts";
 import { readProjectSystem } from "../../../tools/bench/compare-writes.ts";
 import { bootHealthy } from "../../../tools/testing/raft-kv-cluster.ts";
-import { watchEvents } from "./watch-events.ts";
+import { EventSource } from "./watch-events.ts";
 
 const docker = await requireDocker();
 
@@ -16,7 +16,7 @@ t.test("a failover of etcd produces each event of a node", docker, async (t) => 
     followsLogs: true,
   });
   const { control } = cluster;
-  const events = watchEvents({
+  const events = new EventSource({
     triggers: [{ kind: "new leader" }],
     control,
     clock: env.clock,

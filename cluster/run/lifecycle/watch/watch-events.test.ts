@@ -8,7 +8,7 @@ import { system } from "../../../simulation/built-in/raft-kv/system.ts";
 import { calm } from "../../../simulation/simulator/world/background-faults.ts";
 import { createWorld } from "../../../simulation/simulator/world/world.ts";
 import { trackLeader } from "./track-leader.ts";
-import { watchEvents } from "./watch-events.ts";
+import { EventSource } from "./watch-events.ts";
 
 const nodes = ["n1", "n2", "n3"];
 const ignore = (): void => undefined;
@@ -28,7 +28,7 @@ function boot(triggers: readonly Trigger[] = [], more: Partial<Control> = {}) {
   });
   const { control, clientEnv, eventsEnv } = world;
   const state = { requests: 0, needsQuiet: false };
-  const events = watchEvents({
+  const events = new EventSource({
     triggers,
     control: { ...control, ...more },
     clock: clientEnv.clock,

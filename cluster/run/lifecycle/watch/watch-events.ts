@@ -22,21 +22,12 @@ export type EventOptions = {
   readonly isDivided?: () => boolean;
   /** For the watches that bring no random numbers of their own. */
   readonly rng?: Rng;
-  /** See `Nemesis.needsQuiet`. Never called during `watchEvents` or `watch`. */
+  /** See `Nemesis.needsQuiet`. Never called during the constructor or `watch`. */
   readonly needsQuiet: () => boolean;
   /** Gets every log line. */
   readonly onLog?: ((line: string) => void) | undefined;
   /** Called when a log pattern takes too long. */
   readonly onFailure: (error: Error) => void;
-};
-
-export type EventSource = RunEvents & {
-  /** Calls `onLeader` with the current leader as soon as it is known, and then with each new one. */
-  onLeader(onLeader: (node: NodeName) => void): () => void;
-  /** Takes each line of the history. */
-  push(op: Op): void;
-  /** Ends all watches and status requests. */
-  stop(): void;
 };
 
 type Kind = Trigger["kind"] | "leader";
@@ -51,11 +42,7 @@ const deliveryMs = 0.001;
 const lineCharsMax = 4096;
 
 /** The source of a run's events. It sends no request and sets no timer until a trigger needs one. */
-export function watchEvents(options: EventOptions): EventSource {
-  return new Events(options);
-}
-
-class Events implements EventSource {
+export class EventSource implements RunEvents {
   readonly #options: EventOptions;
   readonly #everyMs: number;
   readonly #watchers = new Map<Kind, Set<Watcher>>();
@@ -107,7 +94,8 @@ class Events implements EventSource {
     };
   };
 
-  readonly onLeader: EventSource["onLeader"] = (onLeader) => {
+  /** Calls `onLeader` with the current leader as soon as it is known, and then with each new one. */
+  readonly onLeader = (onLeader: (node: NodeName) => void): (() => void) => {
     const onEvent = ({ node }: RunEvent) => node !== null && onLeader(node);
     const { watcher, cancel } = this.#add("leader", all, onEvent);
     if (this.#leader !== null) watcher({ node: this.#leader, atNs: this.#options.clock.now() });
@@ -115,6 +103,7 @@ class Events implements EventSource {
     return cancel;
   };
 
+  /** Takes each line of the history. */
   readonly push = (op: Op): void => {
     if (op.type === "ok" && this.#isWatched("writes") && !isReadOnly(op))
       this.#emit("writes", op.node ?? null);
@@ -122,6 +111,7 @@ class Events implements EventSource {
       this.#emit("operations", op.node ?? null);
   };
 
+  /** Ends all watches and status requests. */
   readonly stop = (): void => {
     this.#isStopped = true;
     this.#watchers.clear();
