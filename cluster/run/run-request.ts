@@ -122,7 +122,6 @@ export type LoadOptions = {
   readonly request: RunRequest;
   readonly cluster: Cluster;
   readonly env: ClientEnv;
-  readonly header: HistoryHeader;
   /** When the load began, on the clock of the cluster's exits, which counts from the boot. */
   readonly loadNs: number;
 };

@@ -6,7 +6,7 @@ import { nemesisLine } from "../../../workloads/src/clients/recorder.ts";
 import type { WrongData } from "../../../workloads/src/clients/run-lines.ts";
 import { runTrials } from "../../applications/explore/stage/run-trials.ts";
 import { knowsSecrets } from "../../interfaces/secrets/secrets.ts";
-import { type Load, type LoadOptions, loadOf } from "../run-request.ts";
+import { headerOf, type Load, type LoadOptions, loadOf } from "../run-request.ts";
 import { type ClassifiedExit, classifyExit } from "../verdict/exits/classify-exit.ts";
 import { RecentResponses } from "../verdict/explain/kept-responses.ts";
 import type { Boots } from "./boots.ts";
@@ -28,10 +28,10 @@ import { watchStates } from "./watch/watch-states.ts";
  * faults are healed.
  */
 export async function recordRealLoad(options: LoadOptions, boots: Boots): Promise<Load> {
-  const { request, cluster, header } = options;
+  const { request, cluster } = options;
   // A system file may reveal its first secret during the load, as in a login.
   if (request.system.source !== null || knowsSecrets()) requireMasking(request.runDir);
-  const journal = openJournalFile(join(request.runDir, "history.jsonl"), header);
+  const journal = openJournalFile(join(request.runDir, "history.jsonl"), headerOf(request));
   const stopper = stopOnAnomaly(request, options.env.clock, () => actors.nemesis);
   // The check would only cost time if an anomaly cannot stop the run.
   const checkPrefix = request.shouldStop && checkSoFar.bind(null, options);
@@ -99,11 +99,11 @@ export async function recordRealLoad(options: LoadOptions, boots: Boots): Promis
 
 /** The load of a run that ended before its clients started, because nodes crashed or the preflight check read wrong data. */
 export function emptyLoad(
-  { request, cluster, header }: LoadOptions,
+  { request, cluster }: LoadOptions,
   exits: readonly ClassifiedExit[],
   wrongData?: WrongData,
 ): Load {
-  const journal = openJournalFile(join(request.runDir, "history.jsonl"), header);
+  const journal = openJournalFile(join(request.runDir, "history.jsonl"), headerOf(request));
   const ops = wrongData
     ? [{ ...nemesisLine("preflight", wrongData), index: 0, time: 0 } as Op]
     : [];

@@ -3,7 +3,7 @@ import type { WrongData } from "../../../workloads/src/clients/run-lines.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import { ClusterError, WrongResponseError } from "../../interfaces/errors.ts";
 import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
-import { type DriverResult, headerOf, type RunRequest } from "../run-request.ts";
+import type { DriverResult, RunRequest } from "../run-request.ts";
 import { startsAgain } from "../verdict/checks/node-exits.ts";
 import { type ClassifiedExit, classifyExit } from "../verdict/exits/classify-exit.ts";
 import { type Boot, Boots } from "./boots.ts";
@@ -22,7 +22,7 @@ export async function withCluster(request: RunRequest, driver: Driver): Promise<
     const loadNs = isUp ? env.clock.now() : 0;
     const began = isUp ? { loadAtMs: Date.now() } : {};
     const clock = { ...createHostClock(boots.originNs + loadNs), stalls: new Stalls() };
-    const options = { request, cluster, env: { ...env, clock }, header: headerOf(request), loadNs };
+    const options = { request, cluster, env: { ...env, clock }, loadNs };
     const load = isUp ? await recordRealLoad(options, boots) : emptyLoad(options, exits, wrongData);
     const collectedNs = clock.now();
     await boots.collect();

@@ -2,14 +2,11 @@ import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { hasCode } from "../../../../reports/errors.ts";
 
-/** A folder or a file in the folder of a run. */
-type Entry = "trace" | "messages" | "assertions" | "logs" | "kubernetes.jsonl";
-
 /**
- * Patterns for the timestamp of a line, and the text before it, in each collected entry. Logs use seconds, and the others
- * nanoseconds.
+ * Patterns for the timestamp of a line, and the text before it, in each collected file or folder. Logs use seconds, and the
+ * others nanoseconds.
  */
-const stamps: Readonly<Record<Entry, { readonly pattern: RegExp; readonly unitNs: number }>> = {
+const stamps = {
   trace: { pattern: /(\{"mono":)(\d+)(?=,"wall":)/g, unitNs: 1 },
   messages: { pattern: /^(\{"mono":)(\d+)(?=,"kind":)/gm, unitNs: 1 },
   assertions: { pattern: /^(\{"mono":)(\d+)(?=,"kind":)/gm, unitNs: 1 },
@@ -24,7 +21,7 @@ const stamps: Readonly<Record<Entry, { readonly pattern: RegExp; readonly unitNs
 export async function countFromLoad(
   runDir: string,
   loadNs: number,
-  ...entries: readonly Entry[]
+  ...entries: readonly (keyof typeof stamps)[]
 ): Promise<void> {
   for (const entry of entries) {
     const { pattern, unitNs } = stamps[entry];

@@ -10,33 +10,13 @@ import type { RunResult } from "../../../../reports/result.ts";
 import { maskResult } from "../../../interfaces/secrets/mask-data.ts";
 import { effectiveVariant } from "../../../interfaces/variants.ts";
 import { labelsOf } from "../../planning/node-names.ts";
-import { whyNot } from "../../planning/plan-run.ts";
-import type { RunRequest } from "../../run-request.ts";
+import { type RunPlan, whyNot } from "../../planning/plan-run.ts";
 import type { Judged } from "../../verdict/explain/judged.ts";
 import { hostProvenance } from "../watch/watch-host.ts";
 
-type Plan = Pick<
-  RunRequest,
-  | "run"
-  | "workload"
-  | "system"
-  | "driver"
-  | "terms"
-  | "seed"
-  | "bug"
-  | "repeat"
-  | "repeatPairs"
-  | "exploreCommand"
-  | "repeatsAllFindings"
-  | "faults"
-  | "skippedFaults"
-  | "skipReasons"
-  | "notJudged"
->;
-
 /** Builds `result.json`: what ran, in which environment, and with which verdict. Every run ends here, so this masks the secrets. */
 export async function resultOf(
-  plan: Plan,
+  plan: RunPlan,
   of: Pick<RunResult, "nodes" | "durationMs" | "loadMs" | "interrupted" | "provenance"> & {
     readonly judged: Judged;
     readonly startedAt: Date;
@@ -97,7 +77,7 @@ export async function resultOf(
   };
 }
 
-function withExploreCommand(check: RunResult["checks"][number], { faults }: Judged, plan: Plan) {
+function withExploreCommand(check: RunResult["checks"][number], { faults }: Judged, plan: RunPlan) {
   const { attribution } = check;
   const explore = attribution && plan.exploreCommand?.(attribution, faults);
   return explore ? { ...check, attribution: { ...attribution, explore } } : check;
@@ -106,7 +86,7 @@ function withExploreCommand(check: RunResult["checks"][number], { faults }: Judg
 /** Adds what was left out before the boot. Those claims are excluded, so the verdict stays. */
 function withPlannedSkips<Run extends Judged & Pick<RunResult, "durationMs">>(
   run: Run,
-  plan: Plan,
+  plan: RunPlan,
 ): Run {
   const { faults, skippedFaults, notJudged = [] } = plan;
   if (skippedFaults.length + notJudged.length === 0 || run.exercised === undefined) return run;

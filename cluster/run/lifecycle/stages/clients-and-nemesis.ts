@@ -38,19 +38,7 @@ export type ClientsAndNemesis = Followers & {
   /** Present if a suite sends the requests. */
   readonly suite?: SuiteLoad | undefined;
   /** Present if an operation of the workload has `eventually`. */
-  readonly lookups?:
-    | Pick<
-        Lookups,
-        | "poll"
-        | "stop"
-        | "watchNewCalls"
-        | "isUnproven"
-        | "missesInferred"
-        | "evidence"
-        | "recordUndecided"
-        | "withdrawBlind"
-      >
-    | undefined;
+  readonly lookups?: Lookups | undefined;
   /** Present if a check lets the replicas lag. */
   readonly replicas?: Replicas | undefined;
   readonly nemesis: Nemesis;

@@ -141,7 +141,7 @@ function runFromLoad(
     );
   interpreter.start(() => extendLoad(() => new Routines(clock).spawn(afterLoad(), done)));
   const { phases } = workload;
-  if (phases !== undefined) endPhases = runWorkloadPhases({ actors, phases, clock, onProgress });
+  if (phases !== undefined) endPhases = runWorkloadPhases(options, phases);
   return {
     endLoad: () => (isLoading ? interpreter.stop() : undefined),
     end: () => {

@@ -1,23 +1,18 @@
 import { nemesisLine } from "../../../../workloads/src/clients/recorder.ts";
 import type { RunValues } from "../../../../workloads/src/clients/run-lines.ts";
 import type { LoadPhase } from "../../../../workloads/src/groups-and-phases.ts";
-import type { Clock } from "../../../interfaces/node-env.ts";
-import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
-
-export type WorkloadPhasesOptions = {
-  readonly actors: ClientsAndNemesis;
-  readonly phases: readonly LoadPhase[];
-  readonly clock: Clock;
-  readonly onProgress: ((line: string) => void) | null;
-};
+import type { StagesOptions } from "./stages-options.ts";
 
 /**
  * Runs a workload's `phases` in order, and then stops the load. A phase never waits for the faults of the previous phase to
  * heal, so that it starts at the same time when the run's `schedule.yaml` is replayed. Returns a function to call when the load
  * has ended.
  */
-export function runWorkloadPhases(options: WorkloadPhasesOptions): () => void {
-  const { actors, phases, clock, onProgress } = options;
+export function runWorkloadPhases(
+  options: StagesOptions,
+  phases: readonly LoadPhase[],
+): () => void {
+  const { actors, clock, onProgress } = options;
   const { interpreter, nemesis, recorder, events } = actors;
   /** Stops waiting for the end of the current phase. Null after the last phase. */
   let cancel: (() => void) | null = null;

@@ -1,4 +1,5 @@
-import type { Json, NodeName, Outcome, Request, Requester } from "../../../interfaces/node-env.ts";
+import { fieldsOf } from "../../../../reports/schema/shapes.ts";
+import type { NodeName, Outcome, Request, Requester } from "../../../interfaces/node-env.ts";
 import type {
   Attempt,
   Client,
@@ -56,7 +57,7 @@ class Wire implements Requester {
   /** The requests of the latest operation. */
   #sent: Sent[] = [];
   /** The response to a lock's last read. Null before the first read and after a put. */
-  #seen: Fields | null = null;
+  #seen: { readonly value: unknown; readonly version: unknown } | null = null;
 
   constructor(env: ClientContext["env"], isLock: boolean) {
     this.#env = env;
@@ -100,9 +101,9 @@ class Wire implements Requester {
     // A redirect. The request is recorded when the other node responds.
     if (outcome.status === 421) return false;
     const last = this.#seen;
-    const seen = fieldsOf(outcome.body);
-    this.#seen = seen;
-    return last === null || last.version !== seen.version || last.value !== seen.value;
+    const { version, value } = fieldsOf(outcome.body);
+    this.#seen = { version, value };
+    return last === null || last.version !== version || last.value !== value;
   }
 
   /** Null if there is nothing to report: a lock operation sent no request, or another operation sent no second copy. */
@@ -138,10 +139,4 @@ function attemptOf(to: NodeName, sent: number, back: number, outcome: Outcome): 
   if (typeof value === "string") answer.value = value;
   if (typeof version === "number") answer.version = version;
   return answer;
-}
-
-type Fields = { readonly error?: unknown; readonly value?: unknown; readonly version?: unknown };
-
-function fieldsOf(body: Json): Fields {
-  return typeof body === "object" && body !== null ? (body as object) : {};
 }
