@@ -21,7 +21,13 @@ export function exploredAfter(
   const held = new Set(tested);
   const open = new Set(known.filter((name) => !held.has(name)));
   const faults = trialStats(checks).flatMap((one) => one.faults ?? []);
-  const { orders = [] } = explorationIn(checks) ?? {};
+  const {
+    orders = [],
+    pairs = [],
+    unrelated = [],
+    results = [],
+    operations,
+  } = explorationIn(checks) ?? {};
   for (const { name, status } of orders) {
     held.delete(name);
     if (status === "held") held.add(name);
@@ -32,7 +38,6 @@ export function exploredAfter(
     open.delete(name);
     (status === "held" ? held : open).add(name);
   }
-  const { pairs = [], unrelated = [], operations } = explorationIn(checks) ?? {};
   // A fix can remove what a scenario needs, such as the insert of a first read.
   const all = [...faults, ...pairs, ...unrelated.map((name) => ({ name, status: "held" }))];
   const found = all.flatMap(({ name, status }) => (status === "broken" ? name : []));
@@ -44,7 +49,6 @@ export function exploredAfter(
       .split("+")
       .flatMap((part) => /^([\w-]+)(\/|$)/.exec(part)?.[1] ?? []);
   const due = brokenBefore.filter((name) => !writesIn(name).some(isRemoved));
-  const results = explorationIn(checks)?.results ?? [];
   const accepted = results.flatMap(({ outcome, causes }) => (outcome === "accepted" ? causes : []));
   const holds = (name: string) => hasHeld(name, all, known) && !accepted.includes(name);
   return {

@@ -47,18 +47,15 @@ export type CampaignPlan = {
   readonly jobs: number;
   /** A guess assumes one run per canary, although a canary may need more. */
   readonly estimatedMs: number;
-  readonly canaries: readonly {
-    readonly name: string;
-    readonly loadMs: number;
-    /** Why all of its runs would be skipped. */
-    readonly skipped?: string;
-  }[];
-  readonly cells: readonly (PlannedCell & {
-    /** Length of the load of each run. */
-    readonly loadMs: number;
-    /** Why all of its runs would be skipped. */
-    readonly skipped?: string;
-  })[];
+  readonly canaries: readonly (Preview & { readonly name: string })[];
+  readonly cells: readonly (Preview & PlannedCell)[];
+};
+
+type Preview = {
+  /** Length of the load of each run. */
+  readonly loadMs: number;
+  /** Why all of the runs would be skipped. */
+  readonly skipped?: string;
 };
 
 /** The time for boot, final reads, checks and the report of a run on containers or processes. */
@@ -124,7 +121,7 @@ function firstSupported({ runs }: Canary, means: CampaignRunOptions): Cell {
   return supported ?? (runs[0] as Cell);
 }
 
-function previewRun(run: Cell, means: CampaignRunOptions): { loadMs: number; skipped?: string } {
+function previewRun(run: Cell, means: CampaignRunOptions): Preview {
   const loadMs = loadMsOf(run, means);
   try {
     planCell(run, means);

@@ -25,6 +25,7 @@ import { InputError } from "../../interfaces/errors.ts";
 import { imageFact, theNodes } from "../../interfaces/utilities/planned-images.ts";
 import { sha256 } from "../../systems/archive/archived-system.ts";
 import { anomalyNamed, type Finding, findingIn, kindsOf } from "./finding.ts";
+import { without } from "./shrink/failing-run.ts";
 
 /** One finding of a stored run. */
 export type Failure = Pick<RunResult, "seed" | "driver" | "bug"> &
@@ -112,12 +113,7 @@ export function isExploration(workload: Mapping): boolean {
 /** The pairs of an exploration are independent, so one is enough to repeat its finding. */
 function withWorstPair(workload: Mapping, { checks }: RunResult): Mapping {
   const [worst] = trialFindings(checks);
-  const {
-    shard: _shard,
-    tested: _tested,
-    known: _known,
-    ...trials
-  } = mappingIn(workload["trials"]);
+  const trials = without(mappingIn(workload["trials"]), "shard", "tested", "known");
   return worst ? { ...workload, trials: { ...trials, only: [repeatedBy(worst)] } } : workload;
 }
 

@@ -1,15 +1,15 @@
+import { once } from "node:events";
 import { mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Job } from "bullmq";
 import { type CampaignRun, outcomeOf } from "../../../reports/campaign/campaign.ts";
-import type { StatusFileWriter } from "../../../reports/campaign/files/status-file.ts";
 import type { DriverName } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { cellNameOf, runLabel } from "../campaign-records.ts";
 import type { CampaignRunOptions } from "../plan-campaign.ts";
-import { type JobResult, runJob } from "../run-job.ts";
+import { type JobRequest, type JobResult, runJob } from "../run-job.ts";
 import { folderMiBMax, keptSeconds, receiveFolder, sendFolder } from "./folders-in-redis.ts";
 import { queueError, type Redis } from "./open-redis.ts";
 import {
@@ -21,7 +21,7 @@ import {
   writeEnd,
 } from "./queued-run.ts";
 
-type WorkerRequest = {
+type WorkerRequest = Pick<JobRequest, "onProgress" | "onNote" | "onError"> & {
   readonly driver: DriverName;
   /** The number of parallel runs. */
   readonly jobs: number;
@@ -34,10 +34,7 @@ type WorkerRequest = {
   readonly drainSignal: AbortSignal;
   /** Returns the runs in progress to the queue. */
   readonly abortSignal: AbortSignal;
-  readonly onProgress: (line: string) => void;
-  readonly onNote: (line: string) => void;
   readonly onRun: (run: CampaignRun) => void;
-  readonly onError: (error: unknown) => void;
   /** After this many milliseconds without a heartbeat, the worker's runs go to other workers. */
   readonly goneAfterMs: number;
 };
@@ -96,9 +93,7 @@ export async function takeRuns(redis: Redis, request: WorkerRequest): Promise<nu
     );
   });
   const ending = AbortSignal.any([drainSignal, stop]);
-  if (!ending.aborted) {
-    await new Promise((resolve) => ending.addEventListener("abort", resolve, { once: true }));
-  }
+  if (!ending.aborted) await once(ending, "abort");
   // Runs in progress must remove their containers, even if their results cannot be sent.
   await worker.close(lost.aborted);
   await Promise.allSettled(active);
@@ -183,7 +178,7 @@ async function sendBack(
 }
 
 /** Reports progress to the campaign, starting with where the run executes. */
-function progressReporter(job: QueuedJob): StatusFileWriter {
+function progressReporter(job: QueuedJob): JobRequest["now"] {
   const report = (message: ProgressMessage): void =>
     void job.updateProgress(message).catch(() => undefined);
   report({ begun: hostname() });
@@ -193,7 +188,5 @@ function progressReporter(job: QueuedJob): StatusFileWriter {
       violation: (violation) => report({ violation }),
       end: () => undefined,
     }),
-    done: () => undefined,
-    close: () => undefined,
   };
 }

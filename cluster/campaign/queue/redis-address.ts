@@ -1,3 +1,4 @@
+import type { RedisOptions } from "ioredis";
 import { InputError } from "../../interfaces/errors.ts";
 import { addSecret } from "../../interfaces/secrets/secrets.ts";
 
@@ -5,15 +6,7 @@ export type RedisAddress = {
   /** The address without its password. */
   readonly shown: string;
   readonly hasPassword: boolean;
-  /** Connection options for ioredis. */
-  readonly options: {
-    readonly host: string;
-    readonly port: number;
-    readonly db: number;
-    readonly username?: string;
-    readonly password?: string;
-    readonly tls?: object;
-  };
+  readonly options: Pick<RedisOptions, "host" | "port" | "db" | "username" | "password" | "tls">;
 };
 
 const example = "redis://127.0.0.1:6379 or redis://:PASSWORD@HOST:PORT";

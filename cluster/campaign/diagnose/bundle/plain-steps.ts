@@ -16,12 +16,11 @@ import { formatMoment, plural } from "../../../../reports/wording/describe.ts";
 import { withVariantName } from "../../../../reports/wording/variant.ts";
 import { listIn, type Mapping, mappingIn } from "../../../../workloads/src/yaml/yaml-source.ts";
 import { isStartName } from "../../../applications/explore/plan/plan-starts.ts";
+import { suiteOperation } from "../../../interfaces/suite.ts";
 import { isExploration } from "../failure.ts";
 import { clientsIn } from "../shrink/failing-run.ts";
 
 export type FaultSummaries = ReadonlyMap<string, { readonly summary: string }>;
-
-import { suiteOperation } from "../../../interfaces/suite.ts";
 
 const faultsMax = 20;
 
