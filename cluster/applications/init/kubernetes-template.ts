@@ -1,13 +1,13 @@
 import { readdirSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { stringify } from "yaml";
+import { shellWord } from "../../../reports/wording/pasteable.ts";
 import { listIn, mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { defaultAgentImage, hasLabels, type Manifest } from "../../interfaces/kubernetes.ts";
 import { concernsOf, isInstalled } from "../../interfaces/manifests/concerns.ts";
 import { describeMove, moveNamespace } from "../../interfaces/manifests/move-namespace.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
-import { shellWord } from "../../run/planning/shell-word.ts";
 import { findKustomization } from "../../systems/kubernetes/kustomize.ts";
 import {
   isChart,

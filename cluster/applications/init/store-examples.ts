@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { shellWord } from "../../run/planning/shell-word.ts";
+import { shellWord } from "../../../reports/wording/pasteable.ts";
 import type { Service } from "../../systems/compose/convert-service.ts";
 import { storeOf } from "../../systems/compose/known-stores.ts";
 

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { basename } from "node:path";
+import { shellWord } from "../../../reports/wording/pasteable.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
-import { shellWord } from "../../run/planning/shell-word.ts";
 
 /** A file that `init` writes. */
 export type Template = {

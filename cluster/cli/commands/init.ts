@@ -3,6 +3,7 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { basename, dirname, join, relative } from "node:path";
 import type { Command } from "commander";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
+import { shellWord } from "../../../reports/wording/pasteable.ts";
 import { applicationTemplate } from "../../applications/init/application-template.ts";
 import {
   agentTemplate,
@@ -17,7 +18,6 @@ import { InputError } from "../../interfaces/errors.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { findByName } from "../../run/planning/find-by-name.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
-import { shellWord } from "../../run/planning/shell-word.ts";
 import { installInVenv } from "../../systems/clients/missing-library.ts";
 import { isChart } from "../../systems/kubernetes/read-manifests.ts";
 import { refuseRemoteChart } from "../../systems/kubernetes/render-chart.ts";

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, relative, sep } from "node:path";
+import { shellWord } from "../../../reports/wording/pasteable.ts";
 import { testsFolder } from "../../applications/explore/saved/test-files.ts";
 import { findNeeds, type Needs } from "../../applications/init/needed-files.ts";
 import { missing } from "../../applications/init/template.ts";
 import { isExplorable, testedFile, testedSecrets } from "../../applications/init/tested-file.ts";
 import { projectVersion } from "../../interfaces/utilities/project.ts";
-import { shellWord } from "../../run/planning/shell-word.ts";
 import { dependencyFolder, hasPrivateName } from "../../systems/archive/file-kinds.ts";
 import { installInVenv } from "../../systems/clients/missing-library.ts";
 import { visiblePath } from "../terminal/output.ts";

@@ -1,9 +1,9 @@
 import { readdirSync } from "node:fs";
+import { shellWord } from "../../../reports/wording/pasteable.ts";
 import { parseDurationMs } from "../../../workloads/src/yaml/units.ts";
 import { mappingIn, parseYamlSource } from "../../../workloads/src/yaml/yaml-source.ts";
 import { testedFile, testedSecrets } from "../../applications/init/tested-file.ts";
 import { readText } from "../../interfaces/utilities/read-text.ts";
-import { shellWord } from "../../run/planning/shell-word.ts";
 import { isBaseline, notesFile } from "../read-notes.ts";
 import { fillWorkflow, nextForGitHub } from "./next-for-github.ts";
 

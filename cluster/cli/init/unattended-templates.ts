@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import { userInfo } from "node:os";
 import { basename, dirname, join } from "node:path";
+import { shellWord } from "../../../reports/wording/pasteable.ts";
 import { missing, nameAfterFile, type Template } from "../../applications/init/template.ts";
 import { isApplication, testedFile } from "../../applications/init/tested-file.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
-import { shellWord } from "../../run/planning/shell-word.ts";
 import { fillNightly, nextForNightly } from "./nightly-workflow.ts";
 
 const folder = "cluster/cli/templates";

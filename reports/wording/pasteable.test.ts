@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import t from "tap";
-import { shellWord } from "./shell-word.ts";
+import { shellWord } from "./pasteable.ts";
 
 t.test("a shell parses the quoted word back to the original", async (t) => {
   const words = [

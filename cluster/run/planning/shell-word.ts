@@ -1,1 +1,0 @@
-export { shellWord } from "../../../reports/wording/pasteable.ts";
