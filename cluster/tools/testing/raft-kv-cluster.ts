@@ -1,9 +1,9 @@
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import type { Capability, Cluster, Link } from "../../interfaces/control.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
-import type { Client, System } from "../../interfaces/system.ts";
+import type { Client, StatusProbe, System } from "../../interfaces/system.ts";
 import { createHostClock } from "../../interfaces/utilities/host-clock.ts";
-import { probeStatus, untilHealthy } from "../../run/lifecycle/stages/await-health.ts";
+import { untilHealthy } from "../../run/lifecycle/stages/await-health.ts";
 import { system } from "../../simulation/built-in/raft-kv/system.ts";
 
 export type RaftKvCluster = {
@@ -102,4 +102,8 @@ export function linksAround(node: NodeName, nodes: readonly NodeName[]): Link[] 
       { from: other, to: node },
       { from: node, to: other },
     ]);
+}
+
+function probeStatus(system: System, env: ClientEnv, node: NodeName): Promise<StatusProbe> {
+  return new Promise((resolve) => system.status(env, node, 500, resolve));
 }

@@ -3,7 +3,7 @@ import { parse, resolve } from "node:path";
 import { nodesMax } from "../../../../workloads/src/reader/registries.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { nodeNames } from "../../../interfaces/topology.ts";
-import { findByName } from "../../../run/planning/find-by-name.ts";
+import { checkName } from "../../../run/planning/find-by-name.ts";
 import { type Config, distributions, levels } from "../../../simulation/maelstrom/config.ts";
 import { faultNames, scheduleOf } from "../../../simulation/maelstrom/faults.ts";
 import { topologyNames } from "../../../simulation/maelstrom/topologies.ts";
@@ -124,7 +124,7 @@ function parseNumber(flag: string, text: string, least: number, most: number): n
 }
 
 function choice(flag: string, text: string, known: readonly string[]): string {
-  return findByName(`value for ${flag}`, text, new Map(known.map((name) => [name, name])));
+  return checkName(`value for ${flag}`, text, known);
 }
 
 function choices(flag: string, text: string, known: readonly string[]): string[] {

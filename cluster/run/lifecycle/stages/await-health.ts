@@ -121,10 +121,6 @@ function exitedAtStart({ node, reason, lastLines }: ClassifiedExit): ClusterErro
   return new ClusterError("E_NODE_EXITED", message, { node });
 }
 
-export function probeStatus(system: System, env: ClientEnv, node: NodeName): Promise<StatusProbe> {
-  return new Promise((resolve) => system.status(env, node, probeTimeoutMs, resolve));
-}
-
 /** Probes each node once. The results are in the order of `nodes`. */
 export function probeAll(
   options: Pick<HealthOptions, "nodes" | "system" | "env" | "probeMs">,
