@@ -18,6 +18,7 @@ import {
   type CampaignRun as Cell,
   hasListedSeed,
 } from "../../workloads/src/reader/expand-matrix.ts";
+import type { Campaign } from "../../workloads/src/reader/load-campaign.ts";
 import { effectiveVariant } from "../interfaces/variants.ts";
 import { codeOf } from "../run/execute/error-kind.ts";
 import { isOfService } from "../run/verdict/checks/availability.ts";
@@ -184,6 +185,16 @@ export function runFolders(cells: readonly Cell[]): string[] {
     taken.add(folder);
     return folder;
   });
+}
+
+/** Whether a recorded path can be one of `runFolders`. Any other comes from a damaged file, and is never written or removed. */
+export function isRunFolder(runDir: string | null): runDir is string {
+  return /^runs\/\w[\w.-]*$/.test(runDir ?? "");
+}
+
+/** The runs of the matrix, and then those of the canaries. */
+export function cellsOf({ runs, canaries }: Campaign): Cell[] {
+  return [...runs, ...canaries.flatMap((canary) => canary.runs)];
 }
 
 export function plannedCells(cells: readonly Cell[]): PlannedCell[] {

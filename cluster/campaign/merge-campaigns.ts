@@ -24,6 +24,7 @@ import { campaignWriter } from "../../reports/store/campaign-folder.ts";
 import { createRunDir } from "../../reports/store/run-folder.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { timestamp } from "../run/planning/run-id.ts";
+import { isRunFolder } from "./campaign-records.ts";
 import { runKey } from "./resume-state.ts";
 import { mergeSearches, progressOf } from "./search/extend-search.ts";
 import { readSearches, writeSearches } from "./search/stored-search.ts";
@@ -190,8 +191,7 @@ async function withCopies(
   const copied = async (run: CampaignRun): Promise<CampaignRun> => {
     // Retention may have removed it.
     if (run.runDir === null || !existsSync(join(folder, run.runDir))) return run;
-    // A path outside runs/ comes from a damaged file: never copy to it or remove it.
-    if (!/^runs\/\w[\w.-]*$/.test(run.runDir)) return { ...run, runDir: null };
+    if (!isRunFolder(run.runDir)) return { ...run, runDir: null };
     let runDir = run.runDir;
     // Canaries have the same name in each part.
     for (let count = 2; existsSync(join(to, runDir)); count++) runDir = `${run.runDir}-${count}`;

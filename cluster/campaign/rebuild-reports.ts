@@ -7,6 +7,7 @@ import { awaitsMasking, maskedHistoryName } from "../../reports/store/shown-hist
 import { notedSecrets } from "../interfaces/secrets/history-secrets.ts";
 import { addSecret, secretForms } from "../interfaces/secrets/secrets.ts";
 import { writeMaskedHistory } from "../run/lifecycle/saved/masked-history.ts";
+import { isRunFolder } from "./campaign-records.ts";
 
 const reports = ["report.html", "report.md", "junit.xml", "ctrf.json"];
 
@@ -19,7 +20,7 @@ export function lacksReports(
   const exists = (file: string): boolean => existsSync(join(folder, runDir, file));
   // A folder that is gone was deleted on purpose, unless the run recorded a failure.
   if (environment === undefined && !exists(".")) return false;
-  return /^runs\/\w[\w.-]*$/.test(runDir) && !reports.every(exists);
+  return isRunFolder(runDir) && !reports.every(exists);
 }
 
 /**

@@ -16,6 +16,7 @@ import { statusFile } from "../../reports/campaign/files/status-file.ts";
 import { campaignWriter, removeCampaignReports } from "../../reports/store/campaign-folder.ts";
 import { hasShrunkRun } from "../../reports/store/diagnosis.ts";
 import type { Campaign } from "../../workloads/src/reader/load-campaign.ts";
+import { isRunFolder } from "./campaign-records.ts";
 import { oldRuns, type RetainedCampaign, type RetainedRun } from "./old-runs.ts";
 import { searchFile } from "./search/stored-search.ts";
 
@@ -115,8 +116,7 @@ async function measured(folder: string, result: CampaignResult): Promise<Retaine
   let isNeeded = isOwn === false;
   for (const run of isOwn ? [...ofCanaries, ...result.runs] : []) {
     const { runDir } = run;
-    // Never remove a path that comes from a damaged file.
-    if (runDir === null || !/^runs\/\w[\w.-]*$/.test(runDir)) continue;
+    if (!isRunFolder(runDir)) continue;
     // The finding links to its shrunk run, even in later campaigns.
     const isShrunk = hasShrunkRun(join(folder, runDir));
     isNeeded ||= isShrunk;

@@ -14,7 +14,14 @@ import { withoutRepeatedWords } from "../../reports/campaign/files/claim-digest.
 import { plural } from "../../reports/wording/describe.ts";
 import type { CampaignRun as Cell } from "../../workloads/src/reader/expand-matrix.ts";
 import { runMany, stopReason } from "../run/execute/run-many.ts";
-import { cellNameOf, isDisturbed, runFolders, runLabel, skippedRun } from "./campaign-records.ts";
+import {
+  cellNameOf,
+  cellsOf,
+  isDisturbed,
+  runFolders,
+  runLabel,
+  skippedRun,
+} from "./campaign-records.ts";
 import { earlyStops } from "./early-stops.ts";
 import { withBaseline, withTimeShare } from "./explorations.ts";
 import { continuing } from "./explored-calls.ts";
@@ -247,7 +254,7 @@ function jobRunner(request: CampaignRequest, record: CampaignRecord, track: Trac
 }
 
 function foldersOf({ campaign, folder }: CampaignRequest): Map<Cell, string> {
-  const all = [...campaign.runs, ...campaign.canaries.flatMap(({ runs }) => runs)];
+  const all = cellsOf(campaign);
   const names = runFolders(all);
   return new Map(all.map((cell, at) => [cell, join(folder, "runs", names[at] ?? "")]));
 }

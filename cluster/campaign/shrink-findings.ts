@@ -13,7 +13,7 @@ import { isOfTrials } from "../../reports/explanation/by-checker/trial-view.ts";
 import { formatDuration } from "../../reports/wording/campaign-format.ts";
 import { plural } from "../../reports/wording/describe.ts";
 import { hideSecrets } from "../interfaces/secrets/secrets.ts";
-import { cellNameOf } from "./campaign-records.ts";
+import { cellNameOf, isRunFolder } from "./campaign-records.ts";
 import { budgetsMs } from "./diagnose/shrink/policy.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 import type { CampaignRecord } from "./open-record.ts";
@@ -225,10 +225,10 @@ function unshrunkFindings(request: Request, record: CampaignRecord): Pending[] {
       if (state === "gone" || isNoted || isTried || isDone) return [];
       if (last.run.symptoms.some(isOfTrials)) return [];
       const isEarlier = last.base !== "";
-      // A path outside runs/ comes from a damaged file. Shards would all write into the same earlier run.
-      if (last.base === null || !/^runs\/\w[\w.-]*$/.test(last.run.runDir ?? "")) return [];
+      if (last.base === null || !isRunFolder(last.run.runDir)) return [];
+      // Shards would all write into the same earlier run.
       if (isEarlier && campaign.shard !== undefined) return [];
-      const path = join(folder, decodeURIComponent(last.base), last.run.runDir ?? "");
+      const path = join(folder, decodeURIComponent(last.base), last.run.runDir);
       const isNew = attempts.length === 0 || state === "back";
       const cell = campaign.runs.find((one) => cellKey(cellNameOf(one)) === cellKey(last.run.cell));
       const driver = cell ? driverOf(cell, request) : request.driver;

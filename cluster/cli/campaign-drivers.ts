@@ -1,5 +1,6 @@
 import { driverTraits } from "../../reports/drivers.ts";
 import type { Campaign } from "../../workloads/src/reader/load-campaign.ts";
+import { cellsOf } from "../campaign/campaign-records.ts";
 import { type JobPacer, jobPacer } from "../campaign/job-pacer.ts";
 import {
   type CampaignRunOptions,
@@ -162,10 +163,6 @@ async function driversOfEntries(
     );
   }
   return named;
-}
-
-function cellsOf({ runs, canaries }: Campaign): Campaign["runs"] {
-  return [...runs, ...canaries.flatMap((canary) => canary.runs)];
 }
 
 /** Whether the campaign tests a system whose file names its image. */

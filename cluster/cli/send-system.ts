@@ -4,6 +4,7 @@ import { hasCustomCode } from "../../workloads/src/fault-files.ts";
 import type { CampaignRun as Cell } from "../../workloads/src/reader/expand-matrix.ts";
 import type { Campaign } from "../../workloads/src/reader/load-campaign.ts";
 import { systemOfFile } from "../../workloads/src/reader/named-system.ts";
+import { cellsOf } from "../campaign/campaign-records.ts";
 import { sendFolder } from "../campaign/queue/folders-in-redis.ts";
 import type { Redis } from "../campaign/queue/open-redis.ts";
 import type { QueuedRun, SentSystem } from "../campaign/queue/queued-run.ts";
@@ -22,11 +23,11 @@ const systemMiBMax = 64;
  */
 export async function sendSystems(
   { client }: Redis,
-  { runs, canaries }: Campaign,
+  campaign: Campaign,
   registries: WithSystems,
 ): Promise<(cell: Cell) => QueuedRun["system"]> {
   const { systemFiles = new Map(), models } = registries;
-  const cells = [...runs, ...canaries.flatMap((canary) => canary.runs)];
+  const cells = cellsOf(campaign);
   const built = cells.find(({ image }) => image?.source.startsWith('{"build"') === true)?.image;
   if (built !== undefined) {
     throw new InputError(

@@ -6,6 +6,7 @@ import { hasCampaignReports } from "../../../reports/store/campaign-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { plural } from "../../../reports/wording/describe.ts";
+import { cellsOf } from "../../campaign/campaign-records.ts";
 import type { FolderCampaign } from "../../campaign/fresh-seeds.ts";
 import { getImages } from "../../campaign/get-images.ts";
 import { fillAddresses } from "../../campaign/notify/fill-addresses.ts";
@@ -190,9 +191,7 @@ async function campaignCommand(name: string, given: CampaignFlags): Promise<numb
       `${deployed} runs on Kubernetes, which workers do not support. Remove --queue, and use --jobs for parallel runs in separate namespaces`,
     );
   }
-  const [entry] = [...campaign.runs, ...campaign.canaries.flatMap(({ runs }) => runs)].flatMap(
-    ({ own }) => (own?.driver ? own.file : []),
-  );
+  const [entry] = cellsOf(campaign).flatMap(({ own }) => (own?.driver ? own.file : []));
   if (entry !== undefined)
     throw new InputError(
       `${entry} has its own \`driver\`, but all workers of a queue have the same. Remove \`driver\` or --queue`,
