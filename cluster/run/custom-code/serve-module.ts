@@ -1,12 +1,18 @@
 import { writeFileSync } from "node:fs";
-import { registerHooks } from "node:module";
+import { type ResolveHookSync, registerHooks } from "node:module";
 import { pathToFileURL } from "node:url";
-import { resolve } from "./resolve-hook.ts";
 
 export type ModuleReply = {
   readonly result?: unknown;
   readonly error?: string;
   readonly place?: string | undefined;
+};
+
+/** A user's file may lie where no `node_modules` has Whitewater, so its imports get the copy that is running. */
+const resolve: ResolveHookSync = (specifier, context, next) => {
+  if (specifier !== "whitewater" && specifier !== "porcupine-ts") return next(specifier, context);
+  const own = specifier === "whitewater" ? "./api.js" : specifier;
+  return next(own, { ...context, parentURL: import.meta.url });
 };
 
 /** Loads a user's module, replies with the outcome of `use`, and exits. The reply is on descriptor 3, so the module is free to print. */
