@@ -26,6 +26,7 @@ import type { NextTarget } from "../wording/next-steps.ts";
 import { storedRunCommand } from "../wording/reproduce.ts";
 import { writeWhole } from "../write-whole.ts";
 import { originalOf, readDiagnosis } from "./diagnosis.ts";
+import { makeFolders } from "./make-folders.ts";
 import { absoluteLauncher, launcher, runsFolder } from "./runs-folder.ts";
 import { awaitsMasking, shownHistory, unmaskedAdvice } from "./shown-history.ts";
 import { writeRunExports } from "./write-exports.ts";
@@ -74,16 +75,6 @@ async function makeEmpty(folder: string): Promise<string | null> {
     if (hasCode(error, "EEXIST") || hasCode(error, "ENOTDIR")) return "is a file";
     return `cannot be created: ${messageOf(error)}`;
   }
-}
-
-/** Creates one level at a time, because Node's recursive mkdir never returns below /proc. */
-async function makeFolders(folder: string): Promise<void> {
-  if (existsSync(folder)) return;
-  await makeFolders(dirname(folder));
-  await mkdir(folder).catch((error: unknown) => {
-    // Another process created it first. Reading it later shows whether it is a folder.
-    if (!hasCode(error, "EEXIST")) throw error;
-  });
 }
 
 /** Writes `result.json` atomically, so that its presence means a finished run. */

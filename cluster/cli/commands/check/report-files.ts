@@ -1,8 +1,10 @@
-import { existsSync, mkdirSync, statSync } from "node:fs";
-import { open, writeFile } from "node:fs/promises";
+import { existsSync, statSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import { basename, dirname, join, resolve, sep } from "node:path";
+import { makeFolders } from "../../../../reports/store/make-folders.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { codeOf } from "../../../run/execute/error-kind.ts";
+import { readStart } from "./open-history.ts";
 
 const htmlEnding = /\.html?$/i;
 const htmlStart = "<!doctype html";
@@ -60,9 +62,9 @@ export class ReportFiles {
   /** Creates the file's folder first. Throws an error whose message says what to do. */
   async write(file: string, render: () => Promise<string>): Promise<void> {
     try {
-      makeFolders(dirname(resolve(file)));
+      await makeFolders(dirname(resolve(file)));
       // `--report a.edn b.edn` is an easy mistake, and must not destroy a history.
-      if (await holdsOtherData(file)) {
+      if (holdsOtherData(file)) {
         throw new Error("the file exists and is not a report. Pass a name that ends in .html.");
       }
       await writeFile(file, await render());
@@ -78,20 +80,8 @@ function isFolder(path: string): boolean {
   return existsSync(path) && statSync(path).isDirectory();
 }
 
-/** Creates one level at a time, because Node's recursive mkdir never returns below /proc. */
-function makeFolders(folder: string): void {
-  if (existsSync(folder)) return;
-  makeFolders(dirname(folder));
-  try {
-    mkdirSync(folder);
-  } catch (error) {
-    if (codeOf(error) !== "EEXIST") throw error;
-  }
-}
-
-async function holdsOtherData(file: string): Promise<boolean> {
+function holdsOtherData(file: string): boolean {
   if (htmlEnding.test(file) || !existsSync(file) || !statSync(file).isFile()) return false;
-  const handle = await open(file);
-  const { buffer, bytesRead } = await handle.read().finally(() => handle.close());
-  return bytesRead > 0 && buffer.toString("latin1", 0, htmlStart.length) !== htmlStart;
+  const start = readStart(file, htmlStart.length).toString("latin1");
+  return start !== "" && start !== htmlStart;
 }
