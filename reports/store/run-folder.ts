@@ -8,6 +8,7 @@ import { type Focus, focuses } from "../explanation/anomaly-view.ts";
 import { classified } from "../explanation/classify.ts";
 import { historyGap, missingTraces } from "../explanation/missing-evidence.ts";
 import { sentenceOf } from "../explanation/run-sentence.ts";
+import { currentCommand } from "../former-names.ts";
 import { renderReport } from "../html/render-run.ts";
 import { readKubernetes } from "../kubernetes/read-records.ts";
 import { readLogs } from "../nodes/read-logs.ts";
@@ -213,7 +214,7 @@ export async function readResult(folder: string): Promise<RunResult> {
   }
   const wrong = schemaError(result);
   if (wrong !== null) throw notARun(folder, `its ${wrong} (reports/result.schema.json)`);
-  return result as unknown as RunResult;
+  return { ...(result as unknown as RunResult), repeat: currentCommand(String(result["repeat"])) };
 }
 
 async function whatItIs(folder: string): Promise<string> {

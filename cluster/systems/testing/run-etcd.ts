@@ -36,7 +36,7 @@ export async function runEtcd(
   t.match(stdout, /^\{/, stderr);
   const result = readFileSync(join(folder, "out", "result.json"), "utf8");
   t.notMatch(result, /Raft/, "nothing is said that the nodes do not tell");
-  t.match(readFileSync(join(folder, "out", "workload.yaml"), "utf8"), 'system: "./system.yaml"');
+  t.match(readFileSync(join(folder, "out", "workload.yaml"), "utf8"), "system: ./system.yaml");
   t.match(readFileSync(join(folder, "out", "system.yaml"), "utf8"), "/v3/kv/range");
   return JSON.parse(stdout);
 }

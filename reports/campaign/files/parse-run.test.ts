@@ -53,3 +53,20 @@ t.test("findings from the first version keep their names", async (t) => {
     "a check that failed without an anomaly",
   );
 });
+
+t.test(
+  "a run of an earlier release gets the current names of its flags and schedule",
+  async (t) => {
+    const repeat = "whitewater run a.yaml --subject etcd.yaml --nemesis late-answers --seed 1";
+    const run = parseRun({
+      ...found,
+      schedule: "late-answers",
+      digest: { ...found?.digest, repeat },
+    });
+    t.equal(run?.schedule, "delayed-messages");
+    t.equal(
+      run?.digest?.repeat,
+      "whitewater run a.yaml --system etcd.yaml --nemesis delayed-messages --seed 1",
+    );
+  },
+);

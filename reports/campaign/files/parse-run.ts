@@ -1,6 +1,7 @@
 import { verdictsWorstFirst } from "porcupine-ts/internal";
 import { driverTraits } from "../../drivers.ts";
 import { classOfKind, isAnomalyClass } from "../../explanation/anomaly-classes.ts";
+import { currentCommand, currentSchedule } from "../../former-names.ts";
 import type { ClusterAccess } from "../../result.ts";
 import { fieldsOf, isNumber, isRecord, isText } from "../../schema/shapes.ts";
 import type { CampaignRun } from "../campaign.ts";
@@ -52,6 +53,7 @@ export function parseRun(value: unknown): CampaignRun | null {
   const parsed = parseDigest(digest);
   const known = {
     ...(run as CampaignRun),
+    schedule: currentSchedule(schedule as string),
     ...(bug === null || isText(bug) ? { bug } : {}),
     ...(parsed === null ? {} : { digest: parsed }),
   };
@@ -79,7 +81,7 @@ function olderClaims(run: CampaignRun): ClaimDigest | undefined {
 function parseDigest(value: unknown): RunDigest | null {
   if (!isRecord(value)) return null;
   const { signatures, symptoms = signatures, assertions, events, access, ...digest } = value;
-  const { nodes, coverage, checks, faults, options, provenance } = digest;
+  const { nodes, coverage, checks, faults, options, provenance, repeat } = digest;
   const isDigest =
     [symptoms, nodes, coverage, checks].every(Array.isArray) &&
     [...(coverage as unknown[]), ...(checks as unknown[])].every(isRecord) &&
@@ -92,6 +94,7 @@ function parseDigest(value: unknown): RunDigest | null {
   );
   return {
     ...(digest as Omit<RunDigest, "symptoms">),
+    ...(isText(repeat) && { repeat: currentCommand(repeat) }),
     symptoms: parsed.length > 0 ? parsed : failed,
     ...(isAssertionDigest(assertions) && { assertions }),
     ...(isEventCoverage(events) && { events }),

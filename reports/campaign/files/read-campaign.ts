@@ -1,5 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import { currentSchedule } from "../../former-names.ts";
 import { isListOf, isNumber, isRecord, isText } from "../../schema/shapes.ts";
 import type { CampaignResult, Notes, PlannedCell } from "../campaign.ts";
 import { type CampaignSummary, summaryOf } from "../campaign-summary.ts";
@@ -176,10 +177,12 @@ function notesIn(notes: unknown): Notes | null {
 
 function plannedIn({ planned }: Unread): PlannedCell[] {
   if (!Array.isArray(planned)) return [];
-  return planned.filter(
-    (cell: Partial<PlannedCell> | null) =>
-      cell !== null &&
-      [cell.workload, cell.schedule, cell.subject].every(isText) &&
-      typeof cell.runs === "number",
-  );
+  return planned
+    .filter(
+      (cell: Partial<PlannedCell> | null) =>
+        cell !== null &&
+        [cell.workload, cell.schedule, cell.subject].every(isText) &&
+        typeof cell.runs === "number",
+    )
+    .map((cell) => ({ ...cell, schedule: currentSchedule(cell.schedule) }));
 }
