@@ -8,7 +8,7 @@ import { isStoredRun } from "../run/prepare/read-stored-run.ts";
 import { findArchivedSystem } from "../systems/archive/archived-system.ts";
 import { describeCode, storedCode } from "../systems/archive/stored-checks.ts";
 import { isTrustedRun, trustRun } from "../systems/archive/trusted-runs.ts";
-import { readExtended } from "../systems/read-system.ts";
+import { readExtended } from "../systems/merge-files.ts";
 
 /** Keys that start nothing unless they hold an expression. Every other key is shown, including any added later. */
 const inertKeys: ReadonlySet<string> = new Set(

@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { basename, dirname, relative, resolve } from "node:path";
 import { stringify } from "yaml";
 import { mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
-import { readExtended } from "../../systems/read-system.ts";
+import { readExtended } from "../../systems/merge-files.ts";
 import { isLocalApplication } from "../files/local/local-keys.ts";
 import { type InferredOperations, stepsToExplore, withOperations } from "./application-template.ts";
 import type { Template } from "./template.ts";

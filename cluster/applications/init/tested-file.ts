@@ -4,7 +4,7 @@ import { mappingIn, parseYamlSource } from "../../../workloads/src/yaml/yaml-sou
 import { isSecretName } from "../../interfaces/secrets/secret-names.ts";
 import { readText } from "../../interfaces/utilities/read-text.ts";
 import { findOverride } from "../../systems/compose/compose-files.ts";
-import { readExtended } from "../../systems/read-system.ts";
+import { readExtended } from "../../systems/merge-files.ts";
 import { secretsUsedIn } from "../../systems/system-secrets.ts";
 import { isLocalApplication } from "../files/local/local-keys.ts";
 

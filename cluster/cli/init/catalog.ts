@@ -5,7 +5,7 @@ import { mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
 import { nameAfterFile, type Template } from "../../applications/init/template.ts";
 import { projectRoot } from "../../interfaces/utilities/project.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
-import { readExtended } from "../../systems/read-system.ts";
+import { readExtended } from "../../systems/merge-files.ts";
 
 /** Jepsen's usual tests. Each is a workload in SQL, and `redis.yaml` has its requests in Redis's protocol. */
 export const catalogNames: readonly string[] = [

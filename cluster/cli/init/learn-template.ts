@@ -16,7 +16,8 @@ import { readDescription } from "../../applications/init/openapi/read-descriptio
 import { verifyRecording } from "../../applications/init/recording/verify-recording.ts";
 import type { Template } from "../../applications/init/template.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { readExtended, readSystem } from "../../systems/read-system.ts";
+import { readExtended } from "../../systems/merge-files.ts";
+import { readSystem } from "../../systems/read-system.ts";
 import { runningPlaces } from "../../systems/running-nodes.ts";
 import { systemFromFile } from "../../systems/system-from-file.ts";
 import { driverOf, withTrial } from "../commands/try.ts";

@@ -17,7 +17,8 @@ import {
 import { readOriginalSystem, withOriginalSuite } from "../../systems/archive/original-system.ts";
 import { checksFolder } from "../../systems/archive/stored-checks.ts";
 import { requireFiles } from "../../systems/archive/stored-files.ts";
-import { readExtended, readSystem } from "../../systems/read-system.ts";
+import { readExtended } from "../../systems/merge-files.ts";
+import { readSystem } from "../../systems/read-system.ts";
 import { systemFromFile } from "../../systems/system-from-file.ts";
 import { withImage } from "../planning/with-image.ts";
 import { findBuiltIn, type NamedFile, readNamed } from "./named-file.ts";

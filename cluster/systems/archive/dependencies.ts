@@ -5,7 +5,7 @@ import { basename, dirname, join, parse, relative, sep } from "node:path";
 import { mappingIn, parseYamlSource } from "../../../workloads/src/yaml/yaml-source.ts";
 import type { SharedRun } from "../../interfaces/shared-run.ts";
 import { pythonPackage } from "../clients/missing-library.ts";
-import { readExtended } from "../read-system.ts";
+import { readExtended } from "../merge-files.ts";
 import { findArchivedSystem } from "./archived-system.ts";
 import { programFiles } from "./program-files.ts";
 import { entriesIn, type SharedFiles } from "./shared-files.ts";
