@@ -7,7 +7,7 @@ import type { SystemConfig } from "./system-config.ts";
 
 /** For some models, no checker can verify a weak guarantee. */
 export function* checkGuarantees(written: SystemConfig): Generator<Diagnostic> {
-  const { promise, checkOptions } = parseGuarantees(written);
+  const { consistency, checkOptions } = parseGuarantees(written);
   const [model] = builtInModels(written);
   if (written.amount !== undefined && !builtInModels(written).includes("counter"))
     yield { path: ["amount"], message: "amount: applies only to the model counter", at: "key" };
@@ -33,12 +33,16 @@ export function* checkGuarantees(written: SystemConfig): Generator<Diagnostic> {
   }
   if (model === "semaphore" && written.permits === undefined)
     yield { path: ["model"], message: "model: a semaphore needs `permits`, such as permits: 2" };
-  const why = promises[promise];
+  const why = promises[consistency];
   if (typeof why !== "string") return;
   const known = Object.keys(promises).filter(
     (name) => typeof promises[name as ConsistencyLevel] !== "string",
   );
-  yield unexpected(["consistency"], `${known.join(" or ")} with model ${model} (${why})`, promise);
+  yield unexpected(
+    ["consistency"],
+    `${known.join(" or ")} with model ${model} (${why})`,
+    consistency,
+  );
 }
 
 /** The client must be able to do what its model needs. */

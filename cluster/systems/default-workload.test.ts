@@ -37,7 +37,7 @@ t.test("every model and guarantee has a valid workload with its own checks", asy
         summary: "",
         nodesDefault: 3,
         model,
-        promise: promise as ConsistencyLevel,
+        consistency: promise as ConsistencyLevel,
         survives: null,
         deployment,
         topology: oneGroup,
@@ -89,7 +89,7 @@ function workloadOf(changes: Partial<SystemFile>, overrides: Overrides = {}): Wo
     name: "own",
     summary: "",
     model: "append-list",
-    promise: "linearizable",
+    consistency: "linearizable",
     client,
     models: ["append-list"],
     timeouts: parseTimeouts(),
@@ -212,7 +212,7 @@ t.test("the default load has short-lived keys, and clients that outlast a fault"
   const loadOf = (model: string, own: object = {}) => {
     const client = { kind: "program", operations: Object.keys(models[model as "kv"].operations) };
     const system = {
-      ...{ name: "own", nodesDefault: 3, model, promise: "linearizable", survives: null },
+      ...{ name: "own", nodesDefault: 3, model, consistency: "linearizable", survives: null },
       ...{ deployment, topology: oneGroup, timeouts: parseTimeouts(), leader: null, client },
       ...{ checks: [], customOperations: new Map(), ...own },
     };
@@ -223,7 +223,7 @@ t.test("the default load has short-lived keys, and clients that outlast a fault"
   const service = { checks: [{ checker: "service", options: {} }] };
 
   t.same(loadOf("register"), ["30%", 3, undefined, false]);
-  t.same(loadOf("register", { promise: "eventual" }), ["10%", 3, undefined, false]);
+  t.same(loadOf("register", { consistency: "eventual" }), ["10%", 3, undefined, false]);
   t.same(loadOf("register", service), ["30%", undefined, undefined, false]);
   t.same(loadOf("list-append"), ["70%", 3, undefined, false]);
   t.same(loadOf("znodes"), [undefined, 3, undefined, false]);

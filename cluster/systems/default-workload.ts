@@ -129,13 +129,13 @@ export function defaultSchedules(
 
 /** The workload of `run SYSTEM.yaml`, with clients, faults and checks that suit the model. */
 export function defaultWorkload(system: SystemFile): Readonly<Record<string, unknown>> {
-  const { name, promise, checkOptions } = system;
+  const { name, consistency, checkOptions } = system;
   const model = system.model === customModel ? null : (system.model as ModelName);
   const nodes = nodeNames(system.nodesDefault, system);
   const topology = system.topology(nodes);
   const requests = Object.values(system.leaders ?? [system.leader]).filter((one) => one !== false);
   const hasShards = topology.shards !== undefined || requests.some((one) => one?.shards);
-  const promised = model === null ? [] : checksFor(model, promise);
+  const promised = model === null ? [] : checksFor(model, consistency);
   // Reading the system file rejects a guarantee that no checker supports.
   const checks = (typeof promised === "string" ? [] : promised).map((check) => ({
     ...check,

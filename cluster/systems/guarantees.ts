@@ -30,7 +30,7 @@ export function parseGuarantees(
   written: SystemConfig,
 ): Pick<
   SystemFile,
-  | "promise"
+  | "consistency"
   | "checkOptions"
   | "survives"
   | "maintenance"
@@ -48,7 +48,7 @@ export function parseGuarantees(
   const hasTransactions = model !== undefined && models[model].read === "txn";
   const isLevel = consistency === "causal" ? hasTransactions : isIsolationLevel(consistency);
   return {
-    promise: isLevel ? "linearizable" : (consistency as ConsistencyLevel),
+    consistency: isLevel ? "linearizable" : (consistency as ConsistencyLevel),
     checkOptions: { ...(isLevel && { consistency }), ...Object.fromEntries(stated) },
     survives: written.survives ?? null,
     maintenance: written.maintenance,

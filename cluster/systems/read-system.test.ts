@@ -79,7 +79,7 @@ t.test("a system file describes containers and requests", async (t) => {
   t.match(system, {
     name: "etcd",
     nodesDefault: 3,
-    promise: "linearizable",
+    consistency: "linearizable",
     fail: [/"code":(3|8)\b/],
   });
   if (system.client.kind !== "http") return t.fail("expected requests");

@@ -224,7 +224,8 @@ export type SystemFile = NamedNodes & {
   readonly checks: readonly CheckSpec[];
   /** Checker options that the file states, such as `consistency` for transactions and `delivery` for a queue. */
   readonly checkOptions: Readonly<Record<string, string | number | boolean>>;
-  readonly promise: ConsistencyLevel;
+  /** `linearizable` if the file states an isolation level, which is among `checkOptions`. */
+  readonly consistency: ConsistencyLevel;
   /** What the store promises to survive. Null: the default faults, which do not include `power-loss` and `data-loss`. */
   readonly survives: readonly string[] | null;
   /** Whether another node takes over automatically when the leader is lost. */

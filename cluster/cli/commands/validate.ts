@@ -125,7 +125,7 @@ const readers: Readonly<
       return { description: sentence(facts, system.summary), value: config };
     }
     const [systemFile, ...others] = readAllVariants(file, models, onWarning);
-    const { name, summary, nodesDefault, deployment, model, promise } = systemFile;
+    const { name, summary, nodesDefault, deployment, model, consistency } = systemFile;
     const place =
       deployment.kind === "external"
         ? { nodes: Object.values(deployment.addresses) }
@@ -145,7 +145,7 @@ const readers: Readonly<
         summary,
         ...place,
         model,
-        promise,
+        promise: consistency,
         variants: systemFile.variants?.dimensions,
       },
     };

@@ -322,7 +322,7 @@ function createStore(behavior: Behavior, file: Partial<SystemFile>) {
     checkOptions: {},
     checks: [],
     customOperations: new Map(),
-    promise: "linearizable",
+    consistency: "linearizable",
     survives: null,
     hasFailover: true,
     allowsRestartAll: true,

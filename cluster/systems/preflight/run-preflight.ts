@@ -45,7 +45,7 @@ export async function runPreflight(options: FirstCheck): Promise<void> {
     const ask: SendOperation = (node, call) =>
       options.ask(node, isReadOnly(call) ? { ...call, mode } : call);
     // A mode may allow stale reads, so they get time to catch up, and never accuse the store.
-    const lagging = { ...system, promise: "eventual" } as const;
+    const lagging = { ...system, consistency: "eventual" } as const;
     await runUntilServed({ ...options, numbering, ask, system: lagging }).catch((error) => {
       if (!(error instanceof WrongResponseError)) throw error;
       throw new InputError(
@@ -232,7 +232,7 @@ function customSteps(options: FirstCheck, numbering: Numbering) {
 function* planSteps({ system, nodes }: FirstCheck, round: number): Generator<PlannedStep> {
   const operations = operationsOf(system);
   const { preflight, drain, hasHolders } = models[system.model as ModelName];
-  const isWeak = system.promise !== "linearizable";
+  const isWeak = system.consistency !== "linearizable";
   const isUnordered = (system.checkOptions["order"] ?? (isWeak ? "any" : "fifo")) === "any";
   const scripts = ["a", "b"].map((name) => {
     const key = `first-${name}${round}`;
@@ -280,7 +280,7 @@ async function doStep(
   const refusals = new Set(Object.keys(model.operations[f]?.refusals ?? {}));
   const invocation = { f, ...(f !== "txn" && { key }), ...(value !== undefined && { value }) };
   const call = `after \`${before}\`, \`${f} ${JSON.stringify(value) ?? ""}\``;
-  const isWeak = system.promise !== "linearizable";
+  const isWeak = system.consistency !== "linearizable";
   const { operationMs, recoveryMs } = system.timeouts;
   const lagMs = Math.max(showsWithinMs, operationMs ?? 0, isWeak ? (recoveryMs ?? 0) : 0);
   const untilMs = options.isImpatient ? 0 : performance.now() + lagMs;

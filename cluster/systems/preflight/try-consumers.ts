@@ -79,8 +79,8 @@ function* script(
 
 /** Throws if the history has an anomaly or a malformed response. `f` is its last operation. Without `f`, it must be complete. */
 function check(system: SystemFile, ops: readonly Op[], f?: string): void {
-  const { placeOf, model, promise, checkOptions } = system;
-  const [promised] = checksFor(model as ModelName, promise);
+  const { placeOf, model, consistency, checkOptions } = system;
+  const [promised] = checksFor(model as ModelName, consistency);
   const options = { ...Object(promised).options, ...checkOptions };
   let problem: string | undefined;
   try {

@@ -294,9 +294,9 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
 /** The checks for a model at a consistency level, or a string that explains why there are none. */
 export function checksFor(
   model: ModelName,
-  promise: ConsistencyLevel,
+  consistency: ConsistencyLevel,
 ): readonly CheckSpec[] | string {
-  return models[model].promises[promise];
+  return models[model].promises[consistency];
 }
 
 /** Whether a model has a dedicated checker, and no specification that `linearizable` could use. */

@@ -111,7 +111,7 @@ t.test("no write follows the last fault while the replicas differ", async (t) =>
           value: home === "n5" && kills > 0 && !isRepaired ? "old" : "new",
         }),
       },
-      { promise: "eventual" },
+      { consistency: "eventual" },
       {
         nemesis: {
           sequential: true,

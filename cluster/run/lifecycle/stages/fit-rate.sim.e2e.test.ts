@@ -67,7 +67,7 @@ function replicated(paces: Record<string, Pace>, coldUntilMs = 0) {
   };
   const check = [{ checker: "convergence", model: "register" }, ...fewWrites.check];
   const after = { readEveryKey: false };
-  return runVirtualSystem({ serves }, { promise: "eventual" }, { ...short, check, after });
+  return runVirtualSystem({ serves }, { consistency: "eventual" }, { ...short, check, after });
 }
 
 type Run = ReturnType<typeof runVirtualSystem>;

@@ -43,7 +43,7 @@ t.test("a boot damages one node, and says whether that node led", async (t) => {
 });
 
 t.test("a node may refuse to start, and nothing waits for it", async (t) => {
-  const run = boot(1, { detectsDamage: true }, { promise: "eventual" });
+  const run = boot(1, { detectsDamage: true }, { consistency: "eventual" });
   const lines = (name: string) => run.evidence.load.ops.filter(({ f }) => f === name);
 
   // The virtual store has no data to compare.

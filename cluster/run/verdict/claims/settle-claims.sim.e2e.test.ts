@@ -111,7 +111,7 @@ t.test("every guarantee of a system file has a claim", async (t) => {
     claims: standing(runVirtualSystem({}, file).claims),
   });
   const claims: Record<string, { id: string; is: string; claims?: Record<string, string> }> = {
-    consistency: changed({ promise: "eventual" }, "check/convergence", "required held"),
+    consistency: changed({ consistency: "eventual" }, "check/convergence", "required held"),
     // These become options of the model's check.
     ...{
       delivery: ofCheck,

@@ -175,7 +175,7 @@ t.test("no write repairs replicas that start slowly after the last crash", async
         value: f === "read" && ms > 30_000 ? home : "a",
       }),
     },
-    { promise: "eventual" },
+    { consistency: "eventual" },
     { rate: "20/s", timeout: "500ms", nemesis: { sequential: true, faults } },
   );
   const later = evidence.load.ops.filter(
@@ -191,7 +191,7 @@ t.test("the wait for the replicas does not extend the recovery limit", async (t)
   const run = (readyAfterMs: number) =>
     runVirtualSystem(
       { seed, isLeaderless: true, reveals: "node", lacksReadyProbe: true, readyAfterMs },
-      { promise: "eventual" },
+      { consistency: "eventual" },
       { rate: "20/s", timeout: "4s", nemesis: { sequential: true, faults } },
     );
 
@@ -209,7 +209,7 @@ t.test("a replica that serves no reads does not extend the limit for writes", as
         hangs: ({ f }, ms, kills, home) =>
           f === "read" ? home === "n5" : kills > 1 && ms < writableMs,
       },
-      { promise: "eventual" },
+      { consistency: "eventual" },
       { rate: "20/s", timeout, nemesis: { sequential: true, faults } },
     );
   const healedMs = Number(run(0).records.at(-1)?.healedAt) / 1e6;
@@ -229,7 +229,7 @@ t.test("no write precedes the return of a replica that served reads before", asy
         ...{ isLeaderless: true, reveals: "node" },
         hangs: (_, ms, kills, home) => kills > 1 && home === "n5" && ms < backMs,
       },
-      { promise: "eventual" },
+      { consistency: "eventual" },
       { rate: "20/s", timeout: "4s", nemesis: { sequential: true, faults } },
     );
   const healedNs = Number(run(0).records.at(-1)?.healedAt);
