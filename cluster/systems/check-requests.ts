@@ -4,6 +4,7 @@ import { canBeVariable } from "./compile-template.ts";
 import { parseCustomOperations, writtenOperations } from "./custom-operations.ts";
 import { runningPlaces } from "./running-nodes.ts";
 import { customKeys } from "./schema/custom-keys.ts";
+import { defaultProtocol } from "./statements/protocol.ts";
 import type { OperationConfig, RequestConfig, SystemConfig } from "./system-config.ts";
 import { isBuiltInName, responseNames } from "./template-names.ts";
 import { requestsIn, writtenStatements } from "./written-requests.ts";
@@ -69,6 +70,7 @@ function* checkOperation(
       yield unexpected([...path, "name"], "a new name that a variable can have", name);
   }
   const { requests, steps, transaction } = operation;
+  const { protocol = defaultProtocol } = written.connection ?? {};
   const problem = (key: string, text: string): Diagnostic => {
     return { path: [...own, key], message: `${key}: ${text}`, at: "key" };
   };
@@ -79,7 +81,7 @@ function* checkOperation(
   if (steps && f !== "txn") yield problem("steps", "applies only to txn. Write `requests`");
   if (transaction && all.some(([{ sql, redis }]) => (sql ?? redis) === undefined))
     yield problem("transaction", "applies only to requests in `sql` and `redis`");
-  else if (typeof transaction === "string" && (written.connection?.protocol ?? "redis") === "redis")
+  else if (typeof transaction === "string" && protocol === "redis")
     yield problem("transaction", "Redis has no isolation levels. Write `true`");
 }
 
@@ -88,7 +90,7 @@ const ofOneRequest = [...kinds, "headers", "body", "form", "rejected", "impossib
 
 /** A system has one port, and so one protocol. */
 function* checkProtocol(written: SystemConfig): Generator<Diagnostic> {
-  const { protocol = "redis" } = written.connection ?? {};
+  const { protocol = defaultProtocol } = written.connection ?? {};
   for (const [{ sql }, path] of writtenStatements(written)) {
     if ((sql === undefined) === (protocol === "redis")) continue;
     const message =

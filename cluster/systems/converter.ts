@@ -36,7 +36,7 @@ import {
 } from "./place-values.ts";
 import { addressesOf, runningPlaces } from "./running-nodes.ts";
 import { compileStatement } from "./statements/compile-statement.ts";
-import type { ProtocolName } from "./statements/protocol.ts";
+import { defaultProtocol, type ProtocolName } from "./statements/protocol.ts";
 import type {
   OperationConfig,
   ProgramConfig,
@@ -78,7 +78,7 @@ export class Converter {
   readonly placeOf: Context["placeOf"];
 
   constructor(context: Context) {
-    this.protocol = context.protocol ?? "redis";
+    this.protocol = context.protocol ?? defaultProtocol;
     this.placeOf = context.placeOf;
     this.#context = context;
   }

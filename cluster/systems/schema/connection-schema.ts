@@ -1,8 +1,8 @@
 import { key, mapping, oneOf, sentence } from "../../../workloads/src/yaml/schema.ts";
-import { protocolNames } from "../statements/protocol.ts";
+import { defaultProtocol, protocolNames } from "../statements/protocol.ts";
 
 export const connectionSchema = mapping("a mapping with keys such as protocol and user", {
-  protocol: key(oneOf(protocolNames), "The protocol. Required for `sql`.", "redis"),
+  protocol: key(oneOf(protocolNames), "The protocol. Required for `sql`.", defaultProtocol),
   user: key(sentence, "The user. Default: `postgres` for PostgreSQL, and `root` for MySQL."),
   password: key(sentence, "The password, such as `${secret.DB_PASSWORD}`. Default: none."),
   database: key(

@@ -5,7 +5,7 @@ import type { SystemFile } from "../system-file.ts";
 import { secrets } from "../system-secrets.ts";
 import { writtenStatements } from "../written-requests.ts";
 import { compileStatement } from "./compile-statement.ts";
-import type { ConnectionSettings, Credentials } from "./protocol.ts";
+import { type ConnectionSettings, type Credentials, defaultProtocol } from "./protocol.ts";
 import { protocols } from "./protocols.ts";
 
 /** Undefined if no request needs it. */
@@ -15,7 +15,12 @@ export function convertConnection(
   noEffect: readonly RegExp[],
 ): ConnectionSettings | undefined {
   if (writtenStatements(written).length === 0) return undefined;
-  const { protocol = "redis", init: _init, setup: _setup, ...login } = written.connection ?? {};
+  const {
+    protocol = defaultProtocol,
+    init: _init,
+    setup: _setup,
+    ...login
+  } = written.connection ?? {};
   const texts = convert.texts(login, ["secret"], ["connection"]);
   const values = { secret: secrets };
   const statementsOf = (list: "init" | "setup") => {

@@ -4,6 +4,8 @@ import type { Address } from "../../interfaces/node-env.ts";
 
 export const protocolNames = ["postgres", "mysql", "redis"] as const;
 export type ProtocolName = (typeof protocolNames)[number];
+/** Redis needs no login, so its requests work without `connection`. */
+export const defaultProtocol: ProtocolName = "redis";
 
 /** A statement in SQL with its parameters, or the name of a Redis command with its arguments. */
 export type Statement = {
