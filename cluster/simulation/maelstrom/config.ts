@@ -9,7 +9,7 @@ import {
   mapping,
   oneOf,
   type Schema,
-  sentence,
+  text,
 } from "../../../workloads/src/yaml/schema.ts";
 import type { WithDefaults } from "../../../workloads/src/yaml/schema-value.ts";
 import type { PreparedProgram } from "../../interfaces/deployment.ts";
@@ -38,9 +38,9 @@ const listOf = <const S extends Schema>(items: S) =>
 
 export const configKeys = {
   system: key(kebabCase, "The name of the system."),
-  summary: key(sentence, "A one-sentence description."),
-  bin: key(sentence, "The program, relative to this file."),
-  args: key(listOf(sentence), "The program's arguments."),
+  summary: key(text, "A one-sentence description."),
+  bin: key(text, "The program, relative to this file."),
+  args: key(listOf(text), "The program's arguments."),
   workload: key(
     oneOf(Object.keys(workloads) as WorkloadName[]),
     "The Maelstrom workload that the program serves.",

@@ -1,18 +1,18 @@
 import type { Diagnostic, Path } from "../../../workloads/src/yaml/diagnostic.ts";
-import { integer, key, mapping, sentence, when } from "../../../workloads/src/yaml/schema.ts";
+import { integer, key, mapping, text, when } from "../../../workloads/src/yaml/schema.ts";
 import { isMapping, type Mapping, mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 
 const paths = when(
   { type: "array" },
-  { title: "a list of paths", type: "array", items: sentence },
-  { ...sentence, title: "a path, or a list of paths" },
+  { title: "a list of paths", type: "array", items: text },
+  { ...text, title: "a path, or a list of paths" },
 );
 
 const helm = mapping(
   "a mapping with at least chart",
   {
-    chart: key(sentence, "The folder or the archive of a local chart."),
+    chart: key(text, "The folder or the archive of a local chart."),
     values: key(paths, "Files with values. A later file overrides an earlier file."),
     set: key(
       {
@@ -25,7 +25,7 @@ const helm = mapping(
       },
       "Values that override the files, by paths such as `image.tag`. They can use `${variant.NAME}` and `${secret.NAME}`.",
     ),
-    release: key(sentence, "The name of the release. Default: the name of the chart."),
+    release: key(text, "The name of the release. Default: the name of the chart."),
   },
   "chart",
 );
@@ -51,7 +51,7 @@ export const labelsSchema = {
 export const serviceEntrySchema = mapping(
   "a mapping with service",
   {
-    service: key(sentence, "With `kubernetes`: the name of the Service that clients connect to."),
+    service: key(text, "With `kubernetes`: the name of the Service that clients connect to."),
     port: key(integer(1, 65_535), "A port of the Service. Default: its only port."),
   },
   "service",

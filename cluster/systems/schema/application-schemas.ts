@@ -1,5 +1,11 @@
-import { integer, key, mapping, type Schema, when } from "../../../workloads/src/yaml/schema.ts";
-import { text } from "./request-schemas.ts";
+import {
+  integer,
+  key,
+  mapping,
+  type Schema,
+  text,
+  when,
+} from "../../../workloads/src/yaml/schema.ts";
 
 function byService<const S extends Schema>(title: string, additionalProperties: S) {
   const propertyNames = { title: "a name such as api", pattern: "^[A-Za-z][\\w.-]*$" } as const;

@@ -5,33 +5,33 @@ import {
   kebabCase,
   key,
   mapping,
-  sentence,
+  text,
 } from "../../../workloads/src/yaml/schema.ts";
 
 /** The keys for membership changes, at the top level and in a role. */
 export const membershipKeys = {
   spares: key(integer(0, nodesMax), "How many of the last `nodes` start outside the cluster."),
   join: key(
-    sentence,
+    text,
     "For the `membership` fault: a command that adds `${node}` to the cluster. The command runs on another member.",
   ),
   leave: key(
-    sentence,
+    text,
     "For the `membership` fault: a command that removes `${node}` from the cluster. The command runs on another member.",
   ),
   members: key(
-    sentence,
+    text,
     "A command that prints the cluster's members. Whitewater uses it to verify `join` and `leave`.",
   ),
   joinCommand: key(
-    sentence,
+    text,
     "Replaces `command` for a node that joins the cluster. That node starts without data.",
   ),
 } as const;
 
 const state = mapping("a mapping with log or sometimes", {
-  log: key(sentence, "A regular expression for a line that a node prints in this state."),
-  sometimes: key(sentence, "The message of a `Sometimes` assertion that is true in this state."),
+  log: key(text, "A regular expression for a line that a node prints in this state."),
+  sometimes: key(text, "The message of a `Sometimes` assertion that is true in this state."),
 });
 
 export const statesSchema = {
@@ -53,7 +53,7 @@ export const maintenanceSchema = key(
       mapping(
         "a mapping with to and rollback",
         {
-          to: key(sentence, "A name under `versions`."),
+          to: key(text, "A name under `versions`."),
           rollback: key(boolean, "Whether the nodes may be downgraded again. Default: `true`."),
         },
         "to",
@@ -61,7 +61,7 @@ export const maintenanceSchema = key(
       "The version that a search may upgrade the nodes to, in any order.",
     ),
     admin: key(
-      { title: "a list of names", type: "array", uniqueItems: true, items: sentence },
+      { title: "a list of names", type: "array", uniqueItems: true, items: text },
       "The admin commands that are safe on any node and at any time.",
     ),
   }),

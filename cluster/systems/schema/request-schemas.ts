@@ -6,13 +6,13 @@ import {
   mapping,
   oneOf,
   orFalse,
+  text,
   when,
 } from "../../../workloads/src/yaml/schema.ts";
 import { labelsSchema } from "../kubernetes/kubernetes-keys.ts";
 import { runKey } from "./command-schemas.ts";
 import { customKeys } from "./custom-keys.ts";
 
-export const text = { title: "a string", type: "string" } as const;
 export const texts = {
   title: "a mapping of strings",
   type: "object",

@@ -1,5 +1,12 @@
-import { boolean, integer, key, mapping, type Schema } from "../../../workloads/src/yaml/schema.ts";
-import { text, texts } from "./request-schemas.ts";
+import {
+  boolean,
+  integer,
+  key,
+  mapping,
+  type Schema,
+  text,
+} from "../../../workloads/src/yaml/schema.ts";
+import { texts } from "./request-schemas.ts";
 
 const name = {
   title: "a name such as payments",

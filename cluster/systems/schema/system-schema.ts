@@ -11,7 +11,7 @@ import {
   oneOf,
   rate,
   type Schema,
-  sentence,
+  text,
   when,
 } from "../../../workloads/src/yaml/schema.ts";
 import { dataSchema } from "../data-directory.ts";
@@ -31,7 +31,6 @@ import {
   operation,
   patterns,
   ready,
-  text,
   texts,
   users,
 } from "./request-schemas.ts";
@@ -268,7 +267,7 @@ const applicationKeys = {
 function topKeys(models: Iterable<string>) {
   return {
     system: key(text, "The name of the system in reports and campaigns."),
-    summary: key(sentence, "A one-sentence description of the system."),
+    summary: key(text, "A one-sentence description of the system."),
     network: key(
       { enum: ["isolated", "open"] },
       "What containers and a local application can reach: only the test, or with `open` also the internet and this machine's servers.",

@@ -8,12 +8,11 @@ import {
   oneOf,
   orFalse,
   type Schema,
-  sentence,
+  text,
   when,
 } from "../../../workloads/src/yaml/schema.ts";
 import { labelsSchema, serviceEntrySchema } from "../kubernetes/kubernetes-keys.ts";
 import { membershipKeys } from "./node-schemas.ts";
-import { text } from "./request-schemas.ts";
 
 /** JavaScript would move a numeric name to the front, and so change the order of the nodes. */
 const name = {
@@ -26,7 +25,7 @@ const names = {
   type: "array",
   minItems: 1,
   uniqueItems: true,
-  items: sentence,
+  items: text,
 } as const;
 const needs = {
   title: "majority, all, any or a number of nodes",
@@ -34,7 +33,7 @@ const needs = {
 } as const;
 
 const entry = when({ type: "object" }, serviceEntrySchema, {
-  ...sentence,
+  ...text,
   title: "SERVICE:PORT, a role, or a list of these",
 });
 
@@ -76,7 +75,7 @@ function roleSchema<Top extends Record<Replaced, Schema>>(top: Top, required: re
     ),
     pods: key(labelsSchema, "With `kubernetes`: the labels of the pods that are the role's nodes."),
     container: key(
-      sentence,
+      text,
       "With `kubernetes`: the container for faults and commands. Default: the pod's default container.",
     ),
     needs: key(

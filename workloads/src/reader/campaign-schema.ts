@@ -6,7 +6,7 @@ import {
   mapping,
   oneOf,
   type Schema,
-  sentence,
+  text,
   when,
 } from "../yaml/schema.ts";
 import type { ValueOf } from "../yaml/schema-value.ts";
@@ -159,7 +159,7 @@ export function campaignSchema(registries: Registries) {
   } as const;
   const keys = {
     name: key(kebabCase, "The name of the campaign, in kebab-case. Use the name of the file."),
-    summary: key(sentence, "A one-sentence description of the campaign."),
+    summary: key(text, "A one-sentence description of the campaign."),
     workloads: key(
       listOf("workloads", when({ type: "object" }, entry, workload)),
       "The workloads to run. An entry is the name or path of a file, relative to this file, or the name of a built-in workload. `default` is the default run of each system file in `systems`. An entry with settings of its own is a mapping with `file`.",

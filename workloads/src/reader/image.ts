@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import type { ImageSource } from "../../../cluster/interfaces/container.ts";
-import { key, mapping, sentence as text } from "../yaml/schema.ts";
+import { key, mapping, text } from "../yaml/schema.ts";
 import type { ValueOf } from "../yaml/schema-value.ts";
 
 /** An image as the user writes it: a name, a folder with a Dockerfile, or packages from Debian or conda-forge. */

@@ -11,8 +11,8 @@ import {
   mapping,
   oneOf,
   type Schema,
-  sentence,
   taggedUnion,
+  text,
   when,
 } from "../yaml/schema.ts";
 import { anyPath } from "./check-entries.ts";
@@ -55,7 +55,7 @@ const inSequence = {
     "With `sequential`: when to skip the entry. `covered`: an earlier fault of the same type has already taken effect within the role, shard or zone that the entry targets. `unavailable`: the fault would leave fewer nodes than the system file's `needs` requires.",
   ),
   situation: key(
-    sentence,
+    text,
     "With `sequential`: a name for the entry. The run reports whether the entry was tested, as a claim with this name.",
   ),
   optional: key(
@@ -86,7 +86,7 @@ const custom = customFault("");
 export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
   return mapping("a mapping with faults or a script", {
     name: key(kebabCase, "The name of the schedule, if it is in a separate file."),
-    summary: key(sentence, "A one-sentence description of the schedule."),
+    summary: key(text, "A one-sentence description of the schedule."),
     quiet: key(
       mapping("a mapping with first and last", {
         first: key(duration, "The fault-free period at the start of the load. Default: `0s`."),
@@ -212,7 +212,7 @@ export function stepSchema(faults: readonly Fault[]): Schema {
   const customStep = mapping("a mapping with fault", {
     ...waits,
     ...custom.parameters,
-    id: sentence,
+    id: text,
   });
   const title = "a mapping with fault, heal or until";
   const heal = key(

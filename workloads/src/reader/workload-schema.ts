@@ -8,7 +8,7 @@ import {
   key,
   mapping,
   oneOf,
-  sentence,
+  text,
   when,
   whenTagIs,
 } from "../yaml/schema.ts";
@@ -123,7 +123,7 @@ export function workloadSchema(registries: Registries) {
   const operations = { title: "a list of operations", type: "array", minItems: 1, items } as const;
   const keys = {
     name: key(kebabCase, "The name of the workload, in kebab-case. Use the name of the file."),
-    summary: key(sentence, "A one-sentence description of the workload."),
+    summary: key(text, "A one-sentence description of the workload."),
     system: systemKey(registries),
     search: key(
       boolean,

@@ -36,7 +36,7 @@ export function mapping<const Keys extends KeySchemas, const Required extends st
   return { title, type: "object", additionalProperties: false, ...needs, properties } as const;
 }
 
-export const sentence = { title: "a string", type: "string" } as const;
+export const text = { title: "a string", type: "string" } as const;
 export const boolean = { title: "true or false", type: "boolean" } as const;
 export const kebabCase = {
   title: "a name in kebab-case",
