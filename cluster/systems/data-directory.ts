@@ -1,17 +1,13 @@
 import { posix } from "node:path";
 import { type Diagnostic, type Path, unexpected } from "../../workloads/src/yaml/diagnostic.ts";
-import { key, mapping, when } from "../../workloads/src/yaml/schema.ts";
+import { key, mapping, matching, when } from "../../workloads/src/yaml/schema.ts";
 import type { ValueOf } from "../../workloads/src/yaml/schema-value.ts";
 import { readBytes, sizePattern } from "../interfaces/utilities/sizes.ts";
 
 export type DataConfig = ValueOf<typeof dataSchema>;
 
 const path = { title: "an absolute path, or a mapping with path or size", type: "string" } as const;
-const size = {
-  title: "a size such as 512MiB or 2GiB",
-  type: "string",
-  pattern: sizePattern,
-} as const;
+const size = matching("a size such as 512MiB or 2GiB", sizePattern);
 
 /** Not `anyOf`, which would hide the mistake inside a mapping. */
 export const dataSchema = when(

@@ -1,6 +1,7 @@
 import {
   boolean,
   type KeySchemas,
+  listOf,
   mapping,
   type Schema,
 } from "../../../workloads/src/yaml/schema.ts";
@@ -11,7 +12,7 @@ const command: Schema = {
   title: "a command, as a string or a list of arguments",
   anyOf: [{ type: ["string", "null"] }, { type: "array", items: scalar }],
 };
-const names: Schema = { title: "a list of strings", type: "array", items: text };
+const names: Schema = listOf("a list of strings", text);
 const pairs: Schema = {
   title: "a mapping, or a list of NAME=VALUE",
   anyOf: [
@@ -52,7 +53,7 @@ const obeyed: KeySchemas = {
   container_name: text,
   networks: named,
   dns_search: { title: "a domain, or a list of domains", anyOf: [text, names] },
-  links: { title: "a list of services", type: "array", items: text },
+  links: listOf("a list of services", text),
   depends_on: named,
   volumes: {
     title: "a list of mounts",

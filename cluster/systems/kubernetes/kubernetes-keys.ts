@@ -1,13 +1,12 @@
 import type { Diagnostic, Path } from "../../../workloads/src/yaml/diagnostic.ts";
-import { integer, key, mapping, text, when } from "../../../workloads/src/yaml/schema.ts";
+import { integer, key, listOf, mapping, text, when } from "../../../workloads/src/yaml/schema.ts";
 import { isMapping, type Mapping, mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 
-const paths = when(
-  { type: "array" },
-  { title: "a list of paths", type: "array", items: text },
-  { ...text, title: "a path, or a list of paths" },
-);
+const paths = when({ type: "array" }, listOf("a list of paths", text), {
+  ...text,
+  title: "a path, or a list of paths",
+});
 
 const helm = mapping(
   "a mapping with at least chart",

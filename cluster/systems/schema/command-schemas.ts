@@ -1,4 +1,4 @@
-import { key, mapping, when } from "../../../workloads/src/yaml/schema.ts";
+import { key, mapping, matching, when } from "../../../workloads/src/yaml/schema.ts";
 
 export const commandKeys = {
   in: key(
@@ -23,10 +23,7 @@ export const commandKeys = {
 
 export const runKey = commandKeys.run;
 
-const name = key(
-  { title: "a name on one line", type: "string", pattern: "^\\S.{0,99}$" },
-  "The name of the check's result.",
-);
+const name = key(matching("a name on one line", "^\\S.{0,99}$"), "The name of the check's result.");
 
 const command = mapping("a mapping with in, run and expect", commandKeys, "in", "run", "expect");
 

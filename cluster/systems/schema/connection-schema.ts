@@ -1,4 +1,4 @@
-import { key, mapping, oneOf, text } from "../../../workloads/src/yaml/schema.ts";
+import { key, listOf, mapping, oneOf, text } from "../../../workloads/src/yaml/schema.ts";
 import { defaultProtocol, protocolNames } from "../statements/protocol.ts";
 
 export const connectionSchema = mapping("a mapping with keys such as protocol and user", {
@@ -10,11 +10,11 @@ export const connectionSchema = mapping("a mapping with keys such as protocol an
     "The database. Default: for PostgreSQL, the name of the user.",
   ),
   setup: key(
-    { title: "a list of statements", type: "array", items: text },
+    listOf("a list of statements", text),
     "Statements to send once before the first operation, such as `CREATE TABLE IF NOT EXISTS`. Each goes to the first node that accepts it, and may be repeated.",
   ),
   init: key(
-    { title: "a list of statements", type: "array", items: text },
+    listOf("a list of statements", text),
     "Statements or commands to send on each new connection, such as `SET lock_timeout = 500`.",
   ),
 });

@@ -1,10 +1,16 @@
-import { boolean, integer, key, mapping, when } from "../../../workloads/src/yaml/schema.ts";
+import {
+  boolean,
+  integer,
+  key,
+  mapping,
+  matching,
+  when,
+} from "../../../workloads/src/yaml/schema.ts";
 
-const from = {
-  title: "an operation and one of its values, such as create.id or create.result.id",
-  type: "string",
-  pattern: "^[^.]+(\\.[^.]+)+$",
-} as const;
+const from = matching(
+  "an operation and one of its values, such as create.id or create.result.id",
+  "^[^.]+(\\.[^.]+)+$",
+);
 
 const argument = when(
   { type: "object" },

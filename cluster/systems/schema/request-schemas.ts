@@ -3,7 +3,10 @@ import {
   duration,
   integer,
   key,
+  listOf,
   mapping,
+  matching,
+  nonEmptyListOf,
   oneOf,
   orFalse,
   text,
@@ -18,12 +21,8 @@ export const texts = {
   type: "object",
   additionalProperties: { type: ["string", "number", "boolean"], title: "a string" },
 } as const;
-export const patterns = { title: "a list of patterns", type: "array", items: text } as const;
-const request = {
-  title: "a method and a path such as GET /keys/${key}",
-  type: "string",
-  pattern: "^[A-Z]+ /",
-} as const;
+export const patterns = listOf("a list of patterns", text);
+const request = matching("a method and a path such as GET /keys/${key}", "^[A-Z]+ /");
 const body = { title: "a string, sent unchanged, or another value, sent as JSON" } as const;
 
 const http = {
@@ -60,11 +59,10 @@ const statements = {
   ),
 } as const;
 
-const condition = {
-  title: 'one expression such as "${status === 200}"',
-  type: "string",
-  pattern: "^\\$\\{[\\s\\S]*\\}\\s*$",
-} as const;
+const condition = matching(
+  'one expression such as "${status === 200}"',
+  "^\\$\\{[\\s\\S]*\\}\\s*$",
+);
 export const find = mapping("a mapping with http, or with in and run", {
   ...http,
   http: key(request, "A request for a list or a search. It can use `page`, `offset` or `cursor`."),
@@ -131,7 +129,7 @@ export const eventually = mapping(
       false,
     ),
     ignoredAfter: key(
-      { title: "a list of operations", type: "array", items: text },
+      listOf("a list of operations", text),
       "The operations, such as a deletion, after which the system may acknowledge this call and ignore it.",
     ),
     scope: key(
@@ -176,7 +174,7 @@ export const part = mapping("a request: a mapping with http, tcp, sql or redis",
     "Whether the request writes nothing. Default: `true` for GET, HEAD, a plain SELECT and a read of Redis.",
   ),
 });
-const parts = { title: "a list of requests", type: "array", minItems: 1, items: part } as const;
+const parts = nonEmptyListOf("a list of requests", part);
 const levels = ["serializable", "repeatable-read", "read-committed", "read-uncommitted"];
 
 const operationKeys = {
@@ -243,7 +241,7 @@ export const journeys = {
   title: "a mapping from names to lists of steps",
   type: "object",
   minProperties: 1,
-  additionalProperties: { title: "a list of steps", type: "array", minItems: 1, items: step },
+  additionalProperties: nonEmptyListOf("a list of steps", step),
 } as const;
 
 export const read = mapping(
@@ -273,15 +271,15 @@ export const explore = mapping("a mapping with reads or ignore", {
     "More requests with which `explore` observes the application's state, in addition to the lookups and the read-only operations. A request can use an operation's result by that operation's name, as in `GET /orders/${order}`.",
   ),
   starts: key(
-    { title: "a list of services", type: "array", items: text },
+    listOf("a list of services", text),
     "The services and jobs whose first start `explore` interrupts, such as a migration. It kills each after every write in turn, and the service must then be able to start again.",
   ),
   ignore: key(
-    { title: "a list of fields", type: "array", items: text },
+    listOf("a list of fields", text),
     "The response fields that `explore` does not compare, such as `version` or `owner.lastLogin`.",
   ),
   accept: key(
-    { title: "a list of fields", type: "array", items: text },
+    listOf("a list of fields", text),
     "Differences that are intended after a fault. `state=failed` lets the field `state` become `failed`, and `attempts` lets that field have any value.",
   ),
 });
@@ -307,13 +305,13 @@ const loginRequests = {
 
 export const users = mapping("a mapping with keys such as signUp and login", {
   accounts: key(
-    { title: "a list of accounts", type: "array", minItems: 1, items: texts },
+    nonEmptyListOf("a list of accounts", texts),
     "Existing accounts, which the clients take in turn. Default: each client gets a generated `name`, `email` and `password`.",
   ),
   signUp: key(loginRequests, "The requests that create an account."),
   login: key(loginRequests, "The requests that log a client in."),
   loginPage: key(
-    { title: "a path such as /login", type: "string", pattern: "^/" },
+    matching("a path such as /login", "^/"),
     "The path to which the system redirects a client without a session. Default: the pages of `login`, and paths that end in a word such as `login` or `sign-in`.",
   ),
   loggedOut: key(

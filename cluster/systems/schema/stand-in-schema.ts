@@ -1,38 +1,25 @@
 import {
   boolean,
+  byName,
   integer,
   key,
+  listOf,
   mapping,
-  type Schema,
+  matching,
   text,
 } from "../../../workloads/src/yaml/schema.ts";
 import { texts } from "./request-schemas.ts";
 
-const name = {
-  title: "a name such as payments",
-  type: "string",
-  pattern: "^[A-Za-z][\\w.-]*$",
-} as const;
-
-function byName<const S extends Schema>(title: string, additionalProperties: S) {
-  return {
-    title,
-    type: "object",
-    minProperties: 1,
-    propertyNames: name,
-    additionalProperties,
-  } as const;
-}
+const name = matching("a name such as payments", "^[A-Za-z][\\w.-]*$");
 
 const route = mapping(
   "a route: a mapping with http",
   {
     http: key(
-      {
-        title: "a method and a path without a query, such as POST /charges/{id}/refund",
-        type: "string",
-        pattern: "^[A-Z]+ /[^?$\\s]*$",
-      },
+      matching(
+        "a method and a path without a query, such as POST /charges/{id}/refund",
+        "^[A-Z]+ /[^?$\\s]*$",
+      ),
       "The method and the path. `{name}` matches one segment, which templates see in `params`.",
     ),
     value: key(
@@ -59,16 +46,17 @@ const route = mapping(
 
 export const standInsSchema = byName(
   "a mapping of stand-ins by the name of their service",
+  name,
   mapping(
     "a stand-in: a mapping with routes",
     {
       port: key(integer(1, 60_000), "The port on which the fake service accepts plain HTTP.", 80),
       hosts: key(
-        { title: "a list of host names", type: "array", items: name },
+        listOf("a list of host names", name),
         "More host names by which the application reaches the fake service.",
       ),
       routes: key(
-        byName("a mapping of routes by name", route),
+        byName("a mapping of routes by name", name, route),
         "The routes of the fake service. The first route that matches a request serves that request.",
       ),
     },

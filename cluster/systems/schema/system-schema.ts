@@ -7,7 +7,9 @@ import {
   integer,
   kebabCase,
   key,
+  listOf,
   mapping,
+  matching,
   oneOf,
   rate,
   type Schema,
@@ -111,7 +113,7 @@ const software = {
   ),
   kubernetes: kubernetesSchema,
   ignore: key(
-    { title: "a list of keys and services", type: "array", items: text },
+    listOf("a list of keys and services", text),
     "The Compose keys and services to ignore.",
   ),
   command: key(
@@ -350,11 +352,7 @@ export function systemSchema(
 
 /** One model, or several transaction models for a database that supports them. */
 function modelSchema(models: Iterable<string>) {
-  const modulePath = {
-    title: "a JavaScript module such as ./model.mjs",
-    type: "string",
-    pattern: "\\.[cm]?[jt]s$",
-  } as const;
+  const modulePath = matching("a JavaScript module such as ./model.mjs", "\\.[cm]?[jt]s$");
   const items = oneOf(Object.keys(transactionModels));
   return when(
     { type: "array" },

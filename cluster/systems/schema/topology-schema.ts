@@ -1,10 +1,14 @@
 import { nodesMax } from "../../../workloads/src/reader/registries.ts";
 import {
   boolean,
+  byName,
+  distinctListOf,
   duration,
   integer,
   key,
+  listOf,
   mapping,
+  matching,
   oneOf,
   orFalse,
   type Schema,
@@ -15,18 +19,11 @@ import { labelsSchema, serviceEntrySchema } from "../kubernetes/kubernetes-keys.
 import { membershipKeys } from "./node-schemas.ts";
 
 /** JavaScript would move a numeric name to the front, and so change the order of the nodes. */
-const name = {
-  title: "a name that starts with a lowercase letter and has only letters, digits, - and _",
-  type: "string",
-  pattern: "^[a-z][\\w-]*$",
-} as const;
-const names = {
-  title: "a list of different names",
-  type: "array",
-  minItems: 1,
-  uniqueItems: true,
-  items: text,
-} as const;
+const name = matching(
+  "a name that starts with a lowercase letter and has only letters, digits, - and _",
+  "^[a-z][\\w-]*$",
+);
+const names = distinctListOf("a list of different names", text);
 const needs = {
   title: "majority, all, any or a number of nodes",
   anyOf: [{ enum: ["majority", "all", "any"] }, integer(0, nodesMax)],
@@ -40,7 +37,7 @@ const entry = when({ type: "object" }, serviceEntrySchema, {
 const service = mapping("a mapping with faults, survives or job", {
   faults: key(boolean, "Whether faults may target the service.", true),
   survives: key(
-    { title: "[kill] or []", type: "array", items: oneOf(["kill"]) },
+    listOf("[kill] or []", oneOf(["kill"])),
     "With `[kill]`, the default run may kill the service. With `[]`, it only restarts the service gracefully. Default: `[]` for a data store, otherwise `[kill]`.",
   ),
   job: key(
@@ -48,16 +45,6 @@ const service = mapping("a mapping with faults, survives or job", {
     "Whether the service runs once and exits. Default: `true` if another service waits for its completion, or if its name or command looks like a migration or a setup step.",
   ),
 });
-
-function byName<const S extends Schema>(title: string, value: S) {
-  return {
-    title,
-    type: "object",
-    minProperties: 1,
-    propertyNames: name,
-    additionalProperties: value,
-  } as const;
-}
 
 /** The top-level keys that a role can replace. */
 type Replaced =
@@ -123,10 +110,10 @@ export function topologyKeys<Top extends Record<Replaced, Schema>>(
   top: Top,
   requiredOfRole: readonly string[],
 ) {
-  const zones = byName("a list of zones, or a mapping from zones to their nodes", names);
+  const zones = byName("a list of zones, or a mapping from zones to their nodes", name, names);
   return {
     roles: key(
-      byName("a mapping of roles by name", roleSchema(top, requiredOfRole)),
+      byName("a mapping of roles by name", name, roleSchema(top, requiredOfRole)),
       "The kinds of node by name, instead of `nodes`.",
     ),
     entry: key(

@@ -1,11 +1,12 @@
 import {
+  distinctListOf,
   duration,
   integer,
   kebabCase,
   key,
   mapping,
+  matching,
   oneOf,
-  type Schema,
   text,
   when,
 } from "../yaml/schema.ts";
@@ -24,11 +25,10 @@ export type RawEntry = ValueOf<typeof entry>;
 /** The maximum number of runs. More than this indicates a mistake in `seeds`. */
 export const runsMax = 100_000;
 
-const address = {
-  title: `a URL that begins with https:// or http://, or with \${secret.NAME}`,
-  type: "string",
-  pattern: "^(https?://|\\$\\{secret\\.\\w+\\})",
-} as const;
+const address = matching(
+  `a URL that begins with https:// or http://, or with \${secret.NAME}`,
+  "^(https?://|\\$\\{secret\\.\\w+\\})",
+);
 
 const ping = key(
   address,
@@ -88,7 +88,7 @@ const entry = mapping(
     ),
     duration: key(duration, "The length of the entry's load. Default: the campaign's `duration`."),
     share: key(
-      { title: "a percentage from 1% to 100%", type: "string", pattern: "^(100|[1-9][0-9]?) ?%$" },
+      matching("a percentage from 1% to 100%", "^(100|[1-9][0-9]?) ?%$"),
       "The entry's share of the time for runs. The entries without a share divide the rest.",
     ),
   },
@@ -102,7 +102,7 @@ const nameOf = (what: string) =>
   );
 
 const exclude = key(
-  listOf("cells", {
+  distinctListOf("a list of cells", {
     ...mapping("a mapping with workload, system, schedule, bug or image", {
       workload: nameOf("a workload"),
       system: nameOf("a system"),
@@ -146,11 +146,7 @@ const maxVacuous = {
 
 /** The JSON Schema (draft 7) of a campaign file. It does not restrict the names of workloads and schedules. */
 export function campaignSchema(registries: Registries) {
-  const bug = {
-    title: "none, or the id of a planted bug such as M28",
-    type: "string",
-    pattern: "^(none|[A-Za-z]+[0-9]+)$",
-  } as const;
+  const bug = matching("none, or the id of a planted bug such as M28", "^(none|[A-Za-z]+[0-9]+)$");
   // The schedules next to the campaign are unknown here. Editors offer the 'examples' as completions.
   const schedule = {
     title: "own, the name of a schedule, or the path of its file",
@@ -161,19 +157,19 @@ export function campaignSchema(registries: Registries) {
     name: key(kebabCase, "The name of the campaign, in kebab-case. Use the name of the file."),
     summary: key(text, "A one-sentence description of the campaign."),
     workloads: key(
-      listOf("workloads", when({ type: "object" }, entry, workload)),
+      distinctListOf("a list of workloads", when({ type: "object" }, entry, workload)),
       "The workloads to run. An entry is the name or path of a file, relative to this file, or the name of a built-in workload. `default` is the default run of each system file in `systems`. An entry with settings of its own is a mapping with `file`.",
     ),
     systems: key(
-      listOf("systems", systemNameSchema(registries)),
+      distinctListOf("a list of systems", systemNameSchema(registries)),
       "The names of built-in systems, or the paths of system files. Each workload runs on each system. Default: the workload's system.",
     ),
     schedules: key(
-      listOf("schedules", schedule),
+      distinctListOf("a list of schedules", schedule),
       "Fault schedules, by name or path. Each workload runs with each schedule. `own` is the workload's `nemesis`. Without this key, the default run of a system file also gets `delayed-messages` if the system reports its leader, and `durability` if its `survives` lists `power-loss`. Default: `[own]`.",
     ),
     bugs: key(
-      listOf("planted bugs", bug),
+      distinctListOf("a list of planted bugs", bug),
       "Planted bugs, from `whitewater list bugs`. Each built-in system runs with each bug. `none` is the correct build. Default: `[none]`.",
     ),
     images,
@@ -221,15 +217,5 @@ export function campaignSchema(registries: Registries) {
   return {
     $schema: "http://json-schema.org/draft-07/schema#",
     ...mapping(title, keys, "name", "workloads", "seeds"),
-  } as const;
-}
-
-function listOf<const S extends Schema>(what: string, items: S) {
-  return {
-    title: `a list of ${what}`,
-    type: "array",
-    minItems: 1,
-    uniqueItems: true,
-    items,
   } as const;
 }

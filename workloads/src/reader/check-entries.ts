@@ -10,6 +10,8 @@ import {
   kebabCase,
   key,
   mapping,
+  matching,
+  nonEmptyListOf,
   oneOf,
   rate,
   type Schema,
@@ -24,14 +26,13 @@ import type { Registries } from "./registries.ts";
 export type WrittenCheck = { readonly checker?: string } & CheckSpec["options"];
 
 export const anyPath: Schema = { type: "string", pattern: pathPattern.source };
-const modulePath: Schema = {
-  title: "a JavaScript module such as ./check.mjs (for other languages, use `program`)",
-  type: "string",
-  pattern: "\\.[cm]?[jt]s$",
-};
+const modulePath: Schema = matching(
+  "a JavaScript module such as ./check.mjs (for other languages, use `program`)",
+  "\\.[cm]?[jt]s$",
+);
 const timeout = key(duration, "The time limit of a custom model, checker, program or rule.", "60s");
 const groups = key(
-  { title: "a list of group names", type: "array", minItems: 1, items: kebabCase },
+  nonEmptyListOf("a list of group names", kebabCase),
   "The client groups whose reads it examines. It still sees all writes. Default: all.",
 );
 
@@ -43,7 +44,7 @@ const checkerKeys = {
 };
 const programKeys = {
   program: key(
-    { title: "a command such as python3 invariant.py", type: "string", pattern: "\\S" },
+    matching("a command such as python3 invariant.py", "\\S"),
     "A command that reads the history on standard input and prints a result. It runs without a shell.",
   ),
   cwd: key(

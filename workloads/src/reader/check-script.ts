@@ -4,7 +4,15 @@ import { marks } from "../../../nemesis/effect.ts";
 import type { Fault } from "../../../nemesis/fault.ts";
 import { faultNamed } from "../../../nemesis/known-faults.ts";
 import { type Diagnostic, unexpected } from "../yaml/diagnostic.ts";
-import { type KeySchemas, mapping, oneOf, type Schema, whenTagIs } from "../yaml/schema.ts";
+import {
+  type KeySchemas,
+  listOf,
+  mapping,
+  nonEmptyListOf,
+  oneOf,
+  type Schema,
+  whenTagIs,
+} from "../yaml/schema.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { formatDuration, parseExactMs } from "../yaml/units.ts";
 import { isMapping, type Mapping } from "../yaml/yaml-source.ts";
@@ -82,7 +90,7 @@ function instanceSchema(fault: Fault, nodes: readonly string[]): Schema {
   const names = Object.keys(detail ?? {}).join(", ");
   const title = names === "" ? "an empty mapping" : `a mapping with ${names}`;
   const keys = {
-    targets: { ...listOf("nodes", oneOf(nodes)), minItems: 1 },
+    targets: nonEmptyListOf("a list of nodes", oneOf(nodes)),
     detail: detail ? mapping(title, detail as KeySchemas) : { title: "a mapping", type: "object" },
     effect: effectSchema(nodes),
   };
@@ -95,16 +103,12 @@ function effectSchema(nodes: readonly string[]): Schema {
   const setting = { title: "a mapping with offsetMs and rate", type: "object" };
   const skew = mapping("a mapping with node and setting", { node, setting }, "node", "setting");
   const lists = {
-    nodes: listOf("nodes", node),
-    links: listOf("links", link),
-    clocks: listOf("clocks", skew),
+    nodes: listOf("a list of nodes", node),
+    links: listOf("a list of links", link),
+    clocks: listOf("a list of clocks", skew),
   };
   return mapping(
     "a mapping of the fault's effects",
     mapValues(marks, (kind) => lists[kind]),
   );
-}
-
-function listOf(what: string, items: Schema): Schema {
-  return { title: `a list of ${what}`, type: "array", items };
 }

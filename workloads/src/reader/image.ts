@@ -1,23 +1,18 @@
 import { resolve } from "node:path";
 import type { ImageSource } from "../../../cluster/interfaces/container.ts";
-import { key, mapping, text } from "../yaml/schema.ts";
+import { key, mapping, matching, nonEmptyListOf, text } from "../yaml/schema.ts";
 import type { ValueOf } from "../yaml/schema-value.ts";
 
 /** An image as the user writes it: a name, a folder with a Dockerfile, or packages from Debian or conda-forge. */
 export type ImageConfig = ValueOf<typeof imageSchema>;
 
-const packages = {
-  title: "a list of Debian packages",
-  type: "array",
-  minItems: 1,
-  items: text,
-} as const;
+const packages = nonEmptyListOf("a list of Debian packages", text);
 
 const conda = {
   ...packages,
   title: "a list of conda-forge packages",
   // Anything else could be a flag, a URL or another channel.
-  items: { title: "NAME or NAME=VERSION", type: "string", pattern: "^\\w[\\w.-]*(=[\\w.*]+)?$" },
+  items: matching("NAME or NAME=VERSION", "^\\w[\\w.-]*(=[\\w.*]+)?$"),
 } as const;
 
 export const imageForms = [

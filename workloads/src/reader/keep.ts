@@ -1,4 +1,4 @@
-import { key, mapping } from "../yaml/schema.ts";
+import { key, mapping, matching } from "../yaml/schema.ts";
 import type { ValueOf } from "../yaml/schema-value.ts";
 
 /** Which run folders are kept across campaigns. Failures without a note are always kept. */
@@ -23,15 +23,11 @@ export const keepSchema = {
       "always",
     ),
     valid: key(
-      {
-        title: "a count such as 14 campaigns",
-        type: "string",
-        pattern: "^[1-9][0-9]* campaigns?$",
-      },
+      matching("a count such as 14 campaigns", "^[1-9][0-9]* campaigns?$"),
       "How long the folders of the other runs are kept, such as `14 campaigns`. The count includes the current campaign. Default: forever.",
     ),
     size: key(
-      { title: "a size such as 500MB or 20GB", type: "string", pattern: "^[1-9][0-9]*(MB|GB|TB)$" },
+      matching("a size such as 500MB or 20GB", "^[1-9][0-9]*(MB|GB|TB)$"),
       "The size limit for all campaigns with this name in one folder, such as `20GB`. The oldest of the runs that may expire are deleted first. Default: no limit.",
     ),
   }),

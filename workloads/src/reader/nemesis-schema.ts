@@ -9,6 +9,7 @@ import {
   kebabCase,
   key,
   mapping,
+  matching,
   oneOf,
   type Schema,
   taggedUnion,
@@ -275,7 +276,7 @@ const simulatorTiming = mapping(
     direct: key(boolean, "Whether the evidence came from the state of the simulator."),
     heal: key(oneOf(["step"]), "Present if a script step healed the fault."),
     draws: key(
-      { title: "ranges such as 12-19 40-41", type: "string", pattern: "^[0-9 -]*$" },
+      matching("ranges such as 12-19 40-41", "^[0-9 -]*$"),
       "The positions of the random numbers that its requests used.",
     ),
   },

@@ -1,11 +1,10 @@
-import { integer, key, mapping, oneOf } from "../yaml/schema.ts";
+import { integer, key, mapping, matching, nonEmptyListOf, oneOf } from "../yaml/schema.ts";
 import type { Registries } from "./registries.ts";
 
-const percentage = {
-  title: "a percentage from 0.1% to 99.9%",
-  type: "string",
-  pattern: "^([1-9][0-9]?(\\.[0-9])?|0\\.[1-9])%$",
-} as const;
+const percentage = matching(
+  "a percentage from 0.1% to 99.9%",
+  "^([1-9][0-9]?(\\.[0-9])?|0\\.[1-9])%$",
+);
 const size = "\\d+(\\.\\d+)? ?([kmgKMG]i?[bB]?|[bB])?";
 export const sizeSchema = {
   title: "a size such as 100B or 1kB",
@@ -104,7 +103,7 @@ export function operationSchema({ models }: Registries) {
   const { weight: _, ...shared } = operationKeys;
   const step = mapping("a mapping with f", { f, ...shared, ...stepKeys }, "f");
   const then = key(
-    { title: "a list of steps", type: "array", minItems: 1, items: step },
+    nonEmptyListOf("a list of steps", step),
     "Makes the operation a journey: once it is acknowledged, the same client runs these steps in order. A step has the keys of an operation, except `weight` and `then`. Default: no steps.",
   );
   return mapping("a mapping with f", { f, ...operationKeys, then }, "f");

@@ -38,26 +38,37 @@ export function mapping<const Keys extends KeySchemas, const Required extends st
 
 export const text = { title: "a string", type: "string" } as const;
 export const boolean = { title: "true or false", type: "boolean" } as const;
-export const kebabCase = {
-  title: "a name in kebab-case",
-  type: "string",
-  pattern: "^[a-z0-9]+(-[a-z0-9]+)*$",
-} as const;
-export const duration = {
-  title: "a duration such as 60s, 500ms or 2m",
-  type: "string",
-  pattern: durationPattern,
-} as const;
-export const durationRange = {
-  title: "a duration such as 5s, or a range such as 5s..12s",
-  type: "string",
-  pattern: durationRangePattern,
-} as const;
-export const rate = {
-  title: "a rate such as 400/s",
-  type: "string",
-  pattern: ratePattern,
-} as const;
+export const kebabCase = matching("a name in kebab-case", "^[a-z0-9]+(-[a-z0-9]+)*$");
+export const duration = matching("a duration such as 60s, 500ms or 2m", durationPattern);
+export const durationRange = matching(
+  "a duration such as 5s, or a range such as 5s..12s",
+  durationRangePattern,
+);
+export const rate = matching("a rate such as 400/s", ratePattern);
+
+/** A string that matches a regular expression. */
+export function matching(title: string, pattern: string) {
+  return { title, type: "string", pattern } as const;
+}
+
+export function listOf<const S extends Schema>(title: string, items: S) {
+  return { title, type: "array", items } as const;
+}
+
+export function nonEmptyListOf<const S extends Schema>(title: string, items: S) {
+  return { title, type: "array", minItems: 1, items } as const;
+}
+
+/** A list with at least one item, and no item twice. */
+export function distinctListOf<const S extends Schema>(title: string, items: S) {
+  return { title, type: "array", minItems: 1, uniqueItems: true, items } as const;
+}
+
+/** A mapping with at least one entry, whose keys the user chooses. */
+export function byName<const S extends Schema>(title: string, names: Schema, values: S) {
+  const entries = { propertyNames: names, additionalProperties: values };
+  return { title, type: "object", minProperties: 1, ...entries } as const;
+}
 
 /** Both bounds included. */
 export function integer(minimum: number, maximum: number) {

@@ -6,6 +6,8 @@ import {
   kebabCase,
   key,
   mapping,
+  matching,
+  nonEmptyListOf,
   oneOf,
   rate,
   type Schema,
@@ -13,11 +15,7 @@ import {
 import { positiveRate } from "../../yaml/units.ts";
 import { triggerSchema } from "../trigger.ts";
 
-const percentage = {
-  title: "a whole percentage from 0% to 100%",
-  type: "string",
-  pattern: "^(100|[1-9]?[0-9])%$",
-} as const;
+const percentage = matching("a whole percentage from 0% to 100%", "^(100|[1-9]?[0-9])%$");
 
 const phaseRate = `(0/s|${positiveRate})`;
 export const phaseRatePattern: string = `^${phaseRate}(\\.\\.${phaseRate})?$`;
@@ -150,16 +148,12 @@ export function phasesSchema<const S extends Schema>(operations: S, faults: KeyS
     ),
     operations: key(operations, "The operations of all clients in this phase. Default: their own."),
     rate: key(
-      {
-        title: "a rate such as 400/s, or a ramp such as 50/s..400/s",
-        type: "string",
-        pattern: phaseRatePattern,
-      },
+      matching("a rate such as 400/s, or a ramp such as 50/s..400/s", phaseRatePattern),
       "The total rate in this phase. A range such as `50/s..400/s` changes the rate linearly over the phase. `0/s` pauses the clients. Default: the rate of the workload or of each group.",
     ),
     ...contentionKeys("the group's, or the workload's"),
     groups: key(
-      { title: "a list of group names", type: "array", minItems: 1, items: kebabCase },
+      nonEmptyListOf("a list of group names", kebabCase),
       "The client groups that run in this phase. Default: all.",
     ),
     ...faults,
