@@ -1,6 +1,6 @@
 import { checkers } from "porcupine-ts";
 import { type ConsistencyLevel, models } from "../../workloads/src/models/models.ts";
-import { type Diagnostic, unexpected } from "../../workloads/src/yaml/diagnostic.ts";
+import { type Diagnostic, problemAt, unexpected } from "../../workloads/src/yaml/diagnostic.ts";
 import { builtInModels, writtenOperations } from "./custom-operations.ts";
 import { optionKeys, parseGuarantees } from "./guarantees.ts";
 import type { SystemConfig } from "./system-config.ts";
@@ -10,11 +10,10 @@ export function* checkGuarantees(written: SystemConfig): Generator<Diagnostic> {
   const { consistency, checkOptions } = parseGuarantees(written);
   const [model] = builtInModels(written);
   if (written.amount !== undefined && !builtInModels(written).includes("counter"))
-    yield { path: ["amount"], message: "amount: applies only to the model counter", at: "key" };
+    yield problemAt(["amount"], "applies only to the model counter");
   if (model === undefined) {
-    for (const name of ["consistency", ...optionKeys].filter((key) => key in written)) {
-      yield { path: [name], message: `${name}: applies only to a built-in model`, at: "key" };
-    }
+    for (const name of ["consistency", ...optionKeys].filter((key) => key in written))
+      yield problemAt([name], "applies only to a built-in model");
     return;
   }
   const { promises, read } = models[model];

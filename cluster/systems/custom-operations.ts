@@ -2,7 +2,12 @@ import { models as sequentialModels } from "porcupine-ts";
 import { isReadOnly } from "porcupine-ts/internal";
 import { isPath } from "../../workloads/src/custom-check.ts";
 import { type ModelName, models } from "../../workloads/src/models/models.ts";
-import { type Diagnostic, didYouMean, unexpected } from "../../workloads/src/yaml/diagnostic.ts";
+import {
+  type Diagnostic,
+  didYouMean,
+  problemAt,
+  unexpected,
+} from "../../workloads/src/yaml/diagnostic.ts";
 import { isMapping } from "../../workloads/src/yaml/yaml-source.ts";
 import type { CustomArgument, CustomOperations } from "../interfaces/custom-operations.ts";
 import { whyNotReplayable } from "../interfaces/exploration.ts";
@@ -132,10 +137,8 @@ export function* checkCustomOperations(written: SystemConfig): Generator<Diagnos
       yield { path, message, at: "key" };
     }
   }
-  if (names.every((f) => custom.get(f)?.weight === 0)) {
-    const message = "operations: expected at least one operation with a weight above 0";
-    yield { path: ["operations"], message, at: "key" };
-  }
+  if (names.every((f) => custom.get(f)?.weight === 0))
+    yield problemAt(["operations"], "expected at least one operation with a weight above 0");
 }
 
 function findProblem(

@@ -1,6 +1,6 @@
 import { dirname, resolve } from "node:path";
 import { stringify } from "yaml";
-import type { Diagnostic, Path } from "../../workloads/src/yaml/diagnostic.ts";
+import { type Diagnostic, type Path, problemAt } from "../../workloads/src/yaml/diagnostic.ts";
 import type { Schema } from "../../workloads/src/yaml/schema.ts";
 import { findSchemaProblems } from "../../workloads/src/yaml/schema-problems.ts";
 import {
@@ -281,8 +281,6 @@ function* namedFolders({ deployment, client }: Pick<SystemFile, "deployment" | "
 function* checkLocal(written: SystemConfig): Generator<Diagnostic> {
   if (softwareIn(written).every(([{ local }]) => local === undefined)) return;
   const paths = [["compose"], ["files"], ["setup"], ["admin"], ["restart"], ["client", "image"]];
-  for (const path of paths.filter((path) => has(written, path))) {
-    const message = `${path.join(".")}: needs containers, so it cannot be combined with \`local\``;
-    yield { path, message, at: "key" };
-  }
+  for (const path of paths.filter((path) => has(written, path)))
+    yield problemAt(path, "needs containers, so it cannot be combined with `local`");
 }

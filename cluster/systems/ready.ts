@@ -1,5 +1,10 @@
 import { messageOf } from "porcupine-ts/internal";
-import { type Diagnostic, type Path, unexpected } from "../../workloads/src/yaml/diagnostic.ts";
+import {
+  type Diagnostic,
+  type Path,
+  problemAt,
+  unexpected,
+} from "../../workloads/src/yaml/diagnostic.ts";
 import { parseDurationMs } from "../../workloads/src/yaml/units.ts";
 import type { CommandConfig, NodePlace } from "../interfaces/container.ts";
 import type { Readiness, ReadyProbe } from "../interfaces/ready.ts";
@@ -21,9 +26,7 @@ const kinds = ["command", "http", "sql", "redis", "log"] as const;
 export function* checkReady(written: SystemConfig): Generator<Diagnostic> {
   const { ready, local } = written;
   if (ready === undefined || ready === false) return;
-  const problem = (key: string, text: string): Diagnostic => {
-    return { path: ["ready", key], message: `ready.${key}: ${text}`, at: "key" };
-  };
+  const problem = (key: string, text: string) => problemAt(["ready", key], text);
   const given = kinds.filter((kind) => ready[kind] !== undefined);
   const [kind] = given;
   if (kind === undefined || given.length > 1) {

@@ -1,4 +1,4 @@
-import { type Diagnostic, unexpected } from "../../workloads/src/yaml/diagnostic.ts";
+import { type Diagnostic, problemAt, unexpected } from "../../workloads/src/yaml/diagnostic.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
 import type { SystemConfig } from "./system-config.ts";
 
@@ -55,10 +55,8 @@ export function* checkRunningNodes(written: SystemConfig): Generator<Diagnostic>
     yield { path: [key], message, at: "key" };
   }
   const schemes = new Set(nodes.map((place) => /^https:/i.test(place)));
-  if (schemes.size > 1) {
-    const message = "nodes: all addresses must use the same scheme, got both http and https";
-    yield { path: ["nodes"], message, at: "key" };
-  }
+  if (schemes.size > 1)
+    yield problemAt(["nodes"], "all addresses must use the same scheme, got both http and https");
   const seen = new Set<string>();
   for (const [at, place] of nodes.entries()) {
     const address = readAddress(place, port);

@@ -1,4 +1,9 @@
-import { type Diagnostic, didYouMean, type Path } from "../../workloads/src/yaml/diagnostic.ts";
+import {
+  type Diagnostic,
+  didYouMean,
+  type Path,
+  problemAt,
+} from "../../workloads/src/yaml/diagnostic.ts";
 import { when } from "../../workloads/src/yaml/schema.ts";
 import { findSchemaProblems } from "../../workloads/src/yaml/schema-problems.ts";
 import { throwIfAny } from "../../workloads/src/yaml/workload-error.ts";
@@ -95,10 +100,7 @@ function* checkVariants(
   written: Readonly<Record<string, DimensionConfig>>,
   file: unknown,
 ): Generator<Diagnostic> {
-  const problem = (path: readonly string[], text: string): Diagnostic => {
-    const whole = ["variants", ...path];
-    return { path: whole, message: `${whole.join(".")}: ${text}`, at: "key" };
-  };
+  const problem = (path: Path, text: string) => problemAt(["variants", ...path], text);
   const text = JSON.stringify(file);
   let count = 1;
   for (const [name, values] of Object.entries(written)) {

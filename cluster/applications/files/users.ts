@@ -1,4 +1,4 @@
-import type { Diagnostic, Path } from "../../../workloads/src/yaml/diagnostic.ts";
+import { type Diagnostic, type Path, problemAt } from "../../../workloads/src/yaml/diagnostic.ts";
 import { canBeVariable, variablesIn } from "../../systems/compile-template.ts";
 import { type Context, Converter } from "../../systems/converter.ts";
 import { writtenOperations } from "../../systems/custom-operations.ts";
@@ -26,10 +26,8 @@ export function* checkUsers(written: SystemConfig): Generator<Diagnostic> {
     const message = "users: cannot be combined with `auth`. Move that request to `users.login`";
     yield { path: ["users"], message, at: "key" };
   }
-  if (written.client !== undefined) {
-    const message = "users: applies only to requests. A client program must log in itself";
-    yield { path: ["users"], message, at: "key" };
-  }
+  if (written.client !== undefined)
+    yield problemAt(["users"], "applies only to requests. A client program must log in itself");
   for (const [{ name, value, values = {} }, path] of [
     ...requestsOf(written, "signUp"),
     ...requestsOf(written, "login"),

@@ -1,4 +1,4 @@
-import type { Diagnostic } from "../../../workloads/src/yaml/diagnostic.ts";
+import { type Diagnostic, problemAt } from "../../../workloads/src/yaml/diagnostic.ts";
 import type { SystemConfig } from "../system-config.ts";
 
 /** System file keys that the Compose file defines instead. */
@@ -9,8 +9,7 @@ export function* checkCompose(written: SystemConfig): Generator<Diagnostic> {
   const { compose, nodes, ignore } = written;
   if (compose === undefined) {
     if (ignore === undefined) return;
-    const message = "ignore: applies only to a Compose file, but `compose` is not set";
-    yield { path: ["ignore"], message, at: "key" };
+    yield problemAt(["ignore"], "applies only to a Compose file, but `compose` is not set");
     return;
   }
   if (!Array.isArray(nodes)) {
@@ -27,7 +26,6 @@ export function* checkCompose(written: SystemConfig): Generator<Diagnostic> {
   }
   for (const key of setByServices) {
     if (written[key] === undefined) continue;
-    const message = `${key}: cannot be combined with \`compose\`. Set it in ${compose} instead`;
-    yield { path: [key], message, at: "key" };
+    yield problemAt([key], `cannot be combined with \`compose\`. Set it in ${compose} instead`);
   }
 }

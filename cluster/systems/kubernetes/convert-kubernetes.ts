@@ -1,3 +1,4 @@
+import { problemAt } from "../../../workloads/src/yaml/diagnostic.ts";
 import type { ContainerPlan } from "../../interfaces/container.ts";
 import type { KubernetesPlan, PodRole } from "../../interfaces/kubernetes.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
@@ -6,7 +7,6 @@ import { dataOf } from "../data-directory.ts";
 import { entryServicesOf } from "../roles/convert-topology.ts";
 import { roleFiles } from "../roles/role-files.ts";
 import type { SystemConfig } from "../system-config.ts";
-import { problemAt } from "./kubernetes-keys.ts";
 import type { Kubernetes } from "./read-kubernetes.ts";
 import { labelsIn } from "./workloads.ts";
 

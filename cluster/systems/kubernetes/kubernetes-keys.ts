@@ -1,4 +1,4 @@
-import type { Diagnostic, Path } from "../../../workloads/src/yaml/diagnostic.ts";
+import { type Diagnostic, problemAt } from "../../../workloads/src/yaml/diagnostic.ts";
 import { integer, key, listOf, mapping, text, when } from "../../../workloads/src/yaml/schema.ts";
 import { isMapping, type Mapping, mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
@@ -62,14 +62,6 @@ const unsupported =
     " ",
   );
 const accessKeys = ["context", "kubeconfig", "kubeContext", "namespace"];
-
-export function problemAt(path: Path, text: string): Diagnostic {
-  return {
-    path,
-    message: `${path.filter((step) => typeof step === "string").join(".")}: ${text}`,
-    at: "key",
-  };
-}
 
 /** The keys that need `kubernetes`, and those that it rules out. The file has not been checked against its schema yet. */
 export function* checkKubernetesKeys(file: Mapping): Generator<Diagnostic> {

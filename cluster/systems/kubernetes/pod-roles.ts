@@ -1,8 +1,12 @@
-import { type Diagnostic, type Path, unexpected } from "../../../workloads/src/yaml/diagnostic.ts";
+import {
+  type Diagnostic,
+  type Path,
+  problemAt,
+  unexpected,
+} from "../../../workloads/src/yaml/diagnostic.ts";
 import { hasLabels, type Labels } from "../../interfaces/kubernetes.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import type { EntryService, RoleConfig, SystemConfig } from "../system-config.ts";
-import { problemAt } from "./kubernetes-keys.ts";
 import { behind, labelsIn, type Service, type Workload } from "./workloads.ts";
 
 /** What the manifests contain. */

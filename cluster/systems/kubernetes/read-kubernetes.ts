@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { messageOf } from "porcupine-ts/internal";
-import type { Diagnostic, Path } from "../../../workloads/src/yaml/diagnostic.ts";
+import { type Diagnostic, type Path, problemAt } from "../../../workloads/src/yaml/diagnostic.ts";
 import {
   type Problem,
   throwIfAny,
@@ -17,7 +17,6 @@ import { withAllNodes } from "../roles/role-files.ts";
 import type { KubernetesConfig, SystemConfig } from "../system-config.ts";
 import type { SystemPart } from "../system-file.ts";
 import { secrets } from "../system-secrets.ts";
-import { problemAt } from "./kubernetes-keys.ts";
 import { type ServiceEntry, withPodRoles } from "./pod-roles.ts";
 import { readManifests } from "./read-manifests.ts";
 import { previewChart, previewNamespace, refuseRemoteChart, renderChart } from "./render-chart.ts";

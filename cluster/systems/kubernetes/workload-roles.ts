@@ -1,11 +1,10 @@
 import { nodesMax } from "../../../workloads/src/reader/registries.ts";
-import { type Path, unexpected } from "../../../workloads/src/yaml/diagnostic.ts";
+import { type Path, problemAt, unexpected } from "../../../workloads/src/yaml/diagnostic.ts";
 import { standInLabels } from "../../interfaces/kubernetes.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { replicaNames } from "../compose/application-services.ts";
 import { entryPorts, withServiceRoles } from "../roles/application.ts";
 import type { EntryService, SystemConfig } from "../system-config.ts";
-import { problemAt } from "./kubernetes-keys.ts";
 import { findService, type Inventory, type ServiceEntry } from "./pod-roles.ts";
 import {
   behind,

@@ -1,4 +1,4 @@
-import { type Diagnostic, unexpected } from "../../../workloads/src/yaml/diagnostic.ts";
+import { type Diagnostic, problemAt, unexpected } from "../../../workloads/src/yaml/diagnostic.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import type { Compose } from "../compose/read-compose.ts";
 import type { RoleConfig, SystemConfig } from "../system-config.ts";
@@ -27,10 +27,8 @@ export function* checkApplication(written: SystemConfig): Generator<Diagnostic> 
   const cluster = written.kubernetes
     ? "pods of a cluster in `roles`"
     : "services of a cluster in `nodes`";
-  for (const key of clusterKeys.filter((key) => key in written)) {
-    const message = `${key}: does not apply to an application. Remove it, or list the ${cluster}`;
-    yield { path: [key], message, at: "key" };
-  }
+  for (const key of clusterKeys.filter((key) => key in written))
+    yield problemAt([key], `does not apply to an application. Remove it, or list the ${cluster}`);
   const ports = [...entryPorts(written).values()];
   if (!ports.every((port) => port >= 1 && port <= 65_535))
     yield unexpected(

@@ -1,5 +1,10 @@
 import { nodesMax } from "../../../workloads/src/reader/registries.ts";
-import { type Diagnostic, type Path, unexpected } from "../../../workloads/src/yaml/diagnostic.ts";
+import {
+  type Diagnostic,
+  type Path,
+  problemAt,
+  unexpected,
+} from "../../../workloads/src/yaml/diagnostic.ts";
 import { parseDurationMs } from "../../../workloads/src/yaml/units.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import { checkMembership } from "../membership.ts";
@@ -9,15 +14,11 @@ import { checkApplication, isApplication } from "./application.ts";
 import { nodeNamed } from "./convert-topology.ts";
 import { countOf, type RoleFile, roleFiles, withAllNodes } from "./role-files.ts";
 
-function problem(path: Path, text: string): Diagnostic {
-  return { path, message: `${path.join(".")}: ${text}`, at: "key" };
-}
-
 /** The rules for roles, zones and `needs` that the schema cannot express. */
 export function* checkTopology(written: SystemConfig): Generator<Diagnostic> {
   if (isApplication(written)) return yield* checkApplication(written);
   if (written.services !== undefined)
-    yield problem(["services"], "needs `compose` and `entry`, without `nodes` or `roles`");
+    yield problemAt(["services"], "needs `compose` and `entry`, without `nodes` or `roles`");
   const whole = withAllNodes(written);
   const { roles, entry, needs } = written;
   const shards = written.shards || {};
@@ -28,13 +29,13 @@ export function* checkTopology(written: SystemConfig): Generator<Diagnostic> {
   yield* checkMembership(written);
   yield* checkZones(whole, count);
   if (roles === undefined) {
-    if (entry !== undefined) yield problem(["entry"], "names a role, but `roles` is not set");
+    if (entry !== undefined) yield problemAt(["entry"], "names a role, but `roles` is not set");
     return;
   }
   if (count > nodesMax)
-    yield problem(["roles"], `expected at most ${nodesMax} nodes in total, got ${count}`);
+    yield problemAt(["roles"], `expected at most ${nodesMax} nodes in total, got ${count}`);
   for (const key of ["nodes", "needs", "spares"].filter((key) => key in written))
-    yield problem([key], "cannot be combined with `roles`. Set it in each role instead");
+    yield problemAt([key], "cannot be combined with `roles`. Set it in each role instead");
   const files = roleFiles(written);
   for (const role of files) yield* checkRole(role, files);
   // The list is empty if it had only Services.
@@ -53,29 +54,29 @@ function* checkRole({ name, nodes, own, merged }: RoleFile, all: readonly RoleFi
   if (runningPlaces({ ...merged, nodes: own.nodes }) !== null) {
     const text =
       "expected a number, or services with `compose`. An existing cluster cannot have roles: list the addresses that clients use in the top-level `nodes`";
-    yield problem([...path, "nodes"], text);
+    yield problemAt([...path, "nodes"], text);
   } else if (compose !== undefined && typeof own.nodes === "number") {
     yield unexpected([...path, "nodes"], `a list of services in ${compose}`, own.nodes);
   } else if ((compose ?? image ?? merged.kubernetes) === undefined) {
-    yield problem(path, "has no image. Set `image` in the role or at the top level");
+    yield problemAt(path, "has no image. Set `image` in the role or at the top level");
   }
   for (const [at, service] of (Array.isArray(own.nodes) ? own.nodes : []).entries()) {
     const first = all.find((role) => [role.own.nodes].flat().includes(service))?.name;
     if (first !== name)
       yield { path: [...path, "nodes", at], message: `${service} already has the role ${first}` };
   }
-  if (port === 0 && own.leader) yield problem([...path, "leader"], "needs the role's `port`");
+  if (port === 0 && own.leader) yield problemAt([...path, "leader"], "needs the role's `port`");
   if (port === 0 && ready && ready.http !== undefined && ready.port === undefined)
-    yield problem(
+    yield problemAt(
       path,
       "has no port for ready.http. Set ready.port, or `ready: false` in the role",
     );
   if (local === undefined && all.some((role) => role.own.local !== undefined))
-    yield problem(path, "needs `local`, because another role has it");
+    yield problemAt(path, "needs `local`, because another role has it");
   for (const [version, keys] of Object.entries(versions)) {
     for (const key of ["image", "command", "user"].filter((key) => key in keys && key in own)) {
       const text = `applies to all nodes, but the role ${name} has its own ${key}. Use only the top-level \`${key}\`, or remove this key`;
-      yield problem(["versions", version, key], text);
+      yield problemAt(["versions", version, key], text);
     }
   }
 }
@@ -83,7 +84,7 @@ function* checkRole({ name, nodes, own, merged }: RoleFile, all: readonly RoleFi
 function* checkEntry(entry: SystemConfig["entry"], roles: readonly RoleFile[]) {
   const known = roles.filter(({ merged }) => merged.port > 0).map(({ name }) => name);
   if (known.length === 0) {
-    yield problem(["roles"], "no role has a port for the clients. Set `port` in at least one");
+    yield problemAt(["roles"], "no role has a port for the clients. Set `port` in at least one");
     return;
   }
   for (const [at, name] of [entry ?? []].flat().entries()) {
@@ -98,7 +99,8 @@ function* checkZones(written: SystemConfig, count: number): Generator<Diagnostic
   if (zoneLatency !== undefined) {
     const ms = parseDurationMs(zoneLatency);
     if (ms < 1 || ms > 10_000) yield unexpected(["zoneLatency"], "1ms to 10s", zoneLatency);
-    if (Object.keys(zones).length < 2) yield problem(["zoneLatency"], "needs two or more `zones`");
+    if (Object.keys(zones).length < 2)
+      yield problemAt(["zoneLatency"], "needs two or more `zones`");
   }
   if (Array.isArray(zones)) {
     if (zones.length > count)

@@ -1,6 +1,6 @@
 // The settings that differ between the entries of a campaign, and the cells that it leaves out.
 
-import { type Diagnostic, unexpected } from "../yaml/diagnostic.ts";
+import { type Diagnostic, problemAt, unexpected } from "../yaml/diagnostic.ts";
 import type { RawCampaign, RawEntry } from "./campaign-schema.ts";
 import { type CampaignRun, countOf, entriesOf, seedsOf } from "./expand-matrix.ts";
 
@@ -31,8 +31,7 @@ export function* checkEntries(raw: RawCampaign): Generator<Diagnostic> {
   const rest = entries.find((entry) => entry.share === undefined);
   if (total > 100 || (total === 100 && rest !== undefined)) {
     const problem = total > 100 ? "is more than 100%" : `leaves nothing for ${rest?.file}`;
-    const message = `workloads: the shares add up to ${total}%, which ${problem}`;
-    yield { path: ["workloads"], message, at: "key" };
+    yield problemAt(["workloads"], `the shares add up to ${total}%, which ${problem}`);
   }
 }
 
@@ -77,5 +76,5 @@ export function* checkExclusions(
     }
   }
   if (all.every((cell) => isExcluded(raw, cell)) && exclude.length > 0)
-    yield { path: ["exclude"], message: "exclude: no cell is left", at: "key" };
+    yield problemAt(["exclude"], "no cell is left");
 }

@@ -1,7 +1,7 @@
 import { formatCount } from "../../../cluster/interfaces/utilities/format-count.ts";
 import { defaultClientsMax } from "../groups-and-phases.ts";
 import { operationsMax } from "../workload.ts";
-import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
+import { type Diagnostic, type Path, problemAt, unexpected } from "../yaml/diagnostic.ts";
 import { withDefaults } from "../yaml/schema.ts";
 import { durationIn, durationRangeIn, formatDuration, rateIn } from "../yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
@@ -128,11 +128,7 @@ function* checkTotal(
       : [arrivals, Math.max(arrivalsMax, rateMax * seconds)];
   if (!(count > limit)) return;
   const total = `about ${formatCount(Math.round(count))} operations, but the limit is ${formatCount(limit)}`;
-  yield {
-    path: [key],
-    message: `${key}: the load has ${total}; lower a rate or a duration`,
-    at: "key",
-  };
+  yield problemAt([key], `the load has ${total}; lower a rate or a duration`);
 }
 
 /** Takes the unvalidated value of `nemesis`. */

@@ -1,7 +1,7 @@
 import type { Observation } from "../../../nemesis/fault.ts";
 import { leaderUseOf } from "../../../nemesis/plan/leader-use.ts";
 import { isSubset } from "../../../nemesis/targets/subsets.ts";
-import type { Diagnostic, Path } from "../yaml/diagnostic.ts";
+import { type Diagnostic, type Path, problemAt } from "../yaml/diagnostic.ts";
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 import { sequenceKeys } from "./nemesis-schema.ts";
 
@@ -18,13 +18,13 @@ export function* checkSequential(written: Mapping): Generator<Diagnostic> {
   const isSequential = written["sequential"] === true;
   const isDense = isSequential && written["overlap"] === true;
   if (isDense && !written["episodes"])
-    yield { path: ["overlap"], message: "overlap: with sequential, needs episodes", at: "key" };
+    yield problemAt(["overlap"], "with sequential, needs episodes");
   for (const key of isSequential ? ["swarm", "script"] : []) {
     if ((written[key] ?? false) === false) continue;
-    yield { path: [key], message: `${key}: cannot be combined with sequential`, at: "key" };
+    yield problemAt([key], "cannot be combined with sequential");
   }
   if (!isSequential && written["episodes"] !== undefined)
-    yield { path: ["episodes"], message: "episodes: needs sequential: true", at: "key" };
+    yield problemAt(["episodes"], "needs sequential: true");
   for (const key of ["background", "load"])
     yield* refuseInScript(written, [], key, "only the script of an entry can have this key");
   const faults = listIn(written["faults"]).map(mappingIn);

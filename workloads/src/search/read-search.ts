@@ -3,6 +3,7 @@ import { scheduleAt } from "../reader/load-schedule.ts";
 import { operationsIn } from "../reader/operation-lists.ts";
 import type { Registries } from "../reader/registries.ts";
 import type { Workload } from "../workload.ts";
+import { problemAt } from "../yaml/diagnostic.ts";
 import { WorkloadError } from "../yaml/workload-error.ts";
 import { listIn, type Mapping, mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
 import { besideGroups } from "./beside-groups.ts";
@@ -29,7 +30,7 @@ function drawKeys(
   ...[source, registries, seed, bootLoadMs]: Parameters<typeof withDrawnKeys>
 ): ReturnType<typeof withDrawnKeys> {
   const reject = (key: string, message: string): WorkloadError =>
-    new WorkloadError([source.locate({ path: [key], message: `${key}: ${message}`, at: "key" })]);
+    new WorkloadError([source.locate(problemAt([key], message))]);
   const { search: _, ...given } = mappingIn(source.value);
   const system = registries.systems.get(String(given["system"]));
   if (system?.drawWorkload) return { ...source, value: system.drawWorkload(given, seed) };

@@ -22,6 +22,12 @@ export function unexpected(
   return { path, message: `${key}: ${expectedGot(expected, got)}${didYouMean(got, names)}` };
 }
 
+/** Reports a wrong or misplaced key. The message starts with the keys of its path, as in `ready.port: `. */
+export function problemAt(path: Path, text: string): Diagnostic {
+  const keys = path.filter((step) => typeof step === "string");
+  return { path, message: `${keys.join(".")}: ${text}`, at: "key" };
+}
+
 export function expectedGot(expected: string, got: unknown): string {
   return `expected ${expected}, got ${got === undefined ? "nothing" : formatValue(got)}`;
 }

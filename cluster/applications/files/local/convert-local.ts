@@ -1,10 +1,9 @@
-import { type Path, unexpected } from "../../../../workloads/src/yaml/diagnostic.ts";
+import { type Path, problemAt, unexpected } from "../../../../workloads/src/yaml/diagnostic.ts";
 import type { ContainerPlan } from "../../../interfaces/container.ts";
 import type { LocalApplication, LocalPorts } from "../../../interfaces/local-application.ts";
 import { learnSecret, urlPasswords } from "../../../interfaces/secrets/secrets.ts";
 import { mapValues } from "../../../interfaces/utilities/callbacks.ts";
 import { type Context, Converter } from "../../../systems/converter.ts";
-import { problemAt } from "../../../systems/kubernetes/kubernetes-keys.ts";
 import type { SystemConfig } from "../../../systems/system-config.ts";
 import { secrets } from "../../../systems/system-secrets.ts";
 import { Provider } from "../stand-ins/provider.ts";

@@ -1,7 +1,11 @@
-import { type Diagnostic, unexpected } from "../../../../workloads/src/yaml/diagnostic.ts";
+import {
+  type Diagnostic,
+  problemAt,
+  unexpected,
+} from "../../../../workloads/src/yaml/diagnostic.ts";
 import { isMapping, type Mapping } from "../../../../workloads/src/yaml/yaml-source.ts";
 import { reservedNames } from "../../../interfaces/selector-words.ts";
-import { problemAt, valueAt } from "../../../systems/kubernetes/kubernetes-keys.ts";
+import { valueAt } from "../../../systems/kubernetes/kubernetes-keys.ts";
 
 /** The keys of a local application that other files lack, or have in another form. */
 export type LocalKeys = {

@@ -1,8 +1,11 @@
-import { type Diagnostic, unexpected } from "../../../../workloads/src/yaml/diagnostic.ts";
+import {
+  type Diagnostic,
+  problemAt,
+  unexpected,
+} from "../../../../workloads/src/yaml/diagnostic.ts";
 import { throwIfAny } from "../../../../workloads/src/yaml/workload-error.ts";
 import type { YamlSource } from "../../../../workloads/src/yaml/yaml-source.ts";
 import type { Compose } from "../../../systems/compose/read-compose.ts";
-import { problemAt } from "../../../systems/kubernetes/kubernetes-keys.ts";
 import {
   checkApplication,
   entryPorts,

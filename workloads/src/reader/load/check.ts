@@ -1,6 +1,6 @@
 import { isReadOnly } from "porcupine-ts/internal";
 import { groupRoles } from "../../groups-and-phases.ts";
-import { type Diagnostic, type Path, unexpected } from "../../yaml/diagnostic.ts";
+import { type Diagnostic, type Path, problemAt, unexpected } from "../../yaml/diagnostic.ts";
 import { listIn, type Mapping, mappingIn } from "../../yaml/yaml-source.ts";
 import { checkTrigger } from "../trigger.ts";
 import { phaseDurationMs, phasesDurationMs } from "./convert.ts";
@@ -25,9 +25,8 @@ export function* checkGroupsAndPhases(
     yield* replacedBy(workload, ["fitRate"], `${advice} rates`);
     yield* replacedBy(workload, ["patientClients", "heldLocks", "readers"], `${advice} clients`);
   }
-  if (Number(phasesDurationMs(workload)) > 24 * 3_600_000) {
-    yield { path: ["phases"], message: "phases: expected at most 24h in total", at: "key" };
-  }
+  if (Number(phasesDurationMs(workload)) > 24 * 3_600_000)
+    yield problemAt(["phases"], "expected at most 24h in total");
   for (const [at, group] of groups.entries()) {
     yield* checkGroup(group, ["groups", at], nodes);
     yield* checkGroupOperations(group, ["groups", at], workload, phases);
@@ -67,9 +66,7 @@ function* replacedBy(
   keys: readonly string[],
   advice: string,
 ): Generator<Diagnostic> {
-  for (const key of keys.filter((name) => name in owner)) {
-    yield { path: [key], message: `${key}: ${advice}`, at: "key" };
-  }
+  for (const key of keys.filter((name) => name in owner)) yield problemAt([key], advice);
 }
 
 export function* checkClientsMax(owner: Mapping, path: Path): Generator<Diagnostic> {
