@@ -28,7 +28,7 @@ import { runningPlaces } from "./running-nodes.ts";
 import { convertConnection } from "./statements/connection.ts";
 import { statesIn } from "./states.ts";
 import type { SystemConfig } from "./system-config.ts";
-import type { SystemFile } from "./system-file.ts";
+import type { SystemFile, SystemInputs } from "./system-file.ts";
 import { declaredNames } from "./template-names.ts";
 import { allowForCaches, parseTimeouts, podsStartMs } from "./timeouts.ts";
 
@@ -43,10 +43,7 @@ export function convertSystem(
   written: SystemConfig,
   file: string,
   { compose, kubernetes, local, ...given }: Omit<Context, "topology"> & Sources,
-): Omit<
-  SystemFile,
-  "placeOf" | "text" | "needsFiles" | "sources" | "parts" | "programs" | "variables" | "checks"
-> {
+): Omit<SystemFile, keyof SystemInputs | "checks"> {
   const shape = convertTopology(written);
   const namesAt = (path: Path) => declaredNames(written, path);
   const protocol = written.connection?.protocol;

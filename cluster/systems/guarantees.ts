@@ -5,7 +5,7 @@ import { variablesIn } from "./compile-template.ts";
 import { builtInModels } from "./custom-operations.ts";
 import { runningPlaces } from "./running-nodes.ts";
 import type { SystemConfig } from "./system-config.ts";
-import type { SystemFile } from "./system-file.ts";
+import type { StatedGuarantees } from "./system-file.ts";
 
 /** The keys that become options of the model's checker. */
 export const optionKeys = [
@@ -26,21 +26,7 @@ export function isIsolationLevel(value: unknown): boolean {
   return isolationLevels.some((level) => level === value);
 }
 
-export function parseGuarantees(
-  written: SystemConfig,
-): Pick<
-  SystemFile,
-  | "consistency"
-  | "checkOptions"
-  | "survives"
-  | "maintenance"
-  | "hasFailover"
-  | "hasDurableTerms"
-  | "allowsRestartAll"
-  | "valueBytesMax"
-  | "amount"
-  | "takesMode"
-> {
+export function parseGuarantees(written: SystemConfig): StatedGuarantees {
   const { consistency = "linearizable" } = written;
   const stated = optionKeys.filter((name) => name in written).map((name) => [name, written[name]]);
   const [model] = builtInModels(written);

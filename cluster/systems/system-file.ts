@@ -1,20 +1,15 @@
 import type { ConsistencyLevel } from "../../workloads/src/models/models.ts";
 import type { CheckSpec } from "../../workloads/src/workload.ts";
 import type { Path } from "../../workloads/src/yaml/diagnostic.ts";
-import type { CommandChecks } from "../interfaces/command-checks.ts";
 import type { ContainerPlan } from "../interfaces/container.ts";
-import type { CustomOperations } from "../interfaces/custom-operations.ts";
-import type { Explorable } from "../interfaces/exploration.ts";
 import type { KubernetesPlan } from "../interfaces/kubernetes.ts";
 import type { LocalApplication } from "../interfaces/local-application.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { ReadyProbes } from "../interfaces/ready.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
 import type { Maintenance } from "../interfaces/shape.ts";
-import type { EffectRoute } from "../interfaces/stand-ins.ts";
-import type { States } from "../interfaces/states.ts";
 import { suiteOperation } from "../interfaces/suite.ts";
-import type { UsedEnvironment } from "../interfaces/system.ts";
+import type { System, UsedEnvironment } from "../interfaces/system.ts";
 import type { Timeouts } from "../interfaces/timeouts.ts";
 import type { NamedNodes, Topology } from "../interfaces/topology.ts";
 import type { Dimensions, Variant } from "../interfaces/variants.ts";
@@ -183,12 +178,8 @@ export type SystemPart = {
   readonly isMounted?: true;
 };
 
-/** A parsed system file: how to run an unmodified store and send it requests. */
-export type SystemFile = NamedNodes & {
-  readonly name: string;
-  readonly summary: string;
-  /** Absolute path of the file. */
-  readonly file: string;
+/** Where a system file comes from, and what it needs on this machine. */
+export type SystemInputs = {
   /** The file merged with the files that it extends, as YAML. */
   readonly text: string;
   /** Whether it names other files: a program, a Dockerfile, a configuration. */
@@ -207,21 +198,10 @@ export type SystemFile = NamedNodes & {
   readonly placeOf: (path: Path) => string;
   /** Absent if the file has no `variants`. */
   readonly variants?: { readonly dimensions: Dimensions; readonly chosen: Variant };
-  readonly nodesDefault: number;
-  /** The supported numbers of nodes. */
-  readonly nodeCounts: readonly number[];
-  readonly topology: (nodes: readonly NodeName[]) => Topology;
-  readonly deployment: ContainerPlan | RunningCluster | KubernetesPlan | LocalApplication;
-  /** The default model, used if the workload names none. It is `custom` if the system has no built-in model. */
-  readonly model: string;
-  /** All models that its clients implement, starting with the default. */
-  readonly models: readonly string[];
-  readonly customOperations: CustomOperations;
-  readonly commandChecks?: CommandChecks | undefined;
-  readonly explorable?: Explorable | undefined;
-  readonly effectRoutes?: readonly EffectRoute[] | undefined;
-  /** The checks that the file adds to its default run. */
-  readonly checks: readonly CheckSpec[];
+};
+
+/** What a system file says that its store guarantees and supports. */
+export type StatedGuarantees = Pick<System, "valueBytesMax" | "amount" | "takesMode"> & {
   /** Checker options that the file states, such as `consistency` for transactions and `delivery` for a queue. */
   readonly checkOptions: Readonly<Record<string, string | number | boolean>>;
   /** `linearizable` if the file states an isolation level, which is among `checkOptions`. */
@@ -234,10 +214,27 @@ export type SystemFile = NamedNodes & {
   /** Whether the default schedule may kill all nodes at once. */
   readonly allowsRestartAll: boolean;
   readonly maintenance?: Maintenance | undefined;
-  readonly states?: States;
-  readonly valueBytesMax: number | undefined;
-  readonly amount?: number | undefined;
-  readonly takesMode?: boolean;
+};
+
+/** The fields that `systemFromFile` passes on unchanged. */
+type SharedFields = NamedNodes &
+  Pick<System, "name" | "summary" | "nodesDefault" | "nodeCounts" | "states"> &
+  Pick<System, "customOperations" | "commandChecks" | "explorable" | "effectRoutes">;
+
+/** A parsed system file: how to run an unmodified store and send it requests. */
+export type SystemFile = SharedFields & SystemInputs & StatedGuarantees & SystemSettings;
+
+type SystemSettings = {
+  /** Absolute path of the file. */
+  readonly file: string;
+  readonly topology: (nodes: readonly NodeName[]) => Topology;
+  readonly deployment: ContainerPlan | RunningCluster | KubernetesPlan | LocalApplication;
+  /** The default model, used if the workload names none. It is `custom` if the system has no built-in model. */
+  readonly model: string;
+  /** All models that its clients implement, starting with the default. */
+  readonly models: readonly string[];
+  /** The checks that the file adds to its default run. */
+  readonly checks: readonly CheckSpec[];
   /** The rate of the default run, such as `10/s`. */
   readonly rate?: string | undefined;
   readonly timeouts: Timeouts;
