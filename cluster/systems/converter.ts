@@ -38,6 +38,7 @@ import { addressesOf, runningPlaces } from "./running-nodes.ts";
 import { compileStatement } from "./statements/compile-statement.ts";
 import { defaultProtocol, type ProtocolName } from "./statements/protocol.ts";
 import type {
+  FileConfig,
   OperationConfig,
   ProgramConfig,
   RequestConfig,
@@ -265,10 +266,7 @@ export class Converter {
     };
   }
 
-  file(
-    path: Path,
-    written: string | { readonly from: string; readonly template?: boolean },
-  ): (values: PlaceValues) => Uint8Array {
+  file(path: Path, written: FileConfig): (values: PlaceValues) => Uint8Array {
     const { from, template = false } = typeof written === "string" ? { from: written } : written;
     const bytes = this.read(from, path);
     if (!template) return () => bytes;

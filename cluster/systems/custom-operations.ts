@@ -8,12 +8,11 @@ import {
   problemAt,
   unexpected,
 } from "../../workloads/src/yaml/diagnostic.ts";
-import { isMapping } from "../../workloads/src/yaml/yaml-source.ts";
 import type { CustomArgument, CustomOperations } from "../interfaces/custom-operations.ts";
 import { whyNotReplayable } from "../interfaces/exploration.ts";
 import { mapValues } from "../interfaces/utilities/callbacks.ts";
 import { customKeys } from "./schema/custom-keys.ts";
-import type { OperationConfig, ReadConfig, SystemConfig } from "./system-config.ts";
+import type { ArgumentConfig, OperationConfig, ReadConfig, SystemConfig } from "./system-config.ts";
 
 /** The built-in models of a system file. */
 export function builtInModels({ model = [] }: SystemConfig): ModelName[] {
@@ -67,15 +66,16 @@ export function parseCustomOperations(written: SystemConfig): CustomOperations {
   );
 }
 
-function parseArgument(written: unknown): CustomArgument {
+function parseArgument(written: ArgumentConfig): CustomArgument {
   if (written === "unique" || written === "process") return { kind: written };
   if (typeof written === "string") {
     const [least = 0, most = 0] = written.split("..").map(Number);
     return { kind: "range", least, most };
   }
-  if (!isMapping(written)) return { kind: "choice", choices: [written].flat() };
-  const [f = "", ...path] = String(written["from"]).split(".");
-  return { kind: "earlier", f, path, ...(written["anyUser"] === true && { isOfAnyUser: true }) };
+  if (typeof written !== "object" || !("from" in written))
+    return { kind: "choice", choices: [written].flat() };
+  const [f = "", ...path] = written.from.split(".");
+  return { kind: "earlier", f, path, ...(written.anyUser && { isOfAnyUser: true }) };
 }
 
 /** Outside a log or a feed, names such as `assign`, `subscribe` and `compact` usually mean a write. */

@@ -12,7 +12,6 @@ import type { CheckSpec } from "../../workloads/src/workload.ts";
 import type { Diagnostic, Path } from "../../workloads/src/yaml/diagnostic.ts";
 import { when } from "../../workloads/src/yaml/schema.ts";
 import { findSchemaProblems } from "../../workloads/src/yaml/schema-problems.ts";
-import { mappingIn } from "../../workloads/src/yaml/yaml-source.ts";
 import { isCommandCheck } from "./command-checks.ts";
 import { writtenOperations } from "./custom-operations.ts";
 import type { SystemConfig } from "./system-config.ts";
@@ -36,7 +35,7 @@ export function* checkSystemChecks(
       check,
       writtenOperations(written).map(([f]) => f),
     );
-    for (const [at, { groups }] of check.map(mappingIn).entries()) {
+    for (const [at, { groups }] of check.entries()) {
       const message = "groups: only a workload has client groups, so move this check there";
       if (Array.isArray(groups)) yield { path: ["check", at, "groups"], message, at: "key" };
     }

@@ -38,6 +38,7 @@ export type RoleConfig = NonNullable<Written["roles"]>[string] & {
   readonly nodes: number | readonly string[];
 };
 export type VersionConfig = NonNullable<Written["versions"]>[string];
+export type FileConfig = NonNullable<Written["files"]>[string];
 export type KubernetesConfig = NonNullable<Written["kubernetes"]>;
 export type NeedsConfig = NonNullable<Written["needs"]>;
 export type ProgramConfig = Exclude<NonNullable<Written["client"]>, string>;
@@ -55,6 +56,7 @@ export type EventuallyConfig = ValueOf<typeof requests.eventually>;
 export type FindConfig = ValueOf<typeof requests.find>;
 export type ReadConfig = ValueOf<typeof requests.read>;
 export type LoginConfig = ValueOf<typeof requests.loginRequest>;
+export type ArgumentConfig = NonNullable<OperationConfig["args"]>[string];
 /** An operation, or a step of a journey. */
 export type OperationConfig = PartConfig &
   Partial<ValueOf<typeof requests.step>> & {

@@ -54,7 +54,7 @@ export function convertExplorable(
         ...sentBy(config.as, isProgram ? ["${value}"] : partsOf(config)),
       });
     if (!config.eventually) continue;
-    const { operation: read, key, value } = Object(config.eventually);
+    const { operation: read, key, value } = config.eventually;
     const parts = [...partsOf(config.eventually), read, key, value];
     const ofLookup = [...namesIn(parts), ...(variablesIn(parts).includes("result") ? [f] : [])];
     reads.push({ f, needs: ofLookup, request: "lookup", ...sentBy(viewerName(config), parts) });

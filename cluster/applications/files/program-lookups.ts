@@ -3,14 +3,10 @@ import type { Call, Eventually } from "../../interfaces/custom-operations.ts";
 import { callValues } from "../../systems/clients/http-messages.ts";
 import type { Converter } from "../../systems/converter.ts";
 import { parseCustomOperations } from "../../systems/custom-operations.ts";
-import type { RequestConfig, SystemConfig } from "../../systems/system-config.ts";
+import type { EventuallyConfig, RequestConfig, SystemConfig } from "../../systems/system-config.ts";
 
 /** A request, or a call to a client program. */
-type LookupConfig = RequestConfig & {
-  readonly operation?: string;
-  readonly key?: string;
-  readonly value?: unknown;
-};
+type LookupConfig = RequestConfig & Pick<EventuallyConfig, "operation" | "key" | "value">;
 
 /** A lookup calls an operation if the system has a client program, and only then. */
 export function* checkLookupKind(

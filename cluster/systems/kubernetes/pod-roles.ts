@@ -4,9 +4,11 @@ import {
   problemAt,
   unexpected,
 } from "../../../workloads/src/yaml/diagnostic.ts";
+import type { ValueOf } from "../../../workloads/src/yaml/schema-value.ts";
 import { hasLabels, type Labels } from "../../interfaces/kubernetes.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import type { EntryService, RoleConfig, SystemConfig } from "../system-config.ts";
+import type { serviceEntrySchema } from "./kubernetes-keys.ts";
 import { behind, labelsIn, type Service, type Workload } from "./workloads.ts";
 
 /** What the manifests contain. */
@@ -18,11 +20,7 @@ export type Inventory = {
 };
 
 /** A Service in `entry`, as it is written. */
-export type ServiceEntry = {
-  readonly service: string;
-  readonly port?: number;
-  readonly path: Path;
-};
+export type ServiceEntry = ValueOf<typeof serviceEntrySchema> & { readonly path: Path };
 
 /** Gives each role its number of nodes, and each Service of `entry` its roles. */
 export function withPodRoles(

@@ -1,5 +1,4 @@
 import type { Path } from "../../../workloads/src/yaml/diagnostic.ts";
-import { mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import type { RoleConfig, SystemConfig } from "../system-config.ts";
@@ -51,7 +50,7 @@ export function roleFiles(written: SystemConfig): RoleFile[] {
     const pathOf = (path: Path): Path => {
       const [key = "", entry] = path;
       const isEntry = (key === "env" || key === "files") && entry !== undefined;
-      const isOwn = isEntry ? entry in mappingIn(own[key]) : key in own;
+      const isOwn = isEntry ? entry in (own[key] ?? {}) : key in own;
       return isOwn ? ["roles", name, ...path] : path;
     };
     return { name, nodes, own, merged, pathOf };
