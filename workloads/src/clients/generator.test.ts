@@ -3,7 +3,7 @@ import t from "tap";
 import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import { createRng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { models } from "../models/models.ts";
-import type { KeyChoice, OperationSpec } from "../operation-spec.ts";
+import type { KeysSpec, OperationSpec } from "../operation-spec.ts";
 import type { Workload } from "../workload.ts";
 import { createGenerator, type Generator } from "./generator.ts";
 
@@ -46,7 +46,7 @@ const setting: fc.Arbitrary<Setting> = fc.record({
   seed: fc.nat(),
   keys: fc.record({
     count: fc.integer({ min: 1, max: 9 }),
-    choose: fc.constantFrom<KeyChoice>("uniform", "zipf", "sequential"),
+    choose: fc.constantFrom<KeysSpec["choose"]>("uniform", "zipf", "sequential"),
     rotateAfterOps: fc.integer({ min: 1, max: 20 }),
   }),
 });

@@ -77,7 +77,7 @@ export const operationKeys = {
 } as const;
 
 /** The keys that only a step of `then` has. */
-const stepKeys = {
+export const stepKeys = {
   key: key(
     oneOf(["same", "any"]),
     "`same`: the key of the journey's first operation. `any`: a key that is chosen as usual. Default: `same`.",
