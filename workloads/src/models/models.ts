@@ -14,24 +14,10 @@ import {
   onlyLinearizable,
   returns,
 } from "./model-entry.ts";
-import { type ServiceModelName, serviceModels } from "./service-models.ts";
-import { type TransactionModelName, transactionModels } from "./transaction-models.ts";
+import { serviceModels } from "./service-models.ts";
+import { transactionModels } from "./transaction-models.ts";
 
 export type { ConsistencyLevel, ModelEntry, ModelOperation } from "./model-entry.ts";
-
-export type ModelName =
-  | "versioned-kv"
-  | "kv"
-  | "register"
-  | "cas-register"
-  | "append-list"
-  | "set"
-  | "counter"
-  | "queue"
-  | "mutex"
-  | "fenced-lock"
-  | TransactionModelName
-  | ServiceModelName;
 
 /** Reads may be stale, but a conditional write must replace the version that it names. */
 const conditions: CheckSpec = { checker: "conditional-writes", options: {} };
@@ -39,16 +25,16 @@ const onlyASum = "a sum does not show which clients' increments it includes";
 const noReads = "this guarantee applies to reads, and a queue has none";
 const onlyOneHolder = "a lock must never have two holders";
 
-function linearizable(model: ModelName): readonly CheckSpec[] {
+function linearizable(model: string): readonly CheckSpec[] {
   return [{ checker: "linearizable", options: { model } }];
 }
 
-function convergence(model: ModelName): CheckSpec {
+function convergence(model: string): CheckSpec {
   return { checker: "convergence", options: { model } };
 }
 
 /** Each weak level includes convergence. None lets real time decide which of two writes wins. */
-function everyLevel(model: ModelName, ...others: readonly CheckSpec[]): ModelEntry["promises"] {
+function everyLevel(model: string, ...others: readonly CheckSpec[]): ModelEntry["promises"] {
   const eventual = [...others, convergence(model)];
   const session = [{ checker: "session-guarantees", options: { order: "causal" } }, ...eventual];
   return {
@@ -65,8 +51,7 @@ function addTwice(f: string): ModelEntry["preflight"] {
 
 const noKey = { ErrNoKey: "the key does not exist" };
 
-/** Every model that clients support, by name. The most widely applicable models come first. */
-export const models: Readonly<Record<ModelName, ModelEntry>> = {
+const basicModels = {
   "versioned-kv": {
     chooseWhen:
       "writes are conditional on a version, as in etcd, Consul, ZooKeeper and HTTP with ETags",
@@ -287,9 +272,12 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     ],
     promises: onlyLinearizable(linearizable("fenced-lock"), onlyOneHolder),
   },
-  ...transactionModels,
-  ...serviceModels,
-};
+} satisfies Record<string, ModelEntry>;
+
+const allModels = { ...basicModels, ...transactionModels, ...serviceModels };
+export type ModelName = keyof typeof allModels;
+/** Every model that clients support, by name. The most widely applicable models come first. */
+export const models: Readonly<Record<ModelName, ModelEntry>> = allModels;
 
 /** The checks for a model at a consistency level, or a string that explains why there are none. */
 export function checksFor(

@@ -8,15 +8,6 @@ import { changeFeed } from "./feed-model.ts";
 import { partitionedLog } from "./log-model.ts";
 import { fails, loadOf, type ModelEntry, ok, onlyLinearizable, returns } from "./model-entry.ts";
 
-export type ServiceModelName =
-  | "znodes"
-  | "records"
-  | "partitioned-log"
-  | "change-feed"
-  | "removable-set"
-  | "monotonic"
-  | "semaphore";
-
 const noKey = { ErrNoKey: "the znode does not exist" };
 const conditional = { ErrVersion: "the znode has a different version", ...noKey };
 const read = { given: "", answers: "`{value, version, mzxid, owner}`", refusals: {} };
@@ -26,7 +17,7 @@ const onlyFinal = "only the final state of a set with remove is checked";
 const everywhere = "every replica that a read returns must have all acknowledged records";
 
 /** Services that are not linearizable, but have precise guarantees of a different kind. */
-export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
+export const serviceModels = {
   znodes: {
     summary: "sessions, watches and ephemeral nodes, with totally ordered writes",
     chooseWhen:
@@ -196,7 +187,7 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
       "a semaphore must never have more holders than permits",
     ),
   },
-};
+} satisfies Record<string, ModelEntry>;
 
 /** A result of the model `monotonic`, with 0 for each number. Null is the same as a missing value. */
 function shapeOf(result: unknown): unknown {

@@ -13,8 +13,6 @@ import {
   returns,
 } from "./model-entry.ts";
 
-export type TransactionModelName = "list-append" | "rw-register" | "bank" | "predicate";
-
 const byLevel =
   "transactions are checked against an isolation level, which you set in `consistency`";
 
@@ -28,7 +26,7 @@ function transactionOf(write: string): ModelEntry["operations"] {
 }
 
 /** Models whose operations are transactions. A few short-lived keys make the transactions conflict. */
-export const transactionModels: Readonly<Record<TransactionModelName, ModelEntry>> = {
+export const transactionModels = {
   "list-append": {
     summary: "transactions that read lists and append to them",
     chooseWhen:
@@ -109,7 +107,7 @@ export const transactionModels: Readonly<Record<TransactionModelName, ModelEntry
     preflight: (v) => [ok("insert", v(1)), fails("insert", v(2))],
     promises: checkedBy("predicate"),
   },
-};
+} satisfies Record<string, ModelEntry>;
 
 /** Two writes of a key, with reads before, between and after them. Another key must stay unchanged. */
 function writeTwice(
