@@ -1,12 +1,14 @@
 import { isReadOnly } from "porcupine-ts/internal";
 import type { SearchSpace, Timing } from "../../../cluster/interfaces/search-space.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
+import { serviceModels } from "../models/service-models.ts";
+import type { OperationSpec } from "../operation-spec.ts";
 import type { Mapping } from "../yaml/yaml-source.ts";
 import type { Setting } from "./draw-schedule.ts";
 
 /** What clients can do with a model, and how the result is checked. A search varies the weights and the rate. */
 type Load = {
-  readonly operations: readonly (Mapping & { readonly f: string; readonly weight: number })[];
+  readonly operations: readonly OperationSpec[];
   readonly check: readonly Mapping[];
   /** Most are low. A low rate leaves a bad state alone for longer, and the same faults cost less CPU time. */
   readonly rates: readonly number[];
@@ -82,21 +84,14 @@ const loads: Readonly<Record<string, Load>> = {
     rotateAfterOps: 0,
   },
   znodes: {
-    operations: [
-      ...weighted({ get: 50, "sync-get": 20, watch: 30, create: 10, set: 40, delete: 4 }),
-      ...weighted({ "create-ephemeral": 15, "create-sequential": 6 }),
-      ...weighted({ "move-session": 4, "drop-session": 1 }),
-    ],
+    operations: serviceModels.znodes.load.operations,
     check: [{ checker: "znodes", fresh: "after-sync", expiresWithin: "7s" }],
     rates: [20, 60, 120, 120],
     keys: [2, 5],
     rotateAfterOps: 600,
   },
   records: {
-    operations: [
-      ...weighted({ append: 10, write: 4, read: 2, "read-tail": 4 }),
-      ...weighted({ create: 1, delete: 1, stat: 1 }),
-    ],
+    operations: serviceModels.records.load.operations,
     check: [{ checker: "records" }],
     rates: [15, 30, 30, 60],
     keys: [1, 3, 5],
