@@ -29,7 +29,7 @@ import { convertConnection } from "./statements/connection.ts";
 import { statesIn } from "./states.ts";
 import type { SystemConfig } from "./system-config.ts";
 import type { SystemFile, SystemInputs } from "./system-file.ts";
-import { declaredNames } from "./template-names.ts";
+import { declaredNames, responseFields } from "./template-names.ts";
 import { allowForCaches, parseTimeouts, podsStartMs } from "./timeouts.ts";
 
 type Sources = {
@@ -94,9 +94,7 @@ export function convertSystem(
     tls,
     connection,
     ...patterns,
-    errorIf: errorIf
-      ? convert.text(errorIf.trim(), ["status", "headers", "body"], ["errorIf"])
-      : null,
+    errorIf: errorIf ? convert.text(errorIf.trim(), responseFields, ["errorIf"]) : null,
     leader: leader === undefined || leader.label ? null : convert.leader(leader),
     logIn: convertLogin(written, context),
     ...convertSuite(written, context),

@@ -21,12 +21,14 @@ export const pageNames: readonly string[] = ["page", "offset", "cursor"];
 export const listNames: readonly string[] = [...askNames, ...pageNames];
 /** The names available in `explore.reads`, besides those of the operations. */
 export const readNames: readonly string[] = [...placeNames, "key", "token", "page", "offset"];
+/** The variables that every response adds. */
+export const responseFields: readonly string[] = ["status", "headers", "body"];
 /** The names available when a response is read. */
-export const answerNames: readonly string[] = [...askNames, "status", "headers", "body"];
+export const answerNames: readonly string[] = [...askNames, ...responseFields];
 
 /** What the response to this request adds. Only statements have the last three, so steps may have these names. */
 export function responseNames({ sql, redis }: RequestConfig): string[] {
-  return ["status", "headers", "body", ...((sql ?? redis) ? ["rows", "count", "error"] : [])];
+  return [...responseFields, ...((sql ?? redis) ? ["rows", "count", "error"] : [])];
 }
 
 /** Whether some template gives this name a meaning of its own. */

@@ -1,6 +1,6 @@
 import type { Path } from "../../workloads/src/yaml/diagnostic.ts";
 import { writtenOperations } from "./custom-operations.ts";
-import type { OperationConfig, PartConfig, SystemConfig } from "./system-config.ts";
+import type { OperationConfig, PartConfig, RequestConfig, SystemConfig } from "./system-config.ts";
 
 export type PlacedRequest = readonly [request: PartConfig, path: Path];
 
@@ -25,6 +25,14 @@ export function listsIn(
 
 export function requestsIn(operation: OperationConfig, path: Path): PlacedRequest[] {
   return [...(listsIn(operation, path)?.values() ?? [[[operation, path] as const]])].flat();
+}
+
+/** The values of the keys that decide what a request or a command step sends. */
+export function sentParts(
+  request: RequestConfig & Pick<OperationConfig, "requests" | "env">,
+): unknown[] {
+  const { http, tcp, sql, redis, requests, headers, body, form, env } = request;
+  return [http, tcp, sql, redis, requests, headers, body, form, env];
 }
 
 /** The requests of a file that are in SQL or Redis's protocol. */

@@ -16,7 +16,13 @@ import { type Context, Converter } from "../../systems/converter.ts";
 import { parseCustomOperations, writtenOperations } from "../../systems/custom-operations.ts";
 import { placeValues } from "../../systems/place-values.ts";
 import type { EventuallyConfig, SystemConfig } from "../../systems/system-config.ts";
-import { lookupNames, sessionNames, userNames } from "../../systems/template-names.ts";
+import {
+  lookupNames,
+  responseFields,
+  sessionNames,
+  userNames,
+} from "../../systems/template-names.ts";
+import { sentParts } from "../../systems/written-requests.ts";
 import { explainCondition } from "./explain-condition.ts";
 import {
   type FieldPath,
@@ -30,7 +36,7 @@ import { type LookupScope, lookupScopes, ownerOf } from "./lookup-scopes.ts";
 import { numbersOf, viewerName } from "./named-users.ts";
 import { convertProgramLookup, formatRead } from "./program-lookups.ts";
 
-const names = [...lookupNames, "status", "headers", "body"];
+const names = [...lookupNames, ...responseFields];
 
 /** The custom operations, with the properties that depend on their templates. */
 export function convertCustomOperations(written: SystemConfig, context: Context): CustomOperations {
@@ -39,7 +45,7 @@ export function convertCustomOperations(written: SystemConfig, context: Context)
   const isProgram = written.client !== undefined;
   const hide = createNumberingMask();
   for (const [f, config] of writtenOperations(written)) {
-    const { eventually, http, tcp, sql, redis, requests, headers, body, form, env } = config;
+    const { eventually, requests } = config;
     const parsed = operations.get(f);
     if (parsed === undefined) continue;
     const hasResult =
@@ -72,9 +78,7 @@ export function convertCustomOperations(written: SystemConfig, context: Context)
       const message = `ignoredAfter: ${name} is not an operation with \`eventually\``;
       context.report({ path: [...path, "ignoredAfter"], message, at: "key" });
     }
-    const ignoresKey =
-      !isProgram &&
-      !uses(["key"], [http, tcp, sql, redis, requests, headers, body, form, env, written.headers]);
+    const ignoresKey = !isProgram && !uses(["key"], [...sentParts(config), written.headers]);
     const hasKey = parsed.hasKey && (!ignoresKey || mayNeedKey(f, written));
     const needed = neededResults(f, written, operations);
     const lacks = (call: Call) => firstMissing(needed, callValues(call));

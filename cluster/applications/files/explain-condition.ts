@@ -10,9 +10,9 @@ import { clipped } from "../../interfaces/utilities/output-summary.ts";
 import { plainText } from "../../interfaces/utilities/plain-text.ts";
 import type { Values } from "../../systems/clients/http-messages.ts";
 import { expressionsIn, type Template } from "../../systems/compile-template.ts";
+import { responseFields } from "../../systems/template-names.ts";
 import { pathsOf } from "./expression-paths.ts";
 
-const responseNames = ["status", "headers", "body"];
 const [valuesMax, valueCharsMax] = [6, 200];
 const threw = Symbol();
 
@@ -85,7 +85,7 @@ export function explainCondition(
 }
 
 function responsePaths(node: AnyNode): FalsePart["reads"] {
-  return pathsOf(node).filter(([name = ""]) => responseNames.includes(name));
+  return pathsOf(node).filter(([name = ""]) => responseFields.includes(name));
 }
 
 function oneLine(code: string): string {

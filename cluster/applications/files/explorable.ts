@@ -7,9 +7,9 @@ import {
   writtenOperations,
   writtenReads,
 } from "../../systems/custom-operations.ts";
-import type { RequestConfig, SystemConfig } from "../../systems/system-config.ts";
+import type { SystemConfig } from "../../systems/system-config.ts";
 import { userNames } from "../../systems/template-names.ts";
-import { listsIn } from "../../systems/written-requests.ts";
+import { listsIn, sentParts } from "../../systems/written-requests.ts";
 import { viewerName } from "./named-users.ts";
 import { repeatedSteps } from "./repeated-steps.ts";
 
@@ -34,7 +34,7 @@ export function convertExplorable(
     // A program may use anything that it gets.
     const named = isProgram
       ? [...earlier, ...(hasKey ? ["key"] : [])]
-      : namesIn(partsOf(config)).filter((name) => name === "key" || earlier.includes(name));
+      : namesIn(sentParts(config)).filter((name) => name === "key" || earlier.includes(name));
     const own = [
       ...new Set([
         ...named,
@@ -43,7 +43,7 @@ export function convertExplorable(
     ];
     needs.set(f, own);
     if (!isProgram)
-      sources.set(f, sentBy(config.as, [args, ...partsOf(config), config.in, config.run]).source);
+      sources.set(f, sentBy(config.as, [args, ...sentParts(config), config.in, config.run]).source);
     if (isProgram || config.value !== undefined) withResult.add(f);
     // A snapshot sends one request for each read.
     if (isReadOnly && listsIn(config, []) === null)
@@ -51,11 +51,11 @@ export function convertExplorable(
         f,
         needs: own,
         request: isProgram ? "call" : "operation",
-        ...sentBy(config.as, isProgram ? ["${value}"] : partsOf(config)),
+        ...sentBy(config.as, isProgram ? ["${value}"] : sentParts(config)),
       });
     if (!config.eventually) continue;
     const { operation: read, key, value } = config.eventually;
-    const parts = [...partsOf(config.eventually), read, key, value];
+    const parts = [...sentParts(config.eventually), read, key, value];
     const ofLookup = [...namesIn(parts), ...(variablesIn(parts).includes("result") ? [f] : [])];
     reads.push({ f, needs: ofLookup, request: "lookup", ...sentBy(viewerName(config), parts) });
   }
@@ -80,7 +80,7 @@ export function convertExplorable(
         needs: namesIn(request),
         isPaged: variablesIn(request).some((name) => isPageName(name, operations)),
         isRequired,
-        ...sentBy(request.as, partsOf(request)),
+        ...sentBy(request.as, sentParts(request)),
       });
       return [];
     },
@@ -113,20 +113,6 @@ function usersOf(written: SystemConfig) {
 /** A step with such a name hides the variable. */
 function isPageName(name: string, operations: ReadonlyMap<string, unknown>): boolean {
   return (name === "page" || name === "offset") && !operations.has(name);
-}
-
-function partsOf({
-  http,
-  tcp,
-  sql,
-  redis,
-  requests,
-  headers,
-  body,
-  form,
-  env,
-}: RequestConfig & { env?: unknown; requests?: unknown }): unknown[] {
-  return [http, tcp, sql, redis, requests, headers, body, form, env];
 }
 
 function sentBy(

@@ -10,7 +10,13 @@ import { commandNodes } from "../../systems/command-checks.ts";
 import { variablesIn } from "../../systems/compile-template.ts";
 import { type Context, Converter } from "../../systems/converter.ts";
 import type { FindConfig } from "../../systems/system-config.ts";
-import { answerNames, askNames, listNames, pageNames } from "../../systems/template-names.ts";
+import {
+  answerNames,
+  askNames,
+  listNames,
+  pageNames,
+  responseFields,
+} from "../../systems/template-names.ts";
 
 /** Compiles `eventually.find`. `viewerOf` names whose list a request returns. */
 export function convertFind(
@@ -43,7 +49,7 @@ export function convertFind(
   );
   const [node] = service === undefined ? [] : commandNodes(service, path, context);
   // An expression that selects by the call gives each call its own list.
-  const own = variablesIn(items).filter((name) => !["status", "headers", "body"].includes(name));
+  const own = variablesIn(items).filter((name) => !responseFields.includes(name));
   return {
     ...(node && run && { command: { node, run } }),
     isPaged: variablesIn(asked).some((name) => pageNames.includes(name)),

@@ -9,6 +9,7 @@ import {
   askNames,
   isBuiltInName,
   placeNames,
+  responseFields,
   userNames,
 } from "../../systems/template-names.ts";
 import { statusesIn } from "./expression-paths.ts";
@@ -55,19 +56,13 @@ export function convertLogin(written: SystemConfig, context: Context): Login | n
   /** Grows with each named value. */
   const known = [...placeNames, "user", "cookies"];
   const reading = (source: string | undefined, path: Path) =>
-    source === undefined
-      ? null
-      : convert.text(source.trim(), [...known, "status", "headers", "body"], path);
+    source === undefined ? null : convert.text(source.trim(), [...known, ...responseFields], path);
 
   function convertRequest([one, path]: [LoginConfig, Path]): LoginRequest {
     const isKnown = (name: string): boolean => known.includes(name) || name === "variant";
     const usable = Object.entries(headers).filter(([, text]) => variablesIn(text).every(isKnown));
     const [{ name = "" }, value] = [one, reading(one.value, [...path, "value"])];
-    const others = convert.texts(
-      one.values,
-      [...known, "status", "headers", "body"],
-      [...path, "values"],
-    );
+    const others = convert.texts(one.values, [...known, ...responseFields], [...path, "values"]);
     const request = {
       ...convert.request(one, path, known),
       place: context.placeOf(path),
