@@ -1,22 +1,18 @@
 import { messageOf } from "porcupine-ts/internal";
-import {
-  type Diagnostic,
-  type Path,
-  problemAt,
-  unexpected,
-} from "../../workloads/src/yaml/diagnostic.ts";
+import { type Diagnostic, problemAt, unexpected } from "../../workloads/src/yaml/diagnostic.ts";
 import { parseDurationMs } from "../../workloads/src/yaml/units.ts";
-import type { CommandConfig, NodePlace } from "../interfaces/container.ts";
+import type { NodePlace } from "../interfaces/container.ts";
 import type { Readiness, ReadyProbe } from "../interfaces/ready.ts";
 import { durationText } from "../interfaces/timeouts.ts";
 import { scaled } from "../interfaces/utilities/timeout-scale.ts";
 import { Connections } from "./clients/connections.ts";
 import type { TextOutcome } from "./clients/exchange-text.ts";
 import { fillRequest, isSuccess, responseValues } from "./clients/http-messages.ts";
+import type { Converter } from "./converter.ts";
 import { commandValues, type PlaceValues, requestValues } from "./place-values.ts";
 import { runningPlaces } from "./running-nodes.ts";
 import { readyTimeoutDefault } from "./schema/request-schemas.ts";
-import type { OperationConfig, SystemConfig } from "./system-config.ts";
+import type { SystemConfig } from "./system-config.ts";
 import type { RequestOperation, SystemFile } from "./system-file.ts";
 import { checkLimit } from "./timeouts.ts";
 
@@ -59,18 +55,8 @@ export function* checkReady(written: SystemConfig): Generator<Diagnostic> {
   }
 }
 
-/** Compiles parts of a system file, and reports their mistakes. */
-type Compiler = {
-  operation(written: OperationConfig, path: Path): RequestOperation;
-  commands(
-    sources: Readonly<Record<string, string>>,
-    key: "ready",
-    values: (place: NodePlace) => PlaceValues,
-  ): Readonly<Record<string, CommandConfig<NodePlace>>>;
-};
-
 type Context = Pick<SystemFile, "deployment" | "tls" | "connection" | "placeOf"> & {
-  readonly compile: Compiler;
+  readonly compile: Converter;
   readonly report: (finding: Diagnostic) => void;
 };
 

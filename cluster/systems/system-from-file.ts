@@ -19,7 +19,7 @@ import {
   shapeOf,
   unpromisedFaults,
 } from "./default-workload.ts";
-import type { Answered, FirstCheck, Numbering } from "./preflight/first-check.ts";
+import type { Answered, FirstCheck } from "./preflight/first-check.ts";
 import { operationLimitMs, runPreflight } from "./preflight/run-preflight.ts";
 import { sendSetup } from "./statements/send-setup.ts";
 import { operationsOf, type SystemFile } from "./system-file.ts";
@@ -94,8 +94,12 @@ export function systemFromFile(
       runs.get(env.addresses)?.end();
       runs.delete(env.addresses);
     },
-    runPreflight: (env, nodes, signal, ...more) =>
-      checkSystem({ system, env, nodes, signal, clients: clientsOf(env), ...extrasOf(...more) }),
+    runPreflight: (env, nodes, signal, afterCall, modes = []) => {
+      const onStep: FirstCheck["onStep"] = (_question, _node, invocation, { completion }) =>
+        afterCall?.(invocation, completion);
+      const writes = afterCall && { sendsCustomWrites: true, onStep };
+      return checkSystem({ system, env, nodes, signal, clients: clientsOf(env), modes, ...writes });
+    },
     status: (env, node, timeoutMs, done) => {
       clientsOf(env)
         .status(node, timeoutMs)
@@ -103,15 +107,6 @@ export function systemFromFile(
     },
     order: null,
   };
-}
-
-function extrasOf(
-  afterCall?: Parameters<Required<System>["runPreflight"]>[3],
-  modes: readonly string[] = [],
-) {
-  const onStep: FirstCheck["onStep"] = (_question, _node, invocation, { completion }) =>
-    afterCall?.(invocation, completion);
-  return { modes, ...(afterCall && { sendsCustomWrites: true, onStep }) };
 }
 
 function clientPlaceOf(system: SystemFile, context: ClientContext): ClientPlace {
@@ -193,21 +188,16 @@ function refuseOnWindows({ client, suite, deployment, placeOf }: SystemFile): vo
   throw new InputError(`${placeOf(["client"])}: client: ${problem}. ${advice}`);
 }
 
-/** Runs the preflight check once a system's nodes respond. Each operation uses a new client, unless clients keep consumers. */
-export async function checkSystem(options: {
-  readonly system: SystemFile;
+type CheckOptions = Omit<FirstCheck, "ask" | "isImpatient"> & {
   readonly env: ClientEnv;
-  readonly nodes: readonly NodeName[];
-  readonly signal: AbortSignal;
   /** The clients of a run, whose processes stay alive for the load. Absent: the check starts and ends its own. */
   readonly clients?: RunClients | undefined;
-  readonly onStep?: NonNullable<FirstCheck["onStep"]>;
   /** Gets each new error of a login that is tried again. */
   readonly onLoginError?: (text: string) => void;
-  readonly sendsCustomWrites?: boolean;
-  readonly numbering?: Numbering;
-  readonly modes?: readonly string[];
-}): Promise<void> {
+};
+
+/** Runs the preflight check once a system's nodes respond. Each operation uses a new client, unless clients keep consumers. */
+export async function checkSystem(options: CheckOptions): Promise<void> {
   const { system, env } = options;
   const nodes = system.topology(options.nodes).entry ?? options.nodes;
   refuseOnWindows(system);
