@@ -2,9 +2,7 @@
 
 import { type Diagnostic, problemAt, unexpected } from "../yaml/diagnostic.ts";
 import type { RawCampaign, RawEntry } from "./campaign-schema.ts";
-import { type CampaignRun, countOf, entriesOf, seedsOf } from "./expand-matrix.ts";
-
-type Combination = Omit<CampaignRun, "seed">;
+import { type Combination, countOf, entriesOf, seedsOf } from "./expand-matrix.ts";
 
 /** The seeds of one entry. Its own count starts at the campaign's first seed, so that `--seeds` replays it too. */
 export function seedsOfEntry(raw: RawCampaign, entry: RawEntry | undefined): readonly number[] {

@@ -31,6 +31,9 @@ export type CampaignRun = Setup & {
   readonly seed: number;
 };
 
+/** A cell of the matrix, which runs once for each seed. */
+export type Combination = Omit<CampaignRun, "seed">;
+
 /** Whether the run's entry lists its seeds, so that they stay as they are, and all must run. */
 export function hasListedSeed({ own }: Pick<CampaignRun, "own">): boolean {
   return own?.seeds !== undefined && countOf(own.seeds) === undefined;

@@ -9,6 +9,7 @@ import { checkEntries, checkExclusions, isExcluded, seedsOfEntry } from "./campa
 import { campaignSchema, type RawCampaign, runsMax } from "./campaign-schema.ts";
 import {
   type CampaignRun,
+  type Combination,
   countOf,
   entriesOf,
   type Setup,
@@ -277,14 +278,14 @@ function loadCombinations(
   context: CampaignContext & { readonly file: string },
   source: YamlSource,
   other?: SystemVariant,
-): Omit<CampaignRun, "seed">[] {
+): Combination[] {
   const { registries, onWarning = () => undefined } = context;
   // Deduplicate by text, because a mistake in a workload appears under every schedule.
   const problems = new Map<string, Problem>();
   const bugs = (raw.bugs ?? ["none"]).map((id) => (id === "none" ? null : id.toUpperCase()));
   const images = imagesOf(raw, context);
   const systemNames = new Set(registries.systemFiles?.values());
-  const combinations: Omit<CampaignRun, "seed">[] = [];
+  const combinations: Combination[] = [];
   const warnings = new Set<string>();
   for (const [at, own] of entriesOf(raw).entries()) {
     const { file: name, duration = raw.duration } = own;

@@ -1,6 +1,4 @@
-import type { CampaignRun } from "./expand-matrix.ts";
-
-type Combination = Omit<CampaignRun, "seed">;
+import type { CampaignRun, Combination } from "./expand-matrix.ts";
 
 /** The cells of a matrix, and the variants of its system among which each cell's seeds choose. */
 export type VariantSampler = {

@@ -1,7 +1,7 @@
 import { type Diagnostic, unexpected } from "../yaml/diagnostic.ts";
 import { namesOf } from "./campaign-entries.ts";
 import type { RawCampaign } from "./campaign-schema.ts";
-import { type CampaignRun, entriesOf, seedsOf } from "./expand-matrix.ts";
+import { type CampaignRun, type Combination, entriesOf, seedsOf } from "./expand-matrix.ts";
 
 import { imageName } from "./image.ts";
 
@@ -12,8 +12,6 @@ export type Canary = {
   /** The candidate runs, in order: all its combinations with the first seed, then all with the next seed. */
   readonly runs: readonly CampaignRun[];
 };
-
-type Combination = Omit<CampaignRun, "seed">;
 
 /** The maximum number of attempts for a canary. */
 export const triesMax = 5;
