@@ -9,7 +9,7 @@ import { readExtended } from "../merge-files.ts";
 import { findArchivedSystem } from "./archived-system.ts";
 import { programFiles } from "./program-files.ts";
 import { entriesIn, type SharedFiles } from "./shared-files.ts";
-import { checksFolder } from "./stored-checks.ts";
+import { checksFolder, readMapping } from "./stored-checks.ts";
 
 const jsImport = /\b(?:from|import|require)[ (]*["']((?:@\w[\w.-]*\/)?\w[\w.-]*)["'/]/g;
 /** Skips docstrings, whose words would otherwise be installed as packages. */
@@ -81,10 +81,8 @@ function matchesIn(files: readonly string[], name: RegExp, pattern: RegExp): str
 
 /** Each imported or declared package, at the version that the original of its file would load. */
 function npmPackages(files: readonly string[], originalOf: (file: string) => string): string[] {
-  const readJson = (file: string) =>
-    mappingIn(existsSync(file) && parseYamlSource(file, readFileSync(file, "utf8")).value);
   const packages = files.flatMap((file) => {
-    const declared = mappingIn(readJson(join(dirname(file), "package.json"))["dependencies"]);
+    const declared = mappingIn(readMapping(join(dirname(file), "package.json"))["dependencies"]);
     const imported = matchesIn([file], /\.[cm]?[jt]s$/, jsImport);
     const above = dirname(originalOf(file)).split(sep);
     const folders = above.map((_, at) => join(sep, ...above.slice(0, above.length - at)));
@@ -97,7 +95,7 @@ function npmPackages(files: readonly string[], originalOf: (file: string) => str
       .filter(isPublished)
       .map((name) => {
         const manifests = folders.map((at) => join(at, "node_modules", name, "package.json"));
-        const { version = declared[name] } = readJson(manifests.find(existsSync) ?? "");
+        const { version = declared[name] } = readMapping(manifests.find(existsSync) ?? "");
         return version === undefined ? name : `${name}@${version}`;
       });
   });
