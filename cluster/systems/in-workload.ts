@@ -3,6 +3,7 @@ import {
   isMapping,
   type Mapping,
   mappingIn,
+  withoutKeys,
   type YamlSource,
 } from "../../workloads/src/yaml/yaml-source.ts";
 import { isIsolationLevel, optionKeys } from "./guarantees.ts";
@@ -28,7 +29,7 @@ export function withoutFormerModel(base: Mapping, own: Mapping): Mapping {
       ? ["consistency"]
       : []),
   ];
-  return Object.fromEntries(Object.entries(base).filter(([key]) => !dropped.includes(key)));
+  return withoutKeys(base, dropped);
 }
 
 function hasRequest(written: unknown): boolean {

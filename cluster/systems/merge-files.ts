@@ -7,6 +7,7 @@ import {
   type Mapping,
   mappingIn,
   parseYamlSource,
+  withoutKeys,
   type YamlSource,
 } from "../../workloads/src/yaml/yaml-source.ts";
 import { withoutOtherLoad } from "../applications/files/suite/suite-key.ts";
@@ -75,7 +76,7 @@ function inherit(base: Mapping, own: Mapping): Mapping {
   if (runningPlaces(merged as SystemConfig) !== null) {
     // It can have zones, but the inherited ones describe other nodes.
     const dropped = [...ownNodeKeys, "zones"].filter((key) => !(key in own));
-    return Object.fromEntries(Object.entries(merged).filter(([key]) => !dropped.includes(key)));
+    return withoutKeys(merged, dropped);
   }
   // `data: /path` is short for `data: { path: /path }`, so one form keeps the other part of the other form.
   const forms = [base["data"], own["data"]];
@@ -93,7 +94,7 @@ function withoutReplaced(base: Mapping, own: Mapping): Mapping {
     ...("leader" in own && hasLabel && { leader: false }),
   };
   if (!("roles" in own)) return kept;
-  const { nodes: _nodes, needs: _needs, spares: _spares, roles, ...others }: Mapping = kept;
+  const { roles, ...others } = withoutKeys(kept, ["nodes", "needs", "spares"]);
   const ownRoles = mappingIn(own["roles"]);
   const keptOf = (role: unknown, name: string) =>
     withoutReplaced(mappingIn(role), mappingIn(ownRoles[name]));

@@ -1,6 +1,11 @@
 import { type Diagnostic, problemAt } from "../../../workloads/src/yaml/diagnostic.ts";
 import { integer, key, listOf, mapping, text, when } from "../../../workloads/src/yaml/schema.ts";
-import { isMapping, type Mapping, mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
+import {
+  isMapping,
+  type Mapping,
+  mappingIn,
+  withoutKeys,
+} from "../../../workloads/src/yaml/yaml-source.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 
 const paths = when({ type: "array" }, listOf("a list of paths", text), {
@@ -122,7 +127,7 @@ export function withoutContainers(base: Mapping, own: Mapping): Mapping {
   ];
   const filter = (part: unknown, keeps: (key: string, value: unknown) => boolean): Mapping =>
     Object.fromEntries(Object.entries(mappingIn(part)).filter((entry) => keeps(...entry)));
-  const strip = (part: unknown): Mapping => filter(part, (key) => !dropped.includes(key));
+  const strip = (part: unknown): Mapping => withoutKeys(mappingIn(part), dropped);
   const roles = filter(base["roles"], (name) => name in mappingIn(own["roles"]));
   const kept = {
     ...strip(base),

@@ -166,6 +166,10 @@ export function mappingIn(value: unknown): Mapping {
   return isMapping(value) ? value : {};
 }
 
+export function withoutKeys(mapping: Mapping, keys: readonly string[]): Mapping {
+  return Object.fromEntries(Object.entries(mapping).filter(([key]) => !keys.includes(key)));
+}
+
 /** Returns the value if it is a list, and an empty list otherwise. */
 export function listIn(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : [];

@@ -1,5 +1,5 @@
 import type { Diagnostic } from "../../../../workloads/src/yaml/diagnostic.ts";
-import type { Mapping } from "../../../../workloads/src/yaml/yaml-source.ts";
+import { type Mapping, withoutKeys } from "../../../../workloads/src/yaml/yaml-source.ts";
 import { suiteOperation } from "../../../interfaces/suite.ts";
 import type { Context } from "../../../systems/converter.ts";
 import { isApplication } from "../../../systems/roles/application.ts";
@@ -12,8 +12,7 @@ const clientKeys = "operations journeys client model users auth headers rate".sp
 /** A suite replaces the clients of the file that it extends, and the other way round. */
 export function withoutOtherLoad(base: Mapping, own: Mapping): Mapping {
   const ifClients = "operations" in own || "journeys" in own ? ["load"] : [];
-  const replaced = "load" in own ? clientKeys : ifClients;
-  return Object.fromEntries(Object.entries(base).filter(([name]) => !replaced.includes(name)));
+  return withoutKeys(base, "load" in own ? clientKeys : ifClients);
 }
 
 export function* checkLoad(written: Partial<SystemConfig>): Generator<Diagnostic> {

@@ -2,7 +2,7 @@ import { checkers } from "porcupine-ts";
 import type { Shape } from "../../../../cluster/interfaces/shape.ts";
 import type { Rng } from "../../../../cluster/interfaces/utilities/rng.ts";
 import { isRead, type OperationSpec } from "../../operation-spec.ts";
-import { listIn, type Mapping, mappingIn } from "../../yaml/yaml-source.ts";
+import { listIn, type Mapping, mappingIn, withoutKeys } from "../../yaml/yaml-source.ts";
 
 const usualClients = 10;
 /** Each node keeps an ordinary client, so only these can be patient. */
@@ -21,16 +21,8 @@ export function drawBootLoad(workload: Mapping, shape: Shape, given: Mapping, rn
     (one) => checkers[String(mappingIn(one)["checker"])]?.needsWholeLoad,
   );
   // The default clients suit only the system's own model and checks.
-  if (measuresLoad || "model" in given) {
-    const {
-      patientClients: _,
-      heldLocks: _locks,
-      readers: _readers,
-      pauses: _pauses,
-      ...plain
-    } = workload;
-    return plain;
-  }
+  if (measuresLoad || "model" in given)
+    return withoutKeys(workload, ["patientClients", "heldLocks", "readers", "pauses"]);
   // Without a warm-up, nothing would notice that the system cannot sustain a heavier load.
   if (shape.application || !workload["model"] || !workload["fitRate"]) return workload;
   const nodes = (shape.entry ?? shape.nodes).length;

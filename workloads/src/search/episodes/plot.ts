@@ -1,7 +1,7 @@
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { EpisodeLoad } from "../../../../nemesis/plan/nemesis-spec.ts";
 import { type Entry, inject, type Step } from "../../situations/step.ts";
-import { isMapping } from "../../yaml/yaml-source.ts";
+import { isMapping, withoutKeys } from "../../yaml/yaml-source.ts";
 
 /** An episode as one list of steps, of which the first injects a fault. */
 export type Plot = {
@@ -17,8 +17,7 @@ const keysOfEntry = ["situation", "optional", "shuffle", "unless"];
 
 /** What a step or an entry injects: the fault and its parameters. */
 export function injectionOf(step: Step): Step {
-  const others = [...keysOfCourse, ...keysOfEntry];
-  return Object.fromEntries(Object.entries(step).filter(([key]) => !others.includes(key)));
+  return withoutKeys(step, [...keysOfCourse, ...keysOfEntry]);
 }
 
 export function injectionsIn(steps: readonly Step[]): Step[] {
