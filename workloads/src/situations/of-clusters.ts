@@ -10,6 +10,7 @@ import {
   killTwice,
   lastFault,
   type Situation,
+  withinNeeds,
   withoutDns,
 } from "./situation.ts";
 import { type Entry, inject, isolate, kill, noService, type Part, type Step } from "./step.ts";
@@ -44,10 +45,6 @@ function hinderLeader(shape: Shape, fault: Step): Entry {
 /** A situation that runs if there is time. */
 function optional(situation: string, shape: Shape, ...parts: readonly Part[]): Entry {
   return inject({ situation, optional: true, shuffle: "situations" }, withinNeeds(shape), ...parts);
-}
-
-function withinNeeds({ allowsRestartAll, nodes }: Shape): Part {
-  return !allowsRestartAll && nodes.length > 1 && { unless: "unavailable" };
 }
 
 /** Whether two nodes of one group may be missing at once. The sizes of shards are not known before the run. */

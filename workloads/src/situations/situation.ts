@@ -1,5 +1,5 @@
 import type { Shape } from "../../../cluster/interfaces/shape.ts";
-import { type Entry, inject, kill, noService, type Step } from "./step.ts";
+import { type Entry, inject, kill, noService, type Part, type Step } from "./step.ts";
 
 /** A row of the default run's table. An entry with a `situation` is a claim of its own. */
 export type Situation = {
@@ -15,6 +15,11 @@ export function entriesFor(table: readonly Situation[], shape: Shape): Entry[] {
     .filter(({ applies }) => applies === undefined || applies(shape))
     .flatMap(({ entries }) => entries(shape))
     .filter((entry) => [entry, ...(entry.script ?? [])].every(isPromised));
+}
+
+/** Without `restartAll`, a cluster gets no fault that would leave fewer nodes than it needs. */
+export function withinNeeds({ allowsRestartAll, nodes }: Shape): Part {
+  return !allowsRestartAll && nodes.length > 1 && { unless: "unavailable" };
 }
 
 export function isOnKubernetes({ kubernetes }: Shape): boolean {

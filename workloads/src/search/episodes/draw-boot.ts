@@ -1,6 +1,7 @@
 import type { Shape } from "../../../../cluster/interfaces/shape.ts";
 import { createRng } from "../../../../cluster/interfaces/utilities/rng.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
+import { withinNeeds } from "../../situations/situation.ts";
 import { type Entry, inject } from "../../situations/step.ts";
 import { sizedOperations } from "../../value-size.ts";
 import { durationIn, formatDuration } from "../../yaml/units.ts";
@@ -52,9 +53,8 @@ export function drawBoot(
     ...(damages ? [damagePlot(shape, { ...load, ...keys })] : []),
     ...draw(shape, loadMs, rng.fork("episodes")),
   ];
-  const isLimited = !shape.allowsRestartAll && !shape.application && shape.nodes.length > 1;
   const episodes = plots.map((plot, at) =>
-    inject(entryOf(plot, at + 1), isLimited && { unless: "unavailable" }),
+    inject(entryOf(plot, at + 1), !shape.application && withinNeeds(shape)),
   );
   const endsWithCrash = mustAgreeAfterCrash(shape, base) && rng.fork("ending").chance(1, 2);
   const ending = endsWithCrash

@@ -1,6 +1,7 @@
 import type { Shape } from "../../../../cluster/interfaces/shape.ts";
 import type { Rng } from "../../../../cluster/interfaces/utilities/rng.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
+import { withinNeeds } from "../../situations/situation.ts";
 import { inject, noService, type Step } from "../../situations/step.ts";
 import { formatDuration } from "../../yaml/units.ts";
 import { type Mapping, mappingIn } from "../../yaml/yaml-source.ts";
@@ -41,7 +42,6 @@ export function drawDense(shape: Shape, loadMs: number, rng: Rng): Mapping | und
   const actions = actionsOf(shape);
   const percent = actions.length === 0 ? 0 : rng.pick([0, 20, 40]);
   const gap = rng.pick(gaps);
-  const isLimited = !shape.allowsRestartAll && shape.nodes.length > 1;
   const steps = Array.from({ length: Math.ceil(loadMs / entryMsMin) }, () =>
     rng.chance(percent, 100) ? rng.pick(actions) : [rng.pick(kept.length > 0 ? kept : all)],
   );
@@ -50,7 +50,7 @@ export function drawDense(shape: Shape, loadMs: number, rng: Rng): Mapping | und
     .map(({ for: after = rng.pick(lengths), ...step }, at) =>
       inject(
         entryOf({ steps: [inject(step, noService), { after: String(after) }] }, at + 1),
-        isLimited && { unless: "unavailable" },
+        withinNeeds(shape),
       ),
     );
   const form = { sequential: true, overlap: true, faultLimits: "within" };
