@@ -2,19 +2,17 @@ import { existsSync } from "node:fs";
 import { devNull } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { execa, execaSync } from "execa";
-import { type Mapping, mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
+import { mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { ClusterApis, Manifest } from "../../interfaces/kubernetes.ts";
 import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { readText } from "../../interfaces/utilities/read-text.ts";
+import type { KubernetesConfig } from "../system-config.ts";
 import { isChart, parseManifests } from "./read-manifests.ts";
 
 /** The paths are absolute, so Helm never takes one for a flag, a URL or a chart in a repository. */
-export type Chart = {
-  readonly chart: string;
+export type Chart = Omit<NonNullable<KubernetesConfig["helm"]>, "values"> & {
   readonly values?: readonly string[];
-  readonly set?: Mapping | undefined;
-  readonly release?: string | undefined;
 };
 
 export const previewNamespace = "whitewater";

@@ -1,20 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
-import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
+import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { redactText } from "../../interfaces/secrets/guess-secrets.ts";
 import { raiseTimeout } from "../../interfaces/timeouts.ts";
 import { quotable } from "../../interfaces/utilities/plain-text.ts";
-import type { SystemFile } from "../system-file.ts";
+import type { FirstCheck } from "../preflight/first-check.ts";
 import { Links } from "./links.ts";
 
 const retryMs = 200;
 
-type Options = {
-  readonly system: SystemFile;
-  readonly env: ClientEnv;
-  readonly nodes: readonly NodeName[];
-  readonly signal: AbortSignal;
-};
+type Options = Pick<FirstCheck, "system" | "nodes" | "signal"> & { readonly env: ClientEnv };
 
 /** Sends each statement of `connection.setup` to the nodes in turn, until one accepts it. */
 export async function sendSetup({ system, env, nodes, signal }: Options): Promise<void> {
