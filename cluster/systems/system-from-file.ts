@@ -33,11 +33,8 @@ export function systemFromFile(
   system: SystemFile,
   runs: Map<ClientEnv["addresses"], RunClients> = new Map(),
 ): System {
-  const clientsOf = (env: ClientEnv): RunClients => {
-    const clients = runs.get(env.addresses) ?? new RunClients(system, env);
-    runs.set(env.addresses, clients);
-    return clients;
-  };
+  const clientsOf = (env: ClientEnv): RunClients =>
+    runs.getOrInsertComputed(env.addresses, () => new RunClients(system, env));
   const { customOperations } = system;
   const leaders = Object.values(system.leaders ?? [system.leader]);
   const mayReportLeader = system.client.kind === "program" && system.nodeNames === undefined;

@@ -309,13 +309,11 @@ function placeholders(names: readonly string[], owner = ""): object {
  */
 function createNumberingMask(): Owner["hide"] {
   const known = new Map<string, string>();
-  return (request) => {
-    if (!known.has(request)) {
+  return (request) =>
+    known.getOrInsertComputed(request, () => {
       const text = hideSecrets(request);
-      known.set(request, text === request ? text : `${text} #${known.size + 1}`);
-    }
-    return known.get(request) as string;
-  };
+      return text === request ? text : `${text} #${known.size + 1}`;
+    });
 }
 
 /** Whether any template in `source` needs one of these variables. */

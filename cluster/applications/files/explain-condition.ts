@@ -26,8 +26,7 @@ export function explainCondition(
   const textOf = ({ start, end }: AnyNode) => source.slice(start, end);
 
   function evaluate(code: string, values: Values): unknown {
-    if (!compiled.has(code)) compiled.set(code, compile(`\${${code}}`));
-    const template = compiled.get(code);
+    const template = compiled.getOrInsertComputed(code, () => compile(`\${${code}}`));
     try {
       return template ? template(values) : threw;
     } catch {

@@ -16,8 +16,7 @@ export function repeatedSteps(
     const form = source.replace(/\$\{[^}]*/g, (expression) =>
       expression.replace(/(?<![.\w])\w+/g, (name) => originals.get(name) ?? name),
     );
-    originals.set(f, firstWith.get(form) ?? f);
-    if (!firstWith.has(form)) firstWith.set(form, f);
+    originals.set(f, firstWith.getOrInsert(form, f));
   }
   return new Map([...originals].filter(([f, first]) => !stepsOf(f).includes(first)));
 }

@@ -170,10 +170,7 @@ function limitedAdder(shared: SharedFiles, mebibytesMax: number) {
     if (!addAll(name, own.map(pair))) return false;
     for (const entry of entries) {
       const [folder] = dependencyFolder.exec(entry) ?? [];
-      if (folder === undefined) continue;
-      const group = packages.get(join(name, folder)) ?? [];
-      packages.set(join(name, folder), group);
-      group.push(pair(entry));
+      if (folder !== undefined) packages.getOrInsert(join(name, folder), []).push(pair(entry));
     }
     return true;
   };

@@ -31,7 +31,7 @@ export class Rejections {
     const { f } = invocation;
     this.#servesWrites ||= answered.completion.type === "ok" && !isReadOnly(invocation);
     if (isServed(answered.completion)) this.#unserved.delete(f);
-    else this.#unserved.set(f, [...(this.#unserved.get(f) ?? []), answered]);
+    else this.#unserved.getOrInsert(f, []).push(answered);
   }
 
   /** Throws an `InputError` once an operation has been rejected for a while. `reason` describes those of this round. */

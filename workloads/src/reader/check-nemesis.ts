@@ -96,9 +96,7 @@ function* checkWhen(fault: Mapping, path: Path): Generator<Diagnostic> {
 const stepSchemas = new WeakMap<Fault, Schema>();
 
 function schemaOfStep(fault: Fault): Schema {
-  const schema = stepSchemas.get(fault) ?? stepSchema([fault]);
-  stepSchemas.set(fault, schema);
-  return schema;
+  return stepSchemas.getOrInsertComputed(fault, () => stepSchema([fault]));
 }
 
 /** The script of an entry must end, so it waits only for events that have a time limit. */

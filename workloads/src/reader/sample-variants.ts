@@ -21,9 +21,8 @@ export function sampleVariants(
   const combinations = [...first];
   for (const [at, cell] of [...first, ...others].entries()) {
     if (cell.variant === undefined) continue;
-    const same = cells.get(keyOf(cell)) ?? [];
+    const same = cells.getOrInsert(keyOf(cell), []);
     if (same.length === 0 && at >= first.length) combinations.push(cell);
-    cells.set(keyOf(cell), same);
     same.push(cell);
   }
   for (const [key, all] of cells) {

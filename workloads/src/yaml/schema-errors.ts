@@ -33,7 +33,7 @@ const ajv = new Ajv({
 
 /** Returns all of Ajv's errors for a value. References point into `root`. */
 export function schemaErrors(value: unknown, schema: Schema, root: Schema = schema): ErrorObject[] {
-  const validate = bySchema.get(schema) ?? compile(schema);
+  const validate = bySchema.getOrInsertComputed(schema, compile);
   validate.call(root, value);
   return (validate.errors ?? []).flatMap((error) => {
     if (error.keyword !== "deferred") return [error];
@@ -44,11 +44,9 @@ export function schemaErrors(value: unknown, schema: Schema, root: Schema = sche
 
 function compile(schema: Schema): ValidateFunction {
   const { definitions: _, ...own } = schema;
-  const json = JSON.stringify(own);
-  const validate = byJson.get(json) ?? ajv.compile(deferParts(own) as Schema);
-  byJson.set(json, validate);
-  bySchema.set(schema, validate);
-  return validate;
+  return byJson.getOrInsertComputed(JSON.stringify(own), () =>
+    ajv.compile(deferParts(own) as Schema),
+  );
 }
 
 function resolve(reference: string, root: Schema): Schema {

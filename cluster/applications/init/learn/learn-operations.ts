@@ -123,10 +123,8 @@ function groupUnchecked(
     const reason = outcome
       ? reasons[outcome.action && explored.includes(outcome.action) ? "explored" : outcome.reason]
       : whyUnsent(endpoint);
-    leftOut.set(reason, [
-      ...(leftOut.get(reason) ?? []),
-      `  ${labelOf(endpoint)}${outcome?.detail ? `: ${outcome.detail}` : ""}`,
-    ]);
+    const detail = outcome?.detail ? `: ${outcome.detail}` : "";
+    leftOut.getOrInsert(reason, []).push(`  ${labelOf(endpoint)}${detail}`);
   }
   return [...leftOut].map(([reason, lines]) => [`${reason}: ${lines.length}`, ...lines]);
 }

@@ -18,15 +18,11 @@ const parsed = new WeakMap<Exchange, readonly Place[]>();
 
 /** The fields of a response's JSON or forms. */
 export function placesIn(exchange: Exchange): readonly Place[] {
-  const known = parsed.get(exchange);
-  if (known) return known;
-  const json = parseJsonOr(exchange.text, undefined);
-  const places =
-    json === undefined
-      ? [...fieldValues(exchange.text)].map(([name, value]) => ({ name, value }))
-      : leavesOf(json);
-  parsed.set(exchange, places);
-  return places;
+  return parsed.getOrInsertComputed(exchange, ({ text }) => {
+    const json = parseJsonOr(text, undefined);
+    if (json !== undefined) return leavesOf(json);
+    return [...fieldValues(text)].map(([name, value]) => ({ name, value }));
+  });
 }
 
 /** The fields and headers of a response that have exactly this value. */

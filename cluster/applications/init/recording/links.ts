@@ -92,12 +92,10 @@ export class Links {
   stepOf(exchange: Exchange): { name: string; results: Map<string, string> } {
     const { names, nameOf = stepNameOf } = this.#shared;
     const typed = this.typed.map(({ text }) => identifier(text));
-    const step = this.#steps.get(exchange) ?? {
+    return this.#steps.getOrInsertComputed(exchange, () => ({
       name: freeName(nameOf(exchange, this.#recording, typed), names),
       results: new Map(),
-    };
-    this.#steps.set(exchange, step);
-    return step;
+    }));
   }
 
   /** The expression for a typed value in the step of `user`. */
