@@ -4,6 +4,7 @@ import { parseJsonOr } from "porcupine-ts/internal";
 import { listIn, mappingIn } from "../../../../workloads/src/yaml/yaml-source.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { readText } from "../../../interfaces/utilities/read-text.ts";
+import { textIn } from "../openapi/schema.ts";
 
 type Pair = [name: string, value: string];
 
@@ -128,8 +129,4 @@ function pairsIn(list: unknown): Pair[] {
   return listIn(list)
     .map(mappingIn)
     .map(({ name, value }) => [textIn(name), textIn(value)]);
-}
-
-function textIn(value: unknown): string {
-  return typeof value === "string" ? value : "";
 }
