@@ -1,7 +1,6 @@
-import type { FailureKind } from "porcupine-ts/internal";
 import type { CallFailure } from "../../../interfaces/named-calls.ts";
 
-type Kinds = Readonly<Partial<Record<FailureKind, readonly (string | number)[]>>>;
+type Kinds = Readonly<Partial<Record<CallFailure["kind"], readonly (string | number)[]>>>;
 
 /** PostgreSQL's SQLSTATEs as strings, and the error numbers of MySQL and MariaDB. */
 const sqlKinds: Kinds = {
@@ -41,7 +40,7 @@ export function nameRedisFailure(message = ""): CallFailure {
 /** Uses only the code, because the message of an error may quote a value. */
 function nameFailure(kinds: Kinds, code: string | number | undefined): CallFailure {
   if (code === undefined) return { kind: "error", text: "error" };
-  const known = Object.keys(kinds) as FailureKind[];
+  const known = Object.keys(kinds) as CallFailure["kind"][];
   const kind = known.find((one) => kinds[one]?.includes(code)) ?? "error";
   return { kind, text: `${kind} (${code})` };
 }
