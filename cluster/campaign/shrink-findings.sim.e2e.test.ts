@@ -250,6 +250,6 @@ t.test("a merged campaign keeps what its shards have shrunk", async (t) => {
   );
   t.match(
     readFileSync(join(folder, "report.md"), "utf8"),
-    /stale read \(1 run\): .* Shrunk: It still fails. Kill the leader./,
+    /stale read \(1 run\)\*\*\n(\n- .*)+Shrunk:\*\* It still fails\.\n- 1\\\. Kill the leader\./,
   );
 });
