@@ -270,11 +270,11 @@ t.test("mistakes are refused at their position", async (t) => {
   const kill = "fault: kill, for: 1s";
   const phase = (keys: string): string => `phases: [{ name: a, duration: 5s, ${keys} }]`;
   for (const [text, says] of [
-    [`nemesis: { faults: [{ ${kill}, when: { log: "(" } }] }`, /^w.yaml:10:67: log: Invalid reg/],
-    [`nemesis: { faults: [{ ${kill}, nodes: event-node }] }`, /10:61: nodes: event-node needs a/],
-    [`nemesis: { faults: [{ ${kill}, after: 1s }] }`, /10:54: after: needs a trigger/],
-    [`nemesis: { faults: [{ ${kill}, nodes: [each, n1] }] }`, /10:62: .*got "?each/],
-    [`nemesis: { sequential: true, faults: [{ ${kill}, when: ready }] }`, /10:72: when: cannot/],
+    [`nemesis: { faults: [{ ${kill}, when: { log: "(" } }] }`, /^w.yaml:10:58: log: Invalid reg/],
+    [`nemesis: { faults: [{ ${kill}, nodes: event-node }] }`, /10:52: nodes: event-node needs a/],
+    [`nemesis: { faults: [{ ${kill}, after: 1s }] }`, /10:45: after: needs a trigger/],
+    [`nemesis: { faults: [{ ${kill}, nodes: [each, n1] }] }`, /10:53: .*got "?each/],
+    [`nemesis: { sequential: true, faults: [{ ${kill}, when: ready }] }`, /10:63: when: cannot/],
     [
       "nemesis: { script: [{ fault: kill, nodes: event-node }] }",
       /10:43: .*after a step with until/,
@@ -284,10 +284,10 @@ t.test("mistakes are refused at their position", async (t) => {
       /10:56: nodes: needs/,
     ],
     [phase('script: [{ until: { log: "[" } }]'), /10:60: log: Invalid/],
-    [phase(`faults: [{ ${kill}, nodes: n9 }]`), /10:84: nodes: expected/],
+    [phase(`faults: [{ ${kill}, nodes: n9 }]`), /10:75: nodes: expected/],
     [phase("faults: [{ fault: kill }]"), /10:44: missing key for/],
     [phase("faults: partition"), /10:43: .*partitions/],
-    [`nemesis: { faults: [{ ${kill}, when: { event: [vote, leadr] } }] }`, /10:76: .*mean leader/],
+    [`nemesis: { faults: [{ ${kill}, when: { event: [vote, leadr] } }] }`, /10:67: .*mean leader/],
     ["nemesis: { script: [{ until: { event: preVote } }] }", /10:39: .*mean send preVote\?/],
     [phase("until: { event: votes }"), /10:51: event: .*mean vote\?/],
     [
