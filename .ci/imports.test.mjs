@@ -78,17 +78,14 @@ const doors = {
     "applications/files/command-steps.ts",
     "applications/files/eventually.ts",
     "applications/files/explorable.ts",
-    "applications/files/journeys.ts",
     "applications/files/local/convert-local.ts",
     "applications/files/local/local-keys.ts",
     "applications/files/local/read-local.ts",
     "applications/files/look-up.ts",
-    "applications/files/named-users.ts",
     "applications/files/program-lookups.ts",
     "applications/files/stand-ins/convert-stand-ins.ts",
     "applications/files/suite/open-suite.ts",
     "applications/files/suite/suite-key.ts",
-    "applications/files/users.ts",
   ],
 };
 

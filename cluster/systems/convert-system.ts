@@ -7,10 +7,8 @@ import { convertCustomOperations } from "../applications/files/eventually.ts";
 import { convertExplorable } from "../applications/files/explorable.ts";
 import { convertLocal } from "../applications/files/local/convert-local.ts";
 import type { Local } from "../applications/files/local/read-local.ts";
-import { withSenders } from "../applications/files/named-users.ts";
 import { convertStandIns } from "../applications/files/stand-ins/convert-stand-ins.ts";
 import { convertSuite } from "../applications/files/suite/suite-key.ts";
-import { convertLogin } from "../applications/files/users.ts";
 import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
 import { nodeNames } from "../interfaces/topology.ts";
 import { convertCommandChecks } from "./command-checks.ts";
@@ -20,6 +18,7 @@ import { builtInModels } from "./custom-operations.ts";
 import { parseGuarantees } from "./guarantees.ts";
 import { convertKubernetes } from "./kubernetes/convert-kubernetes.ts";
 import type { Kubernetes } from "./kubernetes/read-kubernetes.ts";
+import { withSenders } from "./named-users.ts";
 import { convertReady } from "./ready.ts";
 import { convertRoles } from "./roles/convert-roles.ts";
 import { convertTopology } from "./roles/convert-topology.ts";
@@ -31,6 +30,7 @@ import type { SystemConfig } from "./system-config.ts";
 import type { SystemFile, SystemInputs } from "./system-file.ts";
 import { declaredNames, responseFields } from "./template-names.ts";
 import { allowForCaches, parseTimeouts, podsStartMs } from "./timeouts.ts";
+import { convertLogin } from "./users.ts";
 
 type Sources = {
   readonly compose: Compose | null;

@@ -11,12 +11,9 @@ import {
   WorkloadError,
 } from "../../workloads/src/yaml/workload-error.ts";
 import { mappingIn, type YamlSource } from "../../workloads/src/yaml/yaml-source.ts";
-import { checkJourneys, withSteps } from "../applications/files/journeys.ts";
 import { checkLocalKeys, isLocalApplication } from "../applications/files/local/local-keys.ts";
 import { type Local, readLocal } from "../applications/files/local/read-local.ts";
-import { checkNamedUsers } from "../applications/files/named-users.ts";
 import { checkLoad } from "../applications/files/suite/suite-key.ts";
-import { checkUsers } from "../applications/files/users.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { readText } from "../interfaces/utilities/read-text.ts";
 import { allVariants, type Variant } from "../interfaces/variants.ts";
@@ -29,10 +26,12 @@ import { convertSystem } from "./convert-system.ts";
 import type { Context } from "./converter.ts";
 import { checkCustomOperations, checkOperationNames } from "./custom-operations.ts";
 import { checkData } from "./data-directory.ts";
+import { checkJourneys, withSteps } from "./journeys.ts";
 import { checkKubernetesKeys } from "./kubernetes/kubernetes-keys.ts";
 import { type Kubernetes, readKubernetes } from "./kubernetes/read-kubernetes.ts";
 import { checkMaintenance } from "./maintenance.ts";
 import { has, readVariant } from "./merge-files.ts";
+import { checkNamedUsers } from "./named-users.ts";
 import { checkReady } from "./ready.ts";
 import { entryPorts, isApplication, withServiceRoles } from "./roles/application.ts";
 import { checkTopology } from "./roles/check-topology.ts";
@@ -46,6 +45,7 @@ import type { RoleConfig, SystemConfig } from "./system-config.ts";
 import type { SystemFile, SystemPart } from "./system-file.ts";
 import { textToKeep } from "./system-secrets.ts";
 import { checkTimeouts } from "./timeouts.ts";
+import { checkUsers } from "./users.ts";
 import { checkVersions } from "./versions.ts";
 import { warnCertificates } from "./warn-certificates.ts";
 

@@ -14,6 +14,14 @@ import { callValues, fillRequest, type Values } from "../../systems/clients/http
 import { type Template, variablesIn } from "../../systems/compile-template.ts";
 import { type Context, Converter } from "../../systems/converter.ts";
 import { parseCustomOperations, writtenOperations } from "../../systems/custom-operations.ts";
+import {
+  type FieldPath,
+  firstMissing,
+  pathsIn,
+  statusesIn,
+  unguardedPaths,
+} from "../../systems/expression-paths.ts";
+import { numbersOf, viewerName } from "../../systems/named-users.ts";
 import { placeValues } from "../../systems/place-values.ts";
 import type { EventuallyConfig, SystemConfig } from "../../systems/system-config.ts";
 import {
@@ -24,16 +32,8 @@ import {
 } from "../../systems/template-names.ts";
 import { sentParts } from "../../systems/written-requests.ts";
 import { explainCondition } from "./explain-condition.ts";
-import {
-  type FieldPath,
-  firstMissing,
-  pathsIn,
-  statusesIn,
-  unguardedPaths,
-} from "./expression-paths.ts";
 import { convertFind, findProblem } from "./find.ts";
 import { type LookupScope, lookupScopes, ownerOf } from "./lookup-scopes.ts";
-import { numbersOf, viewerName } from "./named-users.ts";
 import { convertProgramLookup, formatRead } from "./program-lookups.ts";
 
 const names = [...lookupNames, ...responseFields];

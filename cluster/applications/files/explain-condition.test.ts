@@ -1,7 +1,7 @@
 import t from "tap";
 import { addSecret } from "../../interfaces/secrets/secrets.ts";
+import { firstMissing, pathsIn, unguardedPaths } from "../../systems/expression-paths.ts";
 import { read } from "../../systems/testing/open-lookups.ts";
-import { firstMissing, pathsIn, unguardedPaths } from "./expression-paths.ts";
 
 const body = {
   title: "a",

@@ -10,8 +10,8 @@ import { clipped } from "../../interfaces/utilities/output-summary.ts";
 import { plainText } from "../../interfaces/utilities/plain-text.ts";
 import type { Values } from "../../systems/clients/http-messages.ts";
 import { expressionsIn, type Template } from "../../systems/compile-template.ts";
+import { pathsOf } from "../../systems/expression-paths.ts";
 import { responseFields } from "../../systems/template-names.ts";
-import { pathsOf } from "./expression-paths.ts";
 
 const [valuesMax, valueCharsMax] = [6, 200];
 const threw = Symbol();

@@ -7,10 +7,10 @@ import {
   writtenOperations,
   writtenReads,
 } from "../../systems/custom-operations.ts";
+import { viewerName } from "../../systems/named-users.ts";
 import type { SystemConfig } from "../../systems/system-config.ts";
 import { userNames } from "../../systems/template-names.ts";
 import { listsIn, sentParts } from "../../systems/written-requests.ts";
-import { viewerName } from "./named-users.ts";
 import { repeatedSteps } from "./repeated-steps.ts";
 
 /** Finds what each request needs, and collects the reads of a snapshot. */

@@ -2,9 +2,9 @@ import type { Call, Eventually, Scope } from "../../interfaces/custom-operations
 import { variablesIn } from "../../systems/compile-template.ts";
 import type { Context } from "../../systems/converter.ts";
 import { writtenOperations } from "../../systems/custom-operations.ts";
+import { viewerName } from "../../systems/named-users.ts";
 import type { SystemConfig } from "../../systems/system-config.ts";
 import { sessionNames, userNames } from "../../systems/template-names.ts";
-import { viewerName } from "./named-users.ts";
 
 export type LookupScope = Pick<Eventually, "scope" | "isScopeGuessed" | "isSeenByOther">;
 

@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
-import { numbersOf } from "../../applications/files/named-users.ts";
 import type { Call } from "../../interfaces/custom-operations.ts";
 import { addSecret } from "../../interfaces/secrets/secrets.ts";
 import { mapValues } from "../../interfaces/utilities/callbacks.ts";
+import { numbersOf } from "../named-users.ts";
 import type { Login, RequestOperation } from "../system-file.ts";
 import { type Cookies, createCookies } from "./cookies.ts";
 import { isTrue, responseValues, type Values } from "./http-messages.ts";

@@ -1,5 +1,5 @@
 import t, { type Test } from "tap";
-import { openRun, readKeys, users, WebApplication } from "../../systems/testing/web-application.ts";
+import { openRun, readKeys, users, WebApplication } from "./testing/web-application.ts";
 
 type Doc = { owner: string; title: string; members: string[] };
 

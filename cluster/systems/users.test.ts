@@ -1,12 +1,12 @@
 import { randomUUID } from "node:crypto";
 import t from "tap";
-import { newLine } from "../../../workloads/src/clients/recorder.ts";
-import { InputError } from "../../interfaces/errors.ts";
-import { maskResult } from "../../interfaces/secrets/mask-data.ts";
-import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
-import { createCookies } from "../../systems/clients/cookies.ts";
-import { systemFromFile } from "../../systems/system-from-file.ts";
-import { listen } from "../../systems/testing/etag-store.ts";
+import { newLine } from "../../workloads/src/clients/recorder.ts";
+import { InputError } from "../interfaces/errors.ts";
+import { maskResult } from "../interfaces/secrets/mask-data.ts";
+import { hideSecrets } from "../interfaces/secrets/secrets.ts";
+import { createCookies } from "./clients/cookies.ts";
+import { systemFromFile } from "./system-from-file.ts";
+import { listen } from "./testing/etag-store.ts";
 import {
   openRun,
   type Route,
@@ -15,7 +15,7 @@ import {
   users,
   type Visitor,
   WebApplication,
-} from "../../systems/testing/web-application.ts";
+} from "./testing/web-application.ts";
 
 const post = {
   operations: {

@@ -1,9 +1,9 @@
-import type { Diagnostic, Path } from "../../../workloads/src/yaml/diagnostic.ts";
-import type { YamlSource } from "../../../workloads/src/yaml/yaml-source.ts";
-import { variablesIn } from "../../systems/compile-template.ts";
-import { modelFunctions, writtenOperations } from "../../systems/custom-operations.ts";
-import type { OperationConfig, SystemConfig } from "../../systems/system-config.ts";
-import { isBuiltInName, sessionNames } from "../../systems/template-names.ts";
+import type { Diagnostic, Path } from "../../workloads/src/yaml/diagnostic.ts";
+import type { YamlSource } from "../../workloads/src/yaml/yaml-source.ts";
+import { variablesIn } from "./compile-template.ts";
+import { modelFunctions, writtenOperations } from "./custom-operations.ts";
+import type { OperationConfig, SystemConfig } from "./system-config.ts";
+import { isBuiltInName, sessionNames } from "./template-names.ts";
 
 function stepsIn({ journeys = {} }: SystemConfig) {
   return Object.entries(journeys).flatMap(([journey, steps]) => {

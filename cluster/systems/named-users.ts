@@ -1,12 +1,12 @@
 // The users that `as` names. A call's `user` is always the journey's own, and the client finds the sender from the request.
-import type { Diagnostic, Path } from "../../../workloads/src/yaml/diagnostic.ts";
-import type { Call } from "../../interfaces/custom-operations.ts";
-import { mapValues } from "../../interfaces/utilities/callbacks.ts";
-import { canBeVariable, variablesIn } from "../../systems/compile-template.ts";
-import { writtenOperations, writtenReads } from "../../systems/custom-operations.ts";
-import type { OperationConfig, SystemConfig } from "../../systems/system-config.ts";
-import type { SystemClient } from "../../systems/system-file.ts";
-import { isBuiltInName, pageNames, sessionNames, userNames } from "../../systems/template-names.ts";
+import type { Diagnostic, Path } from "../../workloads/src/yaml/diagnostic.ts";
+import type { Call } from "../interfaces/custom-operations.ts";
+import { mapValues } from "../interfaces/utilities/callbacks.ts";
+import { canBeVariable, variablesIn } from "./compile-template.ts";
+import { writtenOperations, writtenReads } from "./custom-operations.ts";
+import type { OperationConfig, SystemConfig } from "./system-config.ts";
+import type { SystemClient } from "./system-file.ts";
+import { isBuiltInName, pageNames, sessionNames, userNames } from "./template-names.ts";
 
 /** No client or control has a number this high. A trial gives the numbers of its named users itself. */
 const stride = 1_000_000;

@@ -3,13 +3,13 @@ import { join } from "node:path";
 import type { Op } from "porcupine-ts";
 import { exchangesIn } from "porcupine-ts/internal";
 import t, { type Test } from "tap";
-import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
-import { groupBy } from "../../../reports/group-by.ts";
-import { runLastWrites } from "../../../workloads/src/clients/last-writes.ts";
-import { newLine } from "../../../workloads/src/clients/recorder.ts";
-import { serveEach } from "../../../workloads/src/clients/serve-each.ts";
-import { openJournalFile } from "../../run/lifecycle/saved/journal-file.ts";
-import { openRun, readKeys, WebApplication } from "../../systems/testing/web-application.ts";
+import { Interpreter } from "../../nemesis/actor/interpreter.ts";
+import { groupBy } from "../../reports/group-by.ts";
+import { runLastWrites } from "../../workloads/src/clients/last-writes.ts";
+import { newLine } from "../../workloads/src/clients/recorder.ts";
+import { serveEach } from "../../workloads/src/clients/serve-each.ts";
+import { openJournalFile } from "../run/lifecycle/saved/journal-file.ts";
+import { openRun, readKeys, WebApplication } from "./testing/web-application.ts";
 
 const buy = [
   {

@@ -1,9 +1,10 @@
-import { type Diagnostic, type Path, problemAt } from "../../../workloads/src/yaml/diagnostic.ts";
-import { canBeVariable, variablesIn } from "../../systems/compile-template.ts";
-import { type Context, Converter } from "../../systems/converter.ts";
-import { writtenOperations } from "../../systems/custom-operations.ts";
-import type { LoginConfig, SystemConfig } from "../../systems/system-config.ts";
-import type { Login, LoginRequest } from "../../systems/system-file.ts";
+import { type Diagnostic, type Path, problemAt } from "../../workloads/src/yaml/diagnostic.ts";
+import { canBeVariable, variablesIn } from "./compile-template.ts";
+import { type Context, Converter } from "./converter.ts";
+import { writtenOperations } from "./custom-operations.ts";
+import { statusesIn } from "./expression-paths.ts";
+import type { LoginConfig, SystemConfig } from "./system-config.ts";
+import type { Login, LoginRequest } from "./system-file.ts";
 import {
   answerNames,
   askNames,
@@ -11,8 +12,7 @@ import {
   placeNames,
   responseFields,
   userNames,
-} from "../../systems/template-names.ts";
-import { statusesIn } from "./expression-paths.ts";
+} from "./template-names.ts";
 
 function requestsOf({ users }: SystemConfig, key: "signUp" | "login"): [LoginConfig, Path][] {
   const written = users?.[key] ?? [];

@@ -1,7 +1,7 @@
 // What the expressions of a template read, from their syntax trees.
 import type { AnyNode } from "acorn";
-import { childrenOf } from "../../../workloads/src/yaml/expressions.ts";
-import { expressionsIn } from "../../systems/compile-template.ts";
+import { childrenOf } from "../../workloads/src/yaml/expressions.ts";
+import { expressionsIn } from "./compile-template.ts";
 
 /** A variable and its fields, such as `["body", "title"]`. The first is empty if the fields belong to a computed value. */
 export type FieldPath = readonly string[];
