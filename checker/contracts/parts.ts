@@ -29,7 +29,7 @@ export function withParts(
 }
 
 /** The end of a summary, for readers who have no claims. Empty unless a `valid` result has a part without witnesses. */
-export function caveatsOf({ verdict, parts = [], witnesses = {} }: CheckResult): string {
+function caveatsOf({ verdict, parts = [], witnesses = {} }: CheckResult): string {
   const open = verdict === "valid" ? parts.filter(({ name }) => !witnesses[name]) : [];
   return [...new Set(open.map(({ lacking }) => `; ${lacking}`))].join("");
 }

@@ -2,6 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import t from "tap";
+import { toStoredName } from "../../nemesis/stored-names.ts";
 import { commands } from "./command-table.ts";
 import { callCli } from "./testing/call-cli.ts";
 
@@ -172,7 +173,7 @@ t.test("--json lists are exactly one value", async (t) => {
   const names = JSON.parse(faults.stdout).map(({ name }: { name: string }) => name);
   const folder = new URL("../../nemesis/faults/", import.meta.url);
   const files = readdirSync(folder).filter((file) => /^[a-z-]+\.ts$/.test(file));
-  t.same(names, files.map((file) => file.replace(".ts", "")).sort());
+  t.same(names, files.map((file) => toStoredName(file.replace(".ts", ""))).sort());
 });
 
 t.test("list bugs groups the bugs, and --json keeps its fields", async (t) => {

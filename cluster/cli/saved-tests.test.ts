@@ -69,5 +69,5 @@ t.test("the error for a test in another encoding names its file", async (t) => {
   const [folder = ""] = testsOf(t, "a");
   writeFileSync(join(folder, "old.yaml"), Buffer.from("finding: d\u00e9j\u00e0", "latin1"));
   const tested = runSavedTests([folder], { driver: "auto" }, async () => explored("held"));
-  await t.rejects(tested, /old\.yaml: line 1, column 11: expected UTF-8/);
+  await t.rejects(tested, /old\.yaml: the text is not valid UTF-8/);
 });

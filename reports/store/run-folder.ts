@@ -110,6 +110,7 @@ export async function writeReport(
   if (diagnosis !== null && originalOf(runDir) !== resolve(runDir))
     files.result = { ...files.result, repeat: storedRunCommand(diagnosis) };
   const updated = files.result;
+  files.result = { ...updated, repeat: currentCommand(updated.repeat) };
   // Only the page and the exports name the other cluster. `result.json` keeps the one that the run used.
   if (target?.access && target.access.context !== updated.access?.context) {
     const place = { launcher: launcher(), runDir: relative(".", runDir), ...target };
@@ -214,7 +215,7 @@ export async function readResult(folder: string): Promise<RunResult> {
   }
   const wrong = schemaError(result);
   if (wrong !== null) throw notARun(folder, `its ${wrong} (reports/result.schema.json)`);
-  return { ...(result as unknown as RunResult), repeat: currentCommand(String(result["repeat"])) };
+  return result as unknown as RunResult;
 }
 
 async function whatItIs(folder: string): Promise<string> {

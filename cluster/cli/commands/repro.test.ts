@@ -37,7 +37,8 @@ t.test("a simulated failure is exact only if it gives the stored history", async
   const result = JSON.parse(readFileSync("moved/result.json", "utf8"));
   writeFileSync("moved/result.json", JSON.stringify({ ...result, driver: "process" }));
   // A shrunk run names the user's system file by a relative path.
-  writeFileSync("moved/workload.yaml", "system: ../store.yaml\n", { flag: "a" });
+  const workload = readFileSync("moved/workload.yaml", "utf8");
+  writeFileSync("moved/workload.yaml", workload.replace(/^system: .*/m, "system: ../store.yaml"));
   const current = await callCli("repro", "moved", "--current", "--runs", "1");
   t.match(current.stderr, /cannot find the run's system file \S+store\.yaml/);
   writeFileSync("moved/result.json", JSON.stringify({ ...result, verdict: "valid" }));

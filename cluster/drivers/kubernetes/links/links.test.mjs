@@ -85,7 +85,7 @@ t.test("proxies follow replaced pods, and keep their Services and aims", async (
       told[`${ip} ${kind}`] = args;
       if (kind === "runProxy" || (kind === "firstCall" && app === "db"))
         await new Promise(() => {});
-      return { calls: [{ ip, name: "", text: "" }], dropped: 0, opaque: [] };
+      return { calls: [{ ip, name: "", text: "", targets: [] }], dropped: 0, opaque: [] };
     }
     return listeners[0](app, { uid: ip, ip, agent: { ask } });
   }
