@@ -360,6 +360,27 @@ t.test("a violation that was recorded before the disk filled up is a finding", a
   t.ok(existsSync(join(folder, `${result.runs[0]?.runDir}/result.json`)));
 });
 
+t.test("the error of a removed run has no advice on its files", async (t) => {
+  const withoutAdvice = "ENOSPC. The first 0 bytes were saved.";
+  const full = () => new ClusterError("E_DISK", `${withoutAdvice} Do not publish them.`);
+  const boot = () => Promise.reject(Object.assign(full(), { withoutAdvice }));
+  const { signal } = new AbortController();
+  const ignore = (): void => undefined;
+
+  const { result } = await runCampaign({
+    ...{ campaign: campaignOf("seeds: [1]"), before: null, notes: {}, registries },
+    folder: t.testdir({ runs: {} }),
+    driver: { ...fake, isSimulated: false, name: "process", boot, unavailable: async () => null },
+    ...{ flags: {}, jobs: 1, budgetMs: Infinity, drainSignal: signal, abortSignal: signal },
+    ...{ onNote: ignore, onProgress: ignore, onError: ignore },
+  });
+
+  t.equal(
+    result.runs[0]?.environment,
+    `${withoutAdvice} They showed no anomaly, so the campaign removed them.`,
+  );
+});
+
 t.test("an interruption keeps a known verdict, and fails no run", async (t) => {
   const stopped = (): Promise<never> =>
     Promise.reject(new ClusterError("E_INTERRUPTED", "stopped"));

@@ -12,9 +12,8 @@ import {
 import { digestOf } from "../../reports/campaign/files/digest.ts";
 import { readDigest } from "../../reports/campaign/files/read-digest.ts";
 import type { StatusFileWriter } from "../../reports/campaign/files/status-file.ts";
-import { unmaskedAdvice } from "../../reports/store/shown-history.ts";
 import type { CampaignRun as Cell } from "../../workloads/src/reader/expand-matrix.ts";
-import { InputError } from "../interfaces/errors.ts";
+import { type AdvisedError, InputError } from "../interfaces/errors.ts";
 import { scaled } from "../interfaces/utilities/timeout-scale.ts";
 import { codeOf, isDiskFull } from "../run/execute/error-kind.ts";
 import { executeInMemory, executeRun, withFolder } from "../run/execute/executor.ts";
@@ -51,6 +50,7 @@ export type JobResult = { readonly run: CampaignRun; readonly error?: unknown };
 
 const availableWithinMs = scaled(600_000);
 const pollMs = 2000;
+const removedSentence = "They showed no anomaly, so the campaign removed them.";
 
 /** Executes one run of a campaign, and retries it once after an environment failure. */
 export async function runJob(request: JobRequest, cell: Cell): Promise<JobResult> {
@@ -194,10 +194,9 @@ async function runWithFiles(request: JobRequest, cell: Cell, plan: RunPlan) {
     // On a full disk, a run's partial files would leave no space for the campaign's files.
     if (!isDiskFull(error)) throw error;
     await rm(runDir, { recursive: true, force: true });
-    error.message = error.message.replace(
-      unmaskedAdvice(runDir),
-      "They showed no anomaly, so the campaign removed them.",
-    );
+    const first: AdvisedError = error instanceof AggregateError ? error.errors[0] : error;
+    if (first.withoutAdvice !== undefined)
+      error.message = first.message = `${first.withoutAdvice} ${removedSentence}`;
     throw error;
   });
   if (result.verdict === "invalid") {

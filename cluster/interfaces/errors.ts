@@ -50,6 +50,9 @@ export class ClusterError extends Error {
   }
 }
 
+/** `withoutAdvice` is set if the message goes on with advice on the run's files. It is for a caller that removes them. */
+export type AdvisedError = Error & { withoutAdvice?: string };
+
 /** Invalid arguments or input. The message states what was expected and what was received. */
 export class InputError extends Error {
   override readonly name = "InputError";

@@ -5,6 +5,7 @@ import { unmaskedAdvice } from "../../../reports/store/shown-history.ts";
 import { nemesisLine } from "../../../workloads/src/clients/recorder.ts";
 import type { WrongData } from "../../../workloads/src/clients/run-lines.ts";
 import { runTrials } from "../../applications/explore/stage/run-trials.ts";
+import type { AdvisedError } from "../../interfaces/errors.ts";
 import { knowsSecrets } from "../../interfaces/secrets/secrets.ts";
 import { headerOf, type Load, type LoadOptions, loadOf } from "../run-request.ts";
 import { type ClassifiedExit, classifyExit } from "../verdict/exits/classify-exit.ts";
@@ -73,8 +74,10 @@ export async function recordRealLoad(options: LoadOptions, boots: Boots): Promis
     journal.close();
     // A complete history still gets its verdict. Writing the report tries the masking again, and reports its error.
     await finishMasking(request.runDir).catch(() => {
-      if (actors.failure.error)
-        actors.failure.error.message += ` ${unmaskedAdvice(request.runDir)}`;
+      const error: AdvisedError | null = actors.failure.error;
+      if (error === null) return;
+      error.withoutAdvice = error.message;
+      error.message += ` ${unmaskedAdvice(request.runDir)}`;
     });
   }
   if (actors.failure.error !== null) throw actors.failure.error;
