@@ -75,3 +75,8 @@ t.test("an error from another thread keeps its text and its exit code", async (t
   const received = structuredClone(sent(error));
   t.same([formatError(received), errorExitCode(received)], [formatError(error), environment]);
 });
+
+t.test("an error about a file names it once", async (t) => {
+  t.equal(formatError(new InputError("it is empty"), "a.edn"), "error: a.edn: it is empty");
+  t.equal(formatError(new InputError("cannot read a.edn"), "a.edn"), "error: cannot read a.edn");
+});

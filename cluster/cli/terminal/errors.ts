@@ -14,11 +14,11 @@ export function errorExitCode(error: unknown): number {
   return (error as SentError | null)?.sentCode ?? exitCodes[errorKind(error)];
 }
 
-/** Formats an error for the user: one line, or with the stack for an internal error. */
-export function formatError(error: unknown): string {
+/** Formats an error for the user: one line, or with the stack for an internal error. It names the `file` that it is about. */
+export function formatError(error: unknown, file = ""): string {
   if ((error as SentError | null)?.sentText) return (error as SentError).sentText;
   const folder = error instanceof Error && "logFolder" in error ? error.logFolder : null;
-  return visible(textOf(error)) + (typeof folder === "string" ? `\n${logsLine(folder)}` : "");
+  return visible(textOf(error, file)) + (typeof folder === "string" ? `\n${logsLine(folder)}` : "");
 }
 
 /** Where the nodes' logs are, for a command that ends without a run's summary. */
@@ -26,16 +26,17 @@ export function logsLine(folder: string): string {
   return `logs    ${visiblePath(folder)}`;
 }
 
-function textOf(error: unknown): string {
+function textOf(error: unknown, file: string): string {
   if (error instanceof AggregateError) {
     const [first, ...others] = error.errors;
-    return [textOf(first), ...others.map((other) => `error: ${messageOf(other)}`)].join("\n");
+    return [textOf(first, file), ...others.map((other) => `error: ${messageOf(other)}`)].join("\n");
   }
   if (errorExitCode(error) !== exitCodes.ourBug) {
     // A file can have several problems, and each is an error of its own.
     const isList = error instanceof Error && error.name === "WorkloadError";
     const message = isList ? messageOf(error).replace(/\n(?=\S)/g, "\nerror: ") : messageOf(error);
-    return [`error: ${message}`, ...causes(error), ...remedy(error)].join("\n  ");
+    const place = message.includes(file) ? "" : `${file}: `;
+    return [`error: ${place}${message}`, ...causes(error), ...remedy(error)].join("\n  ");
   }
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
   return `error: internal error. Please report it with this stack trace.\n${stack}`;

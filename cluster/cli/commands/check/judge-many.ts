@@ -25,8 +25,7 @@ export async function judgeMany(
       histories.push(json);
     } catch (error) {
       if (errorExitCode(error) !== exitCodes.badInput || !(error instanceof Error)) throw error;
-      const text = formatError(error);
-      output.warn(text.includes(name) ? text : text.replace(" ", () => ` ${name}: `));
+      output.warn(formatError(error, name));
       histories.push({ history: name, error: error.message });
     }
   }
