@@ -63,9 +63,12 @@ export function holdDeviceScript(number: number, file: string): string[] {
   return ["-e", holdDevice, String(number), file];
 }
 
-/** Removes loop devices (LOOP_CTL_REMOVE). The kernel refuses while a device is in use, so the script waits up to 30 s. */
+/**
+ * Removes loop devices (LOOP_CTL_REMOVE). The kernel refuses while a device is in use, so the script waits up to 30 s.
+ * Without access to the control device, none can have been created.
+ */
 const removeDevices = String.raw`
-open(my $control, "+<", "/dev/loop-control") or die "cannot open /dev/loop-control: $!\n";
+open(my $control, "+<", "/dev/loop-control") or exit 0;
 my $until = time + 30;
 for my $number (@ARGV) {
   until (ioctl($control, 0x4C81, 0 + $number) or $!{ENODEV}) {

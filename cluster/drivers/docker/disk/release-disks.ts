@@ -59,5 +59,5 @@ export async function removeDevices(
     if (statusOf(error) !== null) return null;
     throw error;
   });
-  if (problem !== null && !problem.startsWith("cannot open")) throw new Error(problem);
+  if (problem !== null) throw new Error(problem);
 }
