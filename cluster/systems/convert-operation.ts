@@ -71,8 +71,9 @@ function convertSeveral(
   const isStatements = [...parts.values()].flat().every((part) => "statement" in part);
   const { transaction = hasSteps && isStatements } = written;
   const level = transaction === true ? null : String(transaction).replace("-", " ").toUpperCase();
+  const startsWithWatch = parts.values().some(([first]) => isWatch(first));
   if (convert.protocol === "redis" && isStatements) {
-    const mayWatch = transaction !== false && !hasSteps;
+    const mayWatch = startsWithWatch && transaction !== false && !hasSteps;
     for (const [f, list] of lists)
       checkQueueing(
         list,
@@ -81,7 +82,16 @@ function convertSeveral(
         convert,
       );
   }
-  return { parts, hasSteps, transaction: transaction === false ? null : { level } };
+  return {
+    parts,
+    hasSteps,
+    startsWithWatch,
+    transaction: transaction === false ? null : { level },
+  };
+}
+
+function isWatch(part: Part | undefined): boolean {
+  return part !== undefined && "statement" in part && part.statement.verb === "WATCH";
 }
 
 /** Redis replies to the commands after MULTI only at the end, and WATCH protects only a transaction that follows it. */
@@ -91,11 +101,10 @@ function checkQueueing(
   { isAtomic, mayWatch }: Record<"isAtomic" | "mayWatch", boolean>,
   convert: Compiler,
 ): void {
-  const isWatch = (part?: Part) => part && "statement" in part && part.statement.verb === "WATCH";
   const queued: string[] = [];
-  let isWatching = mayWatch && isWatch(parts[0]);
+  let isWatching = mayWatch;
   for (const [at, [{ name, redis, if: condition }, path]] of list.entries()) {
-    isWatching &&= parts[at]?.isRead;
+    isWatching &&= parts[at]?.isRead === true;
     if (isWatch(parts[at]) && !isWatching)
       convert.report(
         path,

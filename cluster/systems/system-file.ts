@@ -73,6 +73,8 @@ export type Several = {
   /** With `hasSteps`, by the kind of step. Otherwise the only list has the name "". */
   readonly parts: ReadonlyMap<string, readonly Part[]>;
   readonly hasSteps: boolean;
+  /** In Redis, the reads after WATCH come before MULTI, so that the writes can use them. */
+  readonly startsWithWatch: boolean;
   /** `level` is in SQL. Null: the server's default. */
   readonly transaction: { readonly level: string | null } | null;
 };

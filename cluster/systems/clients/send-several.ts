@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { answerOf, type Lease } from "../statements/links.ts";
+import { defaultProtocol, type ProtocolName } from "../statements/protocol.ts";
 import { protocols } from "../statements/protocols.ts";
 import { redisReply } from "../statements/redis.ts";
 import type { Part, RequestOperation, Several } from "../system-file.ts";
@@ -30,6 +31,7 @@ export class SeveralRequests {
   readonly #f: string;
   readonly #several: Several;
   readonly #sendOne: SendOne;
+  readonly #protocol: ProtocolName;
   readonly #isRedis: boolean;
   readonly #lease: Lease = {};
   /** The statements and their replies, which reports show as one exchange. */
@@ -47,7 +49,8 @@ export class SeveralRequests {
     this.#several = several;
     this.#sender = sender;
     this.#sendOne = sendOne;
-    this.#isRedis = sender.channel.system.connection?.protocol === "redis";
+    this.#protocol = sender.channel.system.connection?.protocol ?? defaultProtocol;
+    this.#isRedis = this.#protocol === "redis";
   }
 
   async send(pauseMs = 0): Promise<Attempt> {
@@ -78,7 +81,7 @@ export class SeveralRequests {
   }
 
   async #sendAll(pauseMs: number): Promise<unknown> {
-    const { parts, hasSteps, transaction } = this.#several;
+    const { parts, hasSteps, startsWithWatch, transaction } = this.#several;
     const { values } = this.#sender;
     const given = (hasSteps ? values["value"] : [[""]]) as readonly [string, unknown, unknown][];
     const steps = given.map(([f, key, value]): Step => {
@@ -87,13 +90,12 @@ export class SeveralRequests {
       return { parts: own, values: hasSteps ? { ...values, key, value } : values };
     });
     const all = steps.flatMap((step) => step.parts);
-    // One command of Redis is atomic by itself. After WATCH, the reads come before MULTI, so that the writes can use them.
-    const isWatching = all[0] && "statement" in all[0] && all[0].statement.verb === "WATCH";
-    let isDue = transaction !== null && (isWatching || !this.#isRedis || all.length > 1);
+    // One command of Redis is atomic by itself.
+    let isDue = transaction !== null && (startsWithWatch || !this.#isRedis || all.length > 1);
     for (const step of steps) {
       for (const part of step.parts) {
         if (!applies(part, step.values)) continue;
-        if (isDue && !(isWatching && part.isRead)) {
+        if (isDue && !(startsWithWatch && part.isRead)) {
           await this.#begin(transaction?.level ?? null);
           isDue = false;
         }
@@ -102,7 +104,7 @@ export class SeveralRequests {
       if (pauseMs > 0) await sleep(pauseMs);
     }
     // Even without a write, only EXEC shows whether the watched reads belong together.
-    if (isWatching && isDue) await this.#begin(null);
+    if (startsWithWatch && isDue) await this.#begin(null);
     if (this.#isOpen) await (this.#isRedis ? this.#exec() : this.#control("COMMIT", true));
     if (!hasSteps) return steps[0]?.result;
     return given.map((step, at) =>
@@ -111,8 +113,7 @@ export class SeveralRequests {
   }
 
   async #begin(level: string | null): Promise<void> {
-    const { protocol = "redis" } = this.#sender.channel.system.connection ?? {};
-    for (const text of protocols[protocol].begin(level)) {
+    for (const text of protocols[this.#protocol].begin(level)) {
       const body = await this.#control(text, false).catch((stop) => {
         throw /^ERR.*nested/.test(stop.failure?.error) ? this.#impossible(text) : stop;
       });
@@ -213,7 +214,7 @@ export class SeveralRequests {
     const { link } = this.#lease;
     const end = () => link?.end("closed");
     if (this.#isRedis) {
-      if (this.#isOpen || this.#log[0]?.line.startsWith("WATCH")) end();
+      if (this.#isOpen || this.#several.startsWithWatch) end();
     } else if (this.#hasBegun && !link?.isClosed) await this.#control("ROLLBACK", false).catch(end);
   }
 }
