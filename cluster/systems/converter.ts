@@ -89,7 +89,8 @@ export class Converter {
   }
 
   text(source: string | number | boolean, names: readonly string[], path: Path): Template {
-    for (const problem of secretProblems(String(source))) this.report(path, problem);
+    for (const cause of secretProblems(String(source)))
+      this.#context.report({ path, message: `${path.join(".")}: ${cause}`, cause });
     const { variant, topology, namesAt } = this.#context;
     const { roles, zones } = topology;
     const labels = [...(roles ? ["role"] : []), ...(zones ? ["zone"] : [])];

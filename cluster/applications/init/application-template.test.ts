@@ -5,6 +5,7 @@ import t, { type Test } from "tap";
 import { parse } from "yaml";
 import { writeTemplate } from "../../cli/commands/init.ts";
 import { readSystem } from "../../systems/read-system.ts";
+import { problemsOf } from "./application-template.ts";
 import { entry as recorded } from "./recording/testing/entries.ts";
 
 async function init(t: Test, services: string, others: object = {}, har?: string) {
@@ -79,6 +80,24 @@ t.test("init lists what the user must supply, and refuses other files", async (t
   t.match(output, /Fix .*compose\.yaml:2:20: env_file: cannot read gone\.env/);
   await t.rejects(init(t, "{}"), { name: "InputError", message: /has no service/ });
   await t.rejects(writeTemplate("system", undefined, "gone.yaml"), /cannot read gone\.yaml/);
+});
+
+t.test("a missing secret is listed once, without the places that use it", async (t) => {
+  const folder = t.testdir({
+    "compose.yaml": "services: { api: { image: a } }",
+    "system.yaml": `system: app
+compose: compose.yaml
+entry: api:80
+operations:
+  add: { http: "POST /a?key=\${secret.ABSENT_KEY}", weight: 1 }
+  edit: { http: "PUT /a?key=\${secret.ABSENT_KEY}", weight: 1 }
+`,
+  });
+
+  const [first, ...others] = problemsOf(join(folder, "system.yaml"));
+
+  t.match(first, /^secret\.ABSENT_KEY: the environment variable/);
+  t.same(others, []);
 });
 
 t.test("the examples name exactly the services that a run does not kill", async (t) => {

@@ -1,7 +1,7 @@
 import { basename, dirname, relative } from "node:path";
 import { models } from "porcupine-ts";
 import { stringify } from "yaml";
-import { WorkloadError } from "../../../workloads/src/yaml/workload-error.ts";
+import { formatProblem, WorkloadError } from "../../../workloads/src/yaml/workload-error.ts";
 import { listIn, mappingIn } from "../../../workloads/src/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { readText } from "../../interfaces/utilities/read-text.ts";
@@ -195,6 +195,7 @@ export function problemsOf(file: string): string[] {
   } catch (error) {
     if (!(error instanceof WorkloadError)) throw error;
     // One missing secret is a problem of each request that uses it.
-    return [...new Set(error.message.replace(/^.*: (?=secret\.\w+: )/gm, "").split("\n"))];
+    const distinct = new Set(error.problems.map((one) => one.cause ?? formatProblem(one)));
+    return [...distinct].flatMap((text) => text.split("\n"));
   }
 }

@@ -9,6 +9,8 @@ export type Diagnostic = {
   readonly message: string;
   /** Set if the key itself is wrong, rather than its value. */
   readonly at?: "key";
+  /** Set if the mistake is outside the file, such as a missing secret: the message without its path. */
+  readonly cause?: string;
 };
 
 /** Reports an unexpected value. If it looks like a misspelling of one of `names`, suggests the nearest. */

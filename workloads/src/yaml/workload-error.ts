@@ -7,6 +7,8 @@ export type Problem = {
   readonly column: number;
   /** States the expected value, the actual value and, if there is one, the nearest valid name. */
   readonly message: string;
+  /** The mistake outside the file that causes it, such as a missing secret. Several problems may have the same. */
+  readonly cause?: string;
 };
 
 /**
@@ -25,7 +27,7 @@ export class WorkloadError extends Error {
   }
 }
 
-function formatProblem({ file, line, column, message }: Problem): string {
+export function formatProblem({ file, line, column, message }: Problem): string {
   return line === 0 ? `${file}: ${message}` : `${file}:${line}:${column}: ${message}`;
 }
 

@@ -105,7 +105,10 @@ export function parseYamlSource(
   return {
     value,
     problems,
-    locate: ({ path, message, at }) => problem(offsetOf(path, at), message),
+    locate: ({ path, message, at, cause }) => ({
+      ...problem(offsetOf(path, at), message),
+      ...(cause && { cause }),
+    }),
   };
 }
 
