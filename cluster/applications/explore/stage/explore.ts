@@ -94,9 +94,9 @@ export function* explore(options: ExploreOptions): Routine {
       ]);
       return { ...Object.fromEntries(outputs), ...(yield* effects.countUnassigned(values)) };
     },
-    findStatement({ node, text }) {
-      const folder = sourceFolderOf(system.deployment, node);
-      return folder && findStatement(folder, text);
+    findStatement(call) {
+      const folder = sourceFolderOf(system.deployment, call.node);
+      return folder && findStatement(folder, call);
     },
     takeRestarts() {
       const fresh = options.exits().filter(isRestarted).slice(restartCount);

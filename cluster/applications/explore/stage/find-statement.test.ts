@@ -35,5 +35,21 @@ const cases = {
 
 t.test("finds the one place that has a whole statement", async (t) => {
   for (const [text, place] of Object.entries(cases))
-    t.equal(findStatement(folder, text), place, text);
+    t.equal(findStatement(folder, { text }), place, text);
+});
+
+t.test("a long write is found by its whole statement, or else by its start", async (t) => {
+  const columns = Array.from({ length: 300 }, (_, at) => `column${at} = ?`).join(", ");
+  const folder = t.testdir({
+    "long.js": [
+      `run("update a set ${columns} where id = ?");`,
+      `run("update a set ${columns} where owner = ?");`,
+      `run("update b set ${columns} where " + condition);`,
+    ].join("\n"),
+  });
+  const placeOf = (statement: string) =>
+    findStatement(folder, { statement, text: `${statement.slice(0, 199)}…` });
+
+  t.equal(placeOf(`update a set ${columns} where owner = ?`), "long.js:2");
+  t.equal(placeOf(`update b set ${columns} where id = ?`), "long.js:3");
 });

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Deployment } from "../../../interfaces/deployment.ts";
+import type { NamedCall } from "../../../interfaces/named-calls.ts";
 import { dependencyFolder } from "../../../systems/archive/file-kinds.ts";
 
 const sourceFile = /\.([cm]?[jt]sx?|py|rb|go|php|java|kt|scala|cs|rs|exs?|sql|xml)$/;
@@ -27,8 +28,17 @@ export function sourceFolderOf(deployment: Deployment, node: string): string | u
   return images.find((image) => "build" in image)?.build;
 }
 
-/** Such as `orders.js:12`, if exactly one place in the folder has this whole statement. `text` is as the proxy shows it. */
-export function findStatement(folder: string, text: string): string | undefined {
+/** Such as `orders.js:12`, if exactly one place in the folder has the call's statement. */
+export function findStatement(
+  folder: string,
+  { statement, text }: Pick<NamedCall, "statement" | "text">,
+): string | undefined {
+  // The code may assemble the end of a long statement, and then has only its start.
+  return (statement && findOnly(folder, statement)) ?? findOnly(folder, text);
+}
+
+/** In `text`, an ellipsis stands for a part that the proxy has left out. */
+function findOnly(folder: string, text: string): string | undefined {
   if (!/^(select|insert|update|delete|with) .{10}/i.test(text)) return undefined;
   const tokens = (text.match(/\w+|\S/g) ?? []).map((token) => {
     if (token === "?") return String.raw`${value}(?:\s*,\s*${value})*`;
