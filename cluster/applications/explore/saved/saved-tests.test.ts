@@ -49,7 +49,9 @@ t.test("a test passes only if it could have failed", async (t) => {
   ] as const;
   for (const [verdict, result] of cases) t.equal(verdictOf(order, result).verdict, verdict);
   const other = pair("like+like", "undecided", { reason: "varies" });
-  const result = resultOf({ pairs: [...passed, other], doubt: "like+like: varies" });
+  const doubted = { doubt: "like+like varies", doubtCode: "undecided-result" };
+  t.equal(verdictOf(order, resultOf({ pairs: passed, ...doubted })).verdict, "unknown");
+  const result = resultOf({ pairs: [...passed, other], ...doubted });
   t.equal(verdictOf(order, result).verdict, "valid", "the doubt of another pair does not count");
 });
 

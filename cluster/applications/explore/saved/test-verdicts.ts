@@ -68,10 +68,13 @@ function faultsOf(only: string, { faults = [] }: ExplorationStats) {
 }
 
 /** A problem of the whole run, which no single pair or fault accounts for. */
-function doubtAboutAll(result: RunResult, { doubt, pairs, faults = [] }: ExplorationStats) {
+function doubtAboutAll(result: RunResult, stats: ExplorationStats) {
+  const { doubt, doubtCode, pairs, faults = [] } = stats;
   if (result.interrupted) return "the run was interrupted";
   const other = result.checks.find((check) => !isOfTrials(check) && check.verdict !== "valid");
-  const isOfOne = [...pairs, ...faults].some(({ name, reason }) => doubt === `${name}: ${reason}`);
+  const isOfOne =
+    doubtCode === "undecided-result" &&
+    [...pairs, ...faults].some(({ status }) => status === "undecided");
   return result.environment[0] ?? other?.summary ?? (isOfOne ? undefined : doubt);
 }
 
