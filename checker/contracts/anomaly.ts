@@ -173,6 +173,8 @@ export type AnomalyDetail =
       readonly headline: string;
       /** How often it occurred, such as "4 of 5 trials". */
       readonly share?: string;
+      /** With `share`: the headline without it. Absent in the results of earlier releases. */
+      readonly event?: string;
       /** For `starts`: how the boot failed. */
       readonly failure?: string;
       readonly trial: number;

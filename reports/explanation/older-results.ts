@@ -69,6 +69,14 @@ function exitIn(observed: string): AnomalyDetail {
   return exitDetail(observed.replace(/^\S+ ended by itself[^:]*: /, ""));
 }
 
+/** Older findings of an exploration have no `event`. */
+export function withoutShare({
+  headline,
+  share,
+}: Extract<AnomalyDetail, { kind: "trial" }>): string {
+  return headline.replace(` (${share})`, "");
+}
+
 const past: Readonly<Record<string, string>> = {
   leads: "led",
   follows: "followed",

@@ -191,10 +191,12 @@ function adviceOf({ code, explained }: Found): string {
     : (explained?.pattern?.remedy ?? rows[code].advice);
 }
 
+function describeEvent({ trial, symptom }: Found, run: ExplorationRun): string {
+  return `${realValues(trial, run)(symptom)} when ${describeCause(trial, run.exploration)}`;
+}
+
 function headlineOf(found: Found, run: ExplorationRun): string {
-  const { trial, symptom } = found;
-  const cause = describeCause(trial, run.exploration);
-  return `${realValues(trial, run)(symptom)} when ${cause} (${shareOf(found)})`;
+  return `${describeEvent(found, run)} (${shareOf(found)})`;
 }
 
 function anomalyOf(same: readonly Found[], run: ExplorationRun): Anomaly {
@@ -235,6 +237,7 @@ function anomalyOf(same: readonly Found[], run: ExplorationRun): Anomaly {
       kind: "trial",
       headline,
       share: shareOf(first),
+      event: describeEvent(first, run),
       trial: trial.id,
       pairs: causesOf(same),
       ...(only && { only }),

@@ -80,6 +80,8 @@ t.test("a replay runs only its order, and does not guess on a slow machine", asy
     const result = run(staleRow, { bug: "stale row", slowMs });
 
     t.match(result.anomalies, [{ detail: { only: staleRow, share: /^(1\d) of \1 trials/ } }]);
+    const detail = result.anomalies[0]?.detail;
+    t.ok(detail?.kind === "trial" && detail.headline === `${detail.event} (${detail.share})`);
     t.equal(statsOf(result).orders?.length, 1);
   }
 });

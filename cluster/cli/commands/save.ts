@@ -1,6 +1,7 @@
 import { join, resolve } from "node:path";
 import type { Command } from "commander";
 import { repeatedBy, trialFindings } from "../../../reports/explanation/by-checker/trial-view.ts";
+import { withoutShare } from "../../../reports/explanation/older-results.ts";
 import { readResult } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { formatVariant } from "../../../reports/wording/variant.ts";
@@ -48,7 +49,7 @@ async function save(runDir: string, numbers: readonly string[], folder: string):
   const [system, variant] = [await systemOf(runDir, subject), formatVariant(chosen)];
   const files: string[] = [];
   for (const one of findings) {
-    const finding = one.headline.replace(` (${one.share})`, "");
+    const finding = one.event ?? withoutShare(one);
     files.push(
       await writeTest(folder, {
         finding,
