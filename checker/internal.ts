@@ -80,7 +80,7 @@ export { describePair } from "./trials/conclude/words.ts";
 export { requestName } from "./trials/decide/result-names.ts";
 export { table as differenceRows } from "./trials/decide/table.ts";
 export { Exploration } from "./trials/exploration.ts";
-export type { RunDoubt } from "./trials/explored-line.ts";
+export { type Obstacle, obstacle, type RunDoubt } from "./trials/explored-line.ts";
 export {
   type Actor,
   actorName,

@@ -10,10 +10,19 @@ export type DoubtCode =
 /** `text` is a clause. */
 export type RunDoubt = { readonly code: DoubtCode; readonly text: string };
 
+/** Why something was not tested, as a clause. Its `cause` lacks the values of one trial, so that reports can group by it. */
+export type Obstacle = { readonly reason: string; readonly cause: string };
+
+export function obstacle(cause: string, response?: string): Obstacle {
+  return { reason: response === undefined ? cause : `${cause}: ${response}`, cause };
+}
+
 /** The line `explored`, which comes last. */
 export type ExploredLine = {
   /** By pair: why it could not be tried. */
   readonly skipped: Readonly<Record<string, string>>;
+  /** By pair: the `cause` of that reason. Absent in the histories of earlier releases. */
+  readonly skippedCauses?: Readonly<Record<string, string>>;
   /** The planned pairs whose scenario does not apply, or whose actors turned out to share no object, table or key. */
   readonly unrelated?: readonly string[];
   /** The operations that write after their response, where no forced order reaches. */

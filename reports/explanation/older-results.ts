@@ -77,6 +77,11 @@ export function withoutShare({
   return headline.replace(` (${share})`, "");
 }
 
+/** Older untested pairs and faults have no `cause`. In their reason, the response follows a colon. */
+export function withoutResponse(reason: string): string {
+  return reason.replace(/:.*/s, "");
+}
+
 const past: Readonly<Record<string, string>> = {
   leads: "led",
   follows: "followed",

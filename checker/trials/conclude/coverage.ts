@@ -3,6 +3,7 @@ import { plural } from "../../base/plural.ts";
 import { comparedFields, type ObservedTrial, usualControls } from "../compare/controls.ts";
 import type { Difference } from "../compare/differences.ts";
 import type { Comparison } from "../decide/compare-trials.ts";
+import { obstacle } from "../explored-line.ts";
 import {
   type Observation,
   orderName,
@@ -24,7 +25,12 @@ export type TestStatus = {
   readonly status: "held" | "broken" | "undecided" | "untested";
   /** For the last two: a clause that says why. */
   readonly reason?: string;
+  /** For an untested pair or fault: the reason without the values of one trial. Absent in the runs of earlier releases. */
+  readonly cause?: string | undefined;
 };
+
+/** Why a pair or a fault was not tested. A plain clause is its own cause. */
+type Why = string | { readonly reason: string; readonly cause: string | undefined };
 
 export type Coverage = {
   readonly trials: number;
@@ -102,7 +108,7 @@ export function coverageOf(run: ExplorationRun, results: readonly TrialResult[])
   const leftOut = sweeps.flatMap(
     ({ pair }) =>
       exploration.sweeps.get(pair.name)?.leftOut ??
-      `no faults were planned for the calls of ${pair.operations[0]}, because ${whyUntried(pair, run)}`,
+      `no faults were planned for the calls of ${pair.operations[0]}, because ${whyUntried(pair, run).reason}`,
   );
   const isUntried = ({ pair: { name }, tests }: Comparison) =>
     tests.length === 0 && !exploration.sweeps.has(name) && !end?.skipped[name];
@@ -147,7 +153,7 @@ export function coverageOf(run: ExplorationRun, results: readonly TrialResult[])
 function statusOf(
   name: string,
   results: readonly TrialResult[],
-  whyUntested: () => string | undefined,
+  whyUntested: () => Why | undefined,
 ): TestStatus {
   const own = results.filter(({ causes }) => causes.includes(name));
   const [worst] = own;
@@ -155,12 +161,15 @@ function statusOf(
   if (worst?.outcome === "undecided")
     return { name, status: "undecided", reason: `${worst.text}. ${worst.advice}` };
   // An outage leaves no snapshot.
-  const reason = own.some(({ code }) => code === "outage") ? undefined : whyUntested();
-  return reason === undefined ? { name, status: "held" } : { name, status: "untested", reason };
+  const why = own.some(({ code }) => code === "outage") ? undefined : whyUntested();
+  if (why === undefined) return { name, status: "held" };
+  return { name, status: "untested", ...(typeof why === "string" ? obstacle(why) : why) };
 }
 
-function whyUntried({ name }: PlannedPair, { end }: ExplorationRun): string {
-  return end?.skipped[name] ?? `the ${end && !end.isCutShort ? "budget" : "run"} ended first`;
+function whyUntried({ name }: PlannedPair, { end }: ExplorationRun) {
+  const reason = end?.skipped[name];
+  if (reason !== undefined) return { reason, cause: end?.skippedCauses?.[name] };
+  return obstacle(`the ${end && !end.isCutShort ? "budget" : "run"} ended first`);
 }
 
 function isPartial(comparison: Comparison, run: ExplorationRun): boolean {
@@ -171,7 +180,7 @@ function isPartial(comparison: Comparison, run: ExplorationRun): boolean {
   );
 }
 
-function whyCut(pair: PlannedPair, run: ExplorationRun): string | undefined {
+function whyCut(pair: PlannedPair, run: ExplorationRun): Why | undefined {
   const { isSample, lacking } = run.end ?? {};
   return !isSample && lacking?.includes(pair.name) ? whyUntried(pair, run) : undefined;
 }
@@ -248,13 +257,13 @@ function faultsOf(comparison: Comparison, run: ExplorationRun, results: readonly
       ({ read }) => state.has(read) && (calls[0]?.outcome === "ok" || !reads[read]?.promisedBy),
     );
 
-  function whyUntested(name: string, hasFired: boolean): string | undefined {
+  function whyUntested(name: string, hasFired: boolean): Why | undefined {
     const own = passed.filter(({ fault }) => fault === name);
     if (own.length === 0)
       return armed.has(name) && !hasFired ? "the fault never fired" : whyUntried(pair, run);
     if (own.some(shows)) return whyBypassed(run) ?? whyUnread(comparison, run);
     return effect.length === 0
-      ? `no read shows a lasting effect of ${operation}. ${adviceOnReads(comparison)}`
+      ? withAdviceOnReads(`no read shows a lasting effect of ${operation}`, comparison)
       : `${operation} returned no result, and every read of its object needs one. Add a list to \`explore.reads\` that does not use that result`;
   }
 
@@ -266,17 +275,15 @@ function faultsOf(comparison: Comparison, run: ExplorationRun, results: readonly
 }
 
 /** The read that would show the effect may exist already, and be too large or fail. */
-function adviceOnReads({ learned }: Comparison): string {
+function withAdviceOnReads(clause: string, { learned }: Comparison): Why {
   const reads = usualControls(learned).flatMap(({ reads }) => Object.entries(reads));
   const [read, seen] = reads.find(([, one]) => one.problem) ?? [];
-  return seen ? `The read ${read} was left out: ${seen.problem}` : "Add one to `explore.reads`";
+  return seen
+    ? obstacle(`${clause}. The read ${read} was left out`, seen.problem)
+    : `${clause}. Add one to \`explore.reads\``;
 }
 
-function whyBlind(
-  comparison: Comparison,
-  effects: Effects,
-  run: ExplorationRun,
-): string | undefined {
+function whyBlind(comparison: Comparison, effects: Effects, run: ExplorationRun): Why | undefined {
   const { pair, learned, passed } = comparison;
   const isIgnored = run.exploration.ignoredIn(pair);
   // A deletion leaves no field behind, and hides those of the other call.
@@ -291,10 +298,13 @@ function whyBlind(
   const unseen = writesOf(pair).find((f) => !effects.get(f)?.some(shows));
   if (unseen !== undefined)
     return effects.has(unseen)
-      ? `no read shows a lasting effect of ${unseen} in a field that is compared. ${adviceOnReads(comparison)}`
+      ? withAdviceOnReads(
+          `no read shows a lasting effect of ${unseen} in a field that is compared`,
+          comparison,
+        )
       : `${unseen} was not tried on its own`;
   if (!run.exploration.showsWork(pair))
-    return `no read shows a result of the work of ${pair.step}. ${adviceOnReads(comparison)}`;
+    return withAdviceOnReads(`no read shows a result of the work of ${pair.step}`, comparison);
   const isTelling = ({ responseTo, body }: Observation) =>
     responseTo && placeholdersIn(JSON.stringify(body ?? null)).length > 0;
   const areReads = pair.scenario === "apart" && writesOf(pair).length === 0;

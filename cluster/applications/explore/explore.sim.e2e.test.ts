@@ -283,6 +283,7 @@ t.test("a write that fails on its own is announced, and counted next to a findin
   );
 
   t.match(lines.join("\n"), "edit+star is not tested, because star failed on its own: 500");
+  t.match(result.stats?.["pairs"], [{ cause: /^star failed on its own$/ }]);
   t.match(untestedTrials([{ ...result, checker: "trials" } as never]), [
     /^1 of 3 pairs and faults, because star failed/,
   ]);

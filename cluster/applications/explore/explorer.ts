@@ -3,6 +3,7 @@
 import { causeOf, describePair, type RunDoubt, type TrialLine } from "porcupine-ts/internal";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../../../workloads/src/clients/recorder.ts";
+import { mapValues } from "../../interfaces/utilities/callbacks.ts";
 import { createRng } from "../../interfaces/utilities/rng.ts";
 import { CallWatch } from "./calls/call-watch.ts";
 import { locateCalls } from "./calls/locate-calls.ts";
@@ -92,7 +93,8 @@ export class Explorer {
     yield* this.#conclude();
     const doubts = this.#doubts();
     const end = {
-      skipped: runner.skipped,
+      skipped: mapValues(runner.skipped, ({ reason }) => reason),
+      skippedCauses: mapValues(runner.skipped, ({ cause }) => cause),
       unrelated: this.#testers.flatMap((one) =>
         one instanceof Race && one.isUnrelated ? one.group.pair.name : [],
       ),

@@ -9,7 +9,7 @@ import {
 import { viewModel } from "../../view-model.ts";
 import { pairMatrix } from "./pair-matrix.ts";
 import { trialDiff } from "./trial-diff.ts";
-import { explorationIn, trialFindings, trialResults } from "./trial-view.ts";
+import { explorationIn, trialFindings, trialResults, untestedTrials } from "./trial-view.ts";
 
 t.test("all outputs have the findings in one order, with repeated effects first", async (t) => {
   const files = exploredRun([
@@ -160,4 +160,20 @@ t.test("report.md has the details of each of twenty findings", async (t) => {
   for (const needed of ["| Observed |", "stale read", "race-remedies.md#", "--only ", ": accepted"])
     t.equal(sections.filter((one) => one.includes(needed)).length, 20, needed);
   t.notMatch(markdown, /\bheld\b/);
+});
+
+t.test("untested pairs are grouped by their cause, and older ones by their reason", async (t) => {
+  const linesOf = (...all: object[]) => {
+    const pairs = all.map((one) => ({ status: "untested", ...one }));
+    return untestedTrials([{ checker: "trials", stats: { pairs } } as never]);
+  };
+  const failed = (read: string, status: number) => ({ reason: `${read}: ${status}`, cause: read });
+
+  t.same(linesOf(failed("/:a", 500), failed("/:a", 503), failed("/:b", 500)), [
+    "2 of 3 pairs and faults, because /:a: 500",
+    "1 of 3 pairs and faults, because /:b: 500",
+  ]);
+  t.same(linesOf({ reason: "star failed: 500" }, { reason: "star failed: 503" }), [
+    "2 of 2 pairs and faults, because star failed: 500",
+  ]);
 });

@@ -5,6 +5,7 @@ import type { CheckerResult, RunResult } from "../../result.ts";
 import { asSentence, plural, printable, truncated } from "../../wording/describe.ts";
 import { shellWord } from "../../wording/pasteable.ts";
 import { classNamed } from "../anomaly-classes.ts";
+import { withoutResponse } from "../older-results.ts";
 
 type TrialResult = NonNullable<ExplorationStats["results"]>[number];
 export type TrialDetail = Extract<Anomaly["detail"], { readonly kind: "trial" }>;
@@ -184,10 +185,10 @@ export function untestedTrials(checks: readonly CheckerResult[]): string[] {
   const { pairs = [], faults = [] } = explorationIn(checks) ?? {};
   const all = [...pairs, ...faults];
   const untested = all.filter(({ status }) => status === "untested");
-  // The response that follows a colon has the values of one trial.
-  const groups = groupBy(untested, ({ reason = "" }) => reason.replace(/:.*/s, "")).sort(
-    (a, b) => b.length - a.length,
-  );
+  const groups = groupBy(
+    untested,
+    ({ cause, reason = "" }) => cause ?? withoutResponse(reason),
+  ).sort((a, b) => b.length - a.length);
   const others = groups.slice(3).flat().length;
   return groups
     .slice(0, 3)

@@ -43,8 +43,7 @@ export function* locateCalls(
     const staging = runner.workers?.stagingOf(pair, scenario);
     const action = { order: `${slot}`, isControl: false };
     // If the setup fails, an earlier of these trials has brought a service down.
-    if (typeof (yield* runner.sender.send(pair, scenario, action, conduct, staging)) === "string")
-      return;
+    if ("cause" in (yield* runner.sender.send(pair, scenario, action, conduct, staging))) return;
     const { hit } = failed;
     const frames = ownFrames(lines.flatMap(({ node, text }) => (node === hit?.node ? text : [])));
     const location = hit && frames.length === 0 && findStatement?.(hit);

@@ -1,11 +1,15 @@
 import { isDeepStrictEqual } from "node:util";
-import type { PlannedPair, TrialCall, TrialLine } from "porcupine-ts/internal";
 import {
   type Actor,
+  type Obstacle,
+  obstacle,
+  type PlannedPair,
   responsePrefix,
   roleOf,
   type Scenario,
   type Schedule,
+  type TrialCall,
+  type TrialLine,
 } from "porcupine-ts/internal";
 import { inParallel, type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import type { SnapshotRead } from "../../../interfaces/exploration.ts";
@@ -95,14 +99,13 @@ export class TrialSender {
     action: Action,
     conduct: Conduct = plainly(action),
     staging?: Staging,
-  ): Routine<SentTrial | string> {
+  ): Routine<SentTrial | Obstacle> {
     this.#progress.remind(`${pair.name}: still running (${this.count} trials and controls so far)`);
     const objects = new TrialObjects(++this.count, pair, this.#options);
     const trial = { objects, scenario, staging, setup: [] };
     this.calls.wasRefused = false;
     const players = yield* this.#prepare(trial);
-    const sent =
-      typeof players === "string" ? players : yield* this.#play(trial, players, action, conduct);
+    const sent = "cause" in players ? players : yield* this.#play(trial, players, action, conduct);
     yield* staging?.end() ?? [];
     objects.endNs = this.#options.clock.now();
     return sent;
@@ -124,7 +127,7 @@ export class TrialSender {
     return { count: most };
   }
 
-  *#prepare(trial: TrialInProgress): Routine<Player[] | string> {
+  *#prepare(trial: TrialInProgress): Routine<Player[] | Obstacle> {
     const { objects, scenario, staging } = trial;
     let problem = yield* this.#setUp(trial, objects.main, scenario.setup);
     for (let count = 0; count < (scenario.fillers ?? 0); count++)
@@ -134,13 +137,14 @@ export class TrialSender {
       const party = actor.steps ? objects.partyOf(actor.f, actor.user) : objects.main;
       if (actor.steps) problem ??= yield* this.#setUp(trial, party, actor.steps);
       const player = problem ?? this.#playerOf(trial, slot, party, players[actor.argumentsOf]);
-      if (typeof player === "string") return player;
+      if ("cause" in player) return player;
       players.push(player);
     }
-    return (staging && (yield* staging.before())) ?? players;
+    const unstaged = staging && (yield* staging.before());
+    return unstaged === undefined ? players : obstacle(unstaged);
   }
 
-  #fill(trial: TrialInProgress, count: number): Routine<string | undefined> {
+  #fill(trial: TrialInProgress, count: number): Routine<Obstacle | undefined> {
     const { f, user, steps = [] } = trial.scenario.actors[1] as Actor;
     const party = trial.objects.partyOf(f, user && user + 1 + count, true);
     return this.#setUp(trial, party, [...steps, f]);
@@ -151,7 +155,7 @@ export class TrialSender {
     trial: TrialInProgress,
     party: Party,
     steps: readonly string[],
-  ): Routine<string | undefined> {
+  ): Routine<Obstacle | undefined> {
     const { objects, staging, setup } = trial;
     const refusal = yield* this.#logIn(trial, party);
     if (refusal !== undefined) return refusal;
@@ -166,7 +170,7 @@ export class TrialSender {
   }
 
   /** `first` is the actor whose request it repeats. */
-  #playerOf(trial: TrialInProgress, slot: number, party: Party, first?: Player): Player | string {
+  #playerOf(trial: TrialInProgress, slot: number, party: Party, first?: Player): Player | Obstacle {
     const { objects, staging } = trial;
     const { pair } = objects;
     const { calls } = this;
@@ -177,7 +181,7 @@ export class TrialSender {
       case "read": {
         const viewpoint = { trial: objects, party, sources: objects.sourcesOf(party) };
         const read = readOf(this.#reads.get(f) as SnapshotRead, viewpoint, this.#options);
-        return read ? { send: (via) => calls.read(f, read, via) } : `${f} lacks a value`;
+        return read ? { send: (via) => calls.read(f, read, via) } : obstacle(`${f} lacks a value`);
       }
       case "sign-up":
         return { send: (via) => this.#signUp(f, objects, via) };
@@ -246,7 +250,7 @@ export class TrialSender {
   }
 
   /** The calls of a sign-up must not count as those of the first operation. */
-  *#logIn({ objects, scenario }: TrialInProgress, party: Party): Routine<string | undefined> {
+  *#logIn({ objects, scenario }: TrialInProgress, party: Party): Routine<Obstacle | undefined> {
     const { explorable, values } = this.#options;
     if (!explorable.hasSessions || (party !== objects.main && party.number === 0)) return undefined;
     const named = this.#hasNamedUsers([...scenario.setup, ...objects.pair.operations]);
@@ -254,9 +258,9 @@ export class TrialSender {
     const users = { ...(!isGuest && { user: party.user }), ...(named && party.namedUsers) };
     for (const [name, user] of Object.entries(users)) {
       if (!explorable.hasFreshUsers && user >= explorable.accountCount)
-        return "the file has too few accounts";
+        return obstacle("the file has too few accounts");
       const { type, value, error, ids } = yield* this.calls.logIn(objects.pair.operations[0], user);
-      if (type !== "ok") return `the login failed: ${error}`;
+      if (type !== "ok") return obstacle("the login failed", error);
       const owner = { trial: objects.id, name: labelOf(name, party.number) };
       if (explorable.hasFreshUsers) values.addUser(String(value), owner, ids);
     }

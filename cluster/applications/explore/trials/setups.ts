@@ -127,7 +127,7 @@ export class Setups {
       { order: "0", isControl: true },
       conduct,
     );
-    return typeof sent === "string" || sent.first?.problem ? undefined : writes;
+    return "cause" in sent || sent.first?.problem ? undefined : writes;
   }
 }
 

@@ -1,6 +1,12 @@
 // A number that all trials share, such as a global total, is the same in all final snapshots. Only its change during a trial says
 // what that trial did.
-import { changeOf, hasFailed, hasTime, type PlannedPair } from "porcupine-ts/internal";
+import {
+  changeOf,
+  hasFailed,
+  hasTime,
+  type Obstacle,
+  type PlannedPair,
+} from "porcupine-ts/internal";
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
 import type { ExplorerOptions } from "../explorer-options.ts";
 import type { Snapshot } from "./responses.ts";
@@ -28,10 +34,13 @@ export class SharedNumbers {
   }
 
   /** Adds the changes to the responses of the trial. */
-  *around(pair: PlannedPair, sending: Routine<SentTrial | string>): Routine<SentTrial | string> {
+  *around(
+    pair: PlannedPair,
+    sending: Routine<SentTrial | Obstacle>,
+  ): Routine<SentTrial | Obstacle> {
     const before = yield* this.#read(pair, false);
     const sent = yield* sending;
-    if (typeof sent === "string") return sent;
+    if ("cause" in sent) return sent;
     if ([...before.values()].some(({ size }) => size > 0)) yield* this.#options.drain?.() ?? [];
     const isWhole = sent.action.isControl && sent.line.calls.length > 0;
     for (const [read, after] of yield* this.#read(pair, isWhole)) {

@@ -1,5 +1,11 @@
 // Sends single calls for trials, and records them in the history.
-import type { Observation, PlannedPair, TrialCall } from "porcupine-ts/internal";
+import {
+  type Observation,
+  type Obstacle,
+  obstacle,
+  type PlannedPair,
+  type TrialCall,
+} from "porcupine-ts/internal";
 import { type Routine, resultOf } from "../../../../nemesis/actor/interpreter.ts";
 import { newLine, type Recorder } from "../../../../workloads/src/clients/recorder.ts";
 import type { Clock } from "../../../interfaces/node-env.ts";
@@ -20,7 +26,7 @@ export type Sent = {
   readonly call: TrialCall;
   readonly tookMs: number;
   /** Why it was not acknowledged. */
-  readonly problem: string | undefined;
+  readonly problem: Obstacle | undefined;
   /** For a read. */
   readonly response?: Observation;
 };
@@ -73,7 +79,7 @@ export class TrialCalls {
     return {
       call: { slot: via[0], index, outcome, ...exchange, ...marks },
       tookMs,
-      problem: type === "ok" ? undefined : `${f} failed on its own: ${error}${advice}`,
+      problem: type === "ok" ? undefined : obstacle(`${f} failed on its own`, `${error}${advice}`),
     };
   }
 
@@ -98,7 +104,7 @@ export class TrialCalls {
         ...(isUnanswered && { isUnanswered }),
       },
       tookMs,
-      problem: isServed ? undefined : `${f} failed on its own: ${status ?? answer}`,
+      problem: isServed ? undefined : obstacle(`${f} failed on its own`, `${status ?? answer}`),
       ...(isServed && { response: { ...seen, responseTo: name } }),
     };
   }

@@ -1,13 +1,15 @@
 // A batch is the trials of one pair that are observed together. Its controls come both before and after its tests, so that
 // anything which changes with a trial's age also varies among the controls.
 
-import type { Scenario } from "porcupine-ts/internal";
 import {
   causeOf,
   Exploration,
   hasFailed,
+  type Obstacle,
   type OutageLine,
+  obstacle,
   type PlannedPair,
+  type Scenario,
   type TrialLine,
 } from "porcupine-ts/internal";
 import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
@@ -56,7 +58,7 @@ export class TrialRunner {
   readonly seen: Exploration = new Exploration("all");
   readonly sender: TrialSender;
   /** By pair: why it could not be tried. */
-  readonly skipped: Record<string, string> = {};
+  readonly skipped: Record<string, Obstacle> = {};
   /** Why the exploration cannot continue. */
   problem: string | undefined;
   /** Absent without the proxy. */
@@ -112,7 +114,7 @@ export class TrialRunner {
         const { name, scenario } = group.pair;
         this.skipped[name] = problem;
         // Most objects are private, so many scenarios fail as they should.
-        if (!scenario) this.options.onProgress(`${name} is not tested, because ${problem}`);
+        if (!scenario) this.options.onProgress(`${name} is not tested, because ${problem.reason}`);
         return false;
       }
       // This pair may be impossible. But the application may also still be starting, or recovering from an earlier trial.
@@ -123,19 +125,19 @@ export class TrialRunner {
   }
 
   /** Sends the first controls with each setup in turn. Returns why none worked. */
-  *#open(group: Group, orders: readonly string[]): Routine<string | undefined> {
-    let problem: string | undefined;
+  *#open(group: Group, orders: readonly string[]): Routine<Obstacle | undefined> {
+    let problem: Obstacle | undefined;
     const scenarios = yield* group.scenarios();
-    if (typeof scenarios === "string") return scenarios;
+    if (typeof scenarios === "string") return obstacle(scenarios);
     for (const scenario of scenarios) {
       const opening: SentTrial[] = [];
       for (const order of orders) {
         if (!(yield* this.isAlive())) return undefined;
         const action = { order, isControl: true };
         const { sent } = yield* this.#sendOnce(group, scenario, action, group.conductOf(action));
-        const own = typeof sent === "string" ? sent : sent.first?.problem;
+        const own = "cause" in sent ? sent : sent.first?.problem;
         problem ??= own;
-        if (typeof sent === "string" || own !== undefined) break;
+        if ("cause" in sent || own !== undefined) break;
         opening.push(sent);
       }
       if (opening.length < orders.length) continue;
@@ -198,14 +200,14 @@ export class TrialRunner {
         action,
         conduct,
       );
-      const problem = typeof sent === "string" ? sent : action.isControl && sent.first?.problem;
+      const problem = "cause" in sent ? sent : action.isControl && sent.first?.problem;
       if (!problem) return sent as SentTrial;
       // The first controls may have been lucky, as when a cancellation came before the job.
       const isLearning = pair.kind === "sweep" && !this.seen.sweeps.has(pair.name);
       if (isExpected && (isLearning || (isLast && pair.kind !== "sweep")))
         this.skipped[pair.name] = problem;
       else if (isLast)
-        yield* this.#fail("stopped-working", `the application stopped working (${problem})`);
+        yield* this.#fail("stopped-working", `the application stopped working (${problem.reason})`);
       else yield* sleep(pollMs);
     }
     return undefined;
@@ -216,7 +218,7 @@ export class TrialRunner {
     const sending = this.sender.send(pair, scenario, action, conduct, staging);
     const sent = yield* this.#numbers.around(pair, sending);
     const isRefused = this.sender.calls.wasRefused;
-    const isLate = isRefused && action.isControl && typeof sent !== "string" && sent.first?.problem;
+    const isLate = isRefused && action.isControl && !("cause" in sent) && sent.first?.problem;
     const isOvertaken = isLate && this.workers && (yield* this.workers.noteRefusal(pair, scenario));
     return { sent, isExpected: Boolean(isOvertaken || (isRefused && pair.scenario)) };
   }

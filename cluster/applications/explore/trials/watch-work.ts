@@ -16,7 +16,7 @@ export function* watchWork(pair: PlannedPair, scenario: Scenario, runner: TrialR
   };
   const action = { order: pair.scenario === "early" ? "0" : "", isControl: true };
   const sent = yield* runner.sender.send(pair, scenario, action, undefined, waiting);
-  if (typeof sent === "string") return yield* staging.end();
+  if ("cause" in sent) return yield* staging.end();
   const before = yield* runner.snapshotOf(sent);
   yield* staging.work(1);
   yield* staging.end();
