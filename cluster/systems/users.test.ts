@@ -102,7 +102,10 @@ t.test("a failure says how the system kept its user out", async (t) => {
     response.writeHead(url === "/login" ? loginStatus : status).end();
   const login = { http: "POST /login" };
   const accounts = [{ name: "ann", password: "her-password" }];
-  const { invoke } = await openRun(t, application, { ...post, users: { accounts, login } });
+  const operations = {
+    post: { ...post.operations.post, rejected: "${status === 409 && 'taken'}" },
+  };
+  const { invoke } = await openRun(t, application, { operations, users: { accounts, login } });
 
   for (const [ofLogin, ofPost, expected] of [
     [403, 200, "login-rejected"],
@@ -111,6 +114,7 @@ t.test("a failure says how the system kept its user out", async (t) => {
     [404, 200, "login-failed"],
     [200, 422, "client-error"],
     [200, 408, undefined],
+    [200, 409, undefined],
     [200, 500, undefined],
     [200, 401, "logged-out"],
   ] as const) {

@@ -122,7 +122,8 @@ export function openHttpClient(system: SystemFile, spec: HttpClient, place: Http
         if (route !== "pinned") home = node;
         return { ...reading, node };
       }
-      const access = system.logIn?.hasUsers && accessErrorOf(attempt.sent);
+      // A rejection shows that the user was served, whatever its status.
+      const access = system.logIn?.hasUsers && !reading.rejected && accessErrorOf(attempt.sent);
       last = { ...reading, ...access, type: reading.type === "info" ? "info" : "fail", node };
       // The next node would get the call in a new session, and the history would not show the loss.
       if (reading.session === "lost" || reading.session === "refused") return last;
