@@ -60,7 +60,7 @@ t.test("the programs inside nodes call nothing that Node.js 18 lacks", async (t)
   );
   // esbuild lowers syntax, but not the standard library.
   const newer =
-    /\b(Map|Object)\.groupBy\b|\bPromise\.(withResolvers|try)\b|\bRegExp\.escape\b|\bArray\.fromAsync\b|\.(toSorted|toReversed|toSpliced|toArray|isSubsetOf|isDisjointFrom)\(/;
+    /\b(Map|Object)\.groupBy\b|\bPromise\.(withResolvers|try)\b|\bRegExp\.escape\b|\bArray\.fromAsync\b|\.(toSorted|toReversed|toSpliced|toArray|isSubsetOf|isDisjointFrom|getOrInsert|getOrInsertComputed)\(|\bnew (Async)?DisposableStack\b|\bimport_node_crypto\d*\.hash\b/;
 
   t.ok(programs.length > 10);
   for (const program of programs) {

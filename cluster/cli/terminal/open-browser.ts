@@ -10,8 +10,12 @@ const failsWithinMs = 1500;
  */
 export async function openInBrowser(address: string, note: (line: string) => void): Promise<void> {
   const { default: open } = await import("open");
+  const timer = new AbortController();
   const [exitCode] = await open(address)
-    .then((opener) => Promise.race([once(opener, "exit"), wait(failsWithinMs, [0])]))
+    .then((opener) =>
+      Promise.race([once(opener, "exit"), wait(failsWithinMs, [0], { signal: timer.signal })]),
+    )
     .catch(() => [null]);
+  timer.abort();
   if (exitCode !== 0) note(`cannot open a browser. Open this address yourself: ${address}`);
 }

@@ -64,7 +64,7 @@ export function newLine(
 ): JournalLine {
   // The short shape needs a third less memory, and a long simulation keeps every line.
   const ofApplication = custom ?? rejected ?? callId ?? user ?? session ?? accessError ?? journey;
-  if ((shard ?? events ?? malformed ?? unparsed ?? ofApplication) === undefined)
+  if ((shard ?? events ?? malformed ?? unparsed ?? command ?? ofApplication) === undefined)
     return { index: -1, time: -1, process, type, f, key, value, error, node, intended, wire };
   return {
     index: -1,

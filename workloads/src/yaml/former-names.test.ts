@@ -17,6 +17,16 @@ t.test("each former name is read as its current name", async (t) => {
     ["promise: session", "consistency: session"],
     ["system: { elsewhere: [a] }", "system: { tryNextNode: [a] }"],
     ["operations: { read: { refused: a } }", "operations: { read: { rejected: a } }"],
+    ["operations: { buy: [{ refused: a }] }", "operations: { buy: [{ rejected: a }] }"],
+    [
+      "operations: { txn: { steps: { r: [{ refused: a }] } } }",
+      "operations: { txn: { steps: { r: [{ rejected: a }] } } }",
+    ],
+    [
+      "script: [{ fault: order, id: order }, { heal: order }]",
+      "script: [{ fault: admin, id: order }, { heal: order }]",
+    ],
+    ["expect: { late-answers: invalid }", "expect: { delayed-messages: invalid }"],
     ["journeys: { buy: [{ refused: a }] }", "journeys: { buy: [{ rejected: a }] }"],
     ["roles: { db: { leader: { leads: a } } }", "roles: { db: { leader: { isLeader: a } } }"],
     ["files: { /a: { fill: true } }", "files: { /a: { template: true } }"],
@@ -41,6 +51,7 @@ t.test("names that a user chose stay, and so do other kinds of file", async (t) 
     admin: { elsewhere: "a" },
     operations: { orders: { json: { subject: "a", refused: true, fault: "order" } } },
     faults: [{ fault: "admin", order: "order" }],
+    phases: [{ script: [{ fault: "pause", id: "order" }, { heal: "order" }] }],
   };
   t.strictSame(read(JSON.stringify(own)), own);
   t.strictSame(parseYamlSource("f.yaml", "subject: a", "findings").value, { subject: "a" });

@@ -2,27 +2,29 @@
 // replaced as a file is parsed, so no other code knows them.
 import { type Document, isAlias, isMap, isScalar, isSeq, type Scalar, type YAMLMap } from "yaml";
 
-/** A place is a path of keys from the top of a file. `*` stands for each key of a mapping, or each item of a list. */
+/** A place is a path of keys from the top of a file. `*` stands for each key of a mapping, and `[]` for each item of a list. */
 type Rename = { readonly former: string; readonly current: string; readonly places: string[] };
 
 const top = [""];
 // A workload's `system` can have the keys of a system file.
 const systems = ["", "system"];
-const schedules = ["", "nemesis", "phases.*", "phases.*.faults"];
-const entries = [...inside(schedules, "faults.*"), ...inside(schedules, "faults.*.script.*")];
-const steps = [...entries, ...inside(schedules, "script.*")];
-const calls = inside(systems, "operations.*", "operations.*.steps.*", "journeys.*.*");
+const schedules = ["", "nemesis", "phases.[]", "phases.[].faults"];
+const entries = [...inside(schedules, "faults.[]"), ...inside(schedules, "faults.[].script.[]")];
+const steps = [...entries, ...inside(schedules, "script.[]")];
+const operations = inside(systems, "operations.*", "journeys.*.[]");
+const requests = inside(operations, "", "[]", "requests.[]", "steps.*", "steps.*.[]");
 
 const keys: readonly Rename[] = [
   { former: "subject", current: "system", places: top },
   { former: "subjects", current: "systems", places: top },
-  { former: "goneAtMost", current: "maxOutage", places: inside(systems, "check.*") },
+  { former: "late-answers", current: "delayed-messages", places: ["expect"] },
+  { former: "goneAtMost", current: "maxOutage", places: inside(systems, "check.[]") },
   { former: "atlas", current: "faultLimits", places: schedules },
   { former: "restartAfter", current: "for", places: entries },
   { former: "orders", current: "admin", places: systems },
   { former: "promise", current: "consistency", places: systems },
   { former: "elsewhere", current: "tryNextNode", places: systems },
-  { former: "refused", current: "rejected", places: inside(calls, "", "requests.*") },
+  { former: "refused", current: "rejected", places: requests },
   { former: "leads", current: "isLeader", places: inside(systems, "leader", "roles.*.leader") },
   {
     former: "fill",
@@ -32,14 +34,15 @@ const keys: readonly Rename[] = [
 ];
 
 const values: readonly Rename[] = [
-  // A step's `id` defaults to the name of its fault, and `heal` refers to it.
-  { former: "order", current: "admin", places: inside(steps, "fault", "id", "heal") },
+  { former: "order", current: "admin", places: inside(steps, "fault") },
   {
     former: "late-answers",
     current: "delayed-messages",
-    places: ["nemesis", "phases.*.faults", "schedules.*", "exclude.*.schedule"],
+    places: ["nemesis", "phases.[].faults", "schedules.[]", "exclude.[].schedule"],
   },
 ];
+
+const heals: Rename = { former: "order", current: "admin", places: inside(steps, "heal") };
 
 /** Changes the document in place. Each node keeps its position, so an error still points to what the file says. */
 export function replaceFormerNames(document: Document): void {
@@ -56,7 +59,9 @@ export function replaceFormerNames(document: Document): void {
       if (key !== undefined) (key as Scalar).value = current;
     }
   }
-  for (const { former, current, places } of values) {
+  // `heal` names a step by its id, which defaults to the name of its fault.
+  const hasOwnId = nodesAt(inside(steps, "id")).some((id) => isScalar(id) && id.value === "order");
+  for (const { former, current, places } of hasOwnId ? values : [...values, heals]) {
     for (const scalar of nodesAt(places).filter(isScalar)) {
       if (scalar.value === former) scalar.value = current;
     }
@@ -96,7 +101,7 @@ function select(document: Document, place: string): unknown[] {
 }
 
 function childrenOf(node: unknown, key: string): unknown[] {
-  if (isSeq(node)) return key === "*" ? node.items : [];
+  if (isSeq(node)) return key === "[]" ? node.items : [];
   if (!isMap(node)) return [];
   return key === "*" ? node.items.map(({ value }) => value) : [node.get(key, true)];
 }

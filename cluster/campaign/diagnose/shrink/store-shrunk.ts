@@ -9,6 +9,7 @@ import { sharedAccess } from "../../../../reports/wording/access.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { formatVariant } from "../../../../reports/wording/variant.ts";
 import { writeWhole } from "../../../../reports/write-whole.ts";
+import { systemPathIn } from "../../../../workloads/src/reader/named-system.ts";
 import type { Mapping } from "../../../../workloads/src/yaml/yaml-source.ts";
 import { ClusterError, InputError } from "../../../interfaces/errors.ts";
 import { range, runMany } from "../../../run/execute/run-many.ts";
@@ -161,7 +162,9 @@ async function writeTest(
     `Shrunk from the run ${result.run}. Finding: ${describeFinding(failure)}.`,
     verified ? "This command reproduces it:" : "No run of this file has confirmed the failure:",
     `  ${repeatCommand({ ...shared, source: "THIS_FILE", launcher: ["npx", "whitewater"] })}`,
-    ...(system === undefined ? [] : ["If you move this file, update its relative paths."]),
+    ...(systemPathIn(workload) === undefined
+      ? []
+      : ["If you move this file, update its relative paths."]),
   ];
   await writeWhole(file, formatShrunk({ ...workload, system }, header));
   // A run from another machine has the only copy of its system.

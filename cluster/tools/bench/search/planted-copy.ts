@@ -30,9 +30,6 @@ export type Search = (
 
 export const seedsPerSearch = 1_000_000;
 
-/** Checkouts without the executor run their seeds through this module. */
-const formerSweep = "dist/cluster/simulation/simulator/sweep/simulate-in-workers.js";
-
 /** Copies a checkout's build into a temporary folder, and returns the search of that checkout's `scorecard`. */
 export async function openSearch(checkout: string): Promise<Search> {
   const copy = mkdtempSync(join(tmpdir(), "whitewater-search-"));
@@ -76,18 +73,11 @@ export async function openSearch(checkout: string): Promise<Search> {
       onResult(result, (cpu.user + cpu.system) / 1e6);
     };
     const seeds = range(first, first + runsMax - 1);
-    if (existsSync(join(copy, formerSweep))) {
-      const { simulateInWorkers } = await load(formerSweep);
-      const spec = { workloads: [workload], bug: planted?.id ?? null, repeats: "none" };
-      const next = () => (isCaught ? undefined : seeds.next().value);
-      await simulateInWorkers({ spec, next, jobs: 1, seedsAtATime: 1, onResult: report });
-    } else {
-      await runMany(seeds, { until: () => isCaught }, (seed) =>
-        executeSeed(simDriver(), { ...run, seed }).then(report),
-      );
-      // The thread has loaded this search's bug.
-      await threads.closeIdle();
-    }
+    await runMany(seeds, { until: () => isCaught }, (seed) =>
+      executeSeed(simDriver(), { ...run, seed }).then(report),
+    );
+    // The thread has loaded this search's bug.
+    await threads.closeIdle();
     undo?.();
   };
 }
