@@ -7,7 +7,7 @@ import type { Topology } from "../cluster/interfaces/topology.ts";
 import type { Rng } from "../cluster/interfaces/utilities/rng.ts";
 import type { Effect } from "./effect.ts";
 
-/** The current members and leader of a shard, or of another electorate. */
+/** The current members and leader of an electorate: a set of nodes that elect one leader, such as a shard or a role. */
 export type ElectorateView = Electorate & {
   /** Tells undeclared shards apart. */
   readonly name?: string;
@@ -95,7 +95,7 @@ export type FaultContext = {
 /** The result of one probe of the targets, as plain JSON. Each fault defines its own contents. */
 export type Observation = { readonly [name: string]: Json };
 
-/** The latest observation before, during and after the fault. Empty if no probe of that phase succeeded. */
+/** The latest observation (`look`) before, during and after the fault. Empty if no probe of that phase succeeded. */
 export type Observations = {
   readonly before: Observation;
   readonly during: Observation;

@@ -5,6 +5,9 @@ import { traitsOf } from "../known-faults.ts";
 import { lastingOf } from "../verdict/survivable.ts";
 import type { FaultRun } from "./fault-run.ts";
 
+// An instance is one injection of a fault, and a `FaultRun` is its life cycle. Its effect lists the nodes and links that it
+// affects under marks, such as `down`. A lasting effect, such as lost data, remains after the heal.
+
 const nobody: ReadonlySet<NodeName> = new Set();
 
 /** Tracks the fault instances in progress, and the permanent effects of all injected instances. */

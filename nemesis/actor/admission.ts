@@ -18,7 +18,9 @@ import { SubsetMatches } from "./subset-matches.ts";
 /** A restart that takes longer than this no longer holds up every other fault. */
 const slowRestartMs = 10_000;
 
+/** A fault as the schedule asks for it, before `rng` has chosen its targets and values. */
 export type Draw = FaultCall & Pick<FaultSpec, "unless"> & { readonly rng: Rng };
+/** A fault with all choices made. Its target nodes are in `instance.targets`. */
 export type Target = { readonly fault: Fault; readonly instance: Instance };
 
 /** Decides whether an instance may start, given the active faults of its schedule, the fault limits and the driver. */
@@ -155,6 +157,7 @@ export class Admission {
 /** Nodes with only these marks are still running and connected. */
 const presentMarks: readonly string[] = ["excused", "slow", "lossy", "skewed", "disks"];
 
+/** The nodes that the instance may take away from their quorums. */
 export function lostBy({ instance }: Pick<Target, "instance">): NodeName[] {
   const { effect, targets, detail } = instance;
   // The commands of a search are declared safe on any node and at any time.
@@ -162,7 +165,7 @@ export function lostBy({ instance }: Pick<Target, "instance">): NodeName[] {
   return Object.keys(effect).every((mark) => presentMarks.includes(mark)) ? [] : [...targets];
 }
 
-/** The effect carries the excuse, so that a replay and the verdict have it too. */
+/** Implements `outage: allowed`. The effect carries the excuse, so that a replay and the verdict have it too. */
 function withOutage({ outage }: FaultCall, instance: Instance): Instance {
   if (outage === undefined) return instance;
   return { ...instance, effect: { ...instance.effect, excused: instance.targets } };

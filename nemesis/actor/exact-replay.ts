@@ -6,6 +6,9 @@ import type { ScriptStep, SimulatorTiming } from "../plan/nemesis-spec.ts";
 import type { WorldState } from "../probes/state-probe.ts";
 import { faultRecords, idOf, type NemesisLine } from "../verdict/fault-records.ts";
 
+// Lets the simulator repeat a run exactly from its `schedule.yaml`. A fault's probes and admin commands (`order`) use random
+// numbers and time, so each injection records when its probes began and which numbers they used (`draws`).
+
 /** How the nemesis reaches the nodes. */
 export type Requests = {
   readonly status: FaultContext["status"];

@@ -5,6 +5,9 @@ import type { ProofOptions } from "../probes/effect-proof.ts";
 import type { FaultLine } from "../verdict/fault-records.ts";
 import type { OtherHeals } from "./heal-limit.ts";
 
+// The options of one injection of a fault. Its baseline is the probe before the injection, which is clean if it shows no effect
+// yet. Another fault hides a target when it has stopped that node, so that no probe can observe it.
+
 /** When an instance is injected. */
 export type Timing =
   /** At once. It brings its baseline, or is `direct`. */

@@ -12,6 +12,9 @@ import type { FaultRunOptions } from "./fault-run-options.ts";
 import { healLimitMs, isHealBlocked, missedLimit } from "./heal-limit.ts";
 import { atMoment, type Routine, resultOf } from "./interpreter.ts";
 
+// The baseline is the probe before the injection, and is clean if it shows no effect yet. Another fault hides a target when it
+// has stopped that node. `looks` are the results of the probes before, during and after the fault.
+
 /** The interval between probes, and between all other retries. */
 export const againMs = 250;
 const probesBeforeMax = 3;

@@ -3,6 +3,8 @@ import { type Effect, suspendsService } from "../effect.ts";
 import type { Fault, Instance } from "../fault.ts";
 import { disturbs, isHidden } from "../probes/visible-part.ts";
 
+// How long the heal of a fault and its verification may take, and when other faults restart that time limit.
+
 /** How long an effect may take to go away after its heal. */
 const outliveMs = 20_000;
 /** The same limit for nodes that were down. They restart under load, and may have to catch up before they respond. */

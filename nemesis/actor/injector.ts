@@ -39,6 +39,9 @@ import { PodDelays } from "./pod-delays.ts";
 import { progressText } from "./progress-text.ts";
 import { createSharedControl, type SharedControl } from "./shared-control.ts";
 
+// An instance is one injection of a fault. The system owes service while the faults leave it its quorums, unless one of them
+// excuses an outage. This file writes each change of that to the history as a `quorum` line, for the verdict.
+
 /** A clean baseline probe that ran before its fault was due. */
 export type Baseline = {
   readonly before: Observation;

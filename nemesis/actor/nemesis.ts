@@ -20,7 +20,7 @@ type Schedule = { readonly scope: Scope; readonly tree: Task };
 /** A replay is never exact. If a fault ended right at its anomaly, every slightly slower replay would miss the anomaly. */
 const replayMarginMs = 3000;
 
-/** The actor that runs a fault schedule against a booted cluster. It starts when it is created, unless it is held. */
+/** The actor that runs a fault schedule against a booted cluster. It starts when it is created or, with `isHeld`, at `start`. */
 export class Nemesis {
   readonly roster: NemesisOptions["roster"];
   /** Present for an application. */

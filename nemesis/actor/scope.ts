@@ -128,6 +128,7 @@ export class Scope {
     return yield* resultOf<NodeName | null>((done) => findLeader(known, this.options, but, done));
   }
 
+  /** The sets of nodes that each elect their own leader, such as shards. Empty if the cluster has only one leader. */
   electorates(): ClusterView["electorates"] {
     return this.known.electorates?.() ?? [];
   }

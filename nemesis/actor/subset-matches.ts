@@ -5,7 +5,7 @@ import { subsetsIn } from "../targets/roles.ts";
 import { drawNodes } from "../targets/select-nodes.ts";
 import { nodesOf, type Subset } from "../targets/subsets.ts";
 
-/** Tracks which subsets of a schedule ever matched a node. Shards and leaders cannot be checked before the boot. */
+/** Tracks which selectors such as `{ shard: a }` ever matched a node. Shards and leaders cannot be checked before the boot. */
 export class SubsetMatches {
   /** Why a subset has not matched so far, or null if it has. */
   readonly #problems = new Map<Subset, string | null>();

@@ -12,6 +12,7 @@ export type SendOrder = (
   done: (answer: OrderAnswer) => void,
 ) => void;
 
+/** Sends the admin commands (`order`) of one fault instance, and keeps the responses as its evidence. `look` finds the leader. */
 export function createAdmin(
   known: Pick<Known, "nodes" | "effects">,
   context: Pick<FaultContext, "status" | "clock">,

@@ -8,6 +8,9 @@ import { drawNodes } from "../targets/select-nodes.ts";
 import { type Means, MemberMove } from "./member-move.ts";
 import type { Operator } from "./operator.ts";
 
+// With `via`, that member runs the system file's `join` or `leave` command, even if it is cut off. The roster tracks who is a
+// member. It is in doubt, and a node is doubted, until the output of the `members` command confirms the outcome.
+
 /** More removals of unknown outcome would only repeat the same commands. */
 const openMax = 3;
 

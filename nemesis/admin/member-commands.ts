@@ -10,6 +10,9 @@ import { hurriedChanges } from "./hurried-changes.ts";
 import { type Means, MemberMove } from "./member-move.ts";
 import type { Operator } from "./operator.ts";
 
+// A move is one `join` or `leave` command for one node. A spare is a node that starts outside the cluster. The roster tracks
+// who is a member. An entry with `via` is not undone at its heal, and goes to `hurriedChanges`.
+
 /** After this long, the heal completes the change. A script may have to heal another fault first. */
 const patienceMs = 20_000;
 const pauseMs = 500;

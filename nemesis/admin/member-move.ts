@@ -10,6 +10,7 @@ import type { FaultContext } from "../fault.ts";
 import { areHealed } from "../verdict/survivable.ts";
 import type { Roster } from "./roster.ts";
 
+/** What a membership change needs. `members` runs the system file's commands, and `roster` tracks who is a member. */
 export type Means = Omit<FaultContext, "admin"> & {
   readonly members: MemberControl;
   readonly roster: Roster;

@@ -9,6 +9,9 @@ import { callLimitMs } from "../targets/edges.ts";
 import { fault as kill } from "./kill.ts";
 import { edgeTargets, service } from "./shared/edge-fault.ts";
 
+// A proxy next to each replica of the caller reads its calls. An aim tells those proxies which call to fail, and a hit is a
+// call that they failed. `kill-after` holds the call's response, and then kills the caller.
+
 const pollMs = 50;
 
 const parameters = {

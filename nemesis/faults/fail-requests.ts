@@ -9,7 +9,7 @@ export const failures: readonly string[] = [
   "503-after",
 ];
 
-/** An error status says nothing about the effect, but many callers take it as proof that there was none. */
+/** A stand-in is a fake outside service. Its error status says nothing about the effect, but many callers assume there was none. */
 export const fault: Fault = edgeFault({
   name: "fail-requests",
   summary: "Make a stand-in respond with an error status, before or after the effect",

@@ -7,7 +7,7 @@ import { fault as kill } from "./kill.ts";
 import { edgeFault, passMax } from "./shared/edge-fault.ts";
 
 const pollMs = 100;
-/** Lets more connections run into the trap, and is shorter than common timeouts. */
+/** The delay from the first held response to the kill. It catches more connections, and is shorter than common timeouts. */
 const gatherMs = 500;
 
 const hold = edgeFault({

@@ -3,6 +3,9 @@ import type { Instance } from "../fault.ts";
 import { schedulesOf } from "./fault-kinds.ts";
 import type { FaultSpec, NemesisSpec } from "./nemesis-spec.ts";
 
+// Rules for sequential schedules, whose entries run in order, each when the system has recovered. A pass is one round through
+// the entries. In a search, which sets `episodes`, each optional entry is an episode: a short sequence of faults.
+
 /** An instance on a node that is not known to lead must not be reported as one on the leader. */
 export function withoutLeader(instance: Instance): Instance {
   const { detail } = instance;

@@ -3,6 +3,8 @@ import type { Triggered } from "../verdict/fault-records.ts";
 import { schedulesOf } from "./fault-kinds.ts";
 import type { NemesisSpec, Step } from "./nemesis-spec.ts";
 
+// A trigger is the event that an entry's `when` or a step's `until` waits for, such as a log line or a new leader.
+
 const lineLengthMax = 200;
 
 /** The event that a fault reacts to. */
@@ -23,7 +25,7 @@ export function logTriggersIn(steps: readonly Step[]): Trigger[] {
   );
 }
 
-/** How long each kind of event waits for its next turn, on average. 0 if every event fires. */
+/** `when.oncePer` or its default: each kind of protocol event fires about once in this time. With 0, every event fires. */
 export function oncePerMsOf({ events, oncePerMs }: ProtocolTrigger): number {
   return oncePerMs ?? (events?.length === 1 ? 0 : 10_000);
 }
@@ -54,5 +56,5 @@ export function triggered(
   };
 }
 
-/** Takes the place of the fault in the record of a wait that was in vain. */
+/** The fault name in the record of an `until` whose trigger never fired. */
 export const waitKind = "until";

@@ -11,6 +11,9 @@ import { linksIn } from "../effect.ts";
 import type { Fault } from "../fault.ts";
 import { linksOf } from "../targets/edges.ts";
 
+// An edge is a pair of services of which one calls the other. The edges come from the driver's counts of messages during the
+// warm-up. They are the targets of faults on calls, and their traffic shows whether the application has recovered.
+
 export type Sample = { readonly atNs: number; readonly counts: Readonly<Record<string, number>> };
 
 const sampleMs = 1000;

@@ -8,8 +8,11 @@ import {
   type SeenCall,
 } from "../../cluster/interfaces/named-calls.ts";
 
+// The evidence of `fail-call`. An edge is a caller with its callee, an aim tells the caller's proxies which call to fail, and a
+// hit is a call that they failed. An edge is opaque if a proxy passes its traffic without reading it, as with TLS.
+
 type EdgeState = {
-  /** One call of each recent name. It is empty only if all were. */
+  /** One call of each recent name. It is empty (it read or changed nothing) only if all of that name were. */
   readonly calls: Map<string, SeenCall>;
   /** Since the latest aim was armed. */
   hits: SeenCall[];

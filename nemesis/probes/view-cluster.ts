@@ -8,6 +8,8 @@ import type { ClusterView, FaultContext, FaultLimits, Lead } from "../fault.ts";
 import type { CallGraph } from "./call-graph.ts";
 import { queryStatus } from "./status-probe.ts";
 
+// Builds the view from which a fault chooses its targets. Electorates are sets of nodes that each elect their own leader.
+
 /** What the nemesis knows without contacting the nodes. */
 export type Known = {
   readonly nodes: readonly NodeName[];

@@ -3,6 +3,8 @@ import type { Link } from "../../cluster/interfaces/control.ts";
 import type { Topology } from "../../cluster/interfaces/topology.ts";
 import type { ClusterView, FaultTraits, Observation } from "../fault.ts";
 
+// Chooses the targets of faults on an application's calls. An edge is a pair of services of which one calls the other.
+
 /** How long a fault waits for a call on its edge. Many workers poll every five seconds. */
 export function callLimitMs(load: { readonly roundMs?: number | undefined } = {}): number {
   // A suite may make a call once in a round, and a trap may let a few messages pass.

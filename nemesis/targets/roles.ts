@@ -14,7 +14,7 @@ export const roles = ["leader", "old-leader", "new-leader", "follower", "other-f
 /** `event-node` is the node of the latest trigger's event, and `each` is the node whose turn it is. Faults can name them too. */
 type Role = (typeof roles)[number] | "event-node" | "each";
 
-/** The node in each role. In a small cluster, some roles stay empty. */
+/** The node in each role. To cast a role is to give it a node. In a small cluster, some roles stay empty. */
 export type Cast = Readonly<Partial<Record<Role, NodeName | null | undefined>>>;
 
 const nodeParameters = ["nodes", "from", "to", "groups", "via"];

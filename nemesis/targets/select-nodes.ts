@@ -177,7 +177,7 @@ function pickFrom(
   return among(pick.kind === "leader" ? leaders : followers, { kind: "random" });
 }
 
-/** The groups in which a minority or a majority is counted. Electorates replace the groups that they overlap. */
+/** The groups in which a minority or majority is counted. Sets of nodes with their own leader replace the groups they overlap. */
 function votingGroups({ topology, electorates }: ClusterView): Topology {
   const own = electorates.flatMap(({ nodes }) => (nodes.length > 1 ? oneGroup(nodes).groups : []));
   const voters = membersOf({ groups: own });

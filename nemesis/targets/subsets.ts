@@ -72,7 +72,7 @@ export function peersOf(node: NodeName, view: ClusterView): NodeName[] {
   );
 }
 
-/** The electorates whose leaders and followers a subset can pick. */
+/** The electorates (sets of nodes that elect one leader, such as shards) whose leaders and followers a subset can pick. */
 export function electoratesOf({ shard }: Subset, view: ClusterView): readonly ElectorateView[] {
   const { electorates, nodes, leader } = view;
   if (shard !== undefined) return electorates.filter((one) => one.shard === String(shard));

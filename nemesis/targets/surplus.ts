@@ -9,6 +9,9 @@ import {
 import type { ClusterView } from "../fault.ts";
 import { withShards } from "../verdict/quorums.ts";
 
+// Implements the selectors `first-surplus` and `last-surplus`: as many followers as the cluster can lose while it keeps a
+// quorum and a node that accepts clients. If n1 leads five nodes, they are n2 and n3, or n4 and n5.
+
 /** Whether the group can lose a node, and then needs several others. A quorum of one says nothing about replication. */
 export function hasSurplus(group: Group): boolean {
   return quorumSize(group) > 1 && spareCount(group) > 0;

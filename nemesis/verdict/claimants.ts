@@ -1,6 +1,9 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Claim, Failover, Seat, Write } from "./seat.ts";
 
+// Failover detection for shards that the system file does not declare. A claimant is a node that reports that it is the leader,
+// and a seat is the position of leader in one shard. A fault hits the nodes that it targets.
+
 type Shard = {
   readonly first: NodeName;
   leader: NodeName;

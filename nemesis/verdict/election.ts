@@ -4,6 +4,9 @@ import type { Effect } from "../effect.ts";
 import { Claimants } from "./claimants.ts";
 import type { Claim, Failover, Seat, Write } from "./seat.ts";
 
+// An electorate is a set of nodes that elect one leader: a shard, a role, or the rest of the cluster. A claim is a node's
+// report that it leads, and a seat is one position of leader. A change counts as a failover only once a write confirms it.
+
 /** Claims that coexist for this long are not a handover. After a fault, a deposed leader may need longer to notice. */
 const steadyNs = { beforeFaults: 1e9, later: 10e9 };
 

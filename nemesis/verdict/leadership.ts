@@ -12,6 +12,9 @@ import { Election } from "./election.ts";
 import { type FaultValues, faultLines } from "./fault-records.ts";
 import type { Claim, Failover, Seat, Write } from "./seat.ts";
 
+// An electorate is a set of nodes that elect one leader: a shard, a role, or the rest of the cluster. A seat is one position of
+// leader. A cluster with shards or several electorates is divided. Claimants are nodes that each lead an undeclared shard.
+
 /**
  * How the leader is known. `reported`: the nodes say so. `inferred`: only one node accepts writes. `several`:
  * several nodes accept writes, or claim to lead. `unknown`: too few responses name a node.

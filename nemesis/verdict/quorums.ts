@@ -11,6 +11,9 @@ import {
 import { type Effect, marked, suspendsService } from "../effect.ts";
 import type { ElectorateView } from "../fault.ts";
 
+// Decides whether the system must keep serving under the active faults. A group is a set of nodes with a quorum, which `needs`
+// in the system file sets. An electorate is a set of nodes that elect one leader, such as a shard.
+
 /** A node with one of these marks cannot be part of a quorum. */
 const missingMarks = ["down", "paused", "retired", "damaged", "away"] as const;
 

@@ -2,6 +2,10 @@ import type { Electorate } from "porcupine-ts/internal";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Instance } from "../fault.ts";
 
+// The types with which Whitewater tracks leaders and counts failovers. An electorate is a set of nodes that elect one leader: a
+// shard, a role with its own `leader` request, or the rest of the cluster. A seat is its position of leader, so a cluster with
+// three shards has three seats. A node claims a seat by reporting that it is the leader.
+
 /** Another node became the leader and acknowledged a write at `at`, in nanoseconds of the run. */
 export type Failover = Electorate & {
   readonly from: NodeName;
@@ -11,7 +15,7 @@ export type Failover = Electorate & {
 
 /**
  * Whether a fault that was active at the time forced the failover: it hit the old leader and spared the new one, or it cut the
- * link between them. The pacer waits for such a failover, and the claim counts it as timely.
+ * link between them. A sequential schedule waits for such a failover, and the verdict counts it as timely.
  */
 export function isForcedBy(
   { from, to }: Failover,
@@ -30,7 +34,7 @@ export type Write = {
 
 export type Claim = { readonly node: NodeName; readonly since: number };
 
-/** A position that one leader holds at a time. An electorate has one, unless it consists of undeclared shards. */
+/** An electorate has one seat, unless several of its nodes steadily claim to lead. Each then leads an undeclared shard. */
 export type Seat = Electorate & {
   /** Unique within the run. */
   readonly name: string;

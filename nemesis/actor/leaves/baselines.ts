@@ -5,6 +5,8 @@ import { againMs } from "../fault-run.ts";
 import type { Baseline } from "../injector.ts";
 import type { Scope } from "../scope.ts";
 
+// A baseline is the probe before an injection. It is clean if it does not show the fault's effect yet.
+
 const refreshMs = 1000;
 
 /** Each baseline is used once, so two steps that ask for the same instance need different ids. */

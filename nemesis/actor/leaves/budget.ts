@@ -5,6 +5,8 @@ import { drawMs } from "../../plan/plan-faults.ts";
 import { type Routine, sleep } from "../interpreter.ts";
 import type { Scope } from "../scope.ts";
 
+// A pass is one round through the entries of a sequential schedule. An episode is a short sequence of faults in a search.
+
 /** In one pass, no optional entry starts after the others have taken this long, and this share of the pass. A slow system needs the share. */
 const optionalMax = { ms: 35_000, share: 0.25 };
 /** The fresh keys of an episode get some values before its first fault. */

@@ -17,11 +17,14 @@ import type { Scope } from "../scope.ts";
 import type { Task, Turn } from "../tasks.ts";
 import { Baselines } from "./baselines.ts";
 
+// With `when`, each instance waits for a trigger, such as a log line or a new leader. With `each`, every node gets a turn. A
+// baseline is the probe before an injection. It is taken in advance, so that the fault follows its event at once.
+
 /** How often a node is tried before it loses its turn. */
 const attemptsMax = 20;
 /** A replay cannot order injections and heals within a nanosecond, so each entry is delayed by its own few nanoseconds. */
 const jitterMaxNs = 9999;
-/** An entry that has not taken effect by half-time gets this many more turns, so that bad luck does not make a run vacuous. */
+/** An entry that has not taken effect by half-time also fires at `oncePer` divided by this, so that the run is not vacuous. */
 const eagerness = 20;
 
 /** Runs one instance of an entry that has `at`, `when` or `each`, until it is verified as healed. */

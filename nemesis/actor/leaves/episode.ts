@@ -21,6 +21,10 @@ import type { Scope } from "../scope.ts";
 import type { Recovery } from "./recovery.ts";
 import { patienceMs, type Strike, type Takeovers } from "./takeovers.ts";
 
+// An `Episode` runs any entry of a sequential schedule, whereas `isEpisode` is true only for the optional entries of a search.
+// A `Strike` is an injected fault with the leaders that it targets. The cast maps roles, such as `follower`, to nodes. An event
+// or service is owed if the system must provide it, and a fault with `outage: allowed` excuses that.
+
 /** The limit of `until: new leader` in a schedule that has no other. */
 const failoverDefaultMs = 30_000;
 /** A log line gets at least the patience for an event that takes this long. */

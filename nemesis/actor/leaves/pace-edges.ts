@@ -6,6 +6,8 @@ import { matchingEdges } from "../../targets/edges.ts";
 import { type Routine, resultOf, sleep } from "../interpreter.ts";
 import type { Scope } from "../scope.ts";
 
+// How a sequential schedule treats an application's edges. An edge is a pair of services of which one calls the other.
+
 const pollMs = 200;
 
 /** Repeats a fault on edges for each matching edge. Without any, the entry stays, so that its skip is recorded. */

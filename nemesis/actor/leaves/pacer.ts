@@ -4,6 +4,7 @@
 // Take `{ fault: kill, nodes: leader, until: failover, for: 30s }`. The pacer waits until writes succeed, and kills the leader
 // n1. If n2 takes over after 3 s, it restarts n1 a few seconds later, long before the 30 s are over. If the kill has no
 // visible effect, the pacer makes another attempt. With several shards, it makes an attempt on the leader of each.
+// A seat is one such position of leader. In an application, it makes an attempt on each edge: a caller with its callee.
 //
 // A `Budget` limits the optional entries. The pacer decides no verdict: the claims do that, from the records of its faults.
 

@@ -4,6 +4,8 @@ import { type Routine, sleep } from "../interpreter.ts";
 import type { Scope } from "../scope.ts";
 import type { Task } from "../tasks.ts";
 
+// Runs the timed entries of a schedule. A window is the planned time from one injection until its heal.
+
 /** The minimum time to search for a target, even if the fault's window is shorter. */
 const patienceMs = 1000;
 /** How many windows of one fault type are retried, so that a fault that can never take effect does not fill a long run. */

@@ -13,6 +13,9 @@ import type { Scope } from "../scope.ts";
 import { untilCallsResume } from "./pace-edges.ts";
 import type { Strike } from "./takeovers.ts";
 
+// An application is a system of services, whose calls form `calls`. A suite is a user's tests that serve as the load, and run
+// in rounds. A search is a schedule with `episodes`. Only for an application or a search does a failed recovery end the load.
+
 /** A `ready` probe may start a process in the node. */
 const readyPollMs = 500;
 /** After this long, a write that hangs shows as an outage of its shard. */

@@ -36,7 +36,7 @@ export class Script implements Task {
   #count = 0;
   #turn: Turn | undefined;
   #cast: Cast = {};
-  /** As they were when the roles were cast. */
+  /** The sets of nodes that elect their own leader, such as shards, as they were when the roles were cast (given their nodes). */
   #electorates: readonly ElectorateView[] = [];
   /** The steps of this round whose faults are not prepared yet. */
   #unprepared: Step[] = [];

@@ -4,6 +4,9 @@ import type { FaultRun } from "../fault-run.ts";
 import { poll, type Routine } from "../interpreter.ts";
 import type { Scope } from "../scope.ts";
 
+// Implements the wait of `until: failover`. A seat is one position of leader, so a cluster with three shards has three. A
+// takeover is owed unless the fault has `outage: allowed`.
+
 /** Where no failover can be observed, a write this long after the injection takes its place. */
 const blindHoldMs = 4000;
 /** The same for an isolated node that may still acknowledge writes. */

@@ -7,7 +7,7 @@ import { type DiskKind, diskKind } from "./disk-kinds.ts";
 
 type Action = "kill" | "start" | "shape" | "unshape" | FileDamage["action"];
 
-/** The driver calls of the `disk` fault. */
+/** The driver calls of the `disk` fault. `shape` makes a disk slow, full, stalled or failing, and `unshape` ends that. */
 export const diskActions: Required<Pick<Fault, "inject" | "heal" | "healAgain">> = {
   inject: perform(({ damage, restarts }) => {
     if (damage === "restore") return ["kill", "copy", "start"];

@@ -5,7 +5,7 @@ import type { Effect } from "../../effect.ts";
 import type { FaultLimits } from "../../fault.ts";
 import type { Counted } from "../../probes/counter-probe.ts";
 
-/** One kind of disk fault. It either shapes the disk until the heal, or damages files. */
+/** One kind of disk fault. It either shapes the disk (changes how its I/O behaves) until the heal, or damages files. */
 export type DiskKind = {
   readonly needs: Capability;
   /** `chancePermille` is in thousandths. Only the `slow` kind uses `slowMs`. */

@@ -13,6 +13,9 @@ import type { ClusterView, Fault, FaultTraits, Observation } from "../../fault.t
 import { linksOf, matchingEdges } from "../../targets/edges.ts";
 import { partOf } from "./engine-states.ts";
 
+// An edge is a pair of services of which one calls the other. A trap lets a random number of messages, up to `passMax`, pass on
+// each TCP connection of an edge. It then catches the connection: it resets it, or drops or holds its data.
+
 /** More than the statements of a typical transaction, so that its `COMMIT` is as likely to be hit as its `BEGIN`. */
 export const passMax = 7;
 

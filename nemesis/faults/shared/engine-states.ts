@@ -9,6 +9,8 @@ import {
 import { byName, collect, forEach } from "../../../cluster/interfaces/utilities/callbacks.ts";
 import type { Fault, Observation, Observations } from "../../fault.ts";
 
+// Helpers for faults whose probes read a state from the driver, such as a CPU limit or a node's version.
+
 /** A schedule that needs a missing part is rejected before anything boots. */
 export function partOf<Name extends keyof Control>(
   control: Control,

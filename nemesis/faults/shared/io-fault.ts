@@ -5,6 +5,9 @@ import type { Fault, FaultContext, Instance, Observation } from "../../fault.ts"
 import { drawNumber, durationSchema } from "../../targets/draw-numbers.ts";
 import { partOf } from "./engine-states.ts";
 
+// Shared by `kill-at-io`, `power-loss-at-io` and `trace-io`. The driver traces a node's file operations. A point is the moment
+// just before or after one operation, at which the tracer holds the thread so that the node can be crashed there.
+
 const kinds = new Set(Object.values(systemCalls).map(({ kind }) => kind));
 const withinDefaultMs = 10_000;
 /** Before a traced restart, the node misses some writes, so that it has to catch up. */

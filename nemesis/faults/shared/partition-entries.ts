@@ -1,5 +1,8 @@
 import type { FaultTraits } from "../../fault.ts";
 
+// Two traits of `partition`. `checkEntry` rejects combinations of keys that the schema allows. `aimEntry` serves the shrinker:
+// it rewrites an entry so that it cuts off the targets of a recorded injection by their `role`, such as `leader`.
+
 type Traits = Required<FaultTraits>;
 
 export const checkEntry: Traits["checkEntry"] = ({ shape, groups, nodes, from }) => {
