@@ -5,6 +5,9 @@ import { scaled } from "../interfaces/utilities/timeout-scale.ts";
 import type { AskAgent } from "./agent/agent-protocol.ts";
 import { memberOf } from "./real-control.ts";
 
+// Verifies network faults for the Docker and Kubernetes drivers. Each node has an agent: a program of Whitewater in its network
+// namespace. A beacon is a UDP datagram from one agent to another, and its nonce names the probe.
+
 /** A node's network: its address, and the agent that acts on it. */
 export type LinkEnd = {
   readonly address: string;

@@ -1,6 +1,9 @@
 import { InputError } from "../interfaces/errors.ts";
 import { environment } from "../interfaces/utilities/environment.ts";
 
+// A safety guard for a remote Docker host and for the remote `stores` of a local application. The variable lists the allowed
+// hosts.
+
 const variable = "WHITEWATER_ALLOW_HOSTS";
 
 /** Only the user can allow a test to use another machine, and no file can. `risk` says what would happen there. */

@@ -16,6 +16,9 @@ import { type Bundle, bundleModule } from "./bundle-program.ts";
 import { deliver, finish } from "./real-control.ts";
 import { unlimitedMs } from "./rpc.ts";
 
+// A call proxy runs next to a service, reads its calls to other services, and can fail one. An aim says which call to fail, and
+// a gate is an aim that pauses calls instead. An edge is a caller with its callee, and is opaque if the proxy cannot read it.
+
 type Caller = {
   readonly node: NodeName;
   readonly service: string;

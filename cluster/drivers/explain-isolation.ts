@@ -2,6 +2,9 @@ import { ClusterError } from "../interfaces/errors.ts";
 import { quotable } from "../interfaces/utilities/plain-text.ts";
 import type { FileSource } from "./save-files.ts";
 
+// Unless its system file has `network: open`, a system cannot reach servers outside the test. That may be why it fails to
+// start.
+
 /** What a driver has isolated, as far as the boot has come. */
 export type Isolation = {
   isOn: boolean;

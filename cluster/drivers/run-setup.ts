@@ -10,6 +10,7 @@ import { quotable } from "../interfaces/utilities/plain-text.ts";
 import { scaled } from "../interfaces/utilities/timeout-scale.ts";
 import { noShell, type ScriptEnd, type Shell } from "./shell.ts";
 
+/** The pause between two attempts of a `setup` command of the system file, and between two checks of a port. */
 const pauseMs = 250;
 const connectWithinMs = scaled(1000);
 const linesQuoted = 5;

@@ -4,6 +4,9 @@ import { promisify } from "node:util";
 import { type AgentCalls, agentPort } from "./agent-protocol.ts";
 import { iptables } from "./drop-packets.ts";
 
+// The agent's calls for the `new-address` fault. `forward` runs in a front: a container with a constant address, which passes
+// the clients' packets on to a node that moves. Its first call adds the rule, and later calls replace it.
+
 const run = promisify(execFile);
 let isForwarding = false;
 

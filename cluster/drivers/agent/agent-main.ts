@@ -29,8 +29,9 @@ import {
 import { probeTrap, removeTrap, setTrap } from "./trap-connections.ts";
 import { readClock, turnClocks, watchPrograms } from "./turn-clocks.ts";
 
-// Runs in a pod's holder, in the network namespace that the node shares. Reads one JSON request per line on standard input and
-// writes one response per line. Exits when its input closes, unless it received `stay`.
+// The agent injects network and clock faults for one node, from inside the node's network namespace. In Docker, it runs in the
+// holder: the container that keeps that namespace while the node is down. It reads one JSON request per line on standard input,
+// and writes one response per line. It exits when its input closes, unless it received `stay`.
 
 /** Applies changes in the order in which they were requested. */
 const inTurn = createTurns();

@@ -7,6 +7,9 @@ import type { LookupFailure, LookupState } from "../../interfaces/names.ts";
 import type { Address } from "../../interfaces/node-env.ts";
 import type { Ledger } from "../../interfaces/stand-ins.ts";
 
+// The agent is the program that injects and verifies faults in a node's network namespace, which is called a pod here. A beacon
+// is a UDP datagram between agents that tests a link. A trap resets, drops or holds the calls between two services.
+
 /** The calls that an agent passes to its call proxy, after `runProxy`. */
 export type ProxyCalls = {
   openProxy(args: { readonly requiresTls: boolean }): Promise<void>;

@@ -3,7 +3,7 @@ import { request } from "node:http";
 import { json } from "node:stream/consumers";
 import { type StandInControl, standInControlPort } from "../../interfaces/stand-ins.ts";
 
-/** Calls a method of the stand-in that shares this network namespace. */
+/** Calls a method of the stand-in (a fake outside service, such as a payment provider) that shares this network namespace. */
 export async function askStandIn<Name extends keyof StandInControl>(
   name: Name,
   ...[args]: Parameters<StandInControl[Name]>

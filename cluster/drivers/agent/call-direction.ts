@@ -1,3 +1,5 @@
+// Tells requests from responses in iptables rules, for counting the calls between services and for faults on them.
+
 /** As the kernel's connection tracking names them: from the caller, and to it. */
 export type Direction = "ORIGINAL" | "REPLY";
 

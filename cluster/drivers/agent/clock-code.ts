@@ -1,7 +1,8 @@
 import { findFunction, findSpareBytes, findSymbol } from "./vdso.ts";
 import { type Patch, UnpatchableError } from "./write-code.ts";
 
-// Replacements for the vDSO functions that return the wall clock: a system call plus an offset. They work for all programs,
+// The machine code of clock faults. The vDSO is a library that the kernel maps into every process, and a patch is code to write.
+// These replacements for its wall clock functions make a system call and add an offset. They work for all programs,
 // including those that a preloaded library cannot reach (Go, static binaries). The offset is the 64-bit word at `offsetAt`,
 // with the seconds in its low half and the microseconds in its high half. A patch's position is relative to the given image.
 

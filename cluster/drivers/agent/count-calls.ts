@@ -2,7 +2,8 @@ import { type AgentCalls, agentPort } from "./agent-protocol.ts";
 import { matchesOf } from "./call-direction.ts";
 import { iptables } from "./drop-packets.ts";
 
-// The kernel counts, so no packet leaves its usual path.
+// Counts the messages between this node and its peers, which show the services that call each other and the links in use. The
+// iptables rules only count, so no packet leaves its usual path. A TCP segment with the PSH flag counts as one message.
 
 const chain = "CALLS";
 const ways = [

@@ -3,8 +3,9 @@ import { findMapping, type Mapping, readMappings, readMemory } from "./process-m
 import { loadedSegments } from "./vdso.ts";
 import { moveBy, type Patch } from "./write-code.ts";
 
-// The vDSO of new arm64 kernels has only a GNU hash table. musl 1.2.5 cannot read that table, and old versions of Go look up
-// a wrong hash. Both then make the system call themselves, so a patch of the vDSO would not reach them.
+// A clock fault patches the vDSO, the kernel's library through which programs read the time. On new arm64 kernels, it has only
+// a GNU hash table. musl 1.2.5 cannot read that table, and old versions of Go look up a wrong hash. Both then make the system
+// call themselves, so the fault must also patch their own code.
 
 /** The two hashes of `__kernel_clock_gettime` in the data of a Go program. */
 const goHashes = { wrong: "75ec350d18a3436e", right: "25d70c0bfd41a9df" };

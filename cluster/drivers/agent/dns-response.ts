@@ -1,5 +1,7 @@
 import { checksum } from "./tcp-segment.ts";
 
+// Rewrites DNS responses for the `dns` and `new-address` faults. `head` is the start of an IPv4 packet without options.
+
 const [udpAt, dnsAt, questionAt] = [20, 28, 40];
 
 /** The same UDP response with only its question, and the code for a name that does not exist (RFC 1035). */

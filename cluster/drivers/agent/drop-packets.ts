@@ -2,7 +2,8 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import type { AgentCalls } from "./agent-protocol.ts";
 
-// These rules apply in the network namespace that the holder shares with its node, so the node never sees dropped packets.
+// The iptables rules of partitions and of `cut-api`. They apply in the node's network namespace, so it never sees dropped
+// packets.
 
 const dropped = new Set<string>();
 

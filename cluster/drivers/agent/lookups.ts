@@ -6,7 +6,8 @@ import { asNxdomain, withTtl } from "./dns-response.ts";
 import { iptables } from "./drop-packets.ts";
 import { openPacketQueue, type Packet, type PacketQueue, queueTarget } from "./packet-queue.ts";
 
-// The fault changes responses. A redirect of the queries would miss a resolver that keeps its socket, as nginx does.
+// The `dns` fault drops or rewrites the responses to a node's lookups. A redirect of the queries would miss a resolver that
+// keeps its socket, as nginx does.
 
 const queueNumber = 4;
 const responseBytesMax = 4096;
@@ -50,6 +51,7 @@ async function updateRule(): Promise<void> {
 function receive({ id, head }: Packet): void {
   const isProbe = probedName && head.toString("latin1").toLowerCase().includes(probedName);
   if (failure !== null && !isProbe) failed += 1;
+  // Byte 9 of the IP header is the protocol, and 17 is UDP.
   if (head[9] !== 17 || failure === "timeout") queue?.decide(id, failure === null);
   else queue?.decide(id, true, failure ? asNxdomain(head) : withTtl(head, ttlSeconds));
 }

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type MutableCounters, noCounters } from "../../interfaces/counters.ts";
 import type { LinkShape } from "../../interfaces/link-shape.ts";
 
-/** The packets from one source. Each is delivered, delayed or dropped. */
+/** Applies link faults (the `shape`) to the packets from one source. Each is delivered, delayed, dropped or, if clogged, held. */
 export class PacketLine<Packet> {
   readonly counts: MutableCounters = { ...noCounters };
   readonly #decide: (packet: Packet, passes: boolean) => void;

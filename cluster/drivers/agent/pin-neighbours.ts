@@ -2,6 +2,8 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import type { AgentCalls } from "./agent-protocol.ts";
 
+// Adds permanent ARP entries for a node's peers, because a large cluster would overflow the kernel's table of learned ones.
+
 // SIOCSARP with a `struct arpreq` whose flags are ATF_PERM and ATF_COM. Node has no ioctl, and the image may lack `ip`.
 const script = `
 socket(S, 2, 2, 0) or die "cannot open a socket: $!\\n";

@@ -6,6 +6,9 @@ import { findMapping, readMappings, readMemory } from "./process-memory.ts";
 import { requireProcessor } from "./processors.ts";
 import { codeWriter, moveBy, UnpatchableError } from "./write-code.ts";
 
+// Skews the clock of a third-party process for clock faults. It patches the vDSO, the library that the kernel maps into every
+// process for reading the time. The patched functions add an offset, which `set` writes into the process's memory.
+
 const isArm64 = process.arch === "arm64";
 const offsetBytes = 8;
 

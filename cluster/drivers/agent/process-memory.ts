@@ -1,5 +1,7 @@
 import { readFileSync, readSync } from "node:fs";
 
+// Reads the memory of another process through /proc, so that a clock fault can find the code to patch.
+
 export type Mapping = {
   readonly start: number;
   readonly end: number;

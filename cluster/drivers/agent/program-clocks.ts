@@ -9,7 +9,7 @@ const failuresMax = 3;
 
 export const trueTime: ClockSkew = { offsetMs: 0, rate: 1, sinceMs: 0 };
 
-/** The wall clocks of a changing set of processes. */
+/** Applies a clock fault to a changing set of processes. Each is patched once, so that its wall clock adds an offset. */
 export type ProgramClocks = {
   /** Applies a new skew, or the last one again. False if a process needs another attempt. */
   turn(skew?: ClockSkew): boolean;

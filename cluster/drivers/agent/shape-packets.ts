@@ -8,6 +8,10 @@ import { PacketLine } from "./packet-line.ts";
 import { openPacketQueue, type Packet, type PacketQueue, queueTarget } from "./packet-queue.ts";
 import { asReset, readSegment } from "./tcp-segment.ts";
 
+// Injects packet loss, delay, bandwidth limits and resets at the receiving node. The kernel holds each packet in a queue until
+// this process decides on it. A shape is the settings of one link. A beacon is a UDP datagram with which agents test a link.
+// Byte 9 of a packet's `head` is its protocol: 6 for TCP, and 17 for UDP.
+
 /** Keyed by source address. */
 const lines = new Map<string, PacketLine<Packet>>();
 /** Addresses whose packets the kernel passes to this process. */

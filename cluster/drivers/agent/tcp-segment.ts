@@ -1,3 +1,5 @@
+// Reads and rewrites TCP packets for the faults that reset or hold connections. `head` is the first `headBytes` of a packet.
+
 /** An IPv4 header and a TCP header, both without options. */
 export const headBytes = 40;
 

@@ -7,6 +7,9 @@ import { openPacketQueue, type Packet, type PacketQueue, queueTarget } from "./p
 import { establishedSockets } from "./sockets.ts";
 import { asReset, readSegment } from "./tcp-segment.ts";
 
+// Injects the faults on calls between services, at the receiver. A trap lets a few messages of each TCP connection pass, and
+// then catches it: it resets the connection, or drops or holds its data. `abandoned` counts the held ones that were closed.
+
 type Placed = {
   readonly connections: ConnectionTrap;
   readonly held: number[];

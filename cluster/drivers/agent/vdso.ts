@@ -1,4 +1,6 @@
-// Finds functions in the vDSO: a 64-bit ELF image whose addresses equal its file offsets.
+// Finds the functions that a clock fault replaces. They are in the vDSO, the library that the kernel maps into every process
+// for reading the time. It is a 64-bit ELF image whose addresses equal its file offsets, and the numbers are offsets of ELF
+// fields.
 
 type Range = { readonly from: number; readonly size: number };
 

@@ -3,6 +3,10 @@ import { readFileSync, writeSync } from "node:fs";
 import { scaled } from "../../interfaces/utilities/timeout-scale.ts";
 import { requireProcessor } from "./processors.ts";
 
+// Clock faults on a third-party system replace the machine code with which a process reads the time. That code is mostly in the
+// vDSO, a small library that the kernel maps into every process. This file writes the replacements into a running process.
+
+/** Machine code, and the address at which to write it. `moveBy` turns an offset within an image into an address in the process. */
 export type Patch = { readonly from: number; readonly code: Buffer };
 
 export function moveBy(distance: number, patches: readonly Patch[]): Patch[] {
@@ -40,6 +44,7 @@ export function codeWriter(
     for (const { from, code } of patches) writeSync(memory, code, 0, code.length, from);
   };
   try {
+    // Every ELF image starts with 0x7f, so this write changes nothing.
     write([{ from: vdso, code: Buffer.of(0x7f) }]);
     return write;
   } catch (error) {

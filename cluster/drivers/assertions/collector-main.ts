@@ -2,7 +2,8 @@ import { chmodSync } from "node:fs";
 import { serveLines } from "../rpc.ts";
 import { OutputFolder } from "./output-folder.ts";
 
-// Runs in a container that shares a volume with the nodes, so it needs nothing from their image and outlives their containers.
+// Collects the assertions that the nodes write with an Antithesis SDK. It runs in a container that shares a volume with them,
+// so it needs nothing from their image and outlives their containers. A sweep reads the new output.
 
 export type CollectorCommand =
   | { readonly kind: "open"; readonly folder: string }

@@ -9,6 +9,8 @@ import { hideSecrets } from "../../interfaces/secrets/secrets.ts";
 import { createWorkspace } from "../process/workspace.ts";
 import { OutputFolder, type RecordsBySource } from "./output-folder.ts";
 
+// Saves the assertions that nodes and client programs write with an Antithesis SDK, as one file per source in the run's folder.
+
 /** A folder into which SDKs write, on this machine or in a volume. */
 export type AssertionOutput = {
   /** The environment that makes an SDK write there under this name. */

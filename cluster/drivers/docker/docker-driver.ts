@@ -56,6 +56,10 @@ import { programSoftware } from "./pod/program-software.ts";
 import { startContainers } from "./pod/start-containers.ts";
 import { thirdPartySoftware } from "./pod/third-party-software.ts";
 
+// Each node is a pod of two containers. The holder keeps the address and the firewall rules while the node is down, and runs
+// the agent that injects network and clock faults. The node's own container joins the holder's network namespace. A front is a
+// holder with a constant address, which forwards clients to a node that gets new addresses.
+
 /** Each wraps those before it. */
 const extensions = [ioFaults, nameFaults, engineFaults, diskFaults, memberCommands];
 

@@ -9,7 +9,7 @@ import { bundleModule } from "../bundle-program.ts";
 
 type StandIn = KubernetesPlan["standIns"][string];
 
-/** A ConfigMap, a Deployment and the Services of each stand-in. Pod Security admits them at its `restricted` level. */
+/** The objects of each stand-in, which is a fake outside service. Pod Security admits them at its `restricted` level. */
 export async function standInObjects(
   { standIns }: Pick<KubernetesPlan, "standIns">,
   image: string,

@@ -13,6 +13,8 @@ import type { ClientProxyCommand } from "./client-proxy.ts";
 import { listenOnLoopback, serveCommands } from "./serve-proxies.ts";
 import { createStreamProxy, type Fate } from "./stream-proxy.ts";
 
+// The process that injects `lose-messages`: a proxy in front of each node, which drops some client requests and responses.
+
 const noLoss: MessageLoss = { requestsPermille: 0, repliesPermille: 0 };
 const losses = new Map<NodeName, MessageLoss>();
 const traffic = new Map<NodeName, ClientTraffic>();

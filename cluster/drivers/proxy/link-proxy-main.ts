@@ -4,6 +4,9 @@ import { type Link, linkKey } from "../../interfaces/control.ts";
 import type { LinkProxyCommand, LinkTarget } from "./link-proxy.ts";
 import { listenOnLoopback, serveCommands } from "./serve-proxies.ts";
 
+// The process that injects partitions between local processes: each link passes through a proxy, which stops reading during a
+// cut. When Whitewater exits, it kills the `guarded` nodes and exits too, unless `stay` has kept the cluster running.
+
 /** The traffic from one node to another. */
 type Direction = {
   isCut: boolean;

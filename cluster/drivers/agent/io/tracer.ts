@@ -1,4 +1,5 @@
-// Traces the processes of a node, which shares the agent's process namespace.
+// Traces the file operations of a node, which shares the agent's process namespace. Without a point, it counts them for
+// `trace-io`. A point is the moment before or after one operation, at which `kill-at-io` or `power-loss-at-io` crashes the node.
 //
 // At a point, the node's disk seems to hang: the thread that got there stalls, and so does any thread that starts another file
 // operation. The others run on, so an acknowledgement that does not wait for the disk reaches its client before the crash.

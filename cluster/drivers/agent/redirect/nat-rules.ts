@@ -3,8 +3,9 @@ import { agentPort, proxyReadyPort } from "../agent-protocol.ts";
 import { iptables } from "../drop-packets.ts";
 import { queueTarget } from "../packet-queue.ts";
 
-// The proxy shares its address and often its user with the program, so no rule can tell their connections apart. The proxy
-// therefore connects to an alias port of the callee, which a second rule translates back.
+// These iptables rules redirect a service's connections to its call proxy, which reads the calls and can fail one. The proxy
+// shares its address and often its user with the program, so no rule can tell their connections apart. The proxy therefore
+// connects to an alias port of the callee, which a second rule translates back.
 
 /** Above the ephemeral ports, and no common service uses them. */
 export const aliasPorts: Readonly<Record<"first" | "last", number>> = {

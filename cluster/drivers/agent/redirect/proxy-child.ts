@@ -3,7 +3,8 @@ import { once } from "node:events";
 import { createRpcClient, type RpcClient } from "../../rpc.ts";
 import type { AgentCalls, ProxyCalls, ProxyCommand } from "../agent-protocol.ts";
 
-// The proxy has its own process, so that a busy agent delays no call, and a crash of the proxy can be reported.
+// Starts the call proxy, which reads a service's calls to other services and can fail one. The proxy has its own process, so
+// that a busy agent delays no call, and a crash of the proxy can be reported.
 
 let client: RpcClient<ProxyCommand> | undefined;
 

@@ -19,9 +19,10 @@ import {
   setRedirect,
 } from "./nat-rules.ts";
 
-// The process of the call proxy. Node cannot read the original destination of a redirected connection, so each destination has
-// its own listener. Files rarely declare all ports, so the first packet to a new destination waits until its listener exists.
-// Any error ends this process, and with it the run.
+// The process of the call proxy, which reads one service's calls to the others (its callees) and can fail one. Node cannot read
+// the original destination of a redirected connection, so each destination has its own listener. Files rarely declare all
+// ports, so the first packet to a new destination waits until its listener exists. The proxy itself connects through an alias
+// port, which escapes the redirect. Any error ends this process, and with it the run.
 
 const [caller = "", node = ""] = process.argv.slice(2);
 const inTurn = createTurns();

@@ -8,6 +8,9 @@ import { type DeviceCalls, type DiskId, imagesFolder, type MountCalls } from "./
 import { numberTaken } from "./kernel-scripts.ts";
 import { deviceOf, diskMount, loopControl } from "./release-disks.ts";
 
+// Gives a node its own disk for disk faults and power loss. The `device` container provides the loop device, with a FUSE layer
+// for I/O errors and torn writes. The `mount` container keeps the disk mounted while the node is down, and acts on its files.
+
 export type DiskPlan = {
   readonly node: string;
   /** The start of the names of the disk's containers and volumes. */

@@ -9,7 +9,10 @@ import { mountFuseFile } from "./fuse-file.ts";
 import { holdDeviceScript } from "./kernel-scripts.ts";
 import { runTool } from "./run-tool.ts";
 
-// Runs in a disk's device container until that is removed, because the node uses the device even after Whitewater has exited.
+// Provides one node's disk for disk faults and power loss: an ext4 image file behind a loop device. With `hasFuse`, the device
+// reaches the image through a FUSE file, where `FaultyDevice` injects I/O errors, slow flushes (`shape`) and torn writes
+// (`tear`). It runs in a container of its own until that is removed, because the node uses the device even after Whitewater has
+// exited.
 
 const blockBytes = 4096;
 const fuseFolder = "/run/fuse";
@@ -46,12 +49,13 @@ async function format(image: string, uuid: string, bytes: number): Promise<void>
   writeFileSync(image, "");
   truncateSync(image, bytes);
   const lazily = "lazy_itable_init=1,lazy_journal_init=1,nodiscard";
+  // `-m 0` reserves no blocks for root, and `-e remount-ro` makes the file system read-only after an error in its own data.
   const options = ["-q", "-b", `${blockBytes}`, "-m", "0", "-e", "remount-ro", "-E", lazily];
   await runTool("mkfs.ext4", [...options, "-U", uuid, image]);
 }
 
 async function openMedium(image: string): Promise<Medium> {
-  // Inode 8 is the journal.
+  // Write faults spare the reserved blocks: block 0, which has the superblock, and those of inode 8, which is the journal.
   const journal = await runTool("debugfs", ["-R", "blocks <8>", image]);
   const reserved = new Set([0, ...journal.trim().split(/\s+/).map(Number)]);
   const file = openSync(image, "r+");
@@ -65,7 +69,7 @@ async function openMedium(image: string): Promise<Medium> {
   };
 }
 
-/** Returns a function that waits until the device is not mounted. */
+/** Creates /dev/loopNUMBER on `file`, which a Perl process keeps open. Returns a function that waits until it is not mounted. */
 async function holdDevice(number: number, file: string): Promise<() => Promise<void>> {
   const holder = spawn("perl", holdDeviceScript(number, file));
   holder.stdin.on("error", () => undefined); // `nextLine` reports why it has exited

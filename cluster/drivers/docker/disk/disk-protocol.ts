@@ -7,6 +7,9 @@ import type {
   PowerLoss,
 } from "../../../interfaces/disks.ts";
 
+// Each node's disk for disk faults has two containers, each with an agent that takes these calls. The canary is a file that is
+// updated without fsync, so it shows how much a power loss discarded.
+
 /** Identifies one node's disk: it is on `/dev/loopNUMBER`, and the name of its image file contains the UUID. */
 export type DiskId = { readonly number: number; readonly uuid: string };
 

@@ -5,7 +5,8 @@ import { constants } from "node:os";
 import { text } from "node:stream/consumers";
 import type { FaultyDevice } from "./faulty-device.ts";
 
-// A FUSE file system in which every name is the same file. The layouts are those of <linux/fuse.h>, version 7.31.
+// The file behind a node's loop device, which passes each read, write and flush to `FaultyDevice` so that disk faults can fail
+// it. It is a FUSE file system in which every name is the same file. The layouts are those of <linux/fuse.h>, version 7.31.
 
 const opcodes = { lookup: 1, getattr: 3, open: 14, read: 15, write: 16, fsync: 20, init: 26 };
 /** RELEASE and FLUSH, which only announce a `close`. */

@@ -20,8 +20,9 @@ import { type DiskCommand, type DiskId, diskFolder, type MountCalls } from "./di
 import { type FileSystemAction, fileSystemScript } from "./kernel-scripts.ts";
 import { runTool } from "./run-tool.ts";
 
-// Runs in a disk's mount container. While it runs, the disk stays mounted even if the node is down. An unmount would write
-// back all unsynced data.
+// Injects the faults on one node's file system: a full or frozen disk, damaged files and power loss. It runs in a container
+// that keeps the disk mounted even if the node is down, because an unmount would write back all unsynced data. The canary is a
+// file that is updated without fsync, so it shows how much a power loss discarded.
 
 const [data, copy, filler, probeFile, canaryFile] = [
   "data",
@@ -165,6 +166,7 @@ const lines = serveLines<DiskCommand<MountCalls>>(({ kind, args }) => {
 // Whitewater has exited. A node that writes to a frozen disk could not even be killed.
 lines.on("close", () => {
   if (opened === null) process.exit(0);
+  // The timer keeps this process alive, and so the disk mounted, until the container is removed.
   setInterval(() => undefined, 2 ** 30);
   void inTurn(() => act("thaw").then(disk().canary.pause)).catch(() => undefined);
 });

@@ -17,6 +17,9 @@ import type { NodeContainer } from "../pod/node-container.ts";
 import type { DiskParts, DiskPlan } from "./create-disk.ts";
 import { diskLabels } from "./disk-labels.ts";
 
+// `device` is the agent that provides the loop device, and `mount` is the one that keeps it mounted. A shape is how the disk
+// misbehaves until the heal. The canary is a file that is updated without fsync, so it shows how much a power loss discarded.
+
 const blockedAfterMs = 300;
 /** After I/O errors, the kernel may need a while to fail a write. */
 const recoveredWithinMs = scaled(30_000);

@@ -51,8 +51,8 @@ export async function createNetwork(
 const addressesPerNode = 5;
 
 /**
- * Creates a network, and returns several addresses for each node. They are from the end of the subnet, because the engine
- * assigns others from its start.
+ * Creates a network for the `new-address` fault, and returns several addresses for each node. They are from the end of the
+ * subnet, because the engine assigns others from its start.
  */
 export async function createNetworkForMoves(
   engine: Engine,
@@ -86,7 +86,9 @@ export async function createNetworkForMoves(
   return byName(nodes, () => Array.from({ length: addressesPerNode }, take));
 }
 
-/** A remote engine must publish the nodes' ports to its whole network, so it needs the user's permission. */
+/**
+ * A remote engine must publish the nodes' ports to its whole network, so WHITEWATER_ALLOW_HOSTS must name it. Throws otherwise.
+ */
 export async function requirePublishing(engine: Engine): Promise<void> {
   const host = remoteHost(engine.endpoint);
   if (host === null || (await findOwnContainer(engine)) !== null) return;

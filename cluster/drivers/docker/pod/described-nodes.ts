@@ -24,6 +24,9 @@ import { filesLabel, versionLabel } from "./node-versions.ts";
 import type { Holder, PodPlan } from "./pod.ts";
 import type { Container, PodSoftware } from "./pod-software.ts";
 
+// A node is described by its system file or Compose service. Its containers join the network namespace of its holder, a
+// container that keeps the node's address while they are replaced.
+
 type Boot = BootOptions & { readonly deployment: ContainerPlan };
 
 /** What all containers of one node have in common. */

@@ -8,7 +8,7 @@ import type { Addition, Extension, Started } from "./extension.ts";
 
 const waitMs = 500;
 
-/** Crashes at file operations. */
+/** Traces file operations and crashes nodes at one of them (the point). The agent stalls the thread there until the kill. */
 export const ioFaults: Extension = { capabilities: ["trace-io"], extend };
 
 async function extend({ boot, pods, containers }: Started): Promise<Addition> {

@@ -6,6 +6,8 @@ import { engineError } from "../engine/engine-error.ts";
 import type { NodeContainer } from "./node-container.ts";
 import type { Holder } from "./pod.ts";
 
+// Implements `run --keep`. A holder is the container that keeps a node's network, and `stay` lets its agent outlive Whitewater.
+
 /** Leaves all pods running, and marks them so that the cleanup of leftovers skips them. */
 export async function keepPods(
   engine: Engine,

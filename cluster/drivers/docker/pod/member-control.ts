@@ -18,6 +18,8 @@ import type { Extension, Started } from "./extension.ts";
 import { type NodeContainer, outside } from "./node-container.ts";
 import type { Pod } from "./pod.ts";
 
+// A spare is a node that starts outside the cluster, and a `Move` names the node that joins or leaves.
+
 type Containers = ReadonlyMap<NodeName, NodeContainer>;
 
 /** The pods that start with the cluster. A spare among them may exit. */

@@ -18,6 +18,8 @@ import {
   startHolder,
 } from "./pod.ts";
 
+// A move is the `new-address` fault. A holder is the container that owns a node's network namespace and runs its fault agent.
+
 /**
  * A node that may move gets a front: a holder with a constant address and published ports, whose kernel forwards the packets of
  * Whitewater's clients to the node. Null if no node moves.

@@ -10,6 +10,9 @@ import { askEach, type LinkEnd } from "../../agent-links.ts";
 import { deliver, finish, memberOf } from "../../real-control.ts";
 import type { Pod } from "./pod.ts";
 
+// Counts the calls between services, and sets traps, which reset, drop or hold those calls. The agent in each node's network
+// namespace does the work. With `countsAll`, it counts packets instead, which shows whether a cut link was ever used.
+
 /** Must precede the start of the nodes, so that the kernel knows the caller of every pooled connection. */
 export async function watchCalls(
   pods: readonly Pod[],

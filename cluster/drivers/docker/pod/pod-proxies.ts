@@ -6,6 +6,8 @@ import { CallProxies } from "../../call-proxies.ts";
 import type { Creation } from "../../real-cluster.ts";
 import type { Holder } from "./pod.ts";
 
+// Starts each node's call proxy, which reads its calls and can fail one. It runs in the holder, which owns the node's network.
+
 export type PodProxies = {
   readonly control: CallProxy;
   /** Must precede the start of the holder's program. */

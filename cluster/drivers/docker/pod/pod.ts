@@ -27,6 +27,10 @@ import { engineError } from "../engine/engine-error.ts";
 import { type Agent, openAgent } from "./agent-client.ts";
 import type { EngineClock } from "./engine-clock.ts";
 
+// A pod is the two containers of one node. The holder owns the address, the firewall rules and the published ports, which so
+// outlast a kill, and runs the agent that injects faults. The node's container joins its network namespace. A boot is one start
+// of a cluster, and a move is a `new-address` fault.
+
 /** The user of built-in nodes. The holder's agent runs as root, with one capability. */
 export const nodeUid = 1000;
 

@@ -15,6 +15,9 @@ import type { PodProxies } from "./pod-proxies.ts";
 import { readLogs } from "./read-logs.ts";
 import { type Startable, type StartLimits, startInOrder, untilReached } from "./start-in-order.ts";
 
+// A side container (sidecar) is a Compose service that is not a node. A holder is the container that owns another's network.
+// `early` lets a test kill services and fail their calls while the system is still starting.
+
 type Early = { readonly proxies: PodProxies; beforeStart(early: EarlyControl): Promise<void> };
 
 /** Starts the nodes and the side containers in dependency order. Returns the side containers. */

@@ -2,6 +2,9 @@ import type { ClockSetting } from "../../../interfaces/control.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { AskAgent } from "../../agent/agent-protocol.ts";
 
+// A privileged agent on each Kubernetes node injects faults into the pods there. `node` always means a node of the system under
+// test. A kill is a `hold`: the kubelet does not learn of the exit, and so restarts nothing until the heal calls `release`.
+
 /** The fault agent in the network namespace of one pod. */
 export type PodAgent = { readonly ask: AskAgent };
 

@@ -3,6 +3,8 @@ import { scaled } from "../../../interfaces/utilities/timeout-scale.ts";
 import { type Kubectl, scopeFlags } from "../api/kubectl.ts";
 import { machineFiles } from "./machine-protocol.ts";
 
+// The agent on a Kubernetes node exits unless Whitewater keeps renewing its lease, and its pod then undoes all faults.
+
 const leaseMs = scaled(30_000);
 const renewalsPerLease = 10;
 

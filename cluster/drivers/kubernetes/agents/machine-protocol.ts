@@ -1,6 +1,8 @@
 import type { ClockSetting } from "../../../interfaces/control.ts";
 import type { AgentCommand } from "../../agent/agent-protocol.ts";
 
+// `hold` kills a container and hides the exit from the kubelet, which therefore restarts it only after `release`.
+
 export type ContainerId = { readonly uid: string; readonly containerId: string };
 
 /** The calls that the agent of a machine, which is a Kubernetes node, supports. */

@@ -5,6 +5,9 @@ import type { Placement } from "../placements.ts";
 import type { ContainerId } from "./machine-protocol.ts";
 import type { Machine } from "./open-machine.ts";
 
+// `node` is a node of the system, and a machine is a Kubernetes node with its privileged agent. `hold` kills a container and
+// hides the exit from the kubelet, which therefore restarts it only after `release`.
+
 type Target = { readonly id: ContainerId; readonly ask: Machine["ask"] };
 
 /** The methods of `Agents` for one node. */

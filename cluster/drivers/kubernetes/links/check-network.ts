@@ -7,6 +7,9 @@ import { mirrorPort, relayName } from "../relay/relay-objects.ts";
 import type { Run } from "../run.ts";
 import type { PodNetworks } from "./pod-networks.ts";
 
+// A beacon is a UDP datagram between the agents of two pods. The relay's `mirrorPort` responds with the caller's address as it
+// arrived, which shows whether Services hide the addresses that the rules of faults name.
+
 const settleWithinMs = scaled(30_000);
 const connectWithinMs = scaled(2000);
 

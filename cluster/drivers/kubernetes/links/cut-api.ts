@@ -9,7 +9,7 @@ import type { PodNetworks } from "./pod-networks.ts";
 
 const connectWithinMs = scaled(1000);
 
-/** The rules name ports, because the machine of an API server may also send the kubelet's probes. */
+/** The `cut-api` fault. The rules name ports, because the machine of an API server may also send the kubelet's probes. */
 export async function createApiCuts(
   kubectl: Kubectl,
   networks: PodNetworks,

@@ -5,6 +5,9 @@ import { deliver, finish, memberOf } from "../../real-control.ts";
 import { addLinkRules, peersOf } from "./link-rules.ts";
 import { type PodNetworks, plainRules, type RuleKind } from "./pod-networks.ts";
 
+// Counts the calls between services, and sets traps, which reset, drop or hold those calls. A `Failure` instead makes a
+// stand-in (a fake outside service) respond with an error status.
+
 /** A trap sits at the receiver of the messages that it catches. */
 const places = {
   requests: { at: "to", names: "podAddresses" },

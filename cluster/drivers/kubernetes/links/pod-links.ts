@@ -7,6 +7,10 @@ import type { RealLinks } from "../../real-control.ts";
 import { addLinkRules, peersOf } from "./link-rules.ts";
 import type { PodNetworks } from "./pod-networks.ts";
 
+/**
+ * Network faults between pods. A cut drops packets at the receiver (`block`), and also at the sender (`mute`), because the
+ * receiver may see them with the address of a Service.
+ */
 export function createPodLinks(networks: PodNetworks): RealLinks {
   const block = addLinkRules(
     networks,

@@ -4,7 +4,7 @@ import { CallProxies } from "../../call-proxies.ts";
 import type { Run } from "../run.ts";
 import type { PodEnd, PodNetworks } from "./pod-networks.ts";
 
-/** Gives each pod a proxy, and keeps its callees current. */
+/** Gives each pod a proxy, which reads its calls and can fail one, and keeps the addresses of the other services current. */
 export function createPodProxies(networks: PodNetworks, { pods, onLost, boot }: Run): CallProxy {
   const proxies = new CallProxies(onLost, boot.tls);
   const started = new WeakSet<PodEnd>();

@@ -3,7 +3,7 @@ import { describeExit, isLeaving, restartingExits } from "../api/pod-status.ts";
 import type { Run } from "../run.ts";
 import { watchProbeKills } from "./probe-kills.ts";
 
-/** See `BootOptions.onRestart`. It includes sidecars, init containers and the pods that are no nodes. */
+/** Reports each restart of a container, including sidecars, init containers and the pods that are no nodes. */
 export function announceRestarts(run: Run, say: (line: string) => void): void {
   const probeKills = watchProbeKills(run);
   const announced = new Set<string | undefined>();

@@ -9,6 +9,8 @@ import { withoutGate } from "../links/proxy-gate.ts";
 import type { Run } from "../run.ts";
 import type { Restarts } from "./restarts.ts";
 
+// Lets a test interrupt the start of an application. A killed container is held: the kubelet sees its exit only at `start`.
+
 /** A container can make its first call before the kubelet has reported its start. */
 const reportWithinMs = scaled(20_000);
 

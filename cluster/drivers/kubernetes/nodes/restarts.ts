@@ -11,6 +11,9 @@ import { graceMsOf, runPreStop } from "./graceful-stop.ts";
 import { watchProbeKills } from "./probe-kills.ts";
 import { presumedScratch, volatileData } from "./volatile-data.ts";
 
+// A killed node is held: the agent hides its exit from the kubelet until the heal releases it. The kubelet may then delay the
+// restart with its back-off, so the heal replaces the pod instead where that loses no data.
+
 /** The kubelet's longest back-off, and time for a new pod to start. */
 const startWithinMs = 300_000 + scaled(60_000);
 /** A pod whose init containers run for this long waits for the system, and not for Kubernetes. */

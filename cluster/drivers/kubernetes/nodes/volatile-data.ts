@@ -17,7 +17,10 @@ const knownFolders = ["/opt/bitnami/rabbitmq/var/lib/rabbitmq", "/qdrant/snapsho
 
 type Mount = NonNullable<Container["volumeMounts"]>[number];
 
-/** See `PodState.volatileData`. Unless the role or a claim says where the data is, any such volume may hold it. */
+/**
+ * Describes a volume whose data a replacement of the pod would lose, or returns null. Unless the role's `data` or a persistent
+ * volume claim says where the data is, any such volume may hold it.
+ */
 export function volatileData(
   pod: Pod,
   { data, container }: Pick<PodRole, "data" | "container">,

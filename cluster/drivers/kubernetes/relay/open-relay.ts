@@ -12,6 +12,8 @@ import { LocalPort } from "./local-port.ts";
 import { mirrorPort, relayName } from "./relay-objects.ts";
 import { Tunnel } from "./tunnel.ts";
 
+// The relay is a pod of Whitewater that carries the clients' connections into the cluster, over one `kubectl exec` stream.
+
 export type Relay = {
   /** By node or Service. They stay the same when a pod is replaced. */
   readonly clients: Readonly<Record<string, Address>>;

@@ -1,5 +1,7 @@
 import type { KubernetesObject, Labels } from "../../../interfaces/kubernetes.ts";
 
+// The relay is a pod of Whitewater that carries the clients' connections into the cluster, over one `kubectl exec` stream.
+
 export const relayName = "whitewater-relay";
 export const relayLabels: Labels = { "whitewater.part": "relay" };
 /** The relay's only port. It tells a caller the address from which the connection arrived, and forwards nothing. */

@@ -6,8 +6,9 @@ import { machineFiles } from "../machine-protocol.ts";
 import { type NetworkNamespace, openNetwork } from "./network-namespace.ts";
 import { readText } from "./processes.ts";
 
-// Restoring a snapshot would not do, because a service mesh adds its rules after the pod's agent has started.
-// Instead, that agent's iptables is a wrapper. It marks each rule in a built-in chain, and lists each new chain in a file.
+// Makes the iptables rules of network faults removable from a pod, even after its agent has died. Restoring a snapshot would
+// not do, because a service mesh adds its rules after the pod's agent has started. Instead, that agent's iptables is a wrapper.
+// It marks each rule in a built-in chain, and lists each new chain in a file.
 
 const run = promisify(execFile);
 const programs = ["iptables", "ip6tables"];

@@ -3,6 +3,8 @@ import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { requireProcessor } from "../../../agent/processors.ts";
 
+// The kubelet restarts a container as soon as it sees the exit. Hiding the exit keeps a killed node down until the heal.
+
 /**
  * The kernel reports a traced process's exit to its parent only after the tracer has waited for it. This tracer waits only
  * for stops, to pass signals on. It dies with the agent. Node cannot call ptrace, so Perl does.

@@ -6,7 +6,8 @@ import { createContainerClock } from "./container-clock.ts";
 import { removeRules } from "./firewall.ts";
 import { readText, sendSignal, startTimeOf } from "./processes.ts";
 
-// The agent records each change before it makes it, so that another process can undo it. A hold ends with the agent.
+// The agent on a Kubernetes node records each fault before it injects it, so that another process can undo it if the agent
+// dies. A kill needs no entry: the tracer that hides the exit from the kubelet ends with the agent.
 
 type Entry =
   | {

@@ -10,6 +10,10 @@ import { record } from "./journal.ts";
 import { type NetworkNamespace, openNetwork } from "./network-namespace.ts";
 import { sendSignal, startTimeOf } from "./processes.ts";
 
+// Runs in the agent of a Kubernetes node, and starts the program that injects network faults in each pod. A new pod of a node
+// that is cut off (`isCut`) gets a gate, which drops all incoming packets until `admit` says that the partition's rules are
+// set.
+
 export type WatchedPod = {
   /** The address that the API reports. It decides if the pod has several. */
   ip: string | null;
