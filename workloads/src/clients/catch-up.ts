@@ -1,3 +1,4 @@
+// The end of a `change-feed` run. After the final reads, the watchers get time to receive the events that they still lack.
 import { checkers } from "porcupine-ts";
 import type { Clock } from "../../../cluster/interfaces/node-env.ts";
 import { Deadline } from "../../../cluster/interfaces/utilities/deadline.ts";

@@ -1,3 +1,4 @@
+// The workload key `collisions`: several clients write to one object at the same time, preferably through different nodes.
 import type { Invocation } from "../../../cluster/interfaces/system.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import type { OperationSpec } from "../operation-spec.ts";

@@ -1,3 +1,4 @@
+// An episode is a part of a run with its own faults and its own kind of load. This file derives that load from the workload's.
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { EpisodeLoad } from "../../../nemesis/plan/nemesis-spec.ts";
 import { poissonRateMin } from "../groups-and-phases.ts";

@@ -1,3 +1,4 @@
+// The final reads of a Maelstrom workload. Each client has its own last operations, in place of one read for each key.
 import type { Invocation } from "../../../cluster/interfaces/system.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import type { Loop } from "./closed-loop.ts";

@@ -1,3 +1,4 @@
+// Chooses the objects for `last-writes.ts`, which tests at the end of a run whether they still accept writes.
 import type { Op } from "porcupine-ts";
 import type { Generator } from "./generator.ts";
 import type { Target } from "./generators/model-generator.ts";
@@ -10,7 +11,7 @@ export type InterruptedWrites = {
   targets(): Target[];
 };
 
-/** What one fault hit. */
+/** The writes that were in flight when one fault was injected, and those that ended with an unknown outcome during it. */
 type Hit = { readonly inFlight: readonly Op[]; readonly lost: Op[] };
 
 const objectsMax = 100;

@@ -1,3 +1,4 @@
+// For the `change-feed` model: the values that each key may hold. `calls` counts invocations, and serves as a logical clock.
 import { mappingIn } from "../yaml/yaml-source.ts";
 import { stepsOf } from "./generators/feed-events.ts";
 import type { JournalLine } from "./recorder.ts";
@@ -7,7 +8,7 @@ type Candidate = { readonly value: unknown; readonly calls: number };
 
 const missing: readonly Candidate[] = [{ value: null, calls: 0 }];
 
-/** Follows the writes and the reads of a store with a feed. */
+/** Follows the clients' writes and reads. It only decides how long the run waits for the watchers, and no verdict. */
 export class KeyValues {
   /** The number of calls so far. */
   calls = 0;

@@ -1,3 +1,5 @@
+// At a crash point, a thread of the node stalls at a chosen file operation, and the node then crashes. The fault waits for that
+// between its lines `inject` and `injected`.
 import type { Op } from "porcupine-ts";
 import { traitsOf } from "../../../nemesis/known-faults.ts";
 import type { Generator } from "./generator.ts";

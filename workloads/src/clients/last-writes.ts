@@ -1,3 +1,5 @@
+// At the end of a run, writes once more to each object whose write a fault interrupted (a target). An object is stuck if it
+// serves no write any more, for example because the interrupted write left a lock behind.
 import { isServed } from "porcupine-ts/internal";
 import type { Invocation } from "../../../cluster/interfaces/system.ts";
 import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";

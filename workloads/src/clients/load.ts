@@ -1,3 +1,5 @@
+// The timed part of a run. A `Team` is a group of clients with its current node (`home`), and an episode is a part of the run
+// with its own faults and its own kind of load.
 import type { NodeName, Timer } from "../../../cluster/interfaces/node-env.ts";
 import type { Invocation } from "../../../cluster/interfaces/system.ts";
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";

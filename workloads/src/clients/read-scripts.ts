@@ -1,3 +1,4 @@
+// Final reads that need several operations each. For example, a script reads a log's partition with `assign` and then `poll`.
 import type { Invocation } from "../../../cluster/interfaces/system.ts";
 import type { Loop } from "./closed-loop.ts";
 import { addReaders, type FinalReadsOptions, runFinalReads } from "./final-reads.ts";

@@ -11,7 +11,7 @@ import { pinnedGroup, type Worker, type Workers } from "./workers.ts";
 export type Members = () => ReadonlyMap<NodeName, string>;
 type Options = { workers: Workers; generator: Generator; clock: Clock; members?: Members };
 
-/** What a node did with a read, from worst to best. */
+/** What a node did with a read, from worst to best. `passedOn`: the read succeeded, but not at this node itself. */
 const [unserved, passedOn, served] = [0, 1, 2];
 const pauseMsMin = { served: 50, refused: 10 };
 const retryMs = 100;

@@ -1,3 +1,4 @@
+// Writes a run's history: a line for each invocation, each completion and each event of the nemesis.
 import type { Op, OpType } from "porcupine-ts";
 import type { Clock } from "../../../cluster/interfaces/node-env.ts";
 import type { Attempt, Completion } from "../../../cluster/interfaces/system.ts";
@@ -21,7 +22,9 @@ export type JournalLine = {
   readonly shard?: string | undefined;
   /** When an open loop wanted the operation to start, nanoseconds since the run's origin. */
   readonly intended: number | undefined;
+  /** For an invocation whose client waits beyond the usual timeout: that timeout, in nanoseconds. */
   readonly lateAfter?: number;
+  /** The attempts of a request that was sent more than once. `Op` documents the fields below. */
   readonly wire: readonly Attempt[] | undefined;
   readonly events?: readonly unknown[] | undefined;
   readonly custom?: Op["custom"];
@@ -141,6 +144,7 @@ export function createRecorder(options: RecorderOptions): Recorder {
       line.time = Math.max(0, Math.round(clock.now() - originNs));
       try {
         journal.append(line as Op);
+        // A stall is a time in which the test machine did not run. The clock needs them, because they postpone every `Deadline`.
         if (line.f === "stall" || line.f === "unseen-stalls") clock.stalls?.add([line as Op]);
         index += 1;
       } catch (error) {

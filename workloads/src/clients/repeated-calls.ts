@@ -1,3 +1,4 @@
+// Tests operations that are declared idempotent, by retries and by simultaneous copies. All copies of a call share its `callId`.
 import { isServed } from "porcupine-ts/internal";
 import type { Clock } from "../../../cluster/interfaces/node-env.ts";
 import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";

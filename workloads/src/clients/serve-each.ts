@@ -1,3 +1,4 @@
+// Tests whether every node serves every operation, in the warm-up and after the last heal. A demand is one operation at one node.
 import { isServed } from "porcupine-ts/internal";
 import type { Clock, NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Completion, Invocation } from "../../../cluster/interfaces/system.ts";

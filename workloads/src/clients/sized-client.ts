@@ -1,3 +1,4 @@
+// For operations with a `size`. A token is the short form of a large value, from which `expand` derives the full value.
 import type { Client } from "../../../cluster/interfaces/system.ts";
 import {
   compact,

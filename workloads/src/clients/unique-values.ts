@@ -1,3 +1,4 @@
+// Issues the values `v1`, `v2` and so on. No two writes share one, so a checker can tell which write a read has seen.
 import type { Rng } from "../../../cluster/interfaces/utilities/rng.ts";
 import { sizedValue } from "../../../cluster/interfaces/utilities/sized-values.ts";
 import type { OperationSpec } from "../operation-spec.ts";

@@ -1,3 +1,4 @@
+// Runs one operation on a client thread: records its invocation and its completion, and enforces its timeout.
 import type { Clock, NodeName, Timer } from "../../../cluster/interfaces/node-env.ts";
 import type { Client, Completion, Invocation } from "../../../cluster/interfaces/system.ts";
 import type { ClientGroup } from "../groups-and-phases.ts";

@@ -1,3 +1,5 @@
+// A write's `eventually` declares a lookup, which is a request that reads the written object. That request identifies the object
+// here. Copies are the retries of one idempotent call. `find` searches a list for the objects of calls that returned no id.
 import type { Op } from "porcupine-ts";
 import { isReadOnly, leavesOf, mayDelete, type RecordedCall } from "porcupine-ts/internal";
 import type {
@@ -34,6 +36,7 @@ export type CalledObject = {
   alike?: ReadonlySet<CalledObject>;
 };
 
+/** It has the form of a unique value, but no run counts this far. */
 export const unusedValue = "v899999999";
 
 /** Groups the completed calls of a run by the object that they concern. */

@@ -1,3 +1,5 @@
+// A control is the `eventually` lookup of a call that was generated but never sent (a draft). It shows how an object looks
+// without the write. If `expect` already holds there, then it proves nothing about a real call.
 import type { Op } from "porcupine-ts";
 import type { LookupRule } from "porcupine-ts/internal";
 import type { Call, CustomOperations } from "../../../../cluster/interfaces/custom-operations.ts";

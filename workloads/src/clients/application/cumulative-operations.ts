@@ -1,3 +1,5 @@
+// Tells writes that add to an object, such as comments, from writes that replace each other, such as renames. It changes each
+// value of a call in turn: if the call's `expect` then fails, the response shows that value.
 import { namedFields } from "porcupine-ts/internal";
 import type { Call } from "../../../../cluster/interfaces/custom-operations.ts";
 import { type MadeCall, unusedValue } from "./called-objects.ts";

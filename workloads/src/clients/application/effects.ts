@@ -1,3 +1,5 @@
+// A stand-in is a mock of an outside service, such as a payment provider. Its ledger counts the effects of each route by value,
+// such as the charges of each order. An effect is owed if an acknowledged call declares it.
 import type { Op } from "porcupine-ts";
 import { messageOf } from "porcupine-ts/internal";
 import type { CallControl } from "../../../../cluster/interfaces/control.ts";

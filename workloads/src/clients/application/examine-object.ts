@@ -1,3 +1,6 @@
+// Turns the response to an `eventually` lookup into the facts that the checker needs. A call "holds" if its `expect` is true. To
+// rule out chance, the call is compared with its `decoy` (other unique arguments), its `variant` (other random arguments), and
+// the `control` of its operation (the lookup of a call that was never sent). `seen` is the response.
 import {
   type Lookup,
   type LookupsLine,

@@ -1,3 +1,4 @@
+// `init` guesses some `eventually` checks, and marks them `inferred`. Such a check is `unproven` until it holds without faults.
 import type { Op } from "porcupine-ts";
 import type { Lookup, LookupRule } from "porcupine-ts/internal";
 import { runLines } from "../run-lines.ts";

@@ -1,3 +1,4 @@
+// A journey is a sequence of steps that one client sends in order, such as add to cart and then pay. A pass is one execution.
 import type { CustomOperations } from "../../../../cluster/interfaces/custom-operations.ts";
 import type { Completion, Invocation } from "../../../../cluster/interfaces/system.ts";
 import type { StepSpec } from "../../operation-spec.ts";

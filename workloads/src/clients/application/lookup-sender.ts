@@ -1,3 +1,4 @@
+// Sends lookups, the requests with which `eventually` reads the object of a write. A round looks up many objects in parallel.
 import type { Call, LookupResponse } from "../../../../cluster/interfaces/custom-operations.ts";
 import type { Clock } from "../../../../cluster/interfaces/node-env.ts";
 import type { Client, Completion, Invocation } from "../../../../cluster/interfaces/system.ts";

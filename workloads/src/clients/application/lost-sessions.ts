@@ -9,6 +9,7 @@ import type {
 import { type Routine, resultOf, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import { type JournalLine, newLine } from "../recorder.ts";
 
+/** The session in which a probe repeats a write: the write's `own`, a `new` login, or one with forged tokens (`expired`). */
 type Within = NonNullable<Invocation["within"]>;
 
 /** What one check found out about the acknowledged writes. Each is named by the index of its invocation. */

@@ -1,4 +1,5 @@
 // A call with an unknown outcome has no result, so an `eventually` that uses the result cannot be evaluated for it.
+// This file finds what the response to a lookup (`seen`) still shows about such calls. A call "holds" if its `expect` is true.
 import { type Lookup, type LookupsLine, mayDelete } from "porcupine-ts/internal";
 import type { LookupResponse } from "../../../../cluster/interfaces/custom-operations.ts";
 import {

@@ -1,3 +1,5 @@
+// While a run waits for background work, these counts tell an application that is only slow from one that is stuck. An object is
+// settled if its lookup shows what `eventually` demands. `holds` lists the calls whose `expect` is true.
 import { type Lookup, type LookupRule, namedFields } from "porcupine-ts/internal";
 import type { LookupResponse } from "../../../../cluster/interfaces/custom-operations.ts";
 import type { CalledObject } from "./called-objects.ts";

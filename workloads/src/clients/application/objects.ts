@@ -1,3 +1,4 @@
+// Decides whether two writes concern the same object, for `collisions` and for the last writes after faults.
 import { isReadOnly } from "porcupine-ts/internal";
 import type {
   CustomOperation,

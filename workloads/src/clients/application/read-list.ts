@@ -1,3 +1,4 @@
+// `eventually.find` names a list in which Whitewater looks for the object of a call that returned no id, as after a timeout.
 import { messageOf } from "porcupine-ts/internal";
 import type { CommandOutcome, RunCheck } from "../../../../cluster/interfaces/command-checks.ts";
 import type { Find, LookupResponse } from "../../../../cluster/interfaces/custom-operations.ts";

@@ -1,3 +1,6 @@
+// A lookup's scope says who sees the same object: everyone (`shared`), one account (`user`) or one login (`session`). A call
+// "holds" if its `expect` is true, and an object is `unsettled` while it does not show what `eventually` demands. `within`
+// selects the session of a lookup. `expired` sends forged tokens, which shows what a lost session gets.
 import {
   type Lookup,
   type LookupRule,

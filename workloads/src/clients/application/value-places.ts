@@ -1,3 +1,4 @@
+// For `eventually.find`: decides whether a list item belongs to a call, by where the item has the call's unique value.
 import { placedLeaves } from "porcupine-ts/internal";
 
 /** A unique value in an item. `place` is its field and position there, and `form` is the text of that field without numbers. */

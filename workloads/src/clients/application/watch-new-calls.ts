@@ -1,9 +1,11 @@
+// Tests after a fault whether background work has resumed. It looks up only new objects, because older ones may be damaged.
 import type { CustomOperations } from "../../../../cluster/interfaces/custom-operations.ts";
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
 import type { CalledObject, CalledObjects, MadeCall } from "./called-objects.ts";
 import { holdsIn } from "./examine-object.ts";
 import type { Ask } from "./lookup-sender.ts";
 
+/** From this check on, earlier steps count if no journey has reached its last step with an `eventually`. */
 const idleChecksMax = 5;
 const objectsMax = 8;
 

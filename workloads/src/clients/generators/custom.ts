@@ -1,3 +1,5 @@
+// Generates the calls of a system file's custom operations and journeys. An argument with `from` takes its value from an earlier
+// acknowledged call. A `Source` collects those calls, and its `taker` is the operation that has the argument.
 import type {
   CustomArgument,
   CustomOperation,

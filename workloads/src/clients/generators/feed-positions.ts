@@ -1,3 +1,4 @@
+// For the `change-feed` model. A position is a revision or a resume token, and a compaction discards the events before one.
 import type { Completion, Invocation } from "../../../../cluster/interfaces/system.ts";
 import type { Rng } from "../../../../cluster/interfaces/utilities/rng.ts";
 import { mappingIn } from "../../yaml/yaml-source.ts";

@@ -1,3 +1,4 @@
+// For the `partitioned-log` model, as in Kafka. A member is a consumer that has subscribed in a group, and so commits offsets.
 import { compareOffsets } from "porcupine-ts/internal";
 import type { Completion, Invocation } from "../../../../cluster/interfaces/system.ts";
 import { listIn, mappingIn } from "../../yaml/yaml-source.ts";

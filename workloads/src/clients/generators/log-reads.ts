@@ -1,3 +1,4 @@
+// The final reads of the `partitioned-log` model. The result is a list of stages, and each stage is a list of scripts.
 import type { Invocation } from "../../../../cluster/interfaces/system.ts";
 import { mappingIn } from "../../yaml/yaml-source.ts";
 import { entriesIn, isOffset, type LogConsumers, type Offset, reaches } from "./log-consumers.ts";

@@ -1,3 +1,4 @@
+// The values for `from` arguments. For example, `cancel` takes its `id` from the result of an earlier acknowledged `order`.
 import type {
   CustomOperation,
   CustomOperations,
@@ -45,6 +46,7 @@ export function namedIn(
   );
 }
 
+/** Keeps later writes away from the object of this write, so that they cannot repair or hide what it has left. */
 export function retire(
   write: Invocation,
   sources: readonly Source[],
