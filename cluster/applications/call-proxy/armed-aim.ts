@@ -1,3 +1,5 @@
+// An aim is a fault that waits for one call, such as the second `COMMIT` on an edge (a caller and a callee). A gate is an aim
+// that holds every matching call. Marks are the numbers of a trial's unique values, which tell its calls from others.
 import type { Aim } from "../../interfaces/named-calls.ts";
 import type { Call, Outcome, Side } from "./protocol.ts";
 
@@ -26,6 +28,7 @@ export class ArmedAim {
     return isGate || this.#counted.add(call).size === occurrence;
   }
 
+  /** Takes back the count of a call that will not reach its fault, unless the aim has already fired. */
   uncount(call: Call): void {
     if (this.watches("requests")) this.#counted.delete(call);
   }

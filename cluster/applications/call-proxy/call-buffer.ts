@@ -2,13 +2,16 @@ import type { CallLog, OpaqueEdge, SeenCall } from "../../interfaces/named-calls
 
 const callsMax = 20_000;
 
-/** Keeps the latest calls until the run takes them. */
+/** The proxy's log of calls between services. It keeps the latest `callsMax` calls until the run takes them. */
 export class CallBuffer {
   /** Each describes the oldest call that a connection has in flight. */
   readonly pending: Set<() => SeenCall[]> = new Set();
+  /** The errors of calls that the proxy had held. The hold has already listed those calls, without a response. */
   readonly failedLater: Pick<SeenCall, "name" | "failure">[] = [];
   readonly #ring: SeenCall[] = [];
+  /** The calls that a fault hit. They are exempt from the limit, because the run must learn that its fault fired. */
   readonly #hits: SeenCall[] = [];
+  /** The callees whose traffic the proxy cannot read, as with TLS. `take` keeps them, because they describe the whole boot. */
   readonly #opaque = new Map<string, OpaqueEdge>();
   #added = 0;
 

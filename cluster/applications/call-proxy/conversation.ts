@@ -1,3 +1,6 @@
+// An aim is a fault that waits for one named call, and "hits" it. A gate holds every call with its name, which pauses a worker.
+// To "list" a call is to add it to the proxy's log. Marks are the numbers of a trial's unique values that a call contains. An
+// `opaque` connection is one that the proxy cannot parse, so it passes unread.
 import { canHit, type SeenCall } from "../../interfaces/named-calls.ts";
 import type { ArmedAim } from "./armed-aim.ts";
 import type { CallBuffer } from "./call-buffer.ts";

@@ -1,3 +1,4 @@
+// Lets the proxy read MySQL's TLS connections, but only for clients that do not verify the server's certificate.
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import { connect, createSecureContext, type SecureContext, TLSSocket } from "node:tls";

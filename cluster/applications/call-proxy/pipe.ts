@@ -11,7 +11,7 @@ const noBytes: Buffer = Buffer.alloc(0);
 
 /**
  * One direction of a connection. Bytes pass as soon as they arrive, even in the middle of a message, unless the parser asks
- * to withhold them. So without an aim, a parser that misreads a length cannot stall the application.
+ * to withhold them. So unless a fault is armed, a parser that misreads a length cannot stall the application.
  */
 export class Pipe {
   readonly #sink: Sink;

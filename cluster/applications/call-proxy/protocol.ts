@@ -1,3 +1,5 @@
+// The contract between the proxy and the parser of a wire protocol. Marks are the numbers of a trial's unique values that a
+// message contains. They tell the trial's calls from others, and are the only part of a parameter that leaves the proxy.
 import {
   type Access,
   type CallFailure,
@@ -76,7 +78,7 @@ export type Wire = Readonly<Record<Side, Pipe>> & {
   cut(how: "reset" | "close"): void;
 };
 
-/** Its message is the `reason` of an opaque edge. */
+/** A parser throws this to let the rest of a connection pass unread. Users see its message as the reason. */
 export class Unreadable extends Error {}
 
 export const usesTls = "it uses TLS";

@@ -1,3 +1,5 @@
+// The call proxy reads the calls from one service to others, and fails or holds chosen ones. An aim is a fault that waits for one
+// call. A gate holds every matching call. Each callee has at most one of each.
 import { connect, type Socket } from "node:net";
 import type { Aim, CallLog } from "../../interfaces/named-calls.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";

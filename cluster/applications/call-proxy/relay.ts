@@ -1,3 +1,5 @@
+// The sockets of one proxied connection. Its `Conversation` parses the bytes and applies faults. Patience is how long that may
+// withhold an incomplete message before it must pass the bytes on.
 import type { Socket } from "node:net";
 import { type Context, Conversation, type Transport } from "./conversation.ts";
 import type { Decryptor, Sockets } from "./decryptor.ts";

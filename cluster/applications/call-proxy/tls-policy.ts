@@ -1,3 +1,5 @@
+// To read a database's calls, the proxy declines or decrypts TLS. If the peers refuse that, later connections keep their TLS.
+
 /** What the connections to one destination have shown about its need for untouched TLS. */
 export type TlsPolicy = {
   isRequired: boolean;

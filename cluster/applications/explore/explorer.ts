@@ -1,5 +1,7 @@
 // An exploration learns what each write does on its own. It then sends two writes at once (`race.ts`), and fails the calls of one
 // write (`calls/sweep.ts`). Each trial has fresh objects. This file divides the budget, and the checker `trials` decides.
+// A tester chooses the trials of one pair, and the lowest rank goes next. A lane is a kind of tester: plain pairs, scenarios or
+// sweeps. The first tier is the most promising trials of each. To settle a trial is to take its last snapshot.
 import { causeOf, describePair, type RunDoubt, type TrialLine } from "porcupine-ts/internal";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../../../workloads/src/clients/recorder.ts";

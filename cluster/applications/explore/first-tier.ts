@@ -1,4 +1,5 @@
 // An exploration passes only once each pair has had its most promising trials. This file says who lacks them, and for how long.
+// Those trials are its first tier. A lane is a kind of pair: two plain writes, a scenario, or the sweep of one write's faults.
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { plural } from "../../../reports/wording/describe.ts";

@@ -1,5 +1,7 @@
 // The pair `edit+rename` starts with the controls `edit, rename` and `rename, edit`, which also show the calls of both. Each of those
 // calls is then held in a trial of its own. If a trial leaves a third state, more trials and controls show whether it recurs.
+// A control sends the actors one after the other. In an order such as `10`, each digit is an actor. A forced order holds a call
+// at the proxy, and an unforced race only sends both requests at once. The rank is the pair's tier plus its place, lowest first.
 import type { PlannedPair, TrialLine } from "porcupine-ts/internal";
 import { describePair, orderName, writesOf } from "porcupine-ts/internal";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";

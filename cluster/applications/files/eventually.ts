@@ -1,3 +1,5 @@
+// Compiles the `eventually` of a system file's writes. It declares a lookup, which is a request that reads the written object,
+// and an `expect` that the response must meet in the end. Calls whose lookups have the same text concern the same object.
 import type { Path } from "../../../workloads/src/yaml/diagnostic.ts";
 import { isMapping } from "../../../workloads/src/yaml/yaml-source.ts";
 import type {

@@ -1,3 +1,5 @@
+// Derives from a system file what `explore` needs: the earlier steps whose values each operation uses (`needs`), and the reads
+// that form a snapshot of the application's state after a trial.
 import type { Explorable, SnapshotRead } from "../../interfaces/exploration.ts";
 import { commandNodes } from "../../systems/command-checks.ts";
 import { variablesIn } from "../../systems/compile-template.ts";

@@ -1,3 +1,5 @@
+// If a write times out, the id of its object is unknown. `eventually.find` names a list in which Whitewater looks for that
+// object.
 import type { Path } from "../../../workloads/src/yaml/diagnostic.ts";
 import type {
   Call,

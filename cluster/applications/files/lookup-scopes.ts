@@ -1,3 +1,4 @@
+// A scope says who sees the same object through an `eventually` lookup: everyone (`shared`), one `user`, or one `session`.
 import type { Call, Eventually, Scope } from "../../interfaces/custom-operations.ts";
 import { variablesIn } from "../../systems/compile-template.ts";
 import type { Context } from "../../systems/converter.ts";

@@ -1,3 +1,5 @@
+// The `eventually` of a system with a client program. It reads the written object with a read-only operation instead of a
+// request.
 import { type Diagnostic, type Path, unexpected } from "../../../workloads/src/yaml/diagnostic.ts";
 import type { Call, Eventually } from "../../interfaces/custom-operations.ts";
 import { callValues } from "../../systems/clients/http-messages.ts";

@@ -1,3 +1,4 @@
+// The word lists with which `init` guesses the meaning of fields and paths from their names.
 import { identifier } from "./quote.ts";
 
 /** Names of fields that usually take any text. */
@@ -7,6 +8,7 @@ export const freeText: RegExp =
 export const restricted: RegExp =
   /(id|type|kind|status|state|colou?r|date|time|zone|currency|country|language|locale|phone|password|secret|token|branch|role|version|sha)$/;
 
+/** A request with one of these words in its path could end the test's session, change its credentials or stop the server. */
 export const harmfulWords: RegExp =
   /\b(passwords?|log ?(in|out)|sign ?(in|out|up)|o?auth2?|tokens?|api keys?|credentials?|[2mt]fa|totp|shutdown|restart|reset)\b/;
 

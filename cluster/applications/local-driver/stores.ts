@@ -9,6 +9,7 @@ import { isLoopback, whyClosed } from "./forwarder.ts";
 
 const pollMs = 100;
 
+/** Throws unless each store that Whitewater does not start is up, and the test may write to it. */
 export async function checkExisting({
   stores,
   inheritedAddresses,

@@ -1,3 +1,5 @@
+// To drain is to wait until the `drained` commands hold, each object shows what its `eventually` demands (it is settled), and
+// each stand-in has got its declared effects. An `excuse` keeps an unfinished drain from counting as `stuck`.
 import assert from "node:assert/strict";
 import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { plural, printable, truncated } from "../../../reports/wording/describe.ts";

@@ -1,3 +1,4 @@
+// `init` guesses some `eventually` checks, and marks them `inferred`. Such a check counts only once it has held without faults.
 import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { Demand } from "../../../workloads/src/clients/run-lines.ts";
 import { Deadline } from "../../interfaces/utilities/deadline.ts";

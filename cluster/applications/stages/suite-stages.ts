@@ -1,3 +1,4 @@
+// The warm-up and the recovery of a run whose load is the user's own test suite. A round is one execution of the suite.
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import { formatMoment, plural } from "../../../reports/wording/describe.ts";
 import type { SuiteLoad } from "../../../workloads/src/clients/application/suite-load.ts";

@@ -1,3 +1,5 @@
+// The checks of `whitewater try`, which sends each operation without faults. "Trial" here means that, and no trial of
+// `explore`.
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { checkers, type Op } from "porcupine-ts";

@@ -1,3 +1,5 @@
+// The warm-up shows that an application passes its checks without faults. A demand is one operation at one entry node. Those that
+// are served here must be served again after the faults.
 import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
 import type { SuiteLoad } from "../../../workloads/src/clients/application/suite-load.ts";
 import { nemesisLine } from "../../../workloads/src/clients/recorder.ts";

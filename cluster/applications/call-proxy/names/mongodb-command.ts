@@ -1,3 +1,4 @@
+// Gives a MongoDB command a name without values, which is the same in every run. `upkeep` is the traffic of the driver itself.
 import type { Document } from "bson";
 import type { NamedCall } from "../../../interfaces/named-calls.ts";
 import { accessOf, clip, nameVerb, shortHash, uncut, withoutSuffixes } from "./shapes.ts";

@@ -1,3 +1,4 @@
+// Gives a Redis command a name without values, such as `SET cart:{id}`. `upkeep` commands neither read nor write stored data.
 import { exists, hasFlag } from "@ioredis/commands";
 import type { NamedCall } from "../../../interfaces/named-calls.ts";
 import { accessOf, clip, jointAccess, nameVerb, shapeOf, shortHash, shortName } from "./shapes.ts";

@@ -1,3 +1,5 @@
+// Helpers for naming calls between services. A name must be the same in every run and reveal no value, because faults select
+// their call by it, and users keep it in baselines. For example, `/orders/7` has the shape `/orders/{id}`.
 import { createHash } from "node:crypto";
 import type { Access, NamedCall } from "../../../interfaces/named-calls.ts";
 

@@ -1,3 +1,6 @@
+// Decides the kind of each SQL call: a `write` changes data for good, a `step` writes inside a transaction, a `boundary` begins
+// or ends one without committing a change, and `upkeep` is `SET` and the like. It also finds the conflict that the database could
+// really return to a call, so that the fault `conflict` injects only possible errors.
 import { labelOf, type NamedCall } from "../../../interfaces/named-calls.ts";
 import type { Call, Transaction } from "../protocol.ts";
 import { clip, jointAccess, nameCommit, shortHash, uncut } from "./shapes.ts";

@@ -1,3 +1,4 @@
+// Names and classifies SQL statements with patterns instead of a parser. A template is a statement with `?` for each value.
 import type { NamedCall } from "../../../interfaces/named-calls.ts";
 import { locationOf } from "./code-location.ts";
 import { accessOf, clip, shortHash, uncut } from "./shapes.ts";

@@ -1,4 +1,5 @@
 // `node:http` does not say where a message ends in the stream, and a proxy that changes no byte needs little else.
+// Parses HTTP/1 for the call proxy. A fault replaces a request with status 503, or a response with status 500.
 import { nameRequest } from "../names/http-request.ts";
 import { keptBytesMax, type Pipe, type Reading } from "../pipe.ts";
 import {

@@ -1,3 +1,5 @@
+// Parses MongoDB's wire protocol for the call proxy. To inject a write conflict, it replaces the command with `abortTransaction`,
+// and the response with the error. Marks are the numbers of a trial's unique values in a message.
 import { type Document, deserialize, Long, serialize } from "bson";
 import { nameMongoFailure } from "../names/failures.ts";
 import { nameMongoCommand } from "../names/mongodb-command.ts";

@@ -1,3 +1,5 @@
+// Parses the protocol of MySQL and MariaDB for the call proxy. To inject a deadlock, it sends a `ROLLBACK` after the statement,
+// and replaces both responses with the error. Marks are the numbers of a trial's unique values in a message.
 import { nameSqlFailure } from "../names/failures.ts";
 import { nameVerb } from "../names/shapes.ts";
 import { SqlSession } from "../names/sql-session.ts";

@@ -1,3 +1,7 @@
+// Parses PostgreSQL's protocol for the call proxy. To inject a conflict, it replaces a statement with one that fails, and
+// rewrites the error. The letters are the protocol's message types, such as Q (Query), P (Parse), B (Bind), E (Execute) and S
+// (Sync) in requests, and D (DataRow), E (ErrorResponse) and Z (ReadyForQuery) in responses. Marks are the numbers of a trial's
+// unique values in a message.
 import { nameSqlFailure } from "../names/failures.ts";
 import { type Conflict, type SqlCall, SqlSession } from "../names/sql-session.ts";
 import { type Statement, statementsOf, unknownStatement } from "../names/sql-statement.ts";

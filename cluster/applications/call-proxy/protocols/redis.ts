@@ -1,3 +1,5 @@
+// Parses Redis's protocol for the call proxy, and pairs each command with its reply. Marks are the numbers of a trial's unique
+// values in a message. A call is empty if it found or changed nothing, as an idle worker's poll does.
 import type { NamedCall } from "../../../interfaces/named-calls.ts";
 import { nameRedisFailure } from "../names/failures.ts";
 import { nameCommand, nameTransaction } from "../names/redis-command.ts";

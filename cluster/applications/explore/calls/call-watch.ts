@@ -1,4 +1,6 @@
 // Reads the proxy's log of the calls between services, and tells the calls of a trial from idle traffic such as polls.
+// An aim is a fault or a hold that waits for one call. A gate holds every matching call, which pauses a worker. Marks are the
+// numbers in a trial's unique values. An empty call found or changed no rows.
 import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import { edgeName } from "../../../interfaces/calls.ts";
 import type { Aim, OpaqueEdge, SeenCall } from "../../../interfaces/named-calls.ts";
@@ -198,6 +200,7 @@ export function keyOf(call: Pick<SeenCall, "caller" | "callee" | "name">): strin
   return `${edgeName(call)} ${call.name}`;
 }
 
+/** Where a call has one of these marks. `rows` means nowhere, so that only its rows can tell it from a poll. */
 export function markedIn(
   call: SeenCall,
   marks: readonly string[],

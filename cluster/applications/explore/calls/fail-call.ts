@@ -1,3 +1,5 @@
+// Runs one trial of a sweep: it arms the proxy with a fault for one call (an aim), sends the operation, and keeps the calls
+// around the one that was hit. Marks are the numbers in the trial's unique values. A trial without a `trace` missed its call.
 import type { FaultMethod, TracedCall } from "porcupine-ts/internal";
 import { inParallel, type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import { edgeName } from "../../../interfaces/calls.ts";

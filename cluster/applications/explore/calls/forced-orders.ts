@@ -1,3 +1,6 @@
+// A forced order is a race in which the proxy holds one request at a call while the other runs. The two requests are the actors
+// in slots 0 and 1, and the order `10` starts slot 1 first. A control runs them one after the other, which shows their calls.
+// Tiers sort the orders by how likely they find a race. A `miss` says why an order did not happen.
 import type { TrialLine } from "porcupine-ts/internal";
 import { exactName, orderName, partsOfName, replaysOf } from "porcupine-ts/internal";
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";

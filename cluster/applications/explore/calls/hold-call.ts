@@ -1,5 +1,7 @@
 // A forced order holds one request at a call, and runs the other until it ends or is blocked. If that one waits for a lock of the
 // first, the first goes on, and the response to the blocked call is withheld until the first ends or is blocked in turn.
+// The two requests are the actors, and a slot is the position of one in its pair. An aim tells the proxy which call to hold, and
+// `#hit` is the call that it held. A `miss` says why the order did not happen.
 import type { PlannedPair, TrialLine } from "porcupine-ts/internal";
 import { actorName, type FailureKind, type Hold, roleOf } from "porcupine-ts/internal";
 import { inParallel, type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";

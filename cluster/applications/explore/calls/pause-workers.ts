@@ -1,4 +1,5 @@
 // A worker becomes an actor by waiting at a gate. To send that actor, a trial lets one call through, and waits for the work to end.
+// An actor is one of the two sides of a race. A gate makes the proxy hold each call with which the worker starts a job.
 import type { PlannedPair } from "porcupine-ts/internal";
 import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import type { Aim, SeenCall } from "../../../interfaces/named-calls.ts";

@@ -1,5 +1,7 @@
 // The sweep `pay@calls` learns the calls of `pay`, and then fails each one in a trial of its own. Its controls send `pay` without a
 // fault, or only prepare its objects. `pay@kills` has its own controls, because a restart may change what they show.
+// A rank is the priority of a fault, lowest first. Its whole part is one of `ranks`, and a fraction orders the faults within
+// that.
 import type { PlannedPair } from "porcupine-ts/internal";
 import { familyOf, type Schedule } from "porcupine-ts/internal";
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";

@@ -1,4 +1,5 @@
 // Decides which background work a trial waits for, and which it pauses (`pause-workers.ts`).
+// A step's work is what a worker does after its response. A gate pauses the worker, by holding the call that starts that work.
 import type { PlannedPair, Scenario } from "porcupine-ts/internal";
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";
 import type { Staging, Workers } from "../trials/send-trials.ts";

@@ -1,3 +1,5 @@
+// Plans a sweep, which fails each call of one write in a trial of its own. The name of a fault, as `--only` takes it, is
+// `OPERATION@CALLER:CALLEE:CALL:OCCURRENCE:METHOD`. Earlier runs have planned the `known` faults, and tried the `tested` ones.
 import type { FaultMethod, PlannedFault } from "porcupine-ts/internal";
 import { type Edge, edgeName } from "../../../interfaces/calls.ts";
 import type { ExploreSpec } from "../../../interfaces/exploration.ts";

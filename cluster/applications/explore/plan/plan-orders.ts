@@ -1,3 +1,5 @@
+// A forced order holds one actor of a race at a call while the other runs. The tier `durable` holds the calls that make a change
+// visible, `shared` the other calls on data that both use, and `other` the rest. `unforced` races have no hold.
 import type { PlannedPair } from "porcupine-ts/internal";
 import { orderName, roleOf, type Schedule } from "porcupine-ts/internal";
 import type { NumberedCall } from "../calls/profile.ts";

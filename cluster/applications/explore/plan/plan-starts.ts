@@ -1,3 +1,4 @@
+// An interrupted start kills a service after one of the writes of its first boot, such as a migration, and starts it again.
 import type { Workload } from "../../../../workloads/src/workload.ts";
 import { didYouMean } from "../../../../workloads/src/yaml/diagnostic.ts";
 import { containersOf } from "../../../interfaces/deployment.ts";

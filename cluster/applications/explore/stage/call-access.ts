@@ -1,3 +1,4 @@
+// Gives trials the call proxy of the current boot. An aim is a fault that waits in the proxy for one call between services.
 import { type Routine, resultOf, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import type { Done } from "../../../interfaces/control.ts";
 import type { CallLog, CallProxy } from "../../../interfaces/named-calls.ts";

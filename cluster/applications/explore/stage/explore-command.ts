@@ -1,3 +1,4 @@
+// Suggests the `whitewater explore` command that may narrow down a finding of an ordinary run.
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import type { FaultResult } from "../../../../reports/result.ts";

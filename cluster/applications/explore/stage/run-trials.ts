@@ -29,6 +29,7 @@ export async function runTrials(
     exits.some(({ blame }) => blame === "host");
   const { trials: spec = {}, durationMs: budgetMs } = workload;
   const [trials, wanted] = [withoutStarts(spec), wantedStarts(spec, system)];
+  // Interrupted starts, which kill a service during its first boot, run last and get a third of the budget.
   const shareMs = wanted.length > 0 ? budgetMs / 3 : 0;
   const rest = trials && { ...workload, trials, durationMs: budgetMs - shareMs };
   const stage = rest && { actors, workload: rest, system, terms, clock, isOver, onProgress };

@@ -1,3 +1,4 @@
+// Gives trials the clients, commands and exits of the application. After an outage it boots again, and they follow the new boot.
 import { type Routine, resultOf } from "../../../../nemesis/actor/interpreter.ts";
 import type { RunCheck } from "../../../interfaces/command-checks.ts";
 import { ClusterError, InputError } from "../../../interfaces/errors.ts";

@@ -1,3 +1,4 @@
+// After an interrupted start, compares the application's reads with those of the first control boot (`usual`).
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LookupResponse } from "../../../interfaces/custom-operations.ts";
 import type { Explorable } from "../../../interfaces/exploration.ts";

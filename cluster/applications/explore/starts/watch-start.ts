@@ -1,3 +1,5 @@
+// The fault of an interrupted start. The aim tells the call proxy which response to hold, so the write has taken effect at the
+// kill.
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import type { StartWrite } from "porcupine-ts/internal";

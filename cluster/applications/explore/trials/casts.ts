@@ -1,4 +1,6 @@
 // Finds the setup and the actors for each pair of `plan/scenarios.ts`.
+// A cast is the two actors of a race, with the steps that prepare their objects (the setup). The last place is the last use of
+// something limited, such as a seat. Fillers are the calls that use up all other places first.
 import type { PlannedPair } from "porcupine-ts/internal";
 import { type Actor, type Scenario, writesOf } from "porcupine-ts/internal";
 import type { Routine } from "../../../../nemesis/actor/interpreter.ts";

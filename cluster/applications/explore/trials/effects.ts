@@ -1,4 +1,5 @@
 // What the stand-ins have recorded, as the reads of a snapshot.
+// A stand-in is a mock of an outside service. Its ledger counts the effects of each route, such as the charges of each order.
 import type { Observation } from "porcupine-ts/internal";
 import { type Routine, resultOf } from "../../../../nemesis/actor/interpreter.ts";
 import type { EffectRoute, Ledger } from "../../../interfaces/stand-ins.ts";

@@ -1,4 +1,6 @@
 // A fault can leave a lock or a folder behind that no read shows. So each trial ends with a write, after its last snapshot.
+// This concerns the trials that fail a call. The order "" is the state in which the operation did not run, and "0" that in which
+// it did.
 import type { Exploration, FollowUp, PlannedPair } from "porcupine-ts/internal";
 import { type Routine, sleep } from "../../../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../../../../workloads/src/clients/recorder.ts";

@@ -1,3 +1,6 @@
+// Sends one trial: its setup, and then its actors, which are the requests or workers under test. A slot is the position of an
+// actor in its pair. A party is a user with the objects that it has made. A filler uses up a place, such as a seat, before a race
+// for the last one. A control sends the actors one after the other, without a fault.
 import { isDeepStrictEqual } from "node:util";
 import {
   type Actor,

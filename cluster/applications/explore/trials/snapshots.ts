@@ -1,3 +1,5 @@
+// A snapshot is the responses to all reads around a trial's objects, with placeholders for the trial's own values. The checker
+// compares it with those of the controls, which send the same actors one after the other, without a fault.
 import { hasFailed, type Observation, type PlannedPair, resultRead } from "porcupine-ts/internal";
 import {
   inParallel,

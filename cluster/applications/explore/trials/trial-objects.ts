@@ -1,3 +1,4 @@
+// Each trial of `explore` gets its own users, keys and unique values, so that all trials can share one running application.
 import { type PlannedPair, placedLeaves, suggests, type TrialCall } from "porcupine-ts/internal";
 import type { CustomArgument, CustomOperation } from "../../../interfaces/custom-operations.ts";
 import type { ExploreSpec } from "../../../interfaces/exploration.ts";
@@ -26,7 +27,7 @@ export type Party = {
   readonly number: number;
   readonly key: string;
   readonly calls: OwnCall[];
-  /** It only uses up a place, so no snapshot reads its objects. */
+  /** It only uses up a place, such as a seat, before a race for the last one. No snapshot reads its objects. */
   readonly isFiller?: boolean;
 };
 

@@ -1,3 +1,5 @@
+// Chooses the requests of a trial's snapshot, and fills in the trial's values. A party is a user with the objects that it has
+// made.
 import type { SnapshotRead } from "../../../interfaces/exploration.ts";
 import type { Invocation } from "../../../interfaces/system.ts";
 import type { Application } from "../plan/steps.ts";
@@ -15,6 +17,7 @@ export type TrialRead = {
   readonly invocation: Invocation;
   readonly isPaged: boolean;
   isRequired: boolean | undefined;
+  /** Whether it names an object or a user of the trial. Otherwise it may show the data of all trials. */
   isOwn: boolean;
   /** All trials send the same request, as the same user. */
   readonly isCommon: boolean;

@@ -28,7 +28,7 @@ import {
 import { SharedNumbers } from "./shared-numbers.ts";
 import { Snapshots } from "./snapshots.ts";
 
-/** The trials of one pair. */
+/** The trials of one pair. Its controls run in a serial order without faults, and its tests have a race or a fault. */
 export type Group = {
   readonly pair: PlannedPair;
   /** Its trials kill services. */

@@ -3,7 +3,10 @@ import { redactValue } from "../../../interfaces/secrets/guess-secrets.ts";
 import { maskName } from "../../../interfaces/secrets/mask-data.ts";
 import { hashed, hideInField, secretLengthMin } from "../../../interfaces/secrets/secrets.ts";
 
-/** All values have seven digits, so that sizes do not vary. An expression may also use the number alone, or pad it with zeros. */
+/**
+ * All values have seven digits, so that sizes do not vary. An expression may also use the number alone, or pad it with zeros. The
+ * proxy recognizes them by the leading 73 (`markPattern`), and calls them marks.
+ */
 const firstNumber = 7_310_001;
 const valuePattern = /user\d+x[\da-f]{6}|[vk]?(?<![\d.])0*(73\d{5})(?!\d)/gi;
 const taggedPattern = /user\d+x[\da-f]{6}|[vk]?(?<![\d.])0*(\d{0,4}73\d{5})(?!\d)/gi;

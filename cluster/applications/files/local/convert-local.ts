@@ -1,3 +1,5 @@
+// Compiles a system file with `local`, whose application runs as processes on this machine. A callee is a service whose address
+// some template uses. The ports are known only at the boot, so each template becomes a function of them.
 import { type Path, problemAt, unexpected } from "../../../../workloads/src/yaml/diagnostic.ts";
 import type { ContainerPlan } from "../../../interfaces/container.ts";
 import type { LocalApplication, LocalPorts } from "../../../interfaces/local-application.ts";

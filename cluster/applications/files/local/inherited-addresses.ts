@@ -1,3 +1,5 @@
+// A local application inherits the user's shell and `.env` files, which may name servers with real data. This file finds them.
+// `otherDatabase` is the server of a variable that names another database than the system file's `env` does.
 import { readFileSync } from "node:fs";
 import { relative } from "node:path";
 import type { InheritedAddress } from "../../../interfaces/local-application.ts";

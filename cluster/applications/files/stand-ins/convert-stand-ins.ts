@@ -1,3 +1,4 @@
+// A stand-in is a mock of an outside service, such as a payment provider. It counts the effects of each route by their `value`.
 import { type Diagnostic, unexpected } from "../../../../workloads/src/yaml/diagnostic.ts";
 import type { Call } from "../../../interfaces/custom-operations.ts";
 import { type EffectRoute, standInNames } from "../../../interfaces/stand-ins.ts";

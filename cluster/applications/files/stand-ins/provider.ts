@@ -1,3 +1,5 @@
+// A stand-in is a mock of an outside service, such as a payment provider. Its ledger counts the effects of each route by their
+// `value`, so that the checks can find a charge that is missing or repeated.
 import { messageOf } from "porcupine-ts/internal";
 import type { Failure, TrapState } from "../../../interfaces/calls.ts";
 import { markPattern } from "../../../interfaces/named-calls.ts";
@@ -119,7 +121,7 @@ export class Provider implements StandInControl {
     }
     const response = responseOf(status, filled.body, filled.headers);
     if (key !== "") responses.set(key, response);
-    // The rest of a request may be secret.
+    // Without a `value`, only the numbers of a trial's unique values name the effect. The rest of a request may be secret.
     const effect =
       value ?? [...new Set(`${url} ${request.text}`.match(markPattern))].sort().join(" ");
     counts.set(effect, (counts.get(effect) ?? 0) + 1);

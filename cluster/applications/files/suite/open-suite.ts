@@ -1,3 +1,4 @@
+// With `load`, the user's own test suite sends the requests of a run. A round is one execution, and `turn` selects its replica.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { messageOf } from "porcupine-ts/internal";

@@ -1,3 +1,4 @@
+// The key `load` of a system file names the command of the user's own test suite, which then sends all requests of a run.
 import type { Diagnostic } from "../../../../workloads/src/yaml/diagnostic.ts";
 import { type Mapping, withoutKeys } from "../../../../workloads/src/yaml/yaml-source.ts";
 import { suiteOperation } from "../../../interfaces/suite.ts";

@@ -1,4 +1,5 @@
 // The requests to try for one write. The first is the smallest that the description allows.
+// `init system --learn` sends them to the running application. A variant is marked if its focus field gets a unique value.
 
 import { listIn, type Mapping, mappingIn } from "../../../../workloads/src/yaml/yaml-source.ts";
 import { mapValues } from "../../../interfaces/utilities/callbacks.ts";

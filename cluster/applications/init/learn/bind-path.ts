@@ -1,3 +1,6 @@
+// For `init system --learn`: fills the parameters of a path from the writes learned so far, or from the values that the user
+// supplied in `learn`. A shape is a path without parameter names, such as `/shops/{}`. A place is the shape at which an object
+// lives.
 import type { Mapping } from "../../../../workloads/src/yaml/yaml-source.ts";
 import { type Endpoint, nounOf, parametersIn } from "../openapi/endpoints.ts";
 import { plainName } from "../openapi/schema.ts";

@@ -1,3 +1,5 @@
+// For `init system --learn`: tests a guessed `eventually` check against the running application before it goes into the file. A
+// source is a value that a write sends or returns. `by` says what shows the write: its unique value, its id, or only a state.
 import { setTimeout as sleep } from "node:timers/promises";
 import { mapValues } from "../../../interfaces/utilities/callbacks.ts";
 import type { Values } from "../../../systems/clients/http-messages.ts";

@@ -1,4 +1,5 @@
 // Searches the responses of reads for the effect of a write. Each result is only a candidate until it is confirmed.
+// A source is a value that a write sends or returns. A mark is one of its unique strings in a response.
 
 import { isSecretField } from "../../../interfaces/secrets/secret-names.ts";
 import { containsSecret } from "../../../interfaces/secrets/secrets.ts";

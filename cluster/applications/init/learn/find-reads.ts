@@ -1,3 +1,5 @@
+// For `init system --learn`: finds the GET requests that may show a write. A shape is a path without parameter names, such as
+// `/posts/{}`. A place is the shape at which an object lives. An id is "own" if the journey itself creates its object.
 import type { Mapping } from "../../../../workloads/src/yaml/yaml-source.ts";
 import type { Values } from "../../../systems/clients/http-messages.ts";
 import { findValue } from "../find-value.ts";

@@ -1,3 +1,4 @@
+// For `init system --learn`: tries each account and each way to send a token, until the running application accepts the probes.
 import { type Mapping, mappingIn } from "../../../../workloads/src/yaml/yaml-source.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { secretValue } from "../../../systems/system-secrets.ts";

@@ -1,3 +1,6 @@
+// For `init system --learn`: finds a body that the running application accepts, and a read that can be its `eventually` check. A
+// variant is one shape of the body, and is marked if its focus field gets a unique string. An "own" object is one that the
+// journey creates.
 import type { Values } from "../../../systems/clients/http-messages.ts";
 import { labelOf, nounOf } from "../openapi/endpoints.ts";
 import { plainName } from "../openapi/schema.ts";

@@ -1,4 +1,5 @@
 // A write may change only the objects of its own journey. All clients share the others.
+// These rules decide which writes `init system --learn` may send. An id is "own" if the journey creates its object.
 
 import { type Endpoint, nounOf } from "../openapi/endpoints.ts";
 import { flatten } from "../openapi/schema.ts";
@@ -39,6 +40,7 @@ export function mayOverwrite(described: Described, endpoint: Endpoint): boolean 
   return endpoint.method !== "POST" || !isItem || /import|restore/i.test(noun);
 }
 
+/** Whether the attempt seems to leave all shared data as it is. Otherwise it is not sent. */
 export function sparesShared(application: Application, target: Target, attempt: Attempt): boolean {
   const { endpoint, ids, owner } = target;
   const { method, shape } = endpoint;

@@ -1,4 +1,5 @@
 // A description does not state the effect of an action, so no check can follow it. `explore` needs only the reads of its object.
+// An action is a write other than a creation, an update or a deletion, such as `POST /carts/{id}/checkout`.
 
 import { embed, identifier, member, urlText } from "../quote.ts";
 import {

@@ -1,3 +1,4 @@
+// Writes the request of an OpenAPI operation as a system file has it. Required values that the caller does not give get samples.
 import {
   isMapping,
   listIn,

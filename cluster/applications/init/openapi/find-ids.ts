@@ -1,3 +1,4 @@
+// Finds where the id in a read such as `GET /orders/{id}` comes from: the parent's path, the creation's request, or its response.
 import { type Mapping, mappingIn } from "../../../../workloads/src/yaml/yaml-source.ts";
 import { member } from "../quote.ts";
 import { type Endpoint, nounOf, parametersIn } from "./endpoints.ts";

@@ -1,5 +1,6 @@
 // Each journey creates its own objects, also its parents, and deletes only an extra object that nothing refers to.
 // No deletion can then cascade to a checked object, no two writes race, and no client needs another user's data.
+// A marker is a text field that gets a unique value, which the `eventually` check then expects in the object's read.
 
 import { embed, identifier, literal, member } from "../quote.ts";
 import { freeName, objectOf, type Request, type Step, withRequestKey } from "../steps.ts";

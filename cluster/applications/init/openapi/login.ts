@@ -1,3 +1,4 @@
+// Infers the keys `users` and `headers` of a system file from an OpenAPI description. A form is a POST with a password.
 import { type Mapping, mappingIn } from "../../../../workloads/src/yaml/yaml-source.ts";
 import { embed, literal, member, urlText } from "../quote.ts";
 import type { Request } from "../steps.ts";

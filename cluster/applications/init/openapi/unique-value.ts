@@ -1,10 +1,12 @@
+// A check recognizes a write by its unique value, such as `v17`. For the system file that `init` derives from an OpenAPI
+// description, this file writes the expression that fits such a value to a field, as in `value.email + '@example.com'`.
 import { createContext, Script } from "node:vm";
 import { compileTemplate } from "../../../systems/compile-template.ts";
 import { embed, uuidExpression } from "../quote.ts";
 import { freeText, restricted } from "../words.ts";
 import { type Field, plainName, type Schema, textIn } from "./schema.ts";
 
-/** A short and a long value of a `unique` argument in a run, and one in `try`. */
+/** An expression must fit all of these: a short and a long `unique` value of a run, and one of `whitewater try`. */
 const samples = ["v1", "v999999", "v9000101"];
 
 /** An expression that turns the `unique` argument `source` into a value that the field accepts. Undefined if there is none. */
@@ -17,6 +19,7 @@ export function uniqueExpression({ name, schema }: Field, source: string): strin
   const most = numberIn(schema["maxLength"], Infinity);
   // Fewer characters would soon repeat.
   if (most < 6 || least > 1_000) return undefined;
+  // The shortest value has 2 characters, and the samples have fewer than 10, so other limits need no padding or cut.
   const fit = (text: string) =>
     text + (least > 2 ? `.padStart(${least}, 'x')` : "") + (most < 10 ? `.slice(-${most})` : "");
   const word = fit(source);
@@ -60,6 +63,7 @@ export function numberIn(value: unknown, otherwise: number): number {
   return typeof value === "number" && Number.isFinite(value) ? value : otherwise;
 }
 
+/** A description's pattern is untrusted, and only a script can have a timeout. `\p{…}` needs the flag `u`. */
 const match = new Script("new RegExp(pattern, /\\\\p\\{/.test(pattern) ? 'u' : '').test(text)");
 const matchContext = createContext();
 

@@ -1,3 +1,4 @@
+// Infers `ok` and `errorIf` of a system file from a HAR recording. An exchange is one recorded request with its response.
 import { parseJsonOr } from "porcupine-ts/internal";
 import { evaluate } from "../learn/live-client.ts";
 import { embed } from "../quote.ts";

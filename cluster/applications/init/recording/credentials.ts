@@ -1,3 +1,4 @@
+// Recognizes the passwords and tokens in a HAR recording, so that `init` copies none into the system file or the terminal.
 import { formsOf, isSwitch, secretLengthMin } from "../../../interfaces/secrets/secrets.ts";
 import { wordsOf } from "../words.ts";
 import { type Field, fieldsOf } from "./fields.ts";

@@ -1,3 +1,4 @@
+// Turns a request of a HAR recording (an exchange) into the templates of a system file.
 import { unescape as decode } from "node:querystring";
 import { parseJsonOr } from "porcupine-ts/internal";
 import { InputError } from "../../../interfaces/errors.ts";

@@ -1,3 +1,4 @@
+// Finds the earlier response of a HAR recording from which the browser had a value, such as an id or a CSRF token.
 import { parseJsonOr } from "porcupine-ts/internal";
 import { fieldValues } from "../../../systems/html-forms.ts";
 import { type Leaf, leavesOf } from "../find-value.ts";

@@ -1,3 +1,4 @@
+// GraphQL usually sends reads and writes as POST, and reports errors with status 200. So `init` must read a recording's bodies.
 import { parseJsonOr } from "porcupine-ts/internal";
 import { member } from "../quote.ts";
 import { wordsOf } from "../words.ts";

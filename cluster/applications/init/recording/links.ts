@@ -1,3 +1,5 @@
+// A HAR recording has the ids, tokens and texts of one session, and a run needs new ones. To link a value is to take it from an
+// earlier response (its source). A typed value becomes a `unique` argument, and a credential without a source becomes a secret.
 import { isSwitch, secretLengthMin } from "../../../interfaces/secrets/secrets.ts";
 import { identifier, member, uuidExpression } from "../quote.ts";
 import { freeName, type Request } from "../steps.ts";

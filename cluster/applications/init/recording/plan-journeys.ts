@@ -1,3 +1,5 @@
+// Turns the writes of a HAR recording into journeys. A write gets an `eventually` check if a later read of its own object showed
+// text that it sent. A `Typed` is such a text, which a run replaces with a unique value.
 import { parseJsonOr } from "porcupine-ts/internal";
 import { variablesIn } from "../../../systems/compile-template.ts";
 import { findValue } from "../find-value.ts";

@@ -1,3 +1,5 @@
+// Decides which requests of a HAR recording are the sign-up, the login and the writes of the journey, and why others are left
+// out.
 import { parseJsonOr } from "porcupine-ts/internal";
 import { InputError } from "../../../interfaces/errors.ts";
 import { secretLengthMin } from "../../../interfaces/secrets/secrets.ts";

@@ -1,3 +1,5 @@
+// Isolates a local application in Linux namespaces, so that its own settings cannot lead it to a server with real data. The
+// holder is the process that keeps the namespaces alive.
 import { spawn } from "node:child_process";
 import { lookup } from "node:dns/promises";
 import { readFile, realpath, stat, writeFile } from "node:fs/promises";
